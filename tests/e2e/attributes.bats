@@ -22,14 +22,15 @@ zk() { getfattr --only-values -n "user.zk.$1" "$2"; }
     for name in version cversion czxid mzxid pzxid ctime mtime ephemeralOwner dataLength numChildren; do
         getfattr -d -m user.zk "$M/app/f" 2>/dev/null | grep -q "user.zk.$name=" || fail "no user.zk.$name"
     done
-    [[ $(zk ephemeralOwner "$M/brokers/ids/1") != "$(zk ephemeralOwner "$M/app/f")" ]]
+    owner=$(zk ephemeralOwner "$M/brokers/ids/1")
+    [[ $owner != "$(zk ephemeralOwner "$M/app/f")" ]]
 }
 
 @test "extended attributes are read-only" {
-    run ! setfattr -n user.zk.version -v 9 "$M/controller"
-    run ! setfattr -n user.mine -v 9 "$M/controller"
-    run ! setfattr -n security.mine -v 9 "$M/controller"
-    run ! setfattr -x user.zk.version "$M/controller"
+    run -1 setfattr -n user.zk.version -v 9 "$M/controller"
+    run -1 setfattr -n user.mine -v 9 "$M/controller"
+    run -1 setfattr -n security.mine -v 9 "$M/controller"
+    run -1 setfattr -x user.zk.version "$M/controller"
 }
 
 @test "mv and cp -p from a disk that has kept the attributes say nothing" {

@@ -17,7 +17,7 @@ fails() {
     sed -i s/broker.id=3/broker.id=2/ "$C/server-3.properties"
     start_kafkafs
     is "$(ls "$M/brokers/ids" | grep -c '^1$')" 1
-    grep -q 2 "$M/.state/errors"
+    grep -q 'broker.id 2 is already that of' "$M/.state/errors"
 }
 
 @test "a half-written file, an impossible id, a key with a bad value" {
@@ -59,7 +59,7 @@ f = open(sys.argv[1], "a"); fcntl.lockf(f, fcntl.LOCK_EX); print("held", flush=T
     start_kafkafs
     is "$(broker_state 1)" running
     grep -qxF "cluster.id=$id" "$D/1/meta.properties"
-    fails 2 9
+    fails 2 'belongs to broker 9'
     fails 3 AAAAAAAAAAAAAAAAAAAAAA
     grep -q AAAAAAAA "$D/3/meta.properties"
 }

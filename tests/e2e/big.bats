@@ -39,7 +39,7 @@ load ../lib/mount
     for i in {1..30}; do topic "t$i" '{"0":[1,2],"1":[2,3]}'; done
     for pid in "${storm[@]}"; do wait "$pid"; done
     settle
-    is "$(ls -A "$M/app")" ""
+    is "$(ls -A "$M/app" 2>&1)" ""
     is "$(ls "$M/brokers/topics" | grep -c ^s)" 0
     for i in {1..30}; do is "$(leader "t$i" 1)" 2; done
 }
@@ -53,7 +53,7 @@ load ../lib/mount
     is "$(find "$D" -mindepth 2 -maxdepth 2 -type d | wc -l)" 1200
     (cd "$M/admin/delete_topics" && seq -f t%g 200 | xargs mkdir)
     settle
-    is "$(ls "$M/brokers/topics")" ""
+    is "$(ls "$M/brokers/topics" 2>&1)" ""
     is "$(find "$D" -mindepth 2 -maxdepth 2 -type d | wc -l)" 0
     [ "$(awk '/^VmRSS/ { print $2 }' "/proc/$DAEMON/status")" -lt 500000 ]
 }

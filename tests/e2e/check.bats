@@ -123,7 +123,8 @@ tree() {
         "$KAFKAFS" "${options[@]}" "$C" "$M" 3>&- 4>&-
         [[ $(cat "$M/.state/check") == *" $rule "* ]] || [[ $rule == topic-reassigning-to-dead ]] || fail "$rule: not found after --load"
         (cd "$M" && bash -e <<<"$cure") || fail "$rule: $(tail -n 1 "$M/.state/errors")"
-        [[ $(cat "$M/.state/check") != *" $rule "* ]] || fail "$rule: still there after: $cure"
+        run -0 cat "$M/.state/check"
+        [[ $output != *" $rule "* ]] || fail "$rule: still there after: $cure"
         umount "$M"
         tried=$((tried + 1))
     done
@@ -138,7 +139,8 @@ tree() {
     "$KAFKAFS" --load "$C" <"$W/dump"
     "$KAFKAFS" "$C" "$M" 3>&- 4>&-
     (cd "$M" && refused "$EINVAL" bash -e <<<"$cure" && bash -e <<<"${cure//BROKERS/1}")
-    [[ $(cat "$M/.state/check") != *" topic-replicas-strings "* ]]
+    run -0 cat "$M/.state/check"
+    [[ $output != *" topic-replicas-strings "* ]]
     umount "$M"
 }
 

@@ -107,10 +107,15 @@ P
 @test "S13: big and foreign attributes are not stored" {
     big=$(head -c 65000 /dev/zero | tr '\0' a)
     for name in user.big user.zk.data trusted.x security.capability system.posix_acl_access; do
-        run ! setfattr -n $name -v "$big" "$M/brokers"
+        run -1 setfattr -n $name -v "$big" "$M/brokers"
     done
-    run ! setcap cap_net_raw+ep "$M/controller"
-    is "$(getfattr -d -m - "$M/brokers" 2>/dev/null | grep -c 'aaaa')" 0
+    run -0 getfattr -d -m - "$M/brokers"
+    [[ $output != *aaaa* ]]
+}
+
+@test "S13: file capabilities are not stored" {
+    command -v setcap || skip "no setcap (Debian: libcap2-bin)"
+    run -1 setcap cap_net_raw+ep "$M/controller"
 }
 
 @test "S14: flat bombs, twins, what follows, NUL in a string: soon, and without much memory" {
@@ -201,8 +206,8 @@ P
     start_kafkafs
     for i in {1..20}; do topic "t$i" '{"0":[1,2,3]}'; done
     mkdir "$M/app"
-    for i in {1..10}; do head -c 500000 /dev/zero >"$M/app/$i" || break; done 2>"$W/err"
-    n=$(ls "$M/app" 2>/dev/null | wc -l)
+    n=0
+    for i in {1..10}; do head -c 500000 /dev/zero >"$M/app/$i" || break; n=$i; done 2>"$W/err"
     ls "$M" >/dev/null 2>&1 || { wait "$DAEMON" || true; DAEMON=; }
     [ -n "$DAEMON" ] || { KAFKAFS_WRAPPER=(); start_kafkafs; }
     settle
@@ -227,8 +232,7 @@ P
             connection=/sys/fs/fuse/connections/$(($(stat -c %d "$M") & 0xff | ($(stat -c %d "$M") >> 12 & 0xfff00)))
             [ -w "$connection/abort" ] || mount -t fusectl none /sys/fs/fuse/connections
             echo 1 >"$connection/abort"
-            wait "$DAEMON" || true
-            DAEMON=
+            daemon_ends 0
         fi
         start_kafkafs
         for i in 1 15 30; do gone "$way$i"; done

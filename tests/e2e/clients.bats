@@ -256,5 +256,5 @@ assert a.describe_topics(["t"])[0]["partitions"][0]["error_code"] == 0
 assert len(a.describe_cluster()["brokers"]) == 3
 a.alter_configs([ConfigResource(ConfigResourceType.TOPIC, "t", {"segment.ms": "70000"})])
 a.delete_topics(["t"])' "127.0.0.1:$(port 1)"
-    is "$(ls "$M/brokers/topics")" ""
+    is "$(ls "$M/brokers/topics" 2>&1)" ""
 }

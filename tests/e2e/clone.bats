@@ -58,7 +58,7 @@ used_cluster() {
     is "$(ls "$W/there/brokers/ids" | xargs)" "1 2"
     is "$(there config/users/anna/.data)" '{"version":1,"config":{"producer_byte_rate":"1000"}}'
     # other tests may have the clone's ports at this moment
-    is "$(there .state/brokers/3/state) $(there .state/errors | grep -v 'Address already in use')" "stopped "
+    is "$(there .state/brokers/3/state) $(there .state/errors 2>&1 | grep -v 'Address already in use')" "stopped "
     # dead at every mount, until it is started
     umount_clone
     mount_clone
@@ -93,7 +93,7 @@ used_cluster() {
     clone
     grep -qx num.partitions=7 "$W/clone/server-1.properties"
     grep -qx broker.rack=r1 "$W/clone/server-1.properties"
-    refused "" grep -rF -e "$C" -e "$D" -e "$W/key" -e hush "$W/clone"
+    run -1 grep -rF -e "$C" -e "$D" -e "$W/key" -e hush "$W/clone"
     mv "$W/clone" "$W/moved" # and it can be moved
     timeout 50 "$KAFKAFS" "$W/moved" "$W/there"
     is "$(ls "$W/there/brokers/ids")" 1
@@ -137,7 +137,7 @@ used_cluster() {
     mkdir "$W/small"
     mount -t tmpfs -o size=100k none "$W/small" || skip "no mounts here"
     refused "No space" "$KAFKAFS" --clone "$C" "$W/small/clone"
-    is "$(ls -A "$W/small")" ""
+    is "$(ls -A "$W/small" 2>&1)" ""
     refused "mount point" "$KAFKAFS" --clone "$C" "$W/small"
     is "$(ls -d "$W"/* | xargs -n 1 basename | xargs)" "bad cluster daemon.log logs long mnt small there"
     mkdir -m 700 "$W/clone" # an empty one will do

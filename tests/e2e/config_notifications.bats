@@ -142,5 +142,5 @@ P
     is "$(cat "$M/.state/brokers/3/quotas/u/any")" producer_byte_rate=7
     rm "$M/config/topics/t"
     settle
-    run ! grep -qx retention.ms=5 "$M/.state/brokers/2/config/topics/t"
+    run -1 grep -qx retention.ms=5 "$M/.state/brokers/2/config/topics/t"
 }

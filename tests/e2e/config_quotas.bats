@@ -30,8 +30,8 @@ LEVELS=('users/u/clients/c' 'users/u/clients/<default>' users/u 'users/<default>
         is "$(in_force u c)" $((i + 10))
         quota "${LEVELS[i]}" ''
     done
-    is "$(in_force u c)" ''
-    is "$(cat "$M/.state/brokers/2/quotas/u/c")" ''
+    is "$(in_force u c 2>&1)" ''
+    is "$(cat "$M/.state/brokers/2/quotas/u/c" 2>&1)" ''
 }
 
 @test "any pair may be asked; names are percent-encoded" {
@@ -41,7 +41,7 @@ LEVELS=('users/u/clients/c' 'users/u/clients/<default>' users/u 'users/<default>
     is "$(in_force nobody a%20b)" 5
     is "$(in_force CN%3Dx%2CO%3Dy whatever 3)" 6
     is "$(in_force %3Cdefault%3E c)" 7
-    is "$(in_force nobody c)" ''
+    is "$(in_force nobody c 2>&1)" ''
     refused "$EINVAL" put_line "$M/config/clients/%zz" '{"version":1,"config":{}}'
 }
 

@@ -147,7 +147,7 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     is "$(ls "$M/.state/brokers/2/throttled/follower")" t
     delete_topic t
     settle
-    is "$(ls "$M/.state/brokers/2/throttled/follower")" ''
+    is "$(ls "$M/.state/brokers/2/throttled/follower" 2>&1)" ''
 }
 
 @test "a topic that is created again starts from its new configuration" {

@@ -25,7 +25,7 @@ elected() { field "$M/controller" .brokerid; }
 
 @test "the controller's broker dies: another one takes over and does the work" {
     kill_broker 1
-    [ "$(elected)" != 1 ]
+    [ "$(elected)" -gt 1 ]
     is "$(cat "$M/controller_epoch")" 2
     topic t '{"0":[3,2]}'
     settle

@@ -40,7 +40,7 @@ copied() {
     settle
     for copy in "$(T c)"*; do copied t "$(basename "$copy")"; done
     is "$(ls "$(T "")" | wc -l)" 16
-    is "$(cat "$M/.state/errors")" ""
+    is "$(cat "$M/.state/errors" 2>&1)" ""
 }
 
 @test "a topic is copied from a directory, whatever comes first there" {

@@ -40,7 +40,7 @@ leader-epoch-checkpoint partition.metadata"
 @test "mkdir of a topic, then its .data" {
     mkdir "$(T empty)"
     settle
-    is "$(ls -A "$(T empty)" | grep -v '^partitions$' | xargs)" "" "what an empty topic shows"
+    is "$(ls -A "$(T empty)" 2>&1 | grep -v '^partitions$' | xargs)" "" "what an empty topic shows"
     put_line "$(T empty)/.data" '{"version":1,"partitions":{"0":[3,2]}}'
     settle
     is "$(leader empty 0)" 3
@@ -49,14 +49,14 @@ leader-epoch-checkpoint partition.metadata"
 @test "partitions come in turn, and one that exists is EEXIST" {
     mkdir -p "$(T t)/partitions/0"
     run ! mkdir "$(T t)/partitions/2"
-    reason t
+    reason " /brokers/topics/t/partitions/2: "
     refused "$EEXIST" mkdir "$(T t)/partitions/0"
     topic u '{"0":[1],"1":[2]}'
     settle
     refused "$EEXIST" mkdir "$(T u)/partitions/1"
     mkdir "$(T t)/partitions/1"
     settle
-    [ "$(leader t 1)" != -1 ]
+    [ "$(leader t 1)" -gt 0 ]
     run ! mkdir "$(T t)/partitions/x"
     run ! mkdir "$(T t)/partitions/02"
 }
@@ -71,7 +71,7 @@ leader-epoch-checkpoint partition.metadata"
     is "$(field "$(T t)/.data" .topic_id)" "$id" "topic id"
     refused "$EINVAL" put_line "$(T t)/.data" '{"version":1,"partitions":{"0":[1,2]}}'
     refused "$EINVAL" put_line "$(T t)/.data" '{"version":1,"partitions":{"0":[2,3],"1":[3]}}'
-    reason t
+    reason "changed through admin/reassign_partitions"
     is "$(assigned t 0)" 1,2
 }
 
@@ -89,8 +89,8 @@ leader-epoch-checkpoint partition.metadata"
     for f in brokers/topics/t brokers/topics/empty/.data config/topics/t admin/reassign_partitions \
         config/changes/config_change_ consumers/g; do
         case $f in
-        consumers/g) refused "" touch "$M/$f" && reason "/$f: this is a directory in Kafka's tree: use mkdir" ;;
-        *) refused "$EINVAL" touch "$M/$f" && reason "echo '" ;;
+        consumers/g) refused "" touch "$M/$f"; reason "/$f: this is a directory in Kafka's tree: use mkdir" ;;
+        *) refused "$EINVAL" touch "$M/$f"; reason "echo '" ;;
         esac
         [ ! -e "$M/$f" ]
     done

@@ -68,7 +68,7 @@ take_back() {
     rm "$M/admin/delete_topics/t"
     [ ! -e "$M/admin/delete_topics/t" ]
     for b in 1 2 3; do start_broker $b; done
-    [ "$(leader t 0)" != -1 ]
+    [ "$(leader t 0)" -gt 0 ]
     is "$(replicas_on_disk t)" "1/t-0 2/t-0"
 }
 

@@ -10,15 +10,15 @@ setup() { :; }
     settle
     delete_topic keep
     settle
-    is "$(ls "$M/admin/delete_topics")" ""
+    is "$(ls "$M/admin/delete_topics" 2>&1)" ""
     is "$(replicas_on_disk keep)" "1/keep-0 2/keep-0"
     for b in 1 2 3; do stop_broker $b; done
     touch "$M/admin/delete_topics/keep"
     for b in 1 2 3; do sed -i s/delete.topic.enable=false/delete.topic.enable=true/ "$C/server-$b.properties"; done
     sed -i s/delete.topic.enable=true/delete.topic.enable=false/ "$C/server-1.properties"
     for b in 1 2 3; do start_broker $b; done
-    is "$(ls "$M/admin/delete_topics")" ""
-    [ "$(leader keep 0)" != -1 ]
+    is "$(ls "$M/admin/delete_topics" 2>&1)" ""
+    [ "$(leader keep 0)" -gt 0 ]
 }
 
 @test "log.segment.delete.delay.ms: renamed first, the tree does not wait, the files go later" {

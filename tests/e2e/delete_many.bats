@@ -2,7 +2,7 @@
 load ../lib/mount
 
 marks() { put_line "$M/admin/delete_topics/.data" "$1"; }
-nothing_marked() { is "$(ls -A "$M/admin/delete_topics")" ""; }
+nothing_marked() { is "$(ls -A "$M/admin/delete_topics" 2>&1)" ""; }
 
 @test "all of them are marked in one change, and go; the list is not kept" {
     for name in a b c; do topic $name '{"0":[1,2]}'; done

@@ -55,7 +55,7 @@ setup() {
     is "$(in_sync t "${lost#t-}")" 1,2
     is "$(in_sync t "${kept#t-}")" 1,2
     unchanged touch "$M/brokers/ids/2"
-    is "$(ls "$M/.state/brokers/2/offline_log_dirs")" ""
+    is "$(ls "$M/.state/brokers/2/offline_log_dirs" 2>&1)" ""
 }
 
 @test "a deletion waits for a failed disk: it names the log dir and the remedy; one of two log dirs, or the only one" {
@@ -113,7 +113,7 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     umount -l "$D/2"
     settle
     is "$(leader t 0)" 1
-    is "$(ls -A "$D/2")" "" "what was written into the empty mount point"
+    is "$(ls -A "$D/2" 2>&1)" "" "what was written into the empty mount point"
     mount --bind "$W/kept" "$D/2"
     start_broker 2
     is "$(in_sync t 0)" 1,2
@@ -141,7 +141,7 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     settle
     is "$(leader t 0)" 1
     rm "$D/2/filler"
-    stop_broker 2 || true
+    [[ $(broker_state 2) == "failed: "*"No space left"* ]]
     start_broker 2
     is "$(in_sync t 0)" 1,2
 }

@@ -71,7 +71,7 @@ E() { echo "$M/admin/preferred_replica_election"; }
     settle
     rm "$M/controller"
     settle
-    [ "$(leader t 0)" != -1 ]
+    [ "$(leader t 0)" -gt 0 ]
 }
 
 @test "a state removed or set back by hand: the partition goes on above what its brokers have" {
@@ -122,7 +122,7 @@ E() { echo "$M/admin/preferred_replica_election"; }
     settle
     is "$(leader t 0)" 1
     is "$(leader t 1)" -1
-    is "$(ls "$M/log_dir_event_notification")" ""
+    is "$(ls "$M/log_dir_event_notification" 2>&1)" ""
     grep -Eqi '^[a-z_]*offline_?partitions_?count[^ ]* 1(\.0)?$' "$M/.state/metrics"
     mv "$D/away" "$D/2"
     start_broker 2

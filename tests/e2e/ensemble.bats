@@ -6,6 +6,7 @@ load ../lib/ensemble
 setup() {
     W=$BATS_TEST_TMPDIR M=$W/mnt DAEMON= ENSEMBLE_PID= R=$W JVMS=$W/jvms
     mkdir -p "$M"
+    log_sanitizers
     start_ensemble
     zk create /brokers/ids/1 '{"version":4,"host":"h","port":9092,"timestamp":"1","jmx_port":-1,"endpoints":["PLAINTEXT://h:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}'
     zk create /controller '{"version":1,"brokerid":1,"timestamp":"1"}'
@@ -45,7 +46,7 @@ events() {
     C=$W/clone
     start_kafkafs
     is "$(leader orders 0) $(assigned orders 0) $(ls "$M/brokers/ids")" "1 1,2 1"
-    is "$(cat "$M/config/users/anna/.data" "$(S errors)")" '{"version":1,"config":{}}'
+    is "$(cat "$M/config/users/anna/.data" "$(S errors)" 2>&1)" '{"version":1,"config":{}}'
 }
 
 @test "the tree, its state, and what others change" {
@@ -60,7 +61,7 @@ events() {
     zk create /admin/delete_topics/orders
     settle
     is "$(events 2 | xargs)" "broker 1 is gone orders: to be deleted"
-    is "$(ls "$M/brokers/ids")" ""
+    is "$(ls "$M/brokers/ids" 2>&1)" ""
     [[ $(cat "$(S topics/orders/deletion)") == "ineligible: broker 1 is not "* ]]
 }
 

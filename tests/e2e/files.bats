@@ -66,7 +66,7 @@ load ../lib/mount
 @test "a copied topic works like the original" {
     topic t '{"0":[1,2]}'
     settle
-    cp -r "$M/brokers/topics/t" "$M/brokers/topics/u" || true
+    cp -r "$M/brokers/topics/t" "$M/brokers/topics/u"
     settle
     [[ $(leader u 0) =~ ^[12]$ ]]
     is "$(replicas_on_disk u)" "1/u-0 2/u-0"

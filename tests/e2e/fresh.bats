@@ -37,7 +37,7 @@ load ../lib/mount
     for _ in {1..10}; do rm "$M/controller"; settle; done
     touch "$W/stop"
     wait $!
-    is "$(cat "$W/errors")" ""
+    is "$(cat "$W/errors" 2>&1)" ""
     is "$(cat "$M/controller_epoch")" 11
 }
 

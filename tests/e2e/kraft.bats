@@ -40,9 +40,9 @@ within() {
     is "$(wc -l <"$M/kraft/topics/orders")" 1
     # what is answered from the tree alone
     is "$(cat "$M/.state/topics/orders/0/state") $(replica_state orders 0 1)" "OnlinePartition OnlineReplica"
-    is "$(cat "$M/.state/partitions/unavailable" "$M/.state/partitions/under_replicated")" ""
+    is "$(cat "$M/.state/partitions/unavailable" "$M/.state/partitions/under_replicated" 2>&1)" ""
     [[ $(cat "$M/.state/source") == "metadata log, offset 201 of 2026-"*", confirmed" ]]
-    is "$(cat "$M/.state/errors")" ""
+    is "$(cat "$M/.state/errors" 2>&1)" ""
     # nothing can be written, and nothing was
     refused "$EROFS" mkdir "$M/admin/delete_topics/orders"
     refused "$EROFS" rm "$M/brokers/ids/1"
@@ -54,7 +54,7 @@ within() {
     rm "$C"/*
     head -c 2000 "$whole" >"$C/00000000000000000000.log"
     start_kafkafs
-    is "$(ls "$M/brokers/topics")" ""
+    is "$(ls "$M/brokers/topics" 2>&1)" ""
     append 100000 2000 "$whole"
     within 1000 test -e "$M/brokers/topics/orders/partitions/3/state"
     settle
@@ -84,13 +84,15 @@ within() {
 }
 
 @test "one snapshot; its text is that of the log up to there" {
+    set -o pipefail
     snapshot=$(ls "$C"/*0193-*.checkpoint)
     "$KAFKAFS" --dump "$C" | sed 's/ czxid.* data=/ /' | grep -v ^/controller >"$W/log"
     "$KAFKAFS" --dump "$snapshot" | sed 's/ czxid.* data=/ /' >"$W/snapshot"
+    grep -q ' {' "$W/log"
     diff <(grep ' {' "$W/log") <(grep ' {' "$W/snapshot")
     C=$snapshot
     start_kafkafs
-    is "$(assigned moved 1) $(cat "$M/.state/errors")" "2 "
+    is "$(assigned moved 1) $(cat "$M/.state/errors" 2>&1)" "2 "
     [[ $(cat "$M/.state/source") == *", confirmed" ]]
 }
 
@@ -99,7 +101,7 @@ within() {
     "$KAFKAFS" --dump "$C" | "$KAFKAFS" --load "$W/copy"
     C=$W/copy
     start_kafkafs -o ro
-    is "$(ls "$M/brokers/topics" | xargs) $(ls "$M/brokers/ids")" "moved orders "
+    is "$(ls "$M/brokers/topics" | xargs) $(ls "$M/brokers/ids" 2>&1)" "moved orders "
 }
 
 @test "a log that is cut or damaged: the rest, and a line that names the place" {

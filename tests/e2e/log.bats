@@ -33,7 +33,7 @@ P
 @test "a line each, with the place and the reason; a flood is counted" {
     with_syslog '
         "$KAFKAFS" "$C" "$M"
-        ! echo x >"$M/config/topics/t"
+        if echo x >"$M/config/topics/t"; then exit 1; fi
         mkdir -p "$M"/brokers/topics/t/partitions/{0..99}
         cat "$M/.state/settled"
         cp "$M/.state/events" "$W/events"
@@ -52,10 +52,10 @@ P
 @test "-o log= says what is kept" {
     with_syslog '
         "$KAFKAFS" -o log=errors "$C" "$M"
-        ! echo x >"$M/config/topics/t"
+        if echo x >"$M/config/topics/t"; then exit 1; fi
         umount "$M"
         "$KAFKAFS" -o log=none "$C" "$M"
-        ! echo x >"$M/config/topics/u"
+        if echo x >"$M/config/topics/u"; then exit 1; fi
         umount "$M"
         "$KAFKAFS" --dump "$C" >/dev/null'
     grep -q EINVAL.*/t: "$W/syslog"

@@ -208,7 +208,7 @@ reassign() { # reassign T P REPLICAS
     kill_broker 2
     start_broker 2
     is "$(leader t 0) $(isr t 0) $(leader u 0) $(isr u 0)" "1 1,2 1 1"
-    is "$(ls "$D/1")" ""
+    is "$(ls "$D/1" 2>&1)" ""
     # mounted, after all: u has messages there, v has none
     kill_broker 1
     rm -r "$D/1"

@@ -48,7 +48,7 @@ load ../lib/mount
     [[ $stderr == "kafkafs: $C is mounted at $M, by process $DAEMON: "* ]]
     is "${#stderr_lines[@]}" 1
     run ! mountpoint -q "$W/mnt2"
-    run ! timeout 20 "$KAFKAFS" --brokers=1 "$W" "$M"
+    run -1 timeout 20 "$KAFKAFS" --brokers=1 "$W" "$M"
     topic t '{"0":[1]}'
     settle
     is "$(leader t 0)" 1
@@ -125,7 +125,7 @@ load ../lib/mount
     client=$!
     kill_kafkafs
     PAUSED=()
-    run wait "$client"
+    if wait "$client"; then fail "ls succeeded"; fi
     [[ $(cat "$W/said") == *"not connected"* || $(cat "$W/said") == *"connection abort"* ]]
     timeout 20 tail -s 0.01 --pid="$g" -f /dev/null
     start_kafkafs

@@ -10,7 +10,7 @@ long() { printf "$1%.0s" $(seq "$2"); }
     done
     run ! mkdir "$M/brokers/topics/%2E"
     settle
-    is "$(ls -A "$M/brokers/topics")" ""
+    is "$(ls -A "$M/brokers/topics" 2>&1)" ""
     is "$(find "$D" -mindepth 2 -type d)" ""
 }
 

@@ -30,7 +30,7 @@ setup() { :; }
     new_cluster default.replication.factor=4
     start_kafkafs
     run ! mkdir -p "$M/brokers/topics/t/partitions/0"
-    reason 4
+    reason "replication factor 4 is larger"
 }
 
 @test "a topic made while a broker is down: its replica follows when it returns" {

@@ -169,7 +169,7 @@ put_state() {
     settle
     is "$(wc -l <"$M/.state/errors")" "$said" "nothing is waited for, and nothing wrong"
     is "$(assigned t 2) $(leader t 2)" "3,2 2"
-    is "$(cat "$M/.state/topics/t/0/adding" "$M/.state/topics/t/0/removing")" ""
+    is "$(cat "$M/.state/topics/t/0/adding" "$M/.state/topics/t/0/removing" 2>&1)" ""
     is "$(assigned t 0 | tr , '\n' | sort | xargs) $(in_sync t 0) $(assigned t 1)" "1 2 1,2 1"
     is "$(replicas_on_disk t)" "1/t-0 1/t-1 2/t-0 2/t-2 3/t-2"
     [ ! -e "$(R)" ]
@@ -188,7 +188,7 @@ put_state() {
         reassign "t 0 3,2"
         rm "$(R)"
         settle
-        is "$(cat "$M/.state/topics/t/0/adding")" ""
+        is "$(cat "$M/.state/topics/t/0/adding" 2>&1)" ""
         [ ! -e "$(R)" ]
     done
     reassign "t 0 3,2"

@@ -60,7 +60,7 @@ move() { put_line "$(R)" "{\"version\":1,\"partitions\":[{\"topic\":\"$1\",\"par
     kill_broker 3
     move t 0 3
     settle
-    rm -r "$M/brokers/topics/t" || true
+    rm -r "$M/brokers/topics/t"
     settle
     start_broker 3
     rm -f "$(R)"

@@ -74,7 +74,7 @@ HB() { echo "$H/.state/brokers/$1"; }
     start_kafkafs
     is "$(cat "$(B 1/quotas/anna/app)")" producer_byte_rate=1000
     is "$(ls "$(B 1/config/users)") $(grep ^producer "$(B 1/config/users/anna)")" "anna producer_byte_rate=1000"
-    is "$(cat "$(B 3/throttled/leader/orders)") $(ls "$(B 2/throttled/leader)")" "1 "
+    is "$(cat "$(B 3/throttled/leader/orders)") $(ls "$(B 2/throttled/leader)" 2>&1)" "1 "
 }
 
 @test "log dirs and replicas are named with their machine" {
@@ -83,11 +83,12 @@ HB() { echo "$H/.state/brokers/$1"; }
     local b log
     for b in 1 2 3; do
         is "$(ls "$(B $b/logs)")" "$(ls "$(HB $b/logs)")"
+        [ -n "$(ls "$(B $b/logs)")" ]
         for log in $(ls "$(B $b/logs)"); do
             is "$(cat "$(B "$b/logs/$log")")" "127.0.0.1:$(readlink "$(HB "$b/logs/$log")")"
         done
     done
-    is "$(ls "$(B 1/offline_log_dirs)")" ""
+    is "$(ls "$(B 1/offline_log_dirs)" 2>&1)" ""
 }
 
 @test "a broker that is gone, one that hangs, and one that comes back" {

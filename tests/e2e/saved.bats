@@ -16,6 +16,7 @@ setup() {
 }
 
 @test "a data directory is the cluster as its last transaction left it" {
+    set -o pipefail
     for version in 3.4 3.5 3.8-gz 3.9-snappy 3.9; do
         saved "$version"
         "$KAFKAFS" --dump "$C" | diff - "$W/tree.txt"
@@ -28,11 +29,10 @@ setup() {
     is "$(cat "$M/.state/topics/orders/0/state") $(replica_state orders 0 1)" "OnlinePartition OnlineReplica"
     is "$(cat "$M/.state/partitions/under_replicated")" orders-1
     is "$(cat "$M/.state/source")" "snapshot 75 2026-12-17T10:14:57Z"
-    is "$(cat "$M/.state/settled") $(cat "$M/.state/errors")" "75 "
+    is "$(cat "$M/.state/settled") $(cat "$M/.state/errors" 2>&1)" "75 "
     # nothing can be written, and nothing was
     refused "$EROFS" mkdir "$M/admin/delete_topics/orders"
     refused "$EROFS" rm "$M/brokers/ids/1"
-    saved 3.9
     diff -r -x tree.txt "$SAVED/3.9" "$C/version-2"
 }
 
@@ -60,7 +60,7 @@ setup() {
     "$KAFKAFS" --dump "$C" | "$KAFKAFS" --load "$W/copy"
     C=$W/copy
     start_kafkafs -o ro
-    is "$(ls "$M/brokers/topics" | xargs) $(ls "$M/brokers/ids")" "late orders "
+    is "$(ls "$M/brokers/topics" | xargs) $(ls "$M/brokers/ids" 2>&1)" "late orders "
 }
 
 @test "Kafka's nodes below another one are the tree" {
@@ -103,6 +103,7 @@ setup() {
 }
 
 @test "logs in a directory of their own" {
+    set -o pipefail
     mkdir -p "$W"/{logs,both}
     mv "$C"/version-2/log.* "$W/logs"
     run -1 "$KAFKAFS" --dump "$C"

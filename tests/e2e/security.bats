@@ -76,12 +76,12 @@ precious() { is "$(cat "$W/outside/f")" precious; }
     stop_kafkafs
     mv "$C/metadata" "$W/store"
     ln -s "$W/store" "$C/metadata"
-    run ! timeout 20 "$KAFKAFS" "$C" "$M"
+    run -1 timeout 20 "$KAFKAFS" "$C" "$M"
     rm "$C/metadata"
     mv "$W/store" "$C/metadata"
     is "$(stat -c %a "$C/metadata/data.mdb")" 600
     chown nobody "$C/metadata/data.mdb"
-    run ! timeout 20 "$KAFKAFS" "$C" "$M"
+    run -1 timeout 20 "$KAFKAFS" "$C" "$M"
     chown "$(id -u)" "$C/metadata/data.mdb"
     start_kafkafs
     is "$(leader t 0)" 1

@@ -16,8 +16,10 @@ S() { echo "$M/.state/$1"; }
 }
 
 @test "README names everything that stands beside it" {
-    local name
-    for name in $(ls "$M/.state"); do
+    local name names
+    names=$(ls "$M/.state")
+    [ -n "$names" ]
+    for name in $names; do
         [ "$name" = README ] || grep -q "^$name[/ ]" "$(S README)" || fail "$name"
     done
 }
@@ -42,7 +44,7 @@ S() { echo "$M/.state/$1"; }
     topic t '{"0":[2,1],"1":[3]}'
     settle
     kill_broker 3
-    is "$(cat "$(S partitions/unavailable)") $(cat "$(S partitions/under_replicated)")" "t-1 "
+    is "$(cat "$(S partitions/unavailable)") $(cat "$(S partitions/under_replicated)" 2>&1)" "t-1 "
     kill_broker 2
     is "$(cat "$(S partitions/under_replicated)")" t-0
     kill_broker 1
@@ -62,8 +64,8 @@ S() { echo "$M/.state/$1"; }
     is "$(readlink "$(S brokers/2/logs/t-0)")" "$D/2/t-0"
     [ -e "$(S brokers/2/logs/t-0)/00000000000000000000.log" ]
     is "$(readlink "$(S brokers/2/log_dirs/0)")" "$D/2"
-    is "$(ls "$(S brokers/2/offline_log_dirs)")" ""
-    is "$(ls "$(S brokers/3/logs)")" ""
+    is "$(ls "$(S brokers/2/offline_log_dirs)" 2>&1)" ""
+    is "$(ls "$(S brokers/3/logs)" 2>&1)" ""
     # every broker knows every partition
     for b in 1 2 3; do
         is "$(wc -l <"$(S brokers/$b/metadata/t/0)")" 1
@@ -81,7 +83,7 @@ S() { echo "$M/.state/$1"; }
     grep -qx cleanup.policy=delete "$(S brokers/1/config/topics/t)"
     grep -qx cleanup.policy=DEFAULT_CONFIG "$(S brokers/1/config_source/topics/t)"
     grep -qx unclean.leader.election.enable=STATIC_BROKER_CONFIG "$(S brokers/2/config_source/brokers/2)"
-    is "$(cat "$(S brokers/1/quotas/anybody/anyclient)")" ""
+    is "$(cat "$(S brokers/1/quotas/anybody/anyclient)" 2>&1)" ""
     mkdir -p "$M/config/users/u/clients"
     put_line "$M/config/users/u/clients/c" '{"version":1,"config":{"producer_byte_rate":"77"}}'
     put_line "$M/config/changes/config_change_" '{"version":2,"entity_path":"users/u/clients/c"}'
@@ -106,8 +108,14 @@ S() { echo "$M/.state/$1"; }
     settle
     grep -Eq '^[a-z_]*global_?topic_?count[^ ]* 1(\.0)?$' -i "$(S metrics)"
     grep -Eq '^[a-z_]*active_?controller_?count[^ ]* 1(\.0)?$' -i "$(S metrics)"
-    grep -vE '^(#.*|[a-zA-Z_:][a-zA-Z0-9_:]*(\{[^}]*\})? [-+0-9.eInfNa]+)$' "$(S metrics)" && fail "not Prometheus text"
-    if command -v promtool >/dev/null; then promtool check metrics <"$(S metrics)"; fi
+    run -1 grep -vE '^(#.*|[a-zA-Z_:][a-zA-Z0-9_:]*(\{[^}]*\})? [-+0-9.eInfNa]+)$' "$(S metrics)"
+}
+
+@test "promtool accepts the metrics" {
+    command -v promtool || skip "no promtool"
+    topic t '{"0":[1],"1":[2]}'
+    settle
+    promtool check metrics <"$(S metrics)"
 }
 
 @test "the dashboard asks for metrics that are there" {

@@ -35,7 +35,7 @@ setup() {
     refused "$EACCES" nobody cat "$M/config/users/u/.data"
     refused "$EACCES" nobody cat "$M/config/brokers/1"
     settle
-    run ! grep -rqE 'c2VjcmV0|password=secret' "$M/.state/errors" "$M/.state/events" "$W/daemon.log"
+    run -1 grep -rqE 'c2VjcmV0|password=secret' "$M/.state/errors" "$M/.state/events" "$W/daemon.log"
 }
 
 @test "uid=, gid=, umask=: another user owns the files, a group writes; secrets are the owner's" {
@@ -77,7 +77,7 @@ setup() {
 @test "S21: the store is locked, and so are the log dirs" {
     start_kafkafs
     mkdir "$W/c2" "$W/m2"
-    run ! timeout 20 "$KAFKAFS" "$C" "$W/m2"
+    run -1 timeout 20 "$KAFKAFS" "$C" "$W/m2"
     cp "$C/server-1.properties" "$W/c2/"
     "$KAFKAFS" "$W/c2" "$W/m2" 3>&- 4>&-
     [[ $(cat "$W/m2/.state/brokers/1/state") == "failed: "* ]]

@@ -98,7 +98,7 @@ bytes() { od -An -c "$F" | tr -d ' \n'; }
     mkdir "$M/app/d"
     [ -d "$M/app/d" ]
     [ ! -e "$M/app/d/.data" ]
-    is "$(ls -A "$M/app/d")" ""
+    is "$(ls -A "$M/app/d" 2>&1)" ""
     put "$M/app/d/.data" own
     is "$(ls -A "$M/app/d")" .data
     is "$(cat "$M/app/d/.data")" own

@@ -107,5 +107,5 @@ print(json.dumps({"version":1,"partitions":{str(i):[1+i%3] for i in range(20000)
     topic t '{"0":[77]}'
     settle
     is "$(assigned t 0)" 77
-    grep -q 77 "$M/.state/errors"
+    grep -q 'not running: 77' "$M/.state/errors"
 }

@@ -53,7 +53,8 @@ B() { echo "$M/.state/brokers/$1"; }
     mkdir "$M/admin/delete_topics/orders"
     until_says '' ls "$(B 1/metadata)"
     settle
-    is "$(ls "$(B 1/logs)" "$(B 2/logs)" "$(B 2/metadata)" | grep orders)" ""
+    ls "$(B 1/logs)" "$(B 2/logs)" "$(B 2/metadata)" >"$W/left"
+    run -1 grep orders "$W/left"
 }
 
 @test "TLS, and a login by PLAIN and SCRAM" {

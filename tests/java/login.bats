@@ -8,9 +8,11 @@ setup() {
     mkdir -p "$M"
 }
 teardown() {
-    end_cluster
+    local status=0
+    end_cluster || status=1
     end_jvms
     [ -z "$KDC" ] || kill "$KDC"
+    return $status
 }
 
 # secret_of ACL: a cluster whose /config/users only this user may read.
@@ -36,7 +38,7 @@ reads_secret() {
     refused "a port for TLS (--zk-tls-config-file=FILE)" "$KAFKAFS" "zk://127.0.0.1:$port" "$M"
     C=zk://127.0.0.1:$port
     start_kafkafs --zk-tls-config-file="$W/tls"
-    is "$(ls "$M/brokers")" ""
+    is "$(ls "$M/brokers" 2>&1)" ""
     stop_kafkafs
     sed -i /keystore/d "$W/tls"
     refused "certificate" "$KAFKAFS" --zk-tls-config-file="$W/tls" "$C" "$M"

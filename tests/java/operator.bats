@@ -38,7 +38,7 @@ create() {
     until_says '[12]' leader t 1
     until [ -d "$R/1/t-1" ] || [ -d "$R/2/t-1" ]; do sleep 0.05; done
     echo retention.ms=4321 >>"$M/config/topics/t"
-    until_says '*[1-9]*' grep -c "Processing override for entityPath: topics/t " "$R/server-1.properties.log"
+    until_says '[1-9]*' grep -c "Processing override for entityPath: topics/t " "$R/server-1.properties.log"
     mkdir "$M/admin/delete_topics/t"
     settle
     [ ! -e "$M/brokers/topics/t" ]

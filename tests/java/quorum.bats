@@ -5,8 +5,10 @@ load ../lib/jvm
 
 setup_file() {
     export R=$BATS_FILE_TMPDIR JVMS=$BATS_FILE_TMPDIR/jvms P=$((20000 + $$ % 2000 * 6))
-    local n id nodes=()
-    id=$("$JVM" run kafka.tools.StorageTool random-uuid) || skip "${id#skipped: }"
+    local n id status=0 nodes=()
+    id=$("$JVM" run kafka.tools.StorageTool random-uuid) || status=$?
+    [ "$status" != 77 ] || skip "${id#skipped: }"
+    is "$status" 0 "exit status of StorageTool"
     for n in 1 2 3; do
         mkdir "$R/$n"
         printf '%s\n' version=1 "cluster.id=$id" "node.id=$n" >"$R/$n/meta.properties"
@@ -15,7 +17,7 @@ setup_file() {
             "listeners=PLAINTEXT://127.0.0.1:$((P + 3 + n)),CONTROLLER://127.0.0.1:$((P + n))" \
             controller.listener.names=CONTROLLER listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT \
             >"$R/$n.properties"
-        (start_jvm kafka "$R/$n.properties" && echo "$SAID" >"$R/$n.pid") &
+        (start_jvm kafka "$R/$n.properties"; echo "$SAID" >"$R/$n.pid") &
         nodes+=($!)
     done
     for n in "${nodes[@]}"; do wait "$n"; done # they wait for each other
@@ -52,7 +54,7 @@ signal() { # SIGNAL NODE...
         is "$(cat "$M/.state/brokers/$n/log_dirs/0" "$M/.state/brokers/$n/logs/orders-2" | xargs)" "127.0.0.1:$R/$n 127.0.0.1:$R/$n/orders-2"
         grep -qx retention.ms=60000 "$M/.state/brokers/$n/config/topics/orders"
     done
-    is "$(cat "$M/.state/errors")" ""
+    is "$(cat "$M/.state/errors" 2>&1)" ""
 }
 
 @test "what a leader writes that is cut off from the others is never shown" {
@@ -73,5 +75,5 @@ signal() { # SIGNAL NODE...
     signal CONT "${others[@]}"
     until [ "$(cat "$M/.state/source")" != "$before" ]; do sleep 0.05; done
     until_says '*, confirmed' cat "$M/.state/source"
-    ! grep withdrawn "$M/.state/events"
+    run -1 grep withdrawn "$M/.state/events"
 }

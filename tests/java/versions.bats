@@ -8,8 +8,10 @@ setup() {
     mkdir -p "$M"
 }
 teardown() {
-    end_cluster
+    local status=0
+    end_cluster || status=1
     end_jvms
+    return $status
 }
 
 works_with() {
@@ -34,6 +36,7 @@ works_with() {
         until_says "*broker 7 is there*" cat "$M/.state/events"
         echo quit
     } | zookeeper_shell
+    grep -q "broker 7 is there" "$M/.state/events"
     until_says "*broker 7 is gone*" cat "$M/.state/events"
     # from here
     echo retention.ms=5 >>"$M/config/topics/t"

@@ -27,7 +27,11 @@ new_cluster() {
         mkdir -p "$D/$b"
         broker_file "$b" "$@" >"$C/server-$b.properties"
     done
-    # what a sanitizer has to say goes to files: a daemonized kafkafs has no stderr
+    log_sanitizers
+}
+
+# log_sanitizers: their reports go to files, where end_cluster looks for them: a daemonized kafkafs has no stderr.
+log_sanitizers() {
     export ASAN_OPTIONS=log_path=$W/sanitizer UBSAN_OPTIONS=print_stacktrace=1:log_path=$W/sanitizer
     export TSAN_OPTIONS=log_path=$W/sanitizer:halt_on_error=0
 }
