@@ -1,6 +1,7 @@
 /* Names, creation and deletion of replicas in a log dir. */
 #include "tests/unit/disk/log_dir_fixture.h"
 #include <sys/resource.h>
+#include "tests/fixture/skip.h"
 
 /* ---- names ---- */
 
@@ -290,12 +291,12 @@ static void a_mount_stops_it(void **state)
     bool fatal;
 
     if (!can_mount())
-        skip();
+        skip_because("mounting needs root");
     assert_int_equal(create(f, "t", 0, ID_A), 0);
     assert_int_equal(create(f, "u", 0, ID_A), 0);
     run("mkdir '%s'", inside);
     if (mount("none", inside, "tmpfs", 0, "size=1m") < 0)
-        skip();
+        skip_because("cannot mount a tmpfs");
     run("touch '%s/precious'", inside);
     assert_int_equal(delete_task(f, "t", 0, ID_A, 0, false, &fatal), -EXDEV);
     assert_false(fatal); /* only this replica */
@@ -327,11 +328,11 @@ static void what_cannot_be_removed_keeps_its_name(void **state)
     bool fatal;
 
     if (!can_mount())
-        skip();
+        skip_because("mounting needs root");
     assert_int_equal(create(f, "t", 0, ID_A), 0);
     run("touch '%s' '%s'", file, source);
     if (mount(source, file, NULL, MS_BIND, NULL) < 0)
-        skip();
+        skip_because("cannot bind-mount a file");
     assert_int_equal(delete_task(f, "t", 0, ID_A, 0, false, &fatal), -EBUSY);
     assert_false(fatal);
     assert_true(exists(f, "t-0"));

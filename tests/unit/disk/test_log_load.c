@@ -1,5 +1,6 @@
 /* What a log dir holds at the start, its lock, its checkpoints. */
 #include "tests/unit/disk/log_dir_fixture.h"
+#include "tests/fixture/skip.h"
 
 /* ---- loading ---- */
 
@@ -211,7 +212,7 @@ static void a_locked_disk_can_be_made_read_only(void **state)
     char *why = NULL;
 
     if (!can_mount() || mkdir(path, 0755) < 0 || mount("none", path, "tmpfs", 0, "size=1m") < 0)
-        skip();
+        skip_because("cannot mount a tmpfs");
     assert_int_equal(log_dir_open(path, true, &d, &why), 0);
     assert_int_equal(log_dir_lock(d, &why), 0);
     assert_int_equal(mount("none", path, "tmpfs", MS_REMOUNT | MS_RDONLY, NULL), 0);

@@ -25,6 +25,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "fs/fuse/guardian.h"
+#include "tests/fixture/skip.h"
 
 #define PATIENCE_MS 20000 /* no measure of speed: a test that hangs says where, before `meson test` ends it */
 
@@ -139,7 +140,7 @@ static void test_stuck(void **state)
     int rc = heard();
     if (rc == 1) {
         end_daemon(daemon);
-        skip();
+        skip_because("cannot mount FUSE: needs root and /dev/fuse");
     }
     assert_int_equal(rc, 0);
     int guardian = pidfd_open(child_of(daemon), 0);
@@ -249,7 +250,7 @@ static void test_killed_alone(void **state)
     int rc = heard(), left = heard();
     end_daemon(daemon);
     if (rc == 1)
-        skip();
+        skip_because("cannot mount FUSE: needs root and /dev/fuse");
     assert_int_equal(rc, -EPIPE);
     assert_int_equal(left, ECHILD);
 }
@@ -275,7 +276,7 @@ static void test_sigterm_from_others(void **state)
     int rc = heard();
     if (rc == 1) {
         end_daemon(daemon);
-        skip();
+        skip_because("cannot mount FUSE: needs root and /dev/fuse");
     }
     int guardian = pidfd_open(child_of(daemon), 0);
     struct pollfd p = {.fd = guardian, .events = POLLIN};

@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <string.h>
 #include "fs/tree/path.h"
+#include "tests/fixture/skip.h"
 
 static struct fixture f;
 static char *dir;
@@ -219,7 +220,7 @@ static void test_usage(void **state)
 static void test_set_of_one_creation(void **state)
 {
     if (!store_is_embedded(f.store))
-        skip();
+        skip_because("applies only to the embedded store");
     fixture_create(&f, "/a", "1");
     struct zstat old = stat_of("/a");
     struct txn *txn = txn_new(TXN_CLIENT);
@@ -238,7 +239,7 @@ static void test_set_of_one_creation(void **state)
 static void test_session_end(void **state)
 {
     if (!store_is_embedded(f.store))
-        skip();
+        skip_because("applies only to the embedded store");
     int64_t mine = store_session_open(f.store), other = store_session_open(f.store);
     assert_int_not_equal(mine, other);
     int closed = 0;
@@ -272,7 +273,7 @@ static void test_session_end(void **state)
 static void test_session_index_follows(void **state)
 {
     if (!store_is_embedded(f.store))
-        skip();
+        skip_because("applies only to the embedded store");
     int64_t mine = store_session_open(f.store), other = store_session_open(f.store);
     struct txn *a = fixture_ephemeral(&f, "/a", mine);
     store_step(f.store);

@@ -10,6 +10,7 @@
 #include <sys/mount.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "tests/fixture/skip.h"
 
 #define FS_SHUTDOWN _IOR('X', 125, uint32_t) /* ext4, xfs: as if the power went */
 #define SHUTDOWN_NO_LOG_FLUSH 2
@@ -214,7 +215,7 @@ static void test_power_cut(void **state)
     }
     disk_free(&d);
     if (!here)
-        skip();
+        skip_because("no ext4 image: needs root, mkfs.ext4 and a loop device");
     print_message("%d transactions acknowledged in %d rounds\n", acknowledged, rounds);
 }
 
@@ -235,7 +236,7 @@ static void test_power_cut_without_sync(void **state)
     no_sync = false;
     disk_free(&d);
     if (!here)
-        skip();
+        skip_because("no ext4 image: needs root, mkfs.ext4 and a loop device");
     assert_true(faults > 0);
 }
 

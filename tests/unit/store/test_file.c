@@ -17,6 +17,7 @@
 #include "fs/base/crc32c.h"
 #include "fs/store/local/lmdb_space.h"
 #include "tests/fixture/seed.h"
+#include "tests/fixture/skip.h"
 
 static char *file_of(const char *dir)
 {
@@ -93,14 +94,24 @@ static void test_modes_and_links(void **state)
     assert_int_equal(symlink(dir, link), 0);
     expect_refused(link, -ENOTDIR, "cannot be opened");
     unlink(link);
-    if (geteuid() == 0) {
-        assert_int_equal(chown(file, 1, -1), 0);
-        expect_refused(dir, -EACCES, "belongs to user 1");
-        assert_int_equal(chown(file, 0, -1), 0);
-        assert_int_equal(chown(dir, 1, -1), 0);
-        expect_refused(dir, -EACCES, "belongs to user 1");
-        assert_int_equal(chown(dir, 0, -1), 0);
-    }
+    char *why = NULL;
+    assert_int_equal(try_open(dir, false, NULL, &why), 0);
+    fixture_remove(dir);
+}
+
+static void test_foreign_owner(void **state)
+{
+    if (geteuid() != 0)
+        skip_because("chown needs root");
+    char *dir = fixture_dir();
+    make_store(dir, 1);
+    g_autofree char *file = file_of(dir);
+    assert_int_equal(chown(file, 1, -1), 0);
+    expect_refused(dir, -EACCES, "belongs to user 1");
+    assert_int_equal(chown(file, 0, -1), 0);
+    assert_int_equal(chown(dir, 1, -1), 0);
+    expect_refused(dir, -EACCES, "belongs to user 1");
+    assert_int_equal(chown(dir, 0, -1), 0);
     char *why = NULL;
     assert_int_equal(try_open(dir, false, NULL, &why), 0);
     fixture_remove(dir);
@@ -344,11 +355,12 @@ static void test_file_size_limit(void **state)
     fixture_remove(dir);
 }
 
-static void run_on_filesystem(const char *dir, const char *type, const char *source, const char *options)
+/* False if the filesystem cannot be mounted. */
+static bool run_on_filesystem(const char *dir, const char *type, const char *source, const char *options)
 {
     if (mount(source, dir, type, 0, options) < 0) {
         print_message("no %s here: %s\n", type, g_strerror(errno));
-        return;
+        return false;
     }
     struct fixture f;
     g_autofree char *store = g_build_filename(dir, "metadata", NULL);
@@ -364,15 +376,18 @@ static void run_on_filesystem(const char *dir, const char *type, const char *sou
     assert_int_equal(err, 0);
     assert_string_equal(before, after);
     assert_int_equal(umount(dir), 0);
+    return true;
 }
 
 static void test_full_tmpfs(void **state)
 {
     if (geteuid() != 0)
-        skip();
+        skip_because("mounting needs root");
     char *dir = fixture_dir();
-    run_on_filesystem(dir, "tmpfs", "tmpfs", "size=8m,mode=700");
+    bool mounted = run_on_filesystem(dir, "tmpfs", "tmpfs", "size=8m,mode=700");
     fixture_remove(dir);
+    if (!mounted)
+        skip_because("cannot mount a tmpfs");
 }
 
 static void test_full_ext4(void **state)
@@ -384,19 +399,22 @@ static void test_full_ext4(void **state)
             g_strdup_printf("truncate -s 8M %s && mkfs.ext4 -qF %s && losetup -f --show %s", image, image, image);
     g_autofree char *device = NULL, *undo = NULL;
     int status = -1;
+    bool mounted = false;
     char *argv[] = {(char *)"/bin/sh", (char *)"-c", make, NULL};
     if (geteuid() == 0)
         g_spawn_sync(NULL, argv, NULL, G_SPAWN_STDERR_TO_DEV_NULL, NULL, NULL, &device, NULL, &status, NULL);
     if (status == 0) {
         g_strchomp(device);
-        run_on_filesystem(dir, "ext4", device, "");
+        mounted = run_on_filesystem(dir, "ext4", device, "");
         undo = g_strdup_printf("losetup -d %s", device);
         assert_int_equal(system(undo), 0);
     }
     unlink(image);
     fixture_remove(dir);
     if (status != 0)
-        skip();
+        skip_because("no ext4 image: needs root, mkfs.ext4 and a loop device");
+    if (!mounted)
+        skip_because("cannot mount ext4");
 }
 
 /* ---- damage ---- */
@@ -558,6 +576,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(test_reserve),
             cmocka_unit_test(test_modes_and_links),
+            cmocka_unit_test(test_foreign_owner),
             cmocka_unit_test(test_second_process),
             cmocka_unit_test(test_read_only),
             cmocka_unit_test(test_half_made),
