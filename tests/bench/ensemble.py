@@ -135,7 +135,7 @@ def measure(run, n, port, w):
     z.close()
 
     took = []
-    for _ in range(5):
+    for _ in run.rounds(5):
         m = Mount(run, port)
         took.append(m.took)
         memory, cpu = run.anonymous(m.p.pid), run.processor(m.p.pid)
@@ -146,9 +146,10 @@ def measure(run, n, port, w):
     m = Mount(run, port)
     floor = run.Floor(n, m.m, 1)
     for op, d, name, theirs in (('stat', 'brokers/topics', 't', 'd'), ('read', 'config/topics', 'f', 'f')):
-        r = [run.work(op, 1, 0.3, f'{m.m}/{d}', name, 1000) / run.work(op, 1, 0.3, f'{floor.m}/{theirs}', theirs, 1000) for _ in range(13)]
+        s, files = run.seconds(0.3), min(n, 1000)
+        r = [run.work(op, 1, s, f'{m.m}/{d}', name, files) / run.work(op, 1, s, f'{floor.m}/{theirs}', theirs, files) for _ in run.rounds(13)]
         run.row(f'ensemble: {op}, warm, 1 client, to such a floor', r, '×', 0.9)
-    r = [run.timed(lambda: run.sh('ls', '-l', m.m + '/brokers/topics')) / run.timed(lambda: run.sh('ls', '-l', floor.m + '/d')) for _ in range(7)]
+    r = [run.timed(lambda: run.sh('ls', '-l', m.m + '/brokers/topics')) / run.timed(lambda: run.sh('ls', '-l', floor.m + '/d')) for _ in run.rounds(7)]
     run.row(f'ensemble: ls -l, {n} topics, to such a floor', r, '×', 1.2, 'lower')
     floor.close()
 
@@ -158,12 +159,12 @@ def measure(run, n, port, w):
     run.row('ensemble: until its line in .state/events', told, 'ms', 5, 'lower', run.p95(told))
     z.close()
     before = received(port)
-    time.sleep(10)
-    run.row('ensemble: what it is sent in 10 s in which nothing changes', [received(port) - before], 'pings', 4, 'lower')
+    time.sleep(run.seconds(10))
+    run.row(f'ensemble: what it is sent in {run.seconds(10)} s in which nothing changes', [received(port) - before], 'pings', 4, 'lower')
     m.close()
 
     took = []
-    for i in range(3):
+    for i in run.rounds(3):
         took.append(run.timed(lambda: run.sh(run.A.kafkafs, '--clone', f'zk://127.0.0.1:{port}', f'{w}/clone{i}')))
         shutil.rmtree(f'{w}/clone{i}')
     run.row(f'ensemble: clone of {n} topics × {PARTITIONS}', took, 's', 10, 'lower', f'median {statistics.median(took):.1f}')

@@ -2,7 +2,7 @@
 
 `run` says where everything lies, and with what programs.
 """
-import os, re, shutil, subprocess, sys, tempfile, time
+import json, os, re, shutil, subprocess, sys, tempfile, time
 
 where = kafkafs = floor = None
 daemons = []
@@ -46,7 +46,7 @@ class Cluster:
         for b in range(1, brokers + 1):
             os.makedirs(f'{self.w}/logs/{b}')
             with open(f'{self.c}/server-{b}.properties', 'w') as f:
-                f.write(f'broker.id={b}\nlog.dirs={self.w}/logs/{b}\nlisteners=PLAINTEXT://localhost:{19090 + b}\nauto.leader.rebalance.enable=false\n{extra}')
+                f.write(f'broker.id={b}\nlog.dirs={self.w}/logs/{b}\nlisteners=PLAINTEXT://localhost:0\nauto.leader.rebalance.enable=false\n{extra}')
         self.log = open(self.w + '/log', 'a')
         self.mount()
 
@@ -59,6 +59,10 @@ class Cluster:
 
     def settle(self):
         open(self.m + '/.state/settled').read()
+
+    def port(self, broker):
+        with open(f'{self.m}/brokers/ids/{broker}') as f:
+            return json.load(f)['port']
 
     def memory(self):
         return anonymous(self.p.pid)

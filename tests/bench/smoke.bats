@@ -1,0 +1,53 @@
+# Every benchmark runs to its end at a tiny size. No test here depends on a measured time.
+bats_require_minimum_version 1.5.0
+
+setup() {
+    RESULT=$BATS_TEST_TMPDIR/result.json
+    KAFKAFS=${KAFKAFS:-$BATS_TEST_DIRNAME/../../build/kafkafs}
+}
+
+# bench SCRIPT [ARGUMENT...]
+bench() {
+    "$BATS_TEST_DIRNAME/$1" --kafkafs "$KAFKAFS" --dir "$BATS_TEST_TMPDIR" --json "$RESULT" "${@:2}" 3>&-
+}
+
+# skip_like OUTPUT: a benchmark that was skipped has not passed.
+skip_like() {
+    local reason
+    if reason=$(grep -m 1 'skipped: ' <<<"$1"); then
+        skip "${reason#\# }"
+    fi
+}
+
+@test "every benchmark of tests/bench/run gives figures" {
+    run bench run --smoke
+    echo "$output"
+    [ "$status" = 0 ]
+    jq -e 'length > 0 and all(.median | type == "number")' "$RESULT"
+    skip_like "$output"
+    [ "$(grep -cE '^# [a-z_]+: [0-9]+ s$' <<<"$output")" = "$(grep -c '^def bench_' "$BATS_TEST_DIRNAME/run")" ]
+}
+
+@test "tests/bench/kafka compares all four workloads with a real Kafka" {
+    run bench kafka --topics 2 --partitions 2 --rounds 1
+    echo "$output"
+    [ "$status" = 0 ]
+    skip_like "$output"
+    jq -e 'length == 4 and all(.kafka > 0 and .kafkafs > 0)' "$RESULT"
+}
+
+@test "a run below the full size says that it judged no goal" {
+    run -0 bench run --short one
+    [[ ${lines[-1]} == *'no goal judged'* ]]
+    jq -e 'length == 1 and .[0].met == null' "$RESULT"
+}
+
+@test "a run at the full size counts the goals that it judged" {
+    run bench run one
+    [[ ${lines[-1]} == *", $status of 1 goals missed" ]]
+}
+
+@test "control: a benchmark that cannot run is a failure" {
+    run -1 bench run --smoke --kafkafs /bin/false one
+    [[ ${lines[-1]} == *'failed: one' ]]
+}
