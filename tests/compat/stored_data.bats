@@ -1,0 +1,176 @@
+#!/usr/bin/env bats
+# Data that earlier releases wrote opens whole. See docs/compatibility.md.
+load ../lib/mount
+load tree
+
+setup() {
+    new_cluster
+}
+
+# unpack RELEASE cluster|clone: C is the directory; $OLD.{dump,tree,loaded} are what the release showed of it.
+unpack() {
+    rm -rf "$W/old"
+    mkdir "$W/old"
+    tar -C "$W/old" --no-same-owner -xmf "$BATS_TEST_DIRNAME/data/$1.tar.gz"
+    OLD=$W/old/$2
+    C=$OLD
+    # The directory has moved (4596372 wrote absolute log dirs), and fixed ports would collide with other tests.
+    sed -i -E "s|^log.dirs=/srv/|log.dirs=$W/old/|; /^listeners=/s/[0-9]+\$/0/" "$C"/*.properties
+    grep -q '^/admin/delete_topics/payments ' "$OLD.dump"
+    grep -q '^./admin/delete_topics/payments user.zk.czxid=' "$OLD.tree"
+}
+
+# for_each FUNCTION: calls it for each directory of each release.
+for_each() {
+    local archive release kind
+    for archive in "$BATS_TEST_DIRNAME"/data/*.tar.gz; do
+        release=$(basename "$archive" .tar.gz)
+        for kind in cluster clone; do
+            if [ "$release $kind" = "4596372 clone" ]; then continue; fi
+            echo "--- $kind of $release"
+            unpack "$release" "$kind"
+            "$1"
+        done
+    done
+}
+
+# The stored notifications must not expire, however old the archive is.
+mount_writable() {
+    start_kafkafs -o config_change_expiry=3000000000
+}
+
+# dumps_as SOURCE FILE
+dumps_as() {
+    "$KAFKAFS" --dump "$1" >"$W/dump" && diff -a "$2" "$W/dump"
+}
+
+# read_tree SOURCE: into $W/tree.
+read_tree() {
+    C=$1 start_kafkafs -o ro,raw
+    show_tree "$M" >"$W/tree"
+    stop_kafkafs
+}
+
+# same_tree [PATTERN]: compares $W/tree with the release's, except for lines that match.
+same_tree() {
+    diff -a <(grep -avE "${1:-^$}" "$OLD.tree") <(grep -avE "${1:-^$}" "$W/tree")
+}
+
+opens_whole() {
+    dumps_as "$C" "$OLD.dump"
+    read_tree "$C"
+    same_tree
+    "$KAFKAFS" --check --fail-on= "$C"
+}
+
+dump_opens_whole() {
+    local path
+    dumps_as "$OLD.dump" "$OLD.dump"
+    "$KAFKAFS" --load "$W/old/loaded" <"$OLD.dump"
+    dumps_as "$W/old/loaded" "$OLD.loaded"
+    read_tree "$OLD.dump"
+    # A mounted dump keeps its ephemeral nodes; the recorded mount of the directory had none.
+    same_tree '^\./(controller|brokers/ids/[12]) |^(\.|\./brokers/ids) user.zk.numChildren='
+    while read -r path _; do
+        grep -q "^\\.$path user.zk.ephemeralOwner=\"[^\"]*[1-9]" "$W/tree"
+    done < <(grep -a ' ephemeralOwner=' "$OLD.dump")
+}
+
+configs_are_effective() {
+    mount_writable
+    grep -Fx retention.ms=60000 "$M/.state/brokers/1/config/topics/orders"
+    grep -Fx log.cleaner.threads=2 "$M/.state/brokers/1/config/brokers/1"
+    grep -Fx message.max.bytes=2000000 "$M/.state/brokers/2/config/brokers/2"
+    grep -Fx log.retention.hours=7 "$M/.state/brokers/2/config/brokers/2"
+    is "$(xargs <"$M/.state/brokers/1/quotas/anna/app")" "consumer_byte_rate=2000 producer_byte_rate=1000"
+    # Six notifications were made, and the last two removed.
+    put_line "$M/config/changes/config_change_" '{"version":2,"entity_path":"topics/orders"}'
+    is "$(cd "$M/config/changes" && echo *)" "$(echo config_change_000000000{0,1,2,3,6})"
+    stop_kafkafs
+}
+
+deletion_finishes() {
+    local changing='^/(admin/delete_topics|brokers/ids|brokers/topics|config/topics|controller|controller_epoch)? '
+    changing+='|^/brokers/ids/|^[^ ]*/(payments[ /]|state )|^/isr_change_notification'
+    if [[ $C == */clone ]]; then
+        mount_writable
+    else
+        [ -f "$C/broker-3/payments-1/partition.metadata" ]
+        mv "$C/server-3.properties" "$W" # a mount would start broker 3 and finish at once
+        mount_writable
+        [ -d "$C/broker-3/payments-1" ]
+    fi
+    is "$(cd "$M/brokers/ids" && echo *)" "1 2"
+    is "$(cut -d: -f1 "$M/.state/topics/payments/deletion")" ineligible
+    [ -e "$M/admin/delete_topics/payments" ]
+    if [[ $C == */clone ]]; then
+        start_broker 3
+    else
+        stop_kafkafs
+        mv "$W/server-3.properties" "$C"
+        mount_writable
+    fi
+    D=$C gone payments
+    is "$(cd "$C" && echo broker-*/orders*)" "broker-1/orders-0 broker-2/orders-0 broker-2/orders-1 broker-3/orders-1"
+    is "$(in_sync orders 1)" 2,3
+    stop_kafkafs
+    # Writing to the old store must leave every unrelated node as it was.
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    grep -avE "$changing" "$OLD.dump" >"$W/unrelated"
+    run grep -avFxf "$W/dump" "$W/unrelated"
+    is "$status $output" "1 " "changed or lost nodes"
+}
+
+restored_dump_works() {
+    if [[ $C == */clone ]]; then return; fi # a dump does not record a clone's stopped brokers
+    rm -r "$C/metadata"
+    "$KAFKAFS" --load "$C" <"$OLD.dump"
+    deletion_finishes
+    configs_are_effective
+}
+
+@test "directories and clones have every node, with its data and stat fields" {
+    for_each opens_whole
+}
+
+@test "dumps load and mount with every node" {
+    for_each dump_opens_whole
+}
+
+@test "stored configs and quotas are effective, and sequence numbers continue" {
+    for_each configs_are_effective
+}
+
+@test "a stored deletion is pending, then finishes down to the disk" {
+    for_each deletion_finishes
+}
+
+@test "a dump loaded beside the old log dirs finishes the deletion and applies the configs" {
+    for_each restored_dump_works
+}
+
+@test "metadata/brokers of 690d6de still protects log dirs outside the directory" {
+    unpack 690d6de cluster
+    mount_writable
+    refused "$EPERM" touch "$M/brokers/ids/4"
+    reason /srv/elsewhere/logs
+    stop_kafkafs
+    echo "log.dirs=$W/outside" >>"$C/server-1.properties"
+    refused /srv/cluster "$KAFKAFS" "$C" "$M" 3>&- 4>&-
+}
+
+@test "control: both comparisons detect a lost node, changed data and a changed stat field" {
+    local edit want
+    unpack 4596372 cluster
+    for edit in '' '\|^/app/50% |d' '\|^/app/empty |s/ data=$//' '\|^/app/null |s/$/ data=/' \
+        '\|^/app/binary |s/xff/xfe/' '\|^/app/large |s/ mtime=1/ mtime=2/' '\|^/config/changes |s/cversion=8/cversion=4/'; do
+        echo "--- $edit"
+        rm -r "$C/metadata"
+        sed -e "$edit" "$OLD.dump" | "$KAFKAFS" --load "$C"
+        read_tree "$C"
+        if [ -z "$edit" ]; then want=0; else want=1; fi
+        # --load drops the ephemeral nodes, which counts as a change of their parents.
+        run "-$want" same_tree '^(\.|\./brokers/ids) user.zk.cversion='
+        run "-$want" dumps_as "$C" "$OLD.loaded"
+    done
+}

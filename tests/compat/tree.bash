@@ -1,0 +1,16 @@
+# Shared by make-data and the tests, so that the old and the current program are read in the same way.
+
+STAT_FIELDS=(czxid mzxid pzxid ctime mtime version cversion ephemeralOwner dataLength numChildren)
+
+# show_tree MOUNTPOINT: one sorted line for each file's type, checksum and extended attributes.
+show_tree() (
+    set -o pipefail
+    cd "$1" || exit
+    IFS='|'
+    {
+        find . -printf '%p type=%y\n' &&
+            find . -type f -exec cksum {} + | sed -E 's/^([0-9]+) ([0-9]+) (.*)/\3 cksum=\1 size=\2/' &&
+            getfattr --absolute-names -R -d -e text -m "^user\\.zk\\.(path|${STAT_FIELDS[*]})\$" . |
+            awk '/^# file: / { file = substr($0, 9); next } NF { print file, $0 }'
+    } | LC_ALL=C sort
+)
