@@ -85,7 +85,7 @@ static void set(const char *path, const char *data)
     assert_int_equal(ensemble_run(e, txn), ZOK);
 }
 
-static void delete (const char *path)
+static void delete(const char *path)
 {
     struct txn *txn = txn_new(TXN_CLIENT);
     txn_delete(txn, path, -1);
@@ -434,7 +434,7 @@ static void test_random(void **state)
     g_autoptr(GRand) chance = g_rand_new_with_seed(test_seed());
     int answered = 0, submitted = 0;
     must_open(&(struct zookeeper_config){0});
-    for (int round = 0; round < 3000; round++) {
+    for (int left = 3000; left > 0; left--) {
         ensemble_run(e, random_txn(chance));
         if (g_rand_boolean(chance)) {
             struct txn *txn = random_txn(chance);
@@ -449,7 +449,7 @@ static void test_random(void **state)
             ensemble_misbehave(e, g_rand_boolean(chance) ? ENSEMBLE_LOSES_ANSWER : ENSEMBLE_LOSES_WRITE);
         if (g_rand_int_range(chance, 0, 100) == 0)
             ensemble_disconnect(e, g_rand_boolean(chance));
-        if (g_rand_int_range(chance, 0, 10) == 0) {
+        if (g_rand_int_range(chance, 0, 10) == 0 || left == 1) { /* no transaction may outlive `answered` */
             assert_int_equal(sync_store(), ZOK);
             assert_int_equal(answered, submitted);
             same_trees();
@@ -554,10 +554,7 @@ static void test_no_cluster(void **state)
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-#define TEST_OF(name, n)                                                                                               \
-    {                                                                                                                  \
-#name " " #n, name, setup, teardown, (void *)(intptr_t)n                                                       \
-    }
+#define TEST_OF(name, n) {#name " " #n, name, setup, teardown, (void *)(intptr_t)n}
 
 int main(void)
 {
