@@ -40,7 +40,8 @@ def run(cluster, *args):
 
 def dump(cluster):
     r = run(cluster, '--dump', cluster.c)
-    return r.stdout if r.returncode == 0 else None
+    r.check_returncode()
+    return r.stdout
 
 
 def mount_faults(cluster, values):
@@ -78,7 +79,7 @@ def judge(cluster, good, values, where):
     for r, what in ((checked, '--check'), (dumped, '--dump')):
         if r.returncode < 0 or r.returncode > 125:
             faults.append(f'{what} died of {r.returncode}')
-    if checked.returncode == 0 and dumped.returncode == 0 and dumped.stdout != good:
+    if dumped.returncode == 0 and dumped.stdout != good:
         faults.append('a wrong value, silently')
     if checked.returncode != 0 and not checked.stdout + checked.stderr:
         faults.append('--check says nothing')
@@ -120,11 +121,13 @@ def main():
             f.truncate(0)
             f.write(original)
         faults += [] if dump(cluster) == good else ['the undamaged store does not read as before']
+        faults += ['--check rejects the undamaged store'] if run(cluster, '--check', cluster.c).returncode else []
         # the control: damage that must be found, in every page where the value stands
         with open(store, 'r+b') as f:
             f.truncate(0)
             f.write(original.replace(b'"retention.ms":"59"', b'"retention.ms":"58"'))
-        _, seen = judge(cluster, good, values, 'control')
+        wrong, seen = judge(cluster, good, values, 'control')
+        faults += wrong
         faults += [] if seen else ['control: a changed value was not found']
     finally:
         cluster.remove()

@@ -7,7 +7,7 @@ change there, none done twice, and did no call take longer than the session's ti
     ensemble.py KAFKAFS 1 SEED --control=twice       somebody makes a change a second time: must fail
 
 Three real ZooKeeper servers, so it needs Java (status 77 without). A round is one of
-  one       kill -9 of the server that kafkafs is connected to: every call has to succeed
+  one       kill -9 of the server that kafkafs is connected to
   quorum    kill -9 of two, which come back within the session's timeout
   all       kill -9 of all until calls end with ETIMEDOUT; .state/errors has to tell what became of each that it calls unknown
   stopped   SIGSTOP of kafkafs until its session is over: it has to come back by itself

@@ -165,7 +165,10 @@ def kill_round(cluster, clients, rng, kill, least=0, before=lambda done: None):
     workers = [multiprocessing.Process(target=load, args=(c, done, results)) for c in clients]
     for w in workers:
         w.start()
-    wait_for(done, least + rng.randrange(2 * ACKS))
+    wanted = least + rng.randrange(2 * ACKS)
+    wait_for(done, wanted)
+    if sum(done) < wanted:
+        faults.append(f'the clients stalled after {sum(done)} of {wanted} changes')
     before(done)
     try:
         kill()

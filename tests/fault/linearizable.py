@@ -153,7 +153,7 @@ def main():
                 with open(kept, 'w') as f:
                     f.write(text)
                 faults.append(f'history {i}: file(s) {wrong}, kept in {kept}')
-        cluster.stop()
+        faults += [f'exit status {status}' for status in [cluster.stop()] if status]
     finally:
         cluster.remove()
     return lib.report('linearizable', f'{done} histories of {CLIENTS * FILES * OPS} operations, each with a kill, {cut_off} operations '

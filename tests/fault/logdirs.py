@@ -374,7 +374,7 @@ def cell(kafkafs, fault_kind, work_kind, lying=False, repaired=True):
     cluster = lib.Cluster(kafkafs, in_memory=True)
     shim = lib.Shim(f'{cluster.w}/shim') if lying else None
     fault, work, found = fault_kind(cluster), work_kind(), []
-    replica = f'{fault.dir}/t-0'
+    replica, broken = f'{fault.dir}/t-0', False
     try:
         fault.setup()
         cluster.start(shim)
@@ -382,6 +382,7 @@ def cell(kafkafs, fault_kind, work_kind, lying=False, repaired=True):
         cluster.settle()
         fault.replica, fault.work = replica, work_kind
         fault.break_it(replica)
+        broken = True
         if lying:
             shim['pretend'] = 3
         work.ask(cluster)
@@ -399,6 +400,8 @@ def cell(kafkafs, fault_kind, work_kind, lying=False, repaired=True):
         found += work.faults(cluster) + fault.harmed()
         found += [f'exit status {s}' for s in [cluster.stop()] if s]
     except Exception:  # pylint: disable=broad-except; what a cell cannot finish is wrong, and the others go on
+        if not broken:  # a control must not take a failed setup for the fault that it planted
+            raise
         found += [traceback.format_exc(), cluster.last_words()]
     finally:
         cluster.remove_mount()
@@ -415,7 +418,7 @@ def work(unit):
 def can_run(fault_kind):
     missing = [x for x in fault_kind.tools if not shutil.which(x)]
     if missing:
-        print(f'skipped logdirs {fault_kind.__name__}: no {", ".join(missing)}')
+        print(f'skipped: logdirs {fault_kind.__name__}: no {", ".join(missing)}')
     return not missing
 
 
@@ -441,6 +444,8 @@ def main():
     control = names == ['--control']
     able = [f for f in FAULTS if can_run(f)]
     units = [(kafkafs, f, w, how) for f, w, how in (control_units() if control else units_of(names)) if f in able]
+    if not units:
+        return lib.report('logdirs', 'nothing to run', [f'no cell that can run here matches {names}'])
     results = lib.in_parallel(work, units)
     wrong = [(f'{f.__name__} x {w.__name__}', found) for f, w, found in results if found]
     if control:

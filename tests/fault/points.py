@@ -13,7 +13,7 @@ all: whole if it was acknowledged. After a failure the caller gets an errno that
 happened; or none, and then everything: at once, or where a log dir or a broker went down for it, after the next mount.
 The daemon lives and ends with status 0. A call that was only interrupted, or wrote half, is no failure at all.
 
-JOBS (2): clusters at once. LONG=1: recovery from the first and the last call of every name, not from a few.
+JOBS (2): clusters at once. LONG=1: recovery from the first and the last call of every name, not only from the middle call.
 """
 import errno
 import os
@@ -183,7 +183,7 @@ class Campaign:
                 missed += 1
         if self.pending:
             faults += self.remount()
-        return n, faults + ([f'still calls to hit after {LIMIT}'] if n == LIMIT else [])
+        return n, faults + ([f'still calls to hit after {LIMIT}'] if n >= LIMIT else [])
 
     # ---- two deep ----
 
@@ -200,8 +200,9 @@ class Campaign:
         if self.pending:
             self.remount()
         if os.environ.get('LONG') == '1':
-            return sorted({x for numbers in names.values() for x in (numbers[0], numbers[-1])})
-        return sorted({max(1, n * i // 4) for i in (1, 2, 3)})
+            quarters = {max(1, n * i // 4) for i in (1, 2, 3)}
+            return sorted(quarters | {x for numbers in names.values() for x in (numbers[0], numbers[-1])})
+        return [max(1, n // 2)]
 
     def recoveries(self, n):
         """Dies at the n-th call, then at every call of the start. Returns (number of points, faults)."""
@@ -238,7 +239,7 @@ class Campaign:
         if not self.protocol.starts:
             self.start()
             self.protocol.cleanup(first.subject)
-        return m, faults
+        return m, faults + ([f'still calls to hit after {LIMIT}'] if m >= LIMIT else [])
 
 
 class Watch:
@@ -328,6 +329,8 @@ def main():
         faults += found
         if n == 0 and not found and kind in ('crash', 'EIO', 'recovery'):
             faults.append(f'{name}: no point was reached')
+    if not faults and not any(counts.values()):
+        faults.append('no point was reached in any protocol')
     text = ', '.join(f'{name} {n}' for name, n in counts.items())
     return lib.report(f'points-{kind}', f'{text}: {sum(counts.values())} points, {len(faults)} faults', faults)
 

@@ -105,7 +105,7 @@ def rounds_on(kafkafs, disk, kind, rounds, rng, control):
             faults += [f'{kind}, round {r + 1}: {x}' for x in found]
             if found:
                 break
-        cluster.stop()
+        faults += [f'exit status {status}' for status in [cluster.stop()] if status]
         faults += [x for x in [cluster.check_store()] if x]
     except (lib.NotReady, OSError) as e:
         faults.append(f'{kind}: {type(e).__name__}: {e}')
@@ -135,8 +135,8 @@ def main():
         found, cuts, acks = rounds_on(kafkafs, disk, kind, each, rng, control)
         done.append(f'{cuts} power cuts on {kind} with {acks} acks')
         faults += found
-        if control and not found:
-            return lib.report('powercut-control', f'{done[-1]}, seed {seed}', ['nothing was lost without syncs'])
+        if control and not (found and acks):
+            return lib.report('powercut-control', f'{done[-1]}, seed {seed}', found or ['nothing was lost without syncs'])
     text = f'{", ".join(done)}, {len(faults)} faults, seed {seed}'
     if not done:
         faults.append('no filesystem to try it on')

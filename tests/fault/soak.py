@@ -197,7 +197,8 @@ class Work:
         fd = self.inotify.inotify_init1(os.O_CLOEXEC | os.O_NONBLOCK)
         try:
             for name in ('admin/delete_topics', 'brokers/topics', 'brokers/ids', 'app/work'):
-                self.inotify.inotify_add_watch(fd, self.path(name).encode(), 0x3c6)
+                if self.inotify.inotify_add_watch(fd, self.path(name).encode(), 0x3c6) < 0:
+                    raise OSError(ctypes.get_errno(), f'cannot watch {name}')
             select.select([fd], [], [], 5)
             self.did('lines of events', self.read(self.path('.state/events')).count(b'\n'))
         finally:
@@ -212,8 +213,8 @@ class Work:
         def run(part):
             try:
                 part(self)
-            except (OSError, RuntimeError) as e:
-                wrong.append(f'round {self.round}, {part.__name__}: {e}')
+            except Exception as e:  # it would end only this thread
+                wrong.append(f'round {self.round}, {part.__name__}: {type(e).__name__}: {e}')
         threads = [threading.Thread(target=run, args=(part,)) for part in self.PARTS]
         for thread in threads:
             thread.start()
