@@ -12,16 +12,31 @@ missing_packages() {
     done < <(grep -v '^#' "$list")
 }
 
+apt_get() {
+    local sudo=()
+    [ "$(id -u)" = 0 ] || sudo=(sudo)
+    DEBIAN_FRONTEND=noninteractive "${sudo[@]}" apt-get -qq "$@"
+}
+
 # install_packages GROUP...: installs what is missing; does nothing, and needs no network, when all is there.
 install_packages() {
-    local missing apt=(apt-get)
+    local missing
     mapfile -t missing < <(missing_packages "$@")
     [ ${#missing[@]} = 0 ] && return 0
     if ! command -v apt-get >/dev/null; then
         echo "please install: ${missing[*]}" >&2
         return 1
     fi
-    [ "$(id -u)" = 0 ] || apt=(sudo apt-get)
-    export DEBIAN_FRONTEND=noninteractive
-    "${apt[@]}" update -qq && "${apt[@]}" install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+    apt_get update && apt_get install -y --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+# provide_promtool DIRECTORY: puts promtool on PATH. It is unpacked instead of installed, because Debian 12 has it only
+# in the package that starts a Prometheus server.
+provide_promtool() {
+    local package=prometheus
+    PATH=$PATH:$1/usr/bin
+    ! command -v promtool >/dev/null || return 0
+    mkdir -p "$1" && apt_get update || return 1
+    [ -z "$(apt-cache search --names-only '^promtool$')" ] || package=promtool
+    (cd "$1" && apt-get -qq download "$package" && dpkg-deb --fsys-tarfile ./*.deb | tar -x ./usr/bin/promtool && rm ./*.deb)
 }
