@@ -1,0 +1,119 @@
+# Controls for tests/style/lint: mistakes planted in a scratch repository, whose first commit is the release.
+bats_require_minimum_version 1.5.0
+
+setup() {
+    ROOT=$(realpath "$BATS_TEST_DIRNAME/../..")
+    export GIT_CONFIG_GLOBAL=/dev/null
+    git init -q "$BATS_TEST_TMPDIR/repository"
+    cd "$BATS_TEST_TMPDIR/repository" || return
+    cp "$ROOT"/.clang-{format,tidy} .
+    mkdir tests
+    echo 'import os' >old.py
+    echo 'int  old(int a) { return a == a; }' >old.c
+    printf '%s\n' '#!/bin/sh' 'cd somewhere' 'ls' >old
+    commit
+    git tag release
+}
+
+commit() {
+    git add --all
+    git -c user.name=test -c user.email=test@kafkafs.invalid commit -qm step
+}
+
+lint() {
+    "$ROOT/tests/style/lint" --release release "$ROOT/build"
+}
+
+# fails LINTER TEXT: that linter alone fails, and its finding contains the text.
+fails() {
+    local report status=0
+    report=$(lint) || status=$?
+    echo "$report"
+    [ "$status" = 1 ]
+    [ "$(awk '/^not ok/ { print $4 }' <<<"$report")" = "$1" ]
+    [[ $report == *"$2"* ]]
+}
+
+# c_function STATEMENT
+c_function() {
+    printf '%s\n' 'int f(int a);' 'int f(int a)' '{' "    $1" '}'
+}
+
+@test "correct new files pass, and each linter sees them" {
+    c_function 'return a;' >new.c
+    printf '%s\n' 'def f(a: int) -> int:' '    return a' >new.py
+    echo '! false || exit' >tests/new.bats
+    run -0 lint
+    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 6 ]
+}
+
+@test "clang-format fails on a new file, and on an old file that was edited" {
+    c_function 'return  a;' >new.c
+    fails clang-format new.c
+    rm new.c
+    echo 'int  more;' >>old.c
+    fails clang-format old.c
+}
+
+@test "clang-tidy fails on a bug in a test, and in a header" {
+    c_function 'return a ? 1 : 1 / a;' >tests/new.c
+    fails clang-tidy DivideZero
+    rm tests/new.c
+    echo '#define TWICE(a) a * 2' >new.h
+    fails clang-tidy bugprone-macro-parentheses
+}
+
+@test "a compiler warning is an error with the flags of the build" {
+    c_function 'return a < sizeof(int);' >new.c
+    fails clang-tidy sign-compare
+}
+
+@test "shellcheck fails on a script without a suffix, and on a bats file" {
+    printf '%s\n' '#!/usr/bin/env bash' 'unused=1' >'new script'
+    fails shellcheck 'new script:2'
+    rm 'new script'
+    echo 'unused=1' >tests/new.bats
+    fails shellcheck SC2034
+}
+
+@test "pyflakes fails on a missing import in a committed test" {
+    printf '%s\n' '#!/usr/bin/env python3' 'struct.pack("i", 1)' >tests/new
+    commit
+    fails pyflakes "undefined name 'struct'"
+}
+
+@test "mypy fails on a wrong type and on a missing annotation, except in tests" {
+    echo 'a: int = "text"' >new.py
+    fails mypy '[assignment]'
+    echo 'def f(a): return a' >new.py
+    fails mypy '[no-untyped-def]'
+    mv new.py tests
+    lint
+}
+
+@test "a negated command in a bats file fails" {
+    printf '%s\n' '! true' 'true' >tests/new.bats
+    fails negations new.bats:1
+}
+
+@test "old files stay exempt when they are moved, and rewritten afterwards" {
+    mv old old.c old.py tests
+    lint
+    commit
+    echo 'print(undefined)' >tests/old.py
+    commit
+    lint
+}
+
+@test "a new file is not exempt at the path that an old file left" {
+    mv old.py tests
+    commit
+    echo 'import sys' >old.py
+    fails pyflakes "'sys' imported but unused"
+}
+
+@test "without the release in the history, the linters are reported as skipped" {
+    git tag -d release
+    run -0 lint
+    [[ ${lines[1]} == *'# skip '*history* ]]
+}
