@@ -1,5 +1,6 @@
 # Counting and showing results; sourced by tests/run. Every stage adds what it ran to three totals.
 PASSED=0 FAILED=0 SKIPPED=0
+SKIPS=()
 
 # count PASSED FAILED SKIPPED: adds to the totals and remembers the stage's own sums.
 count() {
@@ -23,7 +24,7 @@ check() {
 # skipped LABEL REASON: a test that cannot run here.
 skipped() {
     count 0 0 1
-    echo "skipped $1: $2"
+    SKIPS+=("$1: $2")
 }
 
 # stage NAME FUNCTION [ARG...]: runs a stage and prints its sums and its time.
@@ -37,9 +38,9 @@ stage() {
 }
 
 # count_tap FILE STATUS: adds a TAP log. A test that was planned and never reported is a failure, and so is a status
-# that no failure explains. Shows what failed.
+# that no failure explains, and a log without tests. Shows what failed.
 count_tap() {
-    local file=$1 status=$2 sums
+    local file=$1 status=$2 sums name reason
     sums=$(awk -v status="$status" '
         /^1\.\.[0-9]+/ { planned += substr($1, 4) }
         /^(not )?ok .*# (skip|SKIP)/ { skipped++; next }
@@ -48,15 +49,51 @@ count_tap() {
         END {
             lost = planned - passed - skipped - failed
             if (lost > 0) failed += lost
-            if (status != 0 && failed == 0) failed = 1
-            print passed + 0, failed + 0, skipped + 0
+            if ((status != 0 || planned == 0) && failed == 0) failed = 1
+            print passed + 0, failed + 0
         }' "$file")
     # shellcheck disable=SC2086
-    count $sums
+    count $sums 0
     if [ "$(cut -d' ' -f2 <<<"$sums")" != 0 ]; then
         echo "FAILED in $file (exit $status)"
         awk '/^not ok / { on = !/# SKIP/; n = 0 } /^ok / { on = 0 } on && n++ < 40 { print "    " $0 }' "$file"
         grep -qE '^not ok ' "$file" || tail -n 15 "$file" | sed 's/^/    /'
     fi
-    sed -nE 's/^(not )?ok [0-9]+ (.*# (skip|SKIP))/skipped \2/p' "$file"
+    while IFS=$'\t' read -r name reason; do skipped "$name" "$reason"; done < <(tap_skips "$file")
+}
+
+# tap_skips FILE: NAME, a tab and REASON for each skipped test. cmocka puts the name where TAP has the reason, so
+# skip_because() prints the reason on a line before.
+tap_skips() {
+    awk '
+        sub(/^# skip reason: /, "") { reason = $0 }
+        sub(/^(not )?ok [0-9]+ /, "") {
+            if (match($0, / ?# (skip|SKIP) ?/)) {
+                name = substr($0, 1, RSTART - 1)
+                rest = substr($0, RSTART + RLENGTH)
+                if (name == "") name = rest; else reason = rest
+                sub(/ in [0-9]+ms$/, "", name)
+                print name "\t" (reason == "" ? "no reason given" : reason)
+            }
+            reason = ""
+        }' "$1"
+}
+
+# tap LABEL COMMAND...: runs a command that prints TAP, and counts its tests.
+tap() {
+    local log=$LOGS/$1.tap status=0
+    shift
+    "$@" >"$log" 2>&1 </dev/null || status=$?
+    count_tap "$log" "$status"
+}
+
+# summary: what was skipped, how often and why; then the totals. Fails if a test failed or none passed.
+summary() {
+    if [ "$SKIPPED" != 0 ]; then
+        echo "== skipped"
+        printf '%s\n' "${SKIPS[@]}" | sort | uniq -c
+    fi
+    echo "== total ($SECONDS s)"
+    echo "$PASSED passed, $FAILED failed, $SKIPPED skipped"
+    [ "$FAILED" = 0 ] && [ "$PASSED" != 0 ]
 }

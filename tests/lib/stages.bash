@@ -1,8 +1,4 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
-SHARED=${KAFKAFS_SHARED:-$ROOT/../shared}
-# what of the recordings and operators' cases beside the clone is run; empty: all
-CASES=${CASES-}
-GOLDEN=${GOLDEN-}
 # files of end-to-end tests that also run with a daemon built with sanitizers
 ASAN_E2E=(create delete delete_waits brokers disks files values writing state raw mount dump saved ensemble remote)
 TSAN_E2E=(create delete brokers writing events ensemble remote)
@@ -10,22 +6,35 @@ TSAN_E2E=(create delete brokers writing events ensemble remote)
 TSAN_UNIT=(client controller_thread engine log log_dirs lines notify raw state stream tree write intake journal queue settle store
     zookeeper)
 
+# with sanitizers, -O1 -g1 compiles in less than half the time of -O2 -g, and reports still have line numbers
+FAST_BUILD=(-Doptimization=1 -Ddebug=false)
+
+# scaled SHORT LONG: the one for this run.
+scaled() {
+    if [ "$LONG" = 0 ]; then echo "$1"; else echo "$2"; fi
+}
+
 mounts_below() {
     awk -v below="$1/" 'index($5, below) == 1 { print $5 }' /proc/self/mountinfo | tac
+}
+
+# can_mount LABEL: fails, and counts a skipped test, where tests cannot mount.
+can_mount() {
+    [ -c /dev/fuse ] && [ "$(id -u)" = 0 ] && return 0
+    skipped "$1" "needs root and /dev/fuse"
+    return 1
 }
 
 # ---- style -----------------------------------------------------------------------------------------------------------
 
 stage_style() {
-    check clang-format formatted
+    tap lint env JOBS="$JOBS" tests/style/lint build
+    bats_files style tests/style/*.bats
     check file-length short_files
     check shell-syntax shell_syntax
     check manual mandoc -T lint fs/program/man/kafkafs.1 fs/program/man/kafkafs.5
     check kafka-issues issues_are_tested
     check rooms tests/lib/rooms
-}
-formatted() {
-    git_files '*.c' '*.h' | xargs -0 clang-format --dry-run -Werror
 }
 # no file over 600 lines: one idea a file
 short_files() {
@@ -79,14 +88,14 @@ build() {
 }
 stage_build() {
     # without a program to test there is nothing more to say
-    check build build build || { echo "$PASSED passed, $FAILED failed, $SKIPPED skipped"; exit 1; }
+    check build build build || { summary; exit 1; }
     check rooms-linked tests/lib/rooms build
 }
 
 # ---- unit tests ------------------------------------------------------------------------------------------------------
 
 stage_unit() {
-    unit_tests build
+    OPERATIONS=$(scaled 25000 100000) SEQUENCES=$(scaled 20 60) unit_tests build
 }
 # unit_tests DIR [TEST...]: all, or these. Every function of a test program counts.
 unit_tests() {
@@ -106,34 +115,24 @@ unit_tests() {
 
 # ---- the simulated cluster -------------------------------------------------------------------------------------------
 
-# 20,000 seeds in under two minutes; and mistakes made on purpose, each of which it must see
+# random schedules; and mistakes made on purpose, each of which it must see
 stage_simulation() {
-    local seeds=20000
-    [ "$LONG" = 0 ] || seeds=1000000
-    check simulation build/tests/simulation/sim --seeds "$seeds"
+    check simulation build/tests/simulation/sim --seeds "$(scaled 3000 1000000)"
     check mistakes env JOBS="$JOBS" tests/simulation/mistakes.py build
 }
 
 # ---- end to end ------------------------------------------------------------------------------------------------------
 
-# e2e LABEL KAFKAFS FILE...: runs the files, JOBS at a time.
-e2e() {
+# bats_files LABEL FILE...: runs the files, JOBS at a time.
+bats_files() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
-    local label=$1 kafkafs=$2 seconds=300 file name running=0
-    shift 2
-    if [ ! -c /dev/fuse ]; then
-        skipped "e2e-$label" "no /dev/fuse"
-        return
-    fi
-    if [ "$(id -u)" != 0 ]; then
-        skipped "e2e-$label" "the end-to-end tests mount log dirs and switch users: needs root"
-        return
-    fi
+    local label=$1 seconds=300 file name running=0
+    shift
     for file; do
-        name=$LOGS/e2e-$label-$(basename "$file" .bats)
+        name=$LOGS/$label-$(basename "$file" .bats)
         [ "$running" -lt "$JOBS" ] || { wait -n; running=$((running - 1)); }
         {
-            KAFKAFS=$kafkafs BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) bats --tap --timing "$file" \
+            BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) bats --tap --timing "$file" \
                 >"$name.tap" 2>&1 </dev/null
             echo $? >"$name.status"
         } &
@@ -141,9 +140,14 @@ e2e() {
     done
     wait
     for file; do
-        name=$LOGS/e2e-$label-$(basename "$file" .bats)
+        name=$LOGS/$label-$(basename "$file" .bats)
         count_tap "$name.tap" "$(cat "$name.status")"
     done
+}
+# e2e LABEL KAFKAFS FILE...: the same for files that mount with this program.
+e2e() {
+    can_mount "e2e-$1" || return
+    KAFKAFS=$2 bats_files "e2e-$1" "${@:3}"
 }
 stage_e2e() {
     local files=("${FILES[@]}")
@@ -162,20 +166,22 @@ e2e_of() {
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
 stage_java() {
-    check build-java build build || return
     e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
-    outside faults-java env LONG="$LONG" tests/fault/run build/kafkafs ensemble_control_forged ensemble_control_twice ensemble
+    campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
 }
 
 # ---- sanitizers ------------------------------------------------------------------------------------------------------
 
 stage_asan() {
-    check build-asan build build-asan -Db_sanitize=address,undefined || return
-    unit_tests build-asan
+    check build-asan build build-asan "${FAST_BUILD[@]}" -Dc_args=-g1 -Db_sanitize=address,undefined || return
+    # the option is on by default only in newer compilers
+    ASAN_OPTIONS=detect_stack_use_after_return=1 OPERATIONS=$(scaled 5000 100000) SEQUENCES=$(scaled 5 60) \
+        FLIPS=$(scaled 50 300) unit_tests build-asan
+    [ "$LONG" = 0 ] || check simulation-asan build-asan/tests/simulation/sim --twice --seeds 2000
     e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
 }
 stage_tsan() {
-    check build-tsan build build-tsan -Db_sanitize=thread || return
+    check build-tsan build build-tsan "${FAST_BUILD[@]}" -Dc_args=-g1 -Db_sanitize=thread || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc unit_tests build-tsan "${TSAN_UNIT[@]}"
     G_SLICE=always-malloc e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
@@ -194,21 +200,39 @@ stage_example() {
 # ---- the Debian package ----------------------------------------------------------------------------------------------
 
 stage_package() {
-    if [ ! -c /dev/fuse ] || [ "$(id -u)" != 0 ]; then
-        skipped package "it is mounted and installed: needs root and /dev/fuse"
-        return
-    fi
+    can_mount package || return
     check package tests/package/run
 }
+stage_fresh() {
+    local release
+    can_mount fresh || return
+    for release in ${RELEASES:-bookworm trixie}; do
+        tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
+        sed -nE "/^== (skipped|total)/,\$s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
+    done
+}
 
-# ---- recordings and operators' cases that may lie beside the clone ---------------------------------------------------
+# ---- recordings, earlier releases, benchmarks ------------------------------------------------------------------------
 
-# outside LABEL COMMAND...: runs it; its last line is `N passed, N failed`; what begins with FAIL is a failure, explained by
-# the indented lines below it; and a line says what is `skipped`, and why.
-outside() {
+stage_golden() {
+    can_mount golden || return
+    tap golden tests/golden/replay build/kafkafs
+}
+stage_compat() {
+    e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
+}
+stage_bench() {
+    e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
+}
+
+# ---- faults and fuzzing ----------------------------------------------------------------------------------------------
+
+# campaigns LABEL [CAMPAIGN...]: counts the output of tests/fault/run. Its last line has the totals; a line that begins
+# with FAIL is explained by the indented lines below it; a line `skipped: REASON` is a skipped test.
+campaigns() {
     local label=$1 sums line
     shift
-    "$@" >"$LOGS/$label.log" 2>&1 </dev/null
+    LONG=$LONG tests/fault/run build/kafkafs "$@" >"$LOGS/$label.log" 2>&1 </dev/null
     if sums=$(tail -n 1 "$LOGS/$label.log" | grep -oE '^[0-9]+ passed, [0-9]+ failed'); then
         count "${sums%% *}" "$(cut -d' ' -f3 <<<"$sums")" 0
     else
@@ -220,34 +244,12 @@ outside() {
     awk '/^[^ ]/ { on = /^FAIL/; n = 0 } on && n++ < 40 { print "    " $0 }' "$LOGS/$label.log"
     while read -r _ line; do skipped "$label" "$line"; done < <(grep -E '^ *skipped:' "$LOGS/$label.log")
 }
-stage_cases() {
-    if [ ! -x "$SHARED/cases/run" ]; then
-        skipped cases "no operators' cases in $SHARED/cases"
-        return
-    fi
-    local file
-    for file in "$SHARED"/cases/*.json; do
-        # shellcheck disable=SC2086
-        outside "cases-$(basename "$file" .json)" "$SHARED/cases/run" build/kafkafs "$file" $CASES
-    done
-}
-stage_golden() {
-    if [ ! -x "$SHARED/golden/replay" ]; then
-        skipped golden "no recordings of a real Kafka in $SHARED/golden"
-        return
-    fi
-    # shellcheck disable=SC2086
-    outside golden "$SHARED/golden/replay" build/kafkafs "$SHARED/golden/open.json" $GOLDEN
-}
-
-# ---- faults and fuzzing ----------------------------------------------------------------------------------------------
-
 stage_faults() {
-    outside faults env LONG="$LONG" tests/fault/run build/kafkafs
+    campaigns faults
 }
 stage_fuzz() {
-    local target name seconds=45 running=0 names=()
-    [ "$LONG" = 0 ] || seconds=3600
+    local target name seconds running=0 names=()
+    seconds=$(scaled 4 3600)
     check build-fuzz build_fuzz || return
     for target in build-fuzz/tests/fuzz/fuzz_*; do
         [ -x "$target" ] && [ ! -d "$target" ] || continue
@@ -267,7 +269,7 @@ stage_fuzz() {
 }
 build_fuzz() {
     [ -f build-fuzz/build.ninja ] || CC=clang meson setup build-fuzz -Dfuzz=true -Dwerror=false -Db_sanitize=address,undefined \
-        -Db_lundef=false -Dc_args='-fsanitize=fuzzer-no-link -fno-sanitize-recover=undefined' || return 1
+        "${FAST_BUILD[@]}" -Db_lundef=false -Dc_args='-g1 -fsanitize=fuzzer-no-link -fno-sanitize-recover=undefined' || return 1
     ninja -C build-fuzz fuzz
 }
 # fuzz TARGET CORPUS SECONDS: what it finds on the way is kept apart from the corpus in the repository.

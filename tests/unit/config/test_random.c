@@ -4,6 +4,7 @@
  */
 #include "tests/unit/config/config_fixture.h"
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { N_BROKERS = 3, N_TOPICS = 3, SEQUENCES = 60, STEPS = 120 };
@@ -295,7 +296,9 @@ static void run_sequence(guint32 seed)
 
 static void test_random_sequences(void **state)
 {
-    for (guint32 seed = 0; seed < SEQUENCES; seed++) {
+    const char *wanted = getenv("SEQUENCES");
+    guint32 sequences = wanted ? (guint32)atoi(wanted) : SEQUENCES;
+    for (guint32 seed = 0; seed < sequences; seed++) {
         printf("seed %u\n", seed); /* the last one printed is the one that failed */
         run_sequence(seed);
     }

@@ -1,0 +1,23 @@
+# Controls for tests/lib/report.bash: no failed or skipped test is lost on the way to the summary.
+bats_require_minimum_version 1.5.0
+
+# summary_of STATUS LINE...: the end of a run whose only program printed these lines and ended with this status.
+summary_of() {
+    printf '%s\n' "${@:2}" >"$BATS_TEST_TMPDIR/log"
+    bash -c '. "$0"; count_tap "$1" "$2"; summary' "$BATS_TEST_DIRNAME/../lib/report.bash" "$BATS_TEST_TMPDIR/log" "$1"
+}
+
+@test "skipped tests of bats and cmocka are listed with their reasons" {
+    run -0 summary_of 0 1..4 'ok 1 fine' 'ok 2 a story in 5ms # skip no Java' \
+        '# skip reason: needs root' 'not ok 3 # SKIP test_a' 'ok 4 # SKIP test_b'
+    [[ $output == *'1 a story: no Java'*'1 test_a: needs root'*'1 test_b: no reason given'* ]]
+    [ "${lines[-1]}" = '1 passed, 0 failed, 3 skipped' ]
+}
+
+@test "a failed test, a missing test, a bad status and an empty plan each fail the run" {
+    run -1 summary_of 0 1..2 'ok 1 fine' 'not ok 2 broken'
+    run -1 summary_of 0 1..2 'ok 1 fine'
+    run -1 summary_of 3 1..1 'ok 1 fine'
+    run -1 summary_of 0 1..0
+    [ "${lines[-1]}" = '0 passed, 1 failed, 0 skipped' ]
+}
