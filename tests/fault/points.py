@@ -13,6 +13,7 @@ all: whole if it was acknowledged. After a failure the caller gets an errno that
 happened; or none, and then everything: at once, or where a log dir or a broker went down for it, after the next mount.
 The daemon lives and ends with status 0. A call that was only interrupted, or wrote half, is no failure at all.
 
+STRIDE (1): only every so many calls, from one that SEED chooses.
 JOBS (2): clusters at once. LONG=1: recovery from the first and the last call of every name, not only from the middle call.
 """
 import errno
@@ -172,18 +173,19 @@ class Campaign:
 
     def run(self):
         """Returns (number of points, faults)."""
-        faults, n, missed = [], 0, 0
+        stride = int(os.environ.get('STRIDE', '1'))
+        faults, n, missed, points = [], -(int(os.environ.get('SEED', '0')) % stride), 0, 0
         # threads may meet in another order: a call that was not there once may come after all
         while missed < 2 and n < LIMIT:
-            reached, point = self.round(n + missed + 1)
+            reached, point = self.round(n + stride + missed)
             faults += self.judge(point)
             if reached:
-                n, missed = n + missed + 1, 0
+                n, missed, points = n + stride + missed, 0, points + 1
             else:
                 missed += 1
         if self.pending:
             faults += self.remount()
-        return n, faults + ([f'still calls to hit after {LIMIT}'] if n >= LIMIT else [])
+        return points, faults + ([f'still calls to hit after {LIMIT}'] if n >= LIMIT else [])
 
     # ---- two deep ----
 

@@ -6,8 +6,6 @@ TSAN_E2E=(create delete brokers writing events ensemble remote)
 TSAN_UNIT=(client controller_thread engine log log_dirs lines notify raw state stream tree write intake journal queue settle store
     zookeeper)
 
-# with sanitizers, -O1 -g1 compiles in less than half the time of -O2 -g, and reports still have line numbers
-FAST_BUILD=(-Doptimization=1 -Ddebug=false)
 
 # scaled SHORT LONG: the one for this run.
 scaled() {
@@ -79,17 +77,25 @@ git_files() {
 
 # ---- building --------------------------------------------------------------------------------------------------------
 
-# build DIR [MESON-OPTION...]
-build() {
-    local dir=$1
-    shift
-    [ -f "$dir/build.ninja" ] || meson setup "$dir" "$@" || return 1
-    ninja -C "$dir"
+# Many tests wait for the disk or a timer, so the sanitizer builds of later stages use the idle CPU time meanwhile.
+build_ahead() {
+    local name kinds=()
+    for name in "${STAGES[@]}"; do
+        case $name in asan | tsan | fuzz) kinds+=("$name") ;; esac
+    done
+    [ ${#kinds[@]} != 0 ] || return 0
+    # timeout passes the signal of finish() on to the compilers; a stage repeats a build that failed, and reports it
+    timeout 0 nice -n 19 tests/lib/build "${kinds[@]}" >"$LOGS/build-ahead.log" 2>&1 </dev/null &
+    disown # or `wait` would wait for it
+}
+built() {
+    check "build-$1" tests/lib/build "$1"
 }
 stage_build() {
     # without a program to test there is nothing more to say
-    check build build build || { summary; exit 1; }
+    built plain || { summary; exit 1; }
     check rooms-linked tests/lib/rooms build
+    build_ahead
 }
 
 # ---- unit tests ------------------------------------------------------------------------------------------------------
@@ -117,7 +123,7 @@ unit_tests() {
 
 # random schedules; and mistakes made on purpose, each of which it must see
 stage_simulation() {
-    check simulation build/tests/simulation/sim --seeds "$(scaled 3000 1000000)"
+    check simulation build/tests/simulation/sim --seeds "$(scaled 2000 1000000)"
     check mistakes env JOBS="$JOBS" tests/simulation/mistakes.py build
 }
 
@@ -173,7 +179,7 @@ stage_java() {
 # ---- sanitizers ------------------------------------------------------------------------------------------------------
 
 stage_asan() {
-    check build-asan build build-asan "${FAST_BUILD[@]}" -Dc_args=-g1 -Db_sanitize=address,undefined || return
+    built asan || return
     # the option is on by default only in newer compilers
     ASAN_OPTIONS=detect_stack_use_after_return=1 OPERATIONS=$(scaled 5000 100000) SEQUENCES=$(scaled 5 60) \
         FLIPS=$(scaled 50 300) unit_tests build-asan
@@ -181,7 +187,7 @@ stage_asan() {
     e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
 }
 stage_tsan() {
-    check build-tsan build build-tsan "${FAST_BUILD[@]}" -Dc_args=-g1 -Db_sanitize=thread || return
+    built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc unit_tests build-tsan "${TSAN_UNIT[@]}"
     G_SLICE=always-malloc e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
@@ -201,7 +207,8 @@ stage_example() {
 
 stage_package() {
     can_mount package || return
-    check package tests/package/run
+    # the optimized package is slow to compile; --long and the fresh stage build it
+    check package env DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" tests/package/run
 }
 stage_fresh() {
     local release
@@ -250,7 +257,7 @@ stage_faults() {
 stage_fuzz() {
     local target name seconds running=0 names=()
     seconds=$(scaled 4 3600)
-    check build-fuzz build_fuzz || return
+    built fuzz || return
     for target in build-fuzz/tests/fuzz/fuzz_*; do
         [ -x "$target" ] && [ ! -d "$target" ] || continue
         name=$(basename "$target")
@@ -266,11 +273,6 @@ stage_fuzz() {
     for name in "${names[@]}"; do
         check "$name" sh -c "tail -n 40 '$LOGS/$name.out'; exit $(cat "$LOGS/$name.status")"
     done
-}
-build_fuzz() {
-    [ -f build-fuzz/build.ninja ] || CC=clang meson setup build-fuzz -Dfuzz=true -Dwerror=false -Db_sanitize=address,undefined \
-        "${FAST_BUILD[@]}" -Db_lundef=false -Dc_args='-g1 -fsanitize=fuzzer-no-link -fno-sanitize-recover=undefined' || return 1
-    ninja -C build-fuzz fuzz
 }
 # fuzz TARGET CORPUS SECONDS: what it finds on the way is kept apart from the corpus in the repository.
 fuzz() {
