@@ -5,6 +5,7 @@ change half done, and does every deletion that was asked for end?
     kill9.py KAFKAFS KILLS [SEED]
     kill9.py KAFKAFS KILLS SEED --control=forged      the audit gets an acknowledgement that never came: must fail
     kill9.py KAFKAFS KILLS SEED --control=pretend     a disk that swallows commits before the kill: must fail
+    kill9.py KAFKAFS KILLS SEED --control=early       the daemon dies before the kill: must fail
 
 An acknowledgement is a system call that returned. A call that failed because the daemon died may have happened or not:
 both are right, but nothing between. Each client owns its names, so what it expects is exact.
@@ -140,7 +141,7 @@ class Client:
         return self.read(name) == after and after != before
 
 
-def load(client, done, results):
+def load(client, done, ended, results):
     """The client's process: steps until the daemon is gone; `done[n]` counts what it has been told to be done."""
     lib.die_with_parent()
     started, already = time.monotonic(), client.acks
@@ -152,24 +153,27 @@ def load(client, done, results):
     except OSError as e:
         if e.errno not in DEAD:
             unexpected = f'client {client.n}: {e}'
+        ended[client.n] = e.errno
     results.put((client.n, client.values, client.topics, client.open, client.acks, client.serial, unexpected,
                  time.monotonic() - started))
 
 
-def kill_round(cluster, clients, rng, kill, least=0, before=lambda done: None):
+def kill_round(cluster, clients, rng, kill, least=0, before=lambda done, ended: None):
     """Load, kill() amid it, wait for the clients; returns faults (calls that failed for no reason). The kill comes after a
     random number of acknowledgements (`least` or more), not after a time: a busy machine gets as many."""
     faults, results, done = [], multiprocessing.Queue(), multiprocessing.Array('q', len(clients), lock=False)
+    ended = multiprocessing.Array('q', len(clients), lock=False)  # the errno that stopped each client
     for c in clients:
         c.rng = random.Random(rng.random())
-    workers = [multiprocessing.Process(target=load, args=(c, done, results)) for c in clients]
+    workers = [multiprocessing.Process(target=load, args=(c, done, ended, results)) for c in clients]
     for w in workers:
         w.start()
     wanted = least + rng.randrange(2 * ACKS)
-    wait_for(done, wanted)
+    wait_for(done, ended, wanted)
+    faults += [f'client {n} failed before the kill: {os.strerror(error)}' for n, error in enumerate(ended) if error]
     if sum(done) < wanted:
         faults.append(f'the clients stalled after {sum(done)} of {wanted} changes')
-    before(done)
+    before(done, ended)
     try:
         kill()
     except lib.Stuck as e:
@@ -184,17 +188,17 @@ def kill_round(cluster, clients, rng, kill, least=0, before=lambda done: None):
     return faults
 
 
-def wait_for(done, acks):
-    """Until the clients have got so many acknowledgements, at most a minute."""
+def wait_for(done, ended, acks):
+    """Until the clients have got so many acknowledgements or have all ended, at most a minute."""
     limit = time.monotonic() + 60
-    while sum(done) < acks and time.monotonic() < limit:
+    while sum(done) < acks and not all(ended) and time.monotonic() < limit:
         time.sleep(0.001)
 
 
-def swallow(shim, done):
+def swallow(shim, done, ended):
     """From now on commits reach no disk; some are acknowledged before the kill comes, more than were under way."""
     shim['pretend'] = 1
-    wait_for(done, sum(done) + 5 * CLIENTS)
+    wait_for(done, ended, sum(done) + 5 * CLIENTS)
 
 
 def campaign(kafkafs, kills, seed, control):
@@ -208,8 +212,10 @@ def campaign(kafkafs, kills, seed, control):
             os.makedirs(cluster.path(c.home))
         for k in lib.rounds(kills):
             done = k + 1
-            found = kill_round(cluster, clients, rng, cluster.kill,
-                               before=lambda acks: swallow(shim, acks) if shim else None)
+            if control == 'early':
+                cluster.daemon.kill()
+            found = kill_round(cluster, clients, rng, cluster.kill, least=100 if control else 0,
+                               before=lambda acks, ended: swallow(shim, acks, ended) if shim else None)
             if control == 'forged' and k == kills - 1:
                 clients[0].values[f'{clients[0].home}/never'] = 'written'
             if shim:
@@ -242,7 +248,8 @@ def main():
     faults, text = campaign(kafkafs, kills, seed, control)
     if control:
         # the audit must see what is wrong here
-        missed = [] if any('acknowledged' in f or 'lost' in f for f in faults) else ['the audit found nothing']
+        signs = ('failed before the kill',) if control == 'early' else ('acknowledged', 'lost')
+        missed = [] if any(sign in f for f in faults for sign in signs) else ['the audit found nothing']
         return lib.report(f'kill9-control-{control}', f'{text}; {len(faults)} faults found', missed)
     return lib.report('kill9', f'{text}; {len(faults)} faults', faults)
 
