@@ -66,11 +66,11 @@ class Build:
             args.append(source if arg == command['file'] else arg)
         args = [re.sub(r'^-Werror$', '-w', arg) for arg in args]
         args[args.index('-o') + 1] = os.path.join(scratch, 'mutant.o')
-        self.run(args)
+        self.run(args + ['-O0', '-g0'])  # most mutants take longer to build than to catch
         args = shlex.split(self.link)
         args[args.index('-o') + 1] = os.path.join(scratch, 'sim')
         args.insert(args.index('-o') + 2, os.path.join(scratch, 'mutant.o'))
-        self.run(args)
+        self.run(args + ['-s'])
         return os.path.join(scratch, 'sim')
 
     def run(self, args):
