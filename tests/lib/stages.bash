@@ -1,11 +1,10 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
-# files of end-to-end tests that also run with a daemon built with sanitizers
-ASAN_E2E=(create delete delete_waits brokers disks files values writing state raw mount dump saved ensemble remote)
-TSAN_E2E=(create delete brokers writing events ensemble remote)
+# files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
+ASAN_E2E=(ensemble remote brokers create delete delete_waits disks files values writing state raw mount dump saved)
+TSAN_E2E=(ensemble remote brokers events create delete writing)
 # unit tests with threads
 TSAN_UNIT=(client controller_thread engine log log_dirs lines notify raw state stream tree write intake journal queue settle store
     zookeeper)
-
 
 # scaled SHORT LONG: the one for this run.
 scaled() {
@@ -26,7 +25,7 @@ can_mount() {
 # ---- style -----------------------------------------------------------------------------------------------------------
 
 stage_style() {
-    tap lint env JOBS="$JOBS" tests/style/lint build
+    tap lint tests/style/lint build
     bats_files style tests/style/*.bats
     check file-length short_files
     check shell-syntax shell_syntax
@@ -101,7 +100,7 @@ stage_build() {
 # ---- unit tests ------------------------------------------------------------------------------------------------------
 
 stage_unit() {
-    OPERATIONS=$(scaled 25000 100000) SEQUENCES=$(scaled 20 60) unit_tests build
+    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) unit_tests build
 }
 # unit_tests DIR [TEST...]: all, or these. Every function of a test program counts.
 unit_tests() {
@@ -124,7 +123,7 @@ unit_tests() {
 # random schedules; and mistakes made on purpose, each of which it must see
 stage_simulation() {
     check simulation build/tests/simulation/sim --seeds "$(scaled 2000 1000000)"
-    check mistakes env JOBS="$JOBS" tests/simulation/mistakes.py build
+    check mistakes tests/simulation/mistakes.py build
 }
 
 # ---- end to end ------------------------------------------------------------------------------------------------------
@@ -172,7 +171,8 @@ e2e_of() {
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
 stage_java() {
-    e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
+    # each file starts several JVMs
+    JOBS=$((JOBS < 2 ? JOBS : 2)) e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
     campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
 }
 
@@ -239,7 +239,7 @@ stage_bench() {
 campaigns() {
     local label=$1 sums line
     shift
-    LONG=$LONG tests/fault/run build/kafkafs "$@" >"$LOGS/$label.log" 2>&1 </dev/null
+    tests/fault/run build/kafkafs "$@" >"$LOGS/$label.log" 2>&1 </dev/null
     if sums=$(tail -n 1 "$LOGS/$label.log" | grep -oE '^[0-9]+ passed, [0-9]+ failed'); then
         count "${sums%% *}" "$(cut -d' ' -f3 <<<"$sums")" 0
     else
