@@ -122,8 +122,8 @@ end_cluster() {
             status=1
         fi
     fi
-    # innermost first; a path holds no white space here
-    for mounted in $(awk -v w="$W/" 'index($5, w) == 1 { print $5 }' /proc/self/mountinfo | tac); do
+    # innermost first; a path holds no white space here. W is unset if the test was skipped before its setup.
+    for mounted in $(awk -v w="${BATS_TEST_TMPDIR:?}/" 'index($5, w) == 1 { print $5 }' /proc/self/mountinfo | tac); do
         umount -l "$mounted"
     done
     if compgen -G "$W/sanitizer.*" >/dev/null; then

@@ -12,7 +12,7 @@ scaled() {
 }
 
 mounts_below() {
-    awk -v below="$1/" 'index($5, below) == 1 { print $5 }' /proc/self/mountinfo | tac
+    awk -v below="${1:?}/" 'index($5, below) == 1 { print $5 }' /proc/self/mountinfo | tac
 }
 
 # can_mount LABEL: fails, and counts a skipped test, where tests cannot mount.
