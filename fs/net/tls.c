@@ -54,6 +54,21 @@ static int fail(char **ret_why, const char *where, const char *why)
     return explain(-EINVAL, ret_why, "%s: %s", where, why);
 }
 
+/* Called when the server asks for a client certificate and there is none. Marks the connection, because the alert that
+ * may follow does not always name this cause. */
+static int no_client_certificate(SSL *ssl, X509 **cert, EVP_PKEY **key)
+{
+    SSL_set_app_data(ssl, ssl);
+    return 0;
+}
+
+static bool refused_without_certificate(const SSL *ssl, int what)
+{
+    return SSL_get_app_data(ssl) &&
+           (what == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE || what == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE ||
+                   what == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED);
+}
+
 char *tls_why(SSL *ssl, int rc)
 {
     int err = SSL_get_error(ssl, rc), system = errno;
@@ -67,6 +82,10 @@ char *tls_why(SSL *ssl, int rc)
     int what = ERR_GET_REASON(code);
     if (err == SSL_ERROR_SYSCALL && code == 0 && system != 0)
         return g_strdup(g_strerror(system));
+    if (refused_without_certificate(ssl, what))
+        return g_strdup_printf(
+                "TLS: %s; the server asked for a client certificate and got none: check ssl.keystore.location",
+                reason());
     if (err == SSL_ERROR_SSL && what != SSL_R_UNEXPECTED_EOF_WHILE_READING && what != SSL_R_WRONG_VERSION_NUMBER)
         return g_strdup_printf("TLS: %s", reason());
     ERR_clear_error();
@@ -205,6 +224,7 @@ int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_
     SSL_CTX_set_min_proto_version(t->ctx, TLS1_2_VERSION);
     SSL_CTX_set_mode(t->ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     SSL_CTX_set_verify(t->ctx, SSL_VERIFY_PEER, NULL);
+    SSL_CTX_set_client_cert_cb(t->ctx, no_client_certificate);
     /* Java trusts each certificate of its store, not only those that have signed themselves. */
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(t->ctx), X509_V_FLAG_PARTIAL_CHAIN);
     int rc = use_keys(use_trust, t->ctx, &settings, ret_why);

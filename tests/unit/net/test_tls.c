@@ -8,6 +8,7 @@
 #include <glib/gstdio.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <openssl/err.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include "fs/net/tls.h"
@@ -148,8 +149,50 @@ static void files_of_every_kind(void **state)
     }
 }
 
+/* The client's error when a server with this version and these ciphers requires a certificate; to be freed. */
+static char *refusal_without_certificate(int version, const char *ciphers)
+{
+    g_autoptr(GHashTable) table = settings("truststore.location=ca.pem");
+    struct tls *tls = NULL;
+    char byte, *why = NULL;
+    int fds[2], rc, rounds = 0;
+    assert_int_equal(tls_new(table, "ssl.", &tls, &why), 0);
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
+    SSL *server = new_server(fds[0]), *client = tls_begin(tls, "localhost", fds[1]);
+    SSL_set_verify(server, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+    assert_int_equal(SSL_set_max_proto_version(server, version), 1);
+    assert_int_equal(SSL_set_cipher_list(server, ciphers), 1);
+    do {
+        assert_true(++rounds < 10);
+        SSL_do_handshake(server);
+        ERR_clear_error();
+        rc = SSL_read(client, &byte, 1); /* in TLS 1.3 the alert comes after the client's handshake */
+    } while (SSL_get_error(client, rc) == SSL_ERROR_WANT_READ);
+    why = tls_why(client, rc);
+    assert_non_null(why);
+    SSL_free(server);
+    SSL_free(client);
+    close(fds[0]);
+    close(fds[1]);
+    tls_free(tls);
+    return why;
+}
+
+static void missing_client_certificate(void **state)
+{
+    g_autofree char *tls12 = refusal_without_certificate(TLS1_2_VERSION, "DEFAULT");
+    g_autofree char *tls13 = refusal_without_certificate(TLS1_3_VERSION, "DEFAULT");
+    assert_non_null(strstr(tls12, "asked for a client certificate"));
+    assert_non_null(strstr(tls13, "asked for a client certificate"));
+
+    /* control: the same alert as in TLS 1.2, for another cause */
+    g_autofree char *no_shared_cipher = refusal_without_certificate(TLS1_2_VERSION, "PSK");
+    assert_true(g_str_has_suffix(no_shared_cipher, "handshake failure"));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(files_of_every_kind)};
+    const struct CMUnitTest tests[] = {
+            cmocka_unit_test(files_of_every_kind), cmocka_unit_test(missing_client_certificate)};
     return cmocka_run_group_tests(tests, make_all, remove_all);
 }
