@@ -1,15 +1,15 @@
 # The tests run as root, so their cleanup must never reach a mount outside their scratch directory.
 bats_require_minimum_version 1.5.0
 
-# Replaces umount with a script that only records its arguments.
+# Only records its arguments. A script on PATH would give way to the real umount if TMPDIR is mounted noexec.
+umount() {
+    echo "$*" >>"$UNMOUNTED"
+}
+
 setup() {
     export UNMOUNTED=$BATS_TEST_TMPDIR/unmounted
+    export -f umount
     : >"$UNMOUNTED"
-    install /dev/stdin "$BATS_TEST_TMPDIR/umount" <<'END'
-#!/bin/sh
-echo "$*" >>"$UNMOUNTED"
-END
-    PATH=$BATS_TEST_TMPDIR:$PATH
 }
 
 # teardown_without_setup SCRATCH: what bats does after a skip in setup_file.
