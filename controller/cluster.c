@@ -90,6 +90,8 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .source = config->source,
             .source_ctx = config->source_ctx,
             .running = config->running,
+            .live = config->live,
+            .guard = config->guard,
             .notify = config->notify,
     });
     return c;

@@ -7,6 +7,7 @@
 #include "controller/namespace/notifications.h"
 #include "controller/namespace/running.h"
 #include "controller/namespace/schema.h"
+#include "controller/namespace/shell_tools.h"
 #include "controller/namespace/state_view.h"
 
 struct kafka_policy {
@@ -89,6 +90,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .brokers = config->brokers,
             .controller = config->controller,
     };
+    shell_tools_install(&p->table, config->guard);
     p->running = config->running;
     p->notify = config->notify;
     p->state.controller = config->controller;

@@ -24,6 +24,8 @@ struct kafka_policy_config {
     char *(*source)(void *ctx); /* state_view.h */
     void *source_ctx;
     bool running; /* it is not ours: running.h */
+    bool live;    /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
+    bool guard;   /* accidents are refused; only with `live` */
     bool notify;  /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/fuse/planner.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -29,6 +30,7 @@ void edit_free(struct edit *e)
     g_free(e->result_path);
     g_free(e->warning);
     g_free(e->record);
+    g_free(e->undo);
     bytes_unref(e->value);
     bytes_unref(e->patched);
     inode_unref(e->inode);
@@ -124,6 +126,8 @@ static void committed(struct txn *txn, void *arg)
     }
     if (rc == ZOK && e->record)
         journal_record(e->mount->events, e->record);
+    if (e->undo && (rc == ZOK || zerr_errno(rc) == ETIMEDOUT))
+        e->mount->policy->remember(e->mount->policy->ctx, e->undo);
     const char *words = failure_words(rc);
     if (words)
         journal_error(e->mount->errors, zerr_errno(rc), subject(e, false), "%s", words);
@@ -148,6 +152,8 @@ static void submit(struct edit *e, struct plan *plan)
     e->warning = g_steal_pointer(&plan->reason);
     g_free(e->record);
     e->record = g_steal_pointer(&plan->record);
+    g_free(e->undo);
+    e->undo = g_steal_pointer(&plan->undo);
     txn->origin = TXN_CLIENT;
     txn->gen = e->gen;
     txn->done = committed;
@@ -260,10 +266,24 @@ static bool plan_once(struct edit *e)
     return again;
 }
 
+static void plan_here(void *edit)
+{
+    while (plan_once(edit))
+        ;
+}
+
+static bool plan_blocks(const struct policy *policy, const char *path)
+{
+    return path && policy->plan_blocks && policy->plan_blocks(policy->ctx, path);
+}
+
 static void plan_edit(struct edit *e)
 {
-    while (plan_once(e))
-        ;
+    struct mount *m = e->mount;
+    if (plan_blocks(m->policy, e->path) || plan_blocks(m->policy, e->new_path))
+        planner_run(m->planner, plan_here, e);
+    else
+        plan_here(e);
 }
 
 void edit_submit(struct edit *e)

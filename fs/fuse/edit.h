@@ -9,7 +9,7 @@
  *            request and frees the edit, or submits it again.
  *
  * `finish` is called once for each submission: on the FUSE thread (refused, nothing to do), the store thread
- * (committed, failed), or the thread that answers a command.
+ * (committed, failed), the planner, or the thread that answers a command.
  */
 #include "fs/fuse/fusefs.h"
 
@@ -51,7 +51,7 @@ struct edit {
     bool *again;       /* while `finish` runs: set if that submits it again */
     unsigned rounds;
     size_t result_op;
-    char *warning, *record; /* to be said when it is done */
+    char *warning, *record, *undo; /* to be said when it is done */
 };
 
 /* Holds the present generation until it is freed. `path` is copied. */

@@ -50,6 +50,7 @@ struct mount {
     struct staging_budget budget, temps_budget;
     struct copies *copies;
     struct notifier *notifier;
+    struct planner *planner; /* NULL: no plan blocks */
     struct pending_list *pending;
     pthread_mutex_t feeding; /* held by mount_feed(); protects the end of `serving` */
     pthread_t loop;          /* in mount_serve() */

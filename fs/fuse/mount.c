@@ -10,6 +10,7 @@
 #include "fs/fuse/gate.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
+#include "fs/fuse/planner.h"
 #include "fs/fuse/virtual.h"
 
 /* Interrupts the read of the FUSE device. */
@@ -97,6 +98,7 @@ static char *take_fuse_says(const char *otherwise)
 
 static void mount_free(struct mount *m)
 {
+    planner_stop(m->planner);
     printer_free(m->last);
     notifier_free(m->notifier);
     g_free(m->copies);
@@ -157,6 +159,13 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
         *ret_why = take_fuse_says("FUSE cannot be set up");
         mount_free(m);
         return -EINVAL;
+    }
+    int rc = m->policy->plan_blocks ? planner_start(&m->planner) : 0;
+    if (rc < 0) {
+        *ret_why = g_strdup_printf("cannot start a thread: %s", g_strerror(-rc));
+        fuse_session_destroy(m->session);
+        mount_free(m);
+        return rc;
     }
     *ret = m;
     return 0;

@@ -114,9 +114,11 @@ static int open_cluster(struct app *a, char **why)
             .source = a->ensemble ? ensemble_say : a->source.say,
             .source_ctx = a->ensemble ? (void *)a->ensemble : a->store,
             .running = a->ensemble,
+            .live = a->ensemble || o->guard == GUARD_ON,
+            .guard = !o->raw && (o->guard == GUARD_ON || (a->ensemble && o->guard == GUARD_DEFAULT)),
             .adopt = o->adopt,
             .client = a->client,
-            .notify = o->notify,
+            .notify = o->notify || o->guard == GUARD_ON,
             .read_only = a->source.read_only,
     };
     return cluster_open(&config, &a->cluster, why);

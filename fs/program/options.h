@@ -10,6 +10,9 @@ enum command { COMMAND_MOUNT, COMMAND_HELP, COMMAND_VERSION, COMMAND_CHECK, COMM
 /* What of `.state/errors` and `.state/events` goes to the system's log. */
 enum log_what { LOG_NONE, LOG_ERRORS, LOG_ALL };
 
+/* -o guard, -o noguard; by default only a live cluster has guards. */
+enum guard_option { GUARD_DEFAULT, GUARD_ON, GUARD_OFF };
+
 struct options {
     enum command command;
     const char *source;     /* of argv */
@@ -27,6 +30,7 @@ struct options {
     gid_t gid;
     mode_t umask; /* of their modes; 022 */
     enum log_what log;
+    enum guard_option guard;
     int64_t config_change_expiry_ms;
     GPtrArray *broker_files; /* char*, -b */
     /* --check */

@@ -29,6 +29,7 @@ void plan_clear(struct plan *plan)
 {
     g_free(plan->reason);
     g_free(plan->record);
+    g_free(plan->undo);
     txn_free(plan->txn);
     *plan = (struct plan){0};
 }

@@ -43,8 +43,9 @@ struct request {
     bool raw; /* the mount is `-o raw` */
     /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */
     bool copy;
-    mode_t mode; /* REQ_MKDIR: as asked for, before the umask */
-    uid_t user;  /* who asks */
+    bool dry_run; /* only a refusal counts: any other plan is dropped */
+    mode_t mode;  /* REQ_MKDIR: as asked for, before the umask */
+    uid_t user;   /* who asks */
 };
 
 enum plan_type {
@@ -73,10 +74,12 @@ struct plan {
     void *command_ctx;
     /* PLAN_TXN: what `.state/events` and the system's log say when it is done; NULL: nothing. Owned by the plan. */
     char *record;
+    char *undo; /* PLAN_TXN: for policy.remember(); NULL: nothing. Owned by the plan. */
 };
 
 struct policy {
     void *ctx;
+    bool guard; /* accidents of shell tools are refused */
 
     /* ---- shape; pure functions of the path, any thread ---- */
     bool (*always_directory)(void *ctx, const char *path);
@@ -111,6 +114,11 @@ struct policy {
     /* Judges a request against the tree as the mirror has it now, and says what to do. Fills in `ret`. Whatever has no
      * rule of its own gets plan_default(). Also on the store thread (plan_again). */
     void (*plan)(void *ctx, const struct request *request, struct plan *ret);
+    /* May plan() wait for a server when a request names this path? Then it is called on a thread of its own, and can
+     * refuse lines that check_lines() accepts. NULL: never. */
+    bool (*plan_blocks)(void *ctx, const char *path);
+    /* Gets the `undo` of each plan that was committed, or whose outcome is unknown. Store thread. */
+    void (*remember)(void *ctx, const char *undo);
 
     /* ---- `.state` ---- */
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.
