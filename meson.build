@@ -27,16 +27,16 @@ subdir('fs')
 subdir('controller')
 
 # the program; `mount -t fuse.kafkafs` finds it in the standard directories
-kafkafs = executable('kafkafs', files('fs/program/main.c', 'fs/program/asked.c', 'fs/program/options.c', 'fs/program/daemon.c',
-    'fs/program/adopted.c', 'fs/program/check.c', 'fs/program/clone.c', 'fs/program/ensemble.c',
-    'fs/program/log_dirs.c', 'fs/program/observed.c', 'fs/program/predecessor.c', 'fs/program/source.c'), include_directories: root,
+kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/program/asked.c', 'controller/program/options.c', 'controller/program/daemon.c',
+    'controller/program/adopted.c', 'controller/program/check.c', 'controller/program/clone.c', 'controller/program/ensemble.c',
+    'controller/program/log_dirs.c', 'controller/program/observed.c', 'controller/program/predecessor.c', 'controller/program/source.c'), include_directories: root,
     dependencies: [cluster_dep, client_dep, remote_dep, check_dep, clone_dep, kraft_dep, fusefs_dep, store_dep, zookeeper_dep, saved_dep, tree_dep], install: true)
 
-install_man('fs/program/man/kafkafs.1', 'fs/program/man/kafkafs.5')
-install_data('fs/program/completion.bash', rename: 'kafkafs',
+install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
+install_data('controller/program/completion.bash', rename: 'kafkafs',
     install_dir: get_option('datadir') / 'bash-completion' / 'completions')
-install_data('fs/program/dashboard.json', install_dir: get_option('datadir') / 'doc' / 'kafkafs')
-install_data('fs/program/completion.zsh', rename: '_kafkafs', install_dir: get_option('datadir') / 'zsh' / 'site-functions')
+install_data('controller/program/dashboard.json', install_dir: get_option('datadir') / 'doc' / 'kafkafs')
+install_data('controller/program/completion.zsh', rename: '_kafkafs', install_dir: get_option('datadir') / 'zsh' / 'site-functions')
 
 if get_option('tests')
     subdir('tests')

@@ -32,11 +32,11 @@ wrong() {
 # completed_in_zsh LINE...: what a Tab makes of each line; the last one is printed
 completed_in_bash() {
     bash -c 'source "$1"; compopt() { :; }; COMP_LINE=$3 COMP_POINT=${#3}; _kafkafs "$2"; echo "${COMPREPLY[*]}"' - \
-        "$BATS_TEST_DIRNAME/../../fs/program/completion.bash" "$KAFKAFS" "$1"
+        "$BATS_TEST_DIRNAME/../../controller/program/completion.bash" "$KAFKAFS" "$1"
 }
 completed_in_zsh() {
     mkdir -p "$W/functions"
-    ln -sf "$(realpath "$BATS_TEST_DIRNAME/../../fs/program/completion.zsh")" "$W/functions/_kafkafs"
+    ln -sf "$(realpath "$BATS_TEST_DIRNAME/../../controller/program/completion.zsh")" "$W/functions/_kafkafs"
     PATH=$(dirname "$KAFKAFS"):$PATH timeout 50 zsh -f -c '
         zmodload zsh/zpty
         zpty shell "TERM=dumb zsh -f -i"
@@ -50,7 +50,7 @@ completed_in_zsh() {
 }
 
 @test "every option is in the help, from which the shells complete it, and in the manual" {
-    local program=$BATS_TEST_DIRNAME/../../fs/program option
+    local program=$BATS_TEST_DIRNAME/../../controller/program option
     options=$(sed -nE 's/^ *\{"([a-z-]+)", [a-z]+_argument, .*/--\1/p; s/^ *\{"([a-z_]+=?)", (offsetof|set_).*/-o \1/p' \
         "$program/options.c")
     [ "$(wc -l <<<"$options")" -gt 20 ]

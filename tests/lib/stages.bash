@@ -29,7 +29,7 @@ stage_style() {
     bats_files style tests/style/*.bats
     check file-length short_files
     check shell-syntax shell_syntax
-    check manual mandoc -T lint fs/program/man/kafkafs.1 fs/program/man/kafkafs.5
+    check manual mandoc -T lint controller/program/man/kafkafs.1 controller/program/man/kafkafs.5
     check kafka-issues issues_are_tested
     check rooms tests/lib/rooms
 }

@@ -75,7 +75,7 @@ foreach room, tests : rooms
             suite: room, timeout: 300)
     endforeach
 endforeach
-test('options', executable('test_options', 'program/test_options.c', '../../fs/program/options.c',
+test('options', executable('test_options', 'program/test_options.c', '../../controller/program/options.c',
     dependencies: [check_dep, cmocka]), suite: 'program')
 test('cluster', executable('test_cluster', 'program/test_cluster.c', dependencies: [memory_cluster, cmocka]), suite: 'program',
     timeout: 120)

@@ -10,7 +10,7 @@
 #include <pwd.h>
 #include <string.h>
 #include <unistd.h>
-#include "fs/program/options.h"
+#include "controller/program/options.h"
 
 #define PARSE(...) parse((const char *[]){"kafkafs", __VA_ARGS__, NULL})
 #define WRONG(text, ...) wrong(text, (const char *[]){"kafkafs", __VA_ARGS__ NULL})

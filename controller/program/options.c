@@ -1,4 +1,4 @@
-#include "fs/program/options.h"
+#include "controller/program/options.h"
 
 #include <errno.h>
 #include <getopt.h>

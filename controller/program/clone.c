@@ -1,4 +1,4 @@
-#include "fs/program/clone.h"
+#include "controller/program/clone.h"
 
 #include <errno.h>
 #include <ftw.h>
@@ -19,9 +19,9 @@
 #include "controller/remote/settings.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
-#include "fs/program/asked.h"
-#include "fs/program/daemon.h"
-#include "fs/program/source.h"
+#include "controller/program/asked.h"
+#include "controller/program/daemon.h"
+#include "controller/program/source.h"
 #include "fs/store/local/local.h"
 
 #define NODES_PER_LOOK 10000

@@ -8,7 +8,7 @@
  * still has the store open, if that is on its way out.
  */
 #include "fs/base/journal.h"
-#include "fs/program/options.h"
+#include "controller/program/options.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
 

@@ -1,4 +1,4 @@
-#include "fs/program/log_dirs.h"
+#include "controller/program/log_dirs.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "fs/program/adopted.h"
+#include "controller/program/adopted.h"
 
 #include <errno.h>
 #include <fcntl.h>

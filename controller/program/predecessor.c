@@ -1,4 +1,4 @@
-#include "fs/program/predecessor.h"
+#include "controller/program/predecessor.h"
 
 #include <errno.h>
 #include <glib.h>

@@ -1,4 +1,4 @@
-#include "fs/program/ensemble.h"
+#include "controller/program/ensemble.h"
 
 #include <errno.h>
 #include <pthread.h>

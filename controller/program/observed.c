@@ -1,4 +1,4 @@
-#include "fs/program/observed.h"
+#include "controller/program/observed.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "fs/program/asked.h"
+#include "controller/program/asked.h"
 
 #include "controller/client/client.h"
 #include "controller/remote/settings.h"

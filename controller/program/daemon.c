@@ -1,4 +1,4 @@
-#include "fs/program/daemon.h"
+#include "controller/program/daemon.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 #pragma once
 /* `--clone SOURCE C`. */
-#include "fs/program/options.h"
+#include "controller/program/options.h"
 
 /* Makes the directory, all of it or nothing, and says on stdout what is not as in the original. 0, or -errno with one
  * line. */

@@ -1,4 +1,4 @@
-#include "fs/program/check.h"
+#include "controller/program/check.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -9,9 +9,9 @@
 #include "controller/engine/cluster_files.h"
 #include "controller/remote/settings.h"
 #include "fs/base/explain.h"
-#include "fs/program/asked.h"
-#include "fs/program/log_dirs.h"
-#include "fs/program/source.h"
+#include "controller/program/asked.h"
+#include "controller/program/log_dirs.h"
+#include "controller/program/source.h"
 
 /* What is known of the source. */
 struct findings {

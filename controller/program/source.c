@@ -1,4 +1,4 @@
-#include "fs/program/source.h"
+#include "controller/program/source.h"
 
 #include <errno.h>
 #include <glib.h>
@@ -8,10 +8,10 @@
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include "fs/fuse/mountpoint.h"
-#include "fs/program/adopted.h"
-#include "fs/program/ensemble.h"
-#include "fs/program/observed.h"
-#include "fs/program/predecessor.h"
+#include "controller/program/adopted.h"
+#include "controller/program/ensemble.h"
+#include "controller/program/observed.h"
+#include "controller/program/predecessor.h"
 #include "fs/store/local/local.h"
 #include "fs/store/tree_text.h"
 

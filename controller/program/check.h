@@ -1,6 +1,6 @@
 #pragma once
 /* `--check SOURCE`. */
-#include "fs/program/options.h"
+#include "controller/program/options.h"
 
 /* Prints what is wrong. Returns the exit status: 0; 1: there is a finding of a level that counts; 2: a part of the
  * source could not be read. Or -errno: nothing could (-EBUSY: the cluster directory is in use). With the last two, one
