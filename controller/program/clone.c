@@ -211,7 +211,7 @@ static void report(const struct work *w, const char *original)
         printf("brokers that stay dead until `touch brokers/ids/B`:%s\n", dead->str);
     if (w->not_asked)
         printf("not asked for its settings: %s\n", w->not_asked);
-    printf("%smount it: kafkafs %s MOUNTPOINT\n", text, quoted);
+    printf("%smount it: kafkafs -o guard %s MOUNTPOINT\n", text, quoted);
 }
 
 static uint32_t random_bits(void *arg)

@@ -41,6 +41,8 @@ const char options_help[] =
         "for\n"
         "                                             topics that are deleted\n"
         "                             notify          a changed configuration is in force at once\n"
+        "                             guard           refuse accidents, as on a live cluster; implies notify\n"
+        "                             noguard         turn off the guards of a live cluster\n"
         "                             allow_other     other users are let in\n"
         "                             uid=USER        whose the files are (the caller's)\n"
         "                             gid=GROUP       and which group's\n"
@@ -216,6 +218,13 @@ static const struct {
 };
 static const struct {
     const char *name;
+    enum guard_option guard;
+} guards[] = {
+        {"guard", GUARD_ON},
+        {"noguard", GUARD_OFF},
+};
+static const struct {
+    const char *name;
     bool (*set)(struct options *o, const char *value); /* false: the value is not what is wanted */
     const char *wanted;
 } values[] = {
@@ -233,6 +242,11 @@ static int parse_fuse_option(struct options *o, const char *option, char **ret_w
     for (size_t i = 0; i < G_N_ELEMENTS(flags); i++)
         if (strcmp(option, flags[i].name) == 0) {
             *(bool *)((char *)o + flags[i].flag) = true;
+            return 0;
+        }
+    for (size_t i = 0; i < G_N_ELEMENTS(guards); i++)
+        if (strcmp(option, guards[i].name) == 0) {
+            o->guard = guards[i].guard;
             return 0;
         }
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++)

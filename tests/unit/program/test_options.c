@@ -173,9 +173,20 @@ static int clear(void **state)
     return 0;
 }
 
+static void the_last_guard_option_wins(void **state)
+{
+    PARSE("c", "m");
+    assert_int_equal(o.guard, GUARD_DEFAULT);
+    PARSE("-o", "guard,noguard", "c", "m");
+    assert_int_equal(o.guard, GUARD_OFF);
+    PARSE("-o", "noguard", "-o", "guard", "c", "m");
+    assert_int_equal(o.guard, GUARD_ON);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+            cmocka_unit_test(the_last_guard_option_wins),
             cmocka_unit_test(test_mount),
             cmocka_unit_test(test_options_anywhere),
             cmocka_unit_test(test_owner_and_modes),
