@@ -90,6 +90,7 @@ void client_ask(struct client *c, struct client_question *q)
 {
     const uint64_t one = 1;
     q->repeated = false;
+    q->sent = false;
     pthread_mutex_lock(&c->lock);
     bool stopping = c->stopping;
     if (!stopping)
@@ -133,6 +134,7 @@ const void *client_call(struct client *c, struct client_question *q, char **ret_
     pthread_mutex_unlock(&call.lock);
     pthread_mutex_destroy(&call.lock);
     pthread_cond_destroy(&call.changed);
+    q->sent = call.question.sent;
     if (!call.response)
         *ret_why = call.why;
     return call.response;

@@ -10,8 +10,8 @@
  *     client_ask(client, &q->ask);
  *
  * answered() gets a struct DescribeQuorumResponse, in the highest version that both sides know. Whoever can wait calls
- * client_call() instead. A question that was sent on a connection which then broke is asked again, so it must change
- * nothing there.
+ * client_call() instead. A question that was sent on a connection which then broke is asked again, unless `writes` is
+ * set.
  *
  * One that is silent is waited for once, for CLIENT_SILENCE_MS. Until it speaks again, questions fail at once.
  *
@@ -24,6 +24,7 @@
 #include "controller/wire/codec.h"
 
 #define CLIENT_SILENCE_MS 3000
+#define CLIENT_WRITE_MS 30000
 
 struct client;
 
@@ -42,6 +43,11 @@ struct client_question {
      * and one line. ETIMEDOUT: nobody answers there; EACCES: the login is refused; EOPNOTSUPP: it does not know the
      * request; EPROTO: what answers is no Kafka; ESHUTDOWN: client_stop(). */
     void (*answer)(struct client_question *q, const void *response, int err, const char *why);
+    /* Set by the caller: the request changes the cluster. It is never sent twice, and its response may take
+     * CLIENT_WRITE_MS. Later requests to the same broker wait behind it. */
+    bool writes;
+    /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
+    bool sent;
     bool repeated; /* the client's own */
 };
 
@@ -57,5 +63,5 @@ const struct broker_endpoint *client_endpoint(
         const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why);
 /* Any thread. */
 void client_ask(struct client *c, struct client_question *q);
-/* The response, or NULL with one line; `q->answer` is not needed. Blocks. */
+/* The response, or NULL with one line; `q->answer` is not needed. Sets `q->sent`. Blocks. */
 const void *client_call(struct client *c, struct client_question *q, char **ret_why);

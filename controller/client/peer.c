@@ -36,7 +36,7 @@ struct peer {
     char *cluster_id;                       /* NULL: it does not tell */
     struct sasl_talk *talk;
     struct arena *memory; /* of the greeting */
-    bool used;            /* this connection has brought an answer to a question */
+    bool used;            /* this connection has brought an answer to a question, or is reused for a write */
     int64_t heard_ms;     /* CLOCK_MONOTONIC: something went on, or was asked after a pause */
     int64_t life;
     char *silent; /* it has been waited for in vain: one line */
@@ -92,6 +92,17 @@ static void close_connection(struct peer *p)
     p->used = false;
 }
 
+static void fail_sent_writes(struct peer *p, int err, const char *why)
+{
+    GQueue all = p->waiting;
+    p->waiting = (GQueue)G_QUEUE_INIT;
+    for (struct client_question *q; (q = g_queue_pop_head(&all));)
+        if (q->writes && q->sent)
+            q->answer(q, NULL, err, why);
+        else
+            g_queue_push_tail(&p->waiting, q);
+}
+
 /* All of them, unless one has been already. */
 static bool may_repeat(struct peer *p)
 {
@@ -108,12 +119,13 @@ static bool may_repeat(struct peer *p)
 static void end_connection(struct peer *p)
 {
     g_autofree char *reason = g_steal_pointer(&p->why), *why = g_strdup_printf("%s:%s: %s", p->host, p->port, reason);
-    int err = p->err;
-    bool was_idle = p->used && err == ECONNRESET;
+    int err = p->err == ECONNRESET ? ETIMEDOUT : p->err;
+    bool was_idle = p->used && p->err == ECONNRESET;
     p->err = 0;
     close_connection(p);
+    fail_sent_writes(p, err, why);
     if (!was_idle || !may_repeat(p))
-        fail_all(p, err == ECONNRESET ? ETIMEDOUT : err, why);
+        fail_all(p, err, why);
 }
 
 /* ---- sending ---- */
@@ -159,6 +171,7 @@ static void send_waiting(struct peer *p)
         }
         int version = common_version(p, q->request, q->min_version);
         if (version >= 0) {
+            q->sent = true;
             send_request(p, q->request, version, q->body, q);
             continue;
         }
@@ -371,9 +384,9 @@ static void take_messages(struct peer *p)
 /* Who closes the connection may want another protocol. */
 static const char *guess_why(const struct peer *p)
 {
-    return p->phase == PHASE_CONNECTING ? "it speaks no TLS (security.protocol)"
-           : p->phase < PHASE_OPEN      ? "it closes the connection at once: is this its security.protocol?"
-                                        : "it has closed the connection";
+    return p->phase == PHASE_CONNECTING        ? "it speaks no TLS (security.protocol)"
+           : p->phase < PHASE_OPEN && !p->used ? "it closes the connection at once: is this its security.protocol?"
+                                               : "it has closed the connection";
 }
 
 static void transfer(struct peer *p)
@@ -401,6 +414,13 @@ static bool is_waited_for(const struct peer *p)
     return p->phase != PHASE_CLOSED && (p->phase != PHASE_OPEN || p->sent.length > 0);
 }
 
+/* A broker responds in order, so the oldest request decides. */
+static int timeout_ms(const struct peer *p)
+{
+    const struct sent *s = p->sent.head ? p->sent.head->data : NULL;
+    return s && s->question && s->question->writes ? CLIENT_WRITE_MS : CLIENT_SILENCE_MS;
+}
+
 void peer_work(struct peer *p)
 {
     if (p->phase == PHASE_CLOSED && p->waiting.length > 0)
@@ -418,7 +438,7 @@ void peer_work(struct peer *p)
     if (p->phase == PHASE_CLOSED)
         return;
     int64_t quiet_ms = now_ms() - p->heard_ms;
-    if (p->err == 0 && is_waited_for(p) && quiet_ms >= CLIENT_SILENCE_MS) {
+    if (p->err == 0 && is_waited_for(p) && quiet_ms >= timeout_ms(p)) {
         give_up(p, ETIMEDOUT, "it does not answer");
         g_free(p->silent);
         p->silent = g_strdup_printf("%s:%s: %s", p->host, p->port, p->why);
@@ -438,7 +458,7 @@ int peer_poll(const struct peer *p, struct pollfd *ret)
     ret->events = stream_events(p->stream, p->out->len > 0);
     if (ret->fd < 0)
         return LOOKUP_MS;
-    int64_t due = p->heard_ms + (is_waited_for(p) ? CLIENT_SILENCE_MS : IDLE_MS) - now_ms();
+    int64_t due = p->heard_ms + (is_waited_for(p) ? timeout_ms(p) : IDLE_MS) - now_ms();
     return (int)MAX(due, 0);
 }
 
@@ -454,6 +474,11 @@ void peer_ask(struct peer *p, struct client_question *q)
         return;
     }
     g_queue_push_tail(&p->waiting, q);
+    if (q->writes && p->phase == PHASE_OPEN) {
+        /* The broker may have closed the connection. Find out with a request that can be repeated. */
+        p->used = true;
+        ask_cluster(p);
+    }
     send_waiting(p);
 }
 

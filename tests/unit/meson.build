@@ -50,6 +50,7 @@ rooms = {
 }
 # functions that a test puts its own in front of
 wrapped = {
+    'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
     'kraft/quorum': ['client_ask', 'g_get_monotonic_time'],

@@ -14,10 +14,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "controller/client/client.h"
+#include "controller/client/peer.h"
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
 
-enum behaviour { GOOD, OLD, SILENT, SPEAKS_TLS, SPEAKS_HTTP, CLOSES_WHEN_IDLE };
+enum behaviour { GOOD, OLD, SILENT, SPEAKS_TLS, SPEAKS_HTTP, CLOSES_WHEN_IDLE, IGNORES_DELETIONS };
 
 struct broker {
     int listener;
@@ -26,7 +27,9 @@ struct broker {
     enum behaviour behaviour;
     const char *mechanism, *token; /* the login that it takes */
     atomic_int connections;
-    atomic_bool deaf; /* it answers nothing more, until it is told otherwise */
+    atomic_int deletions; /* DeleteTopics requests received */
+    atomic_int drops;     /* how many of them close the connection instead of getting a response */
+    atomic_bool deaf;     /* it answers nothing more, until it is told otherwise */
 };
 
 /* ---- the broker ---- */
@@ -49,7 +52,7 @@ static void write_answer(int fd, const struct request_header *h, int version, co
 
 static void answer_versions(const struct broker *b, int fd, const struct request_header *h, struct arena *memory)
 {
-    static const int16_t known[][2] = {{3, 9}, {17, 1}, {18, 3}, {36, 2}, {60, 0}};
+    static const int16_t known[][2] = {{3, 9}, {17, 1}, {18, 3}, {20, 1}, {36, 2}, {60, 0}};
     struct ApiVersionsResponse *r = wire_new(memory, h->response);
     bool refused = b->behaviour == OLD && h->version > 0;
     r->ErrorCode = refused ? KERR_UNSUPPORTED_VERSION : KERR_NONE;
@@ -100,6 +103,10 @@ static bool answer(struct broker *b, int fd, const uint8_t *data, size_t len, in
         answer_login(b, fd, &h, body, memory);
     } else if (b->behaviour == CLOSES_WHEN_IDLE && n > 3 && atomic_load(&b->connections) == 1) {
         goes_on = false;
+    } else if (h.request == &DeleteTopicsRequest_message) {
+        goes_on = atomic_fetch_add(&b->deletions, 1) >= atomic_load(&b->drops);
+        if (goes_on && b->behaviour != IGNORES_DELETIONS)
+            write_answer(fd, &h, h.version, wire_new(memory, h.response));
     } else if (!atomic_load(&b->deaf)) {
         struct MetadataResponse *r = wire_new(memory, h.response);
         r->ClusterId = "here";
@@ -320,11 +327,97 @@ static void who_still_asks_is_answered_at_the_end(void **state)
     arena_free(memory);
 }
 
+static struct client_question deletion(const struct broker *b, bool writes)
+{
+    static const struct DeleteTopicsRequest body = {0};
+    return (struct client_question){.host = "127.0.0.1",
+            .port = b->port,
+            .request = &DeleteTopicsRequest_message,
+            .body = &body,
+            .memory = arena_new(),
+            .writes = writes};
+}
+
+static void a_write_is_sent_at_most_once(void **state)
+{
+    static const struct {
+        enum behaviour behaviour;
+        int drops, received;
+        bool writes, succeeds;
+    } cases[] = {
+            {GOOD, .writes = true, .received = 1, .succeeds = true},
+            {GOOD, .drops = 1, .writes = true, .received = 1},
+            {GOOD, .drops = 1, .received = 2, .succeeds = true}, /* control: a read is repeated */
+            {CLOSES_WHEN_IDLE, .writes = true, .received = 1, .succeeds = true},
+            {SPEAKS_HTTP, .writes = true, .received = 0},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        struct broker b;
+        struct client *c = new_client(NULL);
+        g_autofree char *why = NULL;
+        broker_start(&b, cases[i].behaviour);
+        atomic_store(&b.drops, cases[i].drops);
+        g_free(ask(c, &b, NULL)); /* opens the connection */
+        struct client_question q = deletion(&b, cases[i].writes);
+        q.sent = cases[i].received == 0; /* left from an earlier use */
+        assert_int_equal(client_call(c, &q, &why) != NULL, cases[i].succeeds);
+        assert_int_equal(q.sent, cases[i].received > 0);
+        client_free(c);
+        broker_stop(&b);
+        assert_int_equal(atomic_load(&b.deletions), cases[i].received);
+        arena_free(q.memory);
+    }
+}
+
+static atomic_int skipped_ms;
+gint64 __real_g_get_monotonic_time(void);
+gint64 __wrap_g_get_monotonic_time(void);
+gint64 __wrap_g_get_monotonic_time(void)
+{
+    return __real_g_get_monotonic_time() + atomic_load(&skipped_ms) * 1000LL;
+}
+
+static void keep_error(struct client_question *q, const void *response, int err, const char *why)
+{
+    q->life = err;
+}
+
+static void a_write_waits_longer_than_a_read(void **state)
+{
+    for (int writes = 0; writes < 2; writes++) {
+        struct broker b;
+        const struct security plaintext = {0};
+        broker_start(&b, IGNORES_DELETIONS);
+        struct client_question q = deletion(&b, writes);
+        struct peer *p = peer_new(&plaintext, q.host, q.port);
+        q.answer = keep_error;
+        peer_ask(p, &q);
+        while (!q.sent && q.life == 0) {
+            struct pollfd fd;
+            int ms = peer_poll(p, &fd);
+            poll(&fd, 1, ms);
+            peer_work(p);
+        }
+        atomic_fetch_add(&skipped_ms, CLIENT_SILENCE_MS);
+        peer_work(p);
+        assert_int_equal(q.life, writes ? 0 : ETIMEDOUT);
+        atomic_fetch_add(&skipped_ms, CLIENT_WRITE_MS);
+        peer_work(p);
+        assert_int_equal(q.life, ETIMEDOUT);
+        assert_true(q.sent);
+        peer_free(p);
+        broker_stop(&b);
+        arena_free(q.memory);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(what_answers_there),
             cmocka_unit_test(silence_is_waited_for_once),
+            cmocka_unit_test(a_write_is_sent_at_most_once),
+            cmocka_unit_test(a_write_waits_longer_than_a_read),
             cmocka_unit_test(logins),
             cmocka_unit_test(files_that_cannot_be_used),
             cmocka_unit_test(who_still_asks_is_answered_at_the_end),
