@@ -240,11 +240,16 @@ static bool plan_once(struct edit *e)
             .replace = e->replace,
             .raw = m->raw,
             .copy = e->copy,
+            .dry_run = e->dry_run,
             .mode = e->mode,
             .user = e->user,
     };
     struct plan plan = {0};
     m->policy->plan(m->policy->ctx, &request, &plan);
+    if (e->dry_run && plan.type != PLAN_REFUSE) {
+        plan_clear(&plan);
+        return conclude(e, 0);
+    }
     if (plan.reason && plan.type != PLAN_TXN)
         journal_error(
                 m->errors, plan.type == PLAN_REFUSE ? plan.err : 0, subject(e, plan.of_source), "%s", plan.reason);
@@ -272,15 +277,16 @@ static void plan_here(void *edit)
         ;
 }
 
-static bool plan_blocks(const struct policy *policy, const char *path)
+bool edit_plan_blocks(const struct mount *m, const char *path)
 {
+    const struct policy *policy = m->policy;
     return path && policy->plan_blocks && policy->plan_blocks(policy->ctx, path);
 }
 
 static void plan_edit(struct edit *e)
 {
     struct mount *m = e->mount;
-    if (plan_blocks(m->policy, e->path) || plan_blocks(m->policy, e->new_path))
+    if (edit_plan_blocks(m, e->path) || edit_plan_blocks(m, e->new_path))
         planner_run(m->planner, plan_here, e);
     else
         plan_here(e);

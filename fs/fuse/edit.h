@@ -22,6 +22,7 @@ struct edit {
     char *path, *new_path; /* owned */
     struct bytes *value;   /* a reference */
     bool replace, copy;
+    bool dry_run; /* only planned: the outcome is a refusal or 0 */
     mode_t mode;
     /* Set if the node is there, else create (`type` follows). With `exclusive` it must not be there. */
     bool set_or_create, exclusive;
@@ -59,6 +60,8 @@ struct edit *edit_new(
         fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err));
 void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
+/* policy.plan_blocks; `path` may be NULL. */
+bool edit_plan_blocks(const struct mount *m, const char *path);
 
 /* The edit behind a commit, or NULL if it is not one of this mount's. Store thread. */
 const struct edit *edit_of_commit(const struct commit *c);

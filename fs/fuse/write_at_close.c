@@ -33,6 +33,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
             .value = value,
             .raw = m->raw,
             .copy = h->copy,
+            .dry_run = true,
     };
     struct plan plan = {0};
     m->policy->plan(m->policy->ctx, &request, &plan);

@@ -23,6 +23,23 @@ static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
     refuse(req, EINVAL, path, "%s", why);
 }
 
+static bool all_space(const char *data, size_t len)
+{
+    for (size_t i = 0; i < len; i++)
+        if (!g_ascii_isspace(data[i]))
+            return false;
+    return true;
+}
+
+/* A server may refuse lines that check_lines() accepts, and a shell does not see an error at close. */
+static bool needs_dry_run(struct mount *m, struct handle *h, size_t from)
+{
+    if (!m->planner || h->checked <= from || all_space(staging_data(h->staging), h->checked))
+        return false;
+    g_autofree char *path = inode_path(m->inodes, h->inode);
+    return edit_plan_blocks(m, path);
+}
+
 /* What is staged has changed from the offset `from` on. Applies it if that has made a value, and answers. */
 static void staged(fuse_req_t req, struct handle *h, size_t from, enum answer answer, size_t count)
 {
@@ -41,18 +58,12 @@ static void staged(fuse_req_t req, struct handle *h, size_t from, enum answer an
         return;
     }
     h->state = verdict == VERDICT_PREFIX ? WRITE_BEGUN : WRITE_NONE;
-    if (answer == ANSWER_WRITE)
-        fuse_reply_write(req, count);
-    else
+    if (answer != ANSWER_WRITE)
         reply_attr(req, h->inode);
-}
-
-static bool all_space(const char *data, size_t len)
-{
-    for (size_t i = 0; i < len; i++)
-        if (!g_ascii_isspace(data[i]))
-            return false;
-    return true;
+    else if (needs_dry_run(m, h, from))
+        value_dry_run(req, h, count);
+    else
+        fuse_reply_write(req, count);
 }
 
 void write_checked(fuse_req_t req, struct handle *h, const char *data, size_t len, off_t off)

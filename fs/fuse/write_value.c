@@ -110,18 +110,43 @@ static void committed(struct edit *e, int err)
     value_answer(e, answer, err);
 }
 
-void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t count)
+/* An edit that makes the first `len` staged bytes the value. */
+static struct edit *staged_edit(fuse_req_t req, struct handle *h, size_t len, void (*finish)(struct edit *e, int err))
 {
     struct mount *m = mount_of(req);
     bool made = inode_has_node(m->inodes, h->inode);
-    struct edit *e = value_edit(req, h, REQ_SET, committed);
+    struct edit *e = value_edit(req, h, REQ_SET, finish);
     e->set_or_create = !inode_is_data(h->inode) && (!made || h->fresh);
     e->node = h->fresh ? NULL : inode_node(m->inodes, h->inode);
     e->exclusive = !made && h->inode->staged->exclusive;
     e->copy = h->copy;
-    e->value = bytes_new(staging_data(h->staging), staging_len(h->staging));
+    e->value = bytes_new(staging_data(h->staging), len);
+    return e;
+}
+
+void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t count)
+{
+    struct edit *e = staged_edit(req, h, staging_len(h->staging), committed);
     e->count = count;
     e->arg = GINT_TO_POINTER(answer);
+    edit_submit(e);
+}
+
+static void dry_run_done(struct edit *e, int err)
+{
+    if (err != 0) {
+        value_refused(e->mount, e->handle);
+        staging_undo(e->handle->staging);
+        value_resized(e->handle);
+    }
+    value_answer(e, ANSWER_WRITE, err);
+}
+
+void value_dry_run(fuse_req_t req, struct handle *h, size_t count)
+{
+    struct edit *e = staged_edit(req, h, h->checked, dry_run_done);
+    e->dry_run = true;
+    e->count = count;
     edit_submit(e);
 }
 

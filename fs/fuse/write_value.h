@@ -26,6 +26,8 @@ void value_refuse_size(fuse_req_t req, struct handle *h, int rc);
 
 /* Applies what is staged. */
 void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t count);
+/* Plans the finished lines without applying them, and answers the write of `count` bytes. */
+void value_dry_run(fuse_req_t req, struct handle *h, size_t count);
 /* Applies a write (`data`), or a truncation (NULL), to the node's data as they are then. `offset` -1: the end. */
 void value_patch(fuse_req_t req, struct handle *h, const char *data, size_t len, int64_t offset);
 

@@ -75,6 +75,8 @@ struct kernel *kernel_new(bool raw)
 {
     struct kernel *k = g_new0(struct kernel, 1);
     pthread_mutex_init(&k->lock, NULL);
+    pthread_mutex_init(&k->server, NULL);
+    k->calls = g_string_new(NULL);
     k->policy = kernel_policy(k);
     k->settle = settle_new();
     k->events = journal_new(4096);
@@ -144,6 +146,8 @@ void kernel_free(struct kernel *k)
     journal_free(k->errors);
     settle_free(k->settle);
     pthread_mutex_destroy(&k->lock);
+    g_string_free(k->calls, TRUE);
+    pthread_mutex_destroy(&k->server);
     g_free(k);
 }
 

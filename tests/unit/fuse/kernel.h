@@ -7,7 +7,8 @@
  * a test decides what is committed before what (`hold`). The policy is plain ZooKeeper with a few rules of its own,
  * told by the names: *.json, *.num, *.cfg have a format; *.dir is always a directory; *.cmd is a command; *.mark is
  * created empty, which is an action, and a command to touch; below /seq the name `n-` makes the next node; below
- * /secret all is private; /fixed cannot be written; *.kept.json is kept by the cluster.
+ * /secret all is private; /fixed cannot be written; *.kept.json is kept by the cluster. Plans for
+ * /remote* block, have a warning and an undo, and refuse the line `busy=1`.
  */
 #include <glib.h>
 #include <linux/fuse.h>
@@ -40,6 +41,9 @@ struct kernel {
     void (*command_answer)(void *arg, int err); /* the last command's, if it is not answered at once */
     void *command_arg;
     bool hold_commands;
+    pthread_mutex_t server; /* a plan that blocks waits for it */
+    atomic_uint blocking_plans;
+    GString *calls; /* one entry for each plan that blocks and each remember() */
 };
 
 struct answer {

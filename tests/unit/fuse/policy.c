@@ -89,6 +89,36 @@ static void command(void *ctx, const char *path, gen_t gen, void (*answer)(void 
         answer(arg, err);
 }
 
+static bool plan_blocks(void *ctx, const char *path)
+{
+    return g_str_has_prefix(path, "/remote");
+}
+
+static void plan_remote(struct kernel *k, const struct request *r, struct plan *ret)
+{
+    const char *value = r->value ? r->value->data : "";
+    k->blocking_plans++;
+    pthread_mutex_lock(&k->server);
+    g_string_append_printf(
+            k->calls, "[%s%s %s]", r->dry_run ? "dry " : "", r->type == REQ_SET ? "set" : "create", value);
+    pthread_mutex_unlock(&k->server);
+    if (strstr(value, "busy=1")) {
+        plan_refuse(ret, EBUSY, "the server is busy");
+    } else {
+        plan_default(k->mirror, r, ret);
+        ret->reason = g_strdup("a warning");
+    }
+    ret->undo = g_strdup("[undo]");
+}
+
+static void remember(void *ctx, const char *undo)
+{
+    struct kernel *k = ctx;
+    pthread_mutex_lock(&k->server);
+    g_string_append(k->calls, undo);
+    pthread_mutex_unlock(&k->server);
+}
+
 static void plan(void *ctx, const struct request *request, struct plan *ret)
 {
     struct kernel *k = ctx;
@@ -96,6 +126,10 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
     struct bytes *stripped = NULL;
     const char *path = r.path ? r.path : r.new_path;
     *ret = (struct plan){0};
+    if (plan_blocks(k, path)) {
+        plan_remote(k, request, ret);
+        return;
+    }
     k->user = r.user;
     if (strcmp(path, "/fixed") == 0 && r.type != REQ_TOUCH) {
         plan_refuse(ret, EPERM, "it is fixed");
@@ -187,5 +221,7 @@ struct policy kernel_policy(struct kernel *k)
             .may_write = may_write,
             .check_lines = check_lines,
             .plan = plan,
+            .plan_blocks = plan_blocks,
+            .remember = remember,
             .ask = ask};
 }

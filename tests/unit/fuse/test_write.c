@@ -1,6 +1,7 @@
 /* Writing by format: what is applied when, and which error stands where a shell sees it. */
 #include <errno.h>
 #include <fcntl.h>
+#include <string.h>
 #include "tests/unit/fuse/kernel_fixture.h"
 
 /* ---- no format ---- */
@@ -347,6 +348,87 @@ static void test_json_makes_a_directory(void **state)
     assert_stored(k, "/t.dir", "{\"a\":4}");
 }
 
+/* ---- plans that block ---- */
+
+static void assert_calls(const char *expected)
+{
+    pthread_mutex_lock(&k->server);
+    g_autofree char *calls = g_strdup(k->calls->str);
+    g_string_truncate(k->calls, 0);
+    pthread_mutex_unlock(&k->server);
+    assert_string_equal(calls, expected);
+}
+
+static void test_finished_lines_get_a_dry_run(void **state)
+{
+    struct fuse_entry_out e;
+    uint64_t fh;
+    assert_int_equal(k_create(k, 1, "remote.cfg", O_WRONLY | O_TRUNC, 0644, &e, &fh), 0);
+    assert_int_equal(k_write(k, e.nodeid, fh, "a=1\nb", 0), 5);
+    assert_calls("[dry create a=1\n]");
+    assert_int_equal(k_write(k, e.nodeid, fh, "=2", 5), 2);
+    assert_calls("");
+    assert_int_equal(k_write(k, e.nodeid, fh, "\n", 7), 1);
+    assert_calls("[dry create a=1\nb=2\n]");
+    assert_false(mirror_exists(k->mirror, "/remote.cfg"));
+    assert_int_equal(journal_extent(k->errors).end, 0);
+    assert_int_equal(k_flush(k, e.nodeid, fh), 0);
+    assert_calls("[create a=1\nb=2\n][undo]");
+    assert_last_error(k, "a warning");
+    k_release(k, e.nodeid, fh);
+    assert_int_equal(sh_write(k, "/remote.cfg", "{\n}\n"), 0);
+    assert_calls("[set {\n}\n][undo]");
+}
+
+static void test_refused_dry_run_spoils_the_value(void **state)
+{
+    uint64_t fh;
+    other_create(k, "/remote.cfg", "old=1");
+    uint64_t ino = k_walk(k, "/remote.cfg");
+    assert_int_equal(k_open(k, ino, O_WRONLY | O_TRUNC, &fh), 0);
+    assert_int_equal(k_write(k, ino, fh, "a=1\n", 0), 4);
+    assert_int_equal(k_write(k, ino, fh, "busy=1\n", 4), -EBUSY);
+    assert_last_error(k, "EBUSY /remote.cfg: the server is busy");
+    assert_int_equal(k_write(k, ino, fh, "c=3\n", 4), -EINVAL);
+    assert_int_equal(k_flush(k, ino, fh), 0);
+    k_release(k, ino, fh);
+    assert_calls("[dry set a=1\n][dry set a=1\nbusy=1\n]");
+    assert_stored(k, "/remote.cfg", "old=1");
+}
+
+/* Returns when the plan is blocked. The caller unlocks `k->server`. */
+static uint64_t start_blocked_mkdir(const char *name)
+{
+    const struct fuse_mkdir_in in = {.mode = 0777};
+    pthread_mutex_lock(&k->server);
+    uint64_t unique = kernel_send(k, FUSE_MKDIR, 1, &in, sizeof in, name, strlen(name) + 1);
+    while (k->blocking_plans == 0)
+        kernel_pump(k, 1);
+    return unique;
+}
+
+static void test_blocked_plan_stops_no_other_request(void **state)
+{
+    uint64_t unique = start_blocked_mkdir("remote");
+    assert_int_equal(sh_write(k, "/f", "text"), 0);
+    assert_cat(k, "/f", "text");
+    assert_false(kernel_has(k, unique));
+    pthread_mutex_unlock(&k->server);
+    g_autofree struct answer *a = kernel_wait(k, unique);
+    assert_int_equal(a->err, 0);
+    assert_calls("[create ][undo]");
+}
+
+static void test_failed_commit_is_not_remembered(void **state)
+{
+    uint64_t unique = start_blocked_mkdir("remote");
+    other_create(k, "/remote", "first");
+    pthread_mutex_unlock(&k->server);
+    g_autofree struct answer *a = kernel_wait(k, unique);
+    assert_int_equal(a->err, EEXIST);
+    assert_calls("[create ]");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -365,6 +447,10 @@ int main(void)
             TEST(test_json_in_the_middle),
             TEST(test_json_refused_in_the_middle),
             TEST(test_json_makes_a_directory),
+            TEST(test_finished_lines_get_a_dry_run),
+            TEST(test_refused_dry_run_spoils_the_value),
+            TEST(test_blocked_plan_stops_no_other_request),
+            TEST(test_failed_commit_is_not_remembered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
