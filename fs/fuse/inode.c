@@ -214,6 +214,7 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
     } else {
         i = enter(t, INODE_VIRTUAL, t->next_own++);
         i->virtual_file = v;
+        i->sensitive = t->policy->sensitive(t->policy->ctx, v->path);
         v->shown_ino = v->kind == VIRTUAL_JOURNAL ? shown_ino(t, v->path, i->ino) : i->ino;
         g_hash_table_replace(t->virtuals, g_strdup(v->path), i);
     }

@@ -61,11 +61,23 @@ static void file_made(struct edit *e, int err)
     edit_free(e);
 }
 
+static void refuse_file_type(fuse_req_t req, fuse_ino_t parent, const char *name, const char *why)
+{
+    struct entry entry;
+    const char *unused;
+    if (entry_find(mount_of(req), parent, name, &entry, &unused) != 0) {
+        refuse(req, EPERM, name, "%s", why);
+        return;
+    }
+    refuse(req, EPERM, entry.path, "%s", why);
+    entry_clear(&entry);
+}
+
 void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t device)
 {
     struct entry entry;
     if (!S_ISREG(mode)) {
-        fuse_reply_err(req, EPERM);
+        refuse_file_type(req, parent, name, "a znode cannot be a device, FIFO or socket: create it outside the mount");
         return;
     }
     if (!entry_find_or_refuse(req, parent, name, &entry))
@@ -73,7 +85,7 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
     if (entry.exists) {
         fuse_reply_err(req, EEXIST);
     } else if (entry.type != ENTRY_NODE) {
-        fuse_reply_err(req, EPERM);
+        refuse(req, EPERM, entry.path, "mknod cannot create .data or a file in .state: write the value with >");
     } else {
         struct edit *e = edit_new(req, REQ_CREATE, entry.path, file_made);
         e->value = bytes_new("", 0);
@@ -85,12 +97,12 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
 
 void op_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, const char *name)
 {
-    fuse_reply_err(req, EPERM);
+    refuse_file_type(req, parent, name, "symbolic links are not supported: copy the value with cp");
 }
 
 void op_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t parent, const char *name)
 {
-    fuse_reply_err(req, EPERM);
+    refuse_file_type(req, parent, name, "hard links are not supported: copy the value with cp");
 }
 
 /* ---- removing ---- */

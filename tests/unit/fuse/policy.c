@@ -45,7 +45,7 @@ static const char *sequential_prefix(void *ctx, const char *parent)
 
 static bool sensitive(void *ctx, const char *path)
 {
-    return path_is_under(path, "/secret");
+    return path_is_under(path, "/secret") || strcmp(path, "/.state/dir/dir/file") == 0;
 }
 
 static int may_write(void *ctx, const char *path, bool creates, char **ret_reason)

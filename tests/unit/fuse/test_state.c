@@ -326,9 +326,17 @@ static void test_errors_name_no_lines(void **state)
     k_release(k, ino, fh);
 }
 
+static void test_sensitive_file_mode(void **state)
+{
+    struct fuse_attr_out a;
+    assert_int_equal(k_getattr(k, k_walk(k, "/.state/dir/dir/file"), &a), 0);
+    assert_int_equal(a.attr.mode, S_IFREG | 0400);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+            TEST(test_sensitive_file_mode),
             TEST(test_not_listed),
             TEST(test_files),
             TEST(test_write),

@@ -419,10 +419,13 @@ static void test_other_kinds_refused(void **state)
     const struct fuse_link_in link = {.oldnodeid = 1};
     g_autofree struct answer *a = kernel_wait(k, kernel_send(k, FUSE_MKNOD, 1, &fifo, sizeof fifo, "p", 2));
     assert_int_equal(a->err, EPERM);
+    assert_last_error(k, "EPERM /p: a znode cannot be a device");
     g_autofree struct answer *b = kernel_wait(k, kernel_send(k, FUSE_SYMLINK, 1, "n\0t", 4, NULL, 0));
     assert_int_equal(b->err, EPERM);
+    assert_last_error(k, "EPERM /n: symbolic links");
     g_autofree struct answer *c = kernel_wait(k, kernel_send(k, FUSE_LINK, 1, &link, sizeof link, "l", 2));
     assert_int_equal(c->err, EPERM);
+    assert_last_error(k, "EPERM /l: hard links");
     g_autofree struct answer *d = kernel_wait(k, kernel_send(k, FUSE_MKNOD, 1, &file, sizeof file, "f", 2));
     assert_int_equal(d->err, 0);
     assert_stored(k, "/f", "");
