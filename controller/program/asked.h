@@ -1,6 +1,6 @@
 #pragma once
 /* What the brokers of a running cluster say of themselves, for --check and --clone. */
-#include "controller/program/source.h"
+#include "controller/source/source.h"
 
 /* `*ret`: of struct remote_settings (controller/remote/settings.h), empty where nobody is to be asked; owned by the
  * caller. Blocks. 0, or -errno with one line: --command-config cannot be used. */

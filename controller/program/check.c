@@ -11,7 +11,7 @@
 #include "fs/base/explain.h"
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
-#include "controller/program/source.h"
+#include "controller/source/source.h"
 
 /* What is known of the source. */
 struct findings {

@@ -21,7 +21,7 @@
 #include "fs/base/explain.h"
 #include "controller/program/asked.h"
 #include "controller/program/daemon.h"
-#include "controller/program/source.h"
+#include "controller/source/source.h"
 #include "fs/store/local/local.h"
 
 #define NODES_PER_LOOK 10000

@@ -1,4 +1,4 @@
-#include "controller/program/observed.h"
+#include "controller/source/observed.h"
 
 #include <errno.h>
 #include <stdio.h>

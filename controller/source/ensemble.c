@@ -1,4 +1,4 @@
-#include "controller/program/ensemble.h"
+#include "controller/source/ensemble.h"
 
 #include <errno.h>
 #include <pthread.h>

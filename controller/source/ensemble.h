@@ -1,6 +1,6 @@
 #pragma once
 /* A running cluster, `zk://...`, as SOURCE. Each function that returns an int returns 0, or -errno with one line. */
-#include "controller/program/source.h"
+#include "controller/source/source.h"
 
 bool ensemble_is_source(const char *source);
 /* Is what was asked for possible with one? */

@@ -1,4 +1,4 @@
-#include "controller/program/predecessor.h"
+#include "controller/source/predecessor.h"
 
 #include <errno.h>
 #include <glib.h>

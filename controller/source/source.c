@@ -1,4 +1,4 @@
-#include "controller/program/source.h"
+#include "controller/source/source.h"
 
 #include <errno.h>
 #include <glib.h>
@@ -8,10 +8,10 @@
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include "fs/fuse/mountpoint.h"
-#include "controller/program/adopted.h"
-#include "controller/program/ensemble.h"
-#include "controller/program/observed.h"
-#include "controller/program/predecessor.h"
+#include "controller/source/adopted.h"
+#include "controller/source/ensemble.h"
+#include "controller/source/observed.h"
+#include "controller/source/predecessor.h"
 #include "fs/store/local/local.h"
 #include "fs/store/tree_text.h"
 

@@ -1,4 +1,4 @@
-#include "controller/program/adopted.h"
+#include "controller/source/adopted.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
  * A SOURCE that can only be looked at: the metadata log of a KRaft cluster (controller/kraft/kraft.h), or a tree that
  * was saved (fs/saved/saved.h). Each function returns 0, or -errno with one line.
  */
-#include "controller/program/source.h"
+#include "controller/source/source.h"
 
 bool observed_is_source(const char *source);
 /* May its brokers run, and be asked? */
