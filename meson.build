@@ -27,10 +27,10 @@ subdir('fs')
 subdir('controller')
 
 # the program; `mount -t fuse.kafkafs` finds it in the standard directories
-kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/program/asked.c', 'controller/program/options.c', 'controller/program/daemon.c',
-    'controller/source/adopted.c', 'controller/program/check.c', 'controller/program/clone.c', 'controller/source/ensemble.c',
-    'controller/program/log_dirs.c', 'controller/source/observed.c', 'controller/source/predecessor.c', 'controller/source/source.c'), include_directories: root,
-    dependencies: [cluster_dep, client_dep, remote_dep, check_dep, clone_dep, kraft_dep, fusefs_dep, store_dep, zookeeper_dep, saved_dep, tree_dep], install: true)
+kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/program/asked.c', 'controller/program/check.c',
+    'controller/program/clone.c', 'controller/program/daemon.c', 'controller/program/find_source.c',
+    'controller/program/log_dirs.c', 'controller/program/options.c'), include_directories: root,
+    dependencies: [cluster_dep, source_dep, client_dep, remote_dep, check_dep, clone_dep, fusefs_dep], install: true)
 
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
 install_data('controller/program/completion.bash', rename: 'kafkafs',

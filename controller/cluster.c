@@ -5,7 +5,7 @@
 #include "controller/engine/engine.h"
 #include "controller/engine/known_brokers.h"
 #include "controller/namespace/policy.h"
-#include "controller/namespace/schema.h"
+#include "controller/no_brokers.h"
 #include "controller/remote/remote.h"
 #include "controller/server/server.h"
 
@@ -13,10 +13,10 @@ struct cluster {
     struct settle *settle;
     struct full_logs *full_logs;
     struct controller_thread *controller;
-    struct engine *engine;
     struct policy *policy;
+    struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
-    struct remote *remote; /* NULL: the brokers run here */
+    struct remote *remote; /* NULL: no broker runs elsewhere */
     bool learns;           /* what a change needs to know of them */
     pthread_mutex_t lock;  /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
@@ -28,11 +28,6 @@ bool cluster_always_directory(void *unused, const char *path)
     return kafka_always_directory(unused, path);
 }
 
-const char *const *cluster_roots(void)
-{
-    return schema_roots();
-}
-
 /* Loopback is open to every program of the machine, and where real log dirs are hosted, some of them may be looking for
  * the real cluster at this very port. They change nothing unless somebody has opened it to them. */
 static const char *refuse_clients(const struct cluster_config *config)
@@ -42,22 +37,8 @@ static const char *refuse_clients(const struct cluster_config *config)
                    : NULL;
 }
 
-/* Takes `known` over. */
-static struct cluster *new_cluster(const struct cluster_config *config, struct known_brokers *known)
+static void host_brokers(struct cluster *c, const struct cluster_config *config, struct known_brokers *known)
 {
-    struct cluster *c = g_new0(struct cluster, 1);
-    pthread_mutex_init(&c->lock, NULL);
-    pthread_cond_init(&c->changed, NULL);
-    c->settle = config->settle;
-    c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
-    c->controller = controller_thread_new(&(struct controller_thread_config){
-            .store = config->store,
-            .mirror = config->mirror,
-            .settle = config->settle,
-            .events = config->events,
-            .errors = config->errors,
-            .full_logs = c->full_logs,
-    });
     c->server = server_new(&(struct server_config){
             .store = config->store,
             .mirror = config->mirror,
@@ -78,6 +59,28 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .config_change_expiry_ms = config->config_change_expiry_ms,
             .clients = server_port(c->server),
     });
+}
+
+/* Takes `known` over; NULL: no broker is hosted. */
+static struct cluster *new_cluster(const struct cluster_config *config, struct known_brokers *known)
+{
+    struct cluster *c = g_new0(struct cluster, 1);
+    pthread_mutex_init(&c->lock, NULL);
+    pthread_cond_init(&c->changed, NULL);
+    c->settle = config->settle;
+    c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
+    c->controller = controller_thread_new(&(struct controller_thread_config){
+            .store = config->store,
+            .mirror = config->mirror,
+            .settle = config->settle,
+            .events = config->events,
+            .errors = config->errors,
+            .full_logs = c->full_logs,
+    });
+    if (known)
+        host_brokers(c, config, known);
+    else
+        controller_thread_connect(c->controller, &no_brokers_link);
     c->learns = config->client && !config->read_only;
     struct controller_port controller = controller_thread_port(c->controller);
     if (config->client)
@@ -86,7 +89,9 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     c->policy = kafka_policy_new(&(struct kafka_policy_config){
             .mirror = config->mirror,
             .controller = c->remote ? remote_controller_port(c->remote, controller) : controller,
-            .brokers = c->remote ? remote_port(c->remote) : engine_port(c->engine),
+            .brokers = c->remote   ? remote_port(c->remote)
+                       : c->engine ? engine_port(c->engine)
+                                   : no_brokers,
             .source = config->source,
             .source_ctx = config->source_ctx,
             .running = config->running,
@@ -106,7 +111,8 @@ int cluster_open(const struct cluster_config *config, struct cluster **ret, char
     if (rc != 0)
         return rc;
     struct cluster *c = new_cluster(config, known);
-    rc = broker_files_read(c->engine, config->broker_files, config->brokers, ret_why);
+    if (c->engine)
+        rc = broker_files_read(c->engine, config->broker_files, config->brokers, ret_why);
     if (rc != 0) {
         cluster_free(c);
         return rc;
@@ -124,7 +130,8 @@ void cluster_feed(struct cluster *c, const struct commit *commit)
 {
     kafka_policy_feed(c->policy, commit);
     controller_thread_feed(c->controller, commit);
-    engine_feed(c->engine, commit);
+    if (c->engine)
+        engine_feed(c->engine, commit);
 }
 
 static void on_settled(void *arg)
@@ -156,6 +163,8 @@ static bool wait_settled(struct cluster *c, struct settle_waiter *waiter)
 
 static int start_threads(struct cluster *c)
 {
+    if (!c->engine) /* the controller thread still answers for `.state` */
+        return controller_thread_start(c->controller);
     struct brokers_port brokers = engine_port(c->engine);
     struct controller_port controller = controller_thread_port(c->controller);
     int rc = server_start(c->server, c->policy, &brokers, &controller);
@@ -191,10 +200,12 @@ void cluster_stop(struct cluster *c)
     c->stopping = true;
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
-    server_stop(c->server);
+    if (c->server)
+        server_stop(c->server);
     /* The controller first: it must not take the brokers' end for their death. */
     controller_thread_stop(c->controller);
-    engine_stop(c->engine);
+    if (c->engine)
+        engine_stop(c->engine);
 }
 
 void cluster_free(struct cluster *c)

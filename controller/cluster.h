@@ -14,8 +14,8 @@ struct cluster_config {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *events, *errors;
-    const char *cluster_dir; /* brokers from its *.properties; NULL: none but broker_files */
-    GPtrArray *broker_files; /* char*, -b */
+    const char *cluster_dir; /* brokers from its *.properties; NULL: no engine and no server */
+    GPtrArray *broker_files; /* char*, -b; only with cluster_dir */
     int brokers;             /* --brokers=N, 0: not given; writes server-N.properties where there is none */
     const char *listen;      /* the IP address at which brokers listen; NULL: loopback */
     int64_t config_change_expiry_ms;
@@ -33,8 +33,6 @@ struct cluster_config {
 
 /* The policy's pure half, needed for the mirror before there is a cluster. */
 bool cluster_always_directory(void *unused, const char *path);
-/* The names in the root of a cluster's tree, ended by NULL. */
-const char *const *cluster_roots(void);
 /* Reads the broker files. 0 or -errno with one line. */
 int cluster_open(const struct cluster_config *config, struct cluster **ret, char **ret_why);
 const struct policy *cluster_policy(struct cluster *c);

@@ -12,7 +12,8 @@ subdir('disk')
 subdir('engine')
 subdir('namespace')
 subdir('server')
+subdir('source')
 
 # the whole of it: what the program wires between store and mount
-libcluster = static_library('kafka_cluster', files('cluster.c'), include_directories: root, dependencies: tree_dep)
+libcluster = static_library('kafka_cluster', files('cluster.c', 'no_brokers.c'), include_directories: root, dependencies: tree_dep)
 cluster_dep = declare_dependency(link_with: libcluster, dependencies: [namespace_dep, engine_dep, server_dep, remote_dep])

@@ -3,10 +3,10 @@
 #include "controller/client/client.h"
 #include "controller/remote/settings.h"
 
-int asked_settings(const struct source *s, const struct options *o, struct mirror *tree, GArray **ret, char **ret_why)
+int asked_settings(const struct source *s, struct mirror *tree, GArray **ret, char **ret_why)
 {
     struct client *client = NULL;
-    int rc = s->live ? client_new(o->command_config, o->listener, &client, ret_why) : 0;
+    int rc = s->can.remote_brokers ? client_new(s->options.command_config, s->options.listener, &client, ret_why) : 0;
     if (rc == 0)
         *ret = client ? remote_settings_ask(client, tree) : g_array_new(FALSE, FALSE, sizeof(struct remote_settings));
     client_free(client);

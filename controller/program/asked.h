@@ -4,7 +4,7 @@
 
 /* `*ret`: of struct remote_settings (controller/remote/settings.h), empty where nobody is to be asked; owned by the
  * caller. Blocks. 0, or -errno with one line: --command-config cannot be used. */
-int asked_settings(const struct source *s, const struct options *o, struct mirror *tree, GArray **ret, char **ret_why);
+int asked_settings(const struct source *s, struct mirror *tree, GArray **ret, char **ret_why);
 /* Those that could not be asked, and why: "broker 3 (HOST:PORT: it does not answer), ..."; newly allocated, NULL: none.
  */
 char *asked_in_vain(const GArray *settings);

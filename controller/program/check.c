@@ -11,7 +11,7 @@
 #include "fs/base/explain.h"
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
-#include "controller/source/source.h"
+#include "controller/program/find_source.h"
 
 /* What is known of the source. */
 struct findings {
@@ -57,10 +57,10 @@ static bool is_known(const GPtrArray *brokers, int32_t id)
 }
 
 /* The settings of those that run elsewhere. What is known from a file is not asked for. */
-static int ask_brokers(struct findings *f, const struct source *s, const struct options *o, char **ret_why)
+static int ask_brokers(struct findings *f, const struct source *s, char **ret_why)
 {
     g_autoptr(GArray) settings = NULL;
-    int rc = asked_settings(s, o, f->tree, &settings, ret_why);
+    int rc = asked_settings(s, f->tree, &settings, ret_why);
     for (guint i = 0; rc == 0 && i < settings->len; i++) {
         struct remote_settings *r = &g_array_index(settings, struct remote_settings, i);
         if (r->config && !is_known(f->brokers, r->broker))
@@ -75,14 +75,14 @@ static int ask_brokers(struct findings *f, const struct source *s, const struct 
 static int read_source(struct findings *f, const struct options *o, char **ret_why)
 {
     struct source s;
-    int rc = source_find(o, &s, ret_why);
+    int rc = find_source(o, &s, ret_why);
     if (rc == 0)
-        rc = source_read(&s, f->tree, keep_fault, f->faults, ret_why);
+        rc = source_read(&s, &(struct source_reader){mirror_load, f->tree, keep_fault, f->faults}, ret_why);
     if (rc == 0 || rc == -EUCLEAN) { /* nobody has the log dirs any more */
         char *why = NULL;
         int brokers = read_brokers(f->brokers, o, s.cluster_dir, &why);
         if (brokers == 0)
-            brokers = ask_brokers(f, &s, o, &why);
+            brokers = ask_brokers(f, &s, &why);
         if (brokers < 0) {
             g_free(*ret_why);
             *ret_why = why;

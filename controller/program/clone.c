@@ -21,7 +21,7 @@
 #include "fs/base/explain.h"
 #include "controller/program/asked.h"
 #include "controller/program/daemon.h"
-#include "controller/source/source.h"
+#include "controller/program/find_source.h"
 #include "fs/store/local/local.h"
 
 #define NODES_PER_LOOK 10000
@@ -51,7 +51,7 @@ static int read_original(const struct source *s, struct mirror *tree, char **ret
 {
     g_autofree char *fault = NULL, *why = NULL;
     show("reading");
-    int rc = source_read(s, tree, keep_first, &fault, &why);
+    int rc = source_read(s, &(struct source_reader){mirror_load, tree, keep_first, &fault}, &why);
     show("");
     if (rc == 0 && !fault)
         return 0;
@@ -221,13 +221,12 @@ static uint32_t random_bits(void *arg)
 }
 
 /* Adds what the brokers of a running cluster say of their settings to `files`. */
-static int ask_brokers(const struct source *s, const struct options *o, struct mirror *tree, GPtrArray *files,
-        struct work *w, char **ret_why)
+static int ask_brokers(const struct source *s, struct mirror *tree, GPtrArray *files, struct work *w, char **ret_why)
 {
     g_autoptr(GArray) settings = NULL;
-    if (s->live)
+    if (s->can.remote_brokers)
         show("asking the brokers");
-    int rc = asked_settings(s, o, tree, &settings, ret_why);
+    int rc = asked_settings(s, tree, &settings, ret_why);
     show("");
     for (guint i = 0; rc == 0 && i < settings->len; i++) {
         struct remote_settings *r = &g_array_index(settings, struct remote_settings, i);
@@ -241,12 +240,11 @@ static int ask_brokers(const struct source *s, const struct options *o, struct m
     return rc;
 }
 
-static int clone_tree_of(
-        const struct source *s, const struct options *o, struct mirror *tree, struct work *w, char **ret_why)
+static int clone_tree_of(const struct source *s, struct mirror *tree, struct work *w, char **ret_why)
 {
     g_autoptr(GPtrArray) files = read_files(s->cluster_dir);
     char id[23];
-    int asked = ask_brokers(s, o, tree, files, w, ret_why);
+    int asked = ask_brokers(s, tree, files, w, ret_why);
     if (asked < 0)
         return asked;
     uuid_generate(random_bits, NULL, id);
@@ -266,13 +264,13 @@ int clone_source(const struct options *o, char **ret_why)
     struct source s;
     struct work w = {.target = directory_resolve(o->clone)};
     struct mirror *tree = mirror_new(cluster_always_directory, NULL);
-    int rc = w.target ? source_find(o, &s, ret_why) : fail(errno, ret_why, o->clone);
+    int rc = w.target ? find_source(o, &s, ret_why) : fail(errno, ret_why, o->clone);
     if (rc == 0)
         rc = check_target(&w, ret_why);
     if (rc == 0)
         rc = read_original(&s, tree, ret_why);
     if (rc == 0)
-        rc = clone_tree_of(&s, o, tree, &w, ret_why);
+        rc = clone_tree_of(&s, tree, &w, ret_why);
     if (w.target)
         source_clear(&s);
     mirror_free(tree);

@@ -12,13 +12,11 @@
 #include "fs/fuse/guardian.h"
 #include "fs/fuse/mount.h"
 #include "fs/fuse/mountpoint.h"
-#include "controller/source/adopted.h"
 #include "controller/program/check.h"
 #include "controller/program/clone.h"
 #include "controller/program/daemon.h"
-#include "controller/source/ensemble.h"
 #include "controller/program/options.h"
-#include "controller/source/source.h"
+#include "controller/program/find_source.h"
 #include "fs/tree/mirror.h"
 #include "fs/tree/path.h"
 
@@ -32,9 +30,7 @@ struct app {
     struct settle *settle;
     struct journal *events, *errors;
     struct mirror *mirror;
-    struct store *store;
-    struct ensemble *ensemble; /* NULL: the source is none */
-    struct client *client;     /* NULL: no broker runs elsewhere */
+    struct client *client; /* NULL: no broker runs elsewhere */
     struct cluster *cluster;
     struct mount *mount;
     pthread_t server, starter;
@@ -59,11 +55,10 @@ static void note_event(void *events, const char *text)
 static void feed(void *ctx, struct commit *commit)
 {
     struct app *a = ctx;
-    if (a->source.observed) /* its controller says nothing to us */
+    if (!a->source.can.hosts_brokers) /* its controller says nothing to us */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
-    if (a->ensemble)
-        ensemble_applied(a->ensemble, commit);
+    source_feed(&a->source, commit);
     cluster_feed(a->cluster, commit);
     mount_feed(a->mount, commit);
 }
@@ -71,7 +66,7 @@ static void feed(void *ctx, struct commit *commit)
 static void store_state(void *ctx, enum store_state state, const char *why)
 {
     struct app *a = ctx;
-    ensemble_state(a->ensemble, state, why);
+    source_connection(&a->source, state, why);
 }
 
 static void store_failed(void *ctx, const char *why)
@@ -100,26 +95,27 @@ static int find_mountpoint(struct app *a, const char *mountpoint, char **why)
 static int open_cluster(struct app *a, char **why)
 {
     const struct options *o = a->options;
+    bool live = a->source.can.live;
     const struct cluster_config config = {
-            .store = a->store,
+            .store = a->source.store,
             .mirror = a->mirror,
             .settle = a->settle,
             .events = a->events,
             .errors = a->errors,
             .cluster_dir = a->source.cluster_dir,
-            .broker_files = a->source.cluster_dir ? o->broker_files : NULL,
+            .broker_files = o->broker_files,
             .brokers = o->brokers,
             .listen = o->listen,
             .config_change_expiry_ms = o->config_change_expiry_ms,
-            .source = a->ensemble ? ensemble_say : a->source.say,
-            .source_ctx = a->ensemble ? (void *)a->ensemble : a->store,
-            .running = a->ensemble,
-            .live = a->ensemble || o->guard == GUARD_ON,
-            .guard = !o->raw && (o->guard == GUARD_ON || (a->ensemble && o->guard == GUARD_DEFAULT)),
+            .source = source_status,
+            .source_ctx = &a->source,
+            .running = live,
+            .live = live || o->guard == GUARD_ON,
+            .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),
             .adopt = o->adopt,
             .client = a->client,
             .notify = o->notify || o->guard == GUARD_ON,
-            .read_only = a->source.read_only,
+            .read_only = !a->source.can.writable,
     };
     return cluster_open(&config, &a->cluster, why);
 }
@@ -131,12 +127,12 @@ static int open_mount(struct app *a, char **why)
             .source = a->source.name,
             .mountpoint = a->mountpoint,
             .fuse_options = o->fuse_options,
-            .read_only = a->source.read_only,
+            .read_only = !a->source.can.writable,
             .raw = o->raw,
             .uid = o->uid,
             .gid = o->gid,
             .umask = o->umask,
-            .store = a->store,
+            .store = a->source.store,
             .mirror = a->mirror,
             .settle = a->settle,
             .events = a->events,
@@ -158,20 +154,17 @@ static int open_all(struct app *a, char **why)
     a->mirror = mirror_new(cluster_always_directory, NULL);
     const struct store_config config = {
             .now_ms = now_ms, .feed = feed, .failed = store_failed, .state = store_state, .ctx = a};
-    int rc = a->source.live ? client_new(a->options->command_config, a->options->listener, &a->client, why) : 0;
+    int rc = a->source.can.remote_brokers
+                     ? client_new(a->options->command_config, a->options->listener, &a->client, why)
+                     : 0;
     const struct source_mount mount = {a->mirror, a->settle, a->events, a->errors, a->client};
-    a->ensemble = a->source.ensemble ? ensemble_new(&mount) : NULL;
     if (rc == 0)
-        rc = source_open(&a->source, &mount, &config, &a->store, why);
-    if (rc == 0)
-        rc = store_load(a->store, mirror_load, a->mirror, why);
-    if (rc == 0 && a->options->adopt && a->source.cluster_dir)
-        adopted_note(a->source.metadata);
+        rc = source_open(&a->source, &mount, &config, why);
     if (rc == 0)
         rc = open_cluster(a, why);
     if (rc == 0)
         rc = open_mount(a, why);
-    if (rc == 0 && (rc = store_start(a->store)) < 0)
+    if (rc == 0 && (rc = store_start(a->source.store)) < 0)
         return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
     return rc;
 }
@@ -179,17 +172,16 @@ static int open_all(struct app *a, char **why)
 static void close_all(struct app *a)
 {
     client_stop(a->client); /* whoever still asks is answered */
-    if (a->store)
-        store_close(a->store);
+    if (a->source.store)
+        store_close(a->source.store);
     cluster_free(a->cluster); /* its last answers go to the mount */
     mount_close(a->mount);
-    ensemble_free(a->ensemble);
+    source_clear(&a->source);
     client_free(a->client);
     mirror_free(a->mirror);
     journal_free(a->events);
     journal_free(a->errors);
     settle_free(a->settle);
-    source_clear(&a->source);
     g_free(a->mountpoint);
 }
 
@@ -278,7 +270,7 @@ static int mount_source(const struct options *o)
 {
     struct app a = {.options = o};
     char *why = NULL;
-    int rc = source_find(o, &a.source, &why);
+    int rc = find_source(o, &a.source, &why);
     if (rc == 0)
         rc = find_mountpoint(&a, o->mountpoint, &why);
     if (rc == 0 && !o->foreground)
@@ -311,7 +303,7 @@ static int work_offline(const struct options *o)
 {
     struct source s;
     g_autofree char *why = NULL;
-    int rc = source_find(o, &s, &why);
+    int rc = find_source(o, &s, &why);
     if (rc == 0)
         rc = o->command == COMMAND_DUMP ? source_dump(&s, &why) : source_load(&s, &why);
     if (rc < 0)

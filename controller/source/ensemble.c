@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <pthread.h>
 #include <string.h>
-#include "controller/cluster.h"
 #include "controller/namespace/running.h"
+#include "controller/namespace/schema.h"
 #include "fs/base/explain.h"
 #include "fs/store/zookeeper/zookeeper.h"
 #include "fs/tree/path.h"
@@ -15,19 +15,20 @@
 
 /* ---- opening ---- */
 
-bool ensemble_is_source(const char *source)
+static char *probe(const struct source_options *o)
 {
-    return g_str_has_prefix(source, SCHEME);
+    return g_str_has_prefix(o->source, SCHEME) ? g_strdup(o->source) : NULL;
 }
 
-int ensemble_check_options(const struct options *o, char **ret_why)
+static int check(const struct source *s, char **ret_why)
 {
-    const char *what = o->command == COMMAND_LOAD    ? "--load makes a new cluster"
-                       : o->command != COMMAND_MOUNT ? NULL
-                       : o->broker_files->len > 0    ? "-b hosts a broker"
-                       : o->brokers > 0              ? "--brokers hosts brokers"
-                       : o->adopt                    ? "-o adopt is about log dirs"
-                                                     : NULL;
+    const struct source_options *o = &s->options;
+    const char *what = o->use == SOURCE_LOAD    ? "--load makes a new cluster"
+                       : o->use != SOURCE_MOUNT ? NULL
+                       : o->broker_files        ? "-b hosts a broker"
+                       : o->brokers             ? "--brokers hosts brokers"
+                       : o->adopt               ? "-o adopt is about log dirs"
+                                                : NULL;
     if (!what)
         return 0;
     return explain(-EPERM, ret_why, "%s, and %s is a running cluster that has its own", what, o->source);
@@ -39,17 +40,17 @@ static void note_outcome(void *errors, const char *path, const char *what)
     journal_error(errors, ETIMEDOUT, path, "the connection broke while this was changed: %s", what);
 }
 
-int ensemble_open(const struct options *o, const struct source_mount *mount, const struct store_config *config,
+static int open_store(const struct source *s, const struct source_mount *mount, const struct store_config *config,
         struct store **ret, char **ret_why)
 {
     const struct zookeeper_config zookeeper = {
-            .servers = o->source + strlen(SCHEME),
-            .tls_file = o->zk_tls_file,
-            .auth_file = o->zk_auth_file,
-            .roots = cluster_roots(),
+            .servers = s->name + strlen(SCHEME),
+            .tls_file = s->options.zk_tls_file,
+            .auth_file = s->options.zk_auth_file,
+            .roots = schema_roots(),
             .needed = "brokers",
             .session_timeout_ms = SESSION_TIMEOUT_MS,
-            .read_only = !o->write || o->read_only,
+            .read_only = !s->can.writable,
             .mirror = mount->mirror,
             .settle = mount->settle,
             .told = note_outcome,
@@ -73,17 +74,17 @@ static void visit_and_count(void *arg, const char *path, struct bytes *data, con
     v->visit(v->arg, path, data, stat);
 }
 
-int ensemble_load(const struct options *o, node_visitor *visit, void *arg, char **ret_why)
+static int read_once(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
     const struct store_config config = {0}; /* what changes meanwhile does not matter */
     const struct source_mount nothing = {.mirror = mirror_new(NULL, NULL)};
-    struct visitor v = {.visit = visit, .arg = arg};
+    struct visitor v = {.visit = reader->visit, .arg = reader->arg};
     struct store *store = NULL;
-    int rc = ensemble_open(o, &nothing, &config, &store, ret_why);
+    int rc = open_store(s, &nothing, &config, &store, ret_why);
     if (rc == 0)
         rc = store_load(store, visit_and_count, &v, ret_why);
     if (rc == 0 && v.denied > 0) {
-        *ret_why = g_strdup_printf("%s: %u entries may not be read by this user", o->source, v.denied);
+        *ret_why = g_strdup_printf("%s: %u entries may not be read by this user", s->name, v.denied);
         rc = -EUCLEAN;
     }
     store_close(store);
@@ -102,17 +103,20 @@ struct ensemble {
     char *why;   /* the server, or why there is no connection */
 };
 
-struct ensemble *ensemble_new(const struct source_mount *mount)
+static int ensemble_open(
+        struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
     struct ensemble *e = g_new0(struct ensemble, 1);
     e->mount = *mount;
     e->requests = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     pthread_mutex_init(&e->lock, NULL);
-    return e;
+    s->state = e;
+    return open_store(s, mount, config, &s->store, ret_why);
 }
 
-void ensemble_state(struct ensemble *e, enum store_state state, const char *why)
+static void ensemble_state(void *ensemble, enum store_state state, const char *why)
 {
+    struct ensemble *e = ensemble;
     bool connected = state == STORE_CONNECTED;
     pthread_mutex_lock(&e->lock);
     bool changed = !e->since || connected != e->connected;
@@ -129,9 +133,9 @@ void ensemble_state(struct ensemble *e, enum store_state state, const char *why)
         journal_event(e->mount.events, connected ? "connected to %s" : "disconnected: %s", why);
 }
 
-char *ensemble_say(void *ensemble)
+static char *status(const struct source *s)
 {
-    struct ensemble *e = ensemble;
+    struct ensemble *e = s->state;
     const char *migrating = running_is_migrating(e->mount.mirror) ? "migrating, " : "";
     pthread_mutex_lock(&e->lock);
     char *line = e->connected ? g_strdup_printf("%sconnected %s since %s", migrating, e->why, e->since)
@@ -175,10 +179,9 @@ static void judge_requests(struct ensemble *e, gen_t gen)
         judge_request(e, path, request, gen);
 }
 
-void ensemble_free(struct ensemble *e)
+static void ensemble_free(void *ensemble)
 {
-    if (!e)
-        return;
+    struct ensemble *e = ensemble;
     GHashTableIter it;
     gpointer request;
     g_hash_table_iter_init(&it, e->requests);
@@ -191,8 +194,9 @@ void ensemble_free(struct ensemble *e)
     g_free(e);
 }
 
-void ensemble_applied(struct ensemble *e, const struct commit *commit)
+static void ensemble_applied(void *ensemble, const struct commit *commit)
 {
+    struct ensemble *e = ensemble;
     for (size_t i = 0; i < commit->n_changes; i++) {
         const struct change *c = &commit->changes[i];
         struct pending *r = g_hash_table_lookup(e->requests, c->path);
@@ -209,3 +213,15 @@ void ensemble_applied(struct ensemble *e, const struct commit *commit)
         }
     }
 }
+
+const struct source_kind ensemble_kind = {
+        .can = {.writable = true, .live = true, .remote_brokers = true},
+        .probe = probe,
+        .check = check,
+        .open = ensemble_open,
+        .read = read_once,
+        .status = status,
+        .feed = ensemble_applied,
+        .connection = ensemble_state,
+        .free = ensemble_free,
+};

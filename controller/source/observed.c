@@ -3,65 +3,30 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include "controller/engine/cluster_dir.h"
 #include "controller/kraft/kraft.h"
+#include "controller/source/directory.h"
 #include "fs/base/explain.h"
 #include "fs/saved/saved.h"
 
-bool observed_is_source(const char *source)
+static char *probe_files(const struct source_options *o, bool (*matches)(const char *path))
 {
-    return kraft_is_source(source) || saved_is_source(source);
+    g_autofree char *path = o->use == SOURCE_LOAD ? NULL : source_path(o->source);
+    return path && !cluster_dir_has_store(path) && matches(path) ? g_steal_pointer(&path) : NULL;
 }
 
-bool observed_is_live(const char *source)
+static int check_read_only(const struct source_options *o, const char *what, char **ret_why)
 {
-    return kraft_is_source(source);
-}
-
-char *(*observed_say(const char *source))(void *store)
-{
-    return kraft_is_source(source) ? kraft_source : saved_source;
-}
-
-int observed_check_options(const struct options *o, char **ret_why)
-{
-    if (o->command != COMMAND_MOUNT || (o->broker_files->len == 0 && o->brokers == 0 && !o->adopt && !o->write))
+    if (o->use != SOURCE_MOUNT || (!o->broker_files && !o->brokers && !o->adopt && !o->write))
         return 0;
-    const char *what = kraft_is_source(o->source)                   ? "the metadata log of a KRaft cluster"
-                       : g_file_test(o->source, G_FILE_TEST_IS_DIR) ? "a ZooKeeper data directory"
-                                                                    : "a tree that was saved";
     return explain(-EINVAL, ret_why,
             "%s: this is %s, which can only be looked at: it takes no -b, --brokers, -o adopt or -o write", o->source,
             what);
 }
 
-/* `mount`: NULL without one. `note` gets what is worth knowing, though nothing is missing. */
-static int open_store(const char *source, const struct source_mount *mount, void (*warn)(void *ctx, const char *text),
-        void (*note)(void *ctx, const char *text), void *ctx, const struct store_config *config, struct store **ret,
-        char **ret_why)
-{
-    if (!kraft_is_source(source)) {
-        const struct saved_config saved = {.source = source, .warn = warn, .note = note, .ctx = ctx};
-        return store_open_saved(&saved, ret, ret_why);
-    }
-    struct kraft_config kraft = {.source = source, .warn = warn, .ctx = ctx};
-    if (mount) {
-        kraft.mirror = mount->mirror;
-        kraft.settle = mount->settle;
-        kraft.events = mount->events;
-        kraft.client = mount->client;
-    }
-    return store_open_kraft(&kraft, config, ret, ret_why);
-}
-
 static void note_error(void *errors, const char *text)
 {
     journal_error(errors, 0, "/", "%s", text);
-}
-
-int observed_open(const char *source, const struct source_mount *mount, const struct store_config *config,
-        struct store **ret, char **ret_why)
-{
-    return open_store(source, mount, note_error, note_error, mount->errors, config, ret, ret_why);
 }
 
 /* The first is said, and how many more there are. */
@@ -82,21 +47,113 @@ static void print_note(void *ctx, const char *text)
     fprintf(stderr, "kafkafs: %s\n", text);
 }
 
-int observed_load(const char *source, node_visitor *visit, void *arg, char **ret_why)
+/* Reads and closes the store, which adds to `missing` meanwhile. */
+static int read_store(
+        struct store *store, const struct source_reader *reader, const struct missing *missing, char **ret_why)
+{
+    int rc = store_load(store, reader->visit, reader->arg, ret_why);
+    store_close(store);
+    if (rc != 0 || missing->n == 0)
+        return rc;
+    *ret_why = missing->n == 1 ? g_strdup(missing->first)
+                               : g_strdup_printf("%s (and %d more)", missing->first, missing->n - 1);
+    return -EUCLEAN;
+}
+
+/* ---- a KRaft metadata log ---- */
+
+static char *probe_kraft(const struct source_options *o)
+{
+    return probe_files(o, kraft_is_source);
+}
+
+static int check_kraft(const struct source *s, char **ret_why)
+{
+    return check_read_only(&s->options, "the metadata log of a KRaft cluster", ret_why);
+}
+
+static int open_kraft(
+        struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
+{
+    const struct kraft_config kraft = {
+            .source = s->name,
+            .warn = note_error,
+            .ctx = mount->errors,
+            .mirror = mount->mirror,
+            .settle = mount->settle,
+            .events = mount->events,
+            .client = mount->client,
+    };
+    return store_open_kraft(&kraft, config, &s->store, ret_why);
+}
+
+static int read_kraft(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
     struct missing missing = {0};
-    const struct store_config config = {0};
+    const struct kraft_config kraft = {.source = s->name, .warn = note_missing, .ctx = &missing};
     struct store *store;
-    int rc = open_store(source, NULL, note_missing, print_note, &missing, &config, &store, ret_why);
-    if (rc == 0) {
-        rc = store_load(store, visit, arg, ret_why);
-        store_close(store);
-    }
-    if (rc == 0 && missing.n > 0) {
-        *ret_why = missing.n == 1 ? g_strdup(missing.first)
-                                  : g_strdup_printf("%s (and %d more)", missing.first, missing.n - 1);
-        rc = -EUCLEAN;
-    }
+    int rc = store_open_kraft(&kraft, &(struct store_config){0}, &store, ret_why);
+    if (rc == 0)
+        rc = read_store(store, reader, &missing, ret_why);
     g_free(missing.first);
     return rc;
 }
+
+static char *status_kraft(const struct source *s)
+{
+    return kraft_source(s->store);
+}
+
+const struct source_kind kraft_kind = {
+        .can = {.remote_brokers = true},
+        .probe = probe_kraft,
+        .check = check_kraft,
+        .open = open_kraft,
+        .read = read_kraft,
+        .status = status_kraft,
+};
+
+/* ---- ZooKeeper's data, or a dump file ---- */
+
+static char *probe_saved(const struct source_options *o)
+{
+    return probe_files(o, saved_is_source);
+}
+
+static int check_saved(const struct source *s, char **ret_why)
+{
+    bool directory = g_file_test(s->name, G_FILE_TEST_IS_DIR);
+    return check_read_only(&s->options, directory ? "a ZooKeeper data directory" : "a tree that was saved", ret_why);
+}
+
+static int open_saved(
+        struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
+{
+    const struct saved_config saved = {.source = s->name, .warn = note_error, .note = note_error, .ctx = mount->errors};
+    return store_open_saved(&saved, &s->store, ret_why);
+}
+
+static int read_saved(const struct source *s, const struct source_reader *reader, char **ret_why)
+{
+    struct missing missing = {0};
+    const struct saved_config saved = {.source = s->name, .warn = note_missing, .note = print_note, .ctx = &missing};
+    struct store *store;
+    int rc = store_open_saved(&saved, &store, ret_why);
+    if (rc == 0)
+        rc = read_store(store, reader, &missing, ret_why);
+    g_free(missing.first);
+    return rc;
+}
+
+static char *status_saved(const struct source *s)
+{
+    return saved_source(s->store);
+}
+
+const struct source_kind saved_kind = {
+        .probe = probe_saved,
+        .check = check_saved,
+        .open = open_saved,
+        .read = read_saved,
+        .status = status_saved,
+};

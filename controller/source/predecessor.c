@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/pidfd.h>
 #include <unistd.h>
-#include "fs/fuse/mountpoint.h"
 
 #define PATIENCE_MS 30000
 
@@ -31,8 +30,7 @@ static bool wait_end(pid_t pid)
     return n == 1;
 }
 
-bool predecessor_ends(const char *source, pid_t holder)
+bool predecessor_ends(pid_t holder, bool mounted)
 {
-    g_autofree char *mountpoint = mounted_at(source);
-    return holder > 0 && (!mountpoint || is_dying(holder)) && wait_end(holder);
+    return holder > 0 && (!mounted || is_dying(holder)) && wait_end(holder);
 }

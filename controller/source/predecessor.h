@@ -3,6 +3,6 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* Is the process that has the store of `source` (absolute) on its way out? Then waits for its end; false if it is not,
+/* Is the process that has the store on its way out? Then waits for its end; false if it is not,
  * or takes too long. */
-bool predecessor_ends(const char *source, pid_t holder);
+bool predecessor_ends(pid_t holder, bool mounted);

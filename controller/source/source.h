@@ -1,50 +1,77 @@
 #pragma once
 /*
- * What SOURCE is, and how its tree is read. Only source.c tells one kind of source from another; the rest of the
- * program goes by the members below. There are cluster directories, running clusters (ensemble.h), and what can only be
- * looked at (observed.h).
+ * SOURCE on the command line: which kind it is, and how its tree is read. Callers go by the capabilities, never by the
+ * kind. To add a kind, see kind.h.
  *
- * Each function returns 0, or -errno with one clear line in `*ret_why` (to be freed). It waits for a predecessor that
- * still has the store open, if that is on its way out.
+ * Functions that return an int return 0, or -errno with one line in `*ret_why` (to be freed).
  */
 #include "fs/base/journal.h"
-#include "controller/program/options.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
 
-struct source {
-    char *name;              /* as the mount table shows it: the absolute path, without links */
-    const char *cluster_dir; /* the brokers of this directory are hosted here; NULL: none are */
-    bool read_only;
-    char *metadata;                 /* the directory of the embedded store; NULL: another kind */
-    bool observed;                  /* it is not ours; who changes it says nothing to us */
-    bool live;                      /* its brokers run elsewhere, and can be asked */
-    const struct options *ensemble; /* how to reach a running cluster, which is observed, too; NULL: it is none */
-    char *(*say)(void *store);      /* the line of `.state/source`, to be freed; NULL: `directory` */
-};
-
 struct client; /* controller/client/client.h */
 
-/* What a source that is followed has to know of the mount. */
+enum source_use { SOURCE_MOUNT, SOURCE_READ, SOURCE_LOAD };
+
+/* The strings are borrowed, and NULL if not given. */
+struct source_options {
+    const char *source; /* as typed */
+    enum source_use use;
+    bool read_only, write, adopt; /* -o */
+    bool broker_files;            /* -b */
+    bool brokers;                 /* --brokers */
+    const char *zk_tls_file, *zk_auth_file, *command_config, *listener;
+    char *(*mounted_at)(const char *name); /* the source's mount point, to be freed; NULL: not mounted */
+};
+
+struct source_capabilities {
+    bool writable;
+    bool live;           /* writes change a running cluster: they need -o write, and have guards by default */
+    bool hosts_brokers;  /* its controller and brokers run in this process */
+    bool remote_brokers; /* its brokers run elsewhere and answer requests */
+};
+
 struct source_mount {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *events, *errors;
-    struct client *client; /* asks its brokers and controllers; NULL: there are none to be asked */
+    struct client *client; /* NULL without remote brokers */
 };
 
-/* Finds out what `o->source` is, and whether it is good for the command. Free with source_clear() either way. */
-int source_find(const struct options *o, struct source *ret, char **ret_why);
+struct source {
+    const struct source_kind *kind;
+    struct source_options options;
+    struct source_capabilities can; /* the kind's, narrowed by the options */
+    char *name;                     /* as the mount table shows it: a URL, or an absolute path without links */
+    const char *cluster_dir;        /* has the brokers' properties files; NULL unless it hosts brokers */
+    struct store *store;            /* set by source_open(); the caller closes it before source_clear() */
+    void *state;                    /* the kind's own */
+};
+
+/* Finds the kind and checks the options. Call source_clear() even after a failure. */
+int source_find(const struct source_options *o, struct source *ret, char **ret_why);
+/* The members of the source_mount must still exist. */
 void source_clear(struct source *s);
-/* Opens the tree; it is made if there is none, unless it is read-only. */
-int source_open(const struct source *s, const struct source_mount *mount, const struct store_config *config,
-        struct store **ret, char **ret_why);
+
+/* ---- mounted ---- */
+/* Opens `s->store` and loads it into the mirror. */
+int source_open(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why);
+/* Store thread, for each commit, after mirror_apply(). */
+void source_feed(struct source *s, const struct commit *commit);
+/* Store thread: store_config's `state`. */
+void source_connection(struct source *s, enum store_state state, const char *why);
+/* The line of `.state/source`, to be freed. Any thread. */
+char *source_status(void *source);
 
 /* ---- offline ---- */
-/* Reads what can be read into an empty mirror. Faults of a store go to `fault`, as in store_check(). -EUCLEAN:
- * something is missing, and no fault says so. */
-int source_read(const struct source *s, struct mirror *tree,
-        void (*fault)(void *arg, const char *where, const char *what), void *arg, char **ret_why);
+struct source_reader {
+    node_visitor *visit;
+    void *arg;
+    void (*fault)(void *arg, const char *where, const char *what); /* as in store_check() */
+    void *fault_arg;
+};
+/* Visits all that can be read. -EUCLEAN: something is missing, and no fault says so. */
+int source_read(const struct source *s, const struct source_reader *reader, char **ret_why);
 /* `--dump` on stdout; `--load` from stdin. */
 int source_dump(const struct source *s, char **ret_why);
 int source_load(const struct source *s, char **ret_why);

@@ -9,6 +9,7 @@ setup() {
 # clone [SOURCE]: makes $W/clone, and keeps what was said in $output.
 clone() {
     run -0 "$KAFKAFS" --clone "${1:-$C}" "$W/clone"
+    [[ $output == *"mount it: kafkafs -o guard '$W/clone' MOUNTPOINT"* ]]
 }
 # mount_clone: returns when it is ready; mount_original: the original is only looked at.
 mount_clone() {

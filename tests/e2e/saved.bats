@@ -134,3 +134,17 @@ setup() {
     refused "$ENOENT" "$KAFKAFS" "$W/absent" "$M"
     refused "there is no text" "$KAFKAFS" - "$M" </dev/null
 }
+
+@test "only a source that hosts brokers has broker and network threads" {
+    hosting_threads() { grep -shxE 'brokers|network|watcher' /proc/"$DAEMON"/task/*/comm | sort | xargs; }
+    C=$W/hosted start_kafkafs --brokers=1
+    is "$(hosting_threads)" "brokers network watcher"
+    stop_kafkafs
+    for C in "$C" "$W/tree.txt" "$W/hosted"; do
+        if [ "$C" = "$W/hosted" ]; then start_kafkafs -o ro; else start_kafkafs; fi
+        is "$(hosting_threads)" ""
+        is "$(ls "$M/.state/brokers" 2>&1)" ""
+        refused "$ENOENT" ls "$M/.state/brokers/1"
+        stop_kafkafs
+    done
+}

@@ -1,0 +1,8 @@
+#pragma once
+#include "controller/engine/controller_thread.h"
+#include "controller/kafka/ports.h"
+
+/* For a source that has neither hosted nor remote brokers: `.state/brokers` is empty. */
+extern const struct brokers_port no_brokers;
+/* For a controller thread without an engine. It has no candidate, so it sends nothing. */
+extern const struct broker_link no_brokers_link;

@@ -1,0 +1,24 @@
+#include "controller/program/find_source.h"
+
+#include "fs/fuse/mountpoint.h"
+
+int find_source(const struct options *o, struct source *ret, char **ret_why)
+{
+    const struct source_options options = {
+            .source = o->source,
+            .use = o->command == COMMAND_MOUNT  ? SOURCE_MOUNT
+                   : o->command == COMMAND_LOAD ? SOURCE_LOAD
+                                                : SOURCE_READ,
+            .read_only = o->read_only,
+            .write = o->write,
+            .adopt = o->adopt,
+            .broker_files = o->broker_files->len > 0,
+            .brokers = o->brokers > 0,
+            .zk_tls_file = o->zk_tls_file,
+            .zk_auth_file = o->zk_auth_file,
+            .command_config = o->command_config,
+            .listener = o->listener,
+            .mounted_at = mounted_at,
+    };
+    return source_find(&options, ret, ret_why);
+}

@@ -1,0 +1,23 @@
+#pragma once
+/* A kind of source. To add one, define this struct beside its code and list it in `kinds` in source.c. */
+#include "controller/source/source.h"
+
+struct source_kind {
+    struct source_capabilities can;
+    /* The source's name (to be freed) if it is of this kind, else NULL. */
+    char *(*probe)(const struct source_options *o);
+    /* Refuses options that do not apply. A kind without `load` must reject SOURCE_LOAD here or in `probe`. */
+    int (*check)(const struct source *s, char **ret_why);
+    /* Sets `s->store`, and `s->state` if it needs one. */
+    int (*open)(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why);
+    int (*read)(const struct source *s, const struct source_reader *reader, char **ret_why);
+    char *(*status)(const struct source *s);
+
+    /* The rest is optional. */
+    void (*loaded)(struct source *s); /* the mount's mirror has the tree */
+    void (*feed)(void *state, const struct commit *commit);
+    void (*connection)(void *state, enum store_state now, const char *why);
+    void (*free)(void *state);
+    int (*dump)(const struct source *s, char **ret_why); /* default: print what `read` visits; it gets no `fault` */
+    int (*load)(const struct source *s, char **ret_why);
+};
