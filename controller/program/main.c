@@ -58,9 +58,13 @@ static void feed(void *ctx, struct commit *commit)
     if (!a->source.can.hosts_brokers) /* its controller says nothing to us */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
-    source_feed(&a->source, commit);
+    gen_t own = commit->gen, cause = source_feed(&a->source, commit);
+    commit->gen = cause != 0 ? cause : own;
     cluster_feed(a->cluster, commit);
     mount_feed(a->mount, commit);
+    commit->gen = own; /* the store releases it */
+    if (cause != 0)
+        settle_release(a->settle, cause);
 }
 
 static void store_state(void *ctx, enum store_state state, const char *why)
@@ -172,8 +176,7 @@ static int open_all(struct app *a, char **why)
 static void close_all(struct app *a)
 {
     client_stop(a->client); /* whoever still asks is answered */
-    if (a->source.store)
-        store_close(a->source.store);
+    source_close(&a->source);
     cluster_free(a->cluster); /* its last answers go to the mount */
     mount_close(a->mount);
     source_clear(&a->source);

@@ -5,9 +5,9 @@
 #include <string.h>
 #include "controller/namespace/running.h"
 #include "controller/namespace/schema.h"
+#include "controller/source/awaited.h"
 #include "fs/base/explain.h"
 #include "fs/store/zookeeper/zookeeper.h"
-#include "fs/tree/path.h"
 
 #define SCHEME "zk://"
 /* Kafka's zookeeper.session.timeout.ms */
@@ -96,21 +96,29 @@ static int read_once(const struct source *s, const struct source_reader *reader,
 
 struct ensemble {
     struct source_mount mount;
-    GHashTable *requests; /* path -> struct pending; store thread */
-    pthread_mutex_t lock; /* protects all below */
+    struct awaited *awaited; /* NULL: read-only */
+    pthread_mutex_t lock;    /* protects all below */
     bool connected;
     char *since; /* NULL: nothing is known yet */
     char *why;   /* the server, or why there is no connection */
 };
+
+static int64_t monotonic_ms(void)
+{
+    return g_get_monotonic_time() / 1000;
+}
 
 static int ensemble_open(
         struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
     struct ensemble *e = g_new0(struct ensemble, 1);
     e->mount = *mount;
-    e->requests = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     pthread_mutex_init(&e->lock, NULL);
     s->state = e;
+    e->awaited = s->can.writable ? awaited_new(mount, monotonic_ms) : NULL;
+    int rc = e->awaited ? awaited_start(e->awaited) : 0;
+    if (rc < 0)
+        return explain(rc, ret_why, "cannot start a thread: %s", strerror(-rc));
     return open_store(s, mount, config, &s->store, ret_why);
 }
 
@@ -129,6 +137,8 @@ static void ensemble_state(void *ensemble, enum store_state state, const char *w
     e->why = g_strdup(why);
     e->connected = connected;
     pthread_mutex_unlock(&e->lock);
+    if (changed && e->awaited)
+        awaited_connection(e->awaited, connected);
     if (changed)
         journal_event(e->mount.events, connected ? "connected to %s" : "disconnected: %s", why);
 }
@@ -144,74 +154,26 @@ static char *status(const struct source *s)
     return line;
 }
 
-/* ---- requests to the cluster's controller ---- */
-
-/* One that was made through this mount. It is held as work while it can go on. */
-struct pending {
-    bool held;
-    gen_t gen;
-};
-
-static void let_go(struct ensemble *e, struct pending *r)
+static gen_t feed(void *ensemble, const struct commit *commit)
 {
-    if (r->held)
-        settle_release(e->mount.settle, r->gen);
-    r->held = false;
+    struct ensemble *e = ensemble;
+    return e->awaited ? awaited_feed(e->awaited, commit) : 0;
 }
 
-/* `gen` is held by what has just changed. */
-static void judge_request(struct ensemble *e, const char *path, struct pending *r, gen_t gen)
+static void stop(void *ensemble)
 {
-    if (!running_can_go_on(e->mount.mirror, path)) {
-        let_go(e, r);
-    } else if (!r->held) {
-        settle_hold(e->mount.settle, gen);
-        *r = (struct pending){true, gen};
-    }
-}
-
-static void judge_requests(struct ensemble *e, gen_t gen)
-{
-    GHashTableIter it;
-    gpointer path, request;
-    g_hash_table_iter_init(&it, e->requests);
-    while (g_hash_table_iter_next(&it, &path, &request))
-        judge_request(e, path, request, gen);
+    struct ensemble *e = ensemble;
+    awaited_stop(e->awaited);
 }
 
 static void ensemble_free(void *ensemble)
 {
     struct ensemble *e = ensemble;
-    GHashTableIter it;
-    gpointer request;
-    g_hash_table_iter_init(&it, e->requests);
-    while (g_hash_table_iter_next(&it, NULL, &request))
-        let_go(e, request);
-    g_hash_table_unref(e->requests);
+    awaited_free(e->awaited);
     pthread_mutex_destroy(&e->lock);
     g_free(e->since);
     g_free(e->why);
     g_free(e);
-}
-
-static void ensemble_applied(void *ensemble, const struct commit *commit)
-{
-    struct ensemble *e = ensemble;
-    for (size_t i = 0; i < commit->n_changes; i++) {
-        const struct change *c = &commit->changes[i];
-        struct pending *r = g_hash_table_lookup(e->requests, c->path);
-        bool gone = c->type == NODE_DELETED;
-        if (r && gone) {
-            let_go(e, r);
-            g_hash_table_remove(e->requests, c->path);
-        } else if (!r && !gone && commit->txn && running_is_request(c->path)) {
-            r = g_new0(struct pending, 1);
-            g_hash_table_insert(e->requests, g_strdup(c->path), r);
-            judge_request(e, c->path, r, commit->gen);
-        } else if (path_child_of(c->path, "/brokers/ids") || strcmp(c->path, "/controller") == 0) {
-            judge_requests(e, commit->gen);
-        }
-    }
 }
 
 const struct source_kind ensemble_kind = {
@@ -221,7 +183,8 @@ const struct source_kind ensemble_kind = {
         .open = ensemble_open,
         .read = read_once,
         .status = status,
-        .feed = ensemble_applied,
+        .feed = feed,
         .connection = ensemble_state,
+        .stop = stop,
         .free = ensemble_free,
 };

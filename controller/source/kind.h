@@ -15,8 +15,9 @@ struct source_kind {
 
     /* The rest is optional. */
     void (*loaded)(struct source *s); /* the mount's mirror has the tree */
-    void (*feed)(void *state, const struct commit *commit);
+    gen_t (*feed)(void *state, const struct commit *commit);
     void (*connection)(void *state, enum store_state now, const char *why);
+    void (*stop)(void *state); /* ends its threads, before the store is closed */
     void (*free)(void *state);
     int (*dump)(const struct source *s, char **ret_why); /* default: print what `read` visits; it gets no `fault` */
     int (*load)(const struct source *s, char **ret_why);

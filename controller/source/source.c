@@ -43,10 +43,17 @@ int source_open(struct source *s, const struct source_mount *mount, const struct
     return rc;
 }
 
-void source_feed(struct source *s, const struct commit *commit)
+void source_close(struct source *s)
 {
-    if (s->kind->feed)
-        s->kind->feed(s->state, commit);
+    if (s->state && s->kind->stop)
+        s->kind->stop(s->state);
+    if (s->store)
+        store_close(s->store);
+}
+
+gen_t source_feed(struct source *s, const struct commit *commit)
+{
+    return s->kind->feed ? s->kind->feed(s->state, commit) : 0;
 }
 
 void source_connection(struct source *s, enum store_state state, const char *why)

@@ -44,7 +44,7 @@ struct source {
     struct source_capabilities can; /* the kind's, narrowed by the options */
     char *name;                     /* as the mount table shows it: a URL, or an absolute path without links */
     const char *cluster_dir;        /* has the brokers' properties files; NULL unless it hosts brokers */
-    struct store *store;            /* set by source_open(); the caller closes it before source_clear() */
+    struct store *store;            /* set by source_open() */
     void *state;                    /* the kind's own */
 };
 
@@ -56,8 +56,11 @@ void source_clear(struct source *s);
 /* ---- mounted ---- */
 /* Opens `s->store` and loads it into the mirror. */
 int source_open(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why);
-/* Store thread, for each commit, after mirror_apply(). */
-void source_feed(struct source *s, const struct commit *commit);
+/* Closes the store, also after a failed source_open(). */
+void source_close(struct source *s);
+/* Store thread, for each commit, after mirror_apply(). A commit by another client may follow from an earlier request of
+ * this mount. Returns the generation that the commit's consequences take, which the caller releases; 0: its own. */
+gen_t source_feed(struct source *s, const struct commit *commit);
 /* Store thread: store_config's `state`. */
 void source_connection(struct source *s, enum store_state state, const char *why);
 /* The line of `.state/source`, to be freed. Any thread. */

@@ -45,6 +45,7 @@ rooms = {
     'broker': [broker_dep, ['alter_log_dirs', 'broker', 'controlled_shutdown', 'fetch', 'isr', 'log_dirs']],
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
     'engine': [engine_dep, ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
+    'source': [[source_dep, memory_tree], ['awaited']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'namespace': [namespace_dep, ['actions', 'placement', 'running', 'schema', 'state_view', 'topic_actions']],
 }
