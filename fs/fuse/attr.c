@@ -46,7 +46,7 @@ static void begin(const struct mount *m, const struct inode *i, mode_t mode, str
 {
     memset(st, 0, sizeof *st);
     st->st_ino = i->ino;
-    st->st_mode = mode & ~(m->config.umask | (i->sensitive ? 077 : 0));
+    st->st_mode = mode & ~(m->config.umask | (i->sensitive ? 077 : 0) | (i->marker ? S_IWUSR : 0));
     st->st_nlink = 1;
     st->st_uid = m->config.uid;
     st->st_gid = m->config.gid;

@@ -55,19 +55,31 @@ enum purpose caller_purpose(fuse_req_t req)
     return PURPOSE_UNKNOWN;
 }
 
-/* Fields of /proc/PID/stat, counted behind the name (proc(5): 9 and 52). */
-enum { STAT_FLAGS = 9 - 3, STAT_EXIT_CODE = 52 - 3 };
+/* To be freed; NULL: it cannot be read. */
+static char *read_proc(pid_t pid, const char *file, size_t *ret_len)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/%s", pid, file);
+    char *text = NULL;
+    return pid > 0 && g_file_get_contents(path, &text, ret_len, NULL) ? text : NULL;
+}
+
+/* Fields of /proc/PID/stat, counted behind the name (proc(5): 9, 22 and 52). */
+enum { STAT_FLAGS = 9 - 3, STAT_STARTED = 22 - 3, STAT_EXIT_CODE = 52 - 3 };
+
+static GStrv stat_fields(pid_t pid)
+{
+    g_autofree char *text = read_proc(pid, "stat", NULL);
+    const char *name_end = text ? strrchr(text, ')') : NULL; /* the name may hold anything */
+    if (!name_end || name_end[1] == '\0')
+        return NULL;
+    g_auto(GStrv) fields = g_strsplit(name_end + 2, " ", -1);
+    return g_strv_length(fields) > STAT_EXIT_CODE ? g_steal_pointer(&fields) : NULL;
+}
 
 bool caller_is_killed(fuse_req_t req)
 {
-    g_autofree char *path = g_strdup_printf("/proc/%d/stat", fuse_req_ctx(req)->pid), *text = NULL;
-    if (fuse_req_ctx(req)->pid <= 0 || !g_file_get_contents(path, &text, NULL, NULL))
-        return false;
-    const char *name_end = strrchr(text, ')'); /* the name may hold anything */
-    if (!name_end || name_end[1] == '\0')
-        return false;
-    g_auto(GStrv) fields = g_strsplit(name_end + 2, " ", -1);
-    if (g_strv_length(fields) <= STAT_EXIT_CODE)
+    g_auto(GStrv) fields = stat_fields(fuse_req_ctx(req)->pid);
+    if (!fields)
         return false;
     /* PF_SIGNALED is set in the other threads of a process that exits by itself too; its exit code is no signal. */
     return (strtoul(fields[STAT_FLAGS], NULL, 10) & 0x400) && (strtoul(fields[STAT_EXIT_CODE], NULL, 10) & 0x7f);
@@ -98,4 +110,45 @@ bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
     if (dir)
         closedir(dir);
     return found;
+}
+
+static struct process process_of(pid_t pid)
+{
+    g_auto(GStrv) fields = stat_fields(pid);
+    return fields ? (struct process){pid, g_ascii_strtoull(fields[STAT_STARTED], NULL, 10)} : (struct process){0};
+}
+
+struct process caller_process(fuse_req_t req)
+{
+    static const char key[] = "\nTgid:";
+    g_autofree char *status = read_proc(fuse_req_ctx(req)->pid, "status", NULL);
+    const char *line = status ? strstr(status, key) : NULL;
+    return process_of(line ? (pid_t)strtol(line + strlen(key), NULL, 10) : 0);
+}
+
+bool process_has_ended(struct process process)
+{
+    return !process_equal(process, process_of(process.pid));
+}
+
+char *caller_program(fuse_req_t req)
+{
+    char *name = read_proc(fuse_req_ctx(req)->pid, "comm", NULL);
+    return name ? g_strchomp(name) : NULL;
+}
+
+char *caller_directory(fuse_req_t req)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/cwd", fuse_req_ctx(req)->pid);
+    return g_file_read_link(path, NULL);
+}
+
+GHashTable *caller_argument_names(fuse_req_t req)
+{
+    GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    size_t len = 0;
+    g_autofree char *text = read_proc(fuse_req_ctx(req)->pid, "cmdline", &len);
+    for (size_t at = 0; text && at < len; at += strlen(text + at) + 1)
+        g_hash_table_add(names, g_path_get_basename(text + at));
+    return names;
 }

@@ -14,3 +14,11 @@ bool caller_is_killed(fuse_req_t req);
 bool caller_is(fuse_req_t req, pid_t thread);
 /* Has it a file open whose path ends with `suffix`, other than `except`? */
 bool caller_has_open(fuse_req_t req, const char *suffix, const char *except);
+
+struct process caller_process(fuse_req_t req);
+bool process_has_ended(struct process process);
+/* Its command name and its working directory. To be freed; NULL: unknown. */
+char *caller_program(fuse_req_t req);
+char *caller_directory(fuse_req_t req);
+/* The set of the last path components of its arguments. To be freed. */
+GHashTable *caller_argument_names(fuse_req_t req);

@@ -1,5 +1,6 @@
 #include "fs/fuse/copy.h"
 
+#include <errno.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
@@ -167,4 +168,29 @@ bool copy_has_source(fuse_req_t req, const char *path, bool data)
         return false;
     g_autofree char *itself = g_strconcat(m->config.mountpoint, path, data ? "/" NAME_DATA : NULL, NULL);
     return caller_has_open(req, data ? "/" NAME_DATA : tail(path), itself);
+}
+
+/* ---- delete markers ---- */
+
+/* A marker is shown without the owner's write bit, and a copy keeps that mode. Unless root runs them, tar and `cp -a`
+ * add the bit while they work, as `rsync --inplace` always does. mkdir, touch and shells ask for all write bits. */
+static bool is_copied_mode(fuse_req_t req, mode_t mode)
+{
+    static const char *const copiers[] = {"cp", "tar", "gtar", "bsdtar", "cpio", "rsync", NULL};
+    if (!(mode & S_IWUSR))
+        return true;
+    if ((mode & 0222) == 0222)
+        return false;
+    g_autofree char *program = caller_program(req);
+    return !program || g_strv_contains(copiers, program);
+}
+
+bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    if (!policy->guard || entry->node || !policy->is_marker(entry->path) || !is_copied_mode(req, mode))
+        return false;
+    g_autofree char *quoted = g_shell_quote(entry->path + 1);
+    refuse(req, EPERM, entry->path, "a copied delete marker starts no deletion; to start one: mkdir %s", quoted);
+    return true;
 }

@@ -33,3 +33,6 @@ bool copy_has_replaced(fuse_req_t req, const struct entry *entry);
 bool copy_hides(fuse_req_t req, const struct entry *entry);
 /* Is the value that the caller writes to the znode `path` (`data`: a directory's) read from a file of the same name? */
 bool copy_has_source(fuse_req_t req, const char *path, bool data);
+
+/* Refuses the request, and returns true, if creating `entry` with `mode` copies a delete marker (policy.is_marker). */
+bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
@@ -47,6 +48,23 @@ static int find_in_node(
     return 0;
 }
 
+static bool find_temp(struct mount *m, const struct inode *dir, const char *name, struct entry *entry)
+{
+    char buf[NAME_MAX_BYTES + 1];
+    struct inode *i = inode_find_temp(m->inodes, dir->ino, name);
+    if (!i)
+        return false;
+    g_autofree char *parent = znode_path(dir->node), *path = path_join(parent, name_decode(name, buf));
+    /* The cluster now uses the name of this backup, which must not swallow the writes that are meant for the node. */
+    if (i->temp->backup && (mirror_exists(m->mirror, path) || m->policy->name_in_use(m->mirror, path))) {
+        inode_unlink_temp(m->inodes, i);
+        inode_unref(i);
+        return false;
+    }
+    *entry = (struct entry){.type = ENTRY_TEMP, .path = g_steal_pointer(&path), .exists = true, .temp = i};
+    return true;
+}
+
 int entry_find(struct mount *m, fuse_ino_t parent, const char *name, struct entry *ret, const char **ret_why)
 {
     struct entry entry = {0};
@@ -67,12 +85,7 @@ int entry_find(struct mount *m, fuse_ino_t parent, const char *name, struct entr
         entry.type = ENTRY_VIRTUAL;
         entry.path = g_strdup(STATE_ROOT);
         err = 0;
-    } else if ((entry.temp = inode_find_temp(m->inodes, parent, name))) {
-        char buf[NAME_MAX_BYTES + 1];
-        g_autofree char *path = znode_path(dir->node);
-        entry.type = ENTRY_TEMP;
-        entry.exists = true;
-        entry.path = path_join(path, name_decode(name, buf));
+    } else if (find_temp(m, dir, name, &entry)) {
         err = 0;
     } else {
         mirror_rdlock(m->mirror);
@@ -132,4 +145,36 @@ struct inode *entry_made(struct mount *m, const char *path, const char *asked, e
     s->data = data;
     s->directory = directory;
     return inode_new_staged(m->inodes, s);
+}
+
+/* NULL: its directory has been removed. */
+static struct inode *enter_temp(struct mount *m, struct temp *t)
+{
+    struct inode *directory = inode_get(m->inodes, t->parent);
+    mirror_rdlock(m->mirror);
+    struct inode *i = directory && inode_alive(directory) ? inode_new_temp(m->inodes, t) : NULL;
+    mirror_unlock(m->mirror);
+    inode_unref(directory);
+    return i;
+}
+
+struct inode *entry_new_temp(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, bool backup)
+{
+    struct mount *m = mount_of(req);
+    struct temp *t = g_new0(struct temp, 1);
+    t->parent = parent;
+    t->name = g_strdup(name);
+    t->content = staging_new(&m->temps_budget, MAX_TEMP);
+    t->mode = mode & 07777;
+    t->uid = fuse_req_ctx(req)->uid;
+    t->gid = fuse_req_ctx(req)->gid;
+    t->backup = backup;
+    if (m->policy->guard && !backup)
+        t->creator = caller_process(req);
+    clock_gettime(CLOCK_REALTIME, &t->mtime);
+    t->atime = t->ctime = t->mtime;
+    struct inode *i = enter_temp(m, t);
+    if (!i)
+        temp_free(t);
+    return i;
 }

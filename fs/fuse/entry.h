@@ -31,3 +31,5 @@ struct inode *entry_inode(struct mount *m, const struct entry *entry);
  * staged one for `asked`. A reference, with one lookup. */
 enum entry_shape { MADE_FILE, MADE_DIRECTORY, MADE_DATA };
 struct inode *entry_made(struct mount *m, const char *path, const char *asked, enum entry_shape shape);
+/* A new, empty private file of the caller: a reference, with one lookup. NULL: the directory has been removed. */
+struct inode *entry_new_temp(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, bool backup);

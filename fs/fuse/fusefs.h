@@ -49,6 +49,7 @@ struct mount {
     struct handle_table *handles;
     struct staging_budget budget, temps_budget;
     struct copies *copies;
+    GHashTable *bans; /* removal.h */
     struct notifier *notifier;
     struct planner *planner; /* NULL: no plan blocks */
     struct pending_list *pending;

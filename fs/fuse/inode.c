@@ -120,6 +120,7 @@ static void set_shape(struct inode_table *t, struct inode *i, const char *path)
 {
     i->format = t->raw ? FORMAT_OPAQUE : t->policy->format(t->policy->ctx, path);
     i->sensitive = t->policy->sensitive(t->policy->ctx, path);
+    i->marker = t->policy->guard && t->policy->is_marker(path);
 }
 
 /* Drops an inode that nobody has any more. */
@@ -326,6 +327,24 @@ struct inode *inode_find_temp(struct inode_table *t, uint64_t parent, const char
         inode_ref(i);
     pthread_mutex_unlock(&t->lock);
     return i;
+}
+
+static gboolean is_temp_of(void *name, void *inode, void *creator)
+{
+    return process_equal(((struct inode *)inode)->temp->creator, *(struct process *)creator);
+}
+
+static gboolean holds_temp_of(void *parent, void *siblings, void *creator)
+{
+    return g_hash_table_find(siblings, is_temp_of, creator) != NULL;
+}
+
+bool inode_has_temp_of(struct inode_table *t, struct process creator)
+{
+    pthread_mutex_lock(&t->lock);
+    bool found = g_hash_table_find(t->temps, holds_temp_of, &creator);
+    pthread_mutex_unlock(&t->lock);
+    return found;
 }
 
 void inode_unlink_temp(struct inode_table *t, struct inode *i)

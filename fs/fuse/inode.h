@@ -19,6 +19,7 @@
 #include <stdatomic.h>
 #include <sys/stat.h>
 #include "fs/base/journal.h"
+#include "fs/fuse/process.h"
 #include "fs/fuse/staging.h"
 #include "fs/tree/policy.h"
 
@@ -50,7 +51,9 @@ struct temp {
     uid_t uid;
     gid_t gid;
     struct timespec atime, mtime, ctime;
-    bool dated; /* it has been given a time of its own */
+    bool dated;             /* it has been given a time of its own */
+    bool backup;            /* private because of its name (editor.h) */
+    struct process creator; /* only with policy.guard, and not of a backup */
 };
 
 struct listings;
@@ -83,6 +86,7 @@ struct inode {
     enum inode_type type : 8;
     enum node_format format : 8; /* of the znode's data */
     bool sensitive;
+    bool marker;        /* policy.is_marker, with policy.guard */
     uint64_t nlookup;   /* table lock */
     atomic_uint opens;  /* set under the table lock */
     atomic_int creator; /* pid of who has it open since creating it: his `touch` is no second one */
@@ -136,6 +140,7 @@ bool inode_alive(const struct inode *i);
 
 /* Private temporary files by name; the caller holds the inode. */
 struct inode *inode_find_temp(struct inode_table *t, uint64_t parent, const char *name); /* a new reference */
+bool inode_has_temp_of(struct inode_table *t, struct process creator);
 void inode_unlink_temp(struct inode_table *t, struct inode *i);
 /* All of a directory that has been removed. Any thread. */
 void inode_unlink_temps(struct inode_table *t, uint64_t parent);

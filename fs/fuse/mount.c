@@ -11,6 +11,7 @@
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/planner.h"
+#include "fs/fuse/removal.h"
 #include "fs/fuse/virtual.h"
 
 /* Interrupts the read of the FUSE device. */
@@ -102,6 +103,7 @@ static void mount_free(struct mount *m)
     printer_free(m->last);
     notifier_free(m->notifier);
     g_free(m->copies);
+    g_hash_table_unref(m->bans);
     handle_table_free(m->handles);
     inode_table_free(m->inodes);
     pending_list_free(m->pending);
@@ -144,6 +146,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->handles = handle_table_new(m->inodes);
     m->pending = pending_list_new();
     m->copies = copies_new();
+    m->bans = removal_bans_new();
     m->notifier = notifier_new(m);
 
     struct fuse_args args = FUSE_ARGS_INIT(0, NULL);

@@ -4,10 +4,22 @@
 #include "fs/fuse/name.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/virtual.h"
+#include "fs/tree/path.h"
 
 /* Cookies of a znode's directory: these three, then the children's inode numbers. Children are listed in the order of
  * their numbers, and no number is used twice. So a listing neither repeats nor skips a child when others come or go. */
 enum { COOKIE_SELF = 1, COOKIE_PARENT, COOKIE_DATA };
+
+/* policy.sentinels are listed before `.data`. Their cookies are odd, and children's inode numbers are even. */
+static uint64_t sentinel_cookie(size_t index)
+{
+    return COOKIE_DATA + 2 * (index + 1);
+}
+
+static bool is_sentinel_cookie(uint64_t cookie)
+{
+    return cookie > COOKIE_DATA && cookie % 2 == 1;
+}
 
 static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
@@ -154,6 +166,19 @@ static bool add_node(
     return true;
 }
 
+/* False: no room. */
+static bool add_sentinels(struct listing *l, struct znode *dir, const char *path, uint64_t after)
+{
+    const char *const *sentinels = l->m->policy->sentinels;
+    for (size_t i = 0; sentinels[i]; i++) {
+        const char *name = path_child_of(sentinels[i], path);
+        struct znode *n = name && sentinel_cookie(i) > after ? znode_child(l->m->mirror, dir, name) : NULL;
+        if (n && !add_node(l, n, INODE_NODE, name, sentinels[i], sentinel_cookie(i)))
+            return false;
+    }
+    return true;
+}
+
 static void add_children(struct listing *l, struct znode *dir, const char *path, uint64_t after)
 {
     char buf[NAME_MAX_BYTES + 1];
@@ -167,6 +192,8 @@ static void add_children(struct listing *l, struct znode *dir, const char *path,
             continue;
         g_string_truncate(child_path, prefix);
         g_string_append(child_path, znode_name(n));
+        if (l->m->policy->guard && g_strv_contains(l->m->policy->sentinels, child_path->str))
+            continue;
         if (!add_node(l, n, INODE_NODE, name, child_path->str, znode_ino(n)))
             return;
     }
@@ -181,6 +208,11 @@ static void fill(struct listing *l, struct znode *dir, uint64_t cookie)
         return;
     if (cookie < COOKIE_PARENT && !add_dots(l, "..", znode_ino(parent ? parent : dir), COOKIE_PARENT))
         return;
+    if (l->m->policy->guard && (cookie < COOKIE_DATA || is_sentinel_cookie(cookie))) {
+        if (!add_sentinels(l, dir, path, cookie))
+            return;
+        cookie = COOKIE_PARENT;
+    }
     if (cookie < COOKIE_DATA && znode_data(dir) && !add_node(l, dir, INODE_DATA, NAME_DATA, path, COOKIE_DATA))
         return;
     add_children(l, dir, path, cookie > COOKIE_DATA ? cookie : 0);

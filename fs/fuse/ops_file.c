@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/copy.h"
+#include "fs/fuse/editor.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
@@ -130,37 +131,14 @@ static bool is_private(mode_t mode, int flags)
     return (flags & O_ACCMODE) == O_RDWR && (flags & O_EXCL) && (mode & 0777) == 0600;
 }
 
-/* NULL: its directory has been removed. */
-static struct inode *enter_temp(struct mount *m, struct temp *t)
+static void create_temp(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, bool backup)
 {
-    struct inode *directory = inode_get(m->inodes, t->parent);
-    mirror_rdlock(m->mirror);
-    struct inode *i = directory && inode_alive(directory) ? inode_new_temp(m->inodes, t) : NULL;
-    mirror_unlock(m->mirror);
-    inode_unref(directory);
-    return i;
-}
-
-static void create_temp(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags)
-{
-    struct mount *m = mount_of(req);
-    struct temp *t = g_new0(struct temp, 1);
-    t->parent = parent;
-    t->name = g_strdup(name);
-    t->content = staging_new(&m->temps_budget, MAX_TEMP);
-    t->mode = mode & 07777 & ~fuse_req_ctx(req)->umask;
-    t->uid = fuse_req_ctx(req)->uid;
-    t->gid = fuse_req_ctx(req)->gid;
-    clock_gettime(CLOCK_REALTIME, &t->mtime);
-    t->atime = t->ctime = t->mtime;
-    struct inode *i = enter_temp(m, t);
-    if (i) {
+    struct inode *i = entry_new_temp(req, parent, name, mode & ~fuse_req_ctx(req)->umask, backup);
+    if (i)
         open_temp(req, i, flags, true);
-        inode_unref(i);
-    } else {
-        temp_free(t);
+    else
         fuse_reply_err(req, ESTALE);
-    }
+    inode_unref(i);
 }
 
 static void reply_new(fuse_req_t req, struct inode *i, int flags, double timeout, bool made)
@@ -235,6 +213,32 @@ static void open_existing(fuse_req_t req, const struct entry *entry, int flags)
     inode_unref(i);
 }
 
+static void create_new(
+        fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, const struct entry *entry)
+{
+    struct mount *m = mount_of(req);
+    switch (editor_file(m, entry, flags)) {
+    case EDITOR_PROBE: /* not logged: it is part of each successful save */
+        fuse_reply_err(req, EPERM);
+        return;
+    case EDITOR_AMBIGUOUS:
+        editor_refuse(req, entry);
+        return;
+    case EDITOR_PRIVATE:
+        editor_warn(m, entry, flags);
+        create_temp(req, parent, name, mode, flags, /* backup= */ true);
+        return;
+    case EDITOR_NONE:
+        break;
+    }
+    if (copy_refuses_marker(req, entry, mode))
+        return;
+    if (is_action(m, entry) ? value_may_come(flags) : must_be_staged(m, entry->path))
+        create_staged(req, entry, flags);
+    else
+        create_empty(req, entry, flags);
+}
+
 static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, struct entry *entry)
 {
     struct mount *m = mount_of(req);
@@ -256,11 +260,9 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
     } else if (entry->exists) {
         open_existing(req, entry, flags);
     } else if (entry->type == ENTRY_NODE && is_private(mode, flags)) {
-        create_temp(req, parent, name, mode, flags);
-    } else if (is_action(m, entry) ? value_may_come(flags) : must_be_staged(m, entry->path)) {
-        create_staged(req, entry, flags);
+        create_temp(req, parent, name, mode, flags, /* backup= */ false);
     } else {
-        create_empty(req, entry, flags);
+        create_new(req, parent, name, mode, flags, entry);
     }
 }
 

@@ -4,6 +4,8 @@
 #include <string.h>
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
+#include "fs/fuse/editor.h"
+#include "fs/fuse/removal.h"
 
 /* ---- making ---- */
 
@@ -40,7 +42,7 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
         fuse_reply_err(req, EPERM);
     } else if (entry.type == ENTRY_DATA) {
         refuse(req, EINVAL, entry.path, ".data is the file with the directory's own data");
-    } else {
+    } else if (!copy_refuses_marker(req, &entry, mode)) {
         struct edit *e = edit_new(req, REQ_MKDIR, entry.path, directory_made);
         e->kernel_knows = true;
         e->copy = copy;
@@ -86,7 +88,9 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
         fuse_reply_err(req, EEXIST);
     } else if (entry.type != ENTRY_NODE) {
         refuse(req, EPERM, entry.path, "mknod cannot create .data or a file in .state: write the value with >");
-    } else {
+    } else if (editor_file(mount_of(req), &entry, 0) != EDITOR_NONE) {
+        editor_refuse(req, &entry);
+    } else if (!copy_refuses_marker(req, &entry, mode)) {
         struct edit *e = edit_new(req, REQ_CREATE, entry.path, file_made);
         e->value = bytes_new("", 0);
         e->kernel_knows = true;
@@ -123,7 +127,7 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
         fuse_reply_err(req, EISDIR);
     } else if (copy_replaces(req, &entry)) {
         fuse_reply_err(req, 0);
-    } else {
+    } else if (!removal_refused(req, &entry)) {
         /* Without its `.data` a node has null data. */
         struct edit *e = edit_new(req, entry.type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry.path, edit_reply_err);
         e->kernel_knows = true;
@@ -143,7 +147,7 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
         fuse_reply_err(req, ENOENT);
     } else if (!entry.directory) {
         fuse_reply_err(req, ENOTDIR);
-    } else {
+    } else if (!removal_refused(req, &entry)) {
         struct edit *e = edit_new(req, REQ_RMDIR, entry.path, edit_reply_err);
         e->kernel_knows = true;
         edit_submit(e);
@@ -200,7 +204,8 @@ static struct edit *rename_node(fuse_req_t req, const struct entry *from, const 
     return e;
 }
 
-static void rename_found(fuse_req_t req, const struct entry *from, const struct entry *to, bool replace)
+static void rename_found(fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t new_parent,
+        const char *new_name, bool replace)
 {
     if (from->type == ENTRY_VIRTUAL || to->type == ENTRY_VIRTUAL) {
         fuse_reply_err(req, EPERM);
@@ -212,9 +217,11 @@ static void rename_found(fuse_req_t req, const struct entry *from, const struct 
         fuse_reply_err(req, EEXIST);
     } else if (to->directory) {
         fuse_reply_err(req, EISDIR);
+    } else if (editor_rename(req, from, to, new_parent, new_name)) {
+        return;
     } else if (from->type == ENTRY_DATA || (from->type == ENTRY_NODE && to->type == ENTRY_DATA)) {
         refuse(req, EPERM, from->path, "a directory's own data does not move: copy it");
-    } else {
+    } else if (from->temp ? !copy_refuses_marker(req, to, from->temp->temp->mode) : !removal_refused(req, from)) {
         struct edit *e = from->type == ENTRY_TEMP ? rename_temp(req, from, to) : rename_node(req, from, to);
         e->replace = replace;
         e->arg = to->type == ENTRY_TEMP ? inode_ref(to->temp) : NULL;
@@ -233,7 +240,7 @@ void op_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_ino_t n
     if (!entry_find_or_refuse(req, parent, name, &from))
         return;
     if (entry_find_or_refuse(req, new_parent, new_name, &to)) {
-        rename_found(req, &from, &to, !(flags & RENAME_NOREPLACE));
+        rename_found(req, &from, &to, new_parent, new_name, !(flags & RENAME_NOREPLACE));
         entry_clear(&to);
     }
     entry_clear(&from);

@@ -101,6 +101,18 @@ struct policy {
     /* Secrets may be in there: readable by the owner only (0600 and 0700 instead of 0644 and 0755). */
     bool (*sensitive)(void *ctx, const char *path);
 
+    /* ---- shell tools; all are required with `guard` ---- */
+    /* Does plan() always refuse to remove this node? */
+    bool (*permanent)(const char *path);
+    /* Permanent nodes that are listed first in their directories (fs/fuse/removal.h). Ends with NULL. */
+    const char *const *sentinels;
+    /* Does creating this node delete data? Then a copy must not create it (fs/fuse/copy.h). Any thread. */
+    bool (*is_marker)(const char *path);
+    /* Is it in a directory that the cluster reads, where editors' files must not go (fs/fuse/editor.h)? NULL: never. */
+    bool (*managed)(const char *path);
+    /* Is this managed path named after something in the cluster, even if it looks like a backup? */
+    bool (*name_in_use)(struct mirror *mirror, const char *path);
+
     /* ---- changes ---- */
     /* Can the data of `path` be written at all (`creates`: as a new node)? Asked before the first bytes of a value are
      * staged, so that every shell sees it where plan() would refuse at the close. 0, or an errno with a reason to be

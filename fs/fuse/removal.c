@@ -1,0 +1,112 @@
+#include "fs/fuse/removal.h"
+
+#include <errno.h>
+#include "fs/fuse/caller.h"
+#include "fs/tree/path.h"
+
+/* What one process may not remove. */
+struct ban {
+    struct process process;
+    bool everything;
+    GHashTable *paths;
+};
+
+static void ban_free(void *p)
+{
+    struct ban *ban = p;
+    g_hash_table_unref(ban->paths);
+    g_free(ban);
+}
+
+GHashTable *removal_bans_new(void)
+{
+    return g_hash_table_new_full(g_int_hash, g_int_equal, NULL, ban_free);
+}
+
+static gboolean ban_has_ended(void *pid, void *ban, void *unused)
+{
+    return process_has_ended(((struct ban *)ban)->process);
+}
+
+/* Does the command line name each permanent directory in the root, as a glob does? */
+static bool names_whole_root(fuse_req_t req)
+{
+    struct mount *m = mount_of(req);
+    g_autoptr(GHashTable) arguments = caller_argument_names(req);
+    g_autoptr(GPtrArray) names = mirror_children(m->mirror, "/");
+    unsigned named = 0;
+    for (guint i = 0; i < names->len; i++) {
+        g_autofree char *path = path_join("/", names->pdata[i]);
+        if (!m->policy->permanent(path) || !m->policy->always_directory(m->policy->ctx, path))
+            continue;
+        if (!g_hash_table_contains(arguments, names->pdata[i]))
+            return false;
+        named++;
+    }
+    return named > 1;
+}
+
+static bool removes_root_in_name_order(fuse_req_t req)
+{
+    g_autofree char *program = caller_program(req);
+    if (g_strcmp0(program, "rsync") == 0) { /* it runs in its destination */
+        g_autofree char *directory = caller_directory(req);
+        return directory && path_is_under(mount_of(req)->config.mountpoint, directory);
+    }
+    return g_strcmp0(program, "rm") == 0 && names_whole_root(req);
+}
+
+/* NULL: the caller cannot be identified. */
+static struct ban *ban_of_caller(fuse_req_t req)
+{
+    GHashTable *bans = mount_of(req)->bans;
+    struct process process = caller_process(req);
+    if (process.pid == 0)
+        return NULL;
+    struct ban *ban = g_hash_table_lookup(bans, &process.pid);
+    if (ban && process_equal(ban->process, process))
+        return ban;
+    g_hash_table_foreach_remove(bans, ban_has_ended, NULL);
+    ban = g_new(struct ban, 1);
+    ban->process = process;
+    ban->everything = removes_root_in_name_order(req);
+    ban->paths = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_hash_table_replace(bans, &ban->process.pid, ban);
+    return ban;
+}
+
+/* Other permanent files do not count: tar removes each file that it replaces. */
+static bool shows_recursion(const struct policy *policy, const struct entry *entry)
+{
+    if (entry->type != ENTRY_NODE)
+        return false;
+    return entry->directory ? policy->permanent(entry->path) : g_strv_contains(policy->sentinels, entry->path);
+}
+
+bool removal_refused(fuse_req_t req, const struct entry *entry)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    struct ban *ban = policy->guard ? ban_of_caller(req) : NULL;
+    if (!ban)
+        return false;
+    if (ban->everything) {
+        refuse(req, EPERM, entry->path,
+                "process %d looks like a recursive removal of the mount, so it may remove nothing: "
+                "unmount with fusermount3 -u first, or remove this entry with a separate rm",
+                ban->process.pid);
+        return true;
+    }
+    if (g_hash_table_contains(ban->paths, entry->path)) {
+        refuse(req, EPERM, entry->path, "an editor may not remove the file that it saves: overwrite it, or use rm");
+        return true;
+    }
+    ban->everything = shows_recursion(policy, entry); /* the policy refuses this one, with its own reason */
+    return false;
+}
+
+void removal_ban_path(fuse_req_t req, const char *path)
+{
+    struct ban *ban = ban_of_caller(req);
+    if (ban)
+        g_hash_table_add(ban->paths, g_strdup(path));
+}

@@ -1,0 +1,18 @@
+#pragma once
+/*
+ * Stops a recursive removal of the mount (policy.guard).
+ *
+ * Each unlink(2) of `rm -r` looks deliberate. But listings begin with nodes that cannot be removed (policy.sentinels),
+ * so a recursive removal tries one of them first, and from then on its process may remove nothing. rsync and a shell's
+ * glob sort the names; they are recognised by working directory and arguments.
+ *
+ * A caller in another PID namespace cannot be identified and is never banned. FUSE thread only.
+ */
+#include "fs/fuse/entry.h"
+
+/* For mount.bans. */
+GHashTable *removal_bans_new(void);
+/* Refuses the request, and returns true, if the caller may not remove or move `entry`. */
+bool removal_refused(fuse_req_t req, const struct entry *entry);
+/* The calling process is saving `path`, and may not remove it. */
+void removal_ban_path(fuse_req_t req, const char *path);
