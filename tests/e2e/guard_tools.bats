@@ -95,6 +95,19 @@ for path in sys.argv[1:]:
     rm "$F"
 }
 
+@test "a process that reuses the pid of a stopped removal is not blocked" {
+    unshare -pf --mount-proc test -w /proc/sys/kernel/ns_last_pid || skip "cannot choose pids in a PID namespace"
+    unshare -pf --mount-proc bash -es "$KAFKAFS" "$C" "$M" 3>&- <<'END'
+as_pid_900() { echo 899 >/proc/sys/kernel/ns_last_pid; "$@" & [ $! = 900 ] && wait $!; }
+"$1" -o guard "$2" "$3"
+touch "$3/f"
+cat "$3/.state/settled"
+as_pid_900 rm -rf "$3" || grep -q 'process 900' "$3/.state/errors"
+sleep 0.02 # start times are counted in ticks of 10 ms
+as_pid_900 rm "$3/f"
+END
+}
+
 # ---- copies ----
 
 as_owner() { setpriv --reuid 4242 --regid 4242 --clear-groups "$@"; }
