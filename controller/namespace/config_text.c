@@ -5,7 +5,7 @@
 #include "controller/config/entity.h"
 #include "controller/config/requirements.h"
 #include "controller/kafka/znodes.h"
-#include "controller/namespace/document.h"
+#include "controller/admin/document.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/values.h"
 #include "fs/base/explain.h"

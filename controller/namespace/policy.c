@@ -4,7 +4,7 @@
 #include "controller/namespace/actions.h"
 #include "controller/namespace/check_view.h"
 #include "controller/namespace/config_text.h"
-#include "controller/namespace/notifications.h"
+#include "controller/admin/notifications.h"
 #include "controller/namespace/running.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/shell_tools.h"

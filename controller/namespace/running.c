@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/config/dynamic_broker.h"
 #include "controller/kafka/znodes.h"
-#include "controller/namespace/notifications.h"
+#include "controller/admin/notifications.h"
 #include "controller/namespace/schema.h"
 #include "fs/tree/path.h"
 

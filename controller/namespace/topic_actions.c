@@ -1,7 +1,7 @@
 #include "controller/namespace/topic_actions.h"
 #include <errno.h>
 #include <inttypes.h>
-#include "controller/namespace/document.h"
+#include "controller/admin/document.h"
 #include "controller/namespace/values.h"
 #include "fs/tree/path.h"
 

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include "controller/namespace/document.h"
+#include "controller/admin/document.h"
 #include "controller/namespace/values.h"
 #include "fs/tree/path.h"
 #include "fs/base/explain.h"

@@ -6,8 +6,8 @@
  */
 #include <cjson/cJSON.h>
 #include "controller/kafka/znodes.h"
-#include "controller/namespace/placement.h"
-#include "controller/namespace/topic_index.h"
+#include "controller/admin/placement.h"
+#include "controller/admin/topic_index.h"
 
 struct topic_value_env {
     struct topic_index *topics;

@@ -1,7 +1,7 @@
 #include "controller/server/new_topic.h"
 #include <string.h>
 #include "controller/config/value.h"
-#include "controller/namespace/placement.h"
+#include "controller/admin/placement.h"
 #include "controller/server/addresses.h"
 
 #define MAX_TOPIC_NAME 249

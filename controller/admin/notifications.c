@@ -1,4 +1,4 @@
-#include "controller/namespace/notifications.h"
+#include "controller/admin/notifications.h"
 #include <string.h>
 #include "controller/kafka/json.h"
 #include "fs/tree/path.h"

@@ -1,4 +1,4 @@
-#include "controller/namespace/placement.h"
+#include "controller/admin/placement.h"
 #include <glib.h>
 #include <string.h>
 #include "controller/kafka/requests.h"
