@@ -17,7 +17,6 @@ struct cluster {
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
     struct remote *remote; /* NULL: no broker runs elsewhere */
-    bool learns;           /* what a change needs to know of them */
     pthread_mutex_t lock;  /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
     bool settled, stopping;
@@ -81,7 +80,6 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
         host_brokers(c, config, known);
     else
         controller_thread_connect(c->controller, &no_brokers_link);
-    c->learns = config->client && !config->read_only;
     struct controller_port controller = controller_thread_port(c->controller);
     if (config->client)
         c->remote = remote_new(
@@ -94,7 +92,9 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
                                    : no_brokers,
             .source = config->source,
             .source_ctx = config->source_ctx,
-            .running = config->running,
+            .errors = config->errors,
+            .executor = config->executor,
+            .read_only = config->read_only,
             .live = config->live,
             .guard = config->guard,
             .notify = config->notify,
@@ -167,7 +167,7 @@ static int start_threads(struct cluster *c)
         return controller_thread_start(c->controller);
     struct brokers_port brokers = engine_port(c->engine);
     struct controller_port controller = controller_thread_port(c->controller);
-    int rc = server_start(c->server, c->policy, &brokers, &controller);
+    int rc = server_start(c->server, kafka_policy_admin(c->policy), &brokers, &controller);
     if (rc == 0)
         rc = controller_thread_start(c->controller);
     if (rc < 0)
@@ -186,8 +186,6 @@ int cluster_start(struct cluster *c)
     pthread_mutex_unlock(&c->lock);
     if (rc < 0 || stopping)
         return rc;
-    if (c->learns)
-        remote_start(c->remote);
     struct settle_waiter *waiter = settle_wait(c->settle, settle_begin(c->settle), on_settled, c);
     if (wait_settled(c, waiter))
         kafka_policy_ready(c->policy);

@@ -21,9 +21,9 @@ struct cluster_config {
     int64_t config_change_expiry_ms;
     char *(*source)(void *ctx); /* the line of `.state/source`, to be freed; NULL: `directory` */
     void *source_ctx;
-    bool running;     /* it is not ours, and has its own controller and brokers */
-    bool live, guard; /* controller/namespace/policy.h */
-    bool adopt;       /* host log dirs that hold messages */
+    const struct executor *executor; /* of a cluster that runs elsewhere; NULL: none */
+    bool live, guard;                /* controller/namespace/policy.h */
+    bool adopt;                      /* host log dirs that hold messages */
     /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:
      * those that there are run here. */
     struct client *client;

@@ -16,11 +16,6 @@ static void ask(void *ctx, struct state_question *q)
     state_content_answer(q, found, &content);
 }
 
-static int64_t default_int(void *ctx, const char *key, int64_t fallback)
-{
-    return fallback;
-}
-
 static char *file_value(void *ctx, int32_t id, const char *key)
 {
     return NULL;
@@ -39,7 +34,6 @@ const struct brokers_port no_brokers = {
         .start = refuse,
         .kill = refuse,
         .ask = ask,
-        .default_int = default_int,
         .file_value = file_value,
         .look = look,
         .visit = visit,

@@ -1,5 +1,6 @@
 #include "controller/admin/notifications.h"
 #include <string.h>
+#include "controller/admin/config_edit.h"
 #include "controller/kafka/json.h"
 #include "fs/tree/path.h"
 
@@ -14,11 +15,22 @@ static const char *config_entity(const char *path)
     return NULL;
 }
 
-void notifications_add(struct txn *txn)
+/* Brokers read the configuration of a new topic when they create its logs. */
+static bool creates_topic(const struct txn *txn, const char *config_path)
+{
+    const struct op *last = &txn->ops[txn->n_ops - 1];
+    const char *topic = last->type == OP_CREATE ? path_child_of(last->path, "/brokers/topics") : NULL;
+    return topic && g_strcmp0(topic, path_child_of(config_path, "/config/topics")) == 0;
+}
+
+void notifications_add(struct txn *txn, bool encode)
 {
     for (size_t i = 0, n = txn->n_ops; i < n; i++) {
-        const char *entity = txn->ops[i].type == OP_CHECK ? NULL : config_entity(txn->ops[i].path);
-        if (!entity)
+        const struct op *op = &txn->ops[i];
+        g_autofree char *encoded = encode ? config_encoded_path(op->path) : NULL;
+        const char *entity = op->type == OP_CHECK ? NULL : config_entity(encoded ? encoded : op->path);
+        bool is_parent = op->type == OP_CREATE && !op->data && i + 1 < n;
+        if (!entity || is_parent || creates_topic(txn, op->path))
             continue;
         cJSON *doc = cJSON_CreateObject();
         cJSON_AddNumberToObject(doc, "version", 2);

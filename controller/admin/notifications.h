@@ -2,5 +2,6 @@
 /* Brokers read a configuration anew when they are told to: by a node in `config/changes`. Pure. */
 #include "fs/tree/txn.h"
 
-/* Lets each change of a configuration be followed by its notification, in the same transaction. */
-void notifications_add(struct txn *txn);
+/* Lets each change of a configuration be followed by its notification, in the same transaction. With `encode`
+ * it has the percent-encoded name: for any other spelling, real brokers drop that user's credentials. */
+void notifications_add(struct txn *txn, bool encode);

@@ -5,6 +5,7 @@
 #include "controller/disk/watcher.h"
 #include "controller/engine/clients.h"
 #include "controller/engine/commands.h"
+#include "controller/engine/config_queries.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/jobs.h"
 #include "controller/engine/known_brokers.h"
@@ -272,6 +273,8 @@ struct brokers_port engine_port(struct engine *e)
             .ask = engine_state_ask,
             .default_int = hosted_default_int,
             .file_value = hosted_file_value,
+            .describe = config_queries_describe,
+            .validate = config_queries_validate,
             .look = engine_look,
             .visit = clients_visit};
 }

@@ -1,12 +1,26 @@
 #include "controller/kafka/acl.h"
-#include <glib.h>
 #include <string.h>
+#include "controller/kafka/znodes.h"
+#include "fs/tree/path.h"
 
-static bool is_one_of(const char *const *words, const char *text)
+static const char *const resource_types[N_RESOURCE_TYPES] = {
+        NULL, NULL, "Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"};
+static const char *const operations[] = {NULL, NULL, "All", "Read", "Write", "Create", "Delete", "Alter", "Describe",
+        "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "CreateTokens", "DescribeTokens"};
+static const char *const permissions[] = {NULL, NULL, "Deny", "Allow"};
+
+const char *acl_operation_name(int8_t operation)
 {
-    while (*words && g_ascii_strcasecmp(*words, text) != 0)
-        words++;
-    return *words;
+    return operation > ACL_ANY && (size_t)operation < G_N_ELEMENTS(operations) ? operations[operation] : NULL;
+}
+
+/* The number of a name; 0: there is none. */
+static int8_t find_number(const char *const *names, size_t n, const char *name)
+{
+    for (size_t i = 2; name && i < n; i++)
+        if (g_ascii_strcasecmp(names[i], name) == 0)
+            return (int8_t)i;
+    return 0;
 }
 
 bool acl_is_principal(const char *text)
@@ -16,14 +30,128 @@ bool acl_is_principal(const char *text)
 
 bool acl_is_operation(const char *text)
 {
-    static const char *const words[] = {"All", "Read", "Write", "Create", "Delete", "Alter", "Describe",
-            "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "CreateTokens", "DescribeTokens",
-            NULL};
-    return is_one_of(words, text);
+    return find_number(operations, G_N_ELEMENTS(operations), text) != 0;
 }
 
 bool acl_is_permission(const char *text)
 {
-    static const char *const words[] = {"Allow", "Deny", NULL};
-    return is_one_of(words, text);
+    return find_number(permissions, G_N_ELEMENTS(permissions), text) != 0;
+}
+
+bool acls_contain(const GArray *acls, const struct acl *acl)
+{
+    for (guint i = 0; acls && i < acls->len; i++) {
+        const struct acl *a = &g_array_index(acls, struct acl, i);
+        if (a->operation == acl->operation && a->permission == acl->permission &&
+                strcmp(a->principal, acl->principal) == 0 && strcmp(a->host, acl->host) == 0)
+            return true;
+    }
+    return false;
+}
+
+void acls_add(GArray *acls, const struct acl *acl)
+{
+    struct acl copy = {g_strdup(acl->principal), g_strdup(acl->host), acl->operation, acl->permission};
+    g_array_append_val(acls, copy);
+}
+
+static void clear_acl(void *p)
+{
+    struct acl *a = p;
+    g_free(a->principal);
+    g_free(a->host);
+}
+
+GArray *acls_decode(const struct bytes *data)
+{
+    GArray *acls = g_array_new(FALSE, FALSE, sizeof(struct acl));
+    cJSON *doc = data ? json_parse_as_kafka(data->data, data->len) : NULL;
+    const cJSON *item;
+    g_array_set_clear_func(acls, clear_acl);
+    cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(doc, "acls"))
+    {
+        const char *principal = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "principal"));
+        const char *host = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "host"));
+        struct acl a = {
+                .operation = find_number(operations, G_N_ELEMENTS(operations),
+                        cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "operation"))),
+                .permission = find_number(permissions, G_N_ELEMENTS(permissions),
+                        cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "permissionType"))),
+        };
+        if (!principal || !host || !a.operation || !a.permission)
+            continue;
+        a.principal = g_strdup(principal);
+        a.host = g_strdup(host);
+        g_array_append_val(acls, a);
+    }
+    cJSON_Delete(doc);
+    return acls;
+}
+
+static struct bytes *print(cJSON *doc)
+{
+    char *text = cJSON_PrintUnformatted(doc);
+    struct bytes *value = bytes_from_string(text);
+    cJSON_free(text);
+    cJSON_Delete(doc);
+    return value;
+}
+
+struct bytes *acls_encode(const GArray *acls)
+{
+    cJSON *doc = cJSON_CreateObject();
+    cJSON_AddNumberToObject(doc, "version", 1);
+    cJSON *list = cJSON_AddArrayToObject(doc, "acls");
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *a = &g_array_index(acls, struct acl, i);
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "principal", a->principal);
+        cJSON_AddStringToObject(item, "permissionType", permissions[a->permission]);
+        cJSON_AddStringToObject(item, "operation", operations[a->operation]);
+        cJSON_AddStringToObject(item, "host", a->host);
+        cJSON_AddItemToArray(list, item);
+    }
+    return print(doc);
+}
+
+char *acl_parent(int8_t type, int8_t pattern)
+{
+    return g_strdup_printf(
+            "%s/%s", pattern == PATTERN_PREFIXED ? "/kafka-acl-extended/prefixed" : "/kafka-acl", resource_types[type]);
+}
+
+char *acl_path(const struct acl_resource *r)
+{
+    bool possible = r->type > ACL_ANY && r->type < N_RESOURCE_TYPES && *r->name && !strchr(r->name, '/') &&
+                    (r->pattern == PATTERN_LITERAL || r->pattern == PATTERN_PREFIXED);
+    g_autofree char *parent = possible ? acl_parent(r->type, r->pattern) : NULL;
+    return parent ? path_join(parent, r->name) : NULL;
+}
+
+bool acl_resource_of(const char *path, struct acl_resource *ret)
+{
+    int8_t pattern = path_is_under(path, "/kafka-acl") ? PATTERN_LITERAL : PATTERN_PREFIXED;
+    for (int8_t type = ACL_ANY + 1; type < N_RESOURCE_TYPES; type++) {
+        g_autofree char *parent = acl_parent(type, pattern);
+        *ret = (struct acl_resource){type, pattern, path_child_of(path, parent)};
+        if (ret->name)
+            return true;
+    }
+    return false;
+}
+
+struct bytes *acl_notification(const struct acl_resource *r, const char **ret_path)
+{
+    if (r->pattern == PATTERN_LITERAL) {
+        *ret_path = "/kafka-acl-changes/acl_changes_";
+        g_autofree char *text = g_strdup_printf("%s:%s", resource_types[r->type], r->name);
+        return bytes_from_string(text);
+    }
+    *ret_path = "/kafka-acl-extended-changes/acl_changes_";
+    cJSON *doc = cJSON_CreateObject();
+    cJSON_AddNumberToObject(doc, "version", 1);
+    cJSON_AddStringToObject(doc, "resourceType", resource_types[r->type]);
+    cJSON_AddStringToObject(doc, "name", r->name);
+    cJSON_AddStringToObject(doc, "patternType", "PREFIXED");
+    return print(doc);
 }

@@ -1,10 +1,42 @@
 #pragma once
 /* The words of an ACL (kafka.security.authorizer.AclEntry). Kafka reads an unknown one as UNKNOWN, which is nobody's
  * and nothing's. Capitals do not count. Pure. */
-#include <stdbool.h>
+#include <glib.h>
+#include "fs/tree/bytes.h"
 
 /* TYPE:NAME (SecurityUtils.parseKafkaPrincipal) */
 bool acl_is_principal(const char *text);
 /* `Any` is neither: it is for questions. */
 bool acl_is_operation(const char *text);
 bool acl_is_permission(const char *text);
+
+/* ---- ACLs in the tree (kafka.zk.ZkAclStore) ---- */
+
+/* Numbers are those of messages: ResourceType, PatternType, AclOperation, AclPermissionType. */
+enum { ACL_ANY = 1, ACL_DENY = 2, ACL_ALLOW = 3 };
+enum { PATTERN_MATCH = 2, PATTERN_LITERAL = 3, PATTERN_PREFIXED = 4, N_RESOURCE_TYPES = 8 };
+
+struct acl {
+    char *principal, *host; /* owned */
+    int8_t operation, permission;
+};
+struct acl_resource {
+    int8_t type, pattern;
+    const char *name;
+};
+
+/* The entries (struct acl) of a node, which may be NULL. What Kafka could not read is left out. */
+GArray *acls_decode(const struct bytes *data);
+struct bytes *acls_encode(const GArray *acls);
+bool acls_contain(const GArray *acls, const struct acl *acl); /* false for NULL */
+void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
+/* NULL: there is no such operation. */
+const char *acl_operation_name(int8_t operation);
+
+/* Paths, newly allocated. The first is NULL for a resource that cannot exist. */
+char *acl_path(const struct acl_resource *r);
+char *acl_parent(int8_t type, int8_t pattern);
+/* False: no resource has this path. The name points into `path`. */
+bool acl_resource_of(const char *path, struct acl_resource *ret);
+/* The notification for authorizers: the value of a sequential node with the prefix `*ret_path`. */
+struct bytes *acl_notification(const struct acl_resource *r, const char **ret_path);

@@ -1,10 +1,13 @@
 #pragma once
 /*
  * What a mount asks of the cluster behind it: tables of functions, since who answers may be another one in every mount.
- * Any thread may call them, and none of them blocks. `gen` is held by the caller until the answer.
+ * Any thread may call them, and none blocks unless it says so. `gen` is held by the caller until the answer.
  */
+#include <glib.h>
 #include "controller/kafka/requests.h"
 #include "fs/tree/state_question.h"
+
+struct config_entity; /* controller/config/entity.h */
 
 /* What there is to be read of a broker that runs. */
 struct running_broker {
@@ -28,11 +31,19 @@ struct brokers_port {
     void (*kill)(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     /* `.state/brokers/...`. To write brokers/B/state stops a broker in order, or starts it. */
     void (*ask)(void *ctx, struct state_question *q);
-    /* The integer that the broker of the lowest id has for a broker-level key (`default.replication.factor`). -1: it is
-     * not known yet, and has been asked for. */
+    /* The integer that the broker of the lowest id has for a broker-level key (`default.replication.factor`). Hosted
+     * only. */
     int64_t (*default_int)(void *ctx, const char *key, int64_t fallback);
     /* What the properties file of broker `id`, as last read, says for a key. Newly allocated; NULL: nothing. */
     char *(*file_value)(void *ctx, int32_t id, const char *key);
+    /* Blocks. Adds what broker `id` uses for `keys` (ended by NULL), and what its properties file sets of them, to two
+     * tables (char* -> char*). 0, or an errno with a reason; ETIMEDOUT: the broker is unreachable now. */
+    int (*describe)(
+            void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why);
+    /* Blocks. Would the brokers accept `config` for the entity, in which the keys `changed` are set or removed? 0;
+     * EINVAL with a broker's message; or another errno with the reason why they could not be asked. */
+    int (*validate)(
+            void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why);
     /* A barrier begins: what others have done to the log dirs by now is work, and held, when this returns. Does not
      * wait for the disks. */
     void (*look)(void *ctx);

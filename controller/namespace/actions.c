@@ -1,14 +1,18 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
-#include "controller/namespace/config_text.h"
+#include "controller/admin/lookup.h"
+#include "controller/admin/notifications.h"
+#include "controller/admin/undo.h"
+#include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
 #include "controller/namespace/deletion_marks.h"
+#include "controller/namespace/live_rules.h"
 #include "controller/namespace/policy.h"
+#include "controller/namespace/record.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
-#include "controller/namespace/withdrawal.h"
 #include "fs/tree/path.h"
 
 #define CONTROLLER "/controller"
@@ -25,7 +29,7 @@ static bool is_broker(const char *path, int32_t *ret_id)
 
 static void start_broker(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg)
 {
-    const struct brokers_port *brokers = &((struct actions *)ctx)->brokers;
+    const struct brokers_port *brokers = &((struct actions *)ctx)->admin.brokers;
     int32_t id;
     is_broker(path, &id);
     brokers->start(brokers->ctx, id, gen, answer, arg);
@@ -33,7 +37,7 @@ static void start_broker(void *ctx, const char *path, gen_t gen, void (*answer)(
 
 static void kill_broker(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg)
 {
-    const struct brokers_port *brokers = &((struct actions *)ctx)->brokers;
+    const struct brokers_port *brokers = &((struct actions *)ctx)->admin.brokers;
     int32_t id;
     is_broker(path, &id);
     brokers->kill(brokers->ctx, id, gen, answer, arg);
@@ -68,7 +72,7 @@ static void plan_sequential(const char *path, struct bytes *data, struct plan *r
 static bool has_session(const struct actions *a, const char *path)
 {
     struct zstat stat;
-    return mirror_get(a->mirror, path, NULL, &stat) == ZOK && stat.ephemeral_owner != 0;
+    return mirror_get(a->admin.mirror, path, NULL, &stat) == ZOK && stat.ephemeral_owner != 0;
 }
 
 static bool plan_registration(const struct actions *a, const struct request *r, struct plan *ret)
@@ -142,7 +146,7 @@ static void plan_raw(const struct actions *a, const struct request *r, struct pl
     else if (r->type == REQ_RENAME && !r->path && is_sequential_prefix(r->new_path))
         plan_sequential(r->new_path, (struct bytes *)r->value, ret);
     else
-        plan_default(a->mirror, r, ret);
+        plan_default(a->admin.mirror, r, ret);
 }
 
 /* ---- what is refused outside raw ---- */
@@ -215,23 +219,21 @@ static void plan_value(const struct actions *a, const struct request *r, struct 
     }
     struct request judged = *r;
     judged.value = stored;
-    plan_default(a->mirror, &judged, ret);
+    char *warning = ret->reason;
+    plan_default(a->admin.mirror, &judged, ret);
+    ret->reason = warning;
 }
 
 static bool has_data(const struct actions *a, const char *path)
 {
     struct bytes *data = NULL;
-    mirror_get(a->mirror, path, &data, NULL);
+    mirror_get(a->admin.mirror, path, &data, NULL);
     bytes_unref(data);
     return data;
 }
 
 static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (!r->value) {
-        plan_default(a->mirror, r, ret);
-        return;
-    }
     if (kafka_format(NULL, r->path) != FORMAT_OPAQUE && r->value->len == 0) {
         if (r->type == REQ_SET && has_data(a, r->path))
             ret->type = PLAN_NOTHING; /* the old value stays until there is a new one */
@@ -239,56 +241,50 @@ static void plan_write(const struct actions *a, const struct request *r, struct 
             plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, r->type == REQ_SET));
         return;
     }
-
-    struct bytes *old = NULL, *stored;
-    cJSON *doc = NULL;
-    char *why;
-    bool read = is_topic(r->path) || is_marks_document(r->path);
-    mirror_get(a->mirror, r->path, &old, NULL);
-    int err = schema_check_value(r->path, old, r->value, &stored, read ? &doc : NULL, &why);
-    bytes_unref(old);
-    if (err != 0) {
-        plan_refuse_with(ret, err, why);
+    if (kafka_format(NULL, r->path) == FORMAT_CONFIG) {
+        plan_config_write(a, r, ret);
         return;
     }
-    if (is_topic(r->path))
+    g_autoptr(Bytes) stored = NULL;
+    g_autoptr(cJSON) doc = NULL;
+    char *why;
+    int err = schema_check_value(r->path, r->value, &stored, &doc, &why);
+    if (err != 0)
+        plan_refuse_with(ret, err, why);
+    else if (is_topic(r->path))
         plan_topic_value(a, r, doc, stored, ret);
     else if (is_marks_document(r->path))
         plan_marks(a, doc, ret);
-    else
+    else if (!doc || !plan_admin_document(a, r, doc, stored, ret))
         plan_value(a, r, stored, ret);
-    bytes_unref(stored);
-    cJSON_Delete(doc);
 }
 
-/* `>> config/...`: changes one key, and leaves the others as they are at the commit. */
-static void plan_append(const struct actions *a, const struct request *r, struct plan *ret)
+/* ---- plain transactions on a live cluster ---- */
+
+/* Whatever is changed or removed has to be what the plan was made from. */
+static void bind_versions(struct mirror *m, struct plan *plan)
 {
-    struct bytes *old = NULL, *stored;
-    struct zstat stat;
-    char *why;
-    bool exists = mirror_get(a->mirror, r->path, &old, &stat) == ZOK;
-    if (!exists && refuse_name(r->path, ret))
-        return;
-    int err = config_text_apply_line(r->path, old, r->value, &stored, &why);
-    bytes_unref(old);
-    if (err == 0 && stored && stored->len > ZNODE_MAX_DATA) {
-        bytes_unref(stored);
-        why = g_strdup_printf("the value would have more than %d bytes", ZNODE_MAX_DATA);
-        err = EFBIG;
+    for (size_t i = 0; i < plan->txn->n_ops; i++) {
+        struct op *op = &plan->txn->ops[i];
+        struct zstat stat;
+        if ((op->type == OP_SET || op->type == OP_DELETE) && op->version == -1 &&
+                mirror_get(m, op->path, NULL, &stat) == ZOK) {
+            op->version = stat.version;
+            plan->plan_again = true;
+        }
     }
-    if (err != 0) {
-        plan_refuse_with(ret, err, why);
+}
+
+/* An admin operation always records its undo. A transaction without one has met no rule yet. */
+static void review_plain(const struct actions *a, bool raw, struct plan *plan)
+{
+    if (!a->admin.live || plan->type != PLAN_TXN || plan->undo)
         return;
-    }
-    if (!stored) {
-        ret->type = PLAN_NOTHING;
-        return;
-    }
-    struct txn *txn = plan_txn(ret, /* plan_again= */ true);
-    ret->result_op = exists ? txn_set(txn, r->path, stored, -1) : txn_create(txn, r->path, stored, 0);
-    if (exists)
-        txn_expect(txn, ret->result_op, &stat);
+    bind_versions(a->admin.mirror, plan);
+    if (!raw)
+        live_rules_apply(&a->admin, plan);
+    if (plan->type == PLAN_TXN)
+        record_plain_undo(a->admin.mirror, raw, plan);
 }
 
 /* ---- renames ---- */
@@ -297,14 +293,14 @@ static void plan_append(const struct actions *a, const struct request *r, struct
 static bool take_source(
         const struct actions *a, const char *path, struct bytes **ret_data, struct zstat *ret_stat, struct plan *ret)
 {
-    mirror_rdlock(a->mirror);
-    struct znode *n = mirror_find(a->mirror, path);
+    mirror_rdlock(a->admin.mirror);
+    struct znode *n = mirror_find(a->admin.mirror, path);
     bool directory = n && znode_is_directory(n);
     if (n && !directory) {
         *ret_data = bytes_ref(znode_data(n));
         *ret_stat = *znode_stat(n);
     }
-    mirror_unlock(a->mirror);
+    mirror_unlock(a->admin.mirror);
 
     if (!n)
         plan_refuse(ret, ENOENT, "there is no such entry");
@@ -320,21 +316,33 @@ static bool take_source(
         return true;
     ret->of_source = true;
     if (n && !directory)
-        bytes_unref(*ret_data);
+        *ret_data = bytes_unref(*ret_data);
     return false;
 }
 
 static void plan_judged(const struct actions *a, const struct request *r, struct plan *ret);
 
-/* The target is judged as if its new value were written, and the source goes in the same transaction. */
+static bool plan_source_removal(const struct actions *a, const char *path, const struct zstat *seen, struct plan *ret)
+{
+    plan_judged(a, &(struct request){.type = REQ_UNLINK, .path = path}, ret);
+    review_plain(a, /* raw= */ false, ret);
+    if (ret->type == PLAN_TXN)
+        txn_expect(ret->txn, 0, seen);
+    ret->of_source = true;
+    return ret->type == PLAN_TXN;
+}
+
+/* The source is judged as if it were removed, and the target as if it were written. Both are one transaction. */
 static void plan_rename(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    struct bytes *data = NULL;
+    g_autoptr(Bytes) data = NULL;
     struct zstat source = {0};
-    if (r->path && !take_source(a, r->path, &data, &source, ret))
+    if (r->path && (!take_source(a, r->path, &data, &source, ret) || !plan_source_removal(a, r->path, &source, ret)))
         return;
+    __attribute__((cleanup(plan_clear))) struct plan removal = *ret;
+    *ret = (struct plan){0};
 
-    bool exists = !is_sequential_prefix(r->new_path) && mirror_exists(a->mirror, r->new_path);
+    bool exists = !is_sequential_prefix(r->new_path) && mirror_exists(a->admin.mirror, r->new_path);
     struct request write = *r;
     write.type = exists ? REQ_SET : REQ_CREATE;
     write.path = r->new_path;
@@ -344,15 +352,14 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
         plan_refuse(ret, EEXIST, "%s is there already", r->new_path);
     else
         plan_judged(a, &write, ret);
-    bytes_unref(data);
+    review_plain(a, /* raw= */ false, ret);
 
-    if (r->path && ret->type == PLAN_TXN) {
-        txn_expect(ret->txn, txn_delete(ret->txn, r->path, -1), &source);
-        ret->plan_again = true;
-    } else if (ret->type == PLAN_NOTHING) {
-        plan_clear(ret);
+    if (r->path && ret->type == PLAN_TXN)
+        undo_merge_plans(ret, &removal);
+    else if (ret->type == PLAN_NOTHING && ret->reason)
+        plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
+    else if (ret->type == PLAN_NOTHING)
         plan_refuse(ret, EINVAL, "an empty value is no value for %s", r->new_path);
-    }
 }
 
 /* ---- the whole ---- */
@@ -361,7 +368,10 @@ static void plan_create(const struct actions *a, const struct request *r, struct
 {
     if (refuse_name(r->path, ret))
         return;
-    if (r->type == REQ_CREATE)
+    const char *marked = marked_topic(r->path);
+    if (marked)
+        admin_delete_topics(&a->admin, &(struct delete_topics){&marked, 1, (struct bytes *)r->value}, ret);
+    else if (r->type == REQ_CREATE)
         plan_write(a, r, ret);
     else if (schema_needs_value(r->path))
         plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, false));
@@ -372,7 +382,7 @@ static void plan_create(const struct actions *a, const struct request *r, struct
     else if (path_matches(r->path, "/brokers/topics/*/partitions/*"))
         plan_new_partition(a, r, ret);
     else
-        plan_default(a->mirror, r, ret);
+        plan_default(a->admin.mirror, r, ret);
 }
 
 static void plan_judged(const struct actions *a, const struct request *r, struct plan *ret)
@@ -383,32 +393,20 @@ static void plan_judged(const struct actions *a, const struct request *r, struct
     }
     if (refuse_protected(r, ret))
         return;
-    switch (r->type) {
-    case REQ_MKDIR:
-    case REQ_CREATE:
+    if (r->type == REQ_MKDIR || r->type == REQ_CREATE) {
         plan_create(a, r, ret);
-        break;
-    case REQ_SET:
+    } else if (r->type == REQ_APPEND) {
+        if (mirror_exists(a->admin.mirror, r->path) || !refuse_name(r->path, ret))
+            plan_config_write(a, r, ret);
+    } else if (r->value) {
         plan_write(a, r, ret);
-        break;
-    case REQ_APPEND:
-        plan_append(a, r, ret);
-        break;
-    case REQ_UNLINK:
-        if (strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
-            plan_withdrawal(a, r, ret);
-            break;
-        }
-        /* fall through */
-    default:
-        plan_default(a->mirror, r, ret);
-        break;
+    } else if (!plan_admin_removal(a, r, ret)) {
+        plan_default(a->admin.mirror, r, ret);
     }
 }
 
-void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
+static void plan_request(const struct actions *a, const struct request *request, struct plan *ret)
 {
-    *ret = (struct plan){0};
     if ((request->copy && plan_copied(a, request, ret)) || plan_always(a, request, ret))
         return;
     if (request->raw)
@@ -417,4 +415,27 @@ void actions_plan(const struct actions *a, const struct request *request, struct
         plan_judged(a, request, ret);
     if (ret->type == PLAN_TXN && marked_topic(request->path))
         ret->txn->makes_room = true;
+}
+
+void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
+{
+    *ret = (struct plan){0};
+    if (a->external && lookup_is_migrating(a->admin.mirror)) {
+        plan_refuse(ret, EROFS, "the cluster is migrating to KRaft: nobody acts on this tree any more");
+        return;
+    }
+    plan_request(a, request, ret);
+    if (a->external && ret->type == PLAN_COMMAND)
+        plan_refuse(
+                ret, EPERM, "the brokers and the controller of a running cluster are not ours to start, end or urge");
+    review_plain(a, request->raw, ret);
+    if (ret->undo)
+        record_finish(request, ret);
+    if (ret->type == PLAN_TXN && (a->external ? !request->raw : a->notify || a->admin.live))
+        notifications_add(ret->txn, /* encode= */ a->admin.live);
+}
+
+bool actions_may_block(void *unused, const char *path)
+{
+    return path_is_under(path, "/config") || path_is_under(path, "/admin") || path_is_under(path, "/brokers/topics");
 }

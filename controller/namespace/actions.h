@@ -1,19 +1,21 @@
 #pragma once
 /*
- * What a request on a path of Kafka's tree means: a transaction, a command to brokers or controller, or a refusal with
- * its reason. Reads the mirror; FUSE thread and store thread.
+ * What a request on a path of Kafka's tree means: an admin operation, a plain transaction, a command to brokers or
+ * controller, or a refusal with its reason. Reads the mirror; any thread that may block if actions_may_block().
  */
 #include "controller/kafka/ports.h"
 #include "controller/namespace/topic_value.h"
 #include "fs/tree/policy.h"
 
 struct actions {
-    struct mirror *mirror;
-    struct topic_value_env topics;
-    struct brokers_port brokers;
+    struct admin admin;
     struct controller_port controller;
+    bool external; /* the brokers and the controller run elsewhere, and take no commands */
+    bool notify;   /* -o notify */
 };
 
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret);
+/* With `admin.live`: can a request for this path make actions_plan() wait for a broker? */
+bool actions_may_block(void *unused, const char *path);
 /* Can `path` be written at all, or be created? 0, or an errno with a reason to be freed. Pure. */
 int actions_may_write(const char *path, bool creates, char **ret_why);

@@ -2,10 +2,8 @@
 #include <cjson/cJSON.h>
 #include <errno.h>
 #include <string.h>
-#include "controller/config/entity.h"
-#include "controller/config/requirements.h"
-#include "controller/kafka/znodes.h"
-#include "controller/admin/document.h"
+#include "controller/admin/config_edit.h"
+#include "controller/admin/lookup.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/values.h"
 #include "fs/base/explain.h"
@@ -51,36 +49,39 @@ static int target_init(struct target *t, const char *path, const struct bytes *s
 
 static GHashTable *old_pairs(struct target *t)
 {
-    if (!t->old && !(t->stored && config_entity_decode(t->stored, &t->old, NULL)))
-        t->old = g_hash_table_new(g_str_hash, g_str_equal);
+    if (!t->old)
+        t->old = config_pairs(t->stored);
     return t->old;
 }
 
-/* A pair that `stays` as it was is never refused, whatever `r` says of it. Otherwise returns the error of `r`. */
-static int unless(bool stays, int r, char **ret_why)
+/* `a=1,b=2` is the form of kafka-configs.sh. As one value it could put a password where it is not hidden. */
+static bool holds_second_setting(const struct target *t, const char *value)
 {
-    if (stays)
-        g_clear_pointer(ret_why, g_free);
-    return stays ? 0 : -r;
+    for (const char *comma = strchr(value, ','); comma; comma = strchr(comma + 1, ',')) {
+        const char *end = comma + 1 + strcspn(comma + 1, ",=");
+        g_autofree char *key = *end == '=' ? trimmed(comma + 1, end) : NULL;
+        if (key && config_entity_def(&t->entity, key))
+            return true;
+    }
+    return false;
 }
 
 static int check_set(struct target *t, const char *key, const char *value, char **ret_why)
 {
-    int r = config_entity_parse_value(&t->entity, key, value, NULL, ret_why);
-    return r == 0 ? 0 : unless(g_strcmp0(g_hash_table_lookup(old_pairs(t), key), value) == 0, r, ret_why);
+    if (holds_second_setting(t, value))
+        return explain(
+                EINVAL, ret_why, "%s: another setting follows a comma; write one setting a line", text_clip(key));
+    if (config_entity_parse_value(&t->entity, key, value, NULL, NULL) == 0) /* without parsing what is stored */
+        return 0;
+    return config_check_pair(&t->entity, old_pairs(t), key, value, ret_why);
 }
 
 /* Refuses to remove a key that this entity does not have and Kafka does not know: another one must be meant. */
 static int check_removal(struct target *t, const char *key, char **ret_why)
 {
-    int r = config_entity_def(&t->entity, key) ? 0 : config_entity_check_key(&t->entity, key, ret_why);
-    return r == 0 ? 0 : unless(g_hash_table_contains(old_pairs(t), key), r, ret_why);
-}
-
-static int check_together(struct target *t, GHashTable *config, char **ret_why)
-{
-    const char *why = t->entity.kind == ENTITY_TOPIC ? requirements_of_topic(config) : NULL;
-    return why && !requirements_of_topic(old_pairs(t)) ? explain(EINVAL, ret_why, "%s", why) : 0;
+    if (config_entity_def(&t->entity, key) || g_hash_table_contains(old_pairs(t), key))
+        return 0;
+    return -config_entity_check_key(&t->entity, key, ret_why);
 }
 
 /* ---- one line ---- */
@@ -210,19 +211,14 @@ int config_text_check_lines(const char *path, const struct bytes *stored, const 
 
 /* ---- whole values ---- */
 
-/* The keys of a document that check_config() has accepted. */
-static GHashTable *config_of_document(const cJSON *doc)
+static void add_line(GArray *edits, const struct line *l)
 {
-    GHashTable *config = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    const cJSON *item;
-    cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(doc, "config"))
-            g_hash_table_insert(config, g_strdup(item->string), g_strdup(item->valuestring));
-    return config;
+    if (l->key)
+        config_edits_add(edits, *l->value ? CONFIG_SET : CONFIG_DELETE, l->key, l->value);
 }
 
-static int parse_lines(struct target *t, const char *text, size_t len, GHashTable **ret, char **ret_why)
+static int parse_lines(struct target *t, const char *text, size_t len, GArray *edits, char **ret_why)
 {
-    g_autoptr(GHashTable) config = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     const char *end = text + len;
     for (unsigned number = 1; text < end; number++) {
@@ -236,11 +232,9 @@ static int parse_lines(struct target *t, const char *text, size_t len, GHashTabl
             err = check_pair(t, &l, &why);
         if (err != 0)
             return explain(err, ret_why, "line %u: %s", number, why);
-        if (l.key && *l.value != '\0')
-            g_hash_table_insert(config, g_steal_pointer(&l.key), g_steal_pointer(&l.value));
+        add_line(edits, &l);
         text = newline ? newline + 1 : end;
     }
-    *ret = g_steal_pointer(&config);
     return 0;
 }
 
@@ -254,95 +248,50 @@ static bool looks_like_json(const char *text, size_t len)
     return len > 0 && strchr("{[\"", *text);
 }
 
-static int parse_document(const char *text, size_t len, bool quote, cJSON **ret, char **ret_why)
+void config_text_object(const cJSON *doc, GArray *edits)
 {
-    cJSON *doc = json_parse(text, len, ret_why);
-    if (!doc)
+    const cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");
+    for (const cJSON *item = config ? config->child : NULL; item; item = item->next)
+        config_edits_add(edits, CONFIG_SET, item->string, item->valuestring);
+}
+
+/* Kafka accepts a document without `config`, and reads no configuration from it. Nobody means that. */
+static int parse_document(struct target *t, const char *text, size_t len, GArray *edits, char **ret_why)
+{
+    g_autoptr(cJSON) doc = json_parse(text, len, ret_why);
+    if (!doc || !check_config(doc, t->quote, ret_why))
         return EINVAL;
-    if (!check_config(doc, quote, ret_why)) {
-        cJSON_Delete(doc);
-        return EINVAL;
-    }
-    *ret = doc;
+    if (!cJSON_GetObjectItemCaseSensitive(doc, "config"))
+        return explain(EINVAL, ret_why, "config is missing: {\"version\":1,\"config\":{\"key\":\"value\"}}");
+    config_text_object(doc, edits);
     return 0;
 }
 
-/* Reads a document that is to be stored. Kafka accepts one without `config`, and reads no configuration from it. Here
- * it is refused, since nobody means that. */
-static int parse_new_document(struct target *t, const char *text, size_t len, GHashTable **ret, char **ret_why)
+static size_t without_newline(const struct bytes *text)
 {
-    cJSON *doc = NULL;
-    GHashTableIter it;
-    gpointer key, value;
-    int err = parse_document(text, len, t->quote, &doc, ret_why);
-    if (err == 0 && !cJSON_GetObjectItemCaseSensitive(doc, "config"))
-        err = explain(EINVAL, ret_why, "config is missing: {\"version\":1,\"config\":{\"key\":\"value\"}}");
-    if (err == 0) {
-        *ret = config_of_document(doc);
-        g_hash_table_iter_init(&it, *ret);
-        while (err == 0 && g_hash_table_iter_next(&it, &key, &value))
-            err = check_set(t, key, value, ret_why);
-    }
-    cJSON_Delete(doc);
-    return err;
+    return text->len - (text->len > 0 && text->data[text->len - 1] == '\n');
 }
 
-int config_text_whole(const char *path, const struct bytes *stored, const struct bytes *value,
-        struct bytes **ret_stored, char **ret_why)
+int config_text_whole(const char *path, const struct bytes *stored, const struct bytes *value, GArray *edits,
+        struct bytes **ret_document, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
-    g_autoptr(GHashTable) config = NULL;
-    size_t len = value->len;
-    if (len > 0 && value->data[len - 1] == '\n')
-        len--;
+    size_t len = without_newline(value);
     bool json = looks_like_json(value->data, len);
     int err = target_init(&t, path, stored, ret_why);
     if (err == 0)
-        err = (json ? parse_new_document : parse_lines)(&t, value->data, len, &config, ret_why);
-    if (err == 0)
-        err = check_together(&t, config, ret_why);
-    if (err == 0)
-        *ret_stored = json ? bytes_new(value->data, len) : config_entity_encode(config);
+        err = (json ? parse_document : parse_lines)(&t, value->data, len, edits, ret_why);
+    if (err == 0 && json)
+        *ret_document = bytes_new(value->data, len);
     return err;
 }
 
-/* ---- one line into what is stored ---- */
-
-static cJSON *new_document(void)
-{
-    cJSON *doc = cJSON_CreateObject();
-    cJSON_AddNumberToObject(doc, "version", 1);
-    cJSON_AddObjectToObject(doc, "config");
-    return doc;
-}
-
-/* Sets, or removes, the key; false if nothing changes. */
-static bool set_key(cJSON *doc, const struct line *l)
-{
-    cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");
-    bool had = config && cJSON_GetObjectItemCaseSensitive(config, l->key);
-    if (*l->value == '\0') {
-        if (had)
-            cJSON_DeleteItemFromObjectCaseSensitive(config, l->key);
-        return had;
-    }
-    if (!config)
-        config = cJSON_AddObjectToObject(doc, "config");
-    if (had)
-        cJSON_ReplaceItemInObjectCaseSensitive(config, l->key, cJSON_CreateString(l->value));
-    else
-        cJSON_AddStringToObject(config, l->key, l->value);
-    return true;
-}
-
-int config_text_apply_line(const char *path, const struct bytes *stored, const struct bytes *line,
-        struct bytes **ret_stored, char **ret_why)
+int config_text_line(
+        const char *path, const struct bytes *stored, const struct bytes *line, GArray *edits, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     __attribute__((cleanup(line_clear))) struct line l = {0};
-    size_t len = line->len;
-    if (len > 0 && line->data[len - 1] == '\n')
-        len--;
+    size_t len = without_newline(line);
     if (memchr(line->data, '\n', len))
         return explain(EINVAL, ret_why, "`>>` takes one line at a time");
     int err = target_init(&t, path, stored, ret_why);
@@ -350,24 +299,7 @@ int config_text_apply_line(const char *path, const struct bytes *stored, const s
         err = split_line(line->data, len, /* ended= */ true, t.quote, &l, ret_why);
     if (err == 0 && l.key)
         err = check_pair(&t, &l, ret_why);
-    if (err != 0)
-        return err;
-    *ret_stored = NULL;
-    if (!l.key)
-        return 0;
-
-    cJSON *doc = NULL;
-    g_autofree char *why = NULL;
-    if (!stored || stored->len == 0)
-        doc = new_document();
-    else if (parse_document(stored->data, stored->len, t.quote, &doc, &why) != 0)
-        return explain(EINVAL, ret_why, "a line cannot be added to what is stored (%s): write it whole", why);
-    if (set_key(doc, &l)) {
-        g_autoptr(GHashTable) config = config_of_document(doc);
-        err = check_together(&t, config, ret_why);
-        if (err == 0)
-            *ret_stored = document_print(doc);
-    }
-    cJSON_Delete(doc);
+    if (err == 0)
+        add_line(edits, &l);
     return err;
 }

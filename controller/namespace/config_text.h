@@ -7,6 +7,7 @@
  * data (may be NULL or empty), has already is not judged again. Functions return 0, or an errno with a reason in words.
  * Pure.
  */
+#include <cjson/cJSON.h>
 #include <glib.h>
 #include <stdbool.h>
 #include "fs/tree/bytes.h"
@@ -15,9 +16,10 @@
  * has not `ended`, it is refused only if nothing that may follow can make it right. */
 int config_text_check_lines(const char *path, const struct bytes *stored, const char *text, size_t len, size_t from,
         bool ended, char **ret_why);
-/* A whole value, as it is to be stored: JSON as it was written, lines as JSON. One new reference. */
-int config_text_whole(const char *path, const struct bytes *stored, const struct bytes *value,
-        struct bytes **ret_stored, char **ret_why);
-/* `stored` with one line applied; all else in it stays. `*ret_stored` is NULL if that changes nothing. */
-int config_text_apply_line(const char *path, const struct bytes *stored, const struct bytes *line,
-        struct bytes **ret_stored, char **ret_why);
+/* Both add to `edits` (controller/admin/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
+int config_text_whole(const char *path, const struct bytes *stored, const struct bytes *value, GArray *edits,
+        struct bytes **ret_document, char **ret_why);
+int config_text_line(
+        const char *path, const struct bytes *stored, const struct bytes *line, GArray *edits, char **ret_why);
+/* The `config` object of a document that check_config() has accepted. */
+void config_text_object(const cJSON *doc, GArray *edits);

@@ -54,12 +54,12 @@ static void take_over(const struct actions *a, const char *path, const struct by
 {
     struct bytes *stored;
     char *why;
-    int err = schema_check_value(path, /* old= */ NULL, copied, &stored, NULL, &why);
+    int err = schema_check_value(path, copied, &stored, NULL, &why);
     if (err != 0) {
         plan_refuse_with(ret, err, why);
         return;
     }
-    if (path_matches(path, STATE) && mirror_exists(a->mirror, "/controller")) {
+    if (path_matches(path, STATE) && mirror_exists(a->admin.mirror, "/controller")) {
         bytes_unref(stored);
         stored = state_to_begin(copied);
     }
@@ -73,7 +73,7 @@ bool plan_copied(const struct actions *a, const struct request *r, struct plan *
     if (!writes || !kafka_kept(NULL, path, false))
         return false;
     struct bytes *present = NULL;
-    bool exists = mirror_get(a->mirror, path, &present, NULL) == ZOK;
+    bool exists = mirror_get(a->admin.mirror, path, &present, NULL) == ZOK;
     bool ephemeral = path_child_of(path, "/brokers/ids") || strcmp(path, "/controller") == 0;
     if (present || ephemeral)
         leave_out(r->value, present, ret);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdint.h>
 #include <string.h>
+#include "controller/admin/lookup.h"
 #include "fs/tree/path.h"
 
 #define DELETE_TOPICS "/admin/delete_topics"
@@ -17,8 +18,8 @@ static void plan_removal(const struct actions *a, const struct request *r, struc
 {
     struct bytes *data = NULL;
     struct zstat stat;
-    if (mirror_get(a->mirror, r->path, &data, &stat) != ZOK) {
-        plan_default(a->mirror, r, ret);
+    if (mirror_get(a->admin.mirror, r->path, &data, &stat) != ZOK) {
+        plan_default(a->admin.mirror, r, ret);
         return;
     }
     struct txn *txn = plan_txn(ret, /* plan_again= */ true);
@@ -34,12 +35,12 @@ static void plan_removal(const struct actions *a, const struct request *r, struc
 static bool refuse_rename(const struct actions *a, const struct request *r, struct plan *ret)
 {
     struct zstat stat;
-    if (marked_topic(r->path) && mirror_get(a->mirror, r->path, NULL, &stat) == ZOK && stat.version > 0) {
+    if (marked_topic(r->path) && mirror_get(a->admin.mirror, r->path, NULL, &stat) == ZOK && stat.version > 0) {
         plan_refuse(ret, EBUSY, "the deletion has begun, and its mark stays");
         ret->of_source = true;
         return true;
     }
-    if (marked_topic(r->new_path) && mirror_exists(a->mirror, r->new_path)) {
+    if (marked_topic(r->new_path) && mirror_exists(a->admin.mirror, r->new_path)) {
         plan_refuse(ret, EEXIST, "the topic is marked already");
         return true;
     }
@@ -87,15 +88,17 @@ bool is_marks_document(const char *path)
 void plan_marks(const struct actions *a, const cJSON *doc, struct plan *ret)
 {
     const cJSON *topic;
-    ret->txn = txn_new(TXN_CLIENT);
-    ret->txn->makes_room = true;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
     cJSON_ArrayForEach(topic, cJSON_GetObjectItemCaseSensitive(doc, "topics"))
     {
-        g_autofree char *path = path_join(DELETE_TOPICS, topic->valuestring);
-        if (!mirror_exists(a->mirror, path))
-            txn_create(ret->txn, path, NULL, 0);
+        if (!lookup_topic_is_marked(a->admin.mirror, topic->valuestring))
+            g_ptr_array_add(names, topic->valuestring);
     }
-    ret->type = ret->txn->n_ops > 0 ? PLAN_TXN : PLAN_NOTHING;
+    if (names->len == 0)
+        ret->type = PLAN_NOTHING;
+    else
+        admin_delete_topics(
+                &a->admin, &(struct delete_topics){(const char *const *)names->pdata, names->len, NULL}, ret);
     ret->plan_again = true;
     ret->result_op = SIZE_MAX;
 }

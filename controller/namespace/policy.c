@@ -1,21 +1,23 @@
 #include "controller/namespace/policy.h"
+#include <errno.h>
 #include <stdatomic.h>
 #include <sys/random.h>
 #include "controller/namespace/actions.h"
-#include "controller/namespace/check_view.h"
 #include "controller/namespace/config_text.h"
-#include "controller/admin/notifications.h"
-#include "controller/namespace/running.h"
+#include "controller/namespace/reports.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/shell_tools.h"
 #include "controller/namespace/state_view.h"
+#include "controller/namespace/undo_script.h"
+#include "controller/namespace/view_thread.h"
+
+#define UNDO_BYTES (16u << 20)
 
 struct kafka_policy {
     struct policy table; /* first: the table is the object */
     struct actions actions;
     struct state_view state;
     atomic_ullong seed;
-    bool running, notify;
 };
 
 /* SplitMix64: one atomic addition gives each caller its own number. */
@@ -38,20 +40,30 @@ static int check_lines(
 {
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
-    mirror_get(p->actions.mirror, path, &stored, NULL);
+    mirror_get(p->actions.admin.mirror, path, &stored, NULL);
     int err = config_text_check_lines(path, stored, text, len, from, ended, ret_reason);
     bytes_unref(stored);
     return err;
+}
+
+static void remember(void *ctx, const char *undo)
+{
+    struct kafka_policy *p = ctx;
+    undo_script_add(p->state.undo, undo);
 }
 
 static void plan(void *ctx, const struct request *request, struct plan *ret)
 {
     struct kafka_policy *p = ctx;
     actions_plan(&p->actions, request, ret);
-    if (p->running)
-        running_plan(p->actions.mirror, next_random, p, request, ret);
-    else if (p->notify && ret->type == PLAN_TXN)
-        notifications_add(ret->txn);
+    if (ret->type == PLAN_REFUSE && ret->undo) /* the executor may have done a part of it */
+        remember(p, ret->undo);
+}
+
+/* The kernel's read-only flag can be remounted away, and an executor does not go through the store. */
+static void refuse_all(void *ctx, const struct request *request, struct plan *ret)
+{
+    plan_refuse(ret, EROFS, "the source was opened read-only");
 }
 
 static void ask(void *ctx, struct state_question *q)
@@ -80,22 +92,33 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .sensitive = kafka_sensitive,
             .may_write = may_write,
             .check_lines = check_lines,
-            .plan = plan,
+            .plan = config->read_only ? refuse_all : plan,
+            .plan_blocks = config->live && !config->read_only ? actions_may_block : NULL,
+            .remember = remember,
             .settling = settling,
             .ask = ask,
     };
     p->actions = (struct actions){
-            .mirror = config->mirror,
-            .topics = {.topics = topic_index_new(config->mirror), .random = next_random, .ctx = p},
-            .brokers = config->brokers,
+            .admin = {.mirror = config->mirror,
+                    .topics = topic_index_new(config->mirror),
+                    .brokers = config->brokers,
+                    .executor = config->executor ? config->executor : &znode_executor,
+                    .random = next_random,
+                    .random_ctx = p,
+                    .live = config->live,
+                    .guard = config->guard},
+            .external = config->executor != NULL,
+            .notify = config->notify,
             .controller = config->controller,
     };
     shell_tools_install(&p->table, config->guard);
-    p->running = config->running;
-    p->notify = config->notify;
     p->state.controller = config->controller;
     p->state.brokers = config->brokers;
-    p->state.check = check_view_new(config->mirror);
+    p->state.mirror = config->mirror;
+    p->state.errors = config->errors;
+    p->state.check = view_thread_new("check", reports_answer_check, &p->state);
+    p->state.plans = view_thread_new("plans", reports_answer_plans, &p->state);
+    p->state.undo = config->live ? undo_script_new(UNDO_BYTES) : NULL;
     p->state.source = config->source;
     p->state.source_ctx = config->source_ctx;
     uint64_t seed;
@@ -109,16 +132,23 @@ void kafka_policy_free(struct policy *table)
 {
     if (table) {
         struct kafka_policy *p = (struct kafka_policy *)table;
-        topic_index_free(p->actions.topics.topics);
-        check_view_free(p->state.check);
+        topic_index_free(p->actions.admin.topics);
+        view_thread_free(p->state.check);
+        view_thread_free(p->state.plans);
+        undo_script_free(p->state.undo);
         g_free(p);
     }
+}
+
+const struct admin *kafka_policy_admin(const struct policy *table)
+{
+    return &((const struct kafka_policy *)table)->actions.admin;
 }
 
 void kafka_policy_feed(struct policy *table, const struct commit *commit)
 {
     struct kafka_policy *p = (struct kafka_policy *)table;
-    topic_index_feed(p->actions.topics.topics, commit);
+    topic_index_feed(p->actions.admin.topics, commit);
 }
 
 void kafka_policy_ready(struct policy *table)

@@ -7,14 +7,14 @@
  *   config_text.c  `key=value` lines and JSON under /config
  *   actions.c      requests -> transactions or commands (rm brokers/ids/2, renames, ...)
  *   topic_actions.c, topic_value.c  topics, their assignments and partitions (mkdir .../partitions/3, ...)
- *   withdrawal.c   rm admin/reassign_partitions
- *   notifications.c  what tells the brokers of a changed configuration
+ *   admin_actions.c  configurations, ACLs, plans and elections as operations of controller/admin
+ *   live_rules.c   which other writes a live cluster accepts
+ *   record.c, undo_script.c  the log of a live mount's changes, and `.state/undo`
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
- *   topic_index.c  which topic has this id, or a name that collides
- *   placement.c    Kafka's automatic replica placement (AdminUtils), pure
  *   state_view.c   who answers a question about `.state`
  */
-#include "controller/kafka/ports.h"
+#include "controller/admin/executor.h"
+#include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 
 struct kafka_policy_config {
@@ -23,14 +23,17 @@ struct kafka_policy_config {
     struct brokers_port brokers;
     char *(*source)(void *ctx); /* state_view.h */
     void *source_ctx;
-    bool running; /* it is not ours: running.h */
-    bool live;    /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
-    bool guard;   /* accidents are refused; only with `live` */
-    bool notify;  /* -o notify: notifications.h */
+    struct journal *errors;
+    const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
+    bool read_only;
+    bool live;   /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
+    bool guard;  /* accidents are refused; only with `live` */
+    bool notify; /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);
 void kafka_policy_free(struct policy *p);
+const struct admin *kafka_policy_admin(const struct policy *p);
 /* Store thread, for each commit, after mirror_apply(). */
 void kafka_policy_feed(struct policy *p, const struct commit *commit);
 /* The start is done: `.state/controller/epoch` may appear. */

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/kafka/znodes.h"
-#include "controller/namespace/config_text.h"
 #include "controller/namespace/policy.h"
 #include "controller/namespace/values.h"
 #include "fs/base/text.h"
@@ -177,11 +176,11 @@ const char *kafka_sequential_prefix(void *unused, const char *parent)
     return rule ? rule->sequential : NULL;
 }
 
-/* ZkData.SensitiveRootPaths */
+/* ZkData.SensitiveRootPaths, and what quotes their values */
 bool kafka_sensitive(void *unused, const char *path)
 {
     return path_is_under(path, "/config/users") || path_is_under(path, "/config/brokers") ||
-           path_is_under(path, "/delegation_token/tokens");
+           path_is_under(path, "/delegation_token/tokens") || strcmp(path, "/.state/undo") == 0;
 }
 
 bool schema_protected(const char *path)
@@ -287,8 +286,8 @@ static int check_number(const char *text, size_t len, struct bytes **ret_stored,
     return explain(EINVAL, ret_why, "\"%s\" is not a number", text_clip(number));
 }
 
-int schema_check_value(const char *path, const struct bytes *old, const struct bytes *value, struct bytes **ret_stored,
-        cJSON **ret_doc, char **ret_why)
+int schema_check_value(
+        const char *path, const struct bytes *value, struct bytes **ret_stored, cJSON **ret_doc, char **ret_why)
 {
     const struct rule *rule = path[1] ? find_rule(path) : NULL;
     enum node_format format = rule ? rule->format : FORMAT_OPAQUE;
@@ -303,7 +302,6 @@ int schema_check_value(const char *path, const struct bytes *old, const struct b
     case FORMAT_NUMBER:
         return check_number(value->data, len, ret_stored, ret_why);
     case FORMAT_CONFIG:
-        return config_text_whole(path, old, value, ret_stored, ret_why);
     case FORMAT_OPAQUE:
         *ret_stored = bytes_new(value->data, len);
         return 0;

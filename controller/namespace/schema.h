@@ -31,9 +31,9 @@ int schema_check_name(const char *path, char **ret_why);
 /* Why a node that has a format, or its `data` (of a directory), cannot be made empty, and what to do instead. To be
  * freed. */
 char *schema_why_needed(const char *path, bool data);
-/* Is `value` possible for `path` by itself, in the format of the path? `old` is what the node has (may be NULL): a
- * configuration is judged by what it changes. 0 with the bytes to be stored (one new reference): JSON as written and
- * numbers without the final newline, configuration as JSON, all else as it is. Or EINVAL or EFBIG with a reason.
- * `ret_doc` (may be NULL): the parsed document of FORMAT_JSON, to be freed. */
-int schema_check_value(const char *path, const struct bytes *old, const struct bytes *value, struct bytes **ret_stored,
-        cJSON **ret_doc, char **ret_why);
+/* Is `value` possible for `path` by itself, in the format of the path? 0 with the bytes to be stored (one new
+ * reference): JSON as written and numbers without the final newline, all else as it is. Or EINVAL or EFBIG with a
+ * reason. `ret_doc` (may be NULL): the parsed document of FORMAT_JSON, to be freed. FORMAT_CONFIG: see config_text.h.
+ */
+int schema_check_value(
+        const char *path, const struct bytes *value, struct bytes **ret_stored, cJSON **ret_doc, char **ret_why);

@@ -2,7 +2,9 @@
 #include <errno.h>
 #include <glib.h>
 #include <string.h>
-#include "controller/namespace/check_view.h"
+#include "controller/namespace/reports.h"
+#include "controller/namespace/undo_script.h"
+#include "controller/namespace/view_thread.h"
 #include "fs/tree/path.h"
 
 static const char readme[] =
@@ -17,24 +19,22 @@ static const char readme[] =
         "controller/              who it is, its epoch, and what it is doing\n"
         "brokers/B/               log dirs, metadata cache, settings in force\n"
         "check                    what is wrong in the tree, and what helps\n"
+        "plans/drain/B            a reassignment plan that moves all replicas off broker B\n"
+        "undo                     live cluster or -o guard: a script that reverts this mount's changes\n"
         "source                   what is mounted, and whether it is in reach\n"
         "last                     only of a running cluster: the tree as it was last known\n"
         "metrics                  for Prometheus\n";
 
-static void answer_top(struct state_question *q)
+static void answer_top(const struct state_view *v, struct state_question *q)
 {
     static const struct state_entry entries[] = {
-            {"README", STATE_FILE},
-            {"brokers", STATE_DIRECTORY},
-            {"check", STATE_FILE},
-            {"controller", STATE_DIRECTORY},
-            {"metrics", STATE_FILE},
-            {"partitions", STATE_DIRECTORY},
-            {"source", STATE_FILE},
-            {"topics", STATE_DIRECTORY},
+            {"README", STATE_FILE}, {"brokers", STATE_DIRECTORY}, {"check", STATE_FILE},
+            {"controller", STATE_DIRECTORY}, {"metrics", STATE_FILE}, {"partitions", STATE_DIRECTORY},
+            {"plans", STATE_DIRECTORY}, {"source", STATE_FILE}, {"topics", STATE_DIRECTORY},
+            {"undo", STATE_FILE}, /* last */
     };
     if (state_wants_content(q, STATE_DIRECTORY))
-        state_answer_list(q, entries, G_N_ELEMENTS(entries));
+        state_answer_list(q, entries, G_N_ELEMENTS(entries) - !v->undo);
 }
 
 static void answer_readme(struct state_question *q)
@@ -52,17 +52,25 @@ static void answer_source(const struct state_view *v, struct state_question *q)
     state_answer_bytes(q, text, strlen(text));
 }
 
-static void answer_check(struct check_view *check, struct state_question *q)
+static void answer_check(struct view_thread *check, struct state_question *q)
 {
     if (state_wants_content(q, STATE_FILE))
-        check_view_read(check, q);
+        view_thread_ask(check, q);
+}
+
+static void answer_undo(const struct state_view *v, struct state_question *q)
+{
+    if (!state_wants_content(q, STATE_FILE))
+        return;
+    g_autofree char *text = undo_script_text(v->undo, v->mirror);
+    state_answer_bytes(q, text, strlen(text));
 }
 
 void state_view_ask(struct state_view *v, struct state_question *q)
 {
     const char *path = q->path;
     if (strcmp(path, "/.state") == 0)
-        answer_top(q);
+        answer_top(v, q);
     else if (path_is_under(path, "/.state/brokers"))
         v->brokers.ask(v->brokers.ctx, q);
     else if (q->query == STATE_WRITE)
@@ -75,6 +83,10 @@ void state_view_ask(struct state_view *v, struct state_question *q)
         answer_source(v, q);
     else if (strcmp(path, "/.state/check") == 0)
         answer_check(v->check, q);
+    else if (strcmp(path, "/.state/undo") == 0 && v->undo)
+        answer_undo(v, q);
+    else if (path_is_under(path, STATE_PLANS))
+        view_thread_ask(v->plans, q);
     else if (path_is_under(path, "/.state/partitions") || path_is_under(path, "/.state/controller") ||
              path_is_under(path, "/.state/topics") || strcmp(path, "/.state/metrics") == 0)
         v->controller.ask(v->controller.ctx, q);

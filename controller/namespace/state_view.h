@@ -5,13 +5,18 @@
  */
 #include <stdatomic.h>
 #include "controller/kafka/ports.h"
+#include "fs/base/journal.h"
+#include "fs/tree/mirror.h"
 
-struct check_view;
+struct view_thread;
 
 struct state_view {
     struct controller_port controller;
     struct brokers_port brokers;
-    struct check_view *check;
+    struct mirror *mirror;
+    struct journal *errors;
+    struct view_thread *check, *plans;
+    struct undo_script *undo;   /* NULL: changes are not recorded */
     char *(*source)(void *ctx); /* what is mounted, in one line, to be freed; NULL: a cluster directory */
     void *source_ctx;
     atomic_bool ready; /* the start is done: `.state/controller/epoch` may appear */

@@ -2,34 +2,50 @@
 #include <errno.h>
 #include <inttypes.h>
 #include "controller/admin/document.h"
+#include "controller/admin/executor.h"
+#include "controller/admin/lookup.h"
+#include "controller/admin/undo.h"
+#include "controller/namespace/config_text.h"
 #include "controller/namespace/values.h"
+#include "fs/base/explain.h"
 #include "fs/tree/path.h"
-
-#define REASSIGNMENT "/admin/reassign_partitions"
-
-static bool is_being_deleted(const struct actions *a, const char *topic)
-{
-    g_autofree char *marker = path_join("/admin/delete_topics", topic);
-    return mirror_exists(a->mirror, marker);
-}
-
-/* AdminZkClient.validateTopicCreate; the name's form has been judged. */
-static bool refuse_topic(const struct actions *a, const char *topic, struct plan *ret)
-{
-    if (is_being_deleted(a, topic)) {
-        plan_refuse(ret, EEXIST, "a topic of this name is being deleted (admin/delete_topics/%s)", topic);
-        return true;
-    }
-    g_autofree char *other = topic_index_colliding(a->topics.topics, topic);
-    if (other)
-        plan_refuse(ret, EEXIST, "the name collides with topic %s (`.` and `_` are the same in metric names)", other);
-    return other != NULL;
-}
 
 void plan_new_topic(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (!refuse_topic(a, path_name(r->path), ret))
-        plan_default(a->mirror, r, ret);
+    admin_create_topic(&a->admin, &(struct create_topic){.name = path_name(r->path)}, ret);
+}
+
+/* ---- counts ---- */
+
+static void plan_counts(const struct actions *a, const struct request *r, const cJSON *doc, struct plan *ret)
+{
+    const char *topic = path_name(r->path);
+    const cJSON *given = cJSON_GetObjectItemCaseSensitive(doc, "replication_factor");
+    int64_t factor = given ? given->valueint : 0;
+    g_autofree char *why = NULL;
+    if (r->type != REQ_CREATE) {
+        plan_refuse(ret, EINVAL,
+                "partitions: a count is for a new topic only. To add partition N: mkdir -p "
+                "brokers/topics/%s/partitions/N",
+                topic);
+        return;
+    }
+    int err = given ? 0 : admin_default_replication_factor(&a->admin, &factor, &why);
+    if (err != 0) {
+        plan_refuse(ret, err, "%s. You can also add \"replication_factor\" to the value", why);
+        return;
+    }
+    g_autoptr(TopicAssignment) assignment = topic_assignment_new();
+    assignment->version = 1;
+    int32_t n = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint;
+    if (admin_assign_replicas(&a->admin, assignment, n, (int32_t)factor, &why) != KERR_NONE) {
+        plan_refuse(ret, EINVAL, "%s", why);
+        return;
+    }
+    g_autoptr(Bytes) value = topic_assignment_encode(assignment);
+    g_autoptr(GArray) config = config_edits_new();
+    config_text_object(doc, config);
+    admin_create_topic(&a->admin, &(struct create_topic){topic, value, config, SCOPE_KEYS}, ret);
 }
 
 /* ---- assignments ---- */
@@ -37,88 +53,64 @@ void plan_new_topic(const struct actions *a, const struct request *r, struct pla
 static void plan_first_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
-    struct bytes *value;
+    g_autoptr(Bytes) value = NULL;
     char *why;
-    if (refuse_topic(a, path_name(r->path), ret))
-        return;
-    int err = topic_value_first(&a->topics, path_name(r->path), doc, stored, &value, &why);
-    if (err != 0) {
+    int err = topic_value_first(&a->admin, path_name(r->path), doc, stored, &value, &why);
+    if (err != 0)
         plan_refuse_with(ret, err, why);
-        return;
-    }
-    ret->result_op = txn_create(plan_txn(ret, false), r->path, value, 0);
-}
-
-/* Adds `moves` to what is asked for in admin/reassign_partitions. */
-static void plan_moves(const struct actions *a, cJSON *moves, struct plan *ret)
-{
-    struct bytes *asked = NULL;
-    struct zstat stat;
-    bool exists = mirror_get(a->mirror, REASSIGNMENT, &asked, &stat) == ZOK;
-    cJSON *doc = asked ? json_parse(asked->data, asked->len, NULL) : NULL;
-    cJSON *partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions");
-    if (!cJSON_IsArray(partitions)) {
-        cJSON_Delete(doc);
-        doc = cJSON_CreateObject();
-        cJSON_AddNumberToObject(doc, "version", 1);
-        partitions = cJSON_AddArrayToObject(doc, "partitions");
-    }
-    while (moves->child)
-        cJSON_AddItemToArray(partitions, cJSON_DetachItemViaPointer(moves, moves->child));
-    struct bytes *value = document_print(doc);
-    if (exists)
-        txn_expect(ret->txn, txn_set(ret->txn, REASSIGNMENT, value, -1), &stat);
     else
-        txn_create(ret->txn, REASSIGNMENT, value, 0);
-    cJSON_Delete(doc);
-    bytes_unref(asked);
+        admin_create_topic(&a->admin, &(struct create_topic){.name = path_name(r->path), .assignment = value}, ret);
 }
 
-/* A program that copies a topic may make the directories of its partitions first. They have been placed by then, and
- * now the copied assignment follows. Where it differs, it becomes a reassignment. */
-static cJSON *take_moves(const struct request *r, const struct topic_assignment *old, cJSON *doc, struct bytes **stored)
+/* The moves must be part of the transaction that sets the assignment, so they go through the znode. */
+static void plan_moves(const struct actions *a, const GArray *moves, struct plan *ret)
 {
-    cJSON *moves = r->copy ? topic_value_take_moves(path_name(r->path), old, doc) : NULL;
-    *stored = moves ? document_print(doc) : bytes_ref(*stored);
-    return moves;
+    struct admin by_znode = a->admin;
+    struct plan more = {0};
+    by_znode.executor = &znode_executor;
+    if (a->admin.live && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
+        plan_refuse(&more, EBUSY, "the copy changes replicas while a plan runs: use admin/reassign_partitions");
+    else
+        admin_reassign(&by_znode, moves, &more);
+    undo_merge_plans(ret, &more);
 }
 
 static void plan_next_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     struct zstat stat;
-    struct bytes *value;
     char *why;
-    int err;
     const char *topic = path_name(r->path);
-    struct topic_assignment *old = topic_assignment_read(a->mirror, topic, &stat); /* NULL: none to keep */
-    cJSON *moves = NULL;
-    if (old) {
-        moves = take_moves(r, old, doc, &stored);
-        err = topic_value_next(&a->topics, topic, old, doc, stored, &value, &why);
-        bytes_unref(stored);
-        topic_assignment_free(old);
-    } else if (mirror_get(a->mirror, r->path, NULL, &stat) == ZOK) {
-        err = topic_value_first(&a->topics, topic, doc, stored, &value, &why);
-    } else {
+    g_autoptr(TopicAssignment) old = topic_assignment_read(a->admin.mirror, topic, &stat); /* NULL: none to keep */
+    g_autoptr(Bytes) unparsed = NULL, value = NULL;
+    if (!old && mirror_get(a->admin.mirror, r->path, &unparsed, &stat) != ZOK) {
         plan_refuse(ret, ENOENT, "there is no topic %s", topic);
         return;
     }
-    if (err != 0) {
-        plan_refuse_with(ret, err, why);
-    } else {
-        struct txn *txn = plan_txn(ret, /* plan_again= */ true);
-        txn_expect(txn, txn_set(txn, r->path, value, -1), r->seen ? r->seen : &stat);
-        if (moves)
-            plan_moves(a, moves, ret);
+    if (unparsed == &bytes_denied) {
+        plan_refuse(ret, EACCES, "this user may not read the present assignment");
+        return;
     }
-    cJSON_Delete(moves);
+    /* A program that copies a topic may make the directories of its partitions first. They have been placed by then,
+     * and now the copied assignment follows. Where it differs, it becomes a reassignment. */
+    g_autoptr(GArray) moves = old && r->copy ? topic_value_take_moves(topic, old, doc) : reassignment_list_new();
+    g_autoptr(Bytes) text = moves->len > 0 ? document_print(doc) : bytes_ref(stored);
+    int err = old ? topic_value_next(&a->admin, topic, old, doc, text, &value, &why)
+                  : topic_value_first(&a->admin, topic, doc, text, &value, &why);
+    if (err != 0)
+        plan_refuse_with(ret, err, why);
+    else
+        admin_add_partitions(&a->admin, &(struct add_partitions){topic, value, r->seen ? r->seen : &stat}, ret);
+    if (ret->type == PLAN_TXN && moves->len > 0)
+        plan_moves(a, moves, ret);
 }
 
 void plan_topic_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
-    if (r->type == REQ_CREATE)
+    if (topic_has_counts(doc))
+        plan_counts(a, r, doc, ret);
+    else if (r->type == REQ_CREATE)
         plan_first_value(a, r, doc, stored, ret);
     else
         plan_next_value(a, r, doc, stored, ret);
@@ -126,47 +118,20 @@ void plan_topic_value(
 
 /* ---- partitions ---- */
 
-static void free_registration(void *p)
+static int place_partition(const struct actions *a, const char *topic, const struct topic_assignment *old,
+        struct broker_ids **ret, char **ret_why)
 {
-    broker_registration_free(p);
-}
-
-/* Live brokers as placement wants them; `registrations` keeps their racks. */
-static GArray *live_brokers(const struct actions *a, GPtrArray *registrations)
-{
-    GArray *brokers = g_array_new(FALSE, FALSE, sizeof(struct placement_broker));
-    g_autoptr(GPtrArray) names = mirror_children(a->mirror, "/brokers/ids");
-    for (guint i = 0; names && i < names->len; i++) {
-        struct placement_broker b;
-        g_autofree char *path = path_join("/brokers/ids", names->pdata[i]);
-        struct bytes *data = NULL;
-        struct broker_registration *registration;
-        if (!path_number(names->pdata[i], &b.id) || mirror_get(a->mirror, path, &data, NULL) != ZOK)
-            continue;
-        if (broker_registration_decode(data, &registration, NULL)) {
-            b.rack = registration->rack;
-            g_ptr_array_add(registrations, registration);
-            g_array_append_val(brokers, b);
-        }
-        bytes_unref(data);
-    }
-    return brokers;
-}
-
-static int place_partition(
-        const struct actions *a, const struct topic_assignment *old, struct broker_ids **ret, char **ret_why)
-{
-    g_autoptr(GPtrArray) registrations = g_ptr_array_new_with_free_func(free_registration);
-    g_autoptr(GArray) brokers = live_brokers(a, registrations);
-    int64_t factor = a->brokers.default_int(a->brokers.ctx, "default.replication.factor", 1);
-    if (factor < 0 && !topic_assignment_find(old, 0)) {
-        *ret_why =
-                g_strdup("default.replication.factor is not known yet: no broker has told it; try again, or name the "
-                         "replicas: echo '{\"version\":1,\"partitions\":{\"0\":[1,2]}}' > brokers/topics/TOPIC");
-        return EAGAIN;
-    }
+    g_autoptr(GArray) brokers = admin_placement_brokers(a->admin.mirror);
+    g_autofree char *why = NULL;
+    int64_t factor = 1;
+    int err = topic_assignment_find(old, 0) ? 0 : admin_default_replication_factor(&a->admin, &factor, &why);
+    if (err != 0)
+        return explain(err, ret_why,
+                "%s. To name the replicas yourself: echo '{\"version\":1,\"partitions\":{\"0\":[BROKERS]}}' > "
+                "brokers/topics/%s/.data",
+                why, topic);
     return topic_value_place(
-            &a->topics, old, factor, (struct placement_broker *)brokers->data, brokers->len, ret, ret_why);
+            &a->admin, old, factor, (struct placement_broker *)brokers->data, brokers->len, ret, ret_why);
 }
 
 /* Refuses any number but the next one. */
@@ -190,31 +155,27 @@ static void plan_grown(const struct actions *a, const struct request *r, const c
 {
     struct broker_ids *replicas;
     char *why;
-    int err = place_partition(a, old, &replicas, &why);
+    int err = place_partition(a, path_name(topic_path), old, &replicas, &why);
     if (err != 0) {
         plan_refuse_with(ret, err, why);
         return;
     }
     struct bytes *grown = topic_value_grown(stored, old, replicas);
     broker_ids_unref(replicas);
-    if (grown->len > ZNODE_MAX_DATA) {
-        bytes_unref(grown);
-        plan_refuse(ret, EFBIG, "the assignment would have more than %d bytes", ZNODE_MAX_DATA);
-        return;
-    }
-    struct txn *txn = plan_txn(ret, /* plan_again= */ true);
-    txn_expect(txn, txn_set(txn, topic_path, grown, -1), seen);
-    ret->result_op = txn_create(txn, r->path, NULL, 0);
+    admin_add_partitions(&a->admin, &(struct add_partitions){path_name(topic_path), grown, seen}, ret);
+    bytes_unref(grown);
+    if (ret->type == PLAN_TXN)
+        ret->result_op = txn_create(ret->txn, r->path, NULL, 0);
 }
 
 /* Are there directories whose partition is not in the assignment yet? */
 static bool others_wait(const struct actions *a, const struct request *r, const struct topic_assignment *old)
 {
     g_autofree char *partitions = path_parent(r->path);
-    mirror_rdlock(a->mirror);
-    struct znode *n = mirror_find(a->mirror, partitions);
+    mirror_rdlock(a->admin.mirror);
+    struct znode *n = mirror_find(a->admin.mirror, partitions);
     bool wait = n && znode_num_children(n) > old->partitions->len;
-    mirror_unlock(a->mirror);
+    mirror_unlock(a->admin.mirror);
     return wait;
 }
 
@@ -231,7 +192,7 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     if (next && !waiting && !owners && !cannot_be_placed)
         return false;
     plan_clear(ret);
-    plan_default(a->mirror, r, ret);
+    plan_default(a->admin.mirror, r, ret);
     if (!waiting && r->mode == 0777 && !topic_assignment_find(old, number))
         ret->reason = g_strdup("it is out of turn, and waits for an assignment in the .data of its topic");
     return true;
@@ -245,14 +206,16 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
     struct topic_assignment *old = NULL;
     int32_t number;
     g_autofree char *why = NULL;
-    if (mirror_get(a->mirror, topic_path, &stored, &stat) != ZOK)
+    if (mirror_get(a->admin.mirror, topic_path, &stored, &stat) != ZOK)
         plan_refuse(ret, ENOENT, "there is no topic %s", topic);
+    else if (stored == &bytes_denied)
+        plan_refuse(ret, EACCES, "this user may not read the present assignment");
     else if (!stored || stored->len == 0)
         old = topic_assignment_new();
     else if (!topic_assignment_decode(stored, &old, &why))
         plan_refuse(ret, EINVAL, "the assignment of topic %s cannot be read: %s", topic, why);
 
-    if (old && is_being_deleted(a, topic))
+    if (old && lookup_topic_is_marked(a->admin.mirror, topic))
         plan_refuse(ret, EBUSY, "topic %s is being deleted", topic);
     else if (old && path_number(path_name(r->path), &number)) {
         bool made = r->copy && plan_copied_directory(a, r, old, number, ret);

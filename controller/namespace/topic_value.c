@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/document.h"
+#include "controller/kafka/json.h"
 #include "controller/namespace/values.h"
 #include "fs/tree/path.h"
 #include "fs/base/explain.h"
@@ -60,19 +61,19 @@ static const char *id_of(const cJSON *doc)
     return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(doc, "topic_id"));
 }
 
-static bool replace_foreign_id(const struct topic_value_env *env, const char *topic, cJSON *doc)
+static bool replace_foreign_id(const struct admin *env, const char *topic, cJSON *doc)
 {
     const char *id = id_of(doc);
     g_autofree char *owner = id ? topic_index_owner_of_id(env->topics, id, topic) : NULL;
     if (!owner)
         return false;
     char fresh[23];
-    uuid_generate(env->random, env->ctx, fresh);
+    uuid_generate(env->random, env->random_ctx, fresh);
     put_id(doc, fresh);
     return true;
 }
 
-int topic_value_first(const struct topic_value_env *env, const char *topic, cJSON *doc, const struct bytes *text,
+int topic_value_first(const struct admin *env, const char *topic, cJSON *doc, const struct bytes *text,
         struct bytes **ret, char **ret_why)
 {
     int err = check_numbers(doc, 0, NULL, ret_why);
@@ -134,9 +135,10 @@ static cJSON *ids_item(const struct broker_ids *ids)
     return list;
 }
 
-cJSON *topic_value_take_moves(const char *topic, const struct topic_assignment *old, cJSON *doc)
+GArray *topic_value_take_moves(const char *topic, const struct topic_assignment *old, cJSON *doc)
 {
-    cJSON *partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions"), *moves = NULL;
+    cJSON *partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions");
+    GArray *moves = reassignment_list_new();
     g_autoptr(GHashTable) lists = lists_by_name(partitions);
     for (guint i = 0; i < old->partitions->len; i++) {
         const struct partition_assignment *p = &g_array_index(old->partitions, struct partition_assignment, i);
@@ -145,13 +147,9 @@ cJSON *topic_value_take_moves(const char *topic, const struct topic_assignment *
         cJSON *list = g_hash_table_lookup(lists, name);
         if (!list || same_ids(list, p->replicas))
             continue;
-        cJSON *move = cJSON_CreateObject();
-        cJSON_AddStringToObject(move, "topic", topic);
-        cJSON_AddNumberToObject(move, "partition", p->partition);
-        cJSON_AddItemToObject(move, "replicas", cJSON_Duplicate(list, true));
-        if (!moves)
-            moves = cJSON_CreateArray();
-        cJSON_AddItemToArray(moves, move);
+        struct reassignment_entry move = {.topic = g_strdup(topic), .partition = p->partition};
+        json_broker_ids(list, name, &move.replicas, NULL);
+        g_array_append_val(moves, move);
         cJSON_ReplaceItemInObjectCaseSensitive(partitions, name, ids_item(p->replicas));
     }
     return moves;
@@ -185,8 +183,8 @@ static bool keep_moving(const struct topic_assignment *old, cJSON *doc, const ch
     return true;
 }
 
-int topic_value_next(const struct topic_value_env *env, const char *topic, const struct topic_assignment *old,
-        cJSON *doc, const struct bytes *text, struct bytes **ret, char **ret_why)
+int topic_value_next(const struct admin *env, const char *topic, const struct topic_assignment *old, cJSON *doc,
+        const struct bytes *text, struct bytes **ret, char **ret_why)
 {
     int32_t next = 0;
     if (old->partitions->len > 0)
@@ -212,12 +210,13 @@ int topic_value_next(const struct topic_value_env *env, const char *topic, const
 
 /* ---- one more partition ---- */
 
-static void place(const struct topic_value_env *env, const struct placement *p, const struct broker_ids *first,
-        int32_t partition, size_t factor, int32_t *ret)
+static void place(const struct admin *env, const struct placement *p, const struct broker_ids *first, int32_t partition,
+        size_t factor, int32_t *ret)
 {
     uint32_t start, shift;
     if (!first) {
-        placement_replicas(p, env->random(env->ctx), env->random(env->ctx) >> 1, 0, partition, factor, ret);
+        placement_replicas(
+                p, env->random(env->random_ctx), env->random(env->random_ctx) >> 1, 0, partition, factor, ret);
     } else if (placement_infer(p, first->id, first->n, &start, &shift)) {
         placement_replicas(p, start, shift, 0, partition, factor, ret);
     } else {
@@ -226,7 +225,7 @@ static void place(const struct topic_value_env *env, const struct placement *p, 
     }
 }
 
-int topic_value_place(const struct topic_value_env *env, const struct topic_assignment *a, int64_t factor,
+int topic_value_place(const struct admin *env, const struct topic_assignment *a, int64_t factor,
         const struct placement_broker *brokers, size_t n_brokers, struct broker_ids **ret, char **ret_why)
 {
     const struct partition_assignment *zero = topic_assignment_find(a, 0);

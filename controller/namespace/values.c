@@ -178,8 +178,28 @@ static bool check_partitions(const cJSON *partitions, GHashTable *by_name, char 
     return true;
 }
 
+/* Unknown fields are refused: a misspelt one would silently leave the topic with fewer replicas or less retention. */
+static bool check_counts(const cJSON *doc, char **ret_why)
+{
+    static const char *const fields[] = {"version", "partitions", "replication_factor", "config", NULL};
+    for (const cJSON *item = doc->child; item; item = item->next)
+        if (!g_strv_contains(fields, item->string))
+            return bad_value(ret_why, "%s: expected partitions, replication_factor or config", text_clip(item->string));
+    return check_int(doc, "", "partitions", 1, INT32_MAX, ret_why) &&
+           (!cJSON_GetObjectItemCaseSensitive(doc, "replication_factor") ||
+                   check_int(doc, "", "replication_factor", 1, INT16_MAX, ret_why)) &&
+           check_config(doc, /* quote= */ true, ret_why);
+}
+
+bool topic_has_counts(const cJSON *doc)
+{
+    return cJSON_IsNumber(cJSON_GetObjectItemCaseSensitive(doc, "partitions"));
+}
+
 bool check_topic(const cJSON *doc, char **ret_why)
 {
+    if (topic_has_counts(doc))
+        return check_counts(doc, ret_why);
     if (!check_object(doc, ret_why) || !check_version(doc, 3, /* required= */ false, ret_why))
         return false;
     g_autoptr(GHashTable) by_name = g_hash_table_new(g_str_hash, g_str_equal);

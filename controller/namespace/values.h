@@ -12,7 +12,9 @@
 
 typedef bool (*value_check)(const cJSON *doc, char **ret_why);
 
+/* An assignment, or counts: {"partitions":6,"replication_factor":3,"config":{...}} */
 bool check_topic(const cJSON *doc, char **ret_why);
+bool topic_has_counts(const cJSON *doc);
 bool check_partition_state(const cJSON *doc, char **ret_why);
 bool check_controller(const cJSON *doc, char **ret_why);
 bool check_registration(const cJSON *doc, char **ret_why);

@@ -113,12 +113,12 @@ static int open_cluster(struct app *a, char **why)
             .config_change_expiry_ms = o->config_change_expiry_ms,
             .source = source_status,
             .source_ctx = &a->source,
-            .running = live,
+            .executor = a->source.executor,
             .live = live || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),
             .adopt = o->adopt,
             .client = a->client,
-            .notify = o->notify || o->guard == GUARD_ON,
+            .notify = o->notify,
             .read_only = !a->source.can.writable,
     };
     return cluster_open(&config, &a->cluster, why);

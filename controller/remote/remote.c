@@ -180,7 +180,8 @@ struct brokers_port remote_port(struct remote *r)
             .start = remote_refuse,
             .kill = remote_refuse,
             .ask = remote_ask,
-            .default_int = remote_default_int,
+            .describe = remote_describe,
+            .validate = remote_validate,
             .file_value = remote_file_value,
             .look = remote_look,
             .visit = remote_visit};

@@ -5,7 +5,8 @@
  *
  *   remote.c    from a path to a broker, and back
  *   metadata.c, configs.c, log_dirs.c   what is asked, and how the answer reads as files
- *   defaults.c  settings that a change of the tree needs
+ *   config_queries.c  the settings and the validation that admin operations need
+ *   zookeeper_executor.c, alter_reassignments.c  admin operations that a znode cannot express
  *   tree_configs.c  what brokers take from the tree: quotas, throttles
  *   deletion.c  what a deletion waits for
  *   settings.c  static settings, for --check and --clone
@@ -25,8 +26,6 @@ struct remote_config {
 };
 
 struct remote *remote_new(const struct remote_config *config);
-/* Learns what will be needed to change the cluster. Blocks until the brokers have answered, or one has been silent. */
-void remote_start(struct remote *r);
 void remote_free(struct remote *r); /* accepts NULL */
 /* None of them is ours to start or end. */
 struct brokers_port remote_port(struct remote *r);

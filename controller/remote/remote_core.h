@@ -8,11 +8,9 @@
 
 struct remote {
     struct remote_config config;
-    struct controller_port tree;   /* who reads the tree */
-    atomic_int replication_factor; /* what a partition has if nobody says otherwise; 0: not known yet */
-    atomic_bool learning;          /* it is being asked for */
-    pthread_mutex_t lock;          /* protects what is below */
-    GHashTable *faults;            /* broker -> why it could not be asked when it was last tried */
+    struct controller_port tree; /* who reads the tree */
+    pthread_mutex_t lock;        /* protects what is below */
+    GHashTable *faults;          /* broker -> why it could not be asked when it was last tried */
 };
 
 /* A question about `.state/brokers/B/SUBJECT/...`, while a broker is asked. */
@@ -38,8 +36,11 @@ struct subject {
     int (*read)(const struct inquiry *i, const void *response, struct state_content *ret);
 };
 
-/* Of the port (defaults.c). */
-int64_t remote_default_int(void *ctx, const char *key, int64_t fallback);
+/* Of the port (config_queries.c). */
+int remote_describe(
+        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why);
+int remote_validate(
+        void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why);
 
 extern const struct subject metadata_subject;
 extern const struct subject config_subject, config_source_subject;

@@ -19,30 +19,26 @@ static void clear(gpointer item)
     g_free(s->why);
 }
 
-static const void *make_body(struct arena *memory, const char *broker, const char *key)
+static const void *make_body(struct arena *memory, const char *broker)
 {
     struct DescribeConfigsRequest *body = wire_new(memory, &DescribeConfigsRequest_message);
     struct DescribeConfigsRequest_DescribeConfigsResource *r = wire_add(memory, body->Resources);
     r->ResourceType = TYPE_BROKER;
     r->ResourceName = arena_text(memory, broker, strlen(broker));
-    if (key)
-        *(const char **)wire_array_add(memory, &r->ConfigurationKeys, sizeof(char *)) = key;
-    else
-        r->ConfigurationKeys.n = -1; /* all */
+    r->ConfigurationKeys.n = -1; /* all */
     body->IncludeSynonyms = true;
     return body;
 }
 
-struct survey *settings_survey(struct client *client, struct mirror *tree, const char *key,
-        void (*done)(void *arg, struct survey *s), void *arg)
+static struct survey *settings_survey(struct client *client, struct mirror *tree)
 {
-    struct survey *s = survey_new(client, tree, done, arg);
+    struct survey *s = survey_new(client, tree, NULL, NULL);
     g_autoptr(GPtrArray) names = mirror_children(tree, "/brokers/ids");
     for (guint i = 0; names && i < names->len; i++) {
         int32_t id;
         if (path_number(names->pdata[i], &id))
-            survey_add(s, id, &DescribeConfigsRequest_message, HAS_SYNONYMS,
-                    make_body(survey_memory(s), names->pdata[i], key));
+            survey_add(
+                    s, id, &DescribeConfigsRequest_message, HAS_SYNONYMS, make_body(survey_memory(s), names->pdata[i]));
     }
     return s;
 }
@@ -78,7 +74,7 @@ static void read_answer(const struct survey_item *i, struct remote_settings *ret
 GArray *remote_settings_ask(struct client *client, struct mirror *tree)
 {
     GArray *all = g_array_new(FALSE, TRUE, sizeof(struct remote_settings));
-    struct survey *survey = settings_survey(client, tree, /* key= */ NULL, NULL, NULL);
+    struct survey *survey = settings_survey(client, tree);
     g_array_set_clear_func(all, clear);
     survey_wait(survey);
     const GPtrArray *items = survey_items(survey);

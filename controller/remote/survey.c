@@ -1,5 +1,6 @@
 #include "controller/remote/survey.h"
 
+#include <errno.h>
 #include <pthread.h>
 #include "controller/client/address.h"
 
@@ -72,6 +73,7 @@ static void answered(struct client_question *q, const void *response, int err, c
 {
     struct survey_item *i = (struct survey_item *)q;
     i->response = response;
+    i->err = err;
     i->why = g_strdup(why);
     one_less(i->survey);
 }
@@ -84,6 +86,7 @@ void survey_add(struct survey *s, int32_t broker, const struct wire_message *req
     i->question = (struct client_question){
             .request = request, .min_version = min_version, .body = body, .memory = s->memory, .answer = answered};
     int err = address_find(s->client, s->tree, broker, &i->question, &i->why);
+    i->err = err == ENOENT ? ETIMEDOUT : err;
     if (err != 0 && !i->why)
         i->why = g_strdup("it is not registered");
     g_ptr_array_add(s->items, i);

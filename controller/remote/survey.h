@@ -11,6 +11,7 @@ struct survey_item {
     int32_t broker;
     const void *response; /* NULL: there is none, because of `why` */
     char *why;
+    int err; /* as in client.h */
 };
 
 /* `done(arg, survey)` is called once, by any thread, after survey_ask(): it owns the survey then. */

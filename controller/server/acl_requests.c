@@ -2,9 +2,9 @@
  * what it would decide is nobody's matter here. */
 #include <errno.h>
 #include <string.h>
-#include "controller/server/acls.h"
+#include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 
 /* The fields that the filters of DescribeAcls and DeleteAcls have in common. */
 struct filter {
@@ -57,11 +57,13 @@ static void each_match(struct call *call, const struct filter *f,
     struct mirror *mirror = call->server->config.mirror;
     for (int8_t pattern = PATTERN_LITERAL; pattern <= PATTERN_PREFIXED; pattern++)
         for (int8_t type = ACL_ANY + 1; type < N_RESOURCE_TYPES; type++) {
-            g_autoptr(GPtrArray) names = mirror_children(mirror, acl_parent(call, type, pattern));
+            g_autofree char *parent = acl_parent(type, pattern);
+            g_autoptr(GPtrArray) names = mirror_children(mirror, parent);
             for (guint i = 0; names && i < names->len; i++) {
                 const struct acl_resource r = {type, pattern, call_text(call, names->pdata[i])};
+                g_autofree char *path = acl_path(&r);
                 struct bytes *data = NULL;
-                if (!matches_resource(f, &r) || mirror_get(mirror, acl_path(call, &r), &data, NULL) != ZOK)
+                if (!matches_resource(f, &r) || mirror_get(mirror, path, &data, NULL) != ZOK)
                     continue;
                 g_autoptr(GArray) all = acls_decode(data);
                 g_autoptr(GPtrArray) matching = g_ptr_array_new();
@@ -120,32 +122,18 @@ struct acl_change {
     const char **message;
 };
 
-static bool has_acl(const GArray *acls, const struct acl *a)
-{
-    const struct filter f = {
-            .operation = a->operation, .permission = a->permission, .principal = a->principal, .host = a->host};
-    for (guint i = 0; i < acls->len; i++)
-        if (matches_acl(&f, &g_array_index(acls, struct acl, i)))
-            return true;
-    return false;
-}
-
-static struct bytes *make_value(void *about, const struct bytes *present)
+static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct acl_change *c = about;
-    g_autoptr(GArray) acls = acls_decode(present);
-    for (guint i = acls->len; c->taken && i-- > 0;)
-        if (matches_acl(c->taken, &g_array_index(acls, struct acl, i)))
-            g_array_remove_index(acls, i);
-    if (c->added.principal && !has_acl(acls, &c->added)) {
-        struct acl a = c->added;
-        a.principal = g_strdup(a.principal);
-        a.host = g_strdup(a.host);
-        g_array_append_val(acls, a);
-    }
-    if (acls->len > 0)
-        return acls_encode(acls);
-    return present ? tree_edit_removal() : NULL;
+    g_autofree char *path = acl_path(&c->resource);
+    g_autoptr(Bytes) stored = c->taken ? lookup_data(admin->mirror, path) : NULL;
+    g_autoptr(GArray) add = acls_decode(NULL), remove = acls_decode(stored);
+    for (guint i = remove->len; i-- > 0;)
+        if (!matches_acl(c->taken, &g_array_index(remove, struct acl, i)))
+            g_array_remove_index(remove, i);
+    if (c->added.principal)
+        acls_add(add, &c->added);
+    admin_alter_acls(admin, &(struct alter_acls){c->resource, .add = add, .remove = remove}, ret);
 }
 
 static void changed(struct call *call, void *about, int err, const char *why)
@@ -156,21 +144,6 @@ static void changed(struct call *call, void *about, int err, const char *why)
         *c->message = call_text(call, why ? why : strerror(err));
     }
     call_part_done(call);
-}
-
-static void change(struct call *call, struct acl_change *c)
-{
-    static const char *const roots[] = {"/kafka-acl", "/kafka-acl-changes", "/kafka-acl-extended",
-            "/kafka-acl-extended/prefixed", "/kafka-acl-extended-changes"};
-    const char *path;
-    struct bytes *notification = acl_notification(call, &c->resource, &path);
-    struct tree_edit *e = tree_edit_new(call, c);
-    for (size_t i = 0; i < G_N_ELEMENTS(roots); i++)
-        tree_edit_add(e, REQ_MKDIR, roots[i], NULL);
-    tree_edit_add(e, REQ_MKDIR, acl_parent(call, c->resource.type, c->resource.pattern), NULL);
-    tree_edit_add_made(e, acl_path(call, &c->resource), make_value);
-    tree_edit_add(e, REQ_CREATE, path, notification);
-    tree_edit_submit(e, /* only_check= */ false, changed);
 }
 
 /* ---- CreateAcls ---- */
@@ -191,10 +164,11 @@ void handle_create_acls(struct call *call)
                 .added = {(char *)asked->Principal, (char *)asked->Host, asked->Operation, asked->PermissionType},
                 .error = &result->ErrorCode,
                 .message = &result->ErrorMessage};
-        bool possible = acl_path(call, &c->resource) && acl_operation_valid(asked->Operation) &&
+        g_autofree char *path = acl_path(&c->resource);
+        bool possible = path && acl_operation_name(asked->Operation) &&
                         (asked->PermissionType == 2 || asked->PermissionType == 3) && strchr(asked->Principal, ':');
         if (may && possible) {
-            change(call, c);
+            operation_run(call, c, plan, /* validate_only= */ false, changed);
             continue;
         }
         result->ErrorCode = may ? KERR_INVALID_REQUEST : KERR_SECURITY_DISABLED;
@@ -213,7 +187,7 @@ struct deletion {
     filter_result *result;
 };
 
-static void delete (struct call *call, void *arg, const struct acl_resource *r, const GPtrArray *acls)
+static void delete(struct call *call, void *arg, const struct acl_resource *r, const GPtrArray *acls)
 {
     const struct deletion *d = arg;
     struct acl_change *c = arena_alloc(call->memory, sizeof *c);
@@ -231,7 +205,7 @@ static void delete (struct call *call, void *arg, const struct acl_resource *r, 
                 .PermissionType = a->permission};
     }
     call->pending++;
-    change(call, c);
+    operation_run(call, c, plan, /* validate_only= */ false, changed);
 }
 
 void handle_delete_acls(struct call *call)

@@ -6,14 +6,11 @@
 #include "controller/server/apis.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/resources.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 #include "fs/tree/path.h"
 
-/* AlterConfigOp.OpType */
-enum op_kind { OP_KIND_SET, OP_KIND_DELETE, OP_KIND_APPEND, OP_KIND_SUBTRACT };
-
-struct config_op {
-    enum op_kind kind;
+struct asked_op {
+    enum config_op kind;
     const char *key, *value;
 };
 
@@ -24,7 +21,7 @@ struct alteration {
     const char *name;
     bool replace; /* AlterConfigs: what is not named goes */
     size_t n;
-    struct config_op *ops;
+    struct asked_op *ops;
     const char *refusal; /* of the broker that is asked, if it is about brokers; NULL: none */
     /* of the result */
     int16_t *error;
@@ -38,45 +35,9 @@ struct alterations {
     struct alteration *items;
 };
 
-/* ---- the new value ---- */
-
-/* The list with the items of `change`, or without them. */
-static char *change_list(const char *list, const char *change, bool append)
-{
-    g_auto(GStrv) old = g_strsplit(list, ",", -1), items = g_strsplit(change, ",", -1);
-    GString *out = g_string_new(NULL);
-    for (char **p = old; *p; p++)
-        if (**p && (append || !g_strv_contains((const char *const *)items, *p)))
-            g_string_append_printf(out, "%s%s", out->len > 0 ? "," : "", *p);
-    for (char **p = items; append && *p; p++)
-        if (**p && !g_strv_contains((const char *const *)old, *p))
-            g_string_append_printf(out, "%s%s", out->len > 0 ? "," : "", *p);
-    return g_string_free(out, FALSE);
-}
-
 static const struct config_def *find_def(const struct alteration *a, const char *key)
 {
     return a->type == RESOURCE_TOPIC ? config_def_find(&config_table_topic, key) : config_def_broker(key);
-}
-
-static struct bytes *make_value(void *about, const struct bytes *present)
-{
-    const struct alteration *a = about;
-    g_autoptr(GHashTable) config = resource_config_of(a->replace ? NULL : present);
-    for (size_t i = 0; i < a->n; i++) {
-        const struct config_op *op = &a->ops[i];
-        if (op->kind == OP_KIND_SET) {
-            g_hash_table_replace(config, g_strdup(op->key), g_strdup(op->value));
-        } else if (op->kind == OP_KIND_DELETE) {
-            g_hash_table_remove(config, op->key);
-        } else {
-            const struct config_def *def = find_def(a, op->key);
-            const char *old = g_hash_table_lookup(config, op->key);
-            old = old ? old : def && def->value ? def->value : "";
-            g_hash_table_replace(config, g_strdup(op->key), change_list(old, op->value, op->kind == OP_KIND_APPEND));
-        }
-    }
-    return config_entity_encode(config);
 }
 
 /* ---- what is wrong ---- */
@@ -92,25 +53,20 @@ static struct fault fault(enum kafka_error error, const char *message)
     return (struct fault){error, message};
 }
 
-static struct fault fault_of_op(const struct alteration *a, const struct config_op *op)
+static struct fault fault_of_op(const struct alteration *a, const struct asked_op *op)
 {
     const struct config_def *def = find_def(a, op->key);
-    if (op->kind == OP_KIND_DELETE)
+    if (op->kind == CONFIG_DELETE)
         return (struct fault){0};
     if (!op->value)
         return fault(KERR_INVALID_REQUEST, call_format(a->call, "Null value not supported for : %s", op->key));
-    if (op->kind != OP_KIND_SET)
+    if (op->kind != CONFIG_SET)
         return def && def->type == TYPE_LIST
                        ? (struct fault){0}
                        : fault(KERR_INVALID_CONFIG,
                                  call_format(a->call, "Config value %s is not allowed for config key: %s",
-                                         op->kind == OP_KIND_APPEND ? "append" : "subtract", op->key));
-    if (a->type != RESOURCE_TOPIC)
-        return (struct fault){0};
-    struct fault f = fault_of_config(a->call, op->key, op->value);
-    if (f.error != KERR_NONE && def)
-        f.message = call_format(a->call, "Invalid config value for resource %s: %s", describe_resource(a), f.message);
-    return f;
+                                         op->kind == CONFIG_APPEND ? "append" : "subtract", op->key));
+    return a->type == RESOURCE_TOPIC ? fault_of_config(a->call, op->key, op->value) : (struct fault){0};
 }
 
 static struct fault fault_of_resource(const struct alteration *a)
@@ -156,6 +112,28 @@ static const char *entity_of(const struct alteration *a)
             a->call, "%s/%s", a->type == RESOURCE_TOPIC ? "topics" : "brokers", *a->name ? a->name : "<default>");
 }
 
+static GArray *edits_of(const struct alteration *a)
+{
+    GArray *edits = config_edits_new();
+    for (size_t i = 0; i < a->n; i++)
+        config_edits_add(edits, a->ops[i].kind, a->ops[i].key, a->ops[i].value);
+    return edits;
+}
+
+static struct alter_config operation_of(const struct alteration *a, const GArray *edits)
+{
+    return (struct alter_config){.path = call_format(a->call, "/config/%s", entity_of(a)),
+            .scope = a->replace ? SCOPE_DOCUMENT : SCOPE_KEYS,
+            .edits = edits};
+}
+
+static void plan(const struct admin *admin, void *about, struct plan *ret)
+{
+    g_autoptr(GArray) edits = edits_of(about);
+    const struct alter_config op = operation_of(about, edits);
+    admin_alter_config(admin, &op, ret);
+}
+
 static void altered(struct call *call, void *about, int err, const char *why)
 {
     const struct alteration *a = about;
@@ -176,11 +154,7 @@ static void alter(struct alteration *a)
         call_part_done(a->call);
         return;
     }
-    const char *entity = entity_of(a), *path = call_format(a->call, "/config/%s", entity);
-    struct tree_edit *e = tree_edit_new(a->call, a);
-    tree_edit_add_made(e, path, make_value);
-    tree_edit_add(e, REQ_CREATE, "/config/changes/config_change_", resource_notification(entity));
-    tree_edit_submit(e, ((const struct alterations *)a->call->work)->only_check, altered);
+    operation_run(a->call, a, plan, ((const struct alterations *)a->call->work)->only_check, altered);
 }
 
 /* ---- all of them ---- */
@@ -201,7 +175,7 @@ static void alter_all(struct call *call)
 static bool lacks_value(const struct alteration *a)
 {
     for (size_t i = 0; i < a->n; i++)
-        if (!a->ops[i].value && a->ops[i].kind != OP_KIND_DELETE)
+        if (!a->ops[i].value && a->ops[i].kind != CONFIG_DELETE)
             return true;
     return false;
 }
@@ -215,12 +189,11 @@ static void ask_broker(struct call *call, const struct running_broker *b)
         if (a->type != RESOURCE_BROKER || lacks_value(a))
             continue;
         g_autoptr(GHashTable) present = resource_config(call, entity_of(a));
-        struct bytes *old = config_entity_encode(present), *value = make_value(a, old);
-        g_autoptr(GHashTable) config = resource_config_of(value);
+        g_autoptr(GArray) edits = edits_of(a);
+        const struct alter_config op = operation_of(a, edits);
+        g_autoptr(GHashTable) config = config_merge(&(struct config_entity){.kind = ENTITY_BROKER}, present, &op);
         g_autofree char *why = config_manager_refusal(b->configs, !*a->name, config);
         a->refusal = call_text(call, why);
-        bytes_unref(old);
-        bytes_unref(value);
     }
 }
 
@@ -265,7 +238,7 @@ void handle_alter_configs(struct call *call)
                 &result->ErrorMessage);
         a->replace = true;
         for (size_t k = 0; k < a->n; k++)
-            a->ops[k] = (struct config_op){OP_KIND_SET, asked->Configs.items[k].Name, asked->Configs.items[k].Value};
+            a->ops[k] = (struct asked_op){CONFIG_SET, asked->Configs.items[k].Name, asked->Configs.items[k].Value};
     }
     call_metadata(call, /* all= */ false, judge_all);
 }
@@ -284,7 +257,7 @@ void handle_incremental_alter_configs(struct call *call)
                 result->ResourceName = asked->ResourceName, asked->Configs.n, &result->ErrorCode,
                 &result->ErrorMessage);
         for (size_t k = 0; k < a->n; k++)
-            a->ops[k] = (struct config_op){(enum op_kind)asked->Configs.items[k].ConfigOperation,
+            a->ops[k] = (struct asked_op){(enum config_op)asked->Configs.items[k].ConfigOperation,
                     asked->Configs.items[k].Name, asked->Configs.items[k].Value};
     }
     call_metadata(call, /* all= */ false, judge_all);

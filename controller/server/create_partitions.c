@@ -1,10 +1,10 @@
 /* CreatePartitions (ZkAdminManager.createPartitions): a longer assignment in the topic's node. */
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
 #include "controller/server/new_topic.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 #include "controller/server/waiting.h"
 #include "fs/tree/path.h"
 
@@ -101,23 +101,22 @@ static struct fault grow(const struct growth *g, struct topic_assignment *a)
         return refuse(KERR_INVALID_PARTITIONS, call_format(call, "Topic already has %d partitions.", n));
     if (g->asked->Assignments.n >= 0)
         return take_assignments(g, a, more);
-    return place_partitions(call, call->metadata, a, g->asked->Count, zero ? (int32_t)zero->replicas->n : 1);
+    return place_partitions(call, a, g->asked->Count, zero ? (int32_t)zero->replicas->n : 1);
 }
 
-static struct bytes *make_value(void *about, const struct bytes *present)
+static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     struct growth *g = about;
-    struct topic_assignment *a = NULL;
-    g_autofree char *why = NULL;
-    if (!present || !topic_assignment_decode(present, &a, &why)) {
-        g->fault = refuse(KERR_UNKNOWN_TOPIC_OR_PARTITION,
-                call_format(g->call, "The topic '%s' does not exist.", g->asked->Name));
-        return NULL;
-    }
-    g->fault = grow(g, a);
-    struct bytes *value = g->fault.error == KERR_NONE ? topic_assignment_encode(a) : NULL;
-    topic_assignment_free(a);
-    return value;
+    struct zstat seen;
+    g_autoptr(TopicAssignment) a = topic_assignment_read(admin->mirror, g->asked->Name, &seen);
+    g->fault = a ? grow(g, a)
+                 : refuse(KERR_UNKNOWN_TOPIC_OR_PARTITION,
+                           call_format(g->call, "The topic '%s' does not exist.", g->asked->Name));
+    g_autoptr(Bytes) value = g->fault.error == KERR_NONE ? topic_assignment_encode(a) : NULL;
+    if (value)
+        admin_add_partitions(admin, &(struct add_partitions){g->asked->Name, value, &seen}, ret);
+    else
+        ret->type = PLAN_NOTHING;
 }
 
 static void grown(struct call *call, void *about, int err, const char *why)
@@ -159,10 +158,7 @@ static void create_partitions(struct call *call)
             grown(call, g, 0, NULL);
             continue;
         }
-        g_autofree char *path = path_join("/brokers/topics", g->asked->Name);
-        struct tree_edit *e = tree_edit_new(call, g);
-        tree_edit_add_made(e, path, make_value);
-        tree_edit_submit(e, q->ValidateOnly, grown);
+        operation_run(call, g, plan, q->ValidateOnly, grown);
     }
     part_done(call);
 }

@@ -2,8 +2,9 @@
  * configuration in the same transaction. */
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/waiting.h"
 #include "fs/tree/path.h"
@@ -21,6 +22,7 @@ static void set_fault(topic_result *t, struct fault fault)
         t->NumPartitions = -1;
         t->ReplicationFactor = -1;
         t->Configs.n = 0;
+        t->TopicId = (struct wire_uuid){0};
     }
 }
 
@@ -84,7 +86,8 @@ static struct fault fault_of_errno(const struct call *call, const char *topic, i
     g_autofree char *marker = path_join("/admin/delete_topics", topic), *path = path_join(TOPICS, topic);
     g_autofree char *colliding = NULL;
     if (err != EEXIST)
-        return (struct fault){KERR_UNKNOWN_SERVER_ERROR, why ? call_text(call, why) : call_text(call, strerror(err))};
+        return (struct fault){err == EINVAL ? KERR_INVALID_CONFIG : KERR_UNKNOWN_SERVER_ERROR,
+                call_text(call, why ? why : strerror(err))};
     if (mirror_exists(call->server->config.mirror, marker))
         return (struct fault){
                 KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' is marked for deletion.", topic)};
@@ -94,9 +97,28 @@ static struct fault fault_of_errno(const struct call *call, const char *topic, i
     return (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
 }
 
+struct creation {
+    topic_result *result;
+    struct bytes *assignment;
+    GArray *config;
+};
+
+static void plan(const struct admin *admin, void *about, struct plan *ret)
+{
+    const struct creation *c = about;
+    if (lookup_topic_exists(admin->mirror, c->result->Name))
+        plan_refuse_with(ret, EEXIST, NULL);
+    else
+        admin_create_topic(
+                admin, &(struct create_topic){c->result->Name, c->assignment, c->config, SCOPE_DOCUMENT}, ret);
+}
+
 static void created(struct call *call, void *about, int err, const char *why)
 {
-    topic_result *t = about;
+    const struct creation *c = about;
+    topic_result *t = c->result;
+    bytes_unref(c->assignment);
+    g_array_unref(c->config);
     if (err != 0)
         set_fault(t, fault_of_errno(call, t->Name, err, why));
     part_done(call);
@@ -108,8 +130,7 @@ static int compare_partitions(const void *pa, const void *pb)
     return (a->PartitionIndex > b->PartitionIndex) - (a->PartitionIndex < b->PartitionIndex);
 }
 
-static struct fault assign(
-        const struct call *call, const struct broker_metadata *m, const asked_topic *asked, struct topic_assignment *a)
+static struct fault assign(const struct call *call, const asked_topic *asked, struct topic_assignment *a)
 {
     const struct brokers_port *brokers = &call->server->brokers;
     if (asked->Assignments.n > 0) {
@@ -131,7 +152,7 @@ static struct fault assign(
         n = brokers->default_int(brokers->ctx, "num.partitions", 1);
     if (factor == -1)
         factor = brokers->default_int(brokers->ctx, "default.replication.factor", 1);
-    return place_partitions(call, m, a, (int32_t)n, (int32_t)factor);
+    return place_partitions(call, a, (int32_t)n, (int32_t)factor);
 }
 
 static struct fault read_configs(const struct call *call, const asked_topic *asked, GHashTable *configs)
@@ -166,10 +187,14 @@ static void add_config(void *arg, const struct config_entry *e, const char *own)
     c->IsSensitive = e->is_sensitive;
 }
 
+static void add_edit(void *key, void *value, void *edits)
+{
+    config_edits_add(edits, CONFIG_SET, key, value);
+}
+
 static void create(struct call *call, topic_result *t, struct topic_assignment *a, GHashTable *configs)
 {
     const struct CreateTopicsRequest *q = call->request;
-    g_autofree char *config_path = path_join("/config/topics", t->Name), *path = path_join(TOPICS, t->Name);
     uuid_generate(random_bits, NULL, a->topic_id);
     if (!q->validateOnly)
         uuid_to_bytes(a->topic_id, t->TopicId.bytes);
@@ -177,10 +202,10 @@ static void create(struct call *call, topic_result *t, struct topic_assignment *
     t->NumPartitions = (int32_t)a->partitions->len;
     t->ReplicationFactor = (int16_t)g_array_index(a->partitions, struct partition_assignment, 0).replicas->n;
     broker_configs_visit_topic(call->configs, configs, add_config, &(struct config_target){call, t});
-    struct tree_edit *c = tree_edit_new(call, t);
-    tree_edit_add(c, REQ_SET, config_path, config_entity_encode(configs));
-    tree_edit_add(c, REQ_CREATE, path, topic_assignment_encode(a));
-    tree_edit_submit(c, q->validateOnly, created);
+    struct creation *c = arena_alloc(call->memory, sizeof *c);
+    *c = (struct creation){t, topic_assignment_encode(a), config_edits_new()};
+    g_hash_table_foreach(configs, add_edit, c->config);
+    operation_run(call, c, plan, q->validateOnly, created);
 }
 
 static void handle_topic(struct call *call, const struct broker_metadata *m, const asked_topic *asked, topic_result *t)
@@ -192,7 +217,7 @@ static void handle_topic(struct call *call, const struct broker_metadata *m, con
     if (broker_metadata_find(m, asked->Name))
         fault = fault_of_errno(call, asked->Name, EEXIST, NULL);
     if (fault.error == KERR_NONE)
-        fault = assign(call, m, asked, a);
+        fault = assign(call, asked, a);
     if (fault.error == KERR_NONE)
         fault = fault_of_name(call, asked->Name);
     if (fault.error == KERR_NONE)

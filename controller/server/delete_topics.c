@@ -2,9 +2,9 @@
  * broker has forgotten the topics, which may be long before their logs are gone. */
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 #include "controller/server/waiting.h"
 #include "fs/tree/path.h"
 
@@ -40,10 +40,20 @@ static void part_done(struct call *call)
 }
 
 /* A topic that is marked already is waited for like the others. */
+static void plan(const struct admin *admin, void *about, struct plan *ret)
+{
+    const topic_result *t = about;
+    g_autoptr(Bytes) empty = bytes_new("", 0);
+    if (lookup_topic_is_marked(admin->mirror, t->Name))
+        ret->type = PLAN_NOTHING;
+    else
+        admin_delete_topics(admin, &(struct delete_topics){&t->Name, 1, empty}, ret);
+}
+
 static void marked(struct call *call, void *about, int err, const char *why)
 {
     topic_result *t = about;
-    if (err != 0 && err != EEXIST) {
+    if (err != 0) {
         t->ErrorCode = err == ENOENT ? KERR_UNKNOWN_TOPIC_OR_PARTITION : KERR_UNKNOWN_SERVER_ERROR;
         t->ErrorMessage = call_text(call, why);
     }
@@ -67,10 +77,7 @@ static void delete_topics(struct call *call)
             part_done(call);
             continue;
         }
-        g_autofree char *marker = path_join("/admin/delete_topics", t->Name);
-        struct tree_edit *c = tree_edit_new(call, t);
-        tree_edit_add(c, REQ_CREATE, marker, bytes_new("", 0));
-        tree_edit_submit(c, /* only_check= */ false, marked);
+        operation_run(call, t, plan, /* validate_only= */ false, marked);
     }
     part_done(call);
 }

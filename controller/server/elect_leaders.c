@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 #include "controller/server/waiting.h"
 
 typedef struct ElectLeadersResponse_PartitionResult partition_result;
@@ -125,17 +125,11 @@ static bool add_entry(void *entries, const char *topic, partition_result *p)
     return true;
 }
 
-/* A request that waits already stays in the file. */
-static struct bytes *make_file(void *about, const struct bytes *present)
+static void plan(const struct admin *admin, void *call, struct plan *ret)
 {
-    const struct call *call = about;
-    GArray *entries = NULL;
-    if (!present || !partition_list_decode(present, &entries, NULL))
-        entries = reassignment_list_new();
+    g_autoptr(GArray) entries = reassignment_list_new();
     each_elected(call, add_entry, entries);
-    struct bytes *value = partition_list_encode(entries);
-    g_array_unref(entries);
-    return value;
+    admin_elect_preferred_leaders(admin, entries, ret);
 }
 
 static void wait_for_leaders(struct call *call)
@@ -257,9 +251,7 @@ static void elect_leaders(struct call *call)
         elect_unclean(call);
         return;
     }
-    struct tree_edit *e = tree_edit_new(call, call);
-    tree_edit_add_made(e, "/admin/preferred_replica_election", make_file);
-    tree_edit_submit(e, /* only_check= */ false, asked_for);
+    operation_run(call, call, plan, /* validate_only= */ false, asked_for);
 }
 
 void handle_elect_leaders(struct call *call)

@@ -9,7 +9,7 @@ struct fault {
 };
 
 struct fault fault_of_name(const struct call *call, const char *topic);
-/* Of a pair of a topic's configuration. */
+/* Of a pair of a topic's configuration; the operation validates the value. */
 struct fault fault_of_config(const struct call *call, const char *key, const char *value);
 /* Of a first assignment. */
 struct fault fault_of_assignment(const struct call *call, const struct topic_assignment *a);
@@ -17,5 +17,4 @@ struct fault fault_of_assignment(const struct call *call, const struct topic_ass
 /* DelayedCreatePartitions: does the broker know a leader of each of the topic's `n` partitions? */
 bool topic_has_leaders(const struct broker_metadata *m, const char *topic, int32_t n);
 /* Adds partitions to the assignment until it has `n`, with `factor` replicas each on live brokers. */
-struct fault place_partitions(const struct call *call, const struct broker_metadata *m, struct topic_assignment *a,
-        int32_t n, int32_t factor);
+struct fault place_partitions(const struct call *call, struct topic_assignment *a, int32_t n, int32_t factor);

@@ -8,7 +8,7 @@
 #include "controller/server/apis.h"
 #include "controller/server/entities.h"
 #include "controller/server/resources.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 
 enum match_type { MATCH_EXACT, MATCH_DEFAULT, MATCH_ANY };
 
@@ -100,6 +100,7 @@ struct quota_change {
     struct call *call;
     const asked_entry *asked;
     entry_result *result;
+    const char *path;
 };
 
 static void fail(entry_result *r, enum kafka_error error, const char *message)
@@ -123,20 +124,17 @@ static bool read_entity(const struct call *call, const asked_entry *asked, struc
     return true;
 }
 
-static struct bytes *make_value(void *about, const struct bytes *present)
+static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct quota_change *c = about;
-    g_autoptr(GHashTable) config = resource_config_of(present);
+    g_autoptr(GArray) edits = config_edits_new();
     for (int32_t i = 0; i < c->asked->Ops.n; i++) {
         const struct AlterClientQuotasRequest_OpData *op = &c->asked->Ops.items[i];
         char text[G_ASCII_DTOSTR_BUF_SIZE];
-        if (op->Remove)
-            g_hash_table_remove(config, op->Key);
-        else
-            g_hash_table_replace(
-                    config, g_strdup(op->Key), g_strdup(g_ascii_formatd(text, sizeof text, "%.17g", op->Value)));
+        config_edits_add(edits, op->Remove ? CONFIG_DELETE : CONFIG_SET, op->Key,
+                g_ascii_formatd(text, sizeof text, "%.17g", op->Value));
     }
-    return config_entity_encode(config);
+    admin_alter_config(admin, &(struct alter_config){.path = c->path, .scope = SCOPE_KEYS, .edits = edits}, ret);
 }
 
 static void changed(struct call *call, void *about, int err, const char *why)
@@ -174,14 +172,8 @@ static void change(struct quota_change *c)
         call_part_done(c->call);
         return;
     }
-    struct tree_edit *edit = tree_edit_new(c->call, c);
-    if (e.user && e.client) {
-        tree_edit_add(edit, REQ_MKDIR, call_format(c->call, "/config/users/%s", e.user), NULL);
-        tree_edit_add(edit, REQ_MKDIR, call_format(c->call, "/config/users/%s/clients", e.user), NULL);
-    }
-    tree_edit_add_made(edit, call_format(c->call, "/config/%s", path), make_value);
-    tree_edit_add(edit, REQ_CREATE, "/config/changes/config_change_", resource_notification(path));
-    tree_edit_submit(edit, q->ValidateOnly, changed);
+    c->path = call_format(c->call, "/config/%s", path);
+    operation_run(c->call, c, plan, q->ValidateOnly, changed);
 }
 
 void handle_alter_client_quotas(struct call *call)
@@ -193,7 +185,7 @@ void handle_alter_client_quotas(struct call *call)
     call->pending = (unsigned)r->Entries.n + 1;
     for (int32_t i = 0; i < r->Entries.n; i++) {
         struct quota_change *c = arena_alloc(call->memory, sizeof *c);
-        *c = (struct quota_change){call, &q->Entries.items[i], &r->Entries.items[i]};
+        *c = (struct quota_change){call, &q->Entries.items[i], &r->Entries.items[i], NULL};
         c->result->ErrorMessage = NULL;
         for (int32_t k = 0; k < c->asked->Entity.n; k++) {
             struct AlterClientQuotasResponse_EntityData *e = wire_add(call->memory, c->result->Entity);

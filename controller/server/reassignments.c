@@ -3,44 +3,14 @@
  * nodes say, and what is still only asked for. */
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 #include "fs/tree/path.h"
-
-#define FILE_PATH "/admin/reassign_partitions"
 
 typedef struct AlterPartitionReassignmentsResponse_ReassignablePartitionResponse partition_result;
 
 /* ---- what a partition has, and what it shall have ---- */
-
-static struct topic_assignment *read_topic(const struct call *call, const char *topic)
-{
-    g_autofree char *path = path_join("/brokers/topics", topic);
-    struct topic_assignment *a = NULL;
-    struct bytes *data = NULL;
-    if (!strchr(topic, '/') && mirror_get(call->server->config.mirror, path, &data, NULL) == ZOK)
-        topic_assignment_decode(data, &a, NULL);
-    bytes_unref(data);
-    return a;
-}
-
-/* Those of `from` that are not in `without`. */
-static struct broker_ids *subtract(const struct broker_ids *from, const struct broker_ids *without)
-{
-    g_autofree int32_t *ids = g_new(int32_t, from->n + 1);
-    size_t n = 0;
-    for (uint32_t i = 0; i < from->n; i++)
-        if (!broker_ids_contain(without, from->id[i]))
-            ids[n++] = from->id[i];
-    return broker_ids_new(ids, n);
-}
-
-static GArray *read_file(const struct bytes *data)
-{
-    GArray *entries = NULL;
-    return data && reassignment_decode(data, &entries, NULL, NULL) ? entries : reassignment_list_new();
-}
 
 static struct reassignment_entry *find_entry(const GArray *entries, const char *topic, int32_t partition)
 {
@@ -89,56 +59,33 @@ static void validate_replicas(const struct call *call, const struct partition_as
     }
 }
 
-static void set_entry(GArray *entries, const char *topic, int32_t partition, struct broker_ids *replicas)
-{
-    struct reassignment_entry *e = find_entry(entries, topic, partition);
-    if (e) {
-        broker_ids_unref(e->replicas);
-        e->replicas = replicas;
-        return;
-    }
-    struct reassignment_entry made = {.topic = g_strdup(topic), .partition = partition, .replicas = replicas};
-    g_array_append_val(entries, made);
-}
-
-/* A list that is null calls a reassignment off. */
-static void call_off(GArray *entries, const char *topic, const struct partition_assignment *now, partition_result *p)
-{
-    bool moving = now->adding->n > 0 || now->removing->n > 0;
-    if (!moving && !find_entry(entries, topic, now->partition)) {
-        fail(p, KERR_NO_REASSIGNMENT_IN_PROGRESS, "No partition reassignment is in progress.");
-        return;
-    }
-    set_entry(entries, topic, now->partition, subtract(now->replicas, now->adding));
-}
-
-/* Each attempt judges anew. */
-static struct bytes *make_file(void *about, const struct bytes *present)
+/* Each attempt judges anew. A list that is null cancels. */
+static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct call *call = about;
     const struct AlterPartitionReassignmentsRequest *q = call->request;
     struct AlterPartitionReassignmentsResponse *r = call->response;
-    g_autoptr(GArray) entries = read_file(present);
-    bool changed = false;
+    g_autoptr(Bytes) stored = lookup_data(admin->mirror, REASSIGN_PARTITIONS);
+    g_autoptr(GArray) listed = reassignment_entries(stored), entries = reassignment_list_new();
+    g_autoptr(GHashTable) topics = topic_cache_new();
     for (int32_t i = 0; i < q->Topics.n; i++) {
         const struct AlterPartitionReassignmentsRequest_ReassignableTopic *t = &q->Topics.items[i];
-        struct topic_assignment *a = read_topic(call, t->Name);
         for (int32_t k = 0; k < t->Partitions.n; k++) {
             const struct AlterPartitionReassignmentsRequest_ReassignablePartition *asked = &t->Partitions.items[k];
             partition_result *p = &r->Responses.items[i].Partitions.items[k];
-            const struct partition_assignment *now = a ? topic_assignment_find(a, asked->PartitionIndex) : NULL;
+            const struct partition_assignment *now =
+                    topic_cache_partition(topics, admin->mirror, t->Name, asked->PartitionIndex, NULL);
+            g_autoptr(BrokerIds) target =
+                    asked->Replicas.n < 0 ? NULL : broker_ids_new(asked->Replicas.items, (size_t)asked->Replicas.n);
             fail(p, KERR_NONE, NULL);
             validate_replicas(call, now, asked, p);
-            if (p->ErrorCode == KERR_NONE && asked->Replicas.n < 0)
-                call_off(entries, t->Name, now, p);
-            else if (p->ErrorCode == KERR_NONE)
-                set_entry(entries, t->Name, asked->PartitionIndex,
-                        broker_ids_new(asked->Replicas.items, (size_t)asked->Replicas.n));
-            changed |= p->ErrorCode == KERR_NONE;
+            if (now && !target && !partition_is_moving(now) && !find_entry(listed, t->Name, now->partition))
+                fail(p, KERR_NO_REASSIGNMENT_IN_PROGRESS, "No partition reassignment is in progress.");
+            if (p->ErrorCode == KERR_NONE)
+                reassignment_add(entries, t->Name, asked->PartitionIndex, target);
         }
-        topic_assignment_free(a);
     }
-    return changed ? reassignment_encode(entries, NULL) : NULL;
+    admin_reassign(admin, entries, ret);
 }
 
 static void altered(struct call *call, void *about, int err, const char *why)
@@ -157,9 +104,7 @@ static void alter_reassignments(struct call *call)
         call_drop(call);
         return;
     }
-    struct tree_edit *e = tree_edit_new(call, call);
-    tree_edit_add_made(e, FILE_PATH, make_file);
-    tree_edit_submit(e, /* only_check= */ false, altered);
+    operation_run(call, call, plan, /* validate_only= */ false, altered);
 }
 
 void handle_alter_partition_reassignments(struct call *call)
@@ -204,7 +149,8 @@ static void add_partition(const struct call *call, const char *topic, int32_t pa
 static void add_asked(const struct call *call, const char *topic, const struct partition_assignment *now,
         const struct broker_ids *replicas)
 {
-    struct broker_ids *adding = subtract(replicas, now->replicas), *removing = subtract(now->replicas, replicas);
+    struct broker_ids *adding = broker_ids_without(replicas, now->replicas),
+                      *removing = broker_ids_without(now->replicas, replicas);
     g_autofree int32_t *ids = g_new(int32_t, replicas->n + removing->n + 1);
     memcpy(ids, replicas->id, replicas->n * sizeof *ids);
     memcpy(ids + replicas->n, removing->id, removing->n * sizeof *ids);
@@ -220,7 +166,8 @@ static void add_asked(const struct call *call, const char *topic, const struct p
 static void list_topic(const struct call *call, const char *topic, const GArray *entries,
         const struct ListPartitionReassignmentsRequest_ListPartitionReassignmentsTopics *asked)
 {
-    struct topic_assignment *a = read_topic(call, topic);
+    struct topic_assignment *a =
+            strchr(topic, '/') ? NULL : topic_assignment_read(call->server->config.mirror, topic, NULL);
     for (guint i = 0; a && i < a->partitions->len; i++) {
         const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
         const struct reassignment_entry *e = find_entry(entries, topic, p->partition);
@@ -246,8 +193,8 @@ void handle_list_partition_reassignments(struct call *call)
         call_answer(call);
         return;
     }
-    mirror_get(mirror, FILE_PATH, &data, NULL);
-    g_autoptr(GArray) entries = read_file(data);
+    mirror_get(mirror, REASSIGN_PARTITIONS, &data, NULL);
+    g_autoptr(GArray) entries = reassignment_entries(data);
     bytes_unref(data);
     g_autoptr(GPtrArray) all = q->Topics.n < 0 ? mirror_children(mirror, "/brokers/topics") : NULL;
     for (guint i = 0; all && i < all->len; i++)

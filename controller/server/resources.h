@@ -8,7 +8,3 @@ enum resource_type { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_BROKER_LO
 /* What the tree has for an entity (char* -> char*), `path` below /config; read as Kafka reads it: nothing if there is
  * none. */
 GHashTable *resource_config(const struct call *call, const char *path);
-/* The same of the data of a node, which may be NULL. */
-GHashTable *resource_config_of(const struct bytes *data);
-/* The notification of a change, for a node `/config/changes/config_change_`. */
-struct bytes *resource_notification(const char *entity_path);

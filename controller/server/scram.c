@@ -5,7 +5,7 @@
 #include "controller/server/apis.h"
 #include "controller/server/entities.h"
 #include "controller/server/resources.h"
-#include "controller/server/tree_edit.h"
+#include "controller/server/operation.h"
 
 #define MAX_ITERATIONS 16384
 #define MAX_CHANGES 1000 /* in one request: each is compared with the others */
@@ -99,19 +99,21 @@ static char *credential(const struct AlterUserScramCredentialsRequest_ScramCrede
     return g_strdup_printf("salt=%s,stored_key=%s,server_key=%s,iterations=%d", salt, stored, server, u->Iterations);
 }
 
-static struct bytes *make_value(void *about, const struct bytes *present)
+static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct user_change *c = about;
     const struct AlterUserScramCredentialsRequest *q = c->call->request;
-    g_autoptr(GHashTable) config = resource_config_of(present);
+    g_autoptr(GArray) edits = config_edits_new();
     for (int32_t i = 0; i < q->Deletions.n; i++)
         if (strcmp(q->Deletions.items[i].Name, c->result->User) == 0)
-            g_hash_table_remove(config, find_mechanism(q->Deletions.items[i].Mechanism)->key);
+            config_edits_add(edits, CONFIG_DELETE, find_mechanism(q->Deletions.items[i].Mechanism)->key, NULL);
     for (int32_t i = 0; i < q->Upsertions.n; i++)
-        if (strcmp(q->Upsertions.items[i].Name, c->result->User) == 0)
-            g_hash_table_replace(config, g_strdup(find_mechanism(q->Upsertions.items[i].Mechanism)->key),
-                    credential(&q->Upsertions.items[i]));
-    return config_entity_encode(config);
+        if (strcmp(q->Upsertions.items[i].Name, c->result->User) == 0) {
+            g_autofree char *value = credential(&q->Upsertions.items[i]);
+            config_edits_add(edits, CONFIG_SET, find_mechanism(q->Upsertions.items[i].Mechanism)->key, value);
+        }
+    const char *path = call_format(c->call, "/config/users/%s", entity_in_tree(c->call, c->result->User));
+    admin_alter_config(admin, &(struct alter_config){.path = path, .scope = SCOPE_KEYS, .edits = edits}, ret);
 }
 
 static void changed(struct call *call, void *about, int err, const char *why)
@@ -189,11 +191,7 @@ void handle_alter_user_scram_credentials(struct call *call)
         }
         struct user_change *c = arena_alloc(call->memory, sizeof *c);
         *c = (struct user_change){call, &r->Results.items[i]};
-        const char *path = call_format(call, "users/%s", entity_in_tree(call, c->result->User));
-        struct tree_edit *e = tree_edit_new(call, c);
-        tree_edit_add_made(e, call_format(call, "/config/%s", path), make_value);
-        tree_edit_add(e, REQ_CREATE, "/config/changes/config_change_", resource_notification(path));
-        tree_edit_submit(e, /* only_check= */ false, changed);
+        operation_run(call, c, plan, /* validate_only= */ false, changed);
     }
     call_part_done(call);
 }

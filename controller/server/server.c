@@ -46,10 +46,11 @@ struct server *server_new(const struct server_config *config)
     return s;
 }
 
-int server_start(struct server *s, const struct policy *policy, const struct brokers_port *brokers,
+int server_start(struct server *s, const struct admin *admin, const struct brokers_port *brokers,
         const struct controller_port *controller)
 {
-    s->policy = policy;
+    s->admin = *admin;
+    s->admin.live = s->admin.guard = false; /* a request is explicit, and Kafka would carry it out */
     s->brokers = *brokers;
     s->controller = *controller;
     return network_start(s->network);

@@ -8,18 +8,17 @@
  *   addresses.c where the brokers listen
  *   call.c      a request with its answer
  *   apis.c      which requests there are
- *   tree_edit.c changes of the tree, planned as the mount plans them
+ *   operation.c runs the admin operations that the mount also uses
  *   waiting.c   requests that are answered when the broker has heard of a change
  *   the others  the requests, by what they are about
  *
  * Requests are handled on the network thread, which never waits: what others know is asked for, and the answer comes
  * back as a message.
  */
-#include "controller/kafka/ports.h"
+#include "controller/admin/admin.h"
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
-#include "fs/tree/policy.h"
 
 struct server;
 
@@ -36,7 +35,7 @@ struct server *server_new(const struct server_config *config);
 /* For the engine, whose brokers listen here. Any thread. */
 struct clients_port server_port(struct server *s);
 /* 0 or -errno. All three are asked from now on. */
-int server_start(struct server *s, const struct policy *policy, const struct brokers_port *brokers,
+int server_start(struct server *s, const struct admin *admin, const struct brokers_port *brokers,
         const struct controller_port *controller);
 /* Returns when no request is in work: store and engine must still run. */
 void server_stop(struct server *s);

@@ -7,7 +7,7 @@
 
 struct server {
     struct server_config config;
-    const struct policy *policy;
+    struct admin admin;
     struct brokers_port brokers;
     struct controller_port controller;
     struct network *network;

@@ -3,8 +3,9 @@
 #include <errno.h>
 #include <pthread.h>
 #include <string.h>
-#include "controller/namespace/running.h"
+#include "controller/admin/lookup.h"
 #include "controller/namespace/schema.h"
+#include "controller/remote/zookeeper_executor.h"
 #include "controller/source/awaited.h"
 #include "fs/base/explain.h"
 #include "fs/store/zookeeper/zookeeper.h"
@@ -96,6 +97,7 @@ static int read_once(const struct source *s, const struct source_reader *reader,
 
 struct ensemble {
     struct source_mount mount;
+    struct executor *executor;
     struct awaited *awaited; /* NULL: read-only */
     pthread_mutex_t lock;    /* protects all below */
     bool connected;
@@ -119,7 +121,9 @@ static int ensemble_open(
     int rc = e->awaited ? awaited_start(e->awaited) : 0;
     if (rc < 0)
         return explain(rc, ret_why, "cannot start a thread: %s", strerror(-rc));
-    return open_store(s, mount, config, &s->store, ret_why);
+    rc = open_store(s, mount, config, &s->store, ret_why);
+    s->executor = e->executor = zookeeper_executor_new(mount->client, s->store, mount->settle);
+    return rc;
 }
 
 static void ensemble_state(void *ensemble, enum store_state state, const char *why)
@@ -146,7 +150,7 @@ static void ensemble_state(void *ensemble, enum store_state state, const char *w
 static char *status(const struct source *s)
 {
     struct ensemble *e = s->state;
-    const char *migrating = running_is_migrating(e->mount.mirror) ? "migrating, " : "";
+    const char *migrating = lookup_is_migrating(e->mount.mirror) ? "migrating, " : "";
     pthread_mutex_lock(&e->lock);
     char *line = e->connected ? g_strdup_printf("%sconnected %s since %s", migrating, e->why, e->since)
                               : g_strdup_printf("%sdisconnected since %s: %s", migrating, e->since, e->why);
@@ -170,6 +174,7 @@ static void ensemble_free(void *ensemble)
 {
     struct ensemble *e = ensemble;
     awaited_free(e->awaited);
+    g_free(e->executor);
     pthread_mutex_destroy(&e->lock);
     g_free(e->since);
     g_free(e->why);

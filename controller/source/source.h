@@ -41,11 +41,12 @@ struct source_mount {
 struct source {
     const struct source_kind *kind;
     struct source_options options;
-    struct source_capabilities can; /* the kind's, narrowed by the options */
-    char *name;                     /* as the mount table shows it: a URL, or an absolute path without links */
-    const char *cluster_dir;        /* has the brokers' properties files; NULL unless it hosts brokers */
-    struct store *store;            /* set by source_open() */
-    void *state;                    /* the kind's own */
+    struct source_capabilities can;  /* the kind's, narrowed by the options */
+    char *name;                      /* as the mount table shows it: a URL, or an absolute path without links */
+    const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
+    struct store *store;             /* set by source_open() */
+    const struct executor *executor; /* set by source_open() if it is live (controller/admin/executor.h) */
+    void *state;                     /* the kind's own */
 };
 
 /* Finds the kind and checks the options. Call source_clear() even after a failure. */

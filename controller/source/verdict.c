@@ -1,15 +1,12 @@
 #include "controller/source/verdict.h"
 
-#include "controller/kafka/znodes.h"
-#include "fs/tree/path.h"
+#include "controller/admin/lookup.h"
 
 static uint32_t count_registered(struct mirror *m, const struct broker_ids *ids)
 {
     uint32_t n = 0;
-    for (uint32_t i = 0; i < ids->n; i++) {
-        g_autofree char *path = g_strdup_printf("/brokers/ids/%d", ids->id[i]);
-        n += mirror_exists(m, path);
-    }
+    for (uint32_t i = 0; i < ids->n; i++)
+        n += lookup_is_registered(m, ids->id[i]);
     return n;
 }
 
@@ -26,11 +23,6 @@ static bool contains_all(const struct broker_ids *ids, const struct broker_ids *
     return true;
 }
 
-static bool is_moving(const struct partition_assignment *p)
-{
-    return p->adding->n > 0 || p->removing->n > 0;
-}
-
 static char *state_path(const char *topic, int32_t partition)
 {
     return g_strdup_printf("/brokers/topics/%s/partitions/%d/state", topic, partition);
@@ -39,8 +31,7 @@ static char *state_path(const char *topic, int32_t partition)
 enum verdict verdict_of_topic(struct mirror *m, const char *topic, GHashTable *due)
 {
     struct topic_assignment *a = topic_assignment_read(m, topic, NULL);
-    g_autofree char *marker = path_join("/admin/delete_topics", topic);
-    bool marked = mirror_exists(m, marker);
+    bool marked = lookup_topic_is_marked(m, topic);
     enum verdict verdict = VERDICT_DONE;
     for (guint i = 0; a && i < a->partitions->len; i++) {
         const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
@@ -65,7 +56,7 @@ enum verdict verdict_of_deletion(struct mirror *m, const char *topic)
     bool blocked = false;
     for (guint i = 0; a && !blocked && i < a->partitions->len; i++) {
         const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
-        blocked = is_moving(p) || !all_registered(m, p->replicas);
+        blocked = partition_is_moving(p) || !all_registered(m, p->replicas);
     }
     topic_assignment_free(a);
     return blocked ? VERDICT_BLOCKED : VERDICT_DUE;
@@ -79,15 +70,13 @@ static enum verdict verdict_of_move(
         return VERDICT_BLOCKED;
     g_autofree char *path = state_path(e->topic, e->partition);
     struct leader_and_isr state = {0};
-    struct bytes *data = NULL;
     enum verdict verdict;
-    mirror_get(m, path, &data, NULL);
-    if (!leader_and_isr_decode(data, &state, NULL) || state.leader < 0 || count_registered(m, state.isr) == 0)
+    if (!lookup_partition_state(m, e->topic, e->partition, &state) || state.leader < 0 ||
+            count_registered(m, state.isr) == 0)
         verdict = VERDICT_BLOCKED;
     else
         verdict = contains_all(state.isr, target) ? VERDICT_DUE : VERDICT_COPYING;
     leader_and_isr_clear(&state);
-    bytes_unref(data);
     g_hash_table_add(states, g_steal_pointer(&path));
     return verdict;
 }
@@ -97,7 +86,7 @@ static enum verdict verdict_of_entry(
 {
     const struct partition_assignment *p = a ? topic_assignment_find(a, e->partition) : NULL;
     enum verdict unstarted = all_registered(m, e->replicas) ? VERDICT_DUE : VERDICT_BLOCKED;
-    if (p && is_moving(p)) {
+    if (p && partition_is_moving(p)) {
         struct broker_ids *target = broker_ids_without(p->replicas, p->removing);
         enum verdict verdict = verdict_of_move(m, e, target, states);
         bool same = contains_all(target, e->replicas) && target->n == e->replicas->n;

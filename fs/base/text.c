@@ -74,3 +74,11 @@ GPtrArray *text_sorted_keys(GHashTable *table)
     g_ptr_array_sort(keys, text_compare);
     return keys;
 }
+
+char *text_shell_word(const char *text)
+{
+    const char *p = text;
+    while (*p && (g_ascii_isalnum(*p) || strchr("%+,-./:@_", *p) || (*p == '=' && p > text)))
+        p++;
+    return *text && !*p ? g_strdup(text) : g_shell_quote(text);
+}

@@ -17,3 +17,6 @@ void text_append_pair(GString *out, const char *key, const char *value);
 int text_compare(const void *a, const void *b);
 /* The keys of a table (char *), copied and sorted. */
 GPtrArray *text_sorted_keys(GHashTable *table);
+
+/* `text` as one word for a POSIX shell, quoted if it needs that. Newly allocated. */
+char *text_shell_word(const char *text);

@@ -2,11 +2,13 @@
 #include "fs/tree/policy.h"
 
 #include <errno.h>
+#include <string.h>
 
 void plan_refuse_with(struct plan *ret, int err, char *reason)
 {
     ret->type = PLAN_REFUSE;
     ret->err = err;
+    g_free(ret->reason);
     ret->reason = reason;
 }
 
@@ -16,6 +18,20 @@ void plan_refuse(struct plan *ret, int err, const char *fmt, ...)
     va_start(ap, fmt);
     plan_refuse_with(ret, err, g_strdup_vprintf(fmt, ap));
     va_end(ap);
+}
+
+void plan_warn(struct plan *ret, const char *fmt, ...)
+{
+    enum { ENOUGH = 8192 };
+    va_list ap;
+    va_start(ap, fmt);
+    g_autofree char *line = g_strdup_vprintf(fmt, ap);
+    va_end(ap);
+    const char *added = ret->reason && strlen(ret->reason) > ENOUGH ? "more warnings were left out" : line;
+    if (ret->reason && strstr(ret->reason, added))
+        return;
+    g_autofree char *before = ret->reason;
+    ret->reason = before ? g_strconcat(before, "\n", added, NULL) : g_strdup(added);
 }
 
 struct txn *plan_txn(struct plan *ret, bool plan_again)

@@ -145,6 +145,8 @@ void plan_default(struct mirror *m, const struct request *request, struct plan *
 /* Fills `ret` as a refusal. The second takes the reason over; NULL: the errno says it all. */
 void plan_refuse(struct plan *ret, int err, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void plan_refuse_with(struct plan *ret, int err, char *reason);
+/* Adds a line to the reason of a plan that succeeds, unless it has that line. */
+void plan_warn(struct plan *ret, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Makes `ret` a PLAN_TXN, and returns its transaction, which is still empty. */
 struct txn *plan_txn(struct plan *ret, bool plan_again);
 /* Frees what the plan still owns. */

@@ -11,6 +11,7 @@
 #include "controller/config/value.h"
 #include "controller/kafka/znodes.h"
 #include "controller/namespace/config_text.h"
+#include "tests/fixture/config_write.h"
 #include "tests/fuzz/fuzz.h"
 
 static const struct config_table *const tables[] = {&config_table_topic, &config_table_broker,
@@ -106,8 +107,8 @@ static void written(uint8_t which, const uint8_t *input, size_t size)
     g_autofree char *why = NULL, *why_line = NULL;
     GHashTable *config;
 
-    if (config_text_whole(path, NULL, value, &stored, &why) == 0) {
-        FUZZ_CHECK(config_text_whole(path, NULL, stored, &again, NULL) == 0);
+    if (config_write(REQ_SET, path, NULL, value, &stored, &why) == 0) {
+        FUZZ_CHECK(config_write(REQ_SET, path, NULL, stored, &again, NULL) == 0);
         if (stored->len > 0) {
             FUZZ_CHECK(config_entity_decode(stored, &config, NULL));
             g_hash_table_unref(config);
@@ -121,7 +122,7 @@ static void written(uint8_t which, const uint8_t *input, size_t size)
         for (size_t n = 0; n <= size; n++) /* a good line has no bad beginning */
             FUZZ_CHECK(config_text_check_lines(path, NULL, (const char *)input, n, 0, /* ended= */ false, &why_begun) ==
                        0);
-        FUZZ_CHECK(config_text_apply_line(path, stored, value, &with_line, &why_apply) == 0 || why_apply);
+        FUZZ_CHECK(config_write(REQ_APPEND, path, stored, value, &with_line, &why_apply) == 0 || why_apply);
     }
     bytes_unref(with_line);
     bytes_unref(again);

@@ -160,7 +160,8 @@ static void take_mark_back(struct sim *s)
         return;
     g_autofree char *path = g_strconcat("/admin/delete_topics/", marks->pdata[sim_below(s, marks->len)], NULL);
     struct plan plan = {0};
-    plan_mark(&(struct actions){.mirror = s->tree.mirror}, &(struct request){.type = REQ_RMDIR, .path = path}, &plan);
+    plan_mark(&(struct actions){.admin.mirror = s->tree.mirror}, &(struct request){.type = REQ_RMDIR, .path = path},
+            &plan);
     tree_commit(&s->tree, g_steal_pointer(&plan.txn));
     plan_clear(&plan);
     if (sim_chance(s, 500))

@@ -47,7 +47,7 @@ rooms = {
     'engine': [engine_dep, ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
     'source': [[source_dep, memory_tree], ['awaited']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
-    'namespace': [namespace_dep, ['actions', 'placement', 'running', 'schema', 'state_view', 'topic_actions']],
+    'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'state_view', 'topic_actions']],
 }
 # functions that a test puts its own in front of
 wrapped = {

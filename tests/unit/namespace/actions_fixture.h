@@ -111,9 +111,11 @@ static int setup(void **state)
     node("/notes/json", "{\"version\":1,\"config\":{}}\n", 2, 0);
     factor = 2;
     actions = (struct actions){
-            .mirror = mirror,
-            .topics = {.topics = topic_index_new(mirror), .random = no_chance},
-            .brokers = {.start = start, .kill = kill_it, .default_int = default_int},
+            .admin = {.mirror = mirror,
+                    .topics = topic_index_new(mirror),
+                    .random = no_chance,
+                    .executor = &znode_executor,
+                    .brokers = {.start = start, .kill = kill_it, .default_int = default_int}},
             .controller = {.retry_deletion = retry},
     };
     return 0;
@@ -121,7 +123,7 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
-    topic_index_free(actions.topics.topics);
+    topic_index_free(actions.admin.topics);
     mirror_free(mirror);
     return 0;
 }

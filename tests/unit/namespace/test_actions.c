@@ -86,7 +86,7 @@ static void test_withdrawal(void **state)
             {MOVING("3"), DELETE "; check " T "moving@6; " CREATE(MOVING("1"))},
             /* it may have been begun, and not be in the tree yet */
             {MOVING("3") "," GHOST "," FULL("3"),
-                    DELETE "; check " T "full@4; check " T "moving@6; " CREATE(MOVING("1") "," FULL("1,2"))},
+                    DELETE "; check " T "moving@6; check " T "full@4; " CREATE(MOVING("1") "," FULL("1,2"))},
             {GHOST, DELETE " (again)"},
             {MOVING("1"), "EBUSY: it is being called off already..."},
     };
@@ -103,7 +103,7 @@ static void test_withdrawal(void **state)
     };
     EXPECT_ALL(raw, true);
     node("/admin/reassign_partitions", "no JSON", 3, 0);
-    EXPECT_ALL(raw, false);
+    expect(&(struct expectation){.type = REQ_UNLINK, "/admin/reassign_partitions", NULL, DELETE " (again)"}, false);
 }
 
 static void test_protected(void **state)
@@ -315,7 +315,7 @@ static void test_copied_values(void **state)
     };
     EXPECT_ALL(table, false);
     mirror_free(mirror);
-    actions.mirror = mirror = mirror_new(kafka_always_directory, NULL);
+    actions.admin.mirror = mirror = mirror_new(kafka_always_directory, NULL);
     node("/", NULL, 0, 0);
     static const struct expectation without_cluster[] = {
             {.type = REQ_CREATE, "/controller_epoch", "9\n", "create /controller_epoch 9 (again)", .copy = true},

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <time.h>
 #include "controller/namespace/config_text.h"
+#include "tests/fixture/config_write.h"
 #include "controller/namespace/policy.h"
 #include "controller/namespace/schema.h"
 
@@ -22,6 +23,12 @@
 #define ACLS(principal, permission, operation)                                                                         \
     "{\"version\":1,\"acls\":[{\"principal\":\"" principal "\",\"permissionType\":\"" permission                       \
     "\",\"operation\":\"" operation "\",\"host\":\"*\"}]}"
+
+static int check_value(const char *path, const struct bytes *value, struct bytes **ret, char **ret_why)
+{
+    return kafka_format(NULL, path) == FORMAT_CONFIG ? config_write(REQ_SET, path, NULL, value, ret, ret_why)
+                                                     : schema_check_value(path, value, ret, NULL, ret_why);
+}
 
 struct shape {
     const char *path;
@@ -122,7 +129,7 @@ static void test_good_values(void **state)
             g_autofree char *text = g_strconcat(good[i][1], newline ? "\n" : "", NULL);
             struct bytes *value = bytes_from_string(text), *stored;
             char *why = NULL;
-            if (schema_check_value(good[i][0], NULL, value, &stored, NULL, &why) != 0)
+            if (check_value(good[i][0], value, &stored, &why) != 0)
                 fail_msg("%s: %s: %s", good[i][0], text, why);
             assert_string_equal(stored->data, good[i][1]);
             bytes_unref(stored);
@@ -214,7 +221,7 @@ static void test_bad_values(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++) {
         struct bytes *value = bytes_from_string(bad[i][1]), *stored = NULL;
         char *why = NULL;
-        assert_int_equal(schema_check_value(bad[i][0], NULL, value, &stored, NULL, &why), EINVAL);
+        assert_int_equal(check_value(bad[i][0], value, &stored, &why), EINVAL);
         if (!strstr(why, bad[i][2]))
             fail_msg("%s: %s: says \"%s\", not \"%s\"", bad[i][0], bad[i][1], why, bad[i][2]);
         assert_null(stored);
@@ -235,8 +242,8 @@ static void test_secrets(void **state)
         for (size_t k = 0; k < G_N_ELEMENTS(paths); k++) {
             struct bytes *value = bytes_from_string(bad[i]), *stored = NULL, *line = bytes_from_string("a=1\n");
             g_autofree char *why = NULL, *line_why = NULL;
-            assert_int_equal(schema_check_value(paths[k], NULL, value, &stored, NULL, &why), EINVAL);
-            assert_int_equal(config_text_apply_line(paths[k], value, line, &stored, &line_why), EINVAL);
+            assert_int_equal(check_value(paths[k], value, &stored, &why), EINVAL);
+            assert_int_equal(config_write(REQ_APPEND, paths[k], value, line, &stored, &line_why), EINVAL);
             if (strstr(why, "424242") || strstr(line_why, "424242"))
                 fail_msg("%s: %s; %s", paths[k], why, line_why);
             bytes_unref(value);
@@ -252,7 +259,7 @@ static void test_bad_json(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++) {
         struct bytes *value = bytes_from_string(bad[i]), *stored;
         g_autofree char *why = NULL;
-        assert_int_equal(schema_check_value(TOPIC, NULL, value, &stored, NULL, &why), EINVAL);
+        assert_int_equal(check_value(TOPIC, value, &stored, &why), EINVAL);
         assert_true(strlen(why) > 5);
         bytes_unref(value);
     }
@@ -265,11 +272,11 @@ static void test_size(void **state)
     big[ZNODE_MAX_DATA + 1] = '\0';
     struct bytes *value = bytes_from_string(big), *stored;
     char *why = NULL;
-    assert_int_equal(schema_check_value("/notes/x", NULL, value, &stored, NULL, &why), EFBIG);
+    assert_int_equal(check_value("/notes/x", value, &stored, &why), EFBIG);
     g_free(why);
     bytes_unref(value);
     value = bytes_new(big, ZNODE_MAX_DATA);
-    assert_int_equal(schema_check_value("/notes/x", NULL, value, &stored, NULL, &why), 0);
+    assert_int_equal(check_value("/notes/x", value, &stored, &why), 0);
     assert_int_equal(stored->len, ZNODE_MAX_DATA);
     bytes_unref(stored);
     bytes_unref(value);
@@ -286,7 +293,7 @@ static void test_not_quadratic(void **state)
     char *why = NULL;
     struct timespec before, after;
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &before);
-    assert_int_equal(schema_check_value(TOPIC, NULL, value, &stored, NULL, &why), 0);
+    assert_int_equal(check_value(TOPIC, value, &stored, &why), 0);
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &after);
     assert_true(after.tv_sec - before.tv_sec < 2);
     bytes_unref(stored);
@@ -328,7 +335,7 @@ static void assert_stored(const char *path, const char *text, const char *want)
 {
     struct bytes *value = bytes_from_string(text), *stored;
     char *why = NULL;
-    if (config_text_whole(path, NULL, value, &stored, &why) != 0)
+    if (config_write(REQ_SET, path, NULL, value, &stored, &why) != 0)
         fail_msg("%s: %s", text, why);
     assert_string_equal(stored->data, want);
     bytes_unref(stored);
@@ -404,7 +411,7 @@ static void assert_applied(const char *stored, const char *line, const char *wan
 {
     struct bytes *old = stored ? bytes_from_string(stored) : NULL, *text = bytes_from_string(line), *result;
     char *why = NULL;
-    if (config_text_apply_line(CONFIG, old, text, &result, &why) != 0)
+    if (config_write(REQ_APPEND, CONFIG, old, text, &result, &why) != 0)
         fail_msg("%s: %s", line, why);
     if (want)
         assert_string_equal(result->data, want);
@@ -434,7 +441,7 @@ static void test_apply_line(void **state)
 
     struct bytes *old = bytes_from_string("rubbish"), *line = bytes_from_string("flush.ms=1\n"), *result;
     char *why = NULL;
-    assert_int_equal(config_text_apply_line(CONFIG, old, line, &result, &why), EINVAL);
+    assert_int_equal(config_write(REQ_APPEND, CONFIG, old, line, &result, &why), EINVAL);
     assert_non_null(strstr(why, "write it whole"));
     g_free(why);
     bytes_unref(old);

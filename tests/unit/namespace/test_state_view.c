@@ -8,7 +8,8 @@
 #include <errno.h>
 #include <glib.h>
 #include <string.h>
-#include "controller/namespace/check_view.h"
+#include "controller/namespace/reports.h"
+#include "controller/namespace/view_thread.h"
 #include "controller/namespace/state_view.h"
 #include "tests/fixture/state_text.h"
 
@@ -26,8 +27,8 @@ static void record(void *who, struct state_question *q)
 }
 
 static struct state_view view = {
-        .controller = {.ctx = (void *)(uintptr_t) "controller", .ask = record},
-        .brokers = {.ctx = (void *)(uintptr_t) "brokers", .ask = record},
+        .controller = {.ctx = (void *)(uintptr_t)"controller", .ask = record},
+        .brokers = {.ctx = (void *)(uintptr_t)"brokers", .ask = record},
 };
 
 static void ask(enum state_query query, const char *path, const char *value, const char *want)
@@ -43,7 +44,7 @@ static void ask(enum state_query query, const char *path, const char *value, con
 static void test_routes(void **state)
 {
     ask(STATE_LOOKUP, "/.state", NULL, "directory");
-    ask(STATE_LIST, "/.state", NULL, "README brokers/ check controller/ metrics partitions/ source topics/");
+    ask(STATE_LIST, "/.state", NULL, "README brokers/ check controller/ metrics partitions/ plans/ source topics/");
     ask(STATE_READ, "/.state", NULL, "EISDIR");
     ask(STATE_READLINK, "/.state", NULL, "EINVAL");
     ask(STATE_LOOKUP, "/.state/brokers", NULL, "brokers 0 /.state/brokers");
@@ -71,12 +72,12 @@ static void test_epoch_appears(void **state)
 /* The check is made on a thread of its own, whenever somebody reads it. */
 static void test_check(void **state)
 {
-    struct mirror *mirror = mirror_new(NULL, NULL);
+    struct mirror *mirror = view.mirror = mirror_new(NULL, NULL);
     for (int i = 0; i < 3; i++) {
-        view.check = check_view_new(mirror);
+        view.check = view_thread_new("check", reports_answer_check, &view);
         struct state_question q = {.query = STATE_READ, .path = "/.state/check", .answer = answer};
         state_view_ask(&view, &q);
-        view.check = check_view_free(view.check);
+        view.check = view_thread_free(view.check);
         assert_non_null(strstr(answered, "\nnothing found in 0 brokers, 0 topics"));
         g_clear_pointer(&answered, g_free);
     }

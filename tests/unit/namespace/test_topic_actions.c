@@ -236,18 +236,18 @@ static void feed(enum change_type type, const char *path, const char *data)
 {
     struct bytes *b = data ? bytes_from_string(data) : NULL;
     struct change change = {.type = type, .path = path, .data = b};
-    topic_index_feed(actions.topics.topics, &(struct commit){.changes = &change, .n_changes = 1});
+    topic_index_feed(actions.admin.topics, &(struct commit){.changes = &change, .n_changes = 1});
     bytes_unref(b);
 }
 
 static char *owner(const char *id)
 {
-    return topic_index_owner_of_id(actions.topics.topics, id, "");
+    return topic_index_owner_of_id(actions.admin.topics, id, "");
 }
 
 static void test_index(void **state)
 {
-    struct topic_index *x = actions.topics.topics;
+    struct topic_index *x = actions.admin.topics;
     g_autofree char *before = owner(ID_A), *same = topic_index_owner_of_id(x, ID_A, "full");
     assert_string_equal(before, "full");
     assert_null(same);

@@ -1,0 +1,84 @@
+#pragma once
+/*
+ * The admin operations. The mount translates file operations into them, and the server Kafka's requests. Each one is
+ * validated against the tree, passes the guards, records how to undo it (undo.h), and goes to the executor.
+ *
+ * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. They do no I/O themselves. With `live` they
+ * call functions of the brokers port and the executor that block.
+ */
+#include "controller/admin/config_edit.h"
+#include "controller/admin/topic_index.h"
+#include "controller/kafka/acl.h"
+#include "controller/kafka/ports.h"
+#include "controller/kafka/znodes.h"
+#include "fs/tree/policy.h"
+
+struct admin {
+    struct mirror *mirror;
+    struct topic_index *topics;
+    struct brokers_port brokers;
+    const struct executor *executor; /* executor.h */
+    uint32_t (*random)(void *ctx);
+    void *random_ctx;
+    bool live;  /* a write that cannot take effect is refused, and the others are recorded */
+    bool guard; /* accidents are refused; only with `live` */
+};
+
+/* ---- topics.c ---- */
+
+struct create_topic {
+    const char *name;
+    struct bytes *assignment; /* a valid TopicZNode value; NULL: no partitions yet */
+    const GArray *config;     /* struct config_edit; NULL: config/topics is not written */
+    enum config_scope scope;  /* what happens to a configuration that is already stored under this name */
+};
+void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
+
+struct add_partitions {
+    const char *topic;
+    struct bytes *assignment; /* the whole new TopicZNode value; existing partitions are unchanged */
+    const struct zstat *seen; /* of the node that it was made from */
+};
+void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret);
+
+struct delete_topics {
+    const char *const *names;
+    size_t n;
+    struct bytes *marker; /* the markers' data; may be NULL */
+};
+void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret);
+
+/* `partitions`: struct reassignment_entry without replicas. */
+void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitions, struct plan *ret);
+
+/* ---- assign.c ---- */
+
+/* The registered brokers, as struct placement_broker. */
+GArray *admin_placement_brokers(struct mirror *m);
+/* default.replication.factor. 0, or an errno with a reason: EAGAIN if a broker may tell it later. */
+int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why);
+/* Adds partitions to `topic` until it has `n`, placed as Kafka places them. The reason is in Kafka's words. */
+enum kafka_error admin_assign_replicas(
+        const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why);
+
+/* ---- configs.c: topic and broker configurations, quotas, SCRAM credentials ---- */
+
+void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret);
+
+/* ---- acls.c ---- */
+
+struct alter_acls {
+    struct acl_resource resource;
+    const GArray *add, *remove; /* struct acl; either may be NULL */
+    bool replace;               /* entries that are not in `add` are removed */
+};
+void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret);
+/* Kafka's own command that removes all ACLs of a resource. */
+char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
+
+/* ---- reassignments.c ---- */
+
+/* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. */
+void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret);
+/* Cancels every move that admin/reassign_partitions lists. */
+void admin_cancel_reassignments(const struct admin *a, struct plan *ret);

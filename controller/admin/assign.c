@@ -1,0 +1,80 @@
+/* Choosing the replicas of new partitions. */
+#include <errno.h>
+#include "controller/admin/lookup.h"
+#include "controller/admin/placement.h"
+#include "controller/admin/settings.h"
+#include "fs/base/explain.h"
+
+/* More do not fit in a znode, at 8 bytes each: `"0":[1],` */
+#define MAX_PARTITIONS 125000
+
+static void clear_broker(void *item)
+{
+    g_free((char *)((struct placement_broker *)item)->rack);
+}
+
+GArray *admin_placement_brokers(struct mirror *m)
+{
+    GArray *brokers = g_array_new(FALSE, FALSE, sizeof(struct placement_broker));
+    g_autoptr(GArray) ids = lookup_brokers(m);
+    g_array_set_clear_func(brokers, clear_broker);
+    for (guint i = 0; i < ids->len; i++) {
+        struct placement_broker b = {.id = g_array_index(ids, int32_t, i)};
+        struct broker_registration *registration = lookup_registration(m, b.id);
+        if (!registration)
+            continue;
+        b.rack = g_steal_pointer(&registration->rack);
+        g_array_append_val(brokers, b);
+        broker_registration_free(registration);
+    }
+    return brokers;
+}
+
+int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why)
+{
+    static const char key[] = "default.replication.factor";
+    g_autofree char *value = NULL, *why = NULL;
+    if (!a->live) {
+        *ret = a->brokers.default_int(a->brokers.ctx, key, 1);
+        return 0;
+    }
+    int err = settings_of_cluster(a, key, &value, &why);
+    if (err == ETIMEDOUT)
+        return explain(EAGAIN, ret_why, "%s is not known yet (%s); try again", key, why);
+    if (err != 0)
+        return explain(err, ret_why, "cannot read %s (%s)", key, why);
+    *ret = g_ascii_strtoll(value, NULL, 10);
+    return 0;
+}
+
+enum kafka_error admin_assign_replicas(
+        const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why)
+{
+    g_autoptr(GArray) brokers = admin_placement_brokers(a->mirror);
+    if (n <= 0)
+        return explain(KERR_INVALID_PARTITIONS, ret_why, "Number of partitions must be larger than 0.");
+    if (n > MAX_PARTITIONS)
+        return explain(KERR_INVALID_PARTITIONS, ret_why, "A topic has at most %d partitions here.", MAX_PARTITIONS);
+    if (factor <= 0)
+        return explain(KERR_INVALID_REPLICATION_FACTOR, ret_why, "Replication factor must be larger than 0.");
+    if ((guint)factor > brokers->len)
+        return explain(KERR_INVALID_REPLICATION_FACTOR, ret_why,
+                "Replication factor: %d larger than available brokers: %u.", factor, brokers->len);
+    int32_t rackless, first = (int32_t)topic->partitions->len;
+    struct placement *p = placement_new((struct placement_broker *)brokers->data, brokers->len, &rackless);
+    if (!p)
+        return explain(KERR_UNKNOWN_SERVER_ERROR, ret_why,
+                "Not all brokers have rack information for replica rack aware assignment.");
+    const struct partition_assignment *zero = topic_assignment_find(topic, 0);
+    bool added = zero && zero->replicas->n > 0;
+    uint32_t start =
+            added ? placement_start_for_added(p, zero->replicas->id[0]) : a->random(a->random_ctx) % brokers->len;
+    uint32_t shift = added ? start : a->random(a->random_ctx) % brokers->len;
+    g_autofree int32_t *ids = g_new(int32_t, (size_t)factor);
+    for (int32_t i = first; i < n; i++) {
+        placement_replicas(p, start, shift, first, i, (size_t)factor, ids);
+        topic_assignment_add(topic, i, broker_ids_new(ids, (size_t)factor), NULL, NULL);
+    }
+    placement_free(p);
+    return KERR_NONE;
+}

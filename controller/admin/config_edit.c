@@ -1,0 +1,189 @@
+#include "controller/admin/config_edit.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/document.h"
+#include "controller/admin/lookup.h"
+#include "controller/config/requirements.h"
+#include "controller/config/sanitizer.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+static void clear_edit(void *item)
+{
+    struct config_edit *e = item;
+    g_free(e->key);
+    g_free(e->value);
+}
+
+GArray *config_edits_new(void)
+{
+    GArray *edits = g_array_new(FALSE, FALSE, sizeof(struct config_edit));
+    g_array_set_clear_func(edits, clear_edit);
+    return edits;
+}
+
+void config_edits_add(GArray *edits, enum config_op op, const char *key, const char *value)
+{
+    struct config_edit e = {op, g_strdup(key), g_strdup(value)};
+    g_array_append_val(edits, e);
+}
+
+GHashTable *config_pairs(const struct bytes *stored)
+{
+    GHashTable *pairs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    g_autoptr(cJSON) doc = stored ? json_parse_as_kafka(stored->data, stored->len) : NULL;
+    const cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");
+    for (const cJSON *item = cJSON_IsObject(config) ? config->child : NULL; item; item = item->next) {
+        char *json = cJSON_IsString(item) ? NULL : cJSON_PrintUnformatted(item);
+        g_hash_table_replace(pairs, g_strdup(item->string), g_strdup(json ? json : item->valuestring));
+        cJSON_free(json);
+    }
+    return pairs;
+}
+
+GPtrArray *config_changed_keys(GHashTable *before, GHashTable *after)
+{
+    g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);
+    GHashTable *sides[] = {before, after};
+    for (size_t i = 0; i < 2; i++) {
+        GHashTableIter it;
+        gpointer key, value;
+        g_hash_table_iter_init(&it, sides[i]);
+        while (g_hash_table_iter_next(&it, &key, &value))
+            if (g_strcmp0(g_hash_table_lookup(sides[1 - i], key), value) != 0)
+                g_hash_table_add(changed, key);
+    }
+    return text_sorted_keys(changed);
+}
+
+/* ---- merging ---- */
+
+/* The list with the items of `change`, or without them. */
+static char *change_list(const char *list, const char *change, bool append)
+{
+    g_auto(GStrv) old = g_strsplit(list, ",", -1), items = g_strsplit(change, ",", -1);
+    GString *out = g_string_new(NULL);
+    for (char **p = old; *p; p++)
+        if (**p && (append || !g_strv_contains((const char *const *)items, *p)))
+            g_string_append_printf(out, "%s%s", out->len > 0 ? "," : "", *p);
+    for (char **p = items; append && *p; p++)
+        if (**p && !g_strv_contains((const char *const *)old, *p))
+            g_string_append_printf(out, "%s%s", out->len > 0 ? "," : "", *p);
+    return g_string_free(out, FALSE);
+}
+
+static void copy_pair(void *key, void *value, void *pairs)
+{
+    g_hash_table_replace(pairs, g_strdup(key), g_strdup(value));
+}
+
+GHashTable *config_merge(const struct config_entity *e, GHashTable *before, const struct alter_config *op)
+{
+    GHashTable *after = config_pairs(NULL);
+    if (op->scope == SCOPE_KEYS)
+        g_hash_table_foreach(before, copy_pair, after);
+    for (guint i = 0; op->edits && i < op->edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(op->edits, struct config_edit, i);
+        if (edit->op == CONFIG_SET) {
+            copy_pair(edit->key, edit->value, after);
+        } else if (edit->op == CONFIG_DELETE) {
+            g_hash_table_remove(after, edit->key);
+        } else {
+            const struct config_def *def = config_entity_def(e, edit->key);
+            const char *old = g_hash_table_lookup(after, edit->key);
+            old = old ? old : def && def->value ? def->value : "";
+            g_hash_table_replace(after, g_strdup(edit->key), change_list(old, edit->value, edit->op == CONFIG_APPEND));
+        }
+    }
+    return after;
+}
+
+/* ---- validation ---- */
+
+int config_check_pair(
+        const struct config_entity *e, GHashTable *before, const char *key, const char *value, char **ret_why)
+{
+    if (g_strcmp0(g_hash_table_lookup(before, key), value) == 0)
+        return 0;
+    return *key ? -config_entity_parse_value(e, key, value, NULL, ret_why) : explain(EINVAL, ret_why, "a key is empty");
+}
+
+int config_check(const struct config_entity *e, GHashTable *before, GHashTable *after, char **ret_why)
+{
+    GHashTableIter it;
+    gpointer key, value;
+    g_hash_table_iter_init(&it, after);
+    while (g_hash_table_iter_next(&it, &key, &value))
+        if (config_check_pair(e, before, key, value, ret_why) != 0)
+            return EINVAL;
+    const char *why = e->kind == ENTITY_TOPIC ? requirements_of_topic(after) : NULL;
+    return why && !requirements_of_topic(before) ? explain(EINVAL, ret_why, "%s", why) : 0;
+}
+
+/* ---- the stored form ---- */
+
+/* The `config` object of a stored document; NULL if the document is not valid. */
+static cJSON *config_object(cJSON *doc)
+{
+    const cJSON *version = cJSON_GetObjectItemCaseSensitive(doc, "version");
+    cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");
+    int64_t one;
+    if (!cJSON_IsObject(doc) || (version && !json_integer(version, 1, 1, &one)))
+        return NULL;
+    if (!config)
+        return cJSON_AddObjectToObject(doc, "config");
+    for (const cJSON *item = config->child; item; item = item->next)
+        if (!cJSON_IsString(item))
+            return NULL;
+    return cJSON_IsObject(config) ? config : NULL;
+}
+
+static struct bytes *patch(const struct bytes *stored, GHashTable *after, const GArray *edits)
+{
+    g_autoptr(cJSON) doc = json_parse(stored->data, stored->len, NULL);
+    cJSON *config = config_object(doc);
+    for (guint i = 0; config && edits && i < edits->len; i++) {
+        const char *key = g_array_index(edits, struct config_edit, i).key, *value = g_hash_table_lookup(after, key);
+        if (!value)
+            cJSON_DeleteItemFromObjectCaseSensitive(config, key);
+        else if (cJSON_GetObjectItemCaseSensitive(config, key))
+            cJSON_ReplaceItemInObjectCaseSensitive(config, key, cJSON_CreateString(value));
+        else
+            cJSON_AddStringToObject(config, key, value);
+    }
+    return config ? document_print(doc) : NULL;
+}
+
+int config_encode(const struct bytes *stored, GHashTable *after, const struct alter_config *op, struct bytes **ret,
+        char **ret_why)
+{
+    bool patches = op->scope == SCOPE_KEYS && stored && stored->len > 0;
+    g_autoptr(Bytes) value = op->document ? bytes_ref(op->document)
+                             : patches    ? patch(stored, after, op->edits)
+                                          : config_entity_encode(after);
+    if (!value)
+        return explain(EINVAL, ret_why,
+                "cannot change one key, because the stored value is not a version 1 JSON document with string values: "
+                "write it whole");
+    if (value->len > ZNODE_MAX_DATA)
+        return explain(EFBIG, ret_why, "the value would have more than %d bytes", ZNODE_MAX_DATA);
+    *ret = g_steal_pointer(&value);
+    return 0;
+}
+
+char *config_encoded_path(const char *path)
+{
+    if (!path_is_under(path, "/config/users") && !path_is_under(path, "/config/clients"))
+        return NULL;
+    g_auto(GStrv) names = g_strsplit(path, "/", -1);
+    for (char **name = names; *name; name++) {
+        g_auto(GStrv) pieces = g_strsplit(*name, "+", -1); /* people mean a plus, which Kafka would read as a space */
+        g_autofree char *typed = *name, *with_plus = g_strjoinv("%2B", pieces);
+        char *canonical = sanitizer_canonical(with_plus);
+        *name = canonical ? canonical : sanitizer_sanitize(typed, strlen(typed));
+    }
+    g_autofree char *encoded = g_strjoinv("/", names);
+    return strcmp(encoded, path) != 0 ? g_steal_pointer(&encoded) : NULL;
+}

@@ -1,0 +1,52 @@
+#pragma once
+/* Changes to the keys of one entity below /config: their validation and their result. Pure. */
+#include "controller/config/entity.h"
+#include "fs/tree/bytes.h"
+#include "fs/tree/zstat.h"
+
+/* AlterConfigOp.OpType */
+enum config_op { CONFIG_SET, CONFIG_DELETE, CONFIG_APPEND, CONFIG_SUBTRACT };
+
+struct config_edit {
+    enum config_op op;
+    char *key, *value;
+};
+GArray *config_edits_new(void);
+/* Copies both texts. CONFIG_DELETE needs no value. */
+void config_edits_add(GArray *edits, enum config_op op, const char *key, const char *value);
+
+/* What happens to the keys that no edit names. */
+enum config_scope {
+    SCOPE_KEYS,     /* they stay */
+    SCOPE_LINES,    /* they go, but the guard keeps protected ones: this writer would not see an error */
+    SCOPE_DOCUMENT, /* they go, and the guard refuses that for protected ones */
+    SCOPE_NODE,     /* the same, and the node goes too */
+};
+
+struct alter_config {
+    const char *path; /* of the znode */
+    enum config_scope scope;
+    const GArray *edits;      /* may be NULL */
+    struct bytes *document;   /* SCOPE_DOCUMENT: the edits as the user wrote them, stored unchanged; may be NULL */
+    const struct zstat *seen; /* the version of the node that the edits were made from; may be NULL */
+    bool validate_only;       /* the plan is a refusal, or nothing */
+};
+
+/* The pairs (char* -> char*) of a node's data, which may be NULL. A value that is not a string is read as its JSON
+ * text, so that the guard also protects a document that needs repair. */
+GHashTable *config_pairs(const struct bytes *stored);
+/* The sorted keys whose values differ. */
+GPtrArray *config_changed_keys(GHashTable *before, GHashTable *after);
+
+/* The pairs after the edits, without validation. */
+GHashTable *config_merge(const struct config_entity *e, GHashTable *before, const struct alter_config *op);
+/* These two return 0, or an errno with a reason. What `before` has already is never refused. */
+int config_check_pair(
+        const struct config_entity *e, GHashTable *before, const char *key, const char *value, char **ret_why);
+int config_check(const struct config_entity *e, GHashTable *before, GHashTable *after, char **ret_why);
+/* The node's new data. With SCOPE_KEYS, the rest of `stored` stays as it is. */
+int config_encode(const struct bytes *stored, GHashTable *after, const struct alter_config *op, struct bytes **ret,
+        char **ret_why);
+
+/* The path with user and client names percent-encoded as Kafka does it; NULL: they are so already. */
+char *config_encoded_path(const char *path);

@@ -1,0 +1,125 @@
+/* Undoing a configuration change key by key, so that other keys, secrets among them, are neither shown nor touched. */
+#include <string.h>
+#include "controller/admin/configs.h"
+#include "controller/admin/lookup.h"
+#include "controller/admin/protected_keys.h"
+#include "controller/admin/undo.h"
+#include "controller/config/requirements.h"
+#include "controller/kafka/json.h"
+#include "fs/base/text.h"
+
+static char *file_of(const struct entity_update *u)
+{
+    return g_strconcat(u->path + 1, u->entity.kind == ENTITY_USER ? "/.data" : "", NULL);
+}
+
+char *config_command(const struct entity_update *u, const char *key, const char *value)
+{
+    g_autofree char *file = file_of(u), *line = g_strconcat(key, "=", value ? value : "", "\n", NULL);
+    return undo_write_command(line, strlen(line), ">>", file);
+}
+
+/* Adds the condition that the file has this pair, or lacks the key (`value` NULL). */
+static void require_pair(GString *condition, const char *file, const char *key, const char *value)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    json_append_string(text, key);
+    g_string_append_c(text, ':');
+    if (value)
+        json_append_string(text, value);
+    undo_require(condition, value ? "has" : "lacks", file, text->str);
+}
+
+/* Removing an override is harmless only while the dynamic broker defaults below it stay as they are. */
+static void require_same_fallback(GString *condition, struct mirror *m, const struct entity_update *u, const char *key)
+{
+    const char *broker_key = protected_fallback_key(&u->entity, key);
+    g_autoptr(GArray) brokers = lookup_brokers(m);
+    guint n = u->entity.kind == ENTITY_TOPIC ? brokers->len : 0;
+    for (guint i = 0; broker_key && i <= n; i++) {
+        g_autofree char *path = i < n ? g_strdup_printf("/config/brokers/%d", g_array_index(brokers, int32_t, i))
+                                      : g_strdup("/config/brokers/" ENTITY_DEFAULT);
+        g_autoptr(Bytes) data = lookup_data(m, path);
+        g_autoptr(GHashTable) pairs = config_pairs(data);
+        if (strcmp(path, u->path) != 0)
+            require_pair(condition, path + 1, broker_key, g_hash_table_lookup(pairs, broker_key));
+    }
+}
+
+/* Why no `key=value` line can restore the old value; NULL: one can. */
+static const char *why_impossible(const struct entity_update *u, const char *key, const char *old)
+{
+    g_autofree char *encoded = config_encoded_path(u->path), *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
+    if (strpbrk(key, "=# \t\n\"") || (old && (!*trimmed || strchr(old, '\n'))))
+        return "cannot be written as a line";
+    if (old && protected_is_secret(&u->entity, key))
+        return "is secret";
+    if (old && (encoded || config_entity_parse_value(&u->entity, key, old, NULL, NULL) < 0))
+        return "was not valid";
+    return NULL;
+}
+
+static char *why_harmful(const struct admin *a, const struct entity_update *u, const char *key)
+{
+    const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
+    if (!old)
+        return protected_reason(a, &u->entity, key, now);
+    bool worse = now ? protected_value_is_worse(&u->entity, key, now, old)
+                     : protected_override_is_worse(a, &u->entity, key, old);
+    return worse ? g_strdup("the old value may keep fewer messages, or keep them less safely") : NULL;
+}
+
+static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
+{
+    const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
+    const char *impossible = why_impossible(u, key, old);
+    if (impossible) {
+        undo_comment(plan, NULL, "the old value of %s %s", text_clip(key), impossible);
+        return;
+    }
+    g_autofree char *command = config_command(u, key, old), *harm = why_harmful(a, u, key), *file = file_of(u);
+    if (harm) {
+        undo_comment(plan, command, "%s: %s", text_clip(key), harm);
+        return;
+    }
+    g_autoptr(GString) condition = g_string_new(NULL);
+    require_pair(condition, file, key, now);
+    if (!old || !now)
+        require_same_fallback(condition, a->mirror, u, key);
+    if (u->entity.kind == ENTITY_TOPIC)
+        undo_require_same_topic(condition, a->mirror, u->entity.name);
+    undo_step(plan, condition->str, command);
+}
+
+static void set_from(GHashTable *state, GHashTable *source, const char *key)
+{
+    const char *value = g_hash_table_lookup(source, key);
+    if (value)
+        g_hash_table_replace(state, g_strdup(key), g_strdup(value));
+    else
+        g_hash_table_remove(state, key);
+}
+
+/* Restores one of `keys` in `state`, and returns its index. Some keys bound each other, so the order matters. */
+static guint restore_next(const struct entity_update *u, const GPtrArray *keys, GHashTable *state)
+{
+    for (guint i = 0;; i++) {
+        set_from(state, u->before, keys->pdata[i]);
+        if (i + 1 == keys->len || u->entity.kind != ENTITY_TOPIC || !requirements_of_topic(state))
+            return i;
+        set_from(state, u->after, keys->pdata[i]);
+    }
+}
+
+void config_undo(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    g_autoptr(GHashTable) state = config_pairs(u->value);
+    if (keys->len == 0)
+        undo_comment(plan, NULL, "no value changed");
+    while (keys->len > 0) {
+        guint next = restore_next(u, keys, state);
+        undo_key(a, u, keys->pdata[next], plan);
+        g_ptr_array_remove_index(keys, next);
+    }
+}

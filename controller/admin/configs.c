@@ -1,0 +1,159 @@
+/* Altering an entity below /config: a topic's or broker's configuration, quotas, SCRAM credentials. */
+#include "controller/admin/configs.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/admin/protected_keys.h"
+#include "controller/config/dynamic_broker.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+
+void entity_update_clear(struct entity_update *u)
+{
+    config_entity_clear(&u->entity);
+    g_clear_pointer(&u->before, g_hash_table_unref);
+    g_clear_pointer(&u->after, g_hash_table_unref);
+    bytes_unref(u->value);
+}
+
+static bool names_key(const GArray *edits, const char *key)
+{
+    for (guint i = 0; edits && i < edits->len; i++)
+        if (strcmp(g_array_index(edits, struct config_edit, i).key, key) == 0)
+            return true;
+    return false;
+}
+
+static bool sets_keys(const GArray *edits)
+{
+    for (guint i = 0; edits && i < edits->len; i++)
+        if (g_array_index(edits, struct config_edit, i).op != CONFIG_DELETE)
+            return true;
+    return false;
+}
+
+/* Brokers decode the name, and replace the real user's credentials with those of this node. */
+static int check_name(const struct admin *a, const struct alter_config *op, struct plan *plan, char **ret_why)
+{
+    g_autofree char *encoded = sets_keys(op->edits) ? config_encoded_path(op->path) : NULL;
+    if (!encoded)
+        return 0;
+    bool is_user = g_str_has_prefix(encoded, "/config/users/") && !strstr(encoded, "/clients/");
+    const char *data = is_user && mirror_exists(a->mirror, encoded) ? "/.data" : "";
+    if (a->live)
+        return explain(EINVAL, ret_why, "Kafka percent-encodes this name; write to %s%s", encoded + 1, data);
+    plan_warn(plan, "Kafka percent-encodes this name; write to %s%s", encoded + 1, data);
+    return 0;
+}
+
+static int guard_keys(const struct admin *a, const struct alter_config *op, struct entity_update *u, struct plan *plan,
+        char **ret_why)
+{
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->before, key);
+        g_autofree char *why = names_key(op->edits, key) ? NULL : protected_reason(a, &u->entity, key, value);
+        if (!why)
+            continue;
+        g_autofree char *command = config_command(u, key, NULL);
+        if (op->scope != SCOPE_LINES)
+            return explain(EPERM, ret_why, "%s is protected: %s. To remove it: %s", text_clip(key), why, command);
+        plan_warn(plan, "%s is protected and was kept: %s. To remove it: %s", text_clip(key), why, command);
+        g_hash_table_insert(u->after, g_strdup(key), g_strdup(value));
+    }
+    return 0;
+}
+
+/* Brokers ignore a password that they have not encrypted, and it stops a migration to KRaft. */
+static int refuse_password(const struct admin *a, const struct config_entity *e, const char *key, char **ret_why)
+{
+    g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror), *word = text_shell_word(key);
+    return explain(EPERM, ret_why,
+            "brokers keep passwords encrypted. Use: kafka-configs.sh %s --alter --broker %s --add-config "
+            "%s=\"${PASSWORD:?}\"",
+            bootstrap, e->name, word);
+}
+
+static int ask_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
+{
+    const struct config_entity *e = &u->entity;
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    bool only_repairs = true;
+    for (guint i = keys->len; i-- > 0;) {
+        const char *key = keys->pdata[i];
+        const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
+        const struct config_def *def = config_entity_def(e, key);
+        if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
+            return refuse_password(a, e, key, ret_why);
+        if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
+            g_ptr_array_remove_index(keys, i); /* requests do not take the stored form of a secret */
+        else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
+            only_repairs = false;
+    }
+    if (only_repairs) /* a broker validates the whole result, so it would reject the first of two repairs */
+        return 0;
+    g_autofree char *why = NULL;
+    int err = a->brokers.validate(a->brokers.ctx, e, keys, u->after, &why);
+    if (err == EINVAL)
+        return explain(EINVAL, ret_why, "%s", why);
+    if (err != 0 && e->kind == ENTITY_BROKER)
+        plan_warn(plan, "validated locally only, so the broker may still reject it: %s", why);
+    return 0;
+}
+
+static int prepare(const struct admin *a, const struct alter_config *op, struct entity_update *u, struct plan *plan,
+        char **ret_why)
+{
+    g_autoptr(Bytes) stored = NULL;
+    int err = check_name(a, op, plan, ret_why);
+    if (err != 0 || config_entity_parse(op->path + strlen("/config/"), &u->entity, ret_why) < 0)
+        return EINVAL;
+    u->exists = mirror_get(a->mirror, op->path, &stored, &u->seen) == ZOK;
+    u->conditional = a->live || op->scope == SCOPE_KEYS || op->seen;
+    if (op->seen)
+        u->seen = *op->seen;
+    if (stored == &bytes_denied)
+        return explain(EACCES, ret_why, "this user may not read the present configuration, so keys could be lost");
+    if (!u->exists && op->scope == SCOPE_NODE)
+        return ENOENT;
+    u->before = config_pairs(stored);
+    u->after = config_merge(&u->entity, u->before, op);
+    if (a->guard)
+        err = guard_keys(a, op, u, plan, ret_why);
+    if (err == 0)
+        err = config_check(&u->entity, u->before, u->after, ret_why);
+    if (err == 0 && op->scope != SCOPE_NODE)
+        err = config_encode(stored, u->after, op, &u->value, ret_why);
+    return err == 0 && a->live ? ask_brokers(a, u, plan, ret_why) : err;
+}
+
+bool entity_update_prepare(
+        const struct admin *a, const struct alter_config *op, struct entity_update *ret, struct plan *plan)
+{
+    char *why = NULL;
+    *ret = (struct entity_update){.path = op->path};
+    int err = prepare(a, op, ret, plan, &why);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+    return err == 0;
+}
+
+void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret)
+{
+    __attribute__((cleanup(entity_update_clear))) struct entity_update u = {0};
+    if (!entity_update_prepare(a, op, &u, ret))
+        return;
+    bool removes_nothing = op->scope == SCOPE_KEYS && !sets_keys(op->edits) &&
+                           g_hash_table_size(u.before) == g_hash_table_size(u.after);
+    if (op->validate_only || removes_nothing) {
+        ret->type = PLAN_NOTHING;
+        return;
+    }
+    if (a->live && u.value && u.entity.kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, u.entity.name))
+        plan_warn(ret, "topic %s does not exist, so this configuration has no effect", u.entity.name);
+    if (a->live)
+        config_undo(a, &u, ret);
+    plan_txn(ret, /* plan_again= */ u.conditional);
+    a->executor->alter_config(a, &u, ret);
+}

@@ -1,0 +1,157 @@
+#include "controller/admin/lookup.h"
+
+#include <string.h>
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+struct bytes *lookup_data(struct mirror *m, const char *path)
+{
+    struct bytes *data = NULL;
+    mirror_get(m, path, &data, NULL);
+    return data;
+}
+
+bool lookup_topic_exists(struct mirror *m, const char *topic)
+{
+    g_autofree char *path = path_join("/brokers/topics", topic);
+    return mirror_exists(m, path);
+}
+
+bool lookup_topic_is_marked(struct mirror *m, const char *topic)
+{
+    g_autofree char *path = path_join("/admin/delete_topics", topic);
+    return mirror_exists(m, path);
+}
+
+static bool has_natural_number(struct mirror *m, const char *path, const char *key)
+{
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    g_autoptr(cJSON) doc = data ? json_parse(data->data, data->len, NULL) : NULL;
+    int64_t n;
+    return json_integer(cJSON_GetObjectItemCaseSensitive(doc, key), 0, INT64_MAX, &n);
+}
+
+bool lookup_is_migrating(struct mirror *m)
+{
+    return has_natural_number(m, "/migration", "kraft_metadata_offset") &&
+           has_natural_number(m, "/controller", "kraftControllerEpoch");
+}
+
+/* ---- brokers ---- */
+
+bool lookup_is_registered(struct mirror *m, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("/brokers/ids/%d", broker);
+    return mirror_exists(m, path);
+}
+
+GArray *lookup_brokers(struct mirror *m)
+{
+    GArray *ids = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    g_autoptr(GPtrArray) names = mirror_children(m, "/brokers/ids");
+    for (guint i = 0; names && i < names->len; i++) {
+        int32_t id;
+        if (path_number(names->pdata[i], &id))
+            g_array_append_val(ids, id);
+    }
+    g_array_sort(ids, id_compare);
+    return ids;
+}
+
+struct broker_registration *lookup_registration(struct mirror *m, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("/brokers/ids/%d", broker);
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    struct broker_registration *registration = NULL;
+    broker_registration_decode(data, &registration, NULL);
+    return registration;
+}
+
+int32_t lookup_controller(struct mirror *m)
+{
+    g_autoptr(Bytes) data = lookup_data(m, "/controller");
+    int32_t id = -1;
+    controller_znode_decode(data, &id, NULL);
+    return id;
+}
+
+char *lookup_bootstrap_option(struct mirror *m)
+{
+    struct broker_registration *r = lookup_registration(m, lookup_controller(m));
+    const struct broker_endpoint *e = r && r->n_endpoints > 0 ? &r->endpoints[0] : NULL;
+    g_autofree char *address =
+            e ? g_strdup_printf(strchr(e->host, ':') ? "[%s]:%d" : "%s:%d", e->host, e->port) : g_strdup("HOST:PORT");
+    g_autofree char *word = text_shell_word(address);
+    broker_registration_free(r);
+    return g_strconcat("--bootstrap-server ", word, NULL);
+}
+
+/* ---- partitions ---- */
+
+bool lookup_partition_state(struct mirror *m, const char *topic, int32_t partition, struct leader_and_isr *ret)
+{
+    g_autofree char *path = g_strdup_printf("/brokers/topics/%s/partitions/%d/state", topic, partition);
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    return leader_and_isr_decode(data, ret, NULL);
+}
+
+bool partition_is_moving(const struct partition_assignment *p)
+{
+    return p->adding->n > 0 || p->removing->n > 0;
+}
+
+struct cached_topic {
+    struct topic_assignment *assignment;
+    struct zstat seen;
+};
+
+static void free_cached(void *item)
+{
+    struct cached_topic *t = item;
+    topic_assignment_free(t->assignment);
+    g_free(t);
+}
+
+GHashTable *topic_cache_new(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_cached);
+}
+
+const struct partition_assignment *topic_cache_partition(
+        GHashTable *cache, struct mirror *m, const char *topic, int32_t partition, struct zstat *ret_seen)
+{
+    struct cached_topic *t = g_hash_table_lookup(cache, topic);
+    if (!t) {
+        t = g_new0(struct cached_topic, 1);
+        t->assignment = topic_name_why_bad(topic) ? NULL : topic_assignment_read(m, topic, &t->seen);
+        g_hash_table_insert(cache, g_strdup(topic), t);
+    }
+    if (ret_seen)
+        *ret_seen = t->seen;
+    return t->assignment ? topic_assignment_find(t->assignment, partition) : NULL;
+}
+
+/* ---- plans ---- */
+
+GArray *reassignment_entries(const struct bytes *plan)
+{
+    GArray *entries = NULL;
+    return reassignment_decode(plan, &entries, NULL, NULL) ? entries : reassignment_list_new();
+}
+
+void reassignment_add(GArray *entries, const char *topic, int32_t partition, struct broker_ids *replicas)
+{
+    struct reassignment_entry e = {
+            .topic = g_strdup(topic), .partition = partition, .replicas = replicas ? broker_ids_ref(replicas) : NULL};
+    g_array_append_val(entries, e);
+}
+
+void reassignment_keep_last(GArray *entries)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = entries->len; i-- > 0;) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        if (!g_hash_table_add(seen, g_strdup_printf("%s/%d", e->topic, e->partition)))
+            g_array_remove_index(entries, i);
+    }
+}

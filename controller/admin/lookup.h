@@ -1,0 +1,49 @@
+#pragma once
+/* What admin operations read from the tree. Pure. */
+#include "controller/kafka/znodes.h"
+#include "fs/tree/mirror.h"
+
+#define REASSIGN_PARTITIONS "/admin/reassign_partitions"
+#define PREFERRED_ELECTION "/admin/preferred_replica_election"
+
+typedef struct bytes Bytes;
+typedef struct broker_ids BrokerIds;
+typedef struct topic_assignment TopicAssignment;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Bytes, bytes_unref)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(BrokerIds, broker_ids_unref)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(TopicAssignment, topic_assignment_free)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(cJSON, cJSON_Delete)
+
+/* A reference to the node's data; NULL: null data, or no node. */
+struct bytes *lookup_data(struct mirror *m, const char *path);
+bool lookup_topic_exists(struct mirror *m, const char *topic);
+bool lookup_topic_is_marked(struct mirror *m, const char *topic);
+/* Is the cluster in the middle of its migration to KRaft? Then no controller acts on the tree. */
+bool lookup_is_migrating(struct mirror *m);
+
+bool lookup_is_registered(struct mirror *m, int32_t broker);
+/* The registered brokers (int32_t), ascending. */
+GArray *lookup_brokers(struct mirror *m);
+/* NULL: not registered, or unreadable. */
+struct broker_registration *lookup_registration(struct mirror *m, int32_t broker);
+/* -1: there is none. */
+int32_t lookup_controller(struct mirror *m);
+/* `--bootstrap-server ADDRESS`, quoted for a shell. */
+char *lookup_bootstrap_option(struct mirror *m);
+
+/* False: the partition has no readable state. */
+bool lookup_partition_state(struct mirror *m, const char *topic, int32_t partition, struct leader_and_isr *ret);
+bool partition_is_moving(const struct partition_assignment *p);
+
+/* Decodes each topic once, for plans with thousands of partitions. */
+GHashTable *topic_cache_new(void);
+/* Borrowed from the cache; NULL: there is no such partition. `ret_seen` (may be NULL): the stat of the topic. */
+const struct partition_assignment *topic_cache_partition(
+        GHashTable *cache, struct mirror *m, const char *topic, int32_t partition, struct zstat *ret_seen);
+
+/* The entries (struct reassignment_entry) of a plan; none if it is NULL or cannot be parsed. */
+GArray *reassignment_entries(const struct bytes *plan);
+/* Takes a reference to `replicas`, which may be NULL. */
+void reassignment_add(GArray *entries, const char *topic, int32_t partition, struct broker_ids *replicas);
+/* Leaves only the last entry of each partition. */
+void reassignment_keep_last(GArray *entries);

@@ -1,0 +1,8 @@
+#pragma once
+/* Broker settings that the tree does not hold. These block; only for `live`. */
+#include "controller/admin/admin.h"
+
+/* The effective value on one broker, to be freed; NULL: unknown. */
+char *settings_of_broker(const struct admin *a, int32_t broker, const char *key);
+/* The value on the first broker, by id, that tells it. 0, or the last error of brokers_port.describe(). */
+int settings_of_cluster(const struct admin *a, const char *key, char **ret, char **ret_why);

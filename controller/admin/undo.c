@@ -1,0 +1,116 @@
+#include "controller/admin/undo.h"
+
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "fs/base/text.h"
+
+#define NOTHING "nothing, "
+
+const char undo_functions[] =
+        "status=0 moves=\n"
+        "skipped() { printf 'skipped, changed since: %s\\n' \"$1\" >&2; }\n"
+        "failed() { printf 'failed: %s\\n' \"$1\" >&2; tail -n 1 .state/errors >&2; status=1; }\n"
+        "load() { text=; [ ! -e \"$1\" ] || text=$(tr -d ' \\t\\r\\n' <\"$1\") || { status=1; false; }; }\n"
+        "has() { load \"$1\" && case $text in *\"$2\"*) ;; *) false ;; esac; }\n"
+        "lacks() { load \"$1\" && case $text in *\"$2\"*) false ;; esac; }\n"
+        "# brokers FIELD TOPIC PARTITION: one list of the topic's assignment\n"
+        "brokers() {\n"
+        "    tr -d ' \\t\\r\\n' <\"brokers/topics/$2/.data\" |\n"
+        "        sed -n 's/.*\"'\"$1\"'\":{[^}]*\"'\"$3\"'\":\\(\\[[^]]*]\\).*/\\1/p'\n"
+        "}\n"
+        "# target TOPIC PARTITION REPLICAS: the partition has these replicas, or is moving to them\n"
+        "target() {\n"
+        "    has admin/reassign_partitions \"\\\"$1\\\",\\\"partition\\\":$2,\\\"replicas\\\":$3\" ||\n"
+        "        [ \"$(brokers partitions \"$1\" \"$2\")$(brokers removing_replicas \"$1\" \"$2\")\" = \"$3\" ]\n"
+        "}\n"
+        "move() { moves=\"$moves,{\\\"topic\\\":\\\"$1\\\",\\\"partition\\\":$2,\\\"replicas\\\":$3}\"; }\n"
+        "reassign() {\n"
+        "    [ -z \"$moves\" ] || printf '{\"version\":1,\"partitions\":[%s]}\\n' \"${moves#,}\" \\\n"
+        "        >admin/reassign_partitions || failed reassignment\n"
+        "    moves=\n"
+        "}\n";
+
+char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file)
+{
+    /* Shells differ in what echo makes of options and backslashes. */
+    bool echoes = len > 1 && data[len - 1] == '\n' && data[0] != '-';
+    for (size_t i = 0; echoes && i < len - 1; i++)
+        echoes = g_ascii_isprint(data[i]) && data[i] != '\\';
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (size_t i = 0; i < len - echoes; i++)
+        if (g_ascii_isprint(data[i]) && data[i] != '\\')
+            g_string_append_c(text, data[i]);
+        else
+            g_string_append_printf(text, "\\0%03o", (unsigned char)data[i]);
+    g_autofree char *word = text_shell_word(text->str), *target = text_shell_word(file);
+    return g_strdup_printf("%s %s %s %s", echoes ? "echo" : "printf %b", word, redirection, target);
+}
+
+void undo_require(GString *condition, const char *test, const char *file, const char *json)
+{
+    g_auto(GStrv) pieces = g_strsplit_set(json, " \t\r\n", -1);
+    g_autofree char *compact = g_strjoinv("", pieces), *text = text_shell_word(compact), *name = text_shell_word(file);
+    g_string_append_printf(condition, "%s%s %s %s", condition->len > 0 ? " &&\n    " : "", test, name, text);
+}
+
+void undo_require_same_topic(GString *condition, struct mirror *m, const char *topic)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+    g_autofree char *file = g_strdup_printf("brokers/topics/%s/.data", topic);
+    undo_require(condition, t ? "has" : "lacks", file, t && t->topic_id[0] ? t->topic_id : "partitions");
+}
+
+void undo_add(struct plan *plan, const char *command, const char *lines)
+{
+    g_autofree char *script = plan->undo, *logged = plan->record;
+    plan->undo = g_strconcat(script ? script : "", lines, NULL);
+    /* The log has either commands or a reason, so that it can be pasted. */
+    if (!logged || g_str_has_prefix(logged, NOTHING))
+        plan->record = g_strdup(command);
+    else
+        plan->record = g_str_has_prefix(command, NOTHING) ? g_strdup(logged) : g_strconcat(logged, "; ", command, NULL);
+}
+
+void undo_step(struct plan *plan, const char *condition, const char *command)
+{
+    g_autofree char *name = text_shell_word(text_clip(command));
+    g_autofree char *lines =
+            g_strdup_printf("if %s\nthen %s || failed %s\nelse skipped %s\nfi\n", condition, command, name, name);
+    undo_add(plan, command, lines);
+}
+
+char *undo_comment_line(const char *text)
+{
+    GString *line = g_string_new("# ");
+    text_append_printable(line, text, strlen(text));
+    g_string_append_c(line, '\n');
+    return g_string_free(line, FALSE);
+}
+
+void undo_comment(struct plan *plan, const char *command, const char *fmt, ...)
+{
+    va_list args;
+    va_start(args, fmt);
+    g_autofree char *why = g_strdup_vprintf(fmt, args);
+    va_end(args);
+    g_autofree char *reason = g_strconcat("not undone: ", why, NULL), *nothing = g_strconcat(NOTHING, why, NULL);
+    g_autofree char *first = undo_comment_line(reason), *second = command ? undo_comment_line(command) : NULL;
+    g_autofree char *lines = g_strconcat(first, second, NULL);
+    undo_add(plan, command ? command : nothing, lines);
+}
+
+void undo_merge_plans(struct plan *plan, struct plan *more)
+{
+    if (more->type == PLAN_REFUSE) {
+        plan_clear(plan);
+        plan_refuse_with(plan, more->err, g_steal_pointer(&more->reason));
+    } else if (more->type == PLAN_TXN) {
+        txn_append(plan->txn, g_steal_pointer(&more->txn));
+        plan->plan_again = true;
+        if (more->undo)
+            undo_add(plan, more->record, more->undo);
+        if (more->reason)
+            plan_warn(plan, "%s", more->reason);
+    }
+    plan_clear(more);
+}

@@ -1,0 +1,98 @@
+#include "controller/engine/config_queries.h"
+
+#include <errno.h>
+#include <semaphore.h>
+#include <string.h>
+#include "controller/config/manager.h"
+#include "controller/engine/clients.h"
+#include "controller/engine/engine_internal.h"
+#include "controller/engine/hosted_broker.h"
+#include "fs/base/explain.h"
+#include "fs/tree/path.h"
+
+struct query {
+    void (*read)(struct query *q, struct config_manager *configs);
+    const char *const *keys;
+    const struct config_entity *entity;
+    GHashTable *pairs;
+    char *refusal;
+    bool running;
+    sem_t done;
+};
+
+static void visit(void *arg, const struct running_broker *b)
+{
+    struct query *q = arg;
+    q->running = b != NULL;
+    if (b)
+        q->read(q, b->configs);
+    sem_post(&q->done);
+}
+
+static bool run(void *engine, int32_t id, struct query *q)
+{
+    sem_init(&q->done, 0, 0);
+    clients_visit(engine, id, visit, q);
+    while (sem_wait(&q->done) != 0)
+        ;
+    sem_destroy(&q->done);
+    return q->running;
+}
+
+static void read_values(struct query *q, struct config_manager *configs)
+{
+    for (const char *const *key = q->keys; *key; key++) {
+        g_autofree char *value = config_manager_broker_value(configs, *key);
+        if (value && *value)
+            g_hash_table_replace(q->pairs, g_strdup(*key), g_steal_pointer(&value));
+    }
+}
+
+int config_queries_describe(
+        void *engine, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
+    if (!run(engine, id, &(struct query){.read = read_values, .keys = keys, .pairs = effective}))
+        return explain(ETIMEDOUT, ret_why, "it is not running");
+    for (; *keys; keys++) {
+        char *value = hosted_file_value(engine, id, *keys);
+        if (value)
+            g_hash_table_replace(in_file, g_strdup(*keys), value);
+    }
+    return 0;
+}
+
+static void judge_broker(struct query *q, struct config_manager *configs)
+{
+    q->refusal = config_manager_refusal(configs, strcmp(q->entity->name, ENTITY_DEFAULT) == 0, q->pairs);
+}
+
+/* The one rule for a topic that depends on the broker (LogConfig.validateRemoteStorageOnlyIfSystemEnabled). */
+static void judge_topic(struct query *q, struct config_manager *configs)
+{
+    const char *wanted = g_hash_table_lookup(q->pairs, "remote.storage.enable");
+    g_autofree char *offered = config_manager_broker_value(configs, "remote.log.storage.system.enable");
+    if (wanted && g_ascii_strcasecmp(wanted, "true") == 0 && g_strcmp0(offered, "true") != 0)
+        q->refusal = g_strdup("remote.storage.enable needs Tiered Storage (remote.log.storage.system.enable)");
+}
+
+int config_queries_validate(
+        void *engine, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why)
+{
+    bool is_broker = e->kind == ENTITY_BROKER, asked = false;
+    if (!is_broker &&
+            !g_ptr_array_find_with_equal_func((GPtrArray *)changed, "remote.storage.enable", g_str_equal, NULL))
+        return 0;
+    g_autoptr(GPtrArray) ids = mirror_children(((struct engine *)engine)->config.mirror, "/brokers/ids");
+    for (guint i = 0; ids && i < ids->len; i++) {
+        struct query q = {.read = is_broker ? judge_broker : judge_topic, .entity = e, .pairs = config};
+        int32_t id;
+        bool affected = !is_broker || strcmp(e->name, ENTITY_DEFAULT) == 0 || strcmp(e->name, ids->pdata[i]) == 0;
+        if (!affected || !path_number(ids->pdata[i], &id))
+            continue;
+        asked |= run(engine, id, &q);
+        g_autofree char *refusal = q.refusal;
+        if (refusal)
+            return explain(EINVAL, ret_why, "broker %d rejects it: %s", id, refusal);
+    }
+    return asked ? 0 : explain(ETIMEDOUT, ret_why, "the broker is not running");
+}

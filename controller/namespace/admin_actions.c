@@ -1,0 +1,115 @@
+#include "controller/namespace/admin_actions.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/namespace/config_text.h"
+#include "controller/namespace/schema.h"
+#include "fs/tree/path.h"
+
+void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
+    g_autoptr(GArray) edits = config_edits_new();
+    char *why = NULL;
+    int err = r->type == REQ_APPEND ? config_text_line(r->path, stored, r->value, edits, &why)
+                                    : config_text_whole(r->path, stored, r->value, edits, &document, &why);
+    if (err != 0) {
+        plan_refuse_with(ret, err, why);
+        return;
+    }
+    /* Unlike the close after `>`, a rename can report an error. */
+    enum config_scope whole = document || r->replace ? SCOPE_DOCUMENT : SCOPE_LINES;
+    const struct alter_config op = {.path = r->path,
+            .scope = r->type == REQ_APPEND ? SCOPE_KEYS : whole,
+            .edits = edits,
+            .document = document,
+            .seen = r->seen,
+            .validate_only = r->dry_run};
+    admin_alter_config(&a->admin, &op, ret);
+}
+
+static bool names_log_dir(const cJSON *plan)
+{
+    const cJSON *entry;
+    cJSON_ArrayForEach(entry, cJSON_GetObjectItemCaseSensitive(plan, "partitions"))
+    {
+        const cJSON *dirs = cJSON_GetObjectItemCaseSensitive(entry, "log_dirs");
+        if (dirs && !cJSON_IsArray(dirs))
+            return true;
+        for (const cJSON *dir = dirs ? dirs->child : NULL; dir; dir = dir->next)
+            if (g_strcmp0(cJSON_GetStringValue(dir), "any") != 0)
+                return true;
+    }
+    return false;
+}
+
+static bool plan_reassignment(const struct admin *a, const cJSON *doc, const struct bytes *stored, struct plan *ret)
+{
+    if (names_log_dir(doc)) {
+        g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
+        plan_warn(ret,
+                "log_dirs other than \"any\" are not carried out. Use: kafka-reassign-partitions.sh %s --execute "
+                "--reassignment-json-file FILE",
+                bootstrap);
+        if (a->live)
+            plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
+    } else if (a->live) {
+        g_autoptr(GArray) entries = reassignment_entries(stored);
+        admin_reassign(a, entries, ret);
+    }
+    return a->live;
+}
+
+/* A notification for a name that is not encoded makes brokers forget that user's credentials. */
+static bool refuse_notification(const struct bytes *stored, struct plan *ret)
+{
+    g_autofree char *entity = NULL;
+    g_autofree char *path = config_change_decode(stored, &entity, NULL) ? g_strconcat("/config/", entity, NULL) : NULL;
+    g_autofree char *encoded = path ? config_encoded_path(path) : NULL;
+    if (encoded)
+        plan_refuse(ret, EINVAL, "Kafka percent-encodes this name; use %s", encoded + strlen("/config/"));
+    return encoded != NULL;
+}
+
+bool plan_admin_document(const struct actions *a, const struct request *r, const cJSON *doc, const struct bytes *stored,
+        struct plan *ret)
+{
+    g_autoptr(GArray) list = NULL;
+    struct acl_resource resource;
+    if (strcmp(r->path, REASSIGN_PARTITIONS) == 0)
+        return plan_reassignment(&a->admin, doc, stored, ret);
+    if (!a->admin.live)
+        return false;
+    if (strcmp(r->path, PREFERRED_ELECTION) == 0 && partition_list_decode(stored, &list, NULL)) {
+        admin_elect_preferred_leaders(&a->admin, list, ret);
+        return true;
+    }
+    if (acl_resource_of(r->path, &resource)) {
+        list = acls_decode(stored);
+        admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = list, .replace = true}, ret);
+        return true;
+    }
+    return path_child_of(r->path, "/config/changes") && refuse_notification(stored, ret);
+}
+
+/* Users stay in the tree, unless their name is a mistake. A name that Kafka cannot read configures nothing. */
+static bool is_removable_entity(const char *path)
+{
+    __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
+    g_autofree char *encoded = config_encoded_path(path);
+    return kafka_format(NULL, path) == FORMAT_CONFIG && (encoded || !path_is_under(path, "/config/users")) &&
+           config_entity_parse(path + strlen("/config/"), &e, NULL) == 0;
+}
+
+bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    const struct alter_config op = {.path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE};
+    if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0)
+        admin_cancel_reassignments(&a->admin, ret);
+    else if (a->admin.live && is_removable_entity(r->path))
+        admin_alter_config(&a->admin, &op, ret);
+    else
+        return false;
+    return true;
+}

@@ -1,0 +1,159 @@
+#include "controller/namespace/live_rules.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/namespace/deletion_marks.h"
+#include "controller/namespace/schema.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+enum verdict {
+    YES,
+    PREFIX,  /* by its sequential prefix; otherwise GUARDED */
+    MKDIR,   /* as a directory without data; otherwise GUARDED */
+    REPAIR,  /* if the node's name or value is invalid; otherwise GUARDED */
+    GUARDED, /* with -o noguard */
+    RAW,     /* with -o raw */
+};
+
+#define DELETE_TOPIC "To delete a topic with its data: mkdir admin/delete_topics/TOPIC"
+#define BROKERS_OWN "brokers create this node for themselves and need it"
+#define NOTIFICATION "the controller reads a notification once, when it is created, and then removes it"
+#define ACL_FILES                                                                                                      \
+    "ACLs are the files kafka-acl/TYPE/NAME and kafka-acl-extended/prefixed/TYPE/NAME; see also kafka-acls.sh"
+#define ACL_CHANGES "brokers are notified of each edit of a file in kafka-acl, and remove old notifications themselves"
+#define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo KEY= >> config/users/NAME/.data"
+#define TOKENS "brokers cache tokens: use kafka-delegation-tokens.sh"
+
+/* The first row that matches counts. A pattern that ends with a slash matches everything below that node. */
+static const struct row {
+    const char *pattern;
+    enum verdict create, set, remove;
+    const char *instead;
+} rows[] = {
+        {"/admin/delete_topics/*", YES, YES, YES, NULL}, /* see refuse_marker_removal() */
+        {"/admin/preferred_replica_election", GUARDED, GUARDED, YES, "write a whole request to it"},
+        {"/brokers/ids/", RAW, RAW, RAW, "a broker registers itself, and its entry goes when it stops"},
+        {"/brokers/topics/*/partitions", MKDIR, GUARDED, RAW, "Kafka reads no data here. " DELETE_TOPIC},
+        {"/brokers/topics/*/partitions/*", MKDIR, GUARDED, RAW, "Kafka reads no data here. " DELETE_TOPIC},
+        {"/brokers/topics/*/partitions/*/state", RAW, RAW, RAW,
+                "only the controller writes a partition's state: use admin/preferred_replica_election or "
+                "admin/reassign_partitions"},
+        {"/brokers/topics/", GUARDED, GUARDED, RAW, "a topic's settings are in config/topics. " DELETE_TOPIC},
+        {"/cluster", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
+        {"/config/changes/*", PREFIX, GUARDED, YES,
+                "brokers skip notifications that are rewritten or out of sequence: write to "
+                "config/changes/config_change_"},
+        {"/config/users/*", MKDIR, GUARDED, RAW, "users stay in the tree. " USER_KEYS},
+        {"/config/users/*/clients", MKDIR, GUARDED, RAW, "users stay in the tree. " USER_KEYS},
+        {"/config/users/", GUARDED, GUARDED, RAW, "a user has only .data and clients/CLIENT, which stay. " USER_KEYS},
+        {"/controller", RAW, RAW, YES, "the controller is elected. To start an election: rm controller"},
+        {"/delegation_token", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
+        {"/delegation_token/token_changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
+        {"/delegation_token/tokens", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
+        {"/delegation_token/", GUARDED, REPAIR, REPAIR, TOKENS},
+        {"/feature", GUARDED, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"},
+        {"/isr_change_notification/*", PREFIX, GUARDED, REPAIR, NOTIFICATION ": write to isr_change_"},
+        {"/kafka-acl", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl/*", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl/", GUARDED, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl-changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
+        {"/kafka-acl-changes/", GUARDED, GUARDED, REPAIR, ACL_CHANGES},
+        {"/kafka-acl-extended", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl-extended/prefixed", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl-extended/prefixed/*", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl-extended/", GUARDED, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl-extended-changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
+        {"/kafka-acl-extended-changes/", PREFIX, GUARDED, REPAIR, ACL_CHANGES},
+        {"/log_dir_event_notification/*", PREFIX, GUARDED, REPAIR, NOTIFICATION ": write to log_dir_event_"},
+        {"/migration", RAW, RAW, YES, "only KRaft controllers write the state of their migration"},
+};
+static const struct row root_row = {NULL, MKDIR, RAW, RAW, BROKERS_OWN};
+static const struct row unknown_row = {
+        NULL, GUARDED, GUARDED, YES, "Kafka reads no node of this name, so the write would have no effect"};
+
+bool live_rules_is_foreign(const char *path)
+{
+    g_autofree char *top = path_component(path, 0);
+    return !top || !g_strv_contains(schema_roots(), top) || strcmp(top, "consumers") == 0;
+}
+
+static const struct row *find_row(const char *path)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (g_str_has_suffix(rows[i].pattern, "/") ? g_str_has_prefix(path, rows[i].pattern)
+                                                   : path_matches(path, rows[i].pattern))
+            return &rows[i];
+    return schema_protected(path) ? &root_row : &unknown_row;
+}
+
+static bool is_invalid(struct mirror *m, const char *path)
+{
+    g_autoptr(Bytes) data = lookup_data(m, path), stored = NULL;
+    g_autofree char *why = NULL;
+    if (data == &bytes_denied)
+        return false;
+    return !data || schema_check_name(path, &why) != 0 || schema_check_value(path, data, &stored, NULL, &why) != 0;
+}
+
+static bool allows(const struct admin *a, enum verdict verdict, const struct op *op)
+{
+    return verdict == YES || (verdict != RAW && !a->guard) || (verdict == PREFIX && op->flags & CREATE_SEQUENTIAL) ||
+           (verdict == MKDIR && !op->data) || (verdict == REPAIR && is_invalid(a->mirror, op->path));
+}
+
+/* The root's pzxid changes whenever a controller comes or goes. */
+static bool controller_may_have_seen(struct mirror *m, const char *marker)
+{
+    struct zstat root, stat;
+    return mirror_exists(m, "/controller") || mirror_get(m, "/", NULL, &root) != ZOK ||
+           mirror_get(m, marker, NULL, &stat) != ZOK || root.pzxid >= stat.czxid || stat.version > 0;
+}
+
+static bool refuse_marker_removal(const struct admin *a, const char *path, struct plan *plan)
+{
+    const char *topic = marked_topic(path);
+    if (!a->guard || !topic || !lookup_topic_exists(a->mirror, topic) || !controller_may_have_seen(a->mirror, path))
+        return false;
+    g_autofree char *name = text_shell_word(topic);
+    plan_refuse(plan, EBUSY,
+            "the deletion would go on without its marker (-o noguard removes it anyway). To see what it waits for: cat "
+            ".state/topics/%s/deletion",
+            name);
+    return true;
+}
+
+static bool refuse_op(const struct admin *a, const struct op *op, struct plan *plan)
+{
+    /* `rm -r` removes a directory's data first */
+    bool removes = op->type == OP_DELETE || (op->type == OP_SET && !op->data);
+    g_autofree char *encoded = config_encoded_path(op->path);
+    if (encoded && !removes)
+        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", encoded + 1);
+    if (encoded)
+        return !removes;
+    if (removes && refuse_marker_removal(a, op->path, plan))
+        return true;
+    const struct row *row = find_row(op->path);
+    enum verdict verdict = removes ? row->remove : op->type == OP_CREATE ? row->create : row->set;
+    if (allows(a, verdict, op))
+        return false;
+    struct acl_resource resource;
+    g_autofree char *command =
+            removes && acl_resource_of(op->path, &resource) ? admin_acl_removal_command(a->mirror, &resource) : NULL;
+    if (command)
+        plan_refuse(plan, EPERM, "removing all ACLs of a resource can widen access. Use: %s", command);
+    else
+        plan_refuse(plan, EPERM, "refused without -o %s: %s", verdict == RAW ? "raw" : "noguard", row->instead);
+    return true;
+}
+
+void live_rules_apply(const struct admin *a, struct plan *plan)
+{
+    for (size_t i = 0; i < plan->txn->n_ops; i++) {
+        const struct op *op = &plan->txn->ops[i];
+        if (op->type != OP_CHECK && !live_rules_is_foreign(op->path) && refuse_op(a, op, plan))
+            return;
+    }
+}

@@ -1,0 +1,11 @@
+#pragma once
+/*
+ * Which plain znode edits a live cluster accepts. Admin operations have their own rules; every other write inside
+ * Kafka's part of the tree is refused unless a row here allows it. Pure.
+ */
+#include "controller/admin/admin.h"
+
+/* Makes a PLAN_TXN a refusal, with the command that works, if one of its operations is not allowed. */
+void live_rules_apply(const struct admin *a, struct plan *plan);
+/* Is this a node that neither the brokers nor the controller read? */
+bool live_rules_is_foreign(const char *path);

@@ -1,0 +1,74 @@
+#include "controller/namespace/undo_script.h"
+
+#include <pthread.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/admin/undo.h"
+
+struct undo_script {
+    pthread_mutex_t lock;
+    GQueue changes; /* char*, newest first */
+    size_t bytes, max_bytes, dropped;
+};
+
+struct undo_script *undo_script_new(size_t max_bytes)
+{
+    struct undo_script *s = g_new0(struct undo_script, 1);
+    pthread_mutex_init(&s->lock, NULL);
+    s->max_bytes = max_bytes;
+    return s;
+}
+
+void undo_script_free(struct undo_script *s)
+{
+    if (!s)
+        return;
+    g_queue_clear_full(&s->changes, g_free);
+    pthread_mutex_destroy(&s->lock);
+    g_free(s);
+}
+
+void undo_script_add(struct undo_script *s, const char *steps)
+{
+    pthread_mutex_lock(&s->lock);
+    g_queue_push_head(&s->changes, g_strdup(steps));
+    s->bytes += strlen(steps);
+    while (s->bytes > s->max_bytes && s->changes.length > 1) {
+        g_autofree char *oldest = g_queue_pop_tail(&s->changes);
+        s->bytes -= strlen(oldest);
+        s->dropped++;
+    }
+    pthread_mutex_unlock(&s->lock);
+}
+
+static void append_cluster_check(GString *out, struct mirror *m)
+{
+    g_autoptr(Bytes) data = lookup_data(m, "/cluster/id");
+    g_autoptr(GString) condition = g_string_new("[ -e .state/undo ]");
+    g_autofree char *id = NULL;
+    bool known = cluster_id_decode(data, &id, NULL);
+    g_autofree char *json = known ? g_strdup_printf("\"%s\"", id) : g_strdup("\"id\"");
+    undo_require(condition, known ? "has" : "lacks", "cluster/id", json);
+    g_string_append_printf(out,
+            "\n%s || {\n    echo 'run this in the root of a mount of the same cluster (see cluster/id)' >&2\n"
+            "    exit 1\n}\n",
+            condition->str);
+}
+
+char *undo_script_text(struct undo_script *s, struct mirror *m)
+{
+    GString *out = g_string_new("#!/bin/sh\n"
+                                "# Reverts the changes made through one kafkafs mount, newest first.\n"
+                                "# Run it in the mount's root. Steps that could do harm are comments.\n");
+    g_string_append(out, undo_functions);
+    append_cluster_check(out, m);
+    pthread_mutex_lock(&s->lock);
+    for (const GList *l = s->changes.head; l; l = l->next)
+        g_string_append(out, l->data);
+    if (s->dropped > 0)
+        g_string_append_printf(
+                out, "\necho 'not undone: %zu older changes; see the system log' >&2\nstatus=1\n", s->dropped);
+    pthread_mutex_unlock(&s->lock);
+    g_string_append(out, "\nexit $status\n");
+    return g_string_free(out, FALSE);
+}

@@ -1,0 +1,224 @@
+/* brokers_port.describe and .validate, over Kafka's protocol. Validation changes nothing on the broker. */
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/config_edit.h"
+#include "controller/admin/lookup.h"
+#include "controller/config/dynamic_broker.h"
+#include "controller/config/sanitizer.h"
+#include "controller/remote/remote_core.h"
+#include "controller/remote/survey.h"
+#include "fs/base/explain.h"
+
+enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4 }; /* ConfigResource.Type */
+
+typedef struct survey Survey;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Survey, survey_free)
+
+/* ---- describing ---- */
+
+int remote_describe(
+        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
+    const struct remote *r = ctx;
+    g_autoptr(Survey) s = survey_new(r->config.client, r->config.mirror, NULL, NULL);
+    g_autofree char *name = g_strdup_printf("%d", id);
+    struct DescribeConfigsRequest *body = wire_new(survey_memory(s), &DescribeConfigsRequest_message);
+    struct DescribeConfigsRequest_DescribeConfigsResource *resource = wire_add(survey_memory(s), body->Resources);
+    resource->ResourceType = RESOURCE_BROKER;
+    resource->ResourceName = name;
+    for (; *keys; keys++)
+        *wire_add(survey_memory(s), resource->ConfigurationKeys) = *keys;
+    body->IncludeSynonyms = true;
+    survey_add(s, id, &DescribeConfigsRequest_message, /* the first with synonyms */ 1, body);
+    survey_wait(s);
+
+    const struct survey_item *item = survey_items(s)->pdata[0];
+    const struct DescribeConfigsResponse *response = item->response;
+    if (!response)
+        return explain(item->err, ret_why, "%s", item->why);
+    int error = response->Results.n == 1 ? response->Results.items[0].ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
+    if (error != KERR_NONE)
+        return explain(error == KERR_CLUSTER_AUTHORIZATION_FAILED ? EACCES : EIO, ret_why,
+                "DescribeConfigs failed with %s", kafka_error_name(error));
+    if (response->Results.items[0].Configs.n <= 0)
+        return explain(EOPNOTSUPP, ret_why, "it does not report this setting");
+    for (int32_t i = 0; i < response->Results.items[0].Configs.n; i++) {
+        const struct DescribeConfigsResponse_DescribeConfigsResourceResult *e =
+                &response->Results.items[0].Configs.items[i];
+        if (e->Value)
+            g_hash_table_replace(effective, g_strdup(e->Name), g_strdup(e->Value));
+        for (int32_t k = 0; k < e->Synonyms.n; k++) {
+            const struct DescribeConfigsResponse_DescribeConfigsSynonym *synonym = &e->Synonyms.items[k];
+            if (synonym->Source == SOURCE_STATIC_BROKER && synonym->Value)
+                g_hash_table_replace(in_file, g_strdup(synonym->Name), g_strdup(synonym->Value));
+        }
+    }
+    return 0;
+}
+
+/* ---- validating ---- */
+
+struct proposal {
+    const struct config_entity *entity;
+    const GPtrArray *changed;
+    GHashTable *config;
+};
+
+struct verdict {
+    int error;
+    const char *message;
+};
+#define VERDICT_OF(results)                                                                                            \
+    ((results).n == 1 ? (struct verdict){(results).items[0].ErrorCode, (results).items[0].ErrorMessage}                \
+                      : (struct verdict){KERR_UNKNOWN_SERVER_ERROR, NULL})
+
+/* One request that can validate a proposal. */
+struct validator {
+    const struct wire_message *request;
+    int min_version; /* older ones would apply the change */
+    void (*fill)(void *body, struct arena *memory, const struct proposal *p);
+    struct verdict (*read)(const void *response);
+};
+
+static void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
+{
+    struct IncrementalAlterConfigsRequest *body = request;
+    struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(memory, body->Resources);
+    body->ValidateOnly = true;
+    resource->ResourceType = p->entity->kind == ENTITY_TOPIC ? RESOURCE_TOPIC : RESOURCE_BROKER;
+    resource->ResourceName = strcmp(p->entity->name, ENTITY_DEFAULT) == 0 ? "" : p->entity->name;
+    for (guint i = 0; i < p->changed->len; i++) {
+        struct IncrementalAlterConfigsRequest_AlterableConfig *c = wire_add(memory, resource->Configs);
+        c->Name = p->changed->pdata[i];
+        c->Value = g_hash_table_lookup(p->config, c->Name);
+        c->ConfigOperation = c->Value ? CONFIG_SET : CONFIG_DELETE;
+    }
+}
+
+static struct verdict read_alter_configs(const void *response)
+{
+    return VERDICT_OF(((const struct IncrementalAlterConfigsResponse *)response)->Responses);
+}
+
+/* For a topic that the brokers do not know yet. */
+static void fill_create_topics(void *request, struct arena *memory, const struct proposal *p)
+{
+    struct CreateTopicsRequest *body = request;
+    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(memory, body->Topics);
+    GHashTableIter it;
+    gpointer key, value;
+    body->validateOnly = true;
+    topic->Name = "kafkafs-validate-only"; /* its own name may be in ZooKeeper already */
+    topic->NumPartitions = 1;
+    topic->ReplicationFactor = 1;
+    g_hash_table_iter_init(&it, p->config);
+    while (g_hash_table_iter_next(&it, &key, &value))
+        *wire_add(memory, topic->Configs) = (struct CreateTopicsRequest_CreatableTopicConfig){key, value};
+}
+
+static struct verdict read_create_topics(const void *response)
+{
+    struct verdict v = VERDICT_OF(((const struct CreateTopicsResponse *)response)->Topics);
+    return v.error == KERR_POLICY_VIOLATION ? (struct verdict){0} : v; /* it may be about the stand-in's name or size */
+}
+
+static void add_entity(
+        struct AlterClientQuotasRequest_EntryData *entry, struct arena *memory, const char *type, const char *in_tree)
+{
+    g_autofree char *name = NULL;
+    size_t len = 0;
+    bool named = strcmp(in_tree, ENTITY_DEFAULT) != 0 && sanitizer_desanitize(in_tree, &name, &len);
+    *wire_add(memory, entry->Entity) =
+            (struct AlterClientQuotasRequest_EntityData){type, named ? arena_text(memory, name, len) : NULL};
+}
+
+static void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)
+{
+    struct AlterClientQuotasRequest *body = request;
+    struct AlterClientQuotasRequest_EntryData *entry = wire_add(memory, body->Entries);
+    const struct config_entity *e = p->entity;
+    body->ValidateOnly = true;
+    add_entity(entry, memory, e->kind == ENTITY_IP ? "ip" : e->kind == ENTITY_CLIENT ? "client-id" : "user", e->name);
+    if (e->client)
+        add_entity(entry, memory, "client-id", e->client);
+    for (guint i = 0; i < p->changed->len; i++) {
+        const char *key = p->changed->pdata[i], *value = g_hash_table_lookup(p->config, key);
+        if (value)
+            *wire_add(memory, entry->Ops) =
+                    (struct AlterClientQuotasRequest_OpData){.Key = key, .Value = g_ascii_strtod(value, NULL)};
+    }
+}
+
+static struct verdict read_alter_quotas(const void *response)
+{
+    return VERDICT_OF(((const struct AlterClientQuotasResponse *)response)->Entries);
+}
+
+static const struct validator alter_configs = {
+        &IncrementalAlterConfigsRequest_message, 0, fill_alter_configs, read_alter_configs};
+static const struct validator create_topics = {&CreateTopicsRequest_message, 1, fill_create_topics, read_create_topics};
+static const struct validator alter_quotas = {
+        &AlterClientQuotasRequest_message, 0, fill_alter_quotas, read_alter_quotas};
+
+/* 0, EINVAL, ENOENT (the broker does not know the topic), or another errno: no verdict. Replaces `*why`. */
+static int ask(const struct remote *r, int32_t id, const struct validator *v, const struct proposal *p, char **why)
+{
+    g_autoptr(Survey) s = survey_new(r->config.client, r->config.mirror, NULL, NULL);
+    void *body = wire_new(survey_memory(s), v->request);
+    v->fill(body, survey_memory(s), p);
+    survey_add(s, id, v->request, v->min_version, body);
+    survey_wait(s);
+    const struct survey_item *item = survey_items(s)->pdata[0];
+    struct verdict verdict =
+            item->response ? v->read(item->response) : (struct verdict){KERR_REQUEST_TIMED_OUT, item->why};
+    if (verdict.error == KERR_NONE)
+        return 0;
+    g_clear_pointer(why, g_free);
+    const char *message = verdict.message && *verdict.message ? verdict.message : kafka_error_name(verdict.error);
+    if (verdict.error == KERR_INVALID_CONFIG || verdict.error == KERR_INVALID_REQUEST ||
+            verdict.error == KERR_POLICY_VIOLATION || verdict.error == KERR_UNKNOWN_SERVER_ERROR)
+        return explain(EINVAL, why, "broker %d rejects it: %s", id, message);
+    return explain(verdict.error == KERR_UNKNOWN_TOPIC_OR_PARTITION ? ENOENT : EIO, why, "broker %d: %s", id, message);
+}
+
+/* The cluster-wide default must suit every broker. */
+static int ask_all(const struct remote *r, const GArray *ids, const struct proposal *p, char **why)
+{
+    int worst = 0;
+    for (guint i = 0; i < ids->len && worst != EINVAL; i++) {
+        int err = ask(r, g_array_index(ids, int32_t, i), &alter_configs, p, why);
+        worst = err != 0 ? err : worst;
+    }
+    return worst;
+}
+
+static int ask_any(const struct remote *r, const GArray *ids, const struct proposal *p, char **why)
+{
+    enum { TRIES = 3 }; /* each unreachable broker can take seconds */
+    const struct validator *v = p->entity->kind == ENTITY_TOPIC ? &alter_configs : &alter_quotas;
+    int err = EIO;
+    for (guint i = 0; i < MIN(ids->len, TRIES) && err == EIO; i++)
+        err = ask(r, g_array_index(ids, int32_t, i), v, p, why);
+    return err == ENOENT ? ask(r, lookup_controller(r->config.mirror), &create_topics, p, why) : err;
+}
+
+int remote_validate(
+        void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why)
+{
+    const struct remote *r = ctx;
+    const struct proposal p = {e, changed, config};
+    g_autoptr(GArray) ids = lookup_brokers(r->config.mirror);
+    g_autofree char *why = NULL;
+    int err;
+    if (e->kind != ENTITY_BROKER && g_hash_table_size(config) == 0) /* also for a name that a broker would reject */
+        return 0;
+    if (ids->len == 0)
+        return explain(ETIMEDOUT, ret_why, "no broker is registered");
+    if (e->kind != ENTITY_BROKER)
+        err = ask_any(r, ids, &p, &why);
+    else if (strcmp(e->name, ENTITY_DEFAULT) == 0)
+        err = ask_all(r, ids, &p, &why);
+    else
+        err = ask(r, (int32_t)g_ascii_strtoll(e->name, NULL, 10), &alter_configs, &p, &why);
+    return err == 0 ? 0 : explain(err, ret_why, "%s", why);
+}
