@@ -4,6 +4,7 @@
   tests/lib/jvm.py zookeeper DIR SERVERS [KEY=VALUE...]   an ensemble of so many, with these lines in each zoo.cfg
   tests/lib/jvm.py kafka FILE                             a broker, or a node of a KRaft cluster, with this server.properties
   tests/lib/jvm.py run CLASS [ARGUMENT...]                one of their command line tools
+  tests/lib/jvm.py classpath                              prints the class path of their jars
 
 The first two return when the servers answer, and print their process ids; whoever starts them ends them. Before those of an
 ensemble stand its addresses, as a client takes them. All that they write lies in DIR, or beside FILE. Settings: ZOOKEEPER, the version of the servers (3.8.4, 3.5.10, 3.9.4); JVM_OPTIONS;
@@ -24,6 +25,7 @@ import zookeeper
 LIMIT = 120  # seconds for a server to answer
 ZOOKEEPER = '3.8.4'  # what Kafka 3.9 brings
 START_FAST = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']  # not for measuring
+KAFKA_STARTED = ' started (kafka.server.Kafka'  # in a broker's log
 # what they load: group:artifact:version SHA-256
 JARS = '''\
 ch.qos.reload4j:reload4j:1.2.19 fa07aa7adedf2a65eb09007443bb60b51c725b1b5b88e481e00c529ff2d3b5b5
@@ -220,11 +222,13 @@ def main():
             raise
         print(','.join(f'127.0.0.1:{p}' for p in e.ports), *[p.pid for p in e.processes])
     elif what == 'kafka':
-        log, word = args[0] + '.log', ' started (kafka.server.Kafka'
+        log, word = args[0] + '.log', KAFKA_STARTED
         before = said(log).count(word)
         p = start(log, 'kafka.Kafka', args[0])
         wait(p, log, lambda: said(log).count(word) > before)
         print(p.pid)
+    elif what == 'classpath':
+        print(class_path())
     else:
         with tempfile.TemporaryDirectory() as d:
             return subprocess.run(command(d + '/tool', *args), check=False).returncode

@@ -6,8 +6,6 @@ missing_packages() {
     list=$(dirname "${BASH_SOURCE[0]}")/packages
     while read -r group package; do
         [[ " $* " == *" $group "* ]] || continue
-        # vim-tiny is one of several packages that bring vi
-        [ "$package" = vim-tiny ] && command -v vi >/dev/null && continue
         dpkg-query -W -f '${db:Status-Status}\n' "$package" 2>/dev/null | grep -qx installed || echo "$package"
     done < <(grep -v '^#' "$list")
 }

@@ -43,8 +43,9 @@ c_function() {
     c_function 'return a;' >new.c
     printf '%s\n' 'def f(a: int) -> int:' '    return a' >new.py
     echo '! false || exit' >tests/new.bats
+    echo 'class New {}' >New.java
     run -0 lint
-    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 6 ]
+    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 7 ]
 }
 
 @test "clang-format fails on a new file, and on an old file that was edited" {
@@ -89,6 +90,11 @@ c_function() {
     fails mypy '[no-untyped-def]'
     mv new.py tests
     lint
+}
+
+@test "javac fails on a warning" {
+    echo 'class New { java.util.List list; }' >New.java
+    fails javac '[rawtypes]'
 }
 
 @test "a negated command in a bats file fails" {

@@ -8,7 +8,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-BY_SUFFIX = {'.c': 'c', '.h': 'c', '.py': 'python', '.sh': 'shell', '.bash': 'shell', '.bats': 'bats'}
+BY_SUFFIX = {'.c': 'c', '.h': 'c', '.py': 'python', '.sh': 'shell', '.bash': 'shell', '.bats': 'bats',
+             '.java': 'java'}
 BY_INTERPRETER = {b'python3': 'python', b'python': 'python', b'sh': 'shell', b'bash': 'shell', b'bats': 'bats'}
 
 
