@@ -1,0 +1,263 @@
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.acl.*;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.*;
+import org.apache.kafka.common.resource.*;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * Kafka's own clients behind a pipe. A request is one line: CLUSTER COMMAND ARGUMENT... The response is one line:
+ * the result, "none" if it is empty, or "error EXCEPTION: MESSAGE".
+ */
+public final class Judge {
+    private static final Duration MESSAGE_AGE = Duration.ofDays(30); // the default retention is 7 days
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    private String bootstrap;
+    private Admin admin;
+
+    public static void main(String[] args) throws IOException {
+        PrintStream responses = System.out;
+        System.setOut(System.err); // the clients log to stdout
+        var requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        var clusters = new HashMap<String, Judge>();
+        for (String line; (line = requests.readLine()) != null;) {
+            var words = new ArrayDeque<>(List.of(line.split(" +")));
+            String response;
+            try {
+                response = Objects.toString(clusters.computeIfAbsent(words.pop(), name -> new Judge()).run(words), "");
+            } catch (Exception e) {
+                Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
+                response = "error " + cause.getClass().getSimpleName() + ": " + cause.getMessage();
+            }
+            responses.println(response.isEmpty() ? "none" : response.replace('\n', ' '));
+        }
+    }
+
+    private Object run(Deque<String> words) throws Exception {
+        String command = words.pop();
+        String name = words.poll();
+        return switch (command) {
+            case "connect" -> connect(name);
+            case "brokers" -> sorted(admin.describeCluster().nodes().get().stream().map(Node::id));
+            case "create" -> create(name, words.pop(), pairs(words));
+            case "topics" -> sorted(topics(admin).filter(topic -> name == null || topic.equals(name)));
+            case "replicas" -> partitions(name, p -> p.replicas().stream().map(Node::id));
+            case "replica-counts" -> partitions(name, p -> Stream.of(p.replicas().size()));
+            case "isr" -> partitions(name, p -> p.isr().stream().map(Node::id).sorted());
+            case "leaders" -> partitions(name, p -> Stream.of(p.leader() == null ? -1 : p.leader().id()));
+            case "moves" -> sorted(admin.listPartitionReassignments().reassignments().get().keySet().stream());
+            case "move" -> move(name, words.pop());
+            case "cancel-moves" -> cancelMoves();
+            case "config" -> config(resource(name));
+            case "set-config" -> setConfig(resource(name), pairs(words));
+            case "quotas" -> quotas(name);
+            case "set-quota" -> setQuota(name, pairs(words));
+            case "acls" -> acls(name);
+            case "add-acl" -> addAcl(name, words.pop(), words.pop(), words.pop());
+            case "scram" -> scram(name);
+            case "set-password" -> setPassword(name, words.pop());
+            case "login" -> login(name, words.pop(), words.pop());
+            case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()));
+            case "count" -> count(name);
+            case "commit" -> commit(name, words.pop(), Long.parseLong(words.pop()));
+            case "committed" -> committed(name);
+            default -> throw new IllegalArgumentException("unknown command " + command);
+        };
+    }
+
+    private static String sorted(Stream<?> items) {
+        return items.map(String::valueOf).sorted().collect(Collectors.joining(" "));
+    }
+
+    private static Map<String, String> pairs(Collection<String> words) {
+        return words.stream().map(word -> word.split("=", 2)).collect(Collectors.toMap(p -> p[0], p -> p[1]));
+    }
+
+    private static List<Integer> ids(String list) {
+        return Stream.of(list.split(",")).map(Integer::valueOf).toList();
+    }
+
+    private Map<String, Object> settings(String... more) {
+        var settings = new HashMap<String, Object>(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", 10,
+                "reconnect.backoff.ms", 10, "enable.metrics.push", false, "auto.include.jmx.reporter", false,
+                "request.timeout.ms", (int) LIMIT.toMillis(), "default.api.timeout.ms", (int) LIMIT.toMillis()));
+        settings.putAll(pairs(List.of(more)));
+        return settings;
+    }
+
+    private Void connect(String servers) {
+        if (admin != null)
+            admin.close(Duration.ZERO);
+        bootstrap = servers;
+        admin = servers == null ? null : Admin.create(settings());
+        return null;
+    }
+
+    // Topics. An assignment separates partitions with a slash: 1,2/2,1.
+
+    private Void create(String topic, String assignment, Map<String, String> config) throws Exception {
+        var replicas = new HashMap<Integer, List<Integer>>();
+        for (String list : assignment.split("/"))
+            replicas.put(replicas.size(), ids(list));
+        return admin.createTopics(List.of(new NewTopic(topic, replicas).configs(config))).all().get();
+    }
+
+    private static Stream<String> topics(Admin client) throws Exception {
+        return client.listTopics(new ListTopicsOptions().listInternal(true)).names().get().stream();
+    }
+
+    private String partitions(String topic, Function<TopicPartitionInfo, Stream<Integer>> field) throws Exception {
+        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().stream()
+                .map(p -> field.apply(p).map(String::valueOf).collect(Collectors.joining(",")))
+                .collect(Collectors.joining("/"));
+    }
+
+    private Void move(String topic, String replicas) throws Exception {
+        var target = Optional.of(new NewPartitionReassignment(ids(replicas)));
+        return admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), target)).all().get();
+    }
+
+    private Void cancelMoves() throws Exception {
+        var targets = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        admin.listPartitionReassignments().reassignments().get().forEach((p, move) -> targets.put(p, Optional.empty()));
+        return admin.alterPartitionReassignments(targets).all().get();
+    }
+
+    // Configuration overrides of topics/NAME, brokers/ID, or brokers/ for the default. KEY= removes a key.
+
+    private static ConfigResource resource(String path) {
+        var type = path.startsWith("topics/") ? ConfigResource.Type.TOPIC : ConfigResource.Type.BROKER;
+        return new ConfigResource(type, path.substring(path.indexOf('/') + 1));
+    }
+
+    private String config(ConfigResource resource) throws Exception {
+        String source = "DYNAMIC_" + (resource.isDefault() ? "DEFAULT_" : "") + resource.type() + "_CONFIG";
+        return sorted(admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
+                .filter(entry -> entry.source().name().equals(source))
+                .map(entry -> entry.name() + "=" + entry.value()));
+    }
+
+    private Void setConfig(ConfigResource resource, Map<String, String> values) throws Exception {
+        Collection<AlterConfigOp> changes = new ArrayList<>();
+        values.forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value),
+                value.isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET)));
+        return admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+    }
+
+    // Quotas of an entity such as user=anna/client-id=etl.
+
+    private static ClientQuotaEntity entity(String name) {
+        return new ClientQuotaEntity(pairs(List.of(name.split("/"))));
+    }
+
+    private String quotas(String name) throws Exception {
+        var all = admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get();
+        Function<ClientQuotaEntity, Stream<String>> values = entity -> all.getOrDefault(entity, Map.of()).entrySet()
+                .stream().map(quota -> quota.getKey() + "=" + quota.getValue().longValue());
+        if (name != null)
+            return sorted(values.apply(entity(name)));
+        return sorted(all.keySet().stream().flatMap(entity -> values.apply(entity)
+                .map(quota -> sorted(entity.entries().entrySet().stream()).replace(' ', '/') + ":" + quota)));
+    }
+
+    private Void setQuota(String name, Map<String, String> values) throws Exception {
+        var changes = new ArrayList<ClientQuotaAlteration.Op>();
+        values.forEach((key, value) -> changes.add(new ClientQuotaAlteration.Op(key, Double.valueOf(value))));
+        return admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity(name), changes))).all().get();
+    }
+
+    // ACLs and users.
+
+    private String acls(String resource) throws Exception {
+        var all = admin.describeAcls(AclBindingFilter.ANY).values().get().stream();
+        if (resource == null)
+            return sorted(all.map(acl -> acl.toString().replace(" ", "")));
+        return sorted(all.filter(acl -> acl.pattern().name().equals(resource))
+                .map(acl -> acl.entry().principal().replace("User:", "") + "=" + acl.entry().permissionType()));
+    }
+
+    private Void addAcl(String topic, String patternType, String user, String permission) throws Exception {
+        var pattern = new ResourcePattern(ResourceType.TOPIC, topic, PatternType.valueOf(patternType));
+        var entry = new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.valueOf(permission));
+        return admin.createAcls(List.of(new AclBinding(pattern, entry))).all().get();
+    }
+
+    private String scram(String user) throws Exception {
+        var found = admin.describeUserScramCredentials().all().get().get(user);
+        return found == null ? null : sorted(found.credentialInfos().stream().map(c -> c.mechanism().mechanismName()));
+    }
+
+    private Void setPassword(String user, String password) throws Exception {
+        var info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+        return admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user, info, password))).all().get();
+    }
+
+    /** The topics that the user may see. */
+    private String login(String user, String password, String server) throws Exception {
+        try (Admin client = Admin.create(settings("bootstrap.servers=" + server, "security.protocol=SASL_PLAINTEXT",
+                "sasl.mechanism=SCRAM-SHA-256", "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule"
+                        + " required username=\"" + user + "\" password=\"" + password + "\";"))) {
+            return sorted(topics(client));
+        }
+    }
+
+    // Messages, all in partition 0.
+
+    private Void produce(String topic, int count, int bytes) throws Exception {
+        long timestamp = System.currentTimeMillis() - MESSAGE_AGE.toMillis();
+        var settings = settings("enable.idempotence=false", "max.in.flight.requests.per.connection=1");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            var sent = new ArrayList<Future<?>>();
+            for (int i = 0; i < count; i++)
+                sent.add(producer.send(new ProducerRecord<>(topic, 0, timestamp, "key" + i, "x".repeat(bytes))));
+            for (Future<?> result : sent)
+                result.get();
+        }
+        return null;
+    }
+
+    private int count(String topic) {
+        var partition = new TopicPartition(topic, 0);
+        var settings = settings("auto.offset.reset=earliest", "fetch.max.wait.ms=5");
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            long started = System.nanoTime();
+            int count = 0;
+            while (consumer.position(partition) < end && System.nanoTime() - started < LIMIT.toNanos())
+                count += consumer.poll(Duration.ofMillis(20)).count();
+            return count;
+        }
+    }
+
+    private Void commit(String group, String topic, long offset) throws Exception {
+        var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset));
+        return admin.alterConsumerGroupOffsets(group, offsets).all().get();
+    }
+
+    private String committed(String group) throws Exception {
+        var offsets = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
+        return sorted(offsets.values().stream().map(OffsetAndMetadata::offset));
+    }
+}

@@ -1,0 +1,104 @@
+"""Topic and broker configuration: deliberate changes, validation and protected keys."""
+from story import equal, find, printed_command, story, write_json
+
+
+@story
+def a_change_reaches_the_partition_leader(c):
+    c.full_topic('limited')
+    c.sh('echo max.message.bytes=500 >> config/topics/limited')
+    c.intact('limited', 'max.message.bytes=500 retention.ms=-1')
+    if c.kind == 'real':  # DescribeConfigs reads ZooKeeper, so only a producer shows what the leader applies
+        find('RecordTooLarge', c.ask('produce limited 1 1000'))
+
+
+@story
+def a_change_makes_one_notification(c):
+    c.topic('notified')
+    count = 'grep -rl topics/notified config/changes | wc -l'
+    before = int(c.sh(count))
+    c.sh('echo segment.ms=800000 >> config/topics/notified')
+    equal(int(c.sh(count)), before + 1)
+    c.given('set-config topics/notified segment.ms=700000')
+    equal(int(c.sh(count)), before + 2)
+
+
+@story
+def a_value_that_the_broker_rejects_is_refused(c):
+    c.refused('echo retention.ms=forever >> config/topics/cloned', 'EINVAL', 'forever')
+    for redirection in '>>', '>':
+        c.refused(f'echo num.io.threads=100 {redirection} config/brokers/2', 'EINVAL', 'double')
+    c.sh('echo num.io.threads=9 >> config/brokers/2')
+    c.shows('config brokers/2', 'num.io.threads=9')
+    c.given('set-config brokers/2 num.io.threads=')
+
+
+@story
+def a_config_for_an_unknown_topic_gives_a_warning(c):
+    find('ordres', c.warning('echo segment.ms=800000 >> config/topics/ordres'))
+    c.sh('rm config/topics/ordres')
+
+
+@story
+def a_protected_key_is_dropped_only_by_the_printed_command(c):
+    file = 'config/topics/protected'
+    c.topic('protected', '1,2')
+    for setting in 'retention.ms=-1', 'cleanup.policy=compact', 'min.compaction.lag.ms=60000', 'min.insync.replicas=2':
+        key = setting.split('=')[0]
+        c.sh(f'echo {setting} >> {file}')
+        c.refused(f'mv {file} config/topics/elsewhere', 'EPERM', key)
+        c.refused(write_json({'version': 1, 'config': {}}, file), 'EPERM', key)
+        reason = c.refused(f'rm {file}', 'EPERM', key)
+        c.shows('config topics/protected', setting)
+        c.sh(printed_command(reason))
+        c.shows('config topics/protected', 'none')
+
+
+@story
+def a_protected_key_takes_any_valid_value(c):
+    c.full_topic('shortened')
+    c.sh('echo retention.ms=60000 > config/topics/shortened')
+    c.shows('config topics/shortened', 'retention.ms=60000')
+    c.has_messages('shortened', 0)
+
+
+@story
+def the_fallback_decides_whether_a_key_is_protected(c):
+    c.topic('fallback')
+    for setting, default in (('retention.bytes=-1', 'log.retention.bytes=1000000000'),
+                             ('retention.ms=86400000', 'log.retention.ms=3600000'),
+                             ('unclean.leader.election.enable=false', 'unclean.leader.election.enable=true')):
+        c.given(f'set-config topics/fallback {setting}', f'set-config brokers/ {default}')
+        try:
+            c.catch_up()
+            c.refused('rm config/topics/fallback', 'EPERM', setting.split('=')[0])
+        finally:
+            c.given(f'set-config brokers/ {default.split("=")[0]}=')
+        c.catch_up()
+        c.sh('rm config/topics/fallback')
+        c.shows('config topics/fallback', 'none')
+
+
+@story
+def a_broker_level_synonym_is_protected(c):
+    for file, resource in ('config/brokers/1', 'brokers/1'), ("'config/brokers/<default>'", 'brokers/'):
+        c.sh(f'echo log.retention.ms=-1 >> {file}')
+        try:
+            c.shows(f'config {resource}', 'log.retention.ms=-1')
+            c.sh(printed_command(c.refused(f'rm {file}', 'EPERM', 'log.retention.ms')))
+            c.shows(f'config {resource}', 'none')
+        finally:
+            c.given(f'set-config {resource} log.retention.ms=')
+
+
+@story
+def editors_save_a_config_and_their_other_files_never_reach_the_cluster(c):
+    c.full_topic('edited', '1', 'retention.ms=-1 segment.ms=800000')
+    vim = "vim -u NONE -i NONE -N -es -c 'set backupskip= updatecount=200 {}' -c %{{}} -c wq -c cq"
+    editors = [vim.format(''), vim.format('backupcopy=yes'), 'sed -i {}', 'perl -pi -e {}']
+    others = "grep -rh topics/ config/changes | grep -vc 'topics/edited\"' || true; ls -A config/topics"
+    before = c.sh(others)
+    for value, editor in enumerate(editors, 800001):
+        c.sh(editor.format(f's/{value - 1}/{value}/') + ' config/topics/edited')
+        c.shows('config topics/edited', f'retention.ms=-1 segment.ms={value}')
+    c.intact('edited', f'retention.ms=-1 segment.ms={value}')
+    equal(c.sh(others), before)

@@ -1,0 +1,177 @@
+"""A mounted cluster: shell commands go to the mount, and requests go to the judge."""
+import contextlib
+import json
+import os
+import re
+import signal
+import subprocess
+
+from story import PATIENCE, PLAN, equal, eventually, find
+
+SENTINEL_KEY = 'log.cleaner.delete.retention.ms'
+
+
+class Mounted:
+    kind = source = options = None  # set by clusters.py
+
+    def __init__(self, kafkafs, scratch, judge):
+        self.kafkafs, self.judge, self.daemon = kafkafs, judge, None
+        self.dir = scratch / self.kind
+        self.root = self.dir / 'parent/mnt'
+        self.root.mkdir(parents=True)
+        self.env = {**os.environ, 'LC_ALL': 'C', 'W': str(self.dir), 'KAFKAFS': kafkafs}
+
+    # ---- the mount ----
+
+    def mount(self, extra=None):
+        """Replaces the mount, because a cluster directory can only be mounted once."""
+        self.unmount()
+        options = f'{self.options},{extra}' if extra else self.options
+        log = self.dir / 'kafkafs.log'
+        with log.open('a') as output:
+            self.daemon = subprocess.Popen([self.kafkafs, '-f', '-o', options, self.source, self.root],
+                                           stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+
+        def ready():
+            if self.daemon.poll() is not None:
+                self.daemon = None
+                raise RuntimeError(f'kafkafs -o {options} ended: {log.read_text()[-400:]}')
+            assert self.exists('.state/controller/epoch'), 'the mount is not ready'
+        eventually(ready)
+
+    def unmount(self):
+        daemon, self.daemon = self.daemon, None
+        if not daemon:
+            return
+        daemon.terminate()
+        try:
+            assert daemon.wait(PATIENCE) == 0, f'kafkafs ended with status {daemon.returncode}'
+        finally:
+            if daemon.returncode != 0:
+                daemon.kill()
+                subprocess.run(['fusermount3', '-uzq', self.root])
+
+    @contextlib.contextmanager
+    def mounted_with(self, option):
+        try:
+            self.mount(option)
+            yield
+        finally:
+            self.mount()
+
+    def read(self, path):
+        return (self.root / path).read_text()
+
+    def exists(self, path):
+        return (self.root / path).exists()
+
+    def address(self, broker, listener='PLAINTEXT'):
+        return find(rf'{listener}://(\S+)', ' '.join(json.loads(self.read(f'brokers/ids/{broker}'))['endpoints']))
+
+    # ---- shell commands, run in the mount's root; $W is a scratch directory ----
+
+    def attempt(self, command):
+        """The exit status and the output."""
+        assert self.daemon, 'the cluster is not mounted'
+        shell = subprocess.Popen(['bash', '-euc', command], cwd=self.root, env=self.env, text=True, start_new_session=True,
+                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        try:
+            output = shell.communicate(timeout=PATIENCE)[0]
+        except subprocess.TimeoutExpired:
+            os.killpg(shell.pid, signal.SIGKILL)
+            raise AssertionError(f'`{command}` hangs') from None
+        return shell.returncode, output.strip()
+
+    def sh(self, command):
+        status, output = self.attempt(command)
+        assert status == 0, f'`{command}` failed: {output}\nlast error: {self.read(".state/errors").splitlines()[-1:]}'
+        return output
+
+    def settle(self):
+        """Returns the zxid, which every change of the tree raises."""
+        return self.sh('cat .state/settled')
+
+    def logged(self, file, action):
+        """The lines that the action adds to a log in .state."""
+        before = self.read(f'.state/{file}').splitlines()
+        action()
+        after = self.read(f'.state/{file}').splitlines()
+        # the log drops its oldest lines
+        kept = next(n for n in range(len(before), -1, -1) if after[:n] == before[len(before) - n:])
+        return '\n'.join(after[kept:])
+
+    def warning(self, command):
+        """The command succeeds. Returns what it added to .state/errors."""
+        return self.logged('errors', lambda: (self.sh(command), self.settle()))
+
+    def changes_nothing(self, command):
+        zxid = self.settle()
+        result = self.attempt(command)
+        assert self.settle() == zxid, f'`{command}` changed the tree; status and output: {result}'
+        return result
+
+    def refused(self, command, errno, reason=''):
+        """The command fails and changes nothing. Returns the line of .state/errors that has the errno and the reason."""
+        def fails():
+            assert self.changes_nothing(command)[0] != 0, f'`{command}` succeeded'
+        lines = self.logged('errors', fails)
+        match = re.search(rf'\b(?:{errno}) .*?: .*(?:{reason}).*', lines)
+        assert match, f'`{command}`: expected {errno} and /{reason}/ in .state/errors, got {lines!r}'
+        return match[0]
+
+    # ---- the judge; Judge.java has the requests ----
+
+    def ask(self, request):
+        return self.judge.ask(f'{self.kind} {request}')
+
+    def connect(self, brokers):
+        equal(self.ask('connect ' + ','.join(map(self.address, brokers))), 'none')
+
+    def given(self, *requests):
+        for request in requests:
+            self.shows(request, 'none')  # repeated if a broker does not know a new topic yet
+        self.settle()
+
+    def shows(self, request, expected):
+        """Waits for this response. To show that something did not change, call catch_up() first."""
+        def check():
+            actual = self.ask(request)
+            assert expected == (actual.split(':')[0] if actual.startswith('error ') else actual), \
+                f'{request}: expected {expected!r}, got {actual!r}'
+        eventually(check)
+
+    def topic(self, name, assignment='1', config=''):
+        self.given(f'create {name} {assignment} {config}')
+        self.shows(f'replicas {name}', assignment)
+
+    def full_topic(self, name, assignment='1', config='retention.ms=-1'):
+        """A topic with 100 messages that are older than the default retention."""
+        self.topic(name, assignment, config)
+        self.produce(name)
+
+    def catch_up(self):
+        """Brokers apply configuration changes in order, so all earlier ones are applied when a sentinel arrives."""
+        for value in '86400001', '':
+            for broker in self.brokers:
+                self.shows(f'set-config brokers/{broker} {SENTINEL_KEY}={value}', 'none')
+            for broker in self.brokers:
+                eventually(lambda: equal(SENTINEL_KEY in self.ask(f'config brokers/{broker}'), bool(value)))
+
+    def intact(self, topic, config='retention.ms=-1'):
+        """A full topic still has these overrides and all its messages."""
+        self.catch_up()
+        self.shows(f'config topics/{topic}', config)
+        self.has_messages(topic, 100)
+
+    def elect_controller(self):
+        epoch = int(self.read('controller_epoch'))
+        self.sh('rm controller')
+        eventually(lambda: equal(int(self.read('controller_epoch')), epoch + 1))
+
+    def recover(self):
+        """Keeps a failed story's moves, or a controller that it jammed, from failing the next story."""
+        if self.daemon and self.brokers and (self.exists(PLAN) or self.ask('moves') != 'none'):
+            self.ask('cancel-moves')
+            with self.mounted_with('raw'):
+                self.sh(f'rm -f {PLAN}')
+                self.elect_controller()

@@ -1,0 +1,76 @@
+"""What stories are written with. A story is a function of a cluster (clusters.py); its name is the test's name."""
+import json
+import os
+import re
+import time
+from dataclasses import dataclass
+from typing import Callable
+
+PATIENCE = float(os.environ.get('PATIENCE', '30'))  # seconds; only a failing test waits this long
+PLAN = 'admin/reassign_partitions'
+
+
+@dataclass
+class Story:
+    name: str
+    run: Callable
+    only: str | None = None  # the kind of cluster
+
+
+def story(function, only=None):
+    return Story(f'{function.__module__}: {function.__name__.replace("_", " ")}', function, only)
+
+
+def real_story(function):
+    return story(function, 'real')
+
+
+def clone_story(function):
+    return story(function, 'clone')
+
+
+def stories_of(*modules):
+    return [value for module in modules for value in vars(module).values() if isinstance(value, Story)]
+
+
+def equal(actual, expected):
+    assert actual == expected, f'expected {expected!r}, got {actual!r}'
+
+
+def find(pattern, text):
+    match = re.search(pattern, text, re.M)
+    assert match, f'expected /{pattern}/ in {text!r}'
+    return match[match.lastindex or 0]
+
+
+def eventually(check):
+    """Repeats the check until its assertions hold: Kafka's clients cannot subscribe to metadata changes."""
+    deadline = time.monotonic() + PATIENCE
+    while True:
+        try:
+            return check()
+        except AssertionError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.02)
+
+
+def write_json(document, file):
+    """The command that writes the document."""
+    return f"echo '{json.dumps(document, separators=(',', ':'))}' > {file}"
+
+
+def write_plan(topic, replicas, **fields):
+    return write_json({'version': 1, 'partitions': [{'topic': topic, 'partition': 0, 'replicas': replicas, **fields}]}, PLAN)
+
+
+def write_acls(topic, **permissions):
+    entries = [{'principal': f'User:{user}', 'permissionType': permission, 'operation': 'Read', 'host': '*'}
+               for user, permission in permissions.items()]
+    return write_json({'version': 1, 'acls': entries}, f'kafka-acl/Topic/{topic}')
+
+
+def printed_command(reason):
+    """The shell command in a line of .state/errors, as a user would copy it."""
+    word = r"(?:'[^']*'|\\.|[^\s';,)])+"
+    return find(rf'\b(?:(?:echo|printf)(?: {word})+? >>? {word}|mkdir admin/{word})', reason)

@@ -1,0 +1,93 @@
+"""Creating and deleting topics. A topic with a replica on broker 9, which is not registered, cannot finish deletion."""
+from story import clone_story, equal, eventually, find, printed_command, story, write_json
+
+
+def start_endless_deletion(c, topic):
+    find(r'broker.* 9\b', c.warning(write_json({'version': 1, 'partitions': {'0': [1, 9]}}, f'brokers/topics/{topic}')))
+    c.shows(f'replicas {topic}', '1,9')
+    c.sh(f'mkdir admin/delete_topics/{topic}')
+    c.settle()
+    c.ask('moves')  # the controller answers this after it has handled the marker
+
+
+@clone_story
+def clone_prints_a_mount_command_with_guard(c):
+    find('kafkafs .*-o guard', c.instructions)
+
+
+@story
+def a_topic_is_created_by_counts(c):
+    c.sh(write_json({'partitions': 3, 'replication_factor': 2, 'config': {'cleanup.policy': 'compact'}},
+                    'brokers/topics/placed_by_counts'))
+    c.shows('isr placed_by_counts', '1,2/1,2/1,2')
+    c.produce('placed_by_counts')
+    c.intact('placed_by_counts', 'cleanup.policy=compact')
+    c.sh(write_json({'partitions': 2}, 'brokers/topics/placed_by_default'))
+    c.shows('replica-counts placed_by_default', '1/1')
+
+
+@story
+def impossible_counts_create_nothing(c):
+    for fields, reason in (({'partitions': 0}, 'partitions'), ({'replication_factor': 3}, '[Rr]eplication.factor'),
+                           ({'config': {'retention.ms': 'forever'}}, 'forever')):
+        c.refused(write_json({'partitions': 1, **fields}, 'brokers/topics/impossible'), 'EINVAL', reason)
+
+
+@story
+def settled_waits_for_the_states_of_new_partitions(c):
+    for topic in 'placed_a', 'placed_b', 'placed_c':
+        partitions = f'brokers/topics/{topic}/partitions/{{0..2}}'
+        c.sh(f'mkdir -p {partitions}; cat .state/settled {partitions}/state')
+        c.shows(f'replica-counts {topic}', '1/1/1')
+
+
+@story
+def removing_a_topic_directory_prints_the_command_that_deletes_it(c):
+    c.full_topic('unwanted')
+    c.refused('rm -r brokers/topics/unwanted', 'EPERM')
+    reason = c.refused('rm brokers/topics/unwanted/.data', 'EPERM')
+    c.intact('unwanted')
+    c.sh(printed_command(reason))
+    c.settle()
+    assert not c.exists('brokers/topics/unwanted'), f'the printed command did not delete the topic: {reason}'
+    c.shows('topics unwanted', 'none')
+
+
+@story
+def a_marker_for_an_unknown_topic_gives_a_warning(c):
+    find('paymnets', c.warning('mkdir admin/delete_topics/paymnets'))
+    eventually(lambda: equal(c.exists('admin/delete_topics/paymnets'), False))
+
+
+@story
+def an_internal_topic_cannot_be_deleted(c):
+    for command in ('mkdir admin/delete_topics/__consumer_offsets', 'touch admin/delete_topics/__consumer_offsets',
+                    write_json({'version': 1, 'topics': ['cloned', '__consumer_offsets']}, 'admin/delete_topics/.data')):
+        c.refused(command, 'EPERM', 'noguard')
+    if c.kind == 'real':
+        c.shows('committed readers', '42')
+
+
+@story
+def control_noguard_deletes_an_internal_topic(c):
+    c.topic('__transaction_state')
+    c.refused('mkdir admin/delete_topics/__transaction_state', 'EPERM')
+    with c.mounted_with('noguard'):
+        c.sh('mkdir admin/delete_topics/__transaction_state')
+        c.shows('topics __transaction_state', 'none')
+
+
+@story
+def a_delete_marker_is_removed_only_with_noguard(c):
+    start_endless_deletion(c, 'stuck')
+    c.refused('rmdir admin/delete_topics/stuck', 'EBUSY', 'noguard')
+    find('^(queued|started|ineligible)', c.read('.state/topics/stuck/deletion'))
+    with c.mounted_with('noguard'):
+        c.sh('rmdir admin/delete_topics/stuck')
+        equal(c.exists('admin/delete_topics/stuck'), c.kind == 'clone')  # a hosted controller keeps its marker
+        c.sh('mkdir -p admin/delete_topics/stuck')
+
+
+@story
+def a_symbolic_link_is_refused_with_a_reason(c):
+    c.refused('ln -s cloned brokers/topics/alias', 'EPERM', 'link')
