@@ -91,6 +91,13 @@ static const char *subject(const struct edit *e, bool of_source)
     return e->new_path && !of_source ? e->new_path : e->path;
 }
 
+static void log_warnings(const struct edit *e, const char *text)
+{
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    for (char **line = lines; *line; line++)
+        journal_error(e->mount->errors, 0, subject(e, false), "%s", *line);
+}
+
 static const char *failure_words(int rc)
 {
     switch (rc) {
@@ -132,7 +139,7 @@ static void committed(struct txn *txn, void *arg)
     if (words)
         journal_error(e->mount->errors, zerr_errno(rc), subject(e, false), "%s", words);
     else if (rc == ZOK && e->warning)
-        journal_error(e->mount->errors, 0, subject(e, false), "%s", e->warning);
+        log_warnings(e, e->warning);
     if (conclude(e, rc == ZOK ? 0 : zerr_errno(rc)))
         plan_edit(e);
 }
@@ -250,9 +257,10 @@ static bool plan_once(struct edit *e)
         plan_clear(&plan);
         return conclude(e, 0);
     }
-    if (plan.reason && plan.type != PLAN_TXN)
-        journal_error(
-                m->errors, plan.type == PLAN_REFUSE ? plan.err : 0, subject(e, plan.of_source), "%s", plan.reason);
+    if (plan.reason && plan.type == PLAN_REFUSE)
+        journal_error(m->errors, plan.err, subject(e, plan.of_source), "%s", plan.reason);
+    else if (plan.reason && plan.type != PLAN_TXN)
+        log_warnings(e, plan.reason);
     switch (plan.type) {
     case PLAN_REFUSE:
         again = conclude(e, plan.err);

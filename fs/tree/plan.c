@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/base/text.h"
 
 void plan_refuse_with(struct plan *ret, int err, char *reason)
 {
@@ -25,9 +26,11 @@ void plan_warn(struct plan *ret, const char *fmt, ...)
     enum { ENOUGH = 8192 };
     va_list ap;
     va_start(ap, fmt);
-    g_autofree char *line = g_strdup_vprintf(fmt, ap);
+    g_autofree char *text = g_strdup_vprintf(fmt, ap);
     va_end(ap);
-    const char *added = ret->reason && strlen(ret->reason) > ENOUGH ? "more warnings were left out" : line;
+    g_autoptr(GString) line = g_string_new(NULL);
+    text_append_printable(line, text, strlen(text));
+    const char *added = ret->reason && strlen(ret->reason) > ENOUGH ? "more warnings were left out" : line->str;
     if (ret->reason && strstr(ret->reason, added))
         return;
     g_autofree char *before = ret->reason;
