@@ -258,3 +258,13 @@ a.alter_configs([ConfigResource(ConfigResourceType.TOPIC, "t", {"segment.ms": "7
 a.delete_topics(["t"])' "127.0.0.1:$(port 1)"
     is "$(ls "$M/brokers/topics" 2>&1)" ""
 }
+
+@test "a request makes one notification under -o notify, and meets no guard" {
+    start_kafkafs -o notify,guard
+    put_line "$M/brokers/topics/t" '{"partitions":1,"config":{"retention.ms":"-1"}}'
+    settle
+    ask "$(port 1)" "b.ask('AlterConfigs', 2, Resources=[dict(ResourceType=2, ResourceName='t', Configs=[])])"
+    settle
+    is "$(jq -c .config "$M/config/topics/t")" '{}'
+    is "$(jq -r .entity_path "$M"/config/changes/*)" topics/t
+}

@@ -46,3 +46,18 @@ setup() { :; }
     is "$(in_sync t 0)" 1,2
     is "$(leader t 1)" 2
 }
+
+@test "a topic by counts is created with its configuration, or not at all" {
+    new_cluster default.replication.factor=2
+    start_kafkafs
+    for value in '0' '1.5' '2,"replication_factor":4' '2,"replication-factor":3' '2,"config":{"retention.ms":"soon"}'; do
+        refused "$EINVAL" put_line "$M/brokers/topics/t" "{\"partitions\":$value}"
+    done
+    gone t
+    put_line "$M/brokers/topics/t" '{"partitions":3,"config":{"cleanup.policy":"compact"}}'
+    settle
+    is "$(field "$M/brokers/topics/t/.data" '[.partitions[][]] | sort')" 1,1,2,2,3,3
+    grep -qx cleanup.policy=compact "$M/.state/brokers/1/config/topics/t"
+    refused "$EINVAL" put_line "$M/brokers/topics/t/.data" '{"partitions":4}'
+    reason "mkdir -p brokers/topics/t/partitions/N"
+}

@@ -1,0 +1,55 @@
+# .state/plans/drain/B
+load ../lib/mount
+
+setup() {
+    new_cluster
+    broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 >"$C/server-4.properties"
+    PLANS=$M/.state/plans/drain
+}
+
+drain() {
+    cat "$PLANS/$1" >"$M/admin/reassign_partitions"
+    settle
+}
+replicas() {
+    jq -c "[.partitions[][]] | $2" "$M/brokers/topics/$1/.data"
+}
+
+@test "only that broker's replicas move, evenly, and each keeps its position" {
+    start_kafkafs
+    echo '{"partitions":12,"replication_factor":2}' >"$M/brokers/topics/t"
+    settle
+    before=$(replicas t .)
+    drain 4
+    is "$(replicas t 'group_by(.) | map(length)')" '[8,8,8]'
+    is "$(replicas t "[$before, .] | transpose | map(select(.[0] != .[1])[0]) | unique")" '[4]'
+    is "$(jq -c .partitions "$PLANS/4")" '[]'
+}
+
+@test "another rack counts more than load, and a dead broker can be drained" {
+    for b in 1 2 3 4; do echo "broker.rack=r$((b % 2))" >>"$C/server-$b.properties"; done
+    start_kafkafs
+    topic t '{"0":[4,1],"1":[2],"2":[2]}'
+    settle
+    kill_broker 4
+    is "$(cd "$PLANS" && echo *)" "1 2 3 4"
+    drain 4
+    is "$(assigned t 0)" 2,1
+    refused "$ENOENT" cat "$PLANS/4"
+}
+
+@test "a plan is never partial" {
+    start_kafkafs
+    topic t '{"0":[1],"1":[2],"2":[3]}'
+    settle
+    cat "$PLANS"/{1,2,3}
+    echo '{"partitions":[{"topic":"t","partition":1,"replicas":[9]}]}' >"$M/admin/reassign_partitions"
+    topic wide '{"0":[1,2,4]}'
+    kill_broker 3
+    refused "$EINVAL" cat "$PLANS/1"
+    reason "wide-0 has no spare broker"
+    refused "$EBUSY" cat "$PLANS/2"
+    reason "t-1 is moving"
+    refused "$EBUSY" cat "$PLANS/3"
+    reason "t-2 has no leader"
+}

@@ -1,0 +1,108 @@
+# The script .state/undo. tests/live runs it on a real Kafka.
+load ../lib/mount
+
+setup() {
+    new_cluster
+    start_kafkafs -o guard
+    topic t '{"0":[1,2],"1":[2,3]}'
+    settle
+    cd "$M" || return
+}
+
+# begin: the script forgets what the test has prepared.
+begin() {
+    cd /
+    stop_kafkafs
+    start_kafkafs -o guard
+    cd "$M" || return
+}
+undo() {
+    cat .state/undo >"$W/undo"
+    dash -eu "$W/undo"
+    settle
+}
+config() {
+    jq -cS .config "config/$1"
+}
+move() {
+    echo "{\"partitions\":[{\"topic\":\"t\",\"partition\":$1,\"replicas\":[$2]}]}" >admin/reassign_partitions
+    settle
+}
+
+@test "random harmless changes are all reverted" {
+    local keys=(segment.ms flush.ms max.message.bytes) targets=(1 3 "2,1" "3,1,2" "1,9") key
+    printf '%s\n' segment.ms=5 retention.ms=-1 >config/topics/t
+    begin
+    RANDOM=${SEED:-1}
+    for _ in {1..30}; do
+        key=${keys[RANDOM % 3]}
+        case $((RANDOM % 5)) in
+        0) echo "$key=$((RANDOM % 3 + 1))" >>config/topics/t ;;
+        1) echo "$key=" >>config/topics/t ;;
+        2) echo "$key=$((RANDOM % 3 + 1))" >config/topics/t ;;
+        3) printf '{ "config": {\n"%s" : "7", "retention.ms": "-1" }}' "$key" >config/topics/t ;;
+        4) move $((RANDOM % 2)) "${targets[RANDOM % 5]}" ;;
+        esac
+    done
+    run -0 undo
+    is "$output" "" "skipped steps"
+    is "$(config topics/t)" '{"retention.ms":"-1","segment.ms":"5"}'
+    is "$(assigned t 0) $(assigned t 1)" "1,2 2,3"
+}
+
+@test "keys that bound each other are restored in an order that Kafka accepts" {
+    printf '%s\n' local.retention.ms=500 retention.ms=600 min.compaction.lag.ms=50 max.compaction.lag.ms=60 >config/topics/t
+    before=$(config topics/t)
+    begin
+    sed -i 's/00*"/"/g' config/topics/t
+    [ "$(config topics/t)" != "$before" ]
+    undo
+    is "$(config topics/t)" "$before"
+}
+
+@test "an override is removed only while its fallback is what it was" {
+    echo retention.ms=86400000 >>config/topics/t
+    cat .state/undo >"$W/early"
+    echo log.retention.ms=1000 >>'config/brokers/<default>'
+    run -0 dash "$W/early"
+    [[ $output == skipped* ]]
+    is "$(config topics/t)" '{"retention.ms":"86400000"}'
+    undo
+    is "$(config topics/t) $(config 'brokers/<default>')" '{} {}'
+}
+
+@test "a new topic of the same name is left alone" {
+    echo segment.ms=5 >>config/topics/t
+    begin
+    echo segment.ms= >>config/topics/t
+    delete_topic t
+    settle
+    echo '{"partitions":1}' >brokers/topics/t
+    run -0 undo
+    [[ $output == skipped* ]]
+    is "$(config topics/t)" '{}'
+}
+
+@test "names and values stay text" {
+    local name="-n it's \$(touch hit) \`touch hit\`" value=$'a\\n\'; touch hit #\ntouch hit\n%s\xff'
+    mkdir notes
+    printf %s "$value" | tee "./$name" notes/.data >notes/file
+    begin
+    echo other >"./$name"
+    rm -r notes
+    mkdir -p new/below
+    echo '{"config":{"x\ntouch hit\n":"1"}}' >config/brokers/1
+    undo
+    [ ! -e hit ]
+    [ ! -e new ]
+    is "$(cat "./$name" notes/.data notes/file)" "$value$value$value"
+    is "$(stat -c %a .state/undo)" 400
+}
+
+@test "the command in each warning can be pasted" {
+    printf '%s\n' retention.ms=-1 cleanup.policy=compact >config/topics/t
+    echo segment.ms=5 >config/topics/t
+    is "$(config topics/t)" '{"cleanup.policy":"compact","retention.ms":"-1","segment.ms":"5"}'
+    sed -n 's/.*To remove it: //p' .state/errors | dash -e
+    is "$(config topics/t)" '{"segment.ms":"5"}'
+}
