@@ -309,7 +309,8 @@ static bool take_source(
     else if (schema_protected(path))
         plan_refuse(ret, EPERM, "the cluster needs this entry as it is; `-o raw` allows it");
     else if (ret_stat->ephemeral_owner != 0)
-        plan_refuse(ret, EPERM, "an ephemeral entry cannot be moved");
+        plan_refuse(ret, EPERM, "an ephemeral entry cannot be moved%s",
+                strcmp(path, CONTROLLER) == 0 ? ". To start an election: rm controller" : "");
     else if (strcmp(path, REASSIGN_PARTITIONS) == 0)
         plan_refuse(ret, EPERM, "a request cannot be moved away: `rm` calls it off");
     else
@@ -424,10 +425,17 @@ void actions_plan(const struct actions *a, const struct request *request, struct
         plan_refuse(ret, EROFS, "the cluster is migrating to KRaft: nobody acts on this tree any more");
         return;
     }
+    if (a->external && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
+        plan_refuse(ret, EINVAL, "only Kafka's own top-level nodes are mounted: use zookeeper-shell.sh for others");
+        return;
+    }
     plan_request(a, request, ret);
     if (a->external && ret->type == PLAN_COMMAND)
-        plan_refuse(
-                ret, EPERM, "the brokers and the controller of a running cluster are not ours to start, end or urge");
+        plan_refuse(ret, EPERM, "%s",
+                marked_topic(request->path)
+                        ? "the topic is marked already. To make a real controller try again: rm controller"
+                        : "a live cluster's brokers are not ours to start or stop: use kafka-server-start.sh or "
+                          "kafka-server-stop.sh");
     review_plain(a, request->raw, ret);
     if (ret->undo)
         record_finish(request, ret);

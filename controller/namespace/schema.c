@@ -123,6 +123,12 @@ const char *const *schema_roots(void)
     return roots;
 }
 
+bool schema_is_kafkas(const char *path)
+{
+    g_autofree char *top = path_component(path, 0);
+    return !top || g_strv_contains(schema_roots(), top);
+}
+
 /* Asked for each lookup and stat, so most rules are left behind by their first letters. The first component never is a
  * wildcard. */
 static const struct rule *find_rule(const char *path)

@@ -25,6 +25,8 @@ bool schema_needs_value(const char *path);
 
 /* The names of all nodes in the root that have a meaning, ended by NULL. */
 const char *const *schema_roots(void);
+/* Is it the root, one of those nodes, or below one? */
+bool schema_is_kafkas(const char *path);
 
 /* May a node have this name? 0, or EINVAL with the reason (a topic name, a partition number, a notification). */
 int schema_check_name(const char *path, char **ret_why);

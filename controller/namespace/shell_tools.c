@@ -10,15 +10,9 @@ static bool is_marker(const char *path)
     return path_child_of(path, "/admin/delete_topics") != NULL;
 }
 
-static bool is_below_kafka_root(const char *path)
-{
-    g_autofree char *top = path_component(path, 0);
-    return top && g_strv_contains(schema_roots(), top);
-}
-
 static bool is_in_kafka_directory(const char *path)
 {
-    return path_depth(path) == 1 || is_below_kafka_root(path);
+    return path_depth(path) == 1 || schema_is_kafkas(path);
 }
 
 /* A topic may be called orders.bak. Its config, ACLs and delete marker have the same name. */
@@ -36,6 +30,6 @@ void shell_tools_install(struct policy *table, bool guard)
     table->sentinels = sentinels;
     table->permanent = schema_protected;
     table->is_marker = is_marker;
-    table->managed = guard ? is_in_kafka_directory : is_below_kafka_root;
+    table->managed = guard ? is_in_kafka_directory : schema_is_kafkas;
     table->name_in_use = names_topic;
 }

@@ -20,7 +20,8 @@ static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
     g_autofree char *path = inode_path(mount_of(req)->inodes, h->inode);
     staging_undo(h->staging);
     value_refused(mount_of(req), h);
-    refuse(req, EINVAL, path, "%s", why);
+    bool appends = h->flags & O_APPEND && !h->fresh && staging_len(h->staging) > 0;
+    refuse(req, EINVAL, path, "%s%s", why, appends ? " (to replace the value, use > instead of >>)" : "");
 }
 
 static bool all_space(const char *data, size_t len)

@@ -60,7 +60,7 @@ static void test_brokers_and_controller(void **state)
                     "/controller",
                     "{\"version\":1,\"brokerid\":2,\"timestamp\":\"1\"}",
                     "EPERM: the controller is..."},
-            {.type = REQ_RENAME, "/controller", NULL, "EPERM: an ephemeral entry cannot be moved", "/notes/c"},
+            {.type = REQ_RENAME, "/controller", NULL, "EPERM: an ephemeral entry cannot be moved...", "/notes/c"},
             {.type = REQ_SET, "/brokers/ids/1", "{}", "EINVAL: version is missing"},
     };
     EXPECT_ALL(judged, false);

@@ -46,7 +46,7 @@ static void all_files(const char *key, const char *value, int err)
 static int setup_live(void **state)
 {
     static const char *const more[] = {"/config/brokers", "/config/users", "/kafka-acl", "/kafka-acl/Topic",
-            "/kafka-acl-changes", T "moving/partitions", T "moving/partitions/0"};
+            "/kafka-acl-changes", "/consumers/g", T "moving/partitions", T "moving/partitions/0"};
     setup(state);
     for (size_t i = 0; i < G_N_ELEMENTS(more); i++)
         node(more[i], NULL, 0, 0);
@@ -133,8 +133,8 @@ static void test_protected_keys(void **state)
         guarded(REQ_UNLINK, FULL, NULL, cases[i].is_protected ? refusal : "delete *");
         guarded(REQ_SET, FULL, CONFIG(""), cases[i].is_protected ? refusal : emptied);
         check(REQ_SET, FULL, "# none\n", cases[i].is_protected ? kept : emptied);
-        check_request((struct request){.type = REQ_RENAME, FULL, "/notes/away"}, NULL,
-                cases[i].is_protected ? refusal : "create /notes/away *; delete " FULL "@1; *topics/full*");
+        check_request((struct request){.type = REQ_RENAME, FULL, "/consumers/g/away"}, NULL,
+                cases[i].is_protected ? refusal : "create /consumers/g/away *; delete " FULL "@1; *topics/full*");
         check(REQ_APPEND, FULL, removal, emptied);
     }
 }
@@ -254,6 +254,7 @@ static void test_new_topics(void **state)
 
 static void test_plain_writes(void **state)
 {
+    node("/consumers/g/file", "text", 8, 0);
     guarded(REQ_MKDIR, "/admin/delete_topic", NULL, "EPERM: *no effect");
     guarded(REQ_RMDIR, "/kafka-acl-changes", NULL, "EPERM: *");
     check(REQ_SET, T "full", NULL, "EPERM: *mkdir admin/delete_topics*");
@@ -262,9 +263,9 @@ static void test_plain_writes(void **state)
     check_request(
             (struct request){.type = REQ_SET, FULL, .raw = true}, "x", "set " FULL "@5 x (again) |*# not undone*");
     node("/controller", "{\"brokerid\":3000,\"kraftControllerEpoch\":0}", 0, 1);
-    check(REQ_SET, "/notes/file", "x", "set /notes/file@8 x (again) |*");
+    check(REQ_SET, "/consumers/g/file", "x", "set /consumers/g/file@8 x (again) |*");
     node("/migration", "{\"version\":0,\"kraft_metadata_offset\":0}", 0, 0);
-    check(REQ_SET, "/notes/file", "x", "EROFS: *");
+    check(REQ_SET, "/consumers/g/file", "x", "EROFS: *");
 }
 
 static void test_undo_script_is_bounded(void **state)
