@@ -12,7 +12,7 @@ enum verdict {
     YES,
     PREFIX,  /* by its sequential prefix; otherwise GUARDED */
     MKDIR,   /* as a directory without data; otherwise GUARDED */
-    REPAIR,  /* if the node's name or value is invalid; otherwise GUARDED */
+    REPAIR,  /* if the node is missing, or its name or value is invalid; otherwise GUARDED */
     GUARDED, /* with -o noguard */
     RAW,     /* with -o raw */
 };
@@ -53,7 +53,7 @@ static const struct row {
         {"/delegation_token/token_changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/delegation_token/tokens", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/delegation_token/", GUARDED, REPAIR, REPAIR, TOKENS},
-        {"/feature", GUARDED, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"},
+        {"/feature", REPAIR, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"},
         {"/isr_change_notification/*", PREFIX, GUARDED, REPAIR, NOTIFICATION ": write to isr_change_"},
         {"/kafka-acl", MKDIR, GUARDED, RAW, ACL_FILES},
         {"/kafka-acl/*", MKDIR, GUARDED, RAW, ACL_FILES},
