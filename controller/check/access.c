@@ -150,9 +150,8 @@ static const struct rule forms[] = {
 static const struct rule names[] = {
         {"acl-name-slash", CHECK_KRAFT, COST_HEADLESS, is_part_of_name,
                 "ACLs of names with a slash are below this entry; they have no effect, and a migration hangs",
-                .cures = {"# note them (grep -r . {node}), set them again after the migration as prefixed ones, and "
-                          "then:\n"
-                          "# rm -r {node}\n"}},
+                .cures = {"# note them, to set them again as prefixed ACLs after the migration: grep -r . "
+                          "{node}\n" NEEDS_RAW "# rm -r {node}\n"}},
         {"acl-name-slash-parent", CHECK_NOTE, COST_SETTINGS, hides_others,
                 "ACLs of names with a slash are below this entry; they have no effect, and a migration drops them",
                 .cures = {"# note them, and set them again after the migration: grep -r . {node}\n"}},

@@ -7,34 +7,49 @@
 
 /* ---- /admin/reassign_partitions (ReassignPartitionsZNode) ---- */
 
-static bool has_only(const cJSON *object, const char *const *keys)
+static const char *const plan_keys[] = {"version", "partitions", NULL};
+static const char *const entry_keys[] = {"topic", "partition", "replicas", NULL};
+
+static const char *unknown_key(const cJSON *object, const char *const *keys)
 {
-    const cJSON *item;
-    cJSON_ArrayForEach(item, object)
-    {
+    for (const cJSON *item = cJSON_IsObject(object) ? object->child : NULL; item; item = item->next)
         if (!g_strv_contains(keys, item->string))
-            return false;
+            return item->string;
+    return NULL;
+}
+
+static bool has_unknown_field(struct look *l)
+{
+    const struct node *n = l->thing;
+    const char *key = unknown_key(n->doc.root, plan_keys);
+    const cJSON *entry;
+    cJSON_ArrayForEach(entry, document_get(&n->doc, "partitions"))
+    {
+        key = key ? key : unknown_key(entry, entry_keys);
     }
-    return true;
+    return key && fact(l, "key", "%s", key);
+}
+
+static bool is_no_plan(struct look *l)
+{
+    return !cJSON_IsArray(document_get(&((const struct node *)l->thing)->doc, "partitions"));
 }
 
 /* Kafka takes what is no request for none, but it fails on one that has nothing where something belongs. */
 static bool request_ends_controllers(struct look *l)
 {
-    static const char *const keys[] = {"version", "partitions", NULL};
-    static const char *const entry_keys[] = {"topic", "partition", "replicas", NULL};
     const struct node *n = l->thing;
     const cJSON *partitions = document_get(&n->doc, "partitions"), *entry;
     guint good = 0, bad = 0;
     if (!n->doc.root)
         return (!n->data || g_str_has_prefix(n->data->data, "null")) && certain(l);
-    if (!has_only(n->doc.root, keys) || (partitions && !cJSON_IsNull(partitions) && !cJSON_IsArray(partitions)))
+    if (unknown_key(n->doc.root, plan_keys) || (partitions && !cJSON_IsNull(partitions) && !cJSON_IsArray(partitions)))
         return false;
     cJSON_ArrayForEach(entry, partitions)
     {
         const cJSON *replicas = cJSON_GetObjectItemCaseSensitive(entry, "replicas");
-        bool empty = cJSON_IsNull(entry) ||
-                     (cJSON_IsObject(entry) && has_only(entry, entry_keys) && (!replicas || cJSON_IsNull(replicas)));
+        bool empty = cJSON_IsNull(entry) || (cJSON_IsObject(entry) && !unknown_key(entry, entry_keys) &&
+                                                    (!replicas || cJSON_IsNull(replicas)));
         good += !empty;
         bad += empty;
     }
@@ -94,19 +109,32 @@ static bool request_moves_to_gone(struct look *l)
     return some_entry(l, names_gone);
 }
 
+#define IGNORED "Kafka's controller cannot parse the plan, and ignores it and later plans"
+#define NOTE_ENTRIES "# note the entries that have replicas, to write them again afterwards: cat {file}\n"
+/* Outside a raw mount, rm needs a response from the controller, which fails on such a plan and stops watching. */
+#define THEN_ELECT "# if later plans do not start, fix all other errors and then: rm -f controller\n"
+
 static const struct rule reassignment[] = {
         {"reassign-null", CHECK_ERROR, COST_CONTROLLER, request_ends_controllers,
                 "a request without a list of replicas: after the next failover the controller loops in its election",
-                .cures = {"{certain}{rm} {node}\n", "# take the entries without replicas out of it\n"}},
+                .cures = {"{certain}" NEEDS_RAW "{rm} {node}\n" THEN_ELECT,
+                        NOTE_ENTRIES NEEDS_RAW "# {rm} {node}\n" THEN_ELECT}},
+        {"reassign-unknown-field", CHECK_ERROR, COST_CONTROLLER, has_unknown_field, "unknown field {key}: " IGNORED,
+                .cures = {"# remove the plan, which also cancels any moves of its partitions:\n"
+                          "# plan=$(cat {file}) && {rm} {node}\n"
+                          "# if you still want its moves, write it again; a live mount drops unknown fields:\n"
+                          "# echo \"$plan\" > {node}\n"}},
+        {"reassign-unreadable", CHECK_NOTE, COST_CONTROLLER, is_no_plan,
+                "not a JSON object with a list of partitions: " IGNORED, .cures = {"{rm} {node}\n"}},
         {"reassign-to-nobody", CHECK_ERROR, COST_CONTROLLER, request_moves_to_nobody,
                 "partition {partition} of topic {topic} is to have no replica at all: a controller that takes this up "
                 "loops in its election after the next failover",
-                .cures = {"{certain}{rm} {node}\n", "# take the entries without replicas out of it\n"}},
+                .cures = {"{certain}{rm} {node}\n",
+                        NOTE_ENTRIES "# then cancel all moves of this plan: {rm} {node}\n"}},
         {"reassign-to-dead", CHECK_KRAFT, COST_NO_START, request_moves_to_gone,
                 "partition {partition} of topic {topic} is to go to broker {broker}, which is not registered: that "
                 "never ends, and a migration waits for it",
-                .cures = {"# start it, or call the moves off: rm admin/reassign_partitions\n"
-                          "# and what has begun of them: kafka-reassign-partitions.sh --cancel\n"}},
+                .cures = {"# start it, or cancel all moves of this plan: rm admin/reassign_partitions\n"}},
 };
 
 /* ---- /admin/preferred_replica_election ---- */

@@ -146,7 +146,7 @@ static bool name_has_space(struct look *l)
 
 #define DELETE_IT                                                                                                      \
     "# nothing repairs a name. If nobody needs the messages, delete the topic while all brokers run:\n"                \
-    "# mkdir admin/delete_topics/{name}\n"
+    "# in a mount with -o raw: mkdir admin/delete_topics/{name}\n"
 
 static const struct rule names[] = {
         {"topic-name-too-long", CHECK_ERROR, COST_BROKERS, name_is_too_long,
@@ -255,8 +255,8 @@ static bool map_is_no_object(struct look *l)
 
 #define NO_CONTROLLER "; no controller can be elected any more, and a migration hangs"
 #define NEVER_WAS                                                                                                      \
-    "# was this ever a topic? Then log dirs hold it, and its assignment has to be written: ls -d LOG_DIR/{name}-*\n"   \
-    "# if none does: {rm} {node}\n"
+    "# was this ever a topic? Then log dirs hold it, and its assignment has to be written: ls -d "                     \
+    "LOG_DIR/{name}-*\n" NEEDS_RAW "# if none does: {rm} {node}\n"
 
 static const struct rule forms[] = {
         {"topic-good-emptied", CHECK_ERROR, COST_DATA, is_emptied,

@@ -39,7 +39,8 @@ static bool has_no_session(struct look *l)
 
 /* What has no session is nobody's. */
 #define NO_BROKER                                                                                                      \
-    "{certain}# no broker stands behind it\n{rm} {node}\n", "# a session holds it: which program is that?\n"
+    "{certain}# no broker stands behind it\n" NEEDS_RAW "{rm} {node}\n",                                               \
+            "# a session holds it: which program is that?\n"
 
 static const struct rule registrations[] = {
         {"brokers-ids-not-number", CHECK_ERROR, COST_BROKERS, is_no_number,

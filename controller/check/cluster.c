@@ -124,8 +124,9 @@ static bool feature_is_unsupported(struct look *l)
 }
 
 #define WRITE_FEATURE                                                                                                  \
-    .cures = {"echo {new} > {file}\n", "# does a later Kafka need these features again? If not: {rm} "                 \
-                                       "{node}, and the next controller makes it anew\n"}
+    .cures = {"echo {new} > {file}\n", "# does a later Kafka need these features again? If not, the next controller "  \
+                                       "can recreate the node\n"                                                       \
+                                       "# {rm} {node}\n# fix all other errors, then: rm -f controller\n"}
 
 static const struct rule feature[] = {
         {"feature-missing", CHECK_ERROR, COST_CONTROLLER, feature_is_missing,

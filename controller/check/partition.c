@@ -230,21 +230,20 @@ static bool has_no_leader(struct look *l)
     "# compare leader-epoch-checkpoint and the sizes in LOG_DIR/{topic}-{partition}. EPOCH: above the last one "       \
     "there\n"
 #define LAST_EPOCH "# EPOCH: above the last one in LOG_DIR/{topic}-{partition}/leader-epoch-checkpoint\n"
-#define STATE(leader)                                                                                                  \
-    "'{\"controller_epoch\":{epoch},\"leader\":" leader ",\"version\":1,\"leader_epoch\":EPOCH,\"isr\":[" leader "]}'"
+#define PRINT_STATE(leader)                                                                                            \
+    "printf '{\"controller_epoch\":{epoch},\"leader\":%d,\"version\":1,\"leader_epoch\":%d,\"isr\":[%d]}' " leader     \
+    " ${EPOCH:?} " leader " > {file}\n"
+#define CHOOSE_LEADER WHO_LEADS "LEADER= EPOCH=\n" NEEDS_RAW PRINT_STATE("${LEADER:?}")
 #define WRITE_STATE                                                                                                    \
-    .cures = {"echo {state} > {file}\n", LAST_EPOCH "echo " STATE("{only}") " > {file}\n",                             \
-            WHO_LEADS "echo " STATE("LEADER") " > {file}\n"}
+    .cures = {NEEDS_RAW "printf %s {state} > {file}\n", LAST_EPOCH "EPOCH=\n" NEEDS_RAW PRINT_STATE("{only}"),         \
+            CHOOSE_LEADER}
 
 /* Of nodes that are not what Kafka reads. */
 static const struct rule forms[] = {
         {"state-missing", CHECK_KRAFT, COST_SETTINGS, is_missing,
                 "the state is missing: a migration makes the first replica the leader and counts all as in sync",
-                .cures = {"# in a mount with -o raw:\nmkdir -p {dir}\nprintf %s {state} > {file}\n",
-                        WHO_LEADS "LEADER= EPOCH=\n# in a mount with -o raw:\nmkdir -p {dir}\n"
-                                  "printf "
-                                  "'{\"controller_epoch\":{epoch},\"leader\":%d,\"version\":1,\"leader_epoch\":%d,"
-                                  "\"isr\":[%d]}' ${LEADER:?} ${EPOCH:?} ${LEADER:?} > {file}\n"}},
+                .cures = {"# in a mount with -o raw:\nmkdir -p {dir}\nprintf %s {state} > {file}\n", WHO_LEADS
+                        "LEADER= EPOCH=\n# in a mount with -o raw:\nmkdir -p {dir}\n" PRINT_STATE("${LEADER:?}")}},
         {"state-null", CHECK_ERROR, COST_HEADLESS, is_null, "the state has no data: " NO_CONTROLLER, WRITE_STATE},
         {"state-not-json", CHECK_ERROR, COST_CONTROLLER, is_no_json,
                 "the state is no JSON: after the next start of a broker nothing can be written, and a migration "
@@ -268,7 +267,7 @@ static const struct rule contents[] = {
         {"state-leader-stranger", CHECK_ERROR, COST_CONTROLLER, leader_is_stranger,
                 "the leader, broker {leader}, has no replica: the partition stays without a leader",
                 .cures = {"# has broker {leader} a log dir {topic}-{partition}? Then its messages count: make it a "
-                          "replica first\n" WHO_LEADS "echo " STATE("LEADER") " > {file}\n"}},
+                          "replica first\n" CHOOSE_LEADER}},
         {"state-leader-not-in-isr", CHECK_KRAFT, COST_DATA, leader_is_not_in_sync,
                 "the leader, broker {leader}, is not in sync: after a migration the partition is offline for good",
                 WRITE_STATE},
@@ -278,7 +277,8 @@ static const struct rule contents[] = {
                 WRITE_STATE},
         {"state-leader-epoch-max", CHECK_KRAFT, COST_DATA, epoch_is_at_its_end,
                 "leader_epoch {last} overflows at one of the next elections: KRaft brokers cannot load the topic",
-                .cures = {LAST_EPOCH "sed -i 's/\\(\"leader_epoch\" *: *\\)[0-9]*/\\1EPOCH/' {file}\n"}},
+                .cures = {LAST_EPOCH "EPOCH=\n" NEEDS_RAW
+                                     "sed -i 's/\\(\"leader_epoch\" *: *\\)[0-9]*/\\1'${EPOCH:?}/ {file}\n"}},
         {"state-leader-none", CHECK_NOTE, COST_NOTHING, has_no_leader,
                 "the partition has no leader, though broker {follower} is in sync and registered", .cures = {NULL}},
 };
@@ -297,9 +297,9 @@ static const struct rule topics[] = {
         {"state-partitions-missing", CHECK_KRAFT, COST_SETTINGS, are_all_missing,
                 "no partition has a state: a migration makes the first replica of each the leader and counts all as "
                 "in sync",
-                .cures = {"# a new controller (rm controller) makes them anew, and does the same. Have all replicas "
-                          "the\n"
-                          "# whole log? Else messages are lost: let the broker with the longest log start first\n"}},
+                .cures = {"# a new controller creates the states in the same way. If a replica lacks part of the log, "
+                          "that\n"
+                          "# loses messages: let the broker with the longest log start first. Then: rm controller\n"}},
 };
 
 static void check_partition(struct check *c, const char *parent, struct partition *p)

@@ -24,7 +24,30 @@ static bool name_cannot_be_decoded(struct look *l)
 static bool name_cannot_be_decoded_and_is_empty(struct look *l)
 {
     const struct entity *e = l->thing;
-    return !(e->config && e->config->child) && name_cannot_be_decoded(l);
+    g_autofree char *clients = path_join(l->path, "clients");
+    return !(e->config && e->config->child) && name_cannot_be_decoded(l) &&
+           (mirror_exists(l->check->tree, clients) || certain(l));
+}
+
+static bool name_is_not_encoded(struct look *l)
+{
+    const struct entity *e = l->thing;
+    g_autofree char *canonical = e->kind == ENTITY_IP ? NULL : sanitizer_canonical(e->name);
+    if (!canonical || strcmp(canonical, e->name) == 0)
+        return false;
+    if (cJSON_HasObjectItem(e->config, "SCRAM-SHA-256") || cJSON_HasObjectItem(e->config, "SCRAM-SHA-512"))
+        phrase(l, "has_credentials", "");
+    return fact(l, "encoded", "%s", canonical);
+}
+
+/* Brokers cache credentials by the decoded name, so the node that they read last wins. */
+static bool shadows_user(struct look *l)
+{
+    const struct entity *e = l->thing;
+    if (e->kind != ENTITY_USER || !name_is_not_encoded(l))
+        return false;
+    g_autofree char *canonical = sanitizer_canonical(e->name), *user = path_join("/config/users", canonical);
+    return mirror_exists(l->check->tree, user);
 }
 
 static bool is_host_name(struct look *l)
@@ -38,13 +61,26 @@ static bool is_host_name(struct look *l)
 #define BAD_PERCENT                                                                                                    \
     "a % in the name is followed by no two hex digits: brokers end at their next start, and the KRaft controller "     \
     "dies while it migrates"
+#define SET_AGAIN                                                                                                      \
+    "# who is meant? In names a % is written %25. Set the quota again (kafka-configs.sh), then:\n# {rm} {node}\n"
+#define MOVE_QUOTAS "# set the quotas that you still want under the name {encoded}, then remove this node\n"
+#define REMOVE_UNENCODED                                                                                               \
+    .cures = {"{has_credentials}# clients may log in with the credentials here: first set the password again "         \
+              "(kafka-configs.sh)\n" MOVE_QUOTAS NEEDS_NOGUARD "# {rm} {node}\n",                                      \
+            MOVE_QUOTAS "# {rm} {node}\n"}
 
 static const struct rule names[] = {
         {"quota-name-percent-empty", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded_and_is_empty, BAD_PERCENT,
-                .cures = {"{rm} {node}\n"}},
-        {"quota-name-percent", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded, BAD_PERCENT,
-                .cures = {"# who is meant? In names a % is written %25. Set the quota again (kafka-configs.sh), then:\n"
-                          "# {rm} {node}\n"}},
+                .cures = {"{certain}{rm} {node}\n", SET_AGAIN}},
+        {"quota-name-percent", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded, BAD_PERCENT, .cures = {SET_AGAIN}},
+        {"quota-name-shadows-user", CHECK_ERROR, COST_CONTROLLER, shadows_user,
+                "the name is not percent-encoded: brokers replace the SCRAM credentials of user {encoded} with those "
+                "of this node, even if it has none, so logins can fail",
+                REMOVE_UNENCODED},
+        {"quota-name-unencoded", CHECK_NOTE, COST_SETTINGS, name_is_not_encoded,
+                "the name is not percent-encoded: Kafka's tools write to {encoded} instead, and cannot change this "
+                "node",
+                REMOVE_UNENCODED},
         {"quota-ip-name", CHECK_NOTE, COST_BROKERS, is_host_name,
                 "not an address: a broker that cannot resolve this name ends at its next start",
                 .cures = {"# can every broker resolve it? getent hosts {name}\n"}},

@@ -4,6 +4,9 @@
 #include <string.h>
 #include "fs/tree/path.h"
 
+typedef struct broker_ids BrokerIds;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(BrokerIds, broker_ids_unref)
+
 bool is_live(const struct check *c, int32_t broker)
 {
     return g_hash_table_size(c->live) == 0 || g_hash_table_contains(c->live, GINT_TO_POINTER(broker));
@@ -73,7 +76,7 @@ static bool give_request(struct look *l, cJSON *(*choose)(const struct check *c,
         cJSON_AddItemToArray(partitions, item);
         n++;
     }
-    if (n <= SHOWN && !mirror_exists(l->check->tree, "/admin/reassign_partitions")) { /* that would be replaced */
+    if (n > 0 && n <= SHOWN) {
         char *text = cJSON_PrintUnformatted(request);
         fact(l, "request", "%s", text);
         cJSON_free(text);
@@ -82,28 +85,37 @@ static bool give_request(struct look *l, cJSON *(*choose)(const struct check *c,
     return true;
 }
 
-/* Each broker that is gone leaves a gap. */
+/* Live brokers that are not among these. */
+static uint32_t count_spare(const struct check *c, const struct broker_ids *ids)
+{
+    uint32_t live = g_hash_table_size(c->live);
+    return live - MIN(live, count_live(c, ids));
+}
+
+/* A broker that is gone becomes a placeholder while there are spare brokers, and is dropped after that. */
 static cJSON *replace_gone(const struct check *c, const struct partition_assignment *p)
 {
-    if (count_live(c, p->replicas) == p->replicas->n)
+    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
+    if (count_live(c, target) == target->n)
         return NULL;
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < p->replicas->n; i++)
-        cJSON_AddItemToArray(list,
-                is_live(c, p->replicas->id[i]) ? cJSON_CreateNumber(p->replicas->id[i]) : cJSON_CreateRaw("BROKER"));
+    for (uint32_t i = 0, replaced = 0, spare = count_spare(c, target); i < target->n; i++)
+        if (is_live(c, target->id[i]))
+            cJSON_AddItemToArray(list, cJSON_CreateNumber(target->id[i]));
+        else if (replaced++ < spare)
+            cJSON_AddItemToArray(list, cJSON_CreateRaw("BROKER"));
     return list;
 }
 
-/* Back to where the replicas were. */
-static cJSON *call_off(const struct check *c, const struct partition_assignment *p)
+static cJSON *cancel_move(const struct check *c, const struct partition_assignment *p)
 {
-    if (count_live(c, p->adding) == p->adding->n)
-        return NULL;
-    cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < p->replicas->n; i++)
-        if (!broker_ids_contain(p->adding, p->replicas->id[i]))
-            cJSON_AddItemToArray(list, cJSON_CreateNumber(p->replicas->id[i]));
-    return list;
+    g_autoptr(BrokerIds) origin = broker_ids_without(p->replicas, p->adding);
+    return p->adding->n > 0 || p->removing->n > 0 ? cJSON_CreateIntArray(origin->id, (int)origin->n) : NULL;
+}
+
+static cJSON *cancel_move_to_gone(const struct check *c, const struct partition_assignment *p)
+{
+    return count_live(c, p->adding) < p->adding->n ? cancel_move(c, p) : NULL;
 }
 
 /* ---- brokers that are gone ---- */
@@ -140,12 +152,36 @@ static bool moves_to_gone(struct look *l)
         found = found || fact(l, "partition", "%d", p->partition);
         safe = safe && has_live_isr(l->check, t, p, p->adding);
     }
-    return found && give_gone(l) && (!safe || give_request(l, call_off));
+    return found && give_gone(l) && (!safe || give_request(l, cancel_move_to_gone));
 }
 
+/* A drain plan replaces one broker, and a move ends only when all brokers of its target are in sync. */
 static bool is_partly_gone(struct look *l)
 {
-    return give_gone(l) && give_request(l, replace_gone);
+    const struct topic *t = l->thing;
+    bool leaving = true, can_drain = true, has_spare = true;
+    int32_t broker = -1;
+    if (!give_gone(l))
+        return false;
+    for (guint i = 0; i < t->assignment->partitions->len; i++) {
+        const struct partition_assignment *p = partition_at(t, i);
+        g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
+        uint32_t n_gone = target->n - count_live(l->check, target);
+        if (n_gone == 0)
+            continue;
+        leaving = false;
+        has_spare = has_spare && n_gone <= count_spare(l->check, target);
+        can_drain = can_drain && n_gone == 1 && p->adding->n == 0 && p->removing->n == 0;
+        for (uint32_t r = 0; broker < 0 && r < target->n; r++)
+            broker = is_live(l->check, target->id[r]) ? -1 : target->id[r];
+    }
+    if (leaving)
+        return phrase(l, "leaving", "");
+    if (!has_spare)
+        phrase(l, "no_spare", "");
+    else if (can_drain && broker >= 0)
+        return fact(l, "drain", "%d", broker);
+    return give_request(l, replace_gone);
 }
 
 #define GONE "brokers that are not registered ({gone})"
@@ -162,8 +198,16 @@ static const struct rule gone[] = {
                         "# start them; if others have the whole log, the move can be called off, too:\n"
                         "# kafka-reassign-partitions.sh --cancel\n"}},
         {"topic-replica-retired", CHECK_KRAFT, COST_NO_START, is_partly_gone, "there are replicas on " GONE "; " WAITS,
-                .cures = {"# start them; if they are gone for good, which BROKER takes over?\n"
-                          "echo {request} > admin/reassign_partitions\n",
+                .cures = {"{leaving}# moves in progress will remove these replicas: cat "
+                          ".state/partitions/reassigning\n",
+                        "# start them. If broker {drain} is gone for good, one plan moves its replicas of all topics:\n"
+                        "# cat .state/plans/drain/{drain} > admin/reassign_partitions\n"
+                        "# if that fails, .state/errors names the partition to repair first\n",
+                        "{no_spare}# start them, or add brokers: too few are left to take over\n"
+                        "# or lower the replication factor, if min.insync.replicas allows it:\n"
+                        "# echo {request} > admin/reassign_partitions\n",
+                        "# start them; if they are gone for good, which BROKER takes over?\n"
+                        "echo {request} > admin/reassign_partitions\n",
                         "# start them; if they are gone for good, others take over: kafka-reassign-partitions.sh\n"}},
 };
 
@@ -187,21 +231,45 @@ static bool is_being_moved(struct look *l)
     for (guint i = 0; i < t->assignment->partitions->len; i++) {
         const struct partition_assignment *p = partition_at(t, i);
         if (p->adding->n > 0 || p->removing->n > 0)
-            return fact(l, "partition", "%d", p->partition);
+            return fact(l, "partition", "%d", p->partition) && give_request(l, cancel_move);
     }
     return false;
 }
+
+/* Cancelling helps only if the brokers that are gone are all being added. */
+static bool waits_for_gone(struct look *l)
+{
+    const struct topic *t = l->thing;
+    if (!give_gone(l))
+        return false;
+    for (guint i = 0; i < t->assignment->partitions->len; i++) {
+        g_autoptr(BrokerIds) origin = broker_ids_without(partition_at(t, i)->replicas, partition_at(t, i)->adding);
+        if (count_live(l->check, origin) < origin->n)
+            return true;
+    }
+    return give_request(l, cancel_move);
+}
+
+/* Kafka cancels no move of a topic that it is deleting, and only a new controller forgets a deletion. */
+#define CANCEL_AND_DELETE                                                                                              \
+    "suspend the deletion, cancel the move, and delete the topic again\n" NEEDS_NOGUARD                                \
+    "# {rm} {node} && rm controller && until [ -e controller ]; do sleep 1; done\n"                                    \
+    "# echo {request} > admin/reassign_partitions\n"                                                                   \
+    "# cat .state/settled && mkdir {node}\n"
 
 static const struct rule deletions[] = {
         {"delete-moving", CHECK_ERROR, COST_CONTROLLER, is_moved_and_half_gone,
                 "partition {partition} is half deleted and half moved: after a failover the controller loops in its "
                 "election",
-                .cures = {"# in a mount with -o raw, take adding_replicas and removing_replicas out of\n"
-                          "# brokers/topics/{name}/.data\n"}},
-        {"delete-stuck", CHECK_NOTE, COST_NOTHING, give_gone, "the deletion waits for " GONE,
-                .cures = {"# start them; for one that is gone for good, one with its id and empty log dirs will do\n"}},
+                .cures = {"# end the move in the assignment; in a mount with -o raw:\n"
+                          "# sed -i -E 's/(\"(adding|removing)_replicas\" *: *)[{][^}]*/\\1{/g' "
+                          "brokers/topics/{name}/.data\n"}},
+        {"delete-stuck", CHECK_NOTE, COST_NOTHING, waits_for_gone, "the deletion waits for " GONE,
+                .cures = {"# start them, or " CANCEL_AND_DELETE,
+                        "# start them; for one that is gone for good, one with its id and empty log dirs will do\n"}},
         {"delete-reassigning", CHECK_NOTE, COST_NOTHING, is_being_moved,
-                "the deletion waits until partition {partition} has been moved", .cures = {NULL}},
+                "the deletion waits until partition {partition} has been moved",
+                .cures = {"# wait, or " CANCEL_AND_DELETE, ""}},
 };
 
 /* ---- racks ---- */

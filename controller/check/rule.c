@@ -130,9 +130,10 @@ static void give_file(struct look *l)
     struct znode *n = mirror_find(l->check->tree, l->path);
     bool directory = n && znode_is_directory(n), bare = n && !znode_data(n);
     mirror_unlock(l->check->tree);
+    g_autoptr(GPtrArray) children = directory && bare ? check_children(l->check, l->path) : NULL;
     fact(l, "node", "%s", l->path + 1);
     fact(l, "file", "%s%s", l->path + 1, directory ? "/.data" : "");
-    phrase(l, "rm", directory && bare ? "rmdir" : directory ? "rm -r" : "rm");
+    phrase(l, "rm", children && children->len == 0 ? "rmdir" : directory ? "rm -r" : "rm");
     fact(l, "name", "%s", path_name(l->path));
 }
 

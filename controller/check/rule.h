@@ -10,6 +10,9 @@
  * A cure is read in the mount. A line without a gap must be safe whatever the tree does not show; else it has a gap in
  * capital letters, which the mount refuses as long as it is not filled, or stands behind a `#`. Nothing in a `#` line
  * needs a closing quote: some shells read those lines, too.
+ *
+ * A repair must work in a guarded live mount, or name the option that it needs. A raw mount validates nothing, so its
+ * placeholders are shell variables: ${NAME:?}. A command behind a `#` ends the line, and follows "# " or ": ".
  */
 #include "controller/check/check.h"
 #include "controller/kafka/znodes.h"
@@ -27,7 +30,10 @@ enum check_cost {
 
 struct look;
 
-enum { CURES_MAX = 3 };
+enum { CURES_MAX = 5 };
+
+#define NEEDS_RAW "# on a live cluster, this needs -o raw:\n"
+#define NEEDS_NOGUARD "# on a live cluster, this needs -o noguard:\n"
 
 struct rule {
     const char *name; /* as in the table of what was tried with real programs */

@@ -109,26 +109,107 @@ tree() {
     run -2 "$KAFKAFS" --check -b "$C/none.properties" "$W/dump"
 }
 
-@test "cures without a gap can be pasted, and then the finding is gone" {
-    local rule cure options tried=0
-    rm "$C"/*.properties
+# repair_of RULE < REPORT
+repair_of() {
+    awk -v rule="$1" '/^[^ ]/ { wanted = $2 == rule } wanted && sub(/^ +/, "")'
+}
+
+# commands_of REPAIR: what a user pastes: the commands, also those behind a #, with the placeholders filled in.
+commands_of() {
+    local id=c1Xy7gWSTxKJ1mR0yv0q9Q
+    local acl='{"version":1,"acls":[{"principal":"User:anna","permissionType":"Allow","operation":"Read","host":"*"}]}'
+    sed -E -e 's/^# (.*: )?((rm|rmdir|mkdir|echo|printf|sed|cat|vi|grep -r) |plan=)/\2/; /^#/d' \
+        -e "s/^(TOPIC_)?ID=\$/&$id/; s/\"TOPIC_ID\"/\"$id\"/; s/(LEADER|EPOCH|BROKERS)=/&1/g" \
+        -e 's/"NUMBER"/"0"/; s/policy=VALUE/policy=compact/; s/(threads.*)VALUE/\12/; s/NUMBER|VALUE/100000/' \
+        -e "s/^vi /sed -i '1c $acl' /" <<<"$1"
+}
+
+paste_into_mount() {
+    (cd "$M" && bash -e <<<"${1// && /$'\n'}" >/dev/null) || fail "$1: $(tail -n 1 "$M/.state/errors")"
+}
+
+# try_repair RULE [OPTIONS]: repairs the rule's tree in a guarded mount, by default with the option that the repair names.
+try_repair() {
+    local rule=$1 repair commands options=guard brokers=() C=$W/$1-${2-} M=$W/$1-${2-}.mnt status=0
+    tree "$rule" >"$C.dump"
+    repair=$("$KAFKAFS" --check "$C.dump" | repair_of "$rule")
+    commands=$(commands_of "$repair")
+    [ -n "$commands" ] || return 0
+    [[ ! $repair =~ -o\ (raw|noguard) ]] || options+=,${BASH_REMATCH[1]}
+    # Requests need a controller. Elsewhere it would repair the damage itself, or fail on it.
+    case $rule in
+    *-retired | *-to-dead | topic-name-* | topic-replicas-empty | delete-reassigning | state-partitions-missing)
+        brokers=(--brokers=1) ;;
+    esac
+    mkdir "$C" "$M"
+    "$KAFKAFS" --load "$C" <"$C.dump" && "$KAFKAFS" -o "${2-$options}" "${brokers[@]}" "$C" "$M" 3>&- 4>&- || return
+    repair_removes "$rule" "$commands" && echo "repaired $rule" || status=1
+    umount "$M"
+    return $status
+}
+
+# repair_removes RULE COMMANDS
+repair_removes() {
+    local rule=${1/delete-reassigning/delete-stuck} # the move's new broker is not hosted
+    settle
+    # The first controller has already created missing states.
+    [[ $(<"$M/.state/check") == *" $rule /"* || $rule == state-partitions-missing ]] || fail "$rule: not reported" || return
+    paste_into_mount "$2" || fail "$rule: refused" || return
+    settle
+    # These two only show what to write down.
+    [[ $(<"$M/.state/check") != *" $rule /"* || $rule == topic-config-orphan || $rule == acl-name-slash-parent ]] ||
+        fail "$rule: still reported after: $2"
+}
+
+try_all_repairs() {
+    local rule status=0
     for rule in $("$TREE"); do
-        tree "$rule" >"$W/dump"
-        cure=$("$KAFKAFS" --check --json "$W/dump" | jq -r ".findings[] | select(.rule == \"$rule\") | .cure[]")
-        # a command, and no word in capitals to be replaced
-        grep -q '^[^#]' <<<"$cure" && ! grep -v '^#' <<<"$cure" | grep -qE '[A-Z_]{5,}|[$][{]' || continue
-        options=(); [[ $cure != *"-o raw"* ]] || options=(-o raw)
-        rm -rf "$C/metadata"
-        "$KAFKAFS" --load "$C" <"$W/dump"
-        "$KAFKAFS" "${options[@]}" "$C" "$M" 3>&- 4>&-
-        [[ $(cat "$M/.state/check") == *" $rule "* ]] || [[ $rule == topic-reassigning-to-dead ]] || fail "$rule: not found after --load"
-        (cd "$M" && bash -e <<<"$cure") || fail "$rule: $(tail -n 1 "$M/.state/errors")"
-        run -0 cat "$M/.state/check"
-        [[ $output != *" $rule "* ]] || fail "$rule: still there after: $cure"
-        umount "$M"
-        tried=$((tried + 1))
+        try_repair "$rule" || status=1
     done
-    [ $tried -ge 30 ]
+    return $status
+}
+
+@test "every repair works in a guarded mount, with the option that it names" {
+    run try_all_repairs
+    [ "$status" = 0 ] || fail "$(grep -v ^repaired <<<"$output")"
+    [ "$(grep -c ^repaired <<<"$output")" -ge 115 ]
+}
+
+@test "control: a repair fails without its option, and another command leaves the finding" {
+    refused "state-isr-empty: refused" try_repair state-isr-empty guard
+    refused "delete-stuck: refused" try_repair delete-reassigning guard
+    commands_of() { echo true; }
+    refused "quota-text: still reported" try_repair quota-text
+}
+
+@test "a raw mount validates nothing, so the shell stops a state repair with an unfilled placeholder" {
+    local rule
+    for rule in state-null state-leader-stranger state-leader-epoch-max; do
+        tree "$rule" | "$KAFKAFS" --check - | repair_of "$rule" >"$W/repair"
+        (cd "$W" && refused "parameter null or not set" bash repair)
+    done
+}
+
+@test "one drain plan retires a broker from all topics" {
+    local t commands
+    start_kafkafs -o guard
+    for t in a b c; do topic $t '{"0":[1,3],"1":[3,2]}'; done
+    settle
+    kill_broker 3
+    commands=$(commands_of "$(repair_of topic-replica-retired <"$M/.state/check")" | sort -u)
+    is "$commands" "cat .state/plans/drain/3 > admin/reassign_partitions"
+    repair_removes topic-replica-retired "$commands"
+    is "$(assigned c 0) $(assigned c 1)" "1,2 1,2"
+}
+
+@test "a partition on two retired brokers gets a plan that replaces both" {
+    local commands
+    start_kafkafs -o guard
+    topic t '{"0":[1,7,8]}'
+    settle
+    commands=$(commands_of "$(repair_of topic-replica-retired <"$M/.state/check")")
+    repair_removes topic-replica-retired "${commands/BROKER,BROKER/2,3}"
+    is "$(assigned t 0)" 1,2,3
 }
 
 @test "a list that names no brokers gets a gap, and the others stay as they are" {
