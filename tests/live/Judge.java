@@ -32,6 +32,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class Judge {
     private static final Duration MESSAGE_AGE = Duration.ofDays(30); // the default retention is 7 days
     private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final String SENTINEL = "max.connections.per.ip"; // a broker default that "config" omits
 
     private String bootstrap;
     private Admin admin;
@@ -71,6 +72,8 @@ public final class Judge {
             case "cancel-moves" -> cancelMoves();
             case "config" -> config(resource(name));
             case "set-config" -> setConfig(resource(name), pairs(words));
+            case "set-sentinel" -> setConfig(resource("brokers/"), Map.of(SENTINEL, name));
+            case "sentinel" -> describe(resource("brokers/" + name)).get(SENTINEL).value();
             case "quotas" -> quotas(name);
             case "set-quota" -> setQuota(name, pairs(words));
             case "acls" -> acls(name);
@@ -100,7 +103,7 @@ public final class Judge {
 
     private Map<String, Object> settings(String... more) {
         var settings = new HashMap<String, Object>(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", 10,
-                "reconnect.backoff.ms", 10, "enable.metrics.push", false, "auto.include.jmx.reporter", false,
+                "enable.metrics.push", false, "auto.include.jmx.reporter", false,
                 "request.timeout.ms", (int) LIMIT.toMillis(), "default.api.timeout.ms", (int) LIMIT.toMillis()));
         settings.putAll(pairs(List.of(more)));
         return settings;
@@ -151,10 +154,14 @@ public final class Judge {
         return new ConfigResource(type, path.substring(path.indexOf('/') + 1));
     }
 
+    private Config describe(ConfigResource resource) throws Exception {
+        return admin.describeConfigs(List.of(resource)).all().get().get(resource);
+    }
+
     private String config(ConfigResource resource) throws Exception {
         String source = "DYNAMIC_" + (resource.isDefault() ? "DEFAULT_" : "") + resource.type() + "_CONFIG";
-        return sorted(admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
-                .filter(entry -> entry.source().name().equals(source))
+        return sorted(describe(resource).entries().stream()
+                .filter(entry -> entry.source().name().equals(source) && !entry.name().equals(SENTINEL))
                 .map(entry -> entry.name() + "=" + entry.value()));
     }
 

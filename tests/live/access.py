@@ -1,4 +1,5 @@
 """Users, quotas and ACLs."""
+import jvm
 from story import find, printed_command, real_story, story, write_acls, write_json
 
 
@@ -87,6 +88,14 @@ def a_deny_or_the_last_entry_is_dropped_only_with_noguard(c):
         c.sh('\n'.join(edits))
     c.shows('acls denied', 'kim=ALLOW')
     c.shows('acls last', 'none')
+
+
+@story
+def removing_an_acl_file_prints_the_kafka_command_that_removes_it(c):
+    c.given("add-acl it's LITERAL kim ALLOW", "add-acl it's PREFIXED lee ALLOW")
+    command = find(r'kafka-acls\.sh .*', c.refused('rm "kafka-acl/Topic/it\'s"', 'EPERM'))
+    c.sh(f'kafka-acls.sh() {{ "{jvm.__file__}" run kafka.admin.AclCommand "$@"; }}; {command}')
+    c.shows("acls it's", 'lee=ALLOW')
 
 
 # With -o noguard, a clone is an ordinary cluster directory.

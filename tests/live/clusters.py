@@ -8,6 +8,7 @@ import zookeeper
 from mounted import Mounted
 from story import equal
 
+START_FASTER = ['-Xmn128m', '-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote']
 BROKER_SETTINGS = '''\
 listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0
 sasl.enabled.mechanisms=SCRAM-SHA-256
@@ -19,12 +20,13 @@ auto.leader.rebalance.enable=false
 offsets.topic.num.partitions=1
 offsets.topic.replication.factor=1
 zookeeper.session.timeout.ms=60000
+num.network.threads=1
 log.cleaner.dedupe.buffer.size=2097152
 # old messages expire, and replicas catch up, at once
 log.initial.task.delay.ms=0
-log.retention.check.interval.ms=100
+log.retention.check.interval.ms=50
 replica.fetch.backoff.ms=20
-replica.fetch.wait.max.ms=50
+replica.fetch.wait.max.ms=100
 # a throttle applies between fetches, so one fetch must not copy a whole partition
 replica.fetch.max.bytes=16384
 '''
@@ -54,7 +56,7 @@ class Real(Mounted):
             file = self.dir / f'server-{broker}.properties'
             file.write_text(f'broker.id={broker}\nlog.dirs={self.log_dir(broker)}\n'
                             f'zookeeper.connect={self.source.removeprefix("zk://")}\n{BROKER_SETTINGS}{settings}')
-            self.brokers[broker] = jvm.start(f'{self.dir}/broker-{broker}.log', 'kafka.Kafka', str(file))
+            self.brokers[broker] = jvm.start(f'{self.dir}/broker-{broker}.log', *START_FASTER, 'kafka.Kafka', str(file))
         for broker in ids:
             log = f'{self.dir}/broker-{broker}.log'
             jvm.wait(self.brokers[broker], log, lambda: jvm.KAFKA_STARTED in jvm.said(log))
@@ -76,6 +78,17 @@ class Real(Mounted):
 
     def session(self):
         return contextlib.closing(zookeeper.Session(self.ensemble.ports[0]))
+
+    def run(self, story):
+        # At each notification a broker reads all older ones, to see whether they have expired.
+        old = sorted((self.root / 'config/changes').iterdir())
+        if len(old) > 25 and len(self.brokers) == 2:
+            self.catch_up()
+            with self.session() as session:
+                for notification in old:
+                    session.delete(f'/config/changes/{notification.name}')
+            self.settle()
+        super().run(story)
 
     def znode(self, path):
         with self.session() as session:

@@ -1,5 +1,6 @@
 """A mounted cluster: shell commands go to the mount, and requests go to the judge."""
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -8,7 +9,7 @@ import subprocess
 
 from story import PATIENCE, PLAN, equal, eventually, find
 
-SENTINEL_KEY = 'log.cleaner.delete.retention.ms'
+SENTINELS = itertools.count(1000000)
 
 
 class Mounted:
@@ -89,7 +90,7 @@ class Mounted:
 
     def settle(self):
         """Returns the zxid, which every change of the tree raises."""
-        return self.sh('cat .state/settled')
+        return subprocess.check_output(['cat', self.root / '.state/settled'], timeout=PATIENCE)
 
     def logged(self, file, action):
         """The lines that the action adds to a log in .state."""
@@ -151,11 +152,10 @@ class Mounted:
 
     def catch_up(self):
         """Brokers apply configuration changes in order, so all earlier ones are applied when a sentinel arrives."""
-        for value in '86400001', '':
-            for broker in self.brokers:
-                self.shows(f'set-config brokers/{broker} {SENTINEL_KEY}={value}', 'none')
-            for broker in self.brokers:
-                eventually(lambda: equal(SENTINEL_KEY in self.ask(f'config brokers/{broker}'), bool(value)))
+        value = str(next(SENTINELS))
+        self.shows(f'set-sentinel {value}', 'none')
+        for broker in self.brokers:
+            self.shows(f'sentinel {broker}', value)
 
     def intact(self, topic, config='retention.ms=-1'):
         """A full topic still has these overrides and all its messages."""
@@ -167,6 +167,9 @@ class Mounted:
         epoch = int(self.read('controller_epoch'))
         self.sh('rm controller')
         eventually(lambda: equal(int(self.read('controller_epoch')), epoch + 1))
+
+    def run(self, story):
+        story.run(self)
 
     def recover(self):
         """Keeps a failed story's moves, or a controller that it jammed, from failing the next story."""

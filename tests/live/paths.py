@@ -56,7 +56,11 @@ class Cell:
 
     def check(self):
         kind, _, detail = self.get(self.operation).partition(' ')
-        {'refused': self.refused, 'fails': self.fails, 'works': self.works, 'znode': self.acts_on_znode}[kind](detail)
+        {'refused': self.refused, 'fails': self.fails, 'ignored': self.ignored, 'works': self.works,
+         'znode': self.acts_on_znode}[kind](detail)
+
+    def ignored(self, _):
+        equal(self.c.changes_nothing(self.command()), (0, ''))
 
     def refused(self, reason):
         reason = reason or self.row['hint']
