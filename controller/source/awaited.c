@@ -12,13 +12,14 @@
 #define PLAN "/admin/reassign_partitions"
 #define ELECTION "/admin/preferred_replica_election"
 
-enum request_type { REQUEST_NONE, REQUEST_TOPIC, REQUEST_DELETION, REQUEST_PLAN, REQUEST_ELECTION };
+enum request_type { REQUEST_NONE, REQUEST_TOPIC, REQUEST_DELETION, REQUEST_PLAN, REQUEST_ELECTION, REQUEST_FAILOVER };
 
 static const char *const undone[] = {
         [REQUEST_TOPIC] = "created the partition states",
         [REQUEST_DELETION] = "deleted the topic",
         [REQUEST_PLAN] = "carried out the plan",
         [REQUEST_ELECTION] = "finished the election",
+        [REQUEST_FAILOVER] = "been elected",
 };
 
 struct request {
@@ -52,11 +53,12 @@ struct awaited {
 
 static enum request_type type_of(const char *path)
 {
-    return path_child_of(path, TOPICS)    ? REQUEST_TOPIC
-           : path_child_of(path, MARKERS) ? REQUEST_DELETION
-           : strcmp(path, PLAN) == 0      ? REQUEST_PLAN
-           : strcmp(path, ELECTION) == 0  ? REQUEST_ELECTION
-                                          : REQUEST_NONE;
+    return path_child_of(path, TOPICS)        ? REQUEST_TOPIC
+           : path_child_of(path, MARKERS)     ? REQUEST_DELETION
+           : strcmp(path, PLAN) == 0          ? REQUEST_PLAN
+           : strcmp(path, ELECTION) == 0      ? REQUEST_ELECTION
+           : strcmp(path, "/controller") == 0 ? REQUEST_FAILOVER
+                                              : REQUEST_NONE;
 }
 
 static struct request *request_new(const char *path)
@@ -97,6 +99,8 @@ static void request_free(void *request)
 static enum verdict verdict_of(struct mirror *m, struct request *r)
 {
     g_hash_table_remove_all(r->states);
+    if (r->type == REQUEST_FAILOVER)
+        return verdict_of_failover(m);
     if (!mirror_exists(m, r->path))
         return VERDICT_DONE;
     enum verdict verdict = r->type == REQUEST_TOPIC      ? verdict_of_topic(m, path_name(r->path), r->states)
@@ -221,7 +225,7 @@ static void apply(struct awaited *a, const struct change *c, bool own)
         topic_changed(a, c, own);
     if (type_of(c->path) != REQUEST_NONE)
         request_changed(a, c, own);
-    else if (strcmp(c->path, "/controller") == 0) /* a new controller reads every request */
+    if (strcmp(c->path, "/controller") == 0) /* a new controller reads every request */
         judge_all(a, true);
     else if (path_child_of(c->path, "/brokers/ids"))
         judge_all(a, false);

@@ -62,6 +62,12 @@ enum verdict verdict_of_deletion(struct mirror *m, const char *topic)
     return blocked ? VERDICT_BLOCKED : VERDICT_DUE;
 }
 
+enum verdict verdict_of_failover(struct mirror *m)
+{
+    g_autoptr(GArray) candidates = lookup_brokers(m);
+    return mirror_exists(m, "/controller") ? VERDICT_DONE : candidates->len > 0 ? VERDICT_DUE : VERDICT_BLOCKED;
+}
+
 /* A move ends when its whole target is in sync, so it needs those brokers and a leader to copy from. */
 static enum verdict verdict_of_move(
         struct mirror *m, const struct reassignment_entry *e, const struct broker_ids *target, GHashTable *states)

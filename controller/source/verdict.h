@@ -13,6 +13,8 @@ enum verdict {
 /* Adds the paths of the partition states that are due to the set `due`, which owns them. */
 enum verdict verdict_of_topic(struct mirror *m, const char *topic, GHashTable *due);
 enum verdict verdict_of_deletion(struct mirror *m, const char *topic);
+/* After `rm controller`. */
+enum verdict verdict_of_failover(struct mirror *m);
 /* `entries`: struct reassignment_entry; NULL if the plan cannot be parsed. Adds the paths of the partition states
  * that the verdict depends on to the set `states`. */
 enum verdict verdict_of_plan(struct mirror *m, const GArray *entries, GHashTable *states);

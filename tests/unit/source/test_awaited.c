@@ -141,6 +141,17 @@ static void a_topic_is_awaited_until_its_states_exist(void **state)
     assert_false(warned());
 }
 
+static void the_election_after_rm_controller_is_awaited(void **state)
+{
+    writer = OWN;
+    drop("/controller");
+    assert_true(waits());
+    put(OTHER, "/controller", "{}");
+    assert_false(waits());
+    drop("/controller");
+    assert_false(waits());
+}
+
 static void a_topic_is_not_awaited_without_a_controller_or_when_marked(void **state)
 {
     put(OWN, NEW, ONE_PARTITION);
@@ -279,6 +290,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             TEST(a_topic_is_awaited_until_its_states_exist),
+            TEST(the_election_after_rm_controller_is_awaited),
             TEST(a_topic_is_not_awaited_without_a_controller_or_when_marked),
             TEST(an_ignored_request_times_out_with_one_warning),
             TEST(a_move_in_progress_is_awaited_beside_a_blocked_one),
