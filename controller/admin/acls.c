@@ -6,15 +6,14 @@
 #include "controller/admin/undo.h"
 #include "fs/base/text.h"
 
-/* Adds the entries of `some` that are neither in `to` nor in `except`. Both of these may be NULL. */
-static GArray *add_except(GArray *to, const GArray *some, const GArray *except)
+/* Adds the entries of `some` that are neither in `to` nor in `except`. Only `to` must not be NULL. */
+static void add_except(GArray *to, const GArray *some, const GArray *except)
 {
     for (guint i = 0; some && i < some->len; i++) {
         const struct acl *acl = &g_array_index(some, struct acl, i);
         if (!acls_contain(to, acl) && !acls_contain(except, acl))
             acls_add(to, acl);
     }
-    return to;
 }
 
 /* Has `some` an entry with this permission that `others` lacks? */
@@ -58,7 +57,8 @@ char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
 
 static void append_commands(GString *out, const char *command, const GArray *some, const GArray *except)
 {
-    g_autoptr(GArray) acls = add_except(acls_decode(NULL), some, except);
+    g_autoptr(GArray) acls = acls_decode(NULL);
+    add_except(acls, some, except);
     for (guint i = 0; i < acls->len; i++) {
         const struct acl *acl = &g_array_index(acls, struct acl, i);
         const char *kind = acl->permission == ACL_DENY ? "deny" : "allow";
@@ -110,6 +110,7 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
         return;
     }
     g_autoptr(GArray) before = acls_decode(stored), after = acls_decode(NULL);
+    g_assert(before && after);
     add_except(after, op->replace ? NULL : before, op->remove);
     add_except(after, op->add, NULL);
     const char *widens = a->guard ? how_dropping_widens(before, after) : NULL;

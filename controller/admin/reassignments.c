@@ -109,7 +109,10 @@ static bool batch_add(struct batch *b, const struct reassignment_entry *e, struc
     if (!p)
         return true;
     if (a->live && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
-        plan_refuse(b->plan, EBUSY, "topic %s is being deleted, and Kafka starts or cancels no move of it", e->topic);
+        plan_refuse(b->plan, EBUSY,
+                "topic %s is being deleted, and Kafka starts or cancels no move of it. For the way out: cat "
+                ".state/check",
+                e->topic);
         return false;
     }
     g_autoptr(BrokerIds) origin = broker_ids_without(p->replicas, p->adding);

@@ -10,27 +10,28 @@
 
 enum verdict {
     YES,
-    PREFIX,  /* by its sequential prefix; otherwise GUARDED */
-    MKDIR,   /* as a directory without data; otherwise GUARDED */
-    REPAIR,  /* if the node is missing, or its name or value is invalid; otherwise GUARDED */
-    GUARDED, /* with -o noguard */
-    RAW,     /* with -o raw */
+    PREFIX,   /* by its sequential prefix; otherwise GUARDED */
+    MKDIR,    /* as a directory without data; otherwise GUARDED */
+    ACL_TYPE, /* the same, if its name is a resource type */
+    REPAIR,   /* if the node is missing, or its name or value is invalid; otherwise GUARDED */
+    GUARDED,  /* with -o noguard */
+    RAW,      /* with -o raw */
 };
 
-#define DELETE_TOPIC "To delete a topic with its data: mkdir admin/delete_topics/TOPIC"
+#define DELETE_TOPIC "To delete a topic with its data: mkdir admin/delete_topics/{}"
 #define BROKERS_OWN "brokers create this node for themselves and need it"
 #define NOTIFICATION "the controller reads a notification once, when it is created, and then removes it"
 #define ACL_FILES                                                                                                      \
     "ACLs are the files kafka-acl/TYPE/NAME and kafka-acl-extended/prefixed/TYPE/NAME; see also kafka-acls.sh"
 #define ACL_CHANGES "brokers are notified of each edit of a file in kafka-acl, and remove old notifications themselves"
-#define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo KEY= >> config/users/NAME/.data"
+#define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo KEY= >> config/users/{}/.data"
 #define TOKENS "brokers cache tokens: use kafka-delegation-tokens.sh"
 
 /* The first row that matches counts. A pattern that ends with a slash matches everything below that node. */
 static const struct row {
     const char *pattern;
     enum verdict create, set, remove;
-    const char *instead;
+    const char *instead; /* {} stands for the topic or user in the path */
 } rows[] = {
         {"/admin/delete_topics/*", YES, YES, YES, NULL}, /* see refuse_marker_removal() */
         {"/admin/preferred_replica_election", GUARDED, GUARDED, YES, "write a whole request to it"},
@@ -56,13 +57,13 @@ static const struct row {
         {"/feature", REPAIR, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"},
         {"/isr_change_notification/*", PREFIX, GUARDED, REPAIR, NOTIFICATION ": write to isr_change_"},
         {"/kafka-acl", MKDIR, GUARDED, RAW, ACL_FILES},
-        {"/kafka-acl/*", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl/*", ACL_TYPE, GUARDED, RAW, ACL_FILES},
         {"/kafka-acl/", GUARDED, GUARDED, RAW, ACL_FILES},
         {"/kafka-acl-changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/kafka-acl-changes/", GUARDED, GUARDED, REPAIR, ACL_CHANGES},
         {"/kafka-acl-extended", MKDIR, GUARDED, RAW, ACL_FILES},
         {"/kafka-acl-extended/prefixed", MKDIR, GUARDED, RAW, ACL_FILES},
-        {"/kafka-acl-extended/prefixed/*", MKDIR, GUARDED, RAW, ACL_FILES},
+        {"/kafka-acl-extended/prefixed/*", ACL_TYPE, GUARDED, RAW, ACL_FILES},
         {"/kafka-acl-extended/", GUARDED, GUARDED, RAW, ACL_FILES},
         {"/kafka-acl-extended-changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/kafka-acl-extended-changes/", PREFIX, GUARDED, REPAIR, ACL_CHANGES},
@@ -75,8 +76,7 @@ static const struct row unknown_row = {
 
 bool live_rules_is_foreign(const char *path)
 {
-    g_autofree char *top = path_component(path, 0);
-    return !top || !g_strv_contains(schema_roots(), top) || strcmp(top, "consumers") == 0;
+    return !path[1] || !schema_is_kafkas(path) || path_is_under(path, "/consumers");
 }
 
 static const struct row *find_row(const char *path)
@@ -97,10 +97,17 @@ static bool is_invalid(struct mirror *m, const char *path)
     return !data || schema_check_name(path, &why) != 0 || schema_check_value(path, data, &stored, NULL, &why) != 0;
 }
 
+static bool is_resource_type(const char *path)
+{
+    g_autofree char *child = path_join(path, "any");
+    return acl_resource_of(child, &(struct acl_resource){0});
+}
+
 static bool allows(const struct admin *a, enum verdict verdict, const struct op *op)
 {
     return verdict == YES || (verdict != RAW && !a->guard) || (verdict == PREFIX && op->flags & CREATE_SEQUENTIAL) ||
-           (verdict == MKDIR && !op->data) || (verdict == REPAIR && is_invalid(a->mirror, op->path));
+           (verdict == MKDIR && !op->data) || (verdict == ACL_TYPE && !op->data && is_resource_type(op->path)) ||
+           (verdict == REPAIR && is_invalid(a->mirror, op->path));
 }
 
 /* The root's pzxid changes whenever a controller comes or goes. */
@@ -124,6 +131,13 @@ static bool refuse_marker_removal(const struct admin *a, const char *path, struc
     return true;
 }
 
+static char *with_name(const char *text, const char *path)
+{
+    g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "");
+    g_auto(GStrv) pieces = g_strsplit(text, "{}", -1);
+    return g_strjoinv(word, pieces);
+}
+
 static bool refuse_op(const struct admin *a, const struct op *op, struct plan *plan)
 {
     /* `rm -r` removes a directory's data first */
@@ -142,10 +156,11 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     struct acl_resource resource;
     g_autofree char *command =
             removes && acl_resource_of(op->path, &resource) ? admin_acl_removal_command(a->mirror, &resource) : NULL;
+    g_autofree char *instead = with_name(row->instead, op->path);
     if (command)
         plan_refuse(plan, EPERM, "removing all ACLs of a resource can widen access. Use: %s", command);
     else
-        plan_refuse(plan, EPERM, "refused without -o %s: %s", verdict == RAW ? "raw" : "noguard", row->instead);
+        plan_refuse(plan, EPERM, "refused without -o %s: %s", verdict == RAW ? "raw" : "noguard", instead);
     return true;
 }
 

@@ -220,6 +220,8 @@ static void change_plan(const struct admin *a, const GArray *moves, const char *
     bool by_node = false;
     for (guint i = 0; i < moves->len; i++)
         by_node |= g_array_index(moves, struct move, i).unregistered;
+    if (l.exists && l.n == 0) /* with a node such as `{}` the controller fails, and never answers */
+        write_listing(a, &l, l.moving);
     add_moves(l.moving, moves);
     int err = request(a, by_node ? NULL : moves, &why);
     if (err == EBUSY || (err != 0 && by_node)) {

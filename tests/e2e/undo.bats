@@ -91,7 +91,7 @@ move() {
     echo other >"./$name"
     rm -r notes
     mkdir -p new/below
-    echo '{"config":{"x\ntouch hit\n":"1"}}' >config/brokers/1
+    printf %s '{"config":{"x\ntouch hit\n":"1"}}' >config/brokers/1
     undo
     [ ! -e hit ]
     [ ! -e new ]
