@@ -11,7 +11,7 @@ umount mnt
 kafkafs --check cluster
 # Rehearse it first: what happens when broker 3 comes back?
 kafkafs --clone cluster rehearsal
-kafkafs rehearsal mnt
+kafkafs -o guard rehearsal mnt
 cat mnt/.state/topics/payments/deletion
 touch mnt/brokers/ids/3
 cat mnt/.state/settled
