@@ -94,22 +94,40 @@ bool caller_is(fuse_req_t req, pid_t thread)
     return access(path, F_OK) == 0;
 }
 
-bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
+/* The paths of its open files that have all of the permissions `access`. */
+static GPtrArray *open_files(pid_t pid, mode_t access)
 {
-    g_autofree char *path = g_strdup_printf("/proc/%d/fd", fuse_req_ctx(req)->pid);
+    g_autofree char *path = g_strdup_printf("/proc/%d/fd", pid);
+    GPtrArray *files = g_ptr_array_new_with_free_func(g_free);
     DIR *dir = opendir(path);
-    bool found = false;
-    for (const struct dirent *e; dir && !found && (e = readdir(dir));) {
+    for (const struct dirent *e; dir && (e = readdir(dir));) {
         char target[PATH_MAX];
-        ssize_t len = readlinkat(dirfd(dir), e->d_name, target, sizeof target - 1);
-        if (len <= 0)
-            continue;
-        target[len] = '\0';
-        found = g_str_has_suffix(target, suffix) && strcmp(target, except) != 0;
+        struct stat link;
+        ssize_t len = readlinkat(dirfd(dir), e->d_name, target, sizeof target);
+        if (len > 0 && (access == 0 || (fstatat(dirfd(dir), e->d_name, &link, AT_SYMLINK_NOFOLLOW) == 0 &&
+                                               (link.st_mode & access) == access)))
+            g_ptr_array_add(files, g_strndup(target, (size_t)len));
     }
     if (dir)
         closedir(dir);
-    return found;
+    return files;
+}
+
+bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
+{
+    g_autoptr(GPtrArray) files = open_files(fuse_req_ctx(req)->pid, 0);
+    for (guint i = 0; i < files->len; i++)
+        if (g_str_has_suffix(files->pdata[i], suffix) && strcmp(files->pdata[i], except) != 0)
+            return true;
+    return false;
+}
+
+bool process_can_write(pid_t pid, const char *file)
+{
+    g_autoptr(GPtrArray) files = open_files(pid, S_IWUSR);
+    g_autofree char *invalidated = g_strconcat(file, " (deleted)", NULL);
+    return g_ptr_array_find_with_equal_func(files, file, g_str_equal, NULL) ||
+           g_ptr_array_find_with_equal_func(files, invalidated, g_str_equal, NULL);
 }
 
 static struct process process_of(pid_t pid)

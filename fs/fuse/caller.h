@@ -14,6 +14,8 @@ bool caller_is_killed(fuse_req_t req);
 bool caller_is(fuse_req_t req, pid_t thread);
 /* Has it a file open whose path ends with `suffix`, other than `except`? */
 bool caller_has_open(fuse_req_t req, const char *suffix, const char *except);
+/* Has the process this file open for writing? During a FLUSH, the descriptor being closed no longer counts. */
+bool process_can_write(pid_t pid, const char *file);
 
 struct process caller_process(fuse_req_t req);
 bool process_has_ended(struct process process);

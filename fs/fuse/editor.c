@@ -39,7 +39,7 @@ static bool is_editor_name(const char *name)
 /* Is it the path of an existing file followed by a backup suffix? */
 static bool is_backup_of_file(struct mount *m, const char *path)
 {
-    static const char *const suffixes[] = {"~", ".bak", ".backup", ".orig", ".rej", ".save", ".swp", NULL};
+    static const char *const suffixes[] = {"~", ".bak", ".backup", ".orig", ".rej", ".save", ".swp", ".tmp", NULL};
     const char *name = path_name(path), *suffix = strrchr(name, g_str_has_suffix(name, "~") ? '~' : '.');
     if (!suffix || suffix == name || !g_strv_contains(suffixes, suffix))
         return false;
@@ -63,7 +63,7 @@ enum editor_file editor_file(struct mount *m, const struct entry *entry, int fla
     if (policy->name_in_use(m->mirror, entry->path))
         return EDITOR_NONE;
     bool tilde = g_str_has_suffix(name, "~"), backup = is_backup_of_file(m, entry->path);
-    if (is_editor_name(name) || (tilde && backup))
+    if (is_editor_name(name) || (backup && (tilde || g_str_has_suffix(name, ".tmp"))))
         return EDITOR_PRIVATE;
     if (tilde || backup)
         return vim ? EDITOR_PRIVATE : EDITOR_AMBIGUOUS;
@@ -81,7 +81,7 @@ void editor_warn(struct mount *m, const struct entry *entry, int flags)
 {
     if (!has_vim_flags(flags))
         journal_error(m->errors, 0, entry->path,
-                "this backup is kept in memory only: it is not listed, and is lost at unmount");
+                "this file is kept in memory only: it is not listed, and is lost at unmount");
 }
 
 /* ---- backups by rename ---- */

@@ -17,8 +17,9 @@ struct handle {
     atomic_uint refs;
     struct inode *inode; /* a reference, and counted as open */
     int flags;           /* of open(2) */
-    bool created;        /* by this handle's open(2) */
-    bool copy;           /* by a program that copies a tree (copy.h) */
+    pid_t opener;
+    bool created; /* by this handle's open(2) */
+    bool copy;    /* by a program that copies a tree (copy.h) */
     atomic_bool busy;
 
     /* ---- reading ---- */

@@ -59,8 +59,10 @@ static struct handle *open_handle(fuse_req_t req, struct inode *i, int flags, bo
 {
     struct mount *m = mount_of(req);
     struct handle *h = handle_new(m->handles, i, flags);
-    if (h)
+    if (h) {
+        h->opener = fuse_req_ctx(req)->pid;
         return h;
+    }
     if (create)
         inode_forget(m->inodes, i->ino, 1);
     fuse_reply_err(req, ENFILE);

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/copy.h"
+#include "fs/fuse/name.h"
 #include "fs/fuse/write_value.h"
 
 bool must_be_staged(struct mount *m, const char *path)
@@ -100,6 +101,18 @@ void write_truncate(fuse_req_t req, struct handle *h, size_t len)
         truncate_checked(req, h, len);
 }
 
+/* In `{ printf retention.ms=86400; echo $(...); } >> FILE` the subshell closes the file in the middle of a line. Half a
+ * value, applied for a moment, can expire messages. */
+static bool line_may_continue(struct mount *m, struct handle *h)
+{
+    size_t len = staging_len(h->staging);
+    if (!m->policy->guard || len == 0 || staging_data(h->staging)[len - 1] == '\n')
+        return false;
+    g_autofree char *path = inode_path(m->inodes, h->inode);
+    g_autofree char *file = g_strconcat(m->config.mountpoint, path, inode_is_data(h->inode) ? "/" NAME_DATA : "", NULL);
+    return process_can_write(h->opener, file);
+}
+
 /* A close: nothing to JSON, which is applied by its own end; the end to lines and numbers. */
 void write_flush(fuse_req_t req, struct handle *h)
 {
@@ -114,6 +127,8 @@ void write_flush(fuse_req_t req, struct handle *h)
         fuse_reply_err(req, staging_uncut(h->staging) ? EINVAL : 0);
     } else if (caller_is_killed(req)) {
         h->state = WRITE_ABANDONED;
+        fuse_reply_err(req, 0);
+    } else if (line_may_continue(mount_of(req), h)) {
         fuse_reply_err(req, 0);
     } else if (h->inode->format == FORMAT_CONFIG) {
         lines_flush(req, h);

@@ -255,3 +255,27 @@ edit() {
     gone t.bak
     gone 4913
 }
+
+@test "FILE.tmp can be renamed over FILE, and never reaches the cluster" {
+    start guard
+    commits 1 sh -c "sed s/800000/7/ '$F' >'$F.tmp' && mv '$F.tmp' '$F'"
+    is "$(jq -c .config "$F")" '{"segment.ms":"7"}'
+}
+
+# ---- lines that are written in pieces ----
+
+in_pieces() {
+    "$1" -c "{ env printf retention.ms=86; printf 400; : >/dev/null; printf %s \$(echo 000); } $2 '$F'"
+}
+
+@test "half a line is not applied when a subshell closes the file" {
+    start guard
+    for shell in bash dash; do
+        commits 1 in_pieces $shell '>>'
+        commits 1 in_pieces $shell '>'
+    done
+    is "$(jq -c .config "$F")" '{"retention.ms":"86400000"}'
+    stop_kafkafs
+    start_kafkafs -o noguard
+    commits 3 in_pieces bash '>>'
+}
