@@ -113,6 +113,11 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
     g_assert(before && after);
     add_except(after, op->replace ? NULL : before, op->remove);
     add_except(after, op->add, NULL);
+    if (a->live && after->len > 0 && op->resource.type == ACL_RESOURCE_CLUSTER &&
+            strcmp(op->resource.name, "kafka-cluster") != 0) {
+        plan_refuse(ret, EINVAL, "the cluster resource has one name: use kafka-acl/Cluster/kafka-cluster");
+        return;
+    }
     const char *widens = a->guard ? how_dropping_widens(before, after) : NULL;
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, &op->resource, before, after);

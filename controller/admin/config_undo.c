@@ -59,9 +59,18 @@ static const char *why_impossible(const struct entity_update *u, const char *key
     return NULL;
 }
 
+/* Broker keys that decide who can connect. Which of two values is stricter cannot be told. */
+static bool controls_access(const struct entity_update *u, const char *key)
+{
+    return u->entity.kind == ENTITY_BROKER &&
+           g_regex_match_simple("^(listener|advertised|ssl|sasl|principal|max\\.connections\\.per\\.ip)", key, 0, 0);
+}
+
 static char *why_harmful(const struct admin *a, const struct entity_update *u, const char *key)
 {
     const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
+    if (controls_access(u, key))
+        return g_strdup("it could widen access");
     if (!old)
         return protected_reason(a, &u->entity, key, now);
     bool worse = now ? protected_value_is_worse(&u->entity, key, now, old)
@@ -111,12 +120,33 @@ static guint restore_next(const struct entity_update *u, const GPtrArray *keys, 
     }
 }
 
+/* A listener's keys are valid only together, so they need one write. False: there are none, or it would show secrets.
+ */
+static bool undo_as_document(const struct entity_update *u, const GPtrArray *changed, struct plan *plan)
+{
+    g_autoptr(GPtrArray) old_keys = text_sorted_keys(u->before);
+    unsigned related = 0;
+    for (guint i = 0; i < changed->len; i++)
+        related += controls_access(u, changed->pdata[i]);
+    for (guint i = 0; related > 1 && i < old_keys->len; i++)
+        if (protected_is_secret(&u->entity, old_keys->pdata[i]))
+            return false;
+    if (related < 2)
+        return false;
+    g_autoptr(Bytes) old = config_entity_encode(u->before);
+    g_autofree char *command = undo_write_command(old->data, old->len, ">", u->path + 1);
+    undo_comment(plan, command, "it could widen access");
+    return true;
+}
+
 void config_undo(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     g_autoptr(GHashTable) state = config_pairs(u->value);
     if (keys->len == 0)
         undo_comment(plan, NULL, "no value changed");
+    else if (undo_as_document(u, keys, plan))
+        return;
     while (keys->len > 0) {
         guint next = restore_next(u, keys, state);
         undo_key(a, u, keys->pdata[next], plan);

@@ -17,14 +17,6 @@ void entity_update_clear(struct entity_update *u)
     bytes_unref(u->value);
 }
 
-static bool names_key(const GArray *edits, const char *key)
-{
-    for (guint i = 0; edits && i < edits->len; i++)
-        if (strcmp(g_array_index(edits, struct config_edit, i).key, key) == 0)
-            return true;
-    return false;
-}
-
 static bool sets_keys(const GArray *edits)
 {
     for (guint i = 0; edits && i < edits->len; i++)
@@ -53,12 +45,14 @@ static int guard_keys(const struct admin *a, const struct alter_config *op, stru
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->before, key);
-        g_autofree char *why = names_key(op->edits, key) ? NULL : protected_reason(a, &u->entity, key, value);
+        bool meant = g_hash_table_contains(u->after, key) || (op->scope == SCOPE_KEYS && !op->maybe_cut);
+        g_autofree char *why = meant ? NULL : protected_reason(a, &u->entity, key, value);
         if (!why)
             continue;
         g_autofree char *command = config_command(u, key, NULL);
         if (op->scope != SCOPE_LINES)
-            return explain(EPERM, ret_why, "%s is protected: %s. To remove it: %s", text_clip(key), why, command);
+            return explain(EPERM, ret_why, "%s is protected: %s. %sTo remove the key: %s", text_clip(key), why,
+                    op->scope == SCOPE_NODE ? "To replace the file, use cp, not mv. " : "", command);
         plan_warn(plan, "%s is protected and was kept: %s. To remove it: %s", text_clip(key), why, command);
         g_hash_table_insert(u->after, g_strdup(key), g_strdup(value));
     }
@@ -86,6 +80,8 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
         const struct config_def *def = config_entity_def(e, key);
         if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
             return refuse_password(a, e, key, ret_why);
+        if (!def && value)
+            plan_warn(plan, "Kafka has no broker key %s, so only a plugin can use it", text_clip(key));
         if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
             g_ptr_array_remove_index(keys, i); /* requests do not take the stored form of a secret */
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
@@ -99,6 +95,11 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
         return explain(EINVAL, ret_why, "%s", why);
     if (err != 0 && e->kind == ENTITY_BROKER)
         plan_warn(plan, "validated locally only, so the broker may still reject it: %s", why);
+    else if (err != 0 && g_ptr_array_find_with_equal_func(keys, "remote.storage.enable", g_str_equal, NULL))
+        plan_warn(plan,
+                "validated locally only (%s): a broker without Tiered Storage will not start while "
+                "remote.storage.enable is true",
+                why);
     return 0;
 }
 

@@ -78,13 +78,15 @@ static bool refuse_name(const struct admin *a, const char *topic, struct plan *p
     return true;
 }
 
-static void record_creation(const struct admin *a, const char *topic, const char *config_path, struct plan *plan)
+static void record_creation(
+        const struct admin *a, const struct create_topic *op, const char *config_path, struct plan *plan)
 {
     g_autoptr(Bytes) stored = lookup_data(a->mirror, config_path);
     g_autoptr(GHashTable) inherited = config_pairs(stored);
     if (g_hash_table_size(inherited) > 0)
-        plan_warn(plan, "the configuration that was already in config/topics/%s applies to the new topic", topic);
-    g_autofree char *command = g_strconcat("mkdir admin/delete_topics/", topic, NULL);
+        plan_warn(plan, "the configuration that was already in config/topics/%s %s", op->name,
+                op->scope == SCOPE_KEYS ? "applies to the new topic" : "was replaced");
+    g_autofree char *command = g_strconcat("mkdir admin/delete_topics/", op->name, NULL);
     undo_comment(plan, command, "it would delete a topic");
 }
 
@@ -98,7 +100,7 @@ void admin_create_topic(const struct admin *a, const struct create_topic *op, st
         return;
     g_autoptr(Bytes) value = a->live ? for_live_cluster(a, op->assignment, 0, ret) : bytes_ref(op->assignment);
     if (a->live)
-        record_creation(a, op->name, config_path, ret);
+        record_creation(a, op, config_path, ret);
     plan_txn(ret, /* plan_again= */ op->config && !lookup_topic_exists(a->mirror, op->name));
     a->executor->create_topic(a, op->name, value, op->config ? &config : NULL, ret);
 }

@@ -14,6 +14,7 @@ bool acl_is_permission(const char *text);
 
 /* Numbers are those of messages: ResourceType, PatternType, AclOperation, AclPermissionType. */
 enum { ACL_ANY = 1, ACL_DENY = 2, ACL_ALLOW = 3 };
+enum { ACL_RESOURCE_CLUSTER = 4 };
 enum { PATTERN_MATCH = 2, PATTERN_LITERAL = 3, PATTERN_PREFIXED = 4, N_RESOURCE_TYPES = 8 };
 
 struct acl {

@@ -5,7 +5,19 @@
 #include "controller/admin/lookup.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/schema.h"
+#include "fs/base/explain.h"
 #include "fs/tree/path.h"
+
+/* Such as the result of `jq '."retention.ms" = "-1"'`. */
+static int check_misplaced_keys(const struct bytes *document, char **ret_why)
+{
+    g_autoptr(cJSON) doc = json_parse(document->data, document->len, NULL);
+    for (const cJSON *item = doc->child; item; item = item->next)
+        if (config_def_find(&config_table_topic, item->string) || config_def_broker(item->string) ||
+                config_def_find(&config_table_quota_user, item->string))
+            return explain(EINVAL, ret_why, "%s has no effect there: move it into \"config\"", item->string);
+    return 0;
+}
 
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
@@ -14,6 +26,8 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     char *why = NULL;
     int err = r->type == REQ_APPEND ? config_text_line(r->path, stored, r->value, edits, &why)
                                     : config_text_whole(r->path, stored, r->value, edits, &document, &why);
+    if (err == 0 && document && a->admin.live)
+        err = check_misplaced_keys(document, &why);
     if (err != 0) {
         plan_refuse_with(ret, err, why);
         return;
@@ -25,6 +39,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
             .edits = edits,
             .document = document,
             .seen = r->seen,
+            .maybe_cut = !g_str_has_suffix(r->value->data, "\n"),
             .validate_only = r->dry_run};
     admin_alter_config(&a->admin, &op, ret);
 }

@@ -158,7 +158,10 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
             removes && acl_resource_of(op->path, &resource) ? admin_acl_removal_command(a->mirror, &resource) : NULL;
     g_autofree char *instead = with_name(row->instead, op->path);
     if (command)
-        plan_refuse(plan, EPERM, "removing all ACLs of a resource can widen access. Use: %s", command);
+        plan_refuse(plan, EPERM,
+                "removing all ACLs of a resource can widen access. To replace the file, use cp, not mv. To remove "
+                "them: %s",
+                command);
     else
         plan_refuse(plan, EPERM, "refused without -o %s: %s", verdict == RAW ? "raw" : "noguard", instead);
     return true;

@@ -45,7 +45,8 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
     g_autoptr(Bytes) value = topic_assignment_encode(assignment);
     g_autoptr(GArray) config = config_edits_new();
     config_text_object(doc, config);
-    admin_create_topic(&a->admin, &(struct create_topic){topic, value, config, SCOPE_KEYS}, ret);
+    enum config_scope scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS;
+    admin_create_topic(&a->admin, &(struct create_topic){topic, value, config, scope}, ret);
 }
 
 /* ---- assignments ---- */
@@ -108,7 +109,16 @@ static void plan_next_value(
 void plan_topic_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
-    if (topic_has_counts(doc))
+    bool ignored = !topic_has_counts(doc) && (cJSON_GetObjectItemCaseSensitive(doc, "config") ||
+                                                     cJSON_GetObjectItemCaseSensitive(doc, "replication_factor"));
+    if (ignored)
+        plan_warn(ret,
+                "config and replication_factor have no effect beside an assignment: give a partition count, or write "
+                "to config/topics/%s",
+                path_name(r->path));
+    if (ignored && a->admin.live)
+        plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
+    else if (topic_has_counts(doc))
         plan_counts(a, r, doc, ret);
     else if (r->type == REQ_CREATE)
         plan_first_value(a, r, doc, stored, ret);
@@ -190,6 +200,8 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     bool owners = (r->mode & 0077) == 0,
          cannot_be_placed = ret->type == PLAN_REFUSE && ret->err != 0 && r->mode != 0777;
     if (next && !waiting && !owners && !cannot_be_placed)
+        return false;
+    if (a->admin.guard && r->mode == 0777 && !topic_assignment_find(old, number)) /* more likely mkdir than a copy */
         return false;
     plan_clear(ret);
     plan_default(a->admin.mirror, r, ret);

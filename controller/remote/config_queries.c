@@ -160,10 +160,42 @@ static const struct validator create_topics = {&CreateTopicsRequest_message, 1, 
 static const struct validator alter_quotas = {
         &AlterClientQuotasRequest_message, 0, fill_alter_quotas, read_alter_quotas};
 
+/* Does the broker use the value that the tree and its file give it? True if that cannot be told. */
+static bool has_applied(const struct remote *r, int32_t id, const struct config_def *def)
+{
+    g_autofree char *path = g_strdup_printf("/config/brokers/%d", id);
+    g_autoptr(Bytes) own_data = lookup_data(r->config.mirror, path);
+    g_autoptr(Bytes) shared_data = lookup_data(r->config.mirror, "/config/brokers/" ENTITY_DEFAULT);
+    g_autoptr(GHashTable) own = config_pairs(own_data), shared = config_pairs(shared_data);
+    g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
+    if (remote_describe((void *)r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
+        return true;
+    GHashTable *levels[] = {own, shared, in_file};
+    const char *expected = NULL;
+    for (size_t i = 0; !expected && i < G_N_ELEMENTS(levels); i++)
+        expected = g_hash_table_lookup(levels[i], def->name);
+    return g_strcmp0(g_hash_table_lookup(effective, def->name), expected ? expected : def->value) == 0;
+}
+
+/* A thread count may only be halved or doubled, so the broker must have applied the previous change. Kafka has no event
+ * for that. The wait is bounded, because the broker may have rejected it. */
+static void await_thread_counts(const struct remote *r, int32_t id, const GPtrArray *keys)
+{
+    gint64 deadline = g_get_monotonic_time() + 2 * G_USEC_PER_SEC;
+    for (guint i = 0; i < keys->len; i++) {
+        const struct config_def *def = config_def_find(&config_table_broker, keys->pdata[i]);
+        bool is_count = def && (strstr(def->name, "thread") || strstr(def->name, "fetchers"));
+        while (is_count && !has_applied(r, id, def) && g_get_monotonic_time() < deadline)
+            g_usleep(20000);
+    }
+}
+
 /* 0, EINVAL, ENOENT (the broker does not know the topic), or another errno: no verdict. Replaces `*why`. */
 static int ask(const struct remote *r, int32_t id, const struct validator *v, const struct proposal *p, char **why)
 {
     g_autoptr(Survey) s = survey_new(r->config.client, r->config.mirror, NULL, NULL);
+    if (p->entity->kind == ENTITY_BROKER)
+        await_thread_counts(r, id, p->changed);
     void *body = wire_new(survey_memory(s), v->request);
     v->fill(body, survey_memory(s), p);
     survey_add(s, id, v->request, v->min_version, body);
@@ -211,6 +243,9 @@ int remote_validate(
     g_autofree char *why = NULL;
     int err;
     if (e->kind != ENTITY_BROKER && g_hash_table_size(config) == 0) /* also for a name that a broker would reject */
+        return 0;
+    if (e->kind == ENTITY_IP &&
+            strchr(e->name, ':')) /* brokers take IPv6 addresses from znodes, but not from requests */
         return 0;
     if (ids->len == 0)
         return explain(ETIMEDOUT, ret_why, "no broker is registered");

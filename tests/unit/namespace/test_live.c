@@ -268,6 +268,32 @@ static void test_plain_writes(void **state)
     check(REQ_SET, "/consumers/g/file", "x", "EROFS: *");
 }
 
+static void test_missing_value_is_no_removal(void **state)
+{
+    node(FULL, CONFIG(PAIR("retention.ms", "-1")), 1, 0);
+    guarded(REQ_APPEND, FULL, "retention.ms=", "EPERM: *");
+    check(REQ_SET, FULL, "retention.ms=\n", "set *\"-1\"* was kept*");
+}
+
+static void test_writes_without_effect(void **state)
+{
+    check(REQ_CREATE, T "u", "{\"partitions\":{\"0\":[1]},\"config\":{}}", "EINVAL: *no effect*");
+    check(REQ_SET, FULL, "{\"config\":{},\"retention.ms\":\"-1\"}", "EINVAL: *no effect*");
+    check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "create * | Kafka has no broker key *");
+    check(REQ_CREATE, "/kafka-acl/Cluster/mine", ACLS(ACL("a", "Deny")), "EINVAL: *kafka-cluster");
+    check(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "create *");
+    check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .copy = true, .mode = 0777}, NULL,
+            "EINVAL: *out of turn*");
+}
+
+static void test_undo_widens_no_access(void **state)
+{
+    check(REQ_APPEND, "/config/brokers/1", "log.roll.ms=5\n", "*\nif has *");
+    check(REQ_APPEND, "/config/brokers/1", "listener.name.x.ssl.client.auth=required\n", "*# not undone: *widen*");
+    check(REQ_CREATE, "/config/brokers/1", "listeners=X://:1\nlistener.security.protocol.map=X:SSL\n",
+            "*undoes it: printf %b '" CONFIG("") "' > config/brokers/1 |*# not undone*");
+}
+
 static void test_undo_script_is_bounded(void **state)
 {
     struct undo_script *script = undo_script_new(13);
@@ -287,6 +313,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {TEST(test_protected_keys), TEST(test_fallbacks), TEST(test_secrets),
             TEST(test_names), TEST(test_broker_validation), TEST(test_last_in_sync_replica), TEST(test_acls),
-            TEST(test_deletions), TEST(test_new_topics), TEST(test_plain_writes), TEST(test_undo_script_is_bounded)};
+            TEST(test_deletions), TEST(test_new_topics), TEST(test_plain_writes),
+            TEST(test_missing_value_is_no_removal), TEST(test_writes_without_effect), TEST(test_undo_widens_no_access),
+            TEST(test_undo_script_is_bounded)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
