@@ -52,8 +52,9 @@ static void worker_done(void *ctx, struct disk_job *job)
     struct submitted *s = job->owner;
     gen_t gen = atomic_exchange(&job->held, false) ? job->gen : settle_hold_now(e->config.settle);
 
+    struct settle *settle = e->config.settle; /* the engine may be freed once it has the message */
     engine_post(e, &s->msg, gen);
-    settle_release(e->config.settle, gen);
+    settle_release(settle, gen);
 }
 
 static void worker_warn(void *ctx, const char *path, const char *entry, const char *why)

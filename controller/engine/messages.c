@@ -31,8 +31,9 @@ void engine_post_now(struct engine *e, struct engine_msg *m)
 {
     gen_t gen = settle_hold_now(e->config.settle);
 
+    struct settle *settle = e->config.settle; /* the engine may be freed once it has the message */
     engine_post(e, m, gen);
-    settle_release(e->config.settle, gen);
+    settle_release(settle, gen);
 }
 
 /* ---- transactions ---- */
@@ -59,8 +60,9 @@ static void txn_done(struct txn *txn, void *arg)
     struct engine *e = t->engine;
     gen_t gen = txn->gen;
 
+    struct settle *settle = e->config.settle; /* the engine may be freed once it has the message */
     engine_post(e, &t->msg, gen);
-    settle_release(e->config.settle, gen);
+    settle_release(settle, gen);
 }
 
 void engine_submit(

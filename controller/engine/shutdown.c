@@ -36,8 +36,9 @@ static void session_closed(void *arg)
     struct engine *e = c->inc->engine;
     gen_t gen = c->gen;
 
+    struct settle *settle = e->config.settle; /* the engine may be freed once it has the message */
     engine_post(e, &c->msg, gen);
-    settle_release(e->config.settle, gen);
+    settle_release(settle, gen);
 }
 
 static void close_session(struct incarnation *inc, gen_t gen, void (*answer)(void *arg, int err), void *arg)
