@@ -1,7 +1,7 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
-ASAN_E2E=(ensemble remote brokers create delete delete_waits disks files values writing state raw mount dump saved)
-TSAN_E2E=(ensemble remote brokers events create delete writing)
+ASAN_E2E=(ensemble remote guard_tools undo drain brokers create delete delete_waits disks files values writing state raw mount dump saved)
+TSAN_E2E=(ensemble remote undo brokers events create delete writing)
 # unit tests with threads
 TSAN_UNIT=(client controller_thread engine log log_dirs lines notify raw state stream tree write intake journal queue settle store
     zookeeper)

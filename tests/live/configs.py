@@ -102,3 +102,9 @@ def editors_save_a_config_and_their_other_files_never_reach_the_cluster(c):
         c.shows('config topics/edited', f'retention.ms=-1 segment.ms={value}')
     c.intact('edited', f'retention.ms=-1 segment.ms={value}')
     equal(c.sh(others), before)
+
+
+@story
+def each_thread_count_is_validated_against_the_one_before(c):
+    c.sh('for n in 16 32 16 ""; do echo num.io.threads=$n >> config/brokers/2 || exit; done')
+    c.shows('config brokers/2', 'none')

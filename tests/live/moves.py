@@ -216,3 +216,12 @@ def check_reports_a_plan_that_the_controller_cannot_parse(c):
             c.settle()
     find(f'^error .*/{PLAN}: .*log_dirs', c.read('.state/check'))
     cancel(c, 'cloned')
+
+
+@story
+def plans_work_after_a_raw_write_of_no_plan(c):
+    c.full_topic('raw_empty')
+    with c.mounted_with('raw'):
+        c.sh(f'echo {{}} > {PLAN}')
+    c.settle()
+    move_to_2(c, 'raw_empty')

@@ -91,3 +91,10 @@ def a_delete_marker_is_removed_only_with_noguard(c):
 @story
 def a_symbolic_link_is_refused_with_a_reason(c):
     c.refused('ln -s cloned brokers/topics/alias', 'EPERM', 'link')
+
+
+@story
+def a_copy_of_a_topic_has_the_same_replicas(c):
+    c.topic('original', '2,1')
+    c.sh('cp -r brokers/topics/original brokers/topics/duplicate')
+    c.shows('replicas duplicate', '2,1')
