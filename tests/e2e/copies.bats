@@ -32,14 +32,14 @@ copied() {
 @test "a topic is copied within the mount" {
     topic t "$PARTITIONS"
     settle
-    for round in 1 2 3; do
+    for round in $(seq $((LONG ? 3 : 1))); do
         for how in "${HOW[@]}"; do
             copy "$how" "$(T t)" "$(T "c${how//[^a-z]/}$round")"
         done
     done
     settle
     for copy in "$(T c)"*; do copied t "$(basename "$copy")"; done
-    is "$(ls "$(T "")" | wc -l)" 16
+    is "$(ls "$(T "")" | wc -l)" $((1 + round * ${#HOW[@]}))
     is "$(cat "$M/.state/errors" 2>&1)" ""
 }
 

@@ -1,10 +1,9 @@
-# A running cluster, zk://. The ensemble is tests/fixture/zookeeper.c; the last tests take a real one.
+# A running cluster, zk://. The ensemble is tests/fixture/zookeeper.c; tests/live has a real one.
 load ../lib/mount
-load ../lib/jvm
 load ../lib/ensemble
 
 setup() {
-    W=$BATS_TEST_TMPDIR M=$W/mnt DAEMON= ENSEMBLE_PID= R=$W JVMS=$W/jvms
+    W=$BATS_TEST_TMPDIR M=$W/mnt DAEMON= ENSEMBLE_PID=
     mkdir -p "$M"
     log_sanitizers
     start_ensemble
@@ -20,7 +19,6 @@ teardown() {
     local status=0
     end_cluster || status=1
     [ -z "$ENSEMBLE_PID" ] || kill "$ENSEMBLE_PID"
-    end_jvms
     return $status
 }
 
@@ -67,7 +65,7 @@ events() {
 
 @test "settled: what others did before is shown, and no name of theirs is cached" {
     mount_ensemble
-    for _ in $(seq 500); do
+    for _ in $(seq $((LONG ? 500 : 100))); do
         zk create /config/topics/t
         read -r _ <"$M/.state/settled"
         [ -e "$M/config/topics/t" ]
@@ -231,21 +229,4 @@ events() {
     zk silent
     refused "is it a Kafka listener?" "$KAFKAFS" "zk://$Z" "$M"
     is "$(findmnt -n "$M")" ""
-}
-
-@test "a real Kafka does what is asked of it" {
-    start_zookeeper 1
-    start_kafka 1
-    C=zk://$Z/kafka
-    start_kafkafs -o write
-    mkdir -p "$M"/brokers/topics/t/partitions/{0..1}
-    until_says 1 leader t 1
-    until [ -d "$R/1/t-1" ]; do sleep 0.05; done
-    echo retention.ms=4321 >>"$M/config/topics/t"
-    mkdir "$M/admin/delete_topics/t"
-    settle
-    [ ! -e "$M/brokers/topics/t" ]
-    is "$(ls "$M/admin/delete_topics" "$M/config/topics")" "$(printf '%s:\n\n%s:' "$M/admin/delete_topics" "$M/config/topics")"
-    kill_kafka 1
-    until_says "*broker 1 is gone*" cat "$(S events)"
 }

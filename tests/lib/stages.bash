@@ -100,7 +100,7 @@ stage_build() {
 # ---- unit tests ------------------------------------------------------------------------------------------------------
 
 stage_unit() {
-    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) unit_tests build
+    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) FLIPS=$(scaled 100 300) unit_tests build
 }
 # unit_tests DIR [TEST...]: all, or these. Every function of a test program counts.
 unit_tests() {
@@ -221,10 +221,25 @@ stage_example() {
 
 # ---- the Debian package ----------------------------------------------------------------------------------------------
 
+# start_package: like start_live.
+start_package() {
+    [ -z "${PACKAGE_PID-}" ] || return 0
+    # the optimized package is slow to compile; --long and the fresh stage build it
+    # shellcheck disable=SC2016
+    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" timeout 0 nice -n 19 \
+        sh -c 'tests/package/run && : >"$0"' "$SCRATCH/package-passed" >"$LOGS/package.out" 2>&1 </dev/null &
+    PACKAGE_PID=$!
+    disown
+}
+package_passed() {
+    tail -s 0.1 --pid="$PACKAGE_PID" -f /dev/null
+    cat "$LOGS/package.out"
+    [ -e "$SCRATCH/package-passed" ]
+}
 stage_package() {
     can_mount package || return
-    # the optimized package is slow to compile; --long and the fresh stage build it
-    check package env DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" tests/package/run
+    start_package
+    check package package_passed
 }
 stage_fresh() {
     local release
@@ -268,6 +283,7 @@ campaigns() {
     while read -r _ line; do skipped "$label" "$line"; done < <(grep -E '^ *skipped:' "$LOGS/$label.log")
 }
 stage_faults() {
+    [[ " ${STAGES[*]} " != *" package "* ]] || start_package
     campaigns faults
 }
 stage_fuzz() {
