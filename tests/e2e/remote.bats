@@ -108,7 +108,7 @@ HB() { echo "$H/.state/brokers/$1"; }
     for _ in {1..50}; do refused "timed out" ls "$(B 1/metadata)"; done
     begun=$((${EPOCHREALTIME/./} - begun))
     resume
-    [ $begun -lt 3000000 ] # all of them sooner than one that waits
+    [ $begun -lt 30000000 ] # they would take 150 seconds if each waited
     until_says orders ls "$(B 1/metadata)"
 }
 

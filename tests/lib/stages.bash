@@ -170,20 +170,9 @@ e2e_of() {
 
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
-# start_live: runs tests/live in the background, once. An earlier stage that leaves a core idle may call it.
-start_live() {
-    [ -z "${LIVE_PID-}" ] || return 0
-    # timeout passes the signal of finish() on to the tests
-    timeout -k 10 900 tests/live/run --logs "$LOGS/live" build/kafkafs >"$LOGS/live.tap" 2>&1 </dev/null &
-    LIVE_PID=$!
-    disown # or `wait` would wait for it
-}
 stage_live() {
     can_mount live || return
-    start_live
-    tail -s 0.1 --pid="$LIVE_PID" -f /dev/null
-    # the TAP plan is the last line, so a run that ended early counts as a failure without its exit status
-    count_tap "$LOGS/live.tap" 0
+    tap live timeout --foreground -k 10 900 tests/live/run --logs "$LOGS/live" build/kafkafs
 }
 stage_java() {
     # each file starts several JVMs
@@ -203,7 +192,6 @@ stage_asan() {
 }
 stage_tsan() {
     built tsan || return
-    [[ " ${STAGES[*]} " != *" live "* ]] || start_live
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc unit_tests build-tsan "${TSAN_UNIT[@]}"
     G_SLICE=always-malloc e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
@@ -221,7 +209,7 @@ stage_example() {
 
 # ---- the Debian package ----------------------------------------------------------------------------------------------
 
-# start_package: like start_live.
+# start_package: runs the package test in the background, once. An earlier stage that leaves a core idle may call it.
 start_package() {
     [ -z "${PACKAGE_PID-}" ] || return 0
     # the optimized package is slow to compile; --long and the fresh stage build it
