@@ -4,13 +4,15 @@
 #include <semaphore.h>
 #include <string.h>
 #include "controller/config/manager.h"
-#include "controller/engine/clients.h"
+#include "controller/engine/incarnation.h"
 #include "controller/engine/engine_internal.h"
 #include "controller/engine/hosted_broker.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
 struct query {
+    struct engine_msg msg; /* first */
+    int32_t broker;
     void (*read)(struct query *q, struct config_manager *configs);
     const char *const *keys;
     const struct config_entity *entity;
@@ -20,19 +22,27 @@ struct query {
     sem_t done;
 };
 
-static void visit(void *arg, const struct running_broker *b)
+static void handle(struct engine *e, struct engine_msg *m)
 {
-    struct query *q = arg;
-    q->running = b != NULL;
-    if (b)
-        q->read(q, b->configs);
-    sem_post(&q->done);
+    struct query *q = (struct query *)m;
+    const struct hosted_broker *h = hosted_find(e, q->broker);
+    q->running = h && h->now && h->now->core;
+    if (q->running)
+        q->read(q, h->now->configs);
 }
 
+static void wake(struct engine_msg *m)
+{
+    sem_post(&((struct query *)m)->done);
+}
+
+/* A message, not a visit: it must not overtake the config changes that are queued before it. */
 static bool run(void *engine, int32_t id, struct query *q)
 {
     sem_init(&q->done, 0, 0);
-    clients_visit(engine, id, visit, q);
+    q->msg = (struct engine_msg){.run = handle, .free = wake};
+    q->broker = id;
+    engine_post_now(engine, &q->msg);
     while (sem_wait(&q->done) != 0)
         ;
     sem_destroy(&q->done);
