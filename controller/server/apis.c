@@ -4,39 +4,40 @@ static void handle_api_versions(struct call *call);
 
 static const struct api {
     const struct wire_message *request;
+    int16_t max_version; /* Kafka 3.9's; the message may have later ones */
     void (*handle)(struct call *call);
 } apis[] = {
-        {&ListOffsetsRequest_message, handle_list_offsets},
-        {&MetadataRequest_message, handle_metadata},
-        {&ApiVersionsRequest_message, handle_api_versions},
-        {&CreateTopicsRequest_message, handle_create_topics},
-        {&DeleteTopicsRequest_message, handle_delete_topics},
-        {&CreatePartitionsRequest_message, handle_create_partitions},
-        {&ElectLeadersRequest_message, handle_elect_leaders},
-        {&AlterPartitionReassignmentsRequest_message, handle_alter_partition_reassignments},
-        {&ListPartitionReassignmentsRequest_message, handle_list_partition_reassignments},
-        {&DescribeClientQuotasRequest_message, handle_describe_client_quotas},
-        {&AlterClientQuotasRequest_message, handle_alter_client_quotas},
-        {&DescribeUserScramCredentialsRequest_message, handle_describe_user_scram_credentials},
-        {&AlterUserScramCredentialsRequest_message, handle_alter_user_scram_credentials},
-        {&OffsetFetchRequest_message, handle_offset_fetch},
-        {&FindCoordinatorRequest_message, handle_find_coordinator},
-        {&ListGroupsRequest_message, handle_list_nothing},
-        {&DescribeGroupsRequest_message, handle_describe_groups},
-        {&DeleteGroupsRequest_message, handle_delete_groups},
-        {&OffsetDeleteRequest_message, handle_delete_offsets},
-        {&ListTransactionsRequest_message, handle_list_nothing},
-        {&DescribeTransactionsRequest_message, handle_describe_transactions},
-        {&DescribeProducersRequest_message, handle_describe_producers},
-        {&DescribeAclsRequest_message, handle_describe_acls},
-        {&CreateAclsRequest_message, handle_create_acls},
-        {&DeleteAclsRequest_message, handle_delete_acls},
-        {&DescribeLogDirsRequest_message, handle_describe_log_dirs},
-        {&AlterReplicaLogDirsRequest_message, handle_alter_replica_log_dirs},
-        {&DescribeConfigsRequest_message, handle_describe_configs},
-        {&AlterConfigsRequest_message, handle_alter_configs},
-        {&IncrementalAlterConfigsRequest_message, handle_incremental_alter_configs},
-        {&DescribeClusterRequest_message, handle_describe_cluster},
+        {&ListOffsetsRequest_message, 9, handle_list_offsets},
+        {&MetadataRequest_message, 12, handle_metadata},
+        {&ApiVersionsRequest_message, 4, handle_api_versions},
+        {&CreateTopicsRequest_message, 7, handle_create_topics},
+        {&DeleteTopicsRequest_message, 6, handle_delete_topics},
+        {&CreatePartitionsRequest_message, 3, handle_create_partitions},
+        {&ElectLeadersRequest_message, 2, handle_elect_leaders},
+        {&AlterPartitionReassignmentsRequest_message, 0, handle_alter_partition_reassignments},
+        {&ListPartitionReassignmentsRequest_message, 0, handle_list_partition_reassignments},
+        {&DescribeClientQuotasRequest_message, 1, handle_describe_client_quotas},
+        {&AlterClientQuotasRequest_message, 1, handle_alter_client_quotas},
+        {&DescribeUserScramCredentialsRequest_message, 0, handle_describe_user_scram_credentials},
+        {&AlterUserScramCredentialsRequest_message, 0, handle_alter_user_scram_credentials},
+        {&OffsetFetchRequest_message, 9, handle_offset_fetch},
+        {&FindCoordinatorRequest_message, 6, handle_find_coordinator},
+        {&ListGroupsRequest_message, 5, handle_list_nothing},
+        {&DescribeGroupsRequest_message, 5, handle_describe_groups},
+        {&DeleteGroupsRequest_message, 2, handle_delete_groups},
+        {&OffsetDeleteRequest_message, 0, handle_delete_offsets},
+        {&ListTransactionsRequest_message, 1, handle_list_nothing},
+        {&DescribeTransactionsRequest_message, 0, handle_describe_transactions},
+        {&DescribeProducersRequest_message, 0, handle_describe_producers},
+        {&DescribeAclsRequest_message, 3, handle_describe_acls},
+        {&CreateAclsRequest_message, 3, handle_create_acls},
+        {&DeleteAclsRequest_message, 3, handle_delete_acls},
+        {&DescribeLogDirsRequest_message, 4, handle_describe_log_dirs},
+        {&AlterReplicaLogDirsRequest_message, 2, handle_alter_replica_log_dirs},
+        {&DescribeConfigsRequest_message, 4, handle_describe_configs},
+        {&AlterConfigsRequest_message, 2, handle_alter_configs},
+        {&IncrementalAlterConfigsRequest_message, 1, handle_incremental_alter_configs},
+        {&DescribeClusterRequest_message, 1, handle_describe_cluster},
 };
 
 static void handle_api_versions(struct call *call)
@@ -46,7 +47,7 @@ static void handle_api_versions(struct call *call)
         struct ApiVersionsResponse_ApiVersion *v = wire_add(call->memory, r->ApiKeys);
         v->ApiKey = apis[i].request->number;
         v->MinVersion = apis[i].request->versions.first;
-        v->MaxVersion = apis[i].request->versions.last;
+        v->MaxVersion = apis[i].max_version;
     }
     r->FinalizedFeaturesEpoch = 0;
     call_answer(call);
@@ -71,7 +72,7 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
         return;
     }
     for (size_t i = 0; call && i < G_N_ELEMENTS(apis); i++)
-        if (apis[i].request == call->header.request) {
+        if (apis[i].request == call->header.request && call->header.version <= apis[i].max_version) {
             apis[i].handle(call);
             return;
         }
