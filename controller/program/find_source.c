@@ -12,12 +12,16 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .read_only = o->read_only,
             .write = o->write,
             .adopt = o->adopt,
+            .raw = o->raw,
             .broker_files = o->broker_files->len > 0,
             .brokers = o->brokers > 0,
             .zk_tls_file = o->zk_tls_file,
             .zk_auth_file = o->zk_auth_file,
             .command_config = o->command_config,
             .listener = o->listener,
+            .token_command = o->token_command,
+            .cluster_id = o->cluster_id,
+            .refresh_ms = o->refresh_ms,
             .mounted_at = mounted_at,
     };
     return source_find(&options, ret, ret_why);

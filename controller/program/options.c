@@ -11,12 +11,14 @@
 
 #define DEFAULT_EXPIRY_S 900
 #define MAX_EXPIRY_S (100 * 365 * 86400LL)
+#define MAX_REFRESH_S 86400
 #define MAX_BROKERS 1000
 #define MAX_ID (UINT32_MAX - 1LL) /* the last number means nobody */
 
 const char options_help[] =
         "  kafkafs --brokers=3 ~/cluster /mnt/kafka      a new cluster of three brokers, to try things\n"
-        "  kafkafs zk://zk1:2181/kafka /mnt/prod         look at a running one\n"
+        "  kafkafs kafka://broker:9092 /mnt/prod         a running one, through a broker\n"
+        "  kafkafs zk://zk1:2181/kafka /mnt/prod         a running one, through ZooKeeper\n"
         "  cat /mnt/prod/.state/topics/T/deletion        what does the deletion of T wait for?\n"
         "  ls /mnt/prod/.state                           what else the controller and the brokers know\n"
         "  kafkafs --check zk://zk1:2181/kafka           is it sound, and fit for the migration to KRaft?\n"
@@ -26,7 +28,8 @@ const char options_help[] =
         "\n"
         "Mounts Kafka's ZooKeeper-era cluster metadata. SOURCE is a cluster directory: the tree is kept in\n"
         "SOURCE/metadata, and a broker is hosted for each SOURCE/*.properties.\n"
-        "Or it is a running cluster, zk://HOST:PORT[,HOST:PORT...][/CHROOT].\n"
+        "Or it is a running cluster: kafka://HOST:PORT[,HOST:PORT...] for its bootstrap servers, or\n"
+        "zk://HOST:PORT[,HOST:PORT...][/CHROOT] for its ZooKeeper.\n"
         "These can be looked at: the metadata log of a cluster in KRaft mode (__cluster_metadata-0, or one\n"
         ".checkpoint file); a ZooKeeper data directory, or one snapshot; a text of --dump (a file, or -).\n"
         "\n"
@@ -51,7 +54,12 @@ const char options_help[] =
         "                             listen=ADDRESS  where Kafka's own tools reach the brokers (127.0.0.1)\n"
         "                             listener=NAME   which listener of real brokers is asked\n"
         "                             config_change_expiry=SECONDS  for notifications in config/changes (900)\n"
+        "                             refresh=SECONDS  how often kafka:// is polled\n"
+        "                             cluster_id=ID   refuse a kafka:// cluster with another id\n"
+        "                             command_config=FILE  --command-config, for fstab\n"
+        "                             token_command=CMD  --token-command, for fstab\n"
         "  --command-config=FILE    how to reach real brokers (TLS, SASL), as Kafka's own tools take it\n"
+        "  --token-command=CMD      shell command that prints a token for sasl.mechanism=OAUTHBEARER\n"
         "  --zk-tls-config-file=FILE  TLS to ZooKeeper, as zookeeper-shell takes it (PEM, PKCS12)\n"
         "  --zk-auth-file=FILE      who one is to ZooKeeper: lines `digest USER:PASSWORD`, or a JAAS file\n"
         "  -h, --help               this text\n"
@@ -74,6 +82,7 @@ const char options_help[] =
 enum {
     OPT_BROKERS = 256,
     OPT_COMMAND_CONFIG,
+    OPT_TOKEN_COMMAND,
     OPT_CHECK,
     OPT_DUMP,
     OPT_LOAD,
@@ -89,6 +98,7 @@ static const struct option long_options[] = {
         {"broker", required_argument, NULL, 'b'},
         {"brokers", required_argument, NULL, OPT_BROKERS},
         {"command-config", required_argument, NULL, OPT_COMMAND_CONFIG},
+        {"token-command", required_argument, NULL, OPT_TOKEN_COMMAND},
         {"help", no_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'V'},
         {"zk-auth-file", required_argument, NULL, OPT_ZK_AUTH},
@@ -153,18 +163,47 @@ static bool set_expiry(struct options *o, const char *value)
     return ok;
 }
 
+static bool set_refresh(struct options *o, const char *value)
+{
+    char *end;
+    double seconds = g_ascii_strtod(value, &end);
+    bool ok = *value && !*end && !value[strspn(value, "0123456789.")] && seconds <= MAX_REFRESH_S;
+    if (ok)
+        o->refresh_ms = seconds > 0 ? MAX((int64_t)(seconds * 1000 + 0.5), 1) : 0;
+    return ok;
+}
+
+/* False: it is empty. */
+static bool set_text(char **option, const char *value)
+{
+    g_free(*option);
+    *option = g_strdup(value);
+    return *value;
+}
+
 static bool set_listen(struct options *o, const char *value)
 {
-    g_free(o->listen);
-    o->listen = g_strdup(value);
-    return g_hostname_is_ip_address(value);
+    return set_text(&o->listen, value) && g_hostname_is_ip_address(value);
 }
 
 static bool set_listener(struct options *o, const char *value)
 {
-    g_free(o->listener);
-    o->listener = g_strdup(value);
-    return *value;
+    return set_text(&o->listener, value);
+}
+
+static bool set_cluster_id(struct options *o, const char *value)
+{
+    return set_text(&o->cluster_id, value);
+}
+
+static bool set_command_config(struct options *o, const char *value)
+{
+    return set_text(&o->command_config, value);
+}
+
+static bool set_token_command(struct options *o, const char *value)
+{
+    return set_text(&o->token_command, value);
 }
 
 static bool set_uid(struct options *o, const char *value)
@@ -231,6 +270,10 @@ static const struct {
         {"config_change_expiry=", set_expiry, "a number of seconds"},
         {"listen=", set_listen, "an IP address"},
         {"listener=", set_listener, "the name of a listener"},
+        {"refresh=", set_refresh, "a number of seconds up to 86400"},
+        {"cluster_id=", set_cluster_id, "a cluster id"},
+        {"command_config=", set_command_config, "a file"},
+        {"token_command=", set_token_command, "a command"},
         {"uid=", set_uid, "a user"},
         {"gid=", set_gid, "a group"},
         {"umask=", set_umask, "an octal number such as 027"},
@@ -314,8 +357,10 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
         }
         return explain(-EINVAL, ret_why, "--brokers=%s: a number from 1 to %d is wanted", argument, MAX_BROKERS);
     case OPT_COMMAND_CONFIG:
-        o->command_config = argument;
+        set_command_config(o, argument);
         return 0;
+    case OPT_TOKEN_COMMAND:
+        return set_token_command(o, argument) ? 0 : explain(-EINVAL, ret_why, "--token-command is empty");
     case OPT_ZK_TLS:
         o->zk_tls_file = argument;
         return 0;
@@ -376,6 +421,7 @@ static int take_arguments(struct options *o, int n, char **arguments, char **ret
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
 {
     *ret = (struct options){.config_change_expiry_ms = DEFAULT_EXPIRY_S * 1000,
+            .refresh_ms = -1,
             .uid = geteuid(),
             .gid = getegid(),
             .umask = 022,
@@ -406,5 +452,8 @@ void options_clear(struct options *o)
         g_ptr_array_unref(o->fuse_options);
     g_free(o->listen);
     g_free(o->listener);
+    g_free(o->cluster_id);
+    g_free(o->command_config);
+    g_free(o->token_command);
     *o = (struct options){0};
 }

@@ -19,14 +19,17 @@ struct options {
     const char *mountpoint; /* of argv */
     const char *clone;      /* of argv: the new directory */
     bool foreground, read_only, raw, adopt, notify;
-    bool write;                 /* -o write: a running cluster may be changed */
-    const char *zk_tls_file;    /* of argv, or NULL */
-    const char *zk_auth_file;   /* of argv, or NULL */
-    const char *command_config; /* of argv, or NULL */
-    char *listener;             /* the listener at which brokers are asked; NULL: not given */
-    int brokers;                /* --brokers=N, 0: not given */
-    char *listen;               /* an IP address; NULL: not given */
-    uid_t uid;                  /* whose the files of the mount are; not given: the caller's */
+    bool write;               /* -o write: a running cluster may be changed */
+    const char *zk_tls_file;  /* of argv, or NULL */
+    const char *zk_auth_file; /* of argv, or NULL */
+    char *command_config;     /* NULL: not given */
+    char *token_command;      /* NULL: not given */
+    char *cluster_id;         /* NULL: not given */
+    int64_t refresh_ms;       /* -1: not given */
+    char *listener;           /* the listener at which brokers are asked; NULL: not given */
+    int brokers;              /* --brokers=N, 0: not given */
+    char *listen;             /* an IP address; NULL: not given */
+    uid_t uid;                /* whose the files of the mount are; not given: the caller's */
     gid_t gid;
     mode_t umask; /* of their modes; 022 */
     enum log_what log;

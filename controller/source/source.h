@@ -17,10 +17,11 @@ enum source_use { SOURCE_MOUNT, SOURCE_READ, SOURCE_LOAD };
 struct source_options {
     const char *source; /* as typed */
     enum source_use use;
-    bool read_only, write, adopt; /* -o */
-    bool broker_files;            /* -b */
-    bool brokers;                 /* --brokers */
-    const char *zk_tls_file, *zk_auth_file, *command_config, *listener;
+    bool read_only, write, adopt, raw; /* -o */
+    bool broker_files;                 /* -b */
+    bool brokers;                      /* --brokers */
+    const char *zk_tls_file, *zk_auth_file, *command_config, *listener, *token_command, *cluster_id;
+    int64_t refresh_ms;                    /* -1: not given */
     char *(*mounted_at)(const char *name); /* the source's mount point, to be freed; NULL: not mounted */
 };
 

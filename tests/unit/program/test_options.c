@@ -183,11 +183,32 @@ static void the_last_guard_option_wins(void **state)
     assert_int_equal(o.guard, GUARD_ON);
 }
 
+static void options_of_a_bootstrap_source(void **state)
+{
+    PARSE("--token-command=a, b", "c", "m");
+    assert_string_equal(o.token_command, "a, b");
+    assert_int_equal(o.refresh_ms, -1);
+    PARSE("--dump", "c", "-o", "refresh=0.25,cluster_id=x,command_config=f,token_command=t");
+    assert_int_equal(o.refresh_ms, 250);
+    assert_string_equal(o.cluster_id, "x");
+    assert_string_equal(o.command_config, "f");
+    assert_string_equal(o.token_command, "t");
+    PARSE("c", "m", "-o", "refresh=0");
+    assert_int_equal(o.refresh_ms, 0);
+    PARSE("c", "m", "-o", "refresh=0.0001"); /* not rounded to "never" */
+    assert_int_equal(o.refresh_ms, 1);
+    static const char *const bad[] = {
+            "refresh=", "refresh=.", "refresh=-1", "refresh=nan", "refresh=5s", "refresh=86401", "cluster_id="};
+    for (size_t i = 0; i < G_N_ELEMENTS(bad); i++)
+        WRONG(bad[i], "c", "m", "-o", bad[i], );
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(the_last_guard_option_wins),
             cmocka_unit_test(test_mount),
+            cmocka_unit_test(options_of_a_bootstrap_source),
             cmocka_unit_test(test_options_anywhere),
             cmocka_unit_test(test_owner_and_modes),
             cmocka_unit_test(test_fuse_options),
