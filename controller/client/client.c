@@ -12,7 +12,7 @@ struct client {
     char *listener; /* NULL: any */
     pthread_t thread;
     bool runs;            /* there is a thread to be joined */
-    GHashTable *peers;    /* "host:port" -> struct peer; of the thread */
+    GHashTable *peers;    /* "host:port/channel" -> struct peer; of the thread */
     int wake;             /* eventfd */
     pthread_mutex_t lock; /* protects the members below */
     GQueue asked;         /* struct client_question */
@@ -23,7 +23,7 @@ struct client {
 
 static struct peer *find_peer(struct client *c, const struct client_question *q)
 {
-    char *name = g_strdup_printf("%s:%d", q->host, q->port);
+    char *name = g_strdup_printf("%s:%d/%d", q->host, q->port, (int)q->channel);
     struct peer *p = g_hash_table_lookup(c->peers, name);
     if (p) {
         g_free(name);
@@ -91,12 +91,16 @@ void client_ask(struct client *c, struct client_question *q)
     const uint64_t one = 1;
     q->repeated = false;
     q->sent = false;
+    q->err = 0;
+    q->version = -1;
+    q->deadline_ms = q->writes && q->timeout_ms > 0 ? g_get_monotonic_time() / 1000 + q->timeout_ms : 0;
     pthread_mutex_lock(&c->lock);
     bool stopping = c->stopping;
     if (!stopping)
         g_queue_push_tail(&c->asked, q);
     pthread_mutex_unlock(&c->lock);
     if (stopping) {
+        q->err = ESHUTDOWN;
         q->answer(q, NULL, ESHUTDOWN, "the mount is ending");
         return;
     }
@@ -135,12 +139,19 @@ const void *client_call(struct client *c, struct client_question *q, char **ret_
     pthread_mutex_destroy(&call.lock);
     pthread_cond_destroy(&call.changed);
     q->sent = call.question.sent;
+    q->err = call.question.err;
+    q->version = call.question.version;
     if (!call.response)
         *ret_why = call.why;
     return call.response;
 }
 
 /* ---- where ---- */
+
+const char *client_protocol(const struct client *c)
+{
+    return c->security.protocol;
+}
 
 const struct broker_endpoint *client_endpoint(
         const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why)
@@ -165,11 +176,11 @@ static void free_peer(gpointer peer)
     peer_free(peer);
 }
 
-int client_new(const char *command_config, const char *listener, struct client **ret, char **ret_why)
+int client_new(const struct client_config *config, struct client **ret, char **ret_why)
 {
     struct client *c = g_new0(struct client, 1);
-    int rc = security_read(&c->security, command_config, ret_why);
-    c->listener = g_strdup(listener);
+    int rc = security_read(&c->security, config->command_config, ret_why);
+    c->listener = g_strdup(config->listener);
     c->peers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_peer);
     c->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     pthread_mutex_init(&c->lock, NULL);

@@ -28,6 +28,16 @@
 
 struct client;
 
+/* The strings are copied, and NULL if not given. */
+struct client_config {
+    const char *command_config; /* a properties file (security.h); default: plaintext */
+    const char *listener;       /* the advertised listener to use; default: the first with the file's protocol */
+    const char *token_command;  /* a shell command that prints an OAUTHBEARER token */
+};
+
+/* A broker serves a connection's requests one by one, so each channel has its own connection to each address. */
+enum client_channel { CHANNEL_STATE, CHANNEL_POLL, CHANNEL_ADMIN };
+
 /* The asker embeds it in whatever waits for the answer, and keeps it, and all that it names, until then. */
 struct client_question {
     const char *host;
@@ -44,24 +54,34 @@ struct client_question {
      * request; EPROTO: what answers is no Kafka; ESHUTDOWN: client_stop(). */
     void (*answer)(struct client_question *q, const void *response, int err, const char *why);
     /* Set by the caller: the request changes the cluster. It is never sent twice, and its response may take
-     * CLIENT_WRITE_MS. Later requests to the same broker wait behind it. */
+     * CLIENT_WRITE_MS. Later requests on the same connection wait behind it. */
     bool writes;
+    enum client_channel channel;
+    /* How long the response may take once the connection is open. For a write it counts from client_ask(), and a write
+     * that times out unsent is never sent. Only this request fails: the broker does not count as silent.
+     * 0: CLIENT_SILENCE_MS or CLIENT_WRITE_MS of silence. */
+    int timeout_ms;
     /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
     bool sent;
-    bool repeated; /* the client's own */
+    int err;     /* set by the client: as passed to answer() */
+    int version; /* set by the client: the version sent, else -1 */
+    /* private to the client */
+    bool repeated;
+    int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
 };
 
-/* `command_config`: a file (security.h), or NULL: plaintext. `listener`: the name of the advertised listener to be
- * used; NULL: the first that speaks the protocol of the file. 0, or -errno with one line. */
-int client_new(const char *command_config, const char *listener, struct client **ret, char **ret_why);
+/* 0, or -errno with one line. */
+int client_new(const struct client_config *config, struct client **ret, char **ret_why);
 /* Answers whoever still waits; blocks for a moment. What is asked afterwards is answered at once. Accepts NULL. */
 void client_stop(struct client *c);
 void client_free(struct client *c); /* accepts NULL */
 
+/* PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. */
+const char *client_protocol(const struct client *c);
 /* The endpoint at which a broker is to be asked. NULL, with one line: there is none. Any thread. */
 const struct broker_endpoint *client_endpoint(
         const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why);
 /* Any thread. */
 void client_ask(struct client *c, struct client_question *q);
-/* The response, or NULL with one line; `q->answer` is not needed. Sets `q->sent`. Blocks. */
+/* The response, or NULL with one line; `q->answer` is not needed. Sets `sent`, `err` and `version`. Blocks. */
 const void *client_call(struct client *c, struct client_question *q, char **ret_why);

@@ -21,6 +21,7 @@ enum phase { PHASE_CLOSED, PHASE_CONNECTING, PHASE_VERSIONS, PHASE_MECHANISM, PH
 struct sent {
     struct request_header header;
     struct client_question *question;
+    bool abandoned; /* its question has timed out */
 };
 
 struct peer {
@@ -63,12 +64,18 @@ static void give_up(struct peer *p, int err, const char *fmt, ...)
     va_end(args);
 }
 
+static void fail(struct client_question *q, int err, const char *why)
+{
+    q->err = err;
+    q->answer(q, NULL, err, why);
+}
+
 static void fail_all(struct peer *p, int err, const char *why)
 {
     GQueue all = p->waiting;
     p->waiting = (GQueue)G_QUEUE_INIT;
     for (struct client_question *q; (q = g_queue_pop_head(&all));)
-        q->answer(q, NULL, err, why);
+        fail(q, err, why);
 }
 
 /* What was sent waits again, in its old order. */
@@ -98,7 +105,7 @@ static void fail_sent_writes(struct peer *p, int err, const char *why)
     p->waiting = (GQueue)G_QUEUE_INIT;
     for (struct client_question *q; (q = g_queue_pop_head(&all));)
         if (q->writes && q->sent)
-            q->answer(q, NULL, err, why);
+            fail(q, err, why);
         else
             g_queue_push_tail(&p->waiting, q);
 }
@@ -160,24 +167,39 @@ static int common_version(const struct peer *p, const struct wire_message *reque
     return version >= MAX(MAX(theirs.first, request->versions.first), min) ? version : -1;
 }
 
+static bool is_late(const struct client_question *q)
+{
+    return q && q->deadline_ms != 0 && now_ms() >= q->deadline_ms;
+}
+
+/* A write is not queued behind a request that may hang: the broker could apply it long after its timeout. */
+static bool can_send(const struct peer *p, const struct client_question *q)
+{
+    return q && p->phase == PHASE_OPEN && !is_late(q) && !(q->writes && p->sent.length > 0);
+}
+
 static void send_waiting(struct peer *p)
 {
-    for (struct client_question *q; p->phase == PHASE_OPEN && (q = g_queue_pop_head(&p->waiting));) {
+    while (can_send(p, g_queue_peek_head(&p->waiting))) {
+        struct client_question *q = g_queue_pop_head(&p->waiting);
         if (q->cluster && p->cluster_id && strcmp(q->cluster, p->cluster_id) != 0) {
             g_autofree char *other = g_strdup_printf(
                     "%s:%s: another cluster answers there (%s, not %s)", p->host, p->port, p->cluster_id, q->cluster);
-            q->answer(q, NULL, ETIMEDOUT, other);
+            fail(q, ETIMEDOUT, other);
             continue;
         }
         int version = common_version(p, q->request, q->min_version);
         if (version >= 0) {
             q->sent = true;
+            q->version = version;
+            if (q->timeout_ms > 0 && q->deadline_ms == 0)
+                q->deadline_ms = now_ms() + q->timeout_ms;
             send_request(p, q->request, version, q->body, q);
             continue;
         }
         g_autofree char *why = g_strdup_printf(
                 "%s:%s: it does not know %s in a version that is known here", p->host, p->port, q->request->name);
-        q->answer(q, NULL, EOPNOTSUPP, why);
+        fail(q, EOPNOTSUPP, why);
     }
 }
 
@@ -315,7 +337,7 @@ static void take_answer(struct peer *p, const struct sent *s, struct wire_reader
     }
     g_autofree char *why =
             g_strdup_printf("%s:%s: its %s cannot be read: %s", p->host, p->port, s->header.response->name, in->why);
-    q->answer(q, NULL, EPROTO, why);
+    fail(q, EPROTO, why);
 }
 
 static void take_greeting(struct peer *p, const struct sent *s, struct wire_reader *in)
@@ -343,7 +365,7 @@ static void take_message(struct peer *p, const uint8_t *data, size_t len)
     if (s && response_header_read(&s->header, &in)) {
         if (s->question)
             take_answer(p, s, &in);
-        else
+        else if (!s->abandoned)
             take_greeting(p, s, &in);
         return;
     }
@@ -418,7 +440,43 @@ static bool is_waited_for(const struct peer *p)
 static int timeout_ms(const struct peer *p)
 {
     const struct sent *s = p->sent.head ? p->sent.head->data : NULL;
+    if (s && s->question && s->question->timeout_ms > 0)
+        return INT_MAX; /* expire() ends the wait */
     return s && s->question && s->question->writes ? CLIENT_WRITE_MS : CLIENT_SILENCE_MS;
+}
+
+static void time_out(const struct peer *p, struct client_question *q)
+{
+    g_autofree char *why = g_strdup_printf("%s:%s: %s %s within %g s", p->host, p->port, q->request->name,
+            q->sent ? "got no response" : "could not be sent", q->timeout_ms / 1000.0);
+    fail(q, ETIMEDOUT, why);
+}
+
+/* Fails the questions that are past their deadline. Those stuck behind one move to a new connection. */
+static void expire(struct peer *p)
+{
+    for (GList *l = p->sent.head; l; l = l->next) {
+        struct sent *s = l->data;
+        if (is_late(s->question)) {
+            s->abandoned = true;
+            time_out(p, g_steal_pointer(&s->question));
+        }
+    }
+    for (GList *l = p->waiting.head, *next; l; l = next) {
+        next = l->next;
+        if (is_late(l->data)) {
+            time_out(p, l->data);
+            g_queue_delete_link(&p->waiting, l);
+        }
+    }
+    const struct sent *oldest = g_queue_peek_head(&p->sent);
+    if (oldest && oldest->abandoned && p->err == 0)
+        close_connection(p);
+}
+
+static int64_t earlier(int64_t due, const struct client_question *q)
+{
+    return q && q->deadline_ms != 0 ? MIN(due, q->deadline_ms) : due;
 }
 
 void peer_work(struct peer *p)
@@ -435,6 +493,9 @@ void peer_work(struct peer *p)
     }
     if (p->phase > PHASE_CONNECTING && p->err == 0)
         transfer(p);
+    expire(p);
+    if (p->err == 0)
+        send_waiting(p);
     if (p->phase == PHASE_CLOSED)
         return;
     int64_t quiet_ms = now_ms() - p->heard_ms;
@@ -458,7 +519,12 @@ int peer_poll(const struct peer *p, struct pollfd *ret)
     ret->events = stream_events(p->stream, p->out->len > 0);
     if (ret->fd < 0)
         return LOOKUP_MS;
-    int64_t due = p->heard_ms + (is_waited_for(p) ? timeout_ms(p) : IDLE_MS) - now_ms();
+    int64_t due = p->heard_ms + (is_waited_for(p) ? timeout_ms(p) : IDLE_MS);
+    for (const GList *l = p->sent.head; l; l = l->next)
+        due = earlier(due, ((const struct sent *)l->data)->question);
+    for (const GList *l = p->waiting.head; l; l = l->next)
+        due = earlier(due, l->data);
+    due -= now_ms();
     return (int)MAX(due, 0);
 }
 
@@ -470,7 +536,7 @@ void peer_ask(struct peer *p, struct client_question *q)
     if (p->silent) {
         if (p->phase == PHASE_CLOSED)
             begin(p); /* the next question may be answered */
-        q->answer(q, NULL, ETIMEDOUT, p->silent);
+        fail(q, ETIMEDOUT, p->silent);
         return;
     }
     g_queue_push_tail(&p->waiting, q);

@@ -173,7 +173,7 @@ static struct client *new_client(const char *properties)
         close(g_file_open_tmp("client.XXXXXX", &file, NULL));
         assert_true(g_file_set_contents(file, properties, -1, NULL));
     }
-    if (client_new(file, NULL, &c, &why) < 0)
+    if (client_new(&(struct client_config){.command_config = file}, &c, &why) < 0)
         fail_msg("%s", why);
     if (file)
         unlink(file);
@@ -293,7 +293,7 @@ static void files_that_cannot_be_used(void **state)
         struct client *c = NULL;
         close(g_file_open_tmp("client.XXXXXX", &file, NULL));
         assert_true(g_file_set_contents(file, cases[i].properties, -1, NULL));
-        assert_true(client_new(file, NULL, &c, &why) < 0);
+        assert_true(client_new(&(struct client_config){.command_config = file}, &c, &why) < 0);
         if (!strstr(why, cases[i].says))
             fail_msg("%s", why);
         unlink(file);

@@ -62,7 +62,7 @@ static int setup(void **state)
     w->f = follower_new();
     g_autofree char *path = follower_file(w->f, "00000000000000000000.log");
     char *why = NULL;
-    assert_int_equal(client_new(NULL, NULL, &w->client, &why), 0);
+    assert_int_equal(client_new(&(struct client_config){0}, &w->client, &why), 0);
     w->log = log_writer_new(path, 0);
     log_writer_lead(w->log, 1, 1, 3);
     register_broker(w->log, 1, "one");
