@@ -35,20 +35,20 @@ static bool is_allowed(struct mount *m, fuse_ino_t ino, const char *name)
     return allowed;
 }
 
-/* Does an ACL hide what this inode holds? `name`: of a child, which may be known all the same. */
-static bool is_hidden(struct mount *m, fuse_ino_t ino, const char *name)
+/* The errno if its content could not be read. `name`: of a child, which may be known all the same. */
+static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
 {
     char buf[NAME_MAX_BYTES + 1];
     struct inode *i = inode_get(m->inodes, ino);
-    bool hidden = false;
+    int err = 0;
     if (i && (i->type == INODE_NODE || i->type == INODE_DATA)) {
         const char *child = name && strlen(name) <= NAME_MAX_BYTES ? name_decode(name, buf) : NULL;
         mirror_rdlock(m->mirror);
-        hidden = znode_data(i->node) == &bytes_denied && !(child && znode_child(m->mirror, i->node, child));
+        err = child && znode_child(m->mirror, i->node, child) ? 0 : bytes_error(znode_data(i->node));
         mirror_unlock(m->mirror);
     }
     inode_unref(i);
-    return hidden;
+    return err;
 }
 
 /* True: it has been refused. `content`: more is asked for than what it is. */
@@ -56,7 +56,7 @@ static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool conte
 {
     struct mount *m = mount_of(req);
     int err = !store_in_reach(m->config.store) && !is_allowed(m, ino, name) ? ETIMEDOUT
-              : content && is_hidden(m, ino, name)                          ? EACCES
+              : content                                                     ? read_error(m, ino, name)
                                                                             : 0;
     if (err != 0)
         fuse_reply_err(req, err);

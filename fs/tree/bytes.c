@@ -1,9 +1,15 @@
 #include "fs/tree/bytes.h"
 
+#include <errno.h>
 #include <glib.h>
 #include <string.h>
 
-struct bytes bytes_denied = {.refs = 1};
+struct bytes bytes_denied = {.refs = 1}, bytes_unsupported = {.refs = 1}, bytes_unreachable = {.refs = 1};
+
+int bytes_error(const struct bytes *b)
+{
+    return b == &bytes_denied ? EACCES : b == &bytes_unsupported ? EOPNOTSUPP : b == &bytes_unreachable ? ETIMEDOUT : 0;
+}
 
 struct bytes *bytes_new(const void *data, size_t len)
 {
@@ -40,7 +46,7 @@ bool bytes_equal(const struct bytes *a, const struct bytes *b)
 {
     if (a == b)
         return true;
-    if (a == &bytes_denied || b == &bytes_denied)
+    if (bytes_error(a) || bytes_error(b))
         return false;
     return a && b && a->len == b->len && memcmp(a->data, b->data, a->len) == 0;
 }

@@ -24,7 +24,9 @@ struct bytes *bytes_from_string(const char *text);
 /* Both accept NULL. bytes_unref() returns NULL. */
 struct bytes *bytes_ref(struct bytes *b);
 struct bytes *bytes_unref(struct bytes *b);
-/* Stands for data that may not be read (an ACL forbids it): empty, and known by its address. */
-extern struct bytes bytes_denied;
+/* Placeholders for data that could not be read: empty, and known by their address. */
+extern struct bytes bytes_denied, bytes_unsupported, bytes_unreachable;
+/* EACCES, EOPNOTSUPP or ETIMEDOUT for those three; 0 for any other data and for NULL. */
+int bytes_error(const struct bytes *b);
 /* Both null, or both not null and of the same content. */
 bool bytes_equal(const struct bytes *a, const struct bytes *b);
