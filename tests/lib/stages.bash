@@ -170,9 +170,16 @@ e2e_of() {
 
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
+# live_suites STAGE: the suites of tests/live that belong to this stage.
+live_suites() {
+    can_mount "$1" || return
+    tap "$1" timeout --foreground -k 10 1800 tests/live/run --stage "$1" --logs "$LOGS/$1" build/kafkafs
+}
 stage_live() {
-    can_mount live || return
-    tap live timeout --foreground -k 10 900 tests/live/run --logs "$LOGS/live" build/kafkafs
+    live_suites live
+}
+stage_clusters() {
+    live_suites clusters
 }
 stage_java() {
     # each file starts several JVMs

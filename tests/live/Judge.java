@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.quota.*;
 import org.apache.kafka.common.resource.*;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -35,7 +36,9 @@ public final class Judge {
     private static final String SENTINEL = "max.connections.per.ip"; // a broker default that "config" omits
 
     private String bootstrap;
+    private Map<String, String> clientSettings;
     private Admin admin;
+    private final Map<String, Member> members = new HashMap<>();
 
     public static void main(String[] args) throws IOException {
         PrintStream responses = System.out;
@@ -59,9 +62,11 @@ public final class Judge {
         String command = words.pop();
         String name = words.poll();
         return switch (command) {
-            case "connect" -> connect(name);
+            case "connect" -> connect(name, pairs(words));
             case "brokers" -> sorted(admin.describeCluster().nodes().get().stream().map(Node::id));
             case "create" -> create(name, words.pop(), pairs(words));
+            case "delete" -> admin.deleteTopics(List.of(name)).all().get();
+            case "topic-id" -> admin.describeTopics(List.of(name)).allTopicNames().get().get(name).topicId();
             case "topics" -> sorted(topics(admin).filter(topic -> name == null || topic.equals(name)));
             case "replicas" -> partitions(name, p -> p.replicas().stream().map(Node::id));
             case "replica-counts" -> partitions(name, p -> Stream.of(p.replicas().size()));
@@ -78,6 +83,7 @@ public final class Judge {
             case "set-quota" -> setQuota(name, pairs(words));
             case "acls" -> acls(name);
             case "add-acl" -> addAcl(name, words.pop(), words.pop(), words.pop());
+            case "allow" -> allow(name, words.pop(), words.pop(), words.pop());
             case "scram" -> scram(name);
             case "set-password" -> setPassword(name, words.pop());
             case "login" -> login(name, words.pop(), words.pop());
@@ -85,6 +91,10 @@ public final class Judge {
             case "count" -> count(name);
             case "commit" -> commit(name, words.pop(), Long.parseLong(words.pop()));
             case "committed" -> committed(name);
+            case "join" -> join(name, words.pop(), words.pop(), words.pop());
+            case "leave" -> members.remove(name + " " + words.pop()).leave();
+            case "members" -> members(name);
+            case "size" -> size(name);
             default -> throw new IllegalArgumentException("unknown command " + command);
         };
     }
@@ -105,14 +115,16 @@ public final class Judge {
         var settings = new HashMap<String, Object>(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", 10,
                 "enable.metrics.push", false, "auto.include.jmx.reporter", false,
                 "request.timeout.ms", (int) LIMIT.toMillis(), "default.api.timeout.ms", (int) LIMIT.toMillis()));
+        settings.putAll(clientSettings);
         settings.putAll(pairs(List.of(more)));
         return settings;
     }
 
-    private Void connect(String servers) {
+    private Void connect(String servers, Map<String, String> more) {
         if (admin != null)
             admin.close(Duration.ZERO);
         bootstrap = servers;
+        clientSettings = more;
         admin = servers == null ? null : Admin.create(settings());
         return null;
     }
@@ -210,6 +222,13 @@ public final class Judge {
         return admin.createAcls(List.of(new AclBinding(pattern, entry))).all().get();
     }
 
+    /** allow USER DESCRIBE_CONFIGS TOPIC orders */
+    private Void allow(String user, String operation, String type, String name) throws Exception {
+        var pattern = new ResourcePattern(ResourceType.valueOf(type), name, PatternType.LITERAL);
+        var entry = new AccessControlEntry("User:" + user, "*", AclOperation.valueOf(operation), AclPermissionType.ALLOW);
+        return admin.createAcls(List.of(new AclBinding(pattern, entry))).all().get();
+    }
+
     private String scram(String user) throws Exception {
         var found = admin.describeUserScramCredentials().all().get().get(user);
         return found == null ? null : sorted(found.credentialInfos().stream().map(c -> c.mechanism().mechanismName()));
@@ -229,15 +248,21 @@ public final class Judge {
         }
     }
 
-    // Messages, all in partition 0.
+    // Messages. TOPIC means partition 0, and TOPIC:N partition N.
+
+    private static TopicPartition partition(String name) {
+        String[] parts = (name + ":0").split(":");
+        return new TopicPartition(parts[0], Integer.parseInt(parts[1]));
+    }
 
     private Void produce(String topic, int count, int bytes) throws Exception {
+        var to = partition(topic);
         long timestamp = System.currentTimeMillis() - MESSAGE_AGE.toMillis();
         var settings = settings("enable.idempotence=false", "max.in.flight.requests.per.connection=1");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             var sent = new ArrayList<Future<?>>();
             for (int i = 0; i < count; i++)
-                sent.add(producer.send(new ProducerRecord<>(topic, 0, timestamp, "key" + i, "x".repeat(bytes))));
+                sent.add(producer.send(new ProducerRecord<>(to.topic(), to.partition(), timestamp, "key" + i, "x".repeat(bytes))));
             for (Future<?> result : sent)
                 result.get();
         }
@@ -245,7 +270,7 @@ public final class Judge {
     }
 
     private int count(String topic) {
-        var partition = new TopicPartition(topic, 0);
+        var partition = partition(topic);
         var settings = settings("auto.offset.reset=earliest", "fetch.max.wait.ms=5");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
@@ -258,8 +283,55 @@ public final class Judge {
         }
     }
 
+    /** Bytes on disk, of all replicas. */
+    private long size(String topic) throws Exception {
+        var brokers = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
+        return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
+                .flatMap(dirs -> dirs.values().stream()).flatMap(dir -> dir.replicaInfos().entrySet().stream())
+                .filter(replica -> replica.getKey().topic().equals(topic)).mapToLong(replica -> replica.getValue().size()).sum();
+    }
+
+    // Consumer groups.
+
+    /** A consumer that polls until it leaves. It commits nothing. */
+    private record Member(KafkaConsumer<String, String> consumer, Thread thread) {
+        Void leave() throws InterruptedException {
+            consumer.wakeup();
+            thread.join();
+            return null;
+        }
+    }
+
+    /** join GROUP CLIENT TOPIC,... classic|consumer. "members" shows when it has partitions; "leave GROUP CLIENT" ends it. */
+    private Void join(String group, String client, String topics, String protocol) {
+        var settings = settings("group.id=" + group, "client.id=" + client, "group.protocol=" + protocol,
+                "enable.auto.commit=false", "allow.auto.create.topics=false", "fetch.max.wait.ms=100");
+        if (protocol.equals("classic"))
+            settings.put("heartbeat.interval.ms", 100);
+        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        var thread = new Thread(() -> {
+            try (consumer) {
+                consumer.subscribe(List.of(topics.split(",")));
+                while (true)
+                    consumer.poll(Duration.ofMillis(100));
+            } catch (WakeupException e) {
+                // from leave()
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+        members.put(group + " " + client, new Member(consumer, thread));
+        return null;
+    }
+
+    /** CLIENT=T-P,T-P for each member. */
+    private String members(String group) throws Exception {
+        return sorted(admin.describeConsumerGroups(List.of(group)).all().get().get(group).members().stream()
+                .map(m -> m.clientId() + "=" + sorted(m.assignment().topicPartitions().stream()).replace(' ', ',')));
+    }
+
     private Void commit(String group, String topic, long offset) throws Exception {
-        var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset));
+        var offsets = Map.of(partition(topic), new OffsetAndMetadata(offset));
         return admin.alterConsumerGroupOffsets(group, offsets).all().get();
     }
 

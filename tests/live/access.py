@@ -1,6 +1,6 @@
 """Users, quotas and ACLs."""
 import jvm
-from story import find, printed_command, real_story, story, write_acls, write_json
+from story import find, printed_command, story, story_on, write_acls, write_json
 
 
 def can_log_in(c, user):
@@ -99,7 +99,7 @@ def removing_an_acl_file_prints_the_kafka_command_that_removes_it(c):
 
 
 # With -o noguard, a clone is an ordinary cluster directory.
-@real_story
+@story_on('zk')
 def users_and_acl_files_cannot_be_removed_even_with_noguard(c):
     c.given('set-password cleo secret')
     with c.mounted_with('noguard'):

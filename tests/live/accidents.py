@@ -2,6 +2,8 @@
 from story import find, story
 from topics import start_endless_deletion
 
+ORDER = 1  # the controls drop the settings of other topics
+
 
 def loses_messages_without_guards(c, topic, command, config='none'):
     with c.mounted_with('noguard'):

@@ -1,27 +1,27 @@
-"""The two kinds of cluster: a real Kafka in ZooKeeper mode, and a clone of it."""
-import contextlib
-import json
+"""The kinds of mounted cluster. A story names the traits that it needs:
+
+real      real brokers: zk or kafka
+zk        a zk:// mount
+clone     a clone of that cluster, mounted with -o guard
+znodes    zk or clone
+kafka     a kafka:// mount
+kraft     a kafka:// mount of a cluster in KRaft mode
+kafka4    the same with Kafka 4
+broker9   replicas can be assigned to broker 9, which does not run
+slow      a kafka:// mount outside the default run, so a story may take long
+"""
 import re
 
-import jvm
-import zookeeper
 from mounted import Mounted
+from servers import Kraft, ZooKeeperMode
 from story import equal
 
-START_FASTER = ['-Xmn128m', '-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote']
-BROKER_SETTINGS = '''\
-listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0
+LISTENERS = 'PLAINTEXT', 'SASL_PLAINTEXT'
+SETTINGS = '''\
 sasl.enabled.mechanisms=SCRAM-SHA-256
 listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
-authorizer.class.name=kafka.security.authorizer.AclAuthorizer
 super.users=User:ANONYMOUS
-auto.create.topics.enable=false
 auto.leader.rebalance.enable=false
-offsets.topic.num.partitions=1
-offsets.topic.replication.factor=1
-zookeeper.session.timeout.ms=60000
-num.network.threads=1
-log.cleaner.dedupe.buffer.size=2097152
 # old messages expire, and replicas catch up, at once
 log.initial.task.delay.ms=0
 log.retention.check.interval.ms=50
@@ -33,82 +33,41 @@ replica.fetch.max.bytes=16384
 
 
 class Real(Mounted):
-    kind, options = 'real', 'write'
+    """Brokers 1 and 2 of a real Kafka, with an authorizer and a SCRAM listener."""
+    options, servers = 'write', None
 
-    def __init__(self, *args):
-        super().__init__(*args)
-        self.brokers = {}
-        self.ensemble = jvm.Ensemble(str(self.dir / 'zookeeper'), zookeeper.free_ports(1),
-                                     ['forceSync=no', 'preAllocSize=1024', 'maxSessionTimeout=60000'])
-        self.source = f'zk://127.0.0.1:{self.ensemble.ports[0]}'
+    @property
+    def brokers(self):
+        return self.servers.brokers
 
-    def start(self):
-        self.ensemble.start_all()
-        self.start_brokers([1, 2])
+    def attach(self):
+        self.connect(self.brokers)
+        self.shows('brokers', ' '.join(map(str, self.brokers)))
+        self.mount()
+
+    def populate(self):
         for broker in self.brokers:
             self.topic(f'expiring{broker}', str(broker))
         self.full_topic('cloned')
         self.given('commit readers cloned 42', 'set-quota client-id=cloned consumer_byte_rate=7000',
                    'add-acl cloned LITERAL owner ALLOW')
 
-    def start_brokers(self, ids, settings=''):
-        for broker in ids:
-            file = self.dir / f'server-{broker}.properties'
-            file.write_text(f'broker.id={broker}\nlog.dirs={self.log_dir(broker)}\n'
-                            f'zookeeper.connect={self.source.removeprefix("zk://")}\n{BROKER_SETTINGS}{settings}')
-            self.brokers[broker] = jvm.start(f'{self.dir}/broker-{broker}.log', *START_FASTER, 'kafka.Kafka', str(file))
-        for broker in ids:
-            log = f'{self.dir}/broker-{broker}.log'
-            jvm.wait(self.brokers[broker], log, lambda: jvm.KAFKA_STARTED in jvm.said(log))
-        self.mount()
-        self.connect(ids)
-        self.shows('brokers', ' '.join(map(str, ids)))
-
     def close(self):
         try:
             self.unmount()
         finally:
-            for process in self.brokers.values():
-                process.kill()
-                process.wait()
-            self.ensemble.close()
+            if self.servers:
+                self.servers.close()
+
+    def address(self, broker, listener='PLAINTEXT'):
+        return self.servers.address(broker, listener)
 
     def log_dir(self, broker):
-        return self.dir / f'broker-{broker}'
-
-    def session(self):
-        return contextlib.closing(zookeeper.Session(self.ensemble.ports[0]))
-
-    def run(self, story):
-        # At each notification a broker reads all older ones, to see whether they have expired.
-        old = sorted((self.root / 'config/changes').iterdir())
-        if len(old) > 25 and len(self.brokers) == 2:
-            self.catch_up()
-            with self.session() as session:
-                for notification in old:
-                    session.delete(f'/config/changes/{notification.name}')
-            self.settle()
-        super().run(story)
-
-    def znode(self, path):
-        with self.session() as session:
-            data = session.read(f'/{path}')
-        return None if data is None else data.decode().strip()
+        return self.servers.log_dir(broker)
 
     def kill_broker(self, broker):
-        process = self.brokers.pop(broker)
-        process.kill()
-        process.wait()
-        with self.session() as session:  # what the session timeout would do much later
-            session.delete(f'/brokers/ids/{broker}')
-            if json.loads(session.read('/controller') or '{}').get('brokerid') == broker:
-                session.delete('/controller')
+        self.servers.kill(broker)
         self.connect(self.brokers)
-
-    def restart_with(self, setting):
-        for broker in list(self.brokers):
-            self.kill_broker(broker)
-        self.start_brokers([3], setting)  # a new broker has no logs to recover
 
     def produce(self, topic, count=100, size=10):
         equal(self.ask(f'produce {topic} {count} {size}'), 'none')
@@ -125,8 +84,68 @@ class Real(Mounted):
             self.shows(f'login {user} secret {self.address(broker, "SASL_PLAINTEXT")}', expected)
 
 
+class Bootstrap(Real):
+    kind = 'kafka'
+
+    def start(self, version, settings='', slow=True):
+        """Kafka 2 runs in ZooKeeper mode, later versions in KRaft mode. Brokers create unknown topics on request."""
+        major = int(version.split('.')[0])
+        traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3, 'slow': slow}
+        self.traits = {trait for trait, present in traits.items() if present}
+        mode = Kraft if major > 2 else ZooKeeperMode
+        self.servers = mode(self.dir, version, f'{SETTINGS}{mode.AUTHORIZER}{settings}', LISTENERS)
+        if mode is Kraft:  # it assigns replicas only to brokers that have registered once
+            self.servers.start(1, 2, 9)
+            self.servers.stop(9)
+        else:
+            self.servers.start(1, 2)
+        self.source = self.env['SOURCE'] = f'kafka://{self.servers.bootstrap()}'
+        self.attach()
+        self.populate()
+
+    def recover(self):
+        self.ask('cancel-moves')
+        self.mount()
+
+
+class Zk(Real):
+    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9'}
+
+    def start(self):
+        settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n'
+        self.servers = ZooKeeperMode(self.dir, '3.9.1', settings, LISTENERS)
+        self.source = self.env['SOURCE'] = f'zk://{self.servers.zookeeper}'
+        self.servers.start(1, 2)
+        self.attach()
+        self.populate()
+
+    def run(self, story):
+        # At each notification a broker reads all older ones, to see whether they have expired.
+        old = sorted((self.root / 'config/changes').iterdir())
+        if len(old) > 25 and len(self.brokers) == 2:
+            self.catch_up()
+            with self.servers.session() as session:
+                for notification in old:
+                    session.delete(f'/config/changes/{notification.name}')
+            self.settle()
+        super().run(story)
+
+    def znode(self, path):
+        with self.servers.session() as session:
+            data = session.read(f'/{path}')
+        return None if data is None else data.decode().strip()
+
+    def restart_with(self, setting):
+        for broker in list(self.brokers):
+            self.kill_broker(broker)
+        self.servers.settings += setting
+        self.servers.start(3)  # a new broker has no logs to recover
+        self.attach()
+
+
 class Clone(Mounted):
-    kind, options = 'clone', 'guard'
+    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9'}
+    ready_file = '.state/controller/epoch'  # waits for the hosted brokers
 
     def start(self, real):
         self.source, self.brokers = self.dir / 'cluster', [1, 2]

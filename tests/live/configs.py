@@ -7,7 +7,7 @@ def a_change_reaches_the_partition_leader(c):
     c.full_topic('limited')
     c.sh('echo max.message.bytes=500 >> config/topics/limited')
     c.intact('limited', 'max.message.bytes=500 retention.ms=-1')
-    if c.kind == 'real':  # DescribeConfigs reads ZooKeeper, so only a producer shows what the leader applies
+    if 'real' in c.traits:  # DescribeConfigs reads ZooKeeper, so only a producer shows what the leader applies
         find('RecordTooLarge', c.ask('produce limited 1 1000'))
 
 

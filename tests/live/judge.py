@@ -1,4 +1,4 @@
-"""The one JVM that runs Judge.java for all clusters."""
+"""The one JVM that runs Judge.java for all clusters of a suite."""
 import subprocess
 import threading
 from pathlib import Path
@@ -7,9 +7,9 @@ import jvm
 
 
 class Judge:
-    def __init__(self, scratch):
+    def __init__(self, scratch, version=jvm.KAFKA):
         self.log, self.lock = scratch / 'judge.log', threading.Lock()
-        command = jvm.command(str(self.log), str(Path(__file__).with_name('Judge.java')))
+        command = jvm.command(str(self.log), str(Path(__file__).with_name('Judge.java')), kafka=version)
         with self.log.open('w') as log:
             self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, bufsize=0)
 

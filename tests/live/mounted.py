@@ -13,11 +13,14 @@ SENTINELS = itertools.count(1000000)
 
 
 class Mounted:
-    kind = source = options = None  # set by clusters.py
+    kind = traits = source = options = None  # set by clusters.py
+    ready_file = '.state/source'
+    arguments = ()  # more arguments of kafkafs
 
-    def __init__(self, kafkafs, scratch, judge):
+    def __init__(self, kafkafs, scratch, judge, name=None):
         self.kafkafs, self.judge, self.daemon = kafkafs, judge, None
-        self.dir = scratch / self.kind
+        self.name = name or self.kind
+        self.dir = scratch / self.name
         self.root = self.dir / 'parent/mnt'
         self.root.mkdir(parents=True)
         self.env = {**os.environ, 'LC_ALL': 'C', 'W': str(self.dir), 'KAFKAFS': kafkafs}
@@ -30,14 +33,14 @@ class Mounted:
         options = f'{self.options},{extra}' if extra else self.options
         log = self.dir / 'kafkafs.log'
         with log.open('a') as output:
-            self.daemon = subprocess.Popen([self.kafkafs, '-f', '-o', options, self.source, self.root],
+            self.daemon = subprocess.Popen([self.kafkafs, '-f', '-o', options, *self.arguments, self.source, self.root],
                                            stdin=subprocess.DEVNULL, stdout=output, stderr=output)
 
         def ready():
             if self.daemon.poll() is not None:
                 self.daemon = None
                 raise RuntimeError(f'kafkafs -o {options} ended: {log.read_text()[-400:]}')
-            assert self.exists('.state/controller/epoch'), 'the mount is not ready'
+            assert self.exists(self.ready_file), 'the mount is not ready'
         eventually(ready)
 
     def unmount(self):
@@ -123,7 +126,7 @@ class Mounted:
     # ---- the judge; Judge.java has the requests ----
 
     def ask(self, request):
-        return self.judge.ask(f'{self.kind} {request}')
+        return self.judge.ask(f'{self.name} {request}')
 
     def connect(self, brokers):
         equal(self.ask('connect ' + ','.join(map(self.address, brokers))), 'none')

@@ -2,7 +2,9 @@
 import json
 import os
 
-from story import PLAN, equal, eventually, find, real_story, story, write_plan
+from story import PLAN, equal, eventually, find, story, story_on, write_plan
+
+ORDER = -1
 
 
 def targets(text):
@@ -133,7 +135,7 @@ def a_second_plan_gives_a_partition_a_new_target(c):
     moving(c)
 
 
-@real_story
+@story_on('zk')
 def a_throttled_move_is_cancelled_and_later_completed(c):
     c.topic('throttled', '1', 'retention.ms=-1')
     c.produce('throttled', size=10000)
@@ -208,7 +210,7 @@ def plans_work_after_a_raw_plan_with_log_dirs(c):
     plans_work_after(c, 'raw_log_dirs', write_plan('raw_log_dirs', [2], log_dirs=['any']))
 
 
-@real_story
+@story_on('zk')
 def check_reports_a_plan_that_the_controller_cannot_parse(c):
     with c.mounted_with('raw'):
         c.sh(write_plan('cloned', [2], log_dirs=['any']))

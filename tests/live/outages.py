@@ -1,10 +1,13 @@
 """Stories that kill brokers or wreck the cluster. They run last, after the two clusters have been compared."""
 import json
 
-from story import PLAN, clone_story, equal, real_story, story, write_plan
+from story import PLAN, equal, story, story_on, write_plan
+from suite import OUTAGES
+
+ORDER = OUTAGES
 
 
-@clone_story
+@story_on('clone')
 def brokers_can_be_killed_stopped_and_started(c):
     c.connect([1])
     for command, brokers in (('rm brokers/ids/2', '1'), ('touch brokers/ids/2', '1 2'),
@@ -28,7 +31,7 @@ def the_only_live_in_sync_replica_is_not_dropped(c):
     c.intact('rescued')
 
 
-@real_story
+@story_on('zk')
 def without_a_broker_configs_are_validated_locally_and_moves_cannot_change(c):
     c.topic('orphaned', '1', 'retention.ms=60000')
     c.sh(write_plan('orphaned', [9]))

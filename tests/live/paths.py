@@ -6,6 +6,7 @@ from pathlib import Path
 
 from story import Story, equal, eventually, find
 
+ORDER = 2
 HERE = Path(__file__).resolve().parent
 OPERATIONS = 'create', 'overwrite', 'append', 'rename', 'remove'
 
@@ -105,6 +106,5 @@ def check_row(pattern, row, name, cluster):
     assert not failures, '\n'.join(failures)
 
 
-def stories():
-    return [Story(f'paths: {pattern} ({row.name})', functools.partial(check_row, pattern, row, f'placed_{number}_'))
-            for number, (pattern, row) in enumerate(rows())]
+STORIES = [Story(f'paths: {pattern} ({row.name})', functools.partial(check_row, pattern, row, f'placed_{number}_'))
+           for number, (pattern, row) in enumerate(rows())]

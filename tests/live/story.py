@@ -14,23 +14,15 @@ PLAN = 'admin/reassign_partitions'
 class Story:
     name: str
     run: Callable
-    only: str | None = None  # the kind of cluster
+    needs: tuple = ()  # it runs on the clusters that have all these traits (clusters.py)
 
 
-def story(function, only=None):
-    return Story(f'{function.__module__}: {function.__name__.replace("_", " ")}', function, only)
+def story(function, *needs):
+    return Story(f'{function.__module__}: {function.__name__.replace("_", " ")}', function, needs)
 
 
-def real_story(function):
-    return story(function, 'real')
-
-
-def clone_story(function):
-    return story(function, 'clone')
-
-
-def stories_of(*modules):
-    return [value for module in modules for value in vars(module).values() if isinstance(value, Story)]
+def story_on(*needs):
+    return lambda function: story(function, *needs)
 
 
 def equal(actual, expected):

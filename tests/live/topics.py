@@ -1,5 +1,5 @@
 """Creating and deleting topics. A topic with a replica on broker 9, which is not registered, cannot finish deletion."""
-from story import clone_story, equal, eventually, find, printed_command, story, write_json
+from story import equal, eventually, find, printed_command, story, story_on, write_json
 
 
 def start_endless_deletion(c, topic):
@@ -10,7 +10,7 @@ def start_endless_deletion(c, topic):
     c.ask('moves')  # the controller answers this after it has handled the marker
 
 
-@clone_story
+@story_on('clone')
 def clone_prints_a_mount_command_with_guard(c):
     find('kafkafs .*-o guard', c.instructions)
 
@@ -64,7 +64,7 @@ def an_internal_topic_cannot_be_deleted(c):
     for command in ('mkdir admin/delete_topics/__consumer_offsets', 'touch admin/delete_topics/__consumer_offsets',
                     write_json({'version': 1, 'topics': ['cloned', '__consumer_offsets']}, 'admin/delete_topics/.data')):
         c.refused(command, 'EPERM', 'noguard')
-    if c.kind == 'real':
+    if 'real' in c.traits:
         c.shows('committed readers', '42')
 
 

@@ -1,0 +1,55 @@
+"""The suites that run the stories."""
+import paths
+from clusters import Bootstrap, Clone, Zk
+from story import eventually
+from suite import all_stories, suite
+
+
+def metadata(cluster):
+    requests = ['topics', 'moves', 'quotas', 'acls', 'config brokers/', 'config brokers/1', 'config brokers/2']
+    for topic in cluster.ask('topics').split():
+        # automatic placement starts at a random broker
+        requests += [f'{"replica-counts" if topic.startswith("placed") else "replicas"} {topic}', f'config topics/{topic}']
+    responses = {request: cluster.ask(request) for request in requests}
+    for request, response in responses.items():
+        assert not response.startswith('error '), f'{cluster.kind}: {request}: {response}'
+    return {f'{request}: {item}' for request, response in responses.items() for item in response.split()}
+
+
+def alike(real, clone):
+    on_real, on_clone = metadata(real), metadata(clone)
+    assert on_real == on_clone, '\n'.join(f'only {"real" if item in on_real else "clone"}: {item}'
+                                          for item in sorted(on_real ^ on_clone))
+
+
+@suite('zk', stage='live')
+def zookeeper_and_clone(run):
+    run.test('the path table has a row for every pattern of the schema', paths.covers_schema)
+    judge = run.judge()
+    clusters = real, clone = run.cluster(Zk, judge), run.cluster(Clone, judge)
+    real.start()
+    clone.start(real)
+    run.stories(clusters, all_stories())
+    run.report.test('both clusters end with the same topics, configs, quotas and ACLs', eventually, lambda: alike(real, clone))
+    run.stories(clusters, all_stories(outages=True))
+
+
+def through_bootstrap_servers(run, version, clients, slow=True):
+    cluster = run.cluster(Bootstrap, run.judge(clients), f'kafka-{version}')
+    cluster.start(version, slow=slow)
+    run.stories([cluster], all_stories() + all_stories(outages=True))
+
+
+@suite('kafka-4.4')
+def kafka_4(run):
+    through_bootstrap_servers(run, '4.4.0', '4.4.0')
+
+
+@suite('kafka-3.9')
+def kafka_3(run):
+    through_bootstrap_servers(run, '3.9.1', '3.9.1')
+
+
+@suite('kafka-2.8')
+def kafka_2(run):
+    through_bootstrap_servers(run, '2.8.2', '3.9.1')
