@@ -26,6 +26,11 @@ static char *broker_name(int32_t id)
     return id < 0 ? g_strdup("none") : g_strdup_printf("%d", id);
 }
 
+static char *isr_text(const struct broker_ids *isr)
+{
+    return isr->n == 0 ? g_strdup("none") : broker_ids_text(isr);
+}
+
 static void tell_partition(const struct telling *t)
 {
     struct leader_and_isr now = {0}, old = {0};
@@ -34,7 +39,7 @@ static void tell_partition(const struct telling *t)
     bool known = leader_and_isr_decode(t->old, &old, NULL);
     g_autofree char *topic = path_component(t->change->path, 2), *partition = path_component(t->change->path, 4);
     g_autofree char *leader = broker_name(now.leader), *old_leader = known ? broker_name(old.leader) : NULL;
-    g_autofree char *isr = broker_ids_text(now.isr), *old_isr = known ? broker_ids_text(old.isr) : NULL;
+    g_autofree char *isr = isr_text(now.isr), *old_isr = known ? isr_text(old.isr) : NULL;
     bool same_leader = known && old.leader == now.leader;
     if (!same_leader || strcmp(old_isr, isr) != 0) {
         g_string_append_printf(t->out, "%s-%s: ", topic, partition);

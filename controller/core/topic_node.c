@@ -1,6 +1,7 @@
 /* The node of a topic, /brokers/topics/T: how it comes into memory, and is written under the fence. */
 #include "controller/core/lists.h"
 #include "controller/core/nodes.h"
+#include "controller/kafka/dialect.h"
 #include "fs/tree/mirror.h"
 #include "fs/tree/path.h"
 
@@ -106,10 +107,12 @@ struct topic *topic_load(struct controller *c, const char *name)
     return t;
 }
 
-/* A copied state (namespace/copied.c): the partition is new. */
-static bool never_led(const struct leader_and_isr *l)
+/* A copied state (namespace/copied.c): the partition is new. Trees that do not come from ZooKeeper have no controller
+ * epochs, and there an empty ISR means that the partition is offline. */
+static bool never_led(const struct controller *c, const struct leader_and_isr *l)
 {
-    return l->controller_epoch == 0 && l->isr->n == 0;
+    return l->controller_epoch == 0 && l->isr->n == 0 && c->env.get(c->env.ctx, DIALECT_KRAFT, NULL, NULL) != ZOK &&
+           c->env.get(c->env.ctx, DIALECT_ORIGIN, NULL, NULL) != ZOK;
 }
 
 void topic_load_leadership(struct controller *c, struct topic *t)
@@ -127,7 +130,7 @@ void topic_load_leadership(struct controller *c, struct topic *t)
         if (is_of_later_controller(c, &l)) {
             give_way(c, p, &l); /* the start-up goes on in vain, and another one follows */
         }
-        if (never_led(&l)) {
+        if (never_led(c, &l)) {
             leader_and_isr_clear(&l);
         } else {
             partition_set_leadership(&c->ctx, p, &l);

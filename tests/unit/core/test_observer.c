@@ -173,6 +173,25 @@ static void a_damaged_tree(void **state)
     assert_int_equal(w->error_log->len, 0);
 }
 
+static void an_empty_isr_is_offline_unless_the_state_was_copied(void **state)
+{
+    static const char *const marks[] = {"/kraft", "/cluster/origin", NULL};
+    for (size_t i = 0; i < G_N_ELEMENTS(marks); i++) {
+        g_autoptr(world) w = world_new(3, NULL);
+        if (marks[i])
+            world_create(w, marks[i], NULL);
+        world_create(w, "/brokers/topics/a", "{\"partitions\":{\"0\":[1]}}");
+        world_create(w, "/brokers/topics/a/partitions", NULL);
+        world_create(w, "/brokers/topics/a/partitions/0", NULL);
+        world_create(w, "/brokers/topics/a/partitions/0/state",
+                "{\"controller_epoch\":0,\"leader\":-1,\"leader_epoch\":1,\"isr\":[]}");
+        expect_asked(w, "/.state/topics/a/0/state", marks[i] ? "OfflinePartition\n" : "NewPartition\n");
+        g_autofree char *metrics = world_ask(w, "/.state/metrics");
+        assert_non_null(strstr(metrics, marks[i] ? "offlinepartitionscount 1\n" : "offlinepartitionscount 0\n"));
+        expect_asked(w, "/.state/partitions/unavailable", "a-0\n");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -181,6 +200,7 @@ int main(void)
             cmocka_unit_test(a_deletion_behind_a_reassignment),
             cmocka_unit_test(lists_of_partitions),
             cmocka_unit_test(a_damaged_tree),
+            cmocka_unit_test(an_empty_isr_is_offline_unless_the_state_was_copied),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,59 @@
+#include "controller/kafka/dialect.h"
+
+#include "controller/kafka/json.h"
+
+enum { IBP_4_0_IV0 = 22 }; /* MetadataVersion.featureLevel() */
+
+static struct dialect selected;
+
+static cJSON *read_json(struct mirror *tree, const char *path)
+{
+    struct bytes *data = NULL;
+    mirror_get(tree, path, &data, NULL);
+    cJSON *doc = data ? json_parse(data->data, data->len, NULL) : NULL;
+    bytes_unref(data);
+    return doc;
+}
+
+static const cJSON *member(const cJSON *object, const char *key)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, key);
+}
+
+struct dialect dialect_of(struct mirror *tree)
+{
+    struct dialect d = {.kraft = mirror_exists(tree, DIALECT_KRAFT), .admin_api = mirror_exists(tree, DIALECT_ORIGIN)};
+    cJSON *clone = read_json(tree, DIALECT_CLONE), *feature = d.kraft ? read_json(tree, "/feature") : NULL;
+    const cJSON *level = d.kraft ? member(member(member(feature, "features"), "metadata.version"), "max_version_level")
+                                 : member(clone, "metadata.version");
+    int64_t number;
+    if (json_integer(level, 0, INT16_MAX, &number))
+        d.metadata_version = (int)number;
+    d.canonical = d.kraft || d.admin_api || clone;
+    d.parsed_values = d.admin_api || cJSON_IsTrue(member(clone, "parsed_values"));
+    cJSON_Delete(clone);
+    cJSON_Delete(feature);
+    return d;
+}
+
+bool dialect_is_kafka4(const struct dialect *d)
+{
+    return d->metadata_version >= IBP_4_0_IV0;
+}
+
+struct bytes *dialect_encode(const struct dialect *d)
+{
+    g_autofree char *text = g_strdup_printf("{\"version\":1,\"metadata.version\":%d,\"parsed_values\":%s}",
+            d->metadata_version, d->parsed_values ? "true" : "false");
+    return bytes_from_string(text);
+}
+
+void dialect_select(struct mirror *tree)
+{
+    selected = dialect_of(tree);
+}
+
+const struct dialect *dialect_selected(void)
+{
+    return &selected;
+}

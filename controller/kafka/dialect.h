@@ -1,0 +1,25 @@
+#pragma once
+/* Which kind of cluster a tree describes. The zero value is a ZooKeeper tree of Kafka 3.9 or older. */
+#include "fs/tree/mirror.h"
+
+#define DIALECT_KRAFT "/kraft"
+#define DIALECT_ORIGIN "/cluster/origin"
+/* In the clone of a KRaft or admin-api tree: what the clone must remember of the original. */
+#define DIALECT_CLONE "/cluster/clone"
+
+struct dialect {
+    bool kraft;           /* the cluster runs KRaft */
+    bool admin_api;       /* the tree was built from admin requests, in either mode */
+    bool canonical;       /* equal settings have equal bytes: either of the above, or a clone of one */
+    bool parsed_values;   /* topic and broker values read as DescribeConfigs prints them: admin_api, or its clone */
+    int metadata_version; /* feature level of a KRaft cluster, or of a clone's original; 0: none */
+};
+
+struct dialect dialect_of(struct mirror *tree);
+bool dialect_is_kafka4(const struct dialect *d);
+/* The data of DIALECT_CLONE. */
+struct bytes *dialect_encode(const struct dialect *d);
+
+/* A process serves one cluster, and selects its dialect before it starts the threads that read it. */
+void dialect_select(struct mirror *tree);
+const struct dialect *dialect_selected(void);
