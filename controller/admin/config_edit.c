@@ -6,6 +6,7 @@
 #include "controller/admin/lookup.h"
 #include "controller/config/requirements.h"
 #include "controller/config/sanitizer.h"
+#include "controller/kafka/dialect.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -87,7 +88,7 @@ GHashTable *config_merge(const struct config_entity *e, GHashTable *before, cons
     for (guint i = 0; op->edits && i < op->edits->len; i++) {
         const struct config_edit *edit = &g_array_index(op->edits, struct config_edit, i);
         if (edit->op == CONFIG_SET) {
-            copy_pair(edit->key, edit->value, after);
+            g_hash_table_replace(after, g_strdup(edit->key), config_entity_stored_value(e, edit->key, edit->value));
         } else if (edit->op == CONFIG_DELETE) {
             g_hash_table_remove(after, edit->key);
         } else {
@@ -159,10 +160,11 @@ static struct bytes *patch(const struct bytes *stored, GHashTable *after, const 
 int config_encode(const struct bytes *stored, GHashTable *after, const struct alter_config *op, struct bytes **ret,
         char **ret_why)
 {
-    bool patches = op->scope == SCOPE_KEYS && stored && stored->len > 0;
-    g_autoptr(Bytes) value = op->document ? bytes_ref(op->document)
-                             : patches    ? patch(stored, after, op->edits)
-                                          : config_entity_encode(after);
+    bool keeps_form = !dialect_selected()->canonical;
+    bool patches = keeps_form && op->scope == SCOPE_KEYS && stored && stored->len > 0;
+    g_autoptr(Bytes) value = keeps_form && op->document ? bytes_ref(op->document)
+                             : patches                  ? patch(stored, after, op->edits)
+                                                        : config_entity_encode(after);
     if (!value)
         return explain(EINVAL, ret_why,
                 "cannot change one key, because the stored value is not a version 1 JSON document with string values: "

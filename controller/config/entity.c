@@ -7,6 +7,7 @@
 #include "controller/config/sanitizer.h"
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
+#include "controller/kafka/dialect.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -193,6 +194,20 @@ int config_entity_parse_value(
         return refuse_key(ret_why, key, "a blank before or after the number ends the brokers", NULL);
     return e->kind == ENTITY_BROKER ? dynamic_broker_parse_value(key, def, value, ret, ret_why)
                                     : config_value_parse(def, value, ret, ret_why);
+}
+
+char *config_entity_stored_value(const struct config_entity *e, const char *key, const char *value)
+{
+    const struct dialect *d = dialect_selected();
+    const struct config_def *def = config_entity_def(e, key);
+    /* Quotas are numbers in records and in requests. DescribeConfigs prints cluster defaults as they were written. */
+    bool parses = e->kind == ENTITY_TOPIC    ? d->parsed_values
+                  : e->kind == ENTITY_BROKER ? d->parsed_values && strcmp(e->name, ENTITY_DEFAULT) != 0
+                                             : d->canonical;
+    char *parsed = NULL;
+    if (parses && def && !config_def_is_secret(def) && config_value_parse(def, value, &parsed, NULL) == 0)
+        return parsed;
+    return g_strdup(value);
 }
 
 bool config_entity_may_begin(const struct config_entity *e, const char *key, const char *value)

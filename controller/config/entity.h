@@ -29,6 +29,8 @@ int config_entity_check_key(const struct config_entity *e, const char *key, char
  * reason. Outputs may be NULL. */
 int config_entity_parse_value(
         const struct config_entity *e, const char *key, const char *value, char **ret, char **ret_why);
+/* The value as a tree of the selected dialect shows it after a write, newly allocated. An invalid one is unchanged. */
+char *config_entity_stored_value(const struct config_entity *e, const char *key, const char *value);
 /* Can a pair that may be set begin so? `value` NULL: the key itself has not ended yet. True also where only the end
  * shows that it is wrong. */
 bool config_entity_may_begin(const struct config_entity *e, const char *key, const char *value);

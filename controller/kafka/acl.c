@@ -1,12 +1,16 @@
 #include "controller/kafka/acl.h"
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/kafka/dialect.h"
+#include "controller/kafka/json.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 static const char *const resource_types[N_RESOURCE_TYPES] = {
         NULL, NULL, "Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"};
 static const char *const operations[] = {NULL, NULL, "All", "Read", "Write", "Create", "Delete", "Alter", "Describe",
-        "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "CreateTokens", "DescribeTokens"};
+        "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "CreateTokens", "DescribeTokens",
+        "TwoPhaseCommit"};
+enum { TWO_PHASE_COMMIT = 15 };
 static const char *const permissions[] = {NULL, NULL, "Deny", "Allow"};
 
 const char *acl_operation_name(int8_t operation)
@@ -30,7 +34,9 @@ bool acl_is_principal(const char *text)
 
 bool acl_is_operation(const char *text)
 {
-    return find_number(operations, G_N_ELEMENTS(operations), text) != 0;
+    const struct dialect *d = dialect_selected();
+    int8_t number = find_number(operations, G_N_ELEMENTS(operations), text);
+    return number == TWO_PHASE_COMMIT ? d->kraft || dialect_is_kafka4(d) : number != 0;
 }
 
 bool acl_is_permission(const char *text)
@@ -97,21 +103,29 @@ static struct bytes *print(cJSON *doc)
     return value;
 }
 
+static char *encode_entry(const struct acl *a)
+{
+    GString *out = g_string_new("{\"principal\":");
+    json_append_string(out, a->principal);
+    g_string_append_printf(out, ",\"permissionType\":\"%s\",\"operation\":\"%s\",\"host\":", permissions[a->permission],
+            operations[a->operation]);
+    json_append_string(out, a->host);
+    g_string_append_c(out, '}');
+    return g_string_free(out, FALSE);
+}
+
 struct bytes *acls_encode(const GArray *acls)
 {
-    cJSON *doc = cJSON_CreateObject();
-    cJSON_AddNumberToObject(doc, "version", 1);
-    cJSON *list = cJSON_AddArrayToObject(doc, "acls");
-    for (guint i = 0; i < acls->len; i++) {
-        const struct acl *a = &g_array_index(acls, struct acl, i);
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "principal", a->principal);
-        cJSON_AddStringToObject(item, "permissionType", permissions[a->permission]);
-        cJSON_AddStringToObject(item, "operation", operations[a->operation]);
-        cJSON_AddStringToObject(item, "host", a->host);
-        cJSON_AddItemToArray(list, item);
-    }
-    return print(doc);
+    g_autoptr(GPtrArray) entries = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < acls->len; i++)
+        g_ptr_array_add(entries, encode_entry(&g_array_index(acls, struct acl, i)));
+    if (dialect_selected()->canonical)
+        g_ptr_array_sort(entries, text_compare);
+    GString *out = g_string_new("{\"version\":1,\"acls\":[");
+    for (guint i = 0; i < entries->len; i++)
+        g_string_append_printf(out, "%s%s", i > 0 ? "," : "", (char *)entries->pdata[i]);
+    g_string_append(out, "]}");
+    return json_take(out);
 }
 
 char *acl_parent(int8_t type, int8_t pattern)

@@ -6,7 +6,7 @@
 
 /* TYPE:NAME (SecurityUtils.parseKafkaPrincipal) */
 bool acl_is_principal(const char *text);
-/* `Any` is neither: it is for questions. */
+/* `Any` is neither: it is for questions. TwoPhaseCommit depends on the selected dialect. Both accept NULL. */
 bool acl_is_operation(const char *text);
 bool acl_is_permission(const char *text);
 

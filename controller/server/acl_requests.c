@@ -165,7 +165,7 @@ void handle_create_acls(struct call *call)
                 .error = &result->ErrorCode,
                 .message = &result->ErrorMessage};
         g_autofree char *path = acl_path(&c->resource);
-        bool possible = path && acl_operation_name(asked->Operation) &&
+        bool possible = path && acl_is_operation(acl_operation_name(asked->Operation)) &&
                         (asked->PermissionType == 2 || asked->PermissionType == 3) && strchr(asked->Principal, ':');
         if (may && possible) {
             operation_run(call, c, plan, /* validate_only= */ false, changed);
