@@ -232,7 +232,8 @@ static bool plan_once(struct edit *e)
     bool again = false;
     e->rounds++;
     int err = look(e);
-    if (err == ESTALE && e->patch && m->policy->is_request && m->policy->is_request(m->policy->ctx, e->path))
+    bool gone = err == ESTALE || (err == 0 && e->type == REQ_CREATE); /* a write must not repeat the request */
+    if (gone && e->patch && m->policy->is_request && m->policy->is_request(m->policy->ctx, e->path))
         return conclude(e, 0);
     if (err == EFBIG)
         journal_error(m->errors, err, e->path, TOO_LARGE);
@@ -250,6 +251,7 @@ static bool plan_once(struct edit *e)
             .dry_run = e->dry_run,
             .mode = e->mode,
             .user = e->user,
+            .arrived_ms = e->arrived_ms,
     };
     struct plan plan = {0};
     m->policy->plan(m->policy->ctx, &request, &plan);
@@ -306,6 +308,7 @@ void edit_submit(struct edit *e)
     g_assert(e->path || e->new_path);
     g_clear_pointer(&e->result_path, g_free);
     e->rounds = 0;
+    e->arrived_ms = g_get_monotonic_time() / 1000;
     if (e->again) { /* conclude() sees to it, and it counts still */
         *e->again = true;
         return;

@@ -22,6 +22,7 @@ struct edit {
     char *path, *new_path; /* owned */
     struct bytes *value;   /* a reference */
     bool replace, copy;
+    int64_t arrived_ms;
     bool dry_run; /* only planned: the outcome is a refusal or 0 */
     mode_t mode;
     /* Set if the node is there, else create (`type` follows). With `exclusive` it must not be there. */

@@ -144,6 +144,7 @@ struct inode *entry_made(struct mount *m, const char *path, const char *asked, e
     s->path = g_strdup(asked);
     s->data = data;
     s->directory = directory;
+    s->made = true;
     return inode_new_staged(m->inodes, s);
 }
 

@@ -35,6 +35,7 @@ struct staged {
     bool action;        /* to make it empty is an action, which waits for the close: a value may come, and is refused */
     bool refused;       /* a touch has been told why there is no znode */
     bool directory;     /* mkdir succeeded, and the znode is yet to come */
+    bool made;          /* its creation has succeeded, and must not be repeated although the znode is not there */
     bool copy;          /* by a program that copies a tree (copy.h) */
     atomic_size_t size; /* of what is staged */
 };

@@ -67,6 +67,7 @@ static void hold_others(struct mount *m)
 {
     struct txn *txn = txn_new(TXN_CLIENT);
     txn->gen = settle_hold_now(m->settle);
+    txn->refreshes = true;
     txn->done = store_answered;
     txn->arg = m;
     store_submit(m->config.store, txn);

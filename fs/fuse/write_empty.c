@@ -5,7 +5,7 @@
 
 static bool is_unmade(struct mount *m, struct inode *i)
 {
-    if (m->raw || i->type != INODE_STAGED || i->staged->action || i->staged->directory)
+    if (m->raw || i->type != INODE_STAGED || i->staged->action || i->staged->made)
         return false;
     return !inode_has_node(m->inodes, i) && i->staged->size == 0;
 }

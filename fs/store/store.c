@@ -45,6 +45,11 @@ bool store_in_reach(struct store *s)
     return !s->ops->in_reach || s->ops->in_reach(s);
 }
 
+bool store_is_polled(const struct store *s)
+{
+    return s->ops->polled;
+}
+
 bool store_is_embedded(const struct store *s)
 {
     return s->ops->session_open != NULL;

@@ -81,6 +81,9 @@ bool store_is_remote(const struct store *s);
  */
 bool store_in_reach(struct store *s);
 
+/* Does it learn of every change by polling? Then no commit names the transaction that caused it. */
+bool store_is_polled(const struct store *s);
+
 /* Has it sessions to give, and does it check `op->czxid`? */
 bool store_is_embedded(const struct store *s);
 
@@ -96,6 +99,7 @@ struct store_ops {
     void (*submit)(struct store *s, struct txn *txn);
     void (*usage)(struct store *s, struct store_usage *ret);
     bool (*in_reach)(struct store *s); /* NULL: it is not remote */
+    bool polled;
     void (*close)(struct store *s);
     /* of the embedded store; NULL elsewhere */
     int64_t (*session_open)(struct store *s);

@@ -43,9 +43,10 @@ struct request {
     bool raw; /* the mount is `-o raw` */
     /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */
     bool copy;
-    bool dry_run; /* only a refusal counts: any other plan is dropped */
-    mode_t mode;  /* REQ_MKDIR: as asked for, before the umask */
-    uid_t user;   /* who asks */
+    bool dry_run;       /* only a refusal counts: any other plan is dropped */
+    mode_t mode;        /* REQ_MKDIR: as asked for, before the umask */
+    uid_t user;         /* who asks */
+    int64_t arrived_ms; /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
 
 enum plan_type {

@@ -45,7 +45,8 @@ struct txn {
     /* It removes nothing, but what removes something cannot do without it: it may take from the pages that a full store
      * keeps for removals. */
     bool makes_room;
-    gen_t gen; /* generation of its cause; the submitter holds it until `done` (settle.h) */
+    bool refreshes; /* without operations: a polled store first reads everything again */
+    gen_t gen;      /* generation of its cause; the submitter holds it until `done` (settle.h) */
     /* results */
     int rc;       /* ZOK, the code of the first operation that failed, or the store's error */
     int64_t zxid; /* of the commit */
