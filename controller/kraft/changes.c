@@ -12,7 +12,8 @@ struct node {
 };
 
 struct builder {
-    struct image *image;
+    node_getter *get;
+    void *model;
     struct mirror *mirror;
     struct stamp at;
     GHashTable *nodes; /* char* -> struct node: what has been looked at */
@@ -94,12 +95,20 @@ static void update(struct builder *b, const char *path, struct bytes *data, cons
     bytes_unref(data);
 }
 
+static bool model_has(const struct builder *b, const char *path)
+{
+    struct bytes *data = NULL;
+    bool has = b->get(b->model, path, &data, &(struct zstat){0});
+    bytes_unref(data);
+    return has;
+}
+
 /* What the image does not have: it goes, with those above it that were there for its sake. */
 static void leave(struct builder *b, const char *path)
 {
     const char *kept;
     struct node *node = look(b, path, &kept);
-    if (!node->exists)
+    if (!node->exists || model_has(b, path))
         return;
     if (node->data && (node->children > 0 || image_is_root(path))) {
         update(b, path, NULL, &(struct zstat){.version = -1, .mzxid = b->at.offset, .mtime = b->at.time_ms});
@@ -140,31 +149,25 @@ static int compare_paths(gconstpointer a, gconstpointer b)
     return strcmp(a, b);
 }
 
-void changes_publish(struct image *i, GHashTable *paths, struct mirror *mirror, struct stamp at,
+void changes_publish_model(node_getter *get, void *model, GHashTable *paths, struct mirror *mirror, struct stamp at,
         void (*publish)(void *ctx, struct commit *commit), void *ctx)
 {
-    struct builder b = {.image = i, .mirror = mirror, .at = at};
+    struct builder b = {.get = get, .model = model, .mirror = mirror, .at = at};
     b.nodes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_node);
     b.changes = g_array_new(FALSE, FALSE, sizeof(struct change));
     g_autoptr(GList) sorted = g_list_sort(g_hash_table_get_keys(paths), compare_paths);
     for (GList *p = sorted; p; p = p->next) {
         struct bytes *data = NULL;
         struct zstat stat;
-        if (!image_get(i, p->data, &data, &stat))
+        if (!get(model, p->data, &data, &stat))
             continue;
         if (look(&b, p->data, NULL)->exists)
             update(&b, p->data, data, &stat);
         else
             create(&b, p->data, data, &stat);
     }
-    for (GList *p = g_list_last(sorted); p; p = p->prev) { /* children before their parents */
-        struct bytes *data = NULL;
-        struct zstat stat;
-        if (image_get(i, p->data, &data, &stat))
-            bytes_unref(data);
-        else
-            leave(&b, p->data);
-    }
+    for (GList *p = g_list_last(sorted); p; p = p->prev) /* children before their parents */
+        leave(&b, p->data);
     struct commit commit = {.zxid = MAX(at.offset, mirror_zxid(mirror)), /* what was withdrawn had a later one */
             .time_ms = at.time_ms,
             .changes = (struct change *)(void *)b.changes->data,
@@ -173,4 +176,15 @@ void changes_publish(struct image *i, GHashTable *paths, struct mirror *mirror, 
         publish(ctx, &commit);
     g_array_unref(b.changes);
     g_hash_table_unref(b.nodes);
+}
+
+static bool get_from_image(void *image, const char *path, struct bytes **ret_data, struct zstat *ret_stat)
+{
+    return image_get(image, path, ret_data, ret_stat);
+}
+
+void changes_publish(struct image *i, GHashTable *paths, struct mirror *mirror, struct stamp at,
+        void (*publish)(void *ctx, struct commit *commit), void *ctx)
+{
+    changes_publish_model(get_from_image, i, paths, mirror, at, publish, ctx);
 }

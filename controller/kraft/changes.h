@@ -10,5 +10,9 @@
  * `at`: the last record that the image has. */
 void changes_publish(struct image *i, GHashTable *paths, struct mirror *mirror, struct stamp at,
         void (*publish)(void *ctx, struct commit *commit), void *ctx);
+/* The same for any other model of the tree. `get` works like image_get(). */
+typedef bool node_getter(void *model, const char *path, struct bytes **ret_data, struct zstat *ret_stat);
+void changes_publish_model(node_getter *get, void *model, GHashTable *paths, struct mirror *mirror, struct stamp at,
+        void (*publish)(void *ctx, struct commit *commit), void *ctx);
 /* Every path that either has: for an image that knows nothing of the mirror. */
 GHashTable *changes_all_paths(struct image *i, struct mirror *mirror);

@@ -7,7 +7,7 @@
 #include "controller/kraft/record_json.h"
 #include "controller/kraft/image_core.h"
 
-static char *config_path(int8_t type, const char *name)
+char *config_resource_path(int8_t type, const char *name)
 {
     switch (type) { /* ConfigResource.Type */
     case 2:
@@ -28,7 +28,7 @@ static char *config_path(int8_t type, const char *name)
 const char *apply_config(struct image *i, const void *record, struct stamp at)
 {
     const struct ConfigRecord *r = record;
-    g_autofree char *path = config_path(r->ResourceType, r->ResourceName);
+    g_autofree char *path = config_resource_path(r->ResourceType, r->ResourceName);
     if (!path)
         return "it is about something that this version does not know";
     document_set_part(&i->documents, path, config_entity_encode, r->Name, r->Value, at);

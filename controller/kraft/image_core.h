@@ -21,6 +21,8 @@ apply_record apply_register_broker, apply_unregister_broker, apply_fence_broker,
 /* entities.c */
 apply_record apply_config, apply_client_quota, apply_user_scram_credential, apply_remove_user_scram_credential,
         apply_feature_level, apply_producer_ids, apply_zk_migration_state;
+/* The node of a ConfigResource, to be freed; NULL for an unknown type. */
+char *config_resource_path(int8_t type, const char *name);
 /* security.c */
 apply_record apply_access_control_entry, apply_remove_access_control_entry, apply_delegation_token,
         apply_remove_delegation_token;

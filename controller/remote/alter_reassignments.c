@@ -9,7 +9,7 @@
 typedef struct arena Arena;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Arena, arena_free)
 
-static const void *make_body(struct arena *memory, const GArray *moves)
+const void *alter_reassignments_body(struct arena *memory, const GArray *moves)
 {
     struct AlterPartitionReassignmentsRequest *body = wire_new(memory, &AlterPartitionReassignmentsRequest_message);
     struct AlterPartitionReassignmentsRequest_ReassignableTopic *topic = NULL;
@@ -50,7 +50,7 @@ int alter_reassignments(struct client *client, struct mirror *m, int32_t broker,
     g_autoptr(Arena) memory = arena_new();
     g_autofree char *why = NULL;
     struct client_question q = {.request = &AlterPartitionReassignmentsRequest_message,
-            .body = make_body(memory, moves),
+            .body = alter_reassignments_body(memory, moves),
             .memory = memory,
             .writes = true};
     if (address_find(client, m, broker, &q, &why) != 0)

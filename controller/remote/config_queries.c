@@ -4,12 +4,10 @@
 #include "controller/admin/config_edit.h"
 #include "controller/admin/lookup.h"
 #include "controller/config/dynamic_broker.h"
-#include "controller/config/sanitizer.h"
+#include "controller/remote/config_requests.h"
 #include "controller/remote/remote_core.h"
 #include "controller/remote/survey.h"
 #include "fs/base/explain.h"
-
-enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4 }; /* ConfigResource.Type */
 
 typedef struct survey Survey;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Survey, survey_free)
@@ -58,12 +56,6 @@ int remote_describe(
 
 /* ---- validating ---- */
 
-struct proposal {
-    const struct config_entity *entity;
-    const GPtrArray *changed;
-    GHashTable *config;
-};
-
 struct verdict {
     int error;
     const char *message;
@@ -79,21 +71,6 @@ struct validator {
     void (*fill)(void *body, struct arena *memory, const struct proposal *p);
     struct verdict (*read)(const void *response);
 };
-
-static void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
-{
-    struct IncrementalAlterConfigsRequest *body = request;
-    struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(memory, body->Resources);
-    body->ValidateOnly = true;
-    resource->ResourceType = p->entity->kind == ENTITY_TOPIC ? RESOURCE_TOPIC : RESOURCE_BROKER;
-    resource->ResourceName = strcmp(p->entity->name, ENTITY_DEFAULT) == 0 ? "" : p->entity->name;
-    for (guint i = 0; i < p->changed->len; i++) {
-        struct IncrementalAlterConfigsRequest_AlterableConfig *c = wire_add(memory, resource->Configs);
-        c->Name = p->changed->pdata[i];
-        c->Value = g_hash_table_lookup(p->config, c->Name);
-        c->ConfigOperation = c->Value ? CONFIG_SET : CONFIG_DELETE;
-    }
-}
 
 static struct verdict read_alter_configs(const void *response)
 {
@@ -120,33 +97,6 @@ static struct verdict read_create_topics(const void *response)
 {
     struct verdict v = VERDICT_OF(((const struct CreateTopicsResponse *)response)->Topics);
     return v.error == KERR_POLICY_VIOLATION ? (struct verdict){0} : v; /* it may be about the stand-in's name or size */
-}
-
-static void add_entity(
-        struct AlterClientQuotasRequest_EntryData *entry, struct arena *memory, const char *type, const char *in_tree)
-{
-    g_autofree char *name = NULL;
-    size_t len = 0;
-    bool named = strcmp(in_tree, ENTITY_DEFAULT) != 0 && sanitizer_desanitize(in_tree, &name, &len);
-    *wire_add(memory, entry->Entity) =
-            (struct AlterClientQuotasRequest_EntityData){type, named ? arena_text(memory, name, len) : NULL};
-}
-
-static void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)
-{
-    struct AlterClientQuotasRequest *body = request;
-    struct AlterClientQuotasRequest_EntryData *entry = wire_add(memory, body->Entries);
-    const struct config_entity *e = p->entity;
-    body->ValidateOnly = true;
-    add_entity(entry, memory, e->kind == ENTITY_IP ? "ip" : e->kind == ENTITY_CLIENT ? "client-id" : "user", e->name);
-    if (e->client)
-        add_entity(entry, memory, "client-id", e->client);
-    for (guint i = 0; i < p->changed->len; i++) {
-        const char *key = p->changed->pdata[i], *value = g_hash_table_lookup(p->config, key);
-        if (value)
-            *wire_add(memory, entry->Ops) =
-                    (struct AlterClientQuotasRequest_OpData){.Key = key, .Value = g_ascii_strtod(value, NULL)};
-    }
 }
 
 static struct verdict read_alter_quotas(const void *response)
@@ -238,7 +188,7 @@ int remote_validate(
         void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why)
 {
     const struct remote *r = ctx;
-    const struct proposal p = {e, changed, config};
+    const struct proposal p = {e, changed, config, /* apply= */ false};
     g_autoptr(GArray) ids = lookup_brokers(r->config.mirror);
     g_autofree char *why = NULL;
     int err;

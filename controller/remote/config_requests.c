@@ -1,0 +1,54 @@
+#include "controller/remote/config_requests.h"
+
+#include <string.h>
+#include "controller/admin/config_edit.h"
+#include "controller/config/sanitizer.h"
+#include "controller/wire/messages.h"
+
+void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
+{
+    struct IncrementalAlterConfigsRequest *body = request;
+    struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(memory, body->Resources);
+    body->ValidateOnly = !p->apply;
+    resource->ResourceType = p->entity->kind == ENTITY_TOPIC ? RESOURCE_TOPIC : RESOURCE_BROKER;
+    resource->ResourceName = strcmp(p->entity->name, ENTITY_DEFAULT) == 0 ? "" : p->entity->name;
+    for (guint i = 0; i < p->changed->len; i++) {
+        struct IncrementalAlterConfigsRequest_AlterableConfig *c = wire_add(memory, resource->Configs);
+        c->Name = p->changed->pdata[i];
+        c->Value = g_hash_table_lookup(p->config, c->Name);
+        c->ConfigOperation = c->Value ? CONFIG_SET : CONFIG_DELETE;
+    }
+}
+
+const char *quota_entity_name(struct arena *memory, const char *in_tree)
+{
+    g_autofree char *name = NULL;
+    size_t len = 0;
+    if (strcmp(in_tree, ENTITY_DEFAULT) == 0)
+        return NULL;
+    return sanitizer_desanitize(in_tree, &name, &len) ? arena_text(memory, name, len) : in_tree;
+}
+
+static void add_entity(
+        struct AlterClientQuotasRequest_EntryData *entry, struct arena *memory, const char *type, const char *in_tree)
+{
+    *wire_add(memory, entry->Entity) =
+            (struct AlterClientQuotasRequest_EntityData){type, quota_entity_name(memory, in_tree)};
+}
+
+void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)
+{
+    struct AlterClientQuotasRequest *body = request;
+    struct AlterClientQuotasRequest_EntryData *entry = wire_add(memory, body->Entries);
+    const struct config_entity *e = p->entity;
+    body->ValidateOnly = !p->apply;
+    add_entity(entry, memory, e->kind == ENTITY_IP ? "ip" : e->kind == ENTITY_CLIENT ? "client-id" : "user", e->name);
+    if (e->client)
+        add_entity(entry, memory, "client-id", e->client);
+    for (guint i = 0; i < p->changed->len; i++) {
+        const char *key = p->changed->pdata[i], *value = g_hash_table_lookup(p->config, key);
+        if (value || p->apply)
+            *wire_add(memory, entry->Ops) = (struct AlterClientQuotasRequest_OpData){
+                    .Key = key, .Value = value ? g_ascii_strtod(value, NULL) : 0, .Remove = !value};
+    }
+}
