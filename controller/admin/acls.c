@@ -102,11 +102,15 @@ static void record_undo(const struct admin *a, const struct acl_update *u, struc
 void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret)
 {
     g_autofree char *path = acl_path(&op->resource);
-    g_autoptr(Bytes) stored = NULL;
+    g_autoptr(Bytes) stored = NULL, shown = lookup_data(a->mirror, path);
     struct zstat seen;
+    char *why = NULL;
+    if (!admin_reread(a, path, ret))
+        return;
     bool exists = mirror_get(a->mirror, path, &stored, &seen) == ZOK;
-    if (stored == &bytes_denied) {
-        plan_refuse(ret, EACCES, "this user may not read the present ACLs, so entries could be lost");
+    int err = admin_unreadable(a->mirror, path, "ACLs, so entries could be lost", &why);
+    if (err != 0) {
+        plan_refuse_with(ret, err, why);
         return;
     }
     g_autoptr(GArray) before = acls_decode(stored), after = acls_decode(NULL);
@@ -122,6 +126,10 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, &op->resource, before, after);
         plan_refuse(ret, EPERM, "this would %s. Mount with -o noguard, or use: %s", widens, commands);
+        return;
+    }
+    if (a->guard && a->executor->polled && !bytes_equal(shown, stored)) {
+        plan_refuse(ret, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
         return;
     }
     if (!exists && after->len == 0) {

@@ -24,6 +24,13 @@ struct admin {
     bool guard; /* accidents are refused; only with `live` */
 };
 
+/* ---- reread.c ---- */
+
+/* Brings this part of a polled tree up to date. False: the plan is a refusal. */
+bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
+/* The errno, with a reason about `what`, if the node or the directory that would list it could not be read; else 0. */
+int admin_unreadable(struct mirror *m, const char *path, const char *what, char **ret_why);
+
 /* ---- topics.c ---- */
 
 struct create_topic {
@@ -31,6 +38,8 @@ struct create_topic {
     struct bytes *assignment; /* a valid TopicZNode value; NULL: no partitions yet */
     const GArray *config;     /* struct config_edit; NULL: config/topics is not written */
     enum config_scope scope;  /* what happens to a configuration that is already stored under this name */
+    /* Instead of `assignment`, for a polled cluster. A factor of 0 is its default. */
+    int32_t partitions, replication_factor;
 };
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 

@@ -45,6 +45,11 @@ GHashTable *config_merge(const struct config_entity *e, GHashTable *before, cons
 int config_check_pair(
         const struct config_entity *e, GHashTable *before, const char *key, const char *value, char **ret_why);
 int config_check(const struct config_entity *e, GHashTable *before, GHashTable *after, char **ret_why);
+/* Does a polled cluster validate this entity instead? Its keys differ between releases; quotas are sent as numbers. */
+static inline bool config_cluster_judges(const struct config_entity *e)
+{
+    return e->kind == ENTITY_TOPIC || e->kind == ENTITY_BROKER;
+}
 /* The node's new data. With SCOPE_KEYS, the rest of `stored` stays as it is. */
 int config_encode(const struct bytes *stored, GHashTable *after, const struct alter_config *op, struct bytes **ret,
         char **ret_why);

@@ -7,6 +7,7 @@
 #include "controller/config/requirements.h"
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
+#include "fs/tree/path.h"
 
 static char *file_of(const struct entity_update *u)
 {
@@ -47,14 +48,15 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
 }
 
 /* Why no `key=value` line can restore the old value; NULL: one can. */
-static const char *why_impossible(const struct entity_update *u, const char *key, const char *old)
+static const char *why_impossible(
+        const struct admin *a, const struct entity_update *u, const char *key, const char *old)
 {
     g_autofree char *encoded = config_encoded_path(u->path), *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
     if (strpbrk(key, "=# \t\n\"") || (old && (!*trimmed || strchr(old, '\n'))))
         return "cannot be written as a line";
     if (old && protected_is_secret(&u->entity, key))
         return "is secret";
-    if (old && (encoded || config_entity_parse_value(&u->entity, key, old, NULL, NULL) < 0))
+    if (old && !a->executor->polled && (encoded || config_entity_parse_value(&u->entity, key, old, NULL, NULL) < 0))
         return "was not valid";
     return NULL;
 }
@@ -81,12 +83,16 @@ static char *why_harmful(const struct admin *a, const struct entity_update *u, c
 static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
-    const char *impossible = why_impossible(u, key, old);
+    const char *impossible = why_impossible(a, u, key, old);
     if (impossible) {
         undo_comment(plan, NULL, "the old value of %s %s", text_clip(key), impossible);
         return;
     }
     g_autofree char *command = config_command(u, key, old), *harm = why_harmful(a, u, key), *file = file_of(u);
+    if (old && a->executor->polled && path_is_under(u->path, "/config/users")) { /* a user goes with its last key */
+        g_autofree char *parent = g_path_get_dirname(file), *word = text_shell_word(parent), *write = command;
+        command = g_strdup_printf("mkdir -p %s && %s", word, write);
+    }
     if (harm) {
         undo_comment(plan, command, "%s: %s", text_clip(key), harm);
         return;

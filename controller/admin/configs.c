@@ -28,7 +28,7 @@ static bool sets_keys(const GArray *edits)
 /* Brokers decode the name, and replace the real user's credentials with those of this node. */
 static int check_name(const struct admin *a, const struct alter_config *op, struct plan *plan, char **ret_why)
 {
-    g_autofree char *encoded = sets_keys(op->edits) ? config_encoded_path(op->path) : NULL;
+    g_autofree char *encoded = sets_keys(op->edits) || a->executor->polled ? config_encoded_path(op->path) : NULL;
     if (!encoded)
         return 0;
     bool is_user = g_str_has_prefix(encoded, "/config/users/") && !strstr(encoded, "/clients/");
@@ -114,33 +114,75 @@ static int prepare(const struct admin *a, const struct alter_config *op, struct 
     u->conditional = a->live || op->scope == SCOPE_KEYS || op->seen;
     if (op->seen)
         u->seen = *op->seen;
-    if (stored == &bytes_denied)
-        return explain(EACCES, ret_why, "this user may not read the present configuration, so keys could be lost");
+    err = admin_unreadable(a->mirror, op->path, "configuration, so keys could be lost", ret_why);
+    if (err != 0)
+        return err;
     if (!u->exists && op->scope == SCOPE_NODE)
         return ENOENT;
     u->before = config_pairs(stored);
     u->after = config_merge(&u->entity, u->before, op);
     if (a->guard)
         err = guard_keys(a, op, u, plan, ret_why);
-    if (err == 0)
+    if (err == 0 && !(a->executor->polled && config_cluster_judges(&u->entity)))
         err = config_check(&u->entity, u->before, u->after, ret_why);
     if (err == 0 && op->scope != SCOPE_NODE)
         err = config_encode(stored, u->after, op, &u->value, ret_why);
-    return err == 0 && a->live ? ask_brokers(a, u, plan, ret_why) : err;
+    return err == 0 && a->live && !a->executor->polled ? ask_brokers(a, u, plan, ret_why) : err;
 }
 
 bool entity_update_prepare(
         const struct admin *a, const struct alter_config *op, struct entity_update *ret, struct plan *plan)
 {
     char *why = NULL;
-    *ret = (struct entity_update){.path = op->path};
+    *ret = (struct entity_update){.path = op->path,
+            .appended = op->scope == SCOPE_KEYS ? op->edits : NULL,
+            .validate_only = op->validate_only};
     int err = prepare(a, op, ret, plan, &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
     return err == 0;
 }
 
-void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret)
+/* `sed -i` writes back what it has read. In a polled tree, that may be a value which another client has raised since.
+ */
+static bool refuse_stale_value(const struct entity_update *u, const struct bytes *shown, struct plan *plan)
+{
+    g_autoptr(GHashTable) stale = config_pairs(shown);
+    g_autoptr(GPtrArray) keys = config_changed_keys(stale, u->before);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
+        const char *now = g_hash_table_lookup(u->before, key);
+        if (!value || g_strcmp0(value, g_hash_table_lookup(stale, key)) != 0 ||
+                !(now ? protected_value_is_worse(&u->entity, key, now, value)
+                      : protected_fallback_key(&u->entity, key) != NULL))
+            continue;
+        g_autofree char *command = config_command(u, key, value);
+        plan_refuse(plan, EBUSY,
+                "another client has changed %s since the last poll: read the file again. To set the old value: %s", key,
+                command);
+        return true;
+    }
+    return false;
+}
+
+static void alter_polled(const struct admin *a, const struct alter_config *op, struct plan *ret)
+{
+    __attribute__((cleanup(entity_update_clear))) struct entity_update u = {0};
+    g_autoptr(Bytes) shown = lookup_data(a->mirror, op->path);
+    if ((!op->validate_only && !admin_reread(a, op->path, ret)) || !entity_update_prepare(a, op, &u, ret) ||
+            (a->guard && op->document && refuse_stale_value(&u, shown, ret)))
+        return;
+    if (u.entity.kind == ENTITY_TOPIC && !u.exists && !op->validate_only) {
+        plan_refuse(ret, ENOENT, "topic %s does not exist, or has no partitions yet", u.entity.name);
+        return;
+    }
+    if (!op->validate_only)
+        config_undo(a, &u, ret);
+    plan_txn(ret, /* plan_again= */ false);
+    a->executor->alter_config(a, &u, ret);
+}
+
+static void alter_node(const struct admin *a, const struct alter_config *op, struct plan *ret)
 {
     __attribute__((cleanup(entity_update_clear))) struct entity_update u = {0};
     if (!entity_update_prepare(a, op, &u, ret))
@@ -157,4 +199,9 @@ void admin_alter_config(const struct admin *a, const struct alter_config *op, st
         config_undo(a, &u, ret);
     plan_txn(ret, /* plan_again= */ u.conditional);
     a->executor->alter_config(a, &u, ret);
+}
+
+void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret)
+{
+    (a->executor->polled ? alter_polled : alter_node)(a, op, ret);
 }

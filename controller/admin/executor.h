@@ -15,6 +15,9 @@ struct entity_update {
     bool exists;
     bool conditional; /* it was computed from the node as `seen` */
     struct zstat seen;
+    /* For a polled cluster. */
+    const GArray *appended; /* struct config_edit: to be sent even if they change nothing; NULL: send what differs */
+    bool validate_only;
 };
 
 struct acl_update {
@@ -34,8 +37,23 @@ struct move {
     struct zstat seen; /* of the topic */
 };
 
+/* A cluster that is known only through requests. Its tree can be stale, it validates values and places new topics
+ * itself, and a transaction changes only the mount. The functions block; an int is 0, or an errno with a reason. */
+struct polled_cluster {
+    /* Before each operation. Its time limit counts from `arrived_ms` (struct request). */
+    void (*begin)(const struct admin *a, int64_t arrived_ms);
+    /* Reads the part of the tree that has this path again. */
+    int (*reread)(const struct admin *a, const char *path, char **ret_why);
+    /* Creates a topic by counts. `config` may be NULL. */
+    void (*place_topic)(const struct admin *a, const struct create_topic *op, const struct entity_update *config,
+            struct plan *plan);
+    /* Does the tree have all that a drain plan of this broker needs? Any thread. */
+    int (*check_drain)(const struct admin *a, int32_t broker, char **ret_why);
+};
+
 struct executor {
     void *ctx;
+    const struct polled_cluster *polled; /* NULL: the tree is the cluster's own */
     /* Brings the tree up to date before a guard reads in-sync replicas. 0 or an errno. NULL: it always is. */
     int (*refresh)(const struct admin *a);
     /* `config` may be NULL. */

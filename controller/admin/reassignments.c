@@ -39,6 +39,11 @@ static bool batch_begin(struct batch *b, const struct admin *a, struct plan *pla
     int err = a->executor->refresh ? a->executor->refresh(a) : 0;
     if (err != 0)
         plan_refuse(plan, err, "cannot read the present state of the partitions");
+    if (err != 0 || !admin_reread(a, REASSIGN_PARTITIONS, plan))
+        return false;
+    char *why = NULL;
+    if (a->executor->polled && (err = admin_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why)) != 0)
+        plan_refuse_with(plan, err, why);
     return err == 0;
 }
 
@@ -104,6 +109,10 @@ static bool batch_add(struct batch *b, const struct reassignment_entry *e, struc
         plan_refuse(b->plan, EINVAL, "topic %s has no partition %d", e->topic, e->partition);
         return false;
     }
+    if (!p && target && a->executor->polled) {
+        plan_refuse(b->plan, ENOENT, "topic %s does not exist, or this user may not describe it", e->topic);
+        return false;
+    }
     if (!p && target)
         plan_warn(b->plan, "topic %s does not exist, so it is not moved", e->topic);
     if (!p)
@@ -162,7 +171,7 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
 void admin_cancel_reassignments(const struct admin *a, struct plan *ret)
 {
     __attribute__((cleanup(batch_clear))) struct batch b;
-    g_autoptr(Bytes) data = NULL;
+    g_autoptr(Bytes) data = NULL, shown = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     struct zstat seen;
     if (!batch_begin(&b, a, ret))
         return;
@@ -170,7 +179,8 @@ void admin_cancel_reassignments(const struct admin *a, struct plan *ret)
         plan_refuse_with(ret, data ? EACCES : ENOENT, NULL);
         return;
     }
-    g_autoptr(GArray) listed = reassignment_entries(data);
+    /* A move that another client has started since the last poll was never listed. */
+    g_autoptr(GArray) listed = reassignment_entries(a->executor->polled ? shown : data);
     for (guint i = 0; i < listed->len; i++)
         if (!batch_add(&b, &g_array_index(listed, struct reassignment_entry, i), NULL))
             return;

@@ -49,7 +49,7 @@ static struct bytes *for_live_cluster(const struct admin *a, struct bytes *value
         t->version = 1; /* which every release reads */
     }
     warn_of_unregistered(a, t, from, plan);
-    bool lacks_id = !t->topic_id[0] && uses_topic_ids(a);
+    bool lacks_id = !t->topic_id[0] && !a->executor->polled && uses_topic_ids(a);
     if (lacks_id)
         uuid_generate(a->random, a->random_ctx, t->topic_id);
     return value && !lacks_id ? bytes_ref(value) : topic_assignment_encode(t);
@@ -102,7 +102,10 @@ void admin_create_topic(const struct admin *a, const struct create_topic *op, st
     if (a->live)
         record_creation(a, op, config_path, ret);
     plan_txn(ret, /* plan_again= */ op->config && !lookup_topic_exists(a->mirror, op->name));
-    a->executor->create_topic(a, op->name, value, op->config ? &config : NULL, ret);
+    if (op->partitions > 0)
+        a->executor->polled->place_topic(a, op, op->config ? &config : NULL, ret);
+    else
+        a->executor->create_topic(a, op->name, value, op->config ? &config : NULL, ret);
 }
 
 /* ---- more partitions ---- */
@@ -155,9 +158,11 @@ static bool refuse_deletion(const struct admin *a, const struct delete_topics *o
                     topic, topic);
             return true;
         }
-        if (!lookup_topic_exists(a->mirror, topic))
+        if (!a->executor->polled && !lookup_topic_exists(a->mirror, topic))
             plan_warn(plan, "topic %s does not exist, so nothing is deleted", topic);
     }
+    if (a->executor->polled) /* its response tells */
+        return false;
     int32_t controller = lookup_controller(a->mirror);
     g_autofree char *enabled = settings_of_broker(a, controller, "delete.topic.enable");
     bool disabled = g_strcmp0(enabled, "false") == 0;
@@ -184,6 +189,8 @@ void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitio
         plan_refuse(ret, EBUSY, "an election is in progress. To wait for it: cat .state/settled");
         return;
     }
+    if (!admin_reread(a, PREFERRED_ELECTION, ret))
+        return;
     g_autoptr(GHashTable) topics = topic_cache_new();
     for (guint i = 0; a->live && i < partitions->len; i++) {
         const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);

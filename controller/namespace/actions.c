@@ -1,6 +1,7 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
 #include "controller/admin/notifications.h"
 #include "controller/admin/undo.h"
@@ -9,6 +10,7 @@
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/live_rules.h"
 #include "controller/namespace/policy.h"
+#include "controller/namespace/polled_rules.h"
 #include "controller/namespace/record.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/topic_actions.h"
@@ -280,6 +282,10 @@ static void review_plain(const struct actions *a, bool raw, struct plan *plan)
 {
     if (!a->admin.live || plan->type != PLAN_TXN || plan->undo)
         return;
+    if (a->admin.executor->polled) {
+        polled_rules_apply(&a->admin, plan);
+        return;
+    }
     bind_versions(a->admin.mirror, plan);
     if (!raw)
         live_rules_apply(&a->admin, plan);
@@ -420,12 +426,15 @@ static void plan_request(const struct actions *a, const struct request *request,
 
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
 {
+    bool polled = a->admin.executor->polled;
     *ret = (struct plan){0};
+    if (polled && polled_rules_begin(&a->admin, request, ret))
+        return;
     if (a->external && lookup_is_migrating(a->admin.mirror)) {
         plan_refuse(ret, EROFS, "the cluster is migrating to KRaft: nobody acts on this tree any more");
         return;
     }
-    if (a->external && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
+    if (a->external && !polled && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
         plan_refuse(ret, EINVAL, "only Kafka's own top-level nodes are mounted: use zookeeper-shell.sh for others");
         return;
     }
@@ -439,11 +448,6 @@ void actions_plan(const struct actions *a, const struct request *request, struct
     review_plain(a, request->raw, ret);
     if (ret->undo)
         record_finish(request, ret);
-    if (ret->type == PLAN_TXN && (a->external ? !request->raw : a->notify || a->admin.live))
+    if (ret->type == PLAN_TXN && (a->external ? !request->raw && !polled : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);
-}
-
-bool actions_may_block(void *unused, const char *path)
-{
-    return path_is_under(path, "/config") || path_is_under(path, "/admin") || path_is_under(path, "/brokers/topics");
 }

@@ -5,6 +5,7 @@
  */
 #include "controller/kafka/ports.h"
 #include "controller/namespace/topic_value.h"
+#include "fs/tree/path.h"
 #include "fs/tree/policy.h"
 
 struct actions {
@@ -16,6 +17,10 @@ struct actions {
 
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret);
 /* With `admin.live`: can a request for this path make actions_plan() wait for a broker? */
-bool actions_may_block(void *unused, const char *path);
+static inline bool actions_may_block(void *unused, const char *path)
+{
+    return path_is_under(path, "/config") || path_is_under(path, "/admin") || path_is_under(path, "/brokers/topics") ||
+           g_str_has_prefix(path, "/kafka-acl") || !path[1];
+}
 /* Can `path` be written at all, or be created? 0, or an errno with a reason to be freed. Pure. */
 int actions_may_write(const char *path, bool creates, char **ret_why);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/schema.h"
@@ -24,8 +25,9 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
     g_autoptr(GArray) edits = config_edits_new();
     char *why = NULL;
-    int err = r->type == REQ_APPEND ? config_text_line(r->path, stored, r->value, edits, &why)
-                                    : config_text_whole(r->path, stored, r->value, edits, &document, &why);
+    int err = r->type == REQ_APPEND
+                      ? config_text_line(r->path, stored, a->admin.executor->polled, r->value, edits, &why)
+                      : config_text_whole(r->path, stored, a->admin.executor->polled, r->value, edits, &document, &why);
     if (err == 0 && document && a->admin.live)
         err = check_misplaced_keys(document, &why);
     if (err != 0) {
@@ -108,21 +110,25 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
     return path_child_of(r->path, "/config/changes") && refuse_notification(stored, ret);
 }
 
-/* Users stay in the tree, unless their name is a mistake. A name that Kafka cannot read configures nothing. */
-static bool is_removable_entity(const char *path)
+/* Users stay in ZooKeeper, unless their name is a mistake. A name that Kafka cannot read configures nothing. */
+static bool is_removable_entity(const char *path, bool polled)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
     g_autofree char *encoded = config_encoded_path(path);
-    return kafka_format(NULL, path) == FORMAT_CONFIG && (encoded || !path_is_under(path, "/config/users")) &&
+    return kafka_format(NULL, path) == FORMAT_CONFIG && (encoded || polled || !path_is_under(path, "/config/users")) &&
            config_entity_parse(path + strlen("/config/"), &e, NULL) == 0;
 }
 
 bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
     const struct alter_config op = {.path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE};
-    if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0)
+    bool polled = a->admin.executor->polled && r->type != REQ_RMDIR;
+    struct acl_resource resource;
+    if (polled && acl_resource_of(r->path, &resource))
+        admin_alter_acls(&a->admin, &(struct alter_acls){resource, .replace = true}, ret);
+    else if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0)
         admin_cancel_reassignments(&a->admin, ret);
-    else if (a->admin.live && is_removable_entity(r->path))
+    else if (a->admin.live && is_removable_entity(r->path, polled))
         admin_alter_config(&a->admin, &op, ret);
     else
         return false;

@@ -29,6 +29,7 @@ static char *trimmed(const char *text, const char *end)
 struct target {
     struct config_entity entity;
     bool quote; /* may a reason quote the text? Of users and brokers it may be a secret */
+    bool cluster_judges;
     const struct bytes *stored;
     GHashTable *old; /* the pairs of `stored`, once they have been asked for */
 };
@@ -40,11 +41,13 @@ static void target_clear(struct target *t)
         g_hash_table_unref(t->old);
 }
 
-static int target_init(struct target *t, const char *path, const struct bytes *stored, char **ret_why)
+static int target_init(struct target *t, const char *path, const struct bytes *stored, bool polled, char **ret_why)
 {
     t->quote = !kafka_sensitive(NULL, path);
     t->stored = stored;
-    return -config_entity_parse(path + strlen("/config/"), &t->entity, ret_why);
+    int err = -config_entity_parse(path + strlen("/config/"), &t->entity, ret_why);
+    t->cluster_judges = polled && config_cluster_judges(&t->entity);
+    return err;
 }
 
 static GHashTable *old_pairs(struct target *t)
@@ -71,6 +74,8 @@ static int check_set(struct target *t, const char *key, const char *value, char 
     if (holds_second_setting(t, value))
         return explain(
                 EINVAL, ret_why, "%s: another setting follows a comma; write one setting a line", text_clip(key));
+    if (t->cluster_judges)
+        return 0;
     if (config_entity_parse_value(&t->entity, key, value, NULL, NULL) == 0) /* without parsing what is stored */
         return 0;
     return config_check_pair(&t->entity, old_pairs(t), key, value, ret_why);
@@ -177,7 +182,7 @@ static bool begins_old_key(struct target *t, const char *text)
 /* Can this be the beginning of a good line? */
 static int check_begun(struct target *t, const struct line *l, char **ret_why)
 {
-    if (config_entity_may_begin(&t->entity, l->key, l->value))
+    if (config_entity_may_begin(&t->entity, l->key, l->value) || t->cluster_judges)
         return 0;
     if (!l->value)
         return begins_old_key(t, l->key) ? 0
@@ -189,12 +194,12 @@ static int check_begun(struct target *t, const struct line *l, char **ret_why)
     return old && g_str_has_prefix(old, l->value) ? 0 : check_pair(t, l, ret_why);
 }
 
-int config_text_check_lines(const char *path, const struct bytes *stored, const char *text, size_t len, size_t from,
-        bool ended, char **ret_why)
+int config_text_check_lines(const char *path, const struct bytes *stored, bool polled, const char *text, size_t len,
+        size_t from, bool ended, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     const char *end = text + len, *at = text + from;
-    int err = target_init(&t, path, stored, ret_why);
+    int err = target_init(&t, path, stored, polled, ret_why);
     while (err == 0 && at < end) {
         __attribute__((cleanup(line_clear))) struct line l = {0};
         const char *newline = memchr(at, '\n', (size_t)(end - at)), *stop = newline ? newline : end;
@@ -272,13 +277,13 @@ static size_t without_newline(const struct bytes *text)
     return text->len - (text->len > 0 && text->data[text->len - 1] == '\n');
 }
 
-int config_text_whole(const char *path, const struct bytes *stored, const struct bytes *value, GArray *edits,
-        struct bytes **ret_document, char **ret_why)
+int config_text_whole(const char *path, const struct bytes *stored, bool polled, const struct bytes *value,
+        GArray *edits, struct bytes **ret_document, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     size_t len = without_newline(value);
     bool json = looks_like_json(value->data, len);
-    int err = target_init(&t, path, stored, ret_why);
+    int err = target_init(&t, path, stored, polled, ret_why);
     if (err == 0)
         err = (json ? parse_document : parse_lines)(&t, value->data, len, edits, ret_why);
     if (err == 0 && json)
@@ -286,15 +291,15 @@ int config_text_whole(const char *path, const struct bytes *stored, const struct
     return err;
 }
 
-int config_text_line(
-        const char *path, const struct bytes *stored, const struct bytes *line, GArray *edits, char **ret_why)
+int config_text_line(const char *path, const struct bytes *stored, bool polled, const struct bytes *line, GArray *edits,
+        char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     __attribute__((cleanup(line_clear))) struct line l = {0};
     size_t len = without_newline(line);
     if (memchr(line->data, '\n', len))
         return explain(EINVAL, ret_why, "`>>` takes one line at a time");
-    int err = target_init(&t, path, stored, ret_why);
+    int err = target_init(&t, path, stored, polled, ret_why);
     if (err == 0)
         err = split_line(line->data, len, /* ended= */ true, t.quote, &l, ret_why);
     if (err == 0 && l.key)

@@ -41,7 +41,8 @@ static int check_lines(
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
     mirror_get(p->actions.admin.mirror, path, &stored, NULL);
-    int err = config_text_check_lines(path, stored, text, len, from, ended, ret_reason);
+    int err = config_text_check_lines(
+            path, stored, p->actions.admin.executor->polled, text, len, from, ended, ret_reason);
     bytes_unref(stored);
     return err;
 }
@@ -114,6 +115,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     shell_tools_install(&p->table, config->guard);
     p->state.controller = config->controller;
     p->state.brokers = config->brokers;
+    p->state.admin = &p->actions.admin;
     p->state.mirror = config->mirror;
     p->state.errors = config->errors;
     p->state.check = view_thread_new("check", reports_answer_check, &p->state);

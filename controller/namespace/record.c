@@ -106,7 +106,9 @@ void record_finish(const struct request *r, struct plan *plan)
             g_string_append_printf(what, "%s%s %s", what->len > 0 ? ", " : "", verbs[op->type], op->path);
     }
     if (what->len == 0) { /* the executor has done the work itself */
-        enum op_type type = r->type == REQ_UNLINK ? OP_DELETE : r->type == REQ_CREATE ? OP_CREATE : OP_SET;
+        enum op_type type = r->type == REQ_UNLINK                           ? OP_DELETE
+                            : r->type == REQ_CREATE || r->type == REQ_MKDIR ? OP_CREATE
+                                                                            : OP_SET;
         g_string_printf(what, "%s %s", verbs[type], r->new_path ? r->new_path : r->path);
     }
     g_autofree char *command = plan->record, *steps = plan->undo, *heading = undo_comment_line(what->str);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/drain.h"
+#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
 #include "controller/check/report.h"
 #include "controller/namespace/state_view.h"
@@ -49,7 +50,10 @@ static void read_drain_plan(const struct state_view *v, struct state_question *q
         return;
     g_autoptr(Bytes) plan = NULL;
     g_autofree char *why = NULL;
-    int err = drain_plan(v->mirror, broker, &plan, &why);
+    const struct polled_cluster *polled = v->admin->executor->polled;
+    int err = polled ? polled->check_drain(v->admin, broker, &why) : 0;
+    if (err == 0)
+        err = drain_plan(v->mirror, broker, &plan, &why);
     if (err != 0) {
         journal_error(v->errors, err, q->path, "cannot drain broker %d: %s", broker, why);
         state_answer_error(q, err);

@@ -14,6 +14,7 @@ struct state_view {
     struct controller_port controller;
     struct brokers_port brokers;
     struct mirror *mirror;
+    const struct admin *admin;
     struct journal *errors;
     struct view_thread *check, *plans;
     struct undo_script *undo;   /* NULL: changes are not recorded */

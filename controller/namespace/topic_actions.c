@@ -30,6 +30,18 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
                 topic);
         return;
     }
+    g_autoptr(GArray) config = config_edits_new();
+    config_text_object(doc, config);
+    int32_t n = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint;
+    struct create_topic op = {.name = topic,
+            .config = config,
+            .scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS};
+    if (a->admin.executor->polled && n > 0) {
+        op.partitions = n;
+        op.replication_factor = (int32_t)factor;
+        admin_create_topic(&a->admin, &op, ret);
+        return;
+    }
     int err = given ? 0 : admin_default_replication_factor(&a->admin, &factor, &why);
     if (err != 0) {
         plan_refuse(ret, err, "%s. You can also add \"replication_factor\" to the value", why);
@@ -37,16 +49,13 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
     }
     g_autoptr(TopicAssignment) assignment = topic_assignment_new();
     assignment->version = 1;
-    int32_t n = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint;
     if (admin_assign_replicas(&a->admin, assignment, n, (int32_t)factor, &why) != KERR_NONE) {
         plan_refuse(ret, EINVAL, "%s", why);
         return;
     }
     g_autoptr(Bytes) value = topic_assignment_encode(assignment);
-    g_autoptr(GArray) config = config_edits_new();
-    config_text_object(doc, config);
-    enum config_scope scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS;
-    admin_create_topic(&a->admin, &(struct create_topic){topic, value, config, scope}, ret);
+    op.assignment = value;
+    admin_create_topic(&a->admin, &op, ret);
 }
 
 /* ---- assignments ---- */
@@ -94,7 +103,8 @@ static void plan_next_value(
     }
     /* A program that copies a topic may make the directories of its partitions first. They have been placed by then,
      * and now the copied assignment follows. Where it differs, it becomes a reassignment. */
-    g_autoptr(GArray) moves = old && r->copy ? topic_value_take_moves(topic, old, doc) : reassignment_list_new();
+    g_autoptr(GArray) moves = old && r->copy && !a->admin.executor->polled ? topic_value_take_moves(topic, old, doc)
+                                                                           : reassignment_list_new();
     g_autoptr(Bytes) text = moves->len > 0 ? document_print(doc) : bytes_ref(stored);
     int err = old ? topic_value_next(&a->admin, topic, old, doc, text, &value, &why)
                   : topic_value_first(&a->admin, topic, doc, text, &value, &why);
@@ -165,6 +175,10 @@ static void plan_grown(const struct actions *a, const struct request *r, const c
 {
     struct broker_ids *replicas;
     char *why;
+    if (a->admin.executor->polled && old->partitions->len == 0) { /* with the controller's default replication factor */
+        admin_create_topic(&a->admin, &(struct create_topic){.name = path_name(topic_path), .partitions = 1}, ret);
+        return;
+    }
     int err = place_partition(a, path_name(topic_path), old, &replicas, &why);
     if (err != 0) {
         plan_refuse_with(ret, err, why);
@@ -199,7 +213,8 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     bool waiting = others_wait(a, r, old), next = (guint)number == old->partitions->len;
     bool owners = (r->mode & 0077) == 0,
          cannot_be_placed = ret->type == PLAN_REFUSE && ret->err != 0 && r->mode != 0777;
-    if (next && !waiting && !owners && !cannot_be_placed)
+    /* A polled cluster cannot move a placed partition together with the assignment, so a copy places none. */
+    if (a->admin.executor->polled ? r->mode == 0777 : next && !waiting && !owners && !cannot_be_placed)
         return false;
     if (a->admin.guard && r->mode == 0777 && !topic_assignment_find(old, number)) /* more likely mkdir than a copy */
         return false;

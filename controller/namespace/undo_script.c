@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/admin/lookup.h"
 #include "controller/admin/undo.h"
+#include "controller/kafka/dialect.h"
 
 struct undo_script {
     pthread_mutex_t lock;
@@ -62,6 +63,8 @@ char *undo_script_text(struct undo_script *s, struct mirror *m)
                                 "# Run it in the mount's root. Steps that could do harm are comments.\n");
     g_string_append(out, undo_functions);
     append_cluster_check(out, m);
+    if (mirror_exists(m, DIALECT_ORIGIN))
+        g_string_append(out, "touch . || exit 1 # reads the cluster again\n");
     pthread_mutex_lock(&s->lock);
     for (const GList *l = s->changes.head; l; l = l->next)
         g_string_append(out, l->data);

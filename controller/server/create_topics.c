@@ -109,8 +109,12 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
     if (lookup_topic_exists(admin->mirror, c->result->Name))
         plan_refuse_with(ret, EEXIST, NULL);
     else
-        admin_create_topic(
-                admin, &(struct create_topic){c->result->Name, c->assignment, c->config, SCOPE_DOCUMENT}, ret);
+        admin_create_topic(admin,
+                &(struct create_topic){.name = c->result->Name,
+                        .assignment = c->assignment,
+                        .config = c->config,
+                        .scope = SCOPE_DOCUMENT},
+                ret);
 }
 
 static void created(struct call *call, void *about, int err, const char *why)

@@ -116,12 +116,12 @@ static void written(uint8_t which, const uint8_t *input, size_t size)
     } else {
         FUZZ_CHECK(why != NULL);
     }
-    if (!memchr(input, '\n', size) &&
-            config_text_check_lines(path, NULL, (const char *)input, size, 0, /* ended= */ true, &why_line) == 0) {
+    if (!memchr(input, '\n', size) && config_text_check_lines(path, NULL, false, (const char *)input, size, 0,
+                                              /* ended= */ true, &why_line) == 0) {
         g_autofree char *why_apply = NULL, *why_begun = NULL;
         for (size_t n = 0; n <= size; n++) /* a good line has no bad beginning */
-            FUZZ_CHECK(config_text_check_lines(path, NULL, (const char *)input, n, 0, /* ended= */ false, &why_begun) ==
-                       0);
+            FUZZ_CHECK(config_text_check_lines(
+                               path, NULL, false, (const char *)input, n, 0, /* ended= */ false, &why_begun) == 0);
         FUZZ_CHECK(config_write(REQ_APPEND, path, stored, value, &with_line, &why_apply) == 0 || why_apply);
     }
     bytes_unref(with_line);

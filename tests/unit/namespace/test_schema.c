@@ -357,7 +357,7 @@ static void assert_line(
 {
     struct bytes *old = stored ? bytes_from_string(stored) : NULL;
     g_autofree char *text = g_strconcat(before, line, NULL), *why = NULL;
-    int err = config_text_check_lines(path, old, text, strlen(text), strlen(before), ended, &why);
+    int err = config_text_check_lines(path, old, false, text, strlen(text), strlen(before), ended, &why);
     if (err != (good ? 0 : EINVAL) || !why != good)
         fail_msg("%s: %s%s: %d %s", path, line, ended ? " (ended)" : "", err, why);
     bytes_unref(old);

@@ -1,0 +1,81 @@
+#include "controller/namespace/polled_rules.h"
+
+#include <errno.h>
+#include "controller/admin/executor.h"
+#include "controller/admin/lookup.h"
+#include "controller/namespace/actions.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+bool polled_rules_begin(const struct admin *a, const struct request *r, struct plan *ret)
+{
+    const char *path = r->new_path ? r->new_path : r->path;
+    if (r->path && r->new_path) {
+        plan_refuse(ret, EPERM, "no request moves an entry: use cp, then rm");
+        ret->of_source = true;
+        return true;
+    }
+    if (!actions_may_block(NULL, path))
+        return false;
+    a->executor->polled->begin(a, r->arrived_ms);
+    if (r->type == REQ_TOUCH) { /* reads it again */
+        if (admin_reread(a, path_depth(path) < 3 ? "/" : path, ret))
+            ret->type = PLAN_NOTHING;
+        return true;
+    }
+    /* The other operations read again themselves. Kafka lets a user create a topic that it may not describe. */
+    bool builds_topic = path_is_under(path, "/brokers/topics") && r->type != REQ_UNLINK && r->type != REQ_RMDIR;
+    if (builds_topic && !admin_reread(a, path, ret) && ret->err == EACCES)
+        plan_clear(ret);
+    return ret->err != 0;
+}
+
+static bool is_plain_directory(const char *path)
+{
+    static const char *const patterns[] = {"/brokers/topics/*", "/brokers/topics/*/partitions",
+            "/brokers/topics/*/partitions/*", "/config/users/*", "/config/users/*/clients"};
+    g_autofree char *resource = path_join(path, "any");
+    for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++)
+        if (path_matches(path, patterns[i]))
+            return true;
+    return acl_resource_of(resource, &(struct acl_resource){0});
+}
+
+static bool is_empty(struct mirror *m, const char *path)
+{
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    g_autoptr(GPtrArray) children = mirror_children(m, path);
+    return !data && (!children || children->len == 0);
+}
+
+static void refuse(const char *path, struct plan *plan)
+{
+    g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
+    if (path_is_under(path, "/brokers/topics"))
+        plan_refuse(plan, EPERM,
+                "no request changes this entry. To move replicas, write admin/reassign_partitions. To delete the topic "
+                "with its data: mkdir admin/delete_topics/%s",
+                word);
+    else
+        plan_refuse(plan, EPERM,
+                "kafka:// changes only topics, topic and broker configs, quotas, ACLs, reassignments and preferred "
+                "leaders: use %s",
+                path_is_under(path, "/config") ? "kafka-configs.sh" : "Kafka's own tools");
+}
+
+void polled_rules_apply(const struct admin *a, struct plan *plan)
+{
+    if (plan->txn->n_ops == 0)
+        return;
+    const struct op *op = &plan->txn->ops[0];
+    g_autofree char *encoded = config_encoded_path(op->path);
+    bool is_local = op->type == OP_CREATE ? !op->data : op->type == OP_DELETE && is_empty(a->mirror, op->path);
+    if (path_child_of(op->path, "/config/changes")) { /* brokers need no notification */
+        plan_clear(plan);
+        plan_txn(plan, /* plan_again= */ false);
+    } else if (encoded) {
+        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", encoded + 1);
+    } else if (plan->txn->n_ops > 1 || !is_local || !is_plain_directory(op->path)) {
+        refuse(op->path, plan);
+    }
+}
