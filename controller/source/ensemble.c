@@ -21,7 +21,7 @@ static char *probe(const struct source_options *o)
     return g_str_has_prefix(o->source, SCHEME) ? g_strdup(o->source) : NULL;
 }
 
-static int check(const struct source *s, char **ret_why)
+int ensemble_check(const struct source *s, char **ret_why)
 {
     const struct source_options *o = &s->options;
     const char *what = o->use == SOURCE_LOAD    ? "--load makes a new cluster"
@@ -184,7 +184,7 @@ static void ensemble_free(void *ensemble)
 const struct source_kind ensemble_kind = {
         .can = {.writable = true, .live = true, .remote_brokers = true},
         .probe = probe,
-        .check = check,
+        .check = ensemble_check,
         .open = ensemble_open,
         .read = read_once,
         .status = status,

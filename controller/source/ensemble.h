@@ -3,3 +3,5 @@
 #include "controller/source/kind.h"
 
 extern const struct source_kind ensemble_kind;
+/* Refuses the options that would host a cluster that is running elsewhere. */
+int ensemble_check(const struct source *s, char **ret_why);

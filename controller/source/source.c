@@ -1,13 +1,16 @@
 #include "controller/source/source.h"
 
 #include <errno.h>
+#include "controller/source/bootstrap.h"
 #include "controller/source/directory.h"
 #include "controller/source/ensemble.h"
 #include "controller/source/observed.h"
+#include "fs/base/explain.h"
 #include "fs/store/tree_text.h"
 
 /* Probed in this order. The last one takes any name. */
-static const struct source_kind *const kinds[] = {&ensemble_kind, &kraft_kind, &saved_kind, &directory_kind};
+static const struct source_kind *const kinds[] = {
+        &bootstrap_kind, &ensemble_kind, &kraft_kind, &saved_kind, &directory_kind};
 
 int source_find(const struct source_options *o, struct source *ret, char **ret_why)
 {
@@ -20,6 +23,8 @@ int source_find(const struct source_options *o, struct source *ret, char **ret_w
     ret->can.writable &= !o->read_only && (o->write || !ret->can.live);
     ret->can.hosts_brokers &= ret->can.writable;
     ret->cluster_dir = ret->can.hosts_brokers ? ret->name : NULL;
+    if (!ret->can.polled && (o->cluster_id || o->refresh_ms >= 0))
+        return explain(-EINVAL, ret_why, "-o %s applies only to kafka://", o->cluster_id ? "cluster_id" : "refresh");
     return ret->kind->check(ret, ret_why);
 }
 

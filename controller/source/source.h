@@ -30,6 +30,7 @@ struct source_capabilities {
     bool live;           /* writes change a running cluster: they need -o write, and have guards by default */
     bool hosts_brokers;  /* its controller and brokers run in this process */
     bool remote_brokers; /* its brokers run elsewhere and answer requests */
+    bool polled;         /* its tree is built from their responses */
 };
 
 struct source_mount {

@@ -1,0 +1,252 @@
+#include "controller/bootstrap/connection.h"
+
+#include <errno.h>
+#include <string.h>
+#include "fs/base/explain.h"
+
+enum { DEFAULT_PORT = 9092, CATCH_UP_MS = 10000 };
+
+static void clear_address(void *item)
+{
+    g_free(((struct broker_address *)item)->host);
+}
+
+static GArray *addresses_new(void)
+{
+    GArray *addresses = g_array_new(FALSE, FALSE, sizeof(struct broker_address));
+    g_array_set_clear_func(addresses, clear_address);
+    return addresses;
+}
+
+static bool add_server(GArray *servers, const char *text)
+{
+    g_autofree char *uri = g_strconcat("kafka://", text, NULL), *host = NULL, *path = NULL;
+    int port;
+    if (strpbrk(text, " ?#") || !g_uri_split(uri, 0, NULL, NULL, &host, &port, &path, NULL, NULL, NULL) || !host ||
+            !*host || port == 0 || (*path && strcmp(path, "/") != 0))
+        return false;
+    struct broker_address a = {.id = -1, .port = port < 0 ? DEFAULT_PORT : port, .host = g_steal_pointer(&host)};
+    g_array_append_val(servers, a);
+    return true;
+}
+
+int connection_init(
+        struct connection *c, struct client *client, const char *servers, const char *cluster_id, char **ret_why)
+{
+    static const char form[] = "kafka://HOST[:PORT][,HOST[:PORT]...]";
+    *c = (struct connection){.client = client,
+            .servers = addresses_new(),
+            .brokers = addresses_new(),
+            .cluster_id = g_strdup(cluster_id),
+            .broker = -1,
+            .controller = -1,
+            .offset = -1};
+    if (strchr(servers, '@')) /* not quoted: it may hold a password */
+        return explain(EINVAL, ret_why, "a login does not belong in the address: use --command-config=FILE");
+    g_auto(GStrv) names = g_strsplit(servers, ",", -1);
+    for (char **name = names; *name; name++)
+        if (!add_server(c->servers, g_strstrip(*name)))
+            return explain(EINVAL, ret_why, "'%s' is not a bootstrap server: use %s", *name, form);
+    return c->servers->len > 0 ? 0 : explain(EINVAL, ret_why, "no bootstrap server is named: use %s", form);
+}
+
+void connection_clear(struct connection *c)
+{
+    g_array_unref(c->servers);
+    g_array_unref(c->brokers);
+    g_clear_pointer(&c->versions, request_free);
+    g_free(c->cluster_id);
+}
+
+/* ---- sending ---- */
+
+const struct broker_address *connection_find(const struct connection *c, int32_t broker)
+{
+    for (guint i = 0; i < c->brokers->len; i++)
+        if (g_array_index(c->brokers, struct broker_address, i).id == broker)
+            return &g_array_index(c->brokers, struct broker_address, i);
+    return NULL;
+}
+
+static void send_to(struct connection *c, const struct broker_address *a, Request *r, int timeout_ms)
+{
+    r->question.host = request_text(r, a->host);
+    r->question.port = a->port;
+    r->question.cluster = c->cluster_id;
+    request_send(r, c->client, CHANNEL_POLL, timeout_ms);
+}
+
+void connection_send(struct connection *c, int32_t broker, Request *r, int timeout_ms)
+{
+    const struct broker_address *a = connection_find(c, broker);
+    if (a)
+        send_to(c, a, r, timeout_ms);
+    else if (broker < 0)
+        r->err = explain(ETIMEDOUT, &r->why, "the cluster names no broker for %s", r->question.request->name);
+    else
+        r->err = explain(ETIMEDOUT, &r->why, "broker %d is down", broker);
+}
+
+const void *connection_wait(struct connection *c, Request *r)
+{
+    const void *response = request_wait(r);
+    if (response)
+        c->busy_us += r->elapsed_us;
+    return response;
+}
+
+const void *connection_call(struct connection *c, Request *r, int timeout_ms)
+{
+    connection_send(c, c->broker, r, timeout_ms);
+    return connection_wait(c, r);
+}
+
+/* ---- metadata offsets ---- */
+
+Request *api_versions_request(void)
+{
+    Request *r = request_new(&ApiVersionsRequest_message, 0);
+    *(struct ApiVersionsRequest *)r->body = (struct ApiVersionsRequest){"kafkafs", KAFKAFS_VERSION};
+    return r;
+}
+
+/* A KRaft broker reports its metadata offset as the epoch of its features. -1: it does not. */
+static int64_t offset_of(const struct ApiVersionsResponse *v)
+{
+    if (v)
+        EACH (feature, v->FinalizedFeatures)
+            if (strcmp(feature->Name, "metadata.version") == 0)
+                return v->FinalizedFeaturesEpoch;
+    return -1;
+}
+
+static bool is_kraft(const struct ApiVersionsResponse *v)
+{
+    if (v)
+        EACH (api, v->ApiKeys)
+            if (api->ApiKey == DescribeQuorumRequest_message.number)
+                return true;
+    return offset_of(v) >= 0;
+}
+
+/* Only Metadata is required: a broker need not list ApiVersions itself. */
+static bool has_answered(const Request *versions)
+{
+    return versions->err != ETIMEDOUT;
+}
+
+static bool ask_versions(struct connection *c)
+{
+    g_clear_pointer(&c->versions, request_free);
+    c->versions = api_versions_request();
+    connection_call(c, c->versions, SMALL_TIMEOUT_MS);
+    return has_answered(c->versions);
+}
+
+int connection_await_offset(struct connection *c, int64_t offset, char **ret_why)
+{
+    int64_t start = monotonic_ms(), at = offset_of(c->versions->response);
+    while (at >= 0 && at < offset) { /* Kafka has no event for this */
+        int64_t waited = monotonic_ms() - start;
+        g_usleep((gulong)MIN(waited * 250, 100000));
+        if (waited > CATCH_UP_MS)
+            return explain(ETIMEDOUT, ret_why,
+                    "broker %d is behind: its metadata offset is %" G_GINT64_FORMAT ", not %" G_GINT64_FORMAT,
+                    c->broker, at, offset);
+        if (!ask_versions(c))
+            return explain(ETIMEDOUT, ret_why, "%s", c->versions->why);
+        at = offset_of(c->versions->response);
+    }
+    c->offset = MAX(c->offset, at);
+    return 0;
+}
+
+/* ---- choosing ---- */
+
+Request *metadata_request(int min_version)
+{
+    Request *r = request_new(&MetadataRequest_message, min_version);
+    ((struct MetadataRequest *)r->body)->AllowAutoTopicCreation = false;
+    return r;
+}
+
+int connection_learn(struct connection *c, const struct MetadataResponse *m, char **ret_why)
+{
+    const char *id = m->ClusterId && *m->ClusterId ? m->ClusterId : NULL;
+    if (c->cluster_id && g_strcmp0(c->cluster_id, id) != 0)
+        return explain(ETIMEDOUT, ret_why, "the cluster id is %s, not %s", id ? id : "unknown", c->cluster_id);
+    if (m->Brokers.n <= 0) /* its list of topics is empty too */
+        return explain(ETIMEDOUT, ret_why, "the broker has no metadata yet: it names no live broker");
+    if (!c->cluster_id)
+        c->cluster_id = g_strdup(id);
+    c->controller = m->ControllerId;
+    g_array_set_size(c->brokers, 0);
+    EACH (b, m->Brokers) {
+        struct broker_address a = {.id = b->NodeId, .port = b->Port, .host = g_strdup(b->Host)};
+        g_array_append_val(c->brokers, a);
+    }
+    return 0;
+}
+
+static int ask_bootstrap_servers(struct connection *c, char **ret_why)
+{
+    g_autoptr(GString) causes = g_string_new(NULL);
+    for (guint i = 0; i < c->servers->len; i++) {
+        g_autoptr(Request) r = metadata_request(0);
+        send_to(c, &g_array_index(c->servers, struct broker_address, i), r, SMALL_TIMEOUT_MS);
+        const struct MetadataResponse *m = request_wait(r);
+        if (m && connection_learn(c, m, &r->why) == 0)
+            return 0;
+        g_string_append_printf(causes, "%s%s%s", i > 0 ? "; " : "", r->why,
+                r->err == EOPNOTSUPP ? " (is this a controller's port? Use a broker's)" : "");
+    }
+    return explain(ETIMEDOUT, ret_why, "%s", causes->str);
+}
+
+/* Prefers the newest metadata: the highest offset on KRaft, else the controller. */
+static int choose_broker(struct connection *c, char **ret_why)
+{
+    g_autoptr(GPtrArray) requests = request_list_new();
+    const struct broker_address *all = (const struct broker_address *)c->brokers->data;
+    int64_t best_rank = -1;
+    guint best = 0;
+    for (guint i = 0; i < c->brokers->len; i++) {
+        g_ptr_array_add(requests, api_versions_request());
+        send_to(c, &all[i], requests->pdata[i], SMALL_TIMEOUT_MS);
+    }
+    for (guint i = 0; i < requests->len; i++) {
+        int64_t offset = offset_of(request_wait(requests->pdata[i]));
+        int64_t rank = offset >= 0 ? offset : all[i].id == c->controller;
+        if (has_answered(requests->pdata[i]) && rank > best_rank) {
+            best_rank = rank;
+            best = i;
+        }
+    }
+    if (best_rank < 0)
+        return explain(ETIMEDOUT, ret_why,
+                "the bootstrap server answers, but no broker does at its advertised address (advertised.listeners). "
+                "Broker %d: %s",
+                all[0].id, ((Request *)requests->pdata[0])->why);
+    g_clear_pointer(&c->versions, request_free);
+    c->versions = g_ptr_array_steal_index(requests, best);
+    c->broker = all[best].id;
+    return 0;
+}
+
+int connection_ensure(struct connection *c, char **ret_why)
+{
+    bool stays = c->broker >= 0 && ask_versions(c) && offset_of(c->versions->response) >= c->offset;
+    int err = 0;
+    if (!stays && (c->brokers->len == 0 || choose_broker(c, NULL) != 0)) {
+        err = ask_bootstrap_servers(c, ret_why);
+        if (err == 0)
+            err = choose_broker(c, ret_why);
+    }
+    if (err == 0)
+        err = connection_await_offset(c, c->offset, ret_why);
+    if (err == 0)
+        c->kraft = is_kraft(c->versions->response);
+    else
+        c->broker = -1;
+    return err;
+}

@@ -1,0 +1,53 @@
+#pragma once
+/*
+ * Chooses the broker that is read. Each broker answers from its own copy of the metadata, so reading stays with one
+ * until it fails. On KRaft, the next one must have reached the same metadata offset.
+ *
+ * One thread; all functions block. Those that return an int return 0, or an errno with a reason.
+ */
+#include "controller/bootstrap/request.h"
+
+enum {
+    SMALL_TIMEOUT_MS = 4000,  /* for a response of a few bytes */
+    LARGE_TIMEOUT_MS = 15000, /* for one that grows with the cluster */
+};
+
+struct broker_address {
+    int32_t id, port;
+    char *host;
+};
+
+struct connection {
+    struct client *client;
+    GArray *servers, *brokers; /* struct broker_address: as typed, and as last advertised */
+    char *cluster_id;          /* NULL: not known */
+    int32_t broker;            /* the one that is read; -1: none is chosen */
+    int32_t controller;        /* as in Metadata; on KRaft, a random broker */
+    Request *versions;         /* the chosen broker's last ApiVersions */
+    bool kraft;
+    int64_t offset;  /* the newest metadata offset that was read; -1: not known */
+    int64_t busy_us; /* the total time of the requests that were answered */
+};
+
+/* `servers`: HOST[:PORT],... `cluster_id` may be NULL. Clear it even after a failure. */
+int connection_init(
+        struct connection *c, struct client *client, const char *servers, const char *cluster_id, char **ret_why);
+void connection_clear(struct connection *c);
+
+/* Checks that the chosen broker answers, or chooses another. */
+int connection_ensure(struct connection *c, char **ret_why);
+/* Waits until the chosen broker has applied the metadata log up to `offset`. */
+int connection_await_offset(struct connection *c, int64_t offset, char **ret_why);
+/* Takes the brokers' addresses from a response, unless it is of another cluster. */
+int connection_learn(struct connection *c, const struct MetadataResponse *m, char **ret_why);
+/* NULL: not among the live brokers. */
+const struct broker_address *connection_find(const struct connection *c, int32_t broker);
+
+void connection_send(struct connection *c, int32_t broker, Request *r, int timeout_ms);
+const void *connection_wait(struct connection *c, Request *r);
+/* Both, with the chosen broker. */
+const void *connection_call(struct connection *c, Request *r, int timeout_ms);
+
+Request *api_versions_request(void);
+/* Names no topic yet, and forbids auto-creation. */
+Request *metadata_request(int min_version);

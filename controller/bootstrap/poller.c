@@ -1,0 +1,472 @@
+#include "controller/bootstrap/poller.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <string.h>
+#include "controller/admin/executor.h"
+#include "controller/admin/lookup.h"
+#include "controller/bootstrap/own_moves.h"
+#include "controller/bootstrap/request.h"
+#include "controller/bootstrap/schedule.h"
+#include "fs/base/explain.h"
+
+enum {
+    EXPIRY_MS = 18000, /* how long the last tree is shown without a connection, as for a ZooKeeper session */
+    RECONNECT_MS = 1000,
+    MOVES_POLL_MS = 200,
+    POLL_SLICE = 100, /* topics in one DescribeConfigs request */
+    SWEEP_SLICE = 500,
+};
+#define NEVER INT64_MAX
+
+/* A call of poller_read(). */
+struct job {
+    const char *path;
+    struct reading result;
+    bool done;
+};
+
+struct poller {
+    struct store base;
+    struct poller_config config;
+    pthread_t thread;
+    bool started;
+
+    /* The thread's own. A sweep reads everything, for `settled` or after a lost connection. */
+    struct reader *reader;
+    struct schedule schedule;
+    int64_t topics_due, settings_due, sweep_due;
+    GQueue cycle, sweep; /* struct part: what is left of the periodic reading of settings, and of a sweep */
+    guint cycle_parts;
+    int64_t cycle_began, sweep_began;
+    GQueue settling; /* struct txn: answered when the sweep ends */
+    bool moving;     /* but not while one of own_moves is pending */
+
+    pthread_mutex_t lock; /* protects all below */
+    pthread_cond_t changed;
+    bool closing;
+    GQueue edits, barriers; /* struct txn */
+    GQueue jobs;
+    struct job *running; /* NULL also if its caller has given up */
+    struct own_moves own_moves;
+    int64_t lost_ms;                /* NEVER: connected */
+    int64_t topics_ms, settings_ms; /* when they were last read whole */
+    char *address, *since, *trouble;
+};
+
+static const struct part all_topics = {.path = (char *)PART_TOPICS};
+
+static struct poller *of(struct store *s)
+{
+    return (struct poller *)s;
+}
+
+/* With the lock. False: the time has come. */
+static bool wait_until(struct poller *p, int64_t deadline_ms)
+{
+    const struct timespec at = {.tv_sec = deadline_ms / 1000, .tv_nsec = deadline_ms % 1000 * 1000000};
+    return (deadline_ms == NEVER ? pthread_cond_wait(&p->changed, &p->lock)
+                                 : pthread_cond_timedwait(&p->changed, &p->lock, &at)) == 0;
+}
+
+/* ---- status ---- */
+
+static void replace(char **text, char *with)
+{
+    g_free(*text);
+    *text = with;
+}
+
+/* `why` NULL: connected. */
+static void set_connection(struct poller *p, const char *why)
+{
+    g_autoptr(GDateTime) now = g_date_time_new_now_utc();
+    pthread_mutex_lock(&p->lock);
+    bool changes = !p->closing && (!p->since || !why != (p->lost_ms == NEVER));
+    if (changes) {
+        p->lost_ms = why ? monotonic_ms() : NEVER;
+        replace(&p->since, g_date_time_format(now, "%Y-%m-%dT%H:%M:%SZ"));
+    }
+    if (why)
+        replace(&p->trouble, g_strdup(why));
+    pthread_mutex_unlock(&p->lock);
+    if (changes)
+        journal_event(p->config.events, why ? "disconnected: %s" : "connected to %s", why ? why : p->address);
+}
+
+static void note_topics(struct poller *p, const char *trouble)
+{
+    pthread_mutex_lock(&p->lock);
+    p->topics_ms = monotonic_ms();
+    replace(&p->address, reader_address(p->reader) ?: g_strdup(p->config.servers));
+    replace(&p->trouble, g_strdup(trouble));
+    pthread_mutex_unlock(&p->lock);
+}
+
+static void note_settings(struct poller *p, int64_t began_ms)
+{
+    pthread_mutex_lock(&p->lock);
+    p->settings_ms = MAX(p->settings_ms, began_ms);
+    pthread_mutex_unlock(&p->lock);
+}
+
+char *poller_status(struct poller *p)
+{
+    GString *line = g_string_new(NULL);
+    pthread_mutex_lock(&p->lock);
+    int64_t now = monotonic_ms();
+    if (p->lost_ms == NEVER)
+        g_string_printf(line, "connected %s since %s", p->address, p->since);
+    else
+        g_string_printf(line, "disconnected since %s", p->since);
+    if (p->trouble)
+        g_string_append_printf(line, ": %s", p->trouble);
+    g_string_append_printf(line, "; age of topics %d s, of settings %d s", (int)((now - p->topics_ms) / 1000),
+            (int)((now - p->settings_ms) / 1000));
+    pthread_mutex_unlock(&p->lock);
+    return g_string_free(line, FALSE);
+}
+
+static bool in_reach(struct store *store)
+{
+    struct poller *p = of(store);
+    pthread_mutex_lock(&p->lock);
+    bool recent = p->lost_ms > monotonic_ms() - EXPIRY_MS;
+    pthread_mutex_unlock(&p->lock);
+    return recent;
+}
+
+/* ---- reading ---- */
+
+static void publish(void *poller, struct commit *commit)
+{
+    struct poller *p = poller;
+    if (!p->started) {
+        mirror_apply(p->config.mirror, commit);
+        return;
+    }
+    const struct txn *oldest = g_queue_peek_head(&p->settling); /* it waits for the commit's consequences too */
+    gen_t now = settle_hold_now(p->config.settle);
+    pthread_mutex_lock(&p->lock);
+    oldest = oldest ? oldest : g_queue_peek_head(&p->barriers);
+    pthread_mutex_unlock(&p->lock);
+    commit->gen = oldest ? oldest->gen : now;
+    p->config.store.feed(p->config.store.ctx, commit);
+    settle_release(p->config.settle, now);
+}
+
+static void log_omission(void *poller, const struct omission *o)
+{
+    const struct poller *p = poller;
+    bool is_path = o->subject[0] == '/';
+    journal_error(p->config.errors, o->err == EHOSTDOWN ? ETIMEDOUT : o->err, is_path ? o->subject : "/",
+            "cannot read %s: %s", is_path ? "it" : o->subject, o->why);
+}
+
+static struct reading read_part(struct poller *p, const struct part *part, bool current)
+{
+    struct reading r = reader_read(p->reader, part, current);
+    if (r.err != 0) /* this round of settings is incomplete, so their age goes on counting */
+        p->cycle_began = p->sweep_began = 0;
+    if (!r.connected) {
+        set_connection(p, r.why);
+        g_queue_clear_full(&p->sweep, part_free);
+        p->sweep_due = monotonic_ms() + g_random_int_range(RECONNECT_MS / 2, RECONNECT_MS * 3 / 2);
+    } else if (part == &all_topics) {
+        note_topics(p, r.why);
+    }
+    return r;
+}
+
+static struct reading read_next(struct poller *p, GQueue *parts)
+{
+    struct part *part = g_queue_pop_head(parts);
+    struct reading r = read_part(p, part, false);
+    part_free(part);
+    return r;
+}
+
+static void poll_topics(struct poller *p)
+{
+    struct zstat before, after;
+    mirror_get(p->config.mirror, "/brokers/ids", NULL, &before);
+    struct reading r = read_part(p, &all_topics, false);
+    mirror_get(p->config.mirror, "/brokers/ids", NULL, &after);
+    if (after.pzxid != before.pzxid)
+        g_free(read_part(p, &(struct part){.path = (char *)"/config/brokers"}, false).why);
+    p->topics_due = monotonic_ms() + schedule_topics_pause(&p->schedule, r.busy_us);
+    g_free(r.why);
+}
+
+static void poll_settings(struct poller *p)
+{
+    if (p->cycle.length == 0) {
+        reader_list_settings(p->reader, POLL_SLICE, &p->cycle);
+        p->cycle_parts = p->cycle.length;
+        p->cycle_began = monotonic_ms();
+    }
+    struct reading r = read_next(p, &p->cycle);
+    if (p->cycle.length == 0)
+        note_settings(p, p->cycle_began);
+    p->settings_due = monotonic_ms() + schedule_settings_pause(&p->schedule, r.busy_us, p->cycle_parts);
+    g_free(r.why);
+}
+
+/* ---- sweeps ---- */
+
+static void answer_all(GQueue *txns)
+{
+    for (struct txn *txn; (txn = g_queue_pop_head(txns));)
+        txn->done(txn, txn->arg);
+}
+
+static struct reading begin_sweep(struct poller *p)
+{
+    pthread_mutex_lock(&p->lock);
+    while (p->barriers.length > 0)
+        g_queue_push_tail(&p->settling, g_queue_pop_head(&p->barriers));
+    pthread_mutex_unlock(&p->lock);
+    struct reading r = read_part(p, &all_topics, true);
+    if (!r.connected)
+        return r;
+    pthread_mutex_lock(&p->lock);
+    p->moving = r.err == 0 && own_moves_pending(&p->own_moves, p->config.mirror, monotonic_ms());
+    pthread_mutex_unlock(&p->lock);
+    if (p->moving && p->lost_ms == NEVER) {
+        p->sweep_due = monotonic_ms() + MOVES_POLL_MS + r.busy_us / 50;
+    } else {
+        reader_list_settings(p->reader, SWEEP_SLICE, &p->sweep);
+        p->sweep_began = monotonic_ms();
+    }
+    return r;
+}
+
+static void step_sweep(struct poller *p)
+{
+    bool last = p->sweep.length == 1;
+    struct reading r = p->sweep.length == 0 ? begin_sweep(p) : read_next(p, &p->sweep);
+    if (r.connected && r.err != 0 && p->settling.length > 0)
+        journal_error(p->config.errors, r.err, "/.state/settled", "the tree may be stale: %s", r.why);
+    if (r.connected && last) {
+        set_connection(p, NULL);
+        note_settings(p, p->sweep_began);
+    }
+    if (r.connected ? last && !p->moving : !in_reach(&p->base))
+        answer_all(&p->settling);
+    g_free(r.why);
+}
+
+/* ---- the thread ---- */
+
+static struct reading read_everything(struct poller *p)
+{
+    GQueue parts = G_QUEUE_INIT;
+    struct reading r = read_part(p, &all_topics, true);
+    int64_t began = monotonic_ms();
+    reader_list_settings(p->reader, SWEEP_SLICE, &parts);
+    while (r.err == 0 && parts.length > 0)
+        r = read_next(p, &parts);
+    g_queue_clear_full(&parts, part_free);
+    if (r.err == 0)
+        note_settings(p, began);
+    return r;
+}
+
+static void run_job(struct poller *p)
+{
+    pthread_mutex_lock(&p->lock);
+    p->running = g_queue_pop_head(&p->jobs);
+    g_autofree char *path = p->running ? g_strdup(p->running->path) : NULL;
+    pthread_mutex_unlock(&p->lock);
+    if (!path)
+        return;
+    struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){.path = path}, true);
+    pthread_mutex_lock(&p->lock);
+    if (p->running)
+        *p->running = (struct job){.result = r, .done = true};
+    else
+        g_free(r.why);
+    p->running = NULL;
+    pthread_cond_broadcast(&p->changed);
+    pthread_mutex_unlock(&p->lock);
+}
+
+static void apply_edits(struct poller *p)
+{
+    pthread_mutex_lock(&p->lock);
+    GQueue edits = p->edits;
+    g_queue_init(&p->edits);
+    pthread_mutex_unlock(&p->lock);
+    for (const GList *l = edits.head; l; l = l->next)
+        reader_apply(p->reader, l->data);
+    answer_all(&edits);
+}
+
+typedef void step(struct poller *p);
+
+/* With the lock. The step that is due first. */
+static step *next_step(const struct poller *p, int64_t *ret_due)
+{
+    bool lost = p->lost_ms != NEVER, sweeps = lost || p->settling.length + p->barriers.length > 0;
+    *ret_due = MIN(p->topics_due, p->settings_due);
+    if (sweeps && (lost || p->sweep_due <= *ret_due)) {
+        *ret_due = p->sweep_due;
+        return step_sweep;
+    }
+    return *ret_due == p->topics_due ? poll_topics : poll_settings;
+}
+
+/* Writers and polls take turns, so that neither starves. */
+static void *run(void *poller)
+{
+    struct poller *p = poller;
+    pthread_setname_np(pthread_self(), "poller");
+    pthread_mutex_lock(&p->lock);
+    while (!p->closing) {
+        int64_t due;
+        step *next = next_step(p, &due);
+        bool is_due = due <= monotonic_ms();
+        if (!is_due && p->jobs.length + p->edits.length == 0) {
+            wait_until(p, due);
+            continue;
+        }
+        pthread_mutex_unlock(&p->lock);
+        apply_edits(p);
+        run_job(p);
+        if (is_due)
+            next(p);
+        pthread_mutex_lock(&p->lock);
+    }
+    pthread_mutex_unlock(&p->lock);
+    return NULL;
+}
+
+/* ---- other threads ---- */
+
+struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms)
+{
+    struct job job = {.path = path};
+    pthread_mutex_lock(&p->lock);
+    g_queue_push_tail(&p->jobs, &job);
+    pthread_cond_broadcast(&p->changed);
+    while (!job.done && !p->closing && wait_until(p, deadline_ms))
+        ;
+    g_queue_remove(&p->jobs, &job);
+    if (p->running == &job)
+        p->running = NULL;
+    if (!job.done)
+        job.result.err = explain(ETIMEDOUT, &job.result.why, "%s", p->trouble ?: "the cluster did not answer in time");
+    pthread_mutex_unlock(&p->lock);
+    return job.result;
+}
+
+void poller_await_moves(struct poller *p, const GArray *moves)
+{
+    pthread_mutex_lock(&p->lock);
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        reassignment_add(p->own_moves.entries, m->topic, m->partition, m->target);
+    }
+    reassignment_keep_last(p->own_moves.entries);
+    p->own_moves.copying_ms = monotonic_ms();
+    pthread_mutex_unlock(&p->lock);
+}
+
+static void submit(struct store *store, struct txn *txn)
+{
+    struct poller *p = of(store);
+    pthread_mutex_lock(&p->lock);
+    g_queue_push_tail(txn->refreshes ? &p->barriers : &p->edits, txn);
+    pthread_cond_broadcast(&p->changed);
+    pthread_mutex_unlock(&p->lock);
+}
+
+/* ---- life ---- */
+
+static int load(struct store *store, node_visitor *visit, void *arg, char **ret_why)
+{
+    struct poller *p = of(store);
+    const struct poller_config *c = &p->config;
+    const struct reader_config reader = {c->servers, c->cluster_id, c->client, c->mirror, p, publish, log_omission};
+    int rc = reader_open(&reader, &p->reader, ret_why);
+    if (rc < 0)
+        return rc;
+    g_autoptr(Bytes) moves = lookup_data(c->mirror, REASSIGN_PARTITIONS);
+    note_topics(p, bytes_error(moves) == ETIMEDOUT ? "the controller does not answer" : NULL);
+    note_settings(p, monotonic_ms());
+    set_connection(p, NULL);
+    p->topics_due = p->settings_due = c->refresh_ms > 0 ? monotonic_ms() + c->refresh_ms : NEVER;
+    return 0;
+}
+
+static int start(struct store *store)
+{
+    struct poller *p = of(store);
+    p->started = true;
+    int err = pthread_create(&p->thread, NULL, run, p);
+    if (err != 0)
+        p->started = false;
+    return -err;
+}
+
+static void usage(struct store *store, struct store_usage *ret)
+{
+    *ret = (struct store_usage){0};
+}
+
+static void stop(struct store *store)
+{
+    struct poller *p = of(store);
+    pthread_mutex_lock(&p->lock);
+    p->closing = true;
+    pthread_cond_broadcast(&p->changed);
+    pthread_mutex_unlock(&p->lock);
+    if (p->started)
+        pthread_join(p->thread, NULL);
+    answer_all(&p->edits);
+    answer_all(&p->settling);
+    answer_all(&p->barriers);
+}
+
+struct poller *poller_new(const struct poller_config *config)
+{
+    static const struct store_ops ops = {.load = load,
+            .start = start,
+            .submit = submit,
+            .usage = usage,
+            .in_reach = in_reach,
+            .polled = true,
+            .close = stop};
+    struct poller *p = g_new(struct poller, 1);
+    pthread_condattr_t monotonic;
+    *p = (struct poller){.base.ops = &ops,
+            .config = *config,
+            .schedule.refresh_ms = config->refresh_ms,
+            .own_moves.entries = reassignment_list_new(),
+            .lost_ms = NEVER};
+    pthread_mutex_init(&p->lock, NULL);
+    pthread_condattr_init(&monotonic);
+    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
+    pthread_cond_init(&p->changed, &monotonic);
+    pthread_condattr_destroy(&monotonic);
+    return p;
+}
+
+void poller_free(struct poller *p)
+{
+    reader_close(p->reader);
+    g_queue_clear_full(&p->cycle, part_free);
+    g_queue_clear_full(&p->sweep, part_free);
+    g_array_unref(p->own_moves.entries);
+    pthread_cond_destroy(&p->changed);
+    pthread_mutex_destroy(&p->lock);
+    g_free(p->address);
+    g_free(p->since);
+    g_free(p->trouble);
+    g_free(p);
+}
+
+struct store *poller_store(struct poller *p)
+{
+    return &p->base;
+}

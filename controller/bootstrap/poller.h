@@ -1,0 +1,34 @@
+#pragma once
+/*
+ * The store of a kafka:// mount. Its thread does all reading, one part at a time, so responses are applied in the order
+ * in which they were requested. Transactions change only the mirror; the cluster is changed by the executor.
+ */
+#include "controller/bootstrap/reader.h"
+#include "fs/base/journal.h"
+#include "fs/store/store.h"
+
+struct poller;
+
+struct poller_config {
+    const char *servers, *cluster_id; /* as in reader_config */
+    int64_t refresh_ms;               /* 0: only on demand */
+    struct client *client;            /* to be stopped before the store is closed */
+    struct mirror *mirror;
+    struct settle *settle;
+    struct journal *events, *errors;
+    struct store_config store;
+};
+
+/* store_load() reads the cluster into the config's mirror. */
+struct poller *poller_new(const struct poller_config *config);
+/* After store_close(). */
+void poller_free(struct poller *p);
+struct store *poller_store(struct poller *p);
+
+/* The rest is for any thread. */
+/* Reads the part that has this path as it is now, or everything for "/". Blocks, at most until `deadline_ms`. */
+struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms);
+/* `.state/settled` waits for these (struct move) from now on. */
+void poller_await_moves(struct poller *p, const GArray *moves);
+/* The line of `.state/source`, to be freed. */
+char *poller_status(struct poller *p);

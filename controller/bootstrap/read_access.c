@@ -1,0 +1,127 @@
+/* Quotas, SCRAM credentials and ACLs. */
+#include <errno.h>
+#include <string.h>
+#include "controller/bootstrap/reader_core.h"
+#include "controller/config/sanitizer.h"
+#include "controller/kafka/acl.h"
+#include "controller/kraft/image.h"
+#include "controller/kraft/image_core.h"
+
+static int omit_subtrees(struct reader *r, const char *const *tops, const Request *failed, char **ret_why)
+{
+    for (; tops[1]; tops++)
+        omit_subtree(r, *tops, failed, NULL);
+    return omit_subtree(r, *tops, failed, ret_why);
+}
+
+static void replace_subtrees(struct reader *r, const char *const *tops, GHashTable *nodes)
+{
+    for (; *tops; tops++) {
+        omission_note(r, *tops, 0, NULL);
+        update_replace(&r->update, *tops, nodes);
+    }
+}
+
+/* ---- quotas and credentials ---- */
+
+static void add_quotas(struct reader *r, struct image *image, const struct DescribeClientQuotasResponse *response)
+{
+    EACH (entry, response->Entries) {
+        struct ClientQuotaRecord *record = wire_new(image->memory, &ClientQuotaRecord_message);
+        EACH (e, entry->Entity)
+            *wire_add(image->memory, record->Entity) =
+                    (struct ClientQuotaRecord_EntityData){e->EntityType, e->EntityName};
+        EACH (v, entry->Values) {
+            record->Key = v->Key;
+            record->Value = v->Value;
+            if (apply_client_quota(image, record, (struct stamp){0}))
+                omission_note(r, "some quotas", EOPNOTSUPP, "their entity type is unknown to kafkafs");
+        }
+    }
+}
+
+static void add_credentials(struct image *image, const struct DescribeUserScramCredentialsResponse *response)
+{
+    EACH (user, response->Results) {
+        g_autofree char *name = sanitizer_sanitize(user->User, strlen(user->User));
+        g_autofree char *path = node_path("/config/users", name);
+        EACH (c, user->CredentialInfos) {
+            g_autofree char *value = g_strdup_printf("iterations=%d", c->Iterations);
+            const char *key = c->Mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
+            document_set_part(&image->documents, path, config_entity_encode, key, value, (struct stamp){0});
+        }
+    }
+}
+
+int read_quotas(struct reader *r, char **ret_why)
+{
+    static const char *const tops[] = {"/config/clients", "/config/ips", "/config/users", NULL};
+    g_autoptr(Request) quotas = request_new(&DescribeClientQuotasRequest_message, 0);
+    /* Users stays an empty array, which means all: a broker never answers null if it refuses the request. */
+    g_autoptr(Request) scram = request_new(&DescribeUserScramCredentialsRequest_message, 0);
+    const struct DescribeClientQuotasResponse *q = connection_call(&r->connection, quotas, LARGE_TIMEOUT_MS);
+    if (!q || request_check(quotas, q->ErrorCode, q->ErrorMessage) != 0)
+        return omit_subtrees(r, tops, quotas, ret_why);
+    const struct DescribeUserScramCredentialsResponse *s = connection_call(&r->connection, scram, LARGE_TIMEOUT_MS);
+    if (s)
+        request_check(scram, s->ErrorCode, s->ErrorMessage);
+    struct image *image = image_new(NULL, NULL);
+    add_quotas(r, image, q);
+    if (s && scram->err == 0)
+        add_credentials(image, s);
+    g_autoptr(GHashTable) nodes = image_take_nodes(image);
+    omission_note(r, "SCRAM credentials", scram->err, scram->why);
+    int missing = omission_of(r, "SCRAM credentials");
+    if (missing == 0 || missing == EOPNOTSUPP) {
+        replace_subtrees(r, tops, nodes);
+        return 0;
+    }
+    replace_subtrees(r, (const char *[]){tops[0], tops[1], NULL}, nodes);
+    return omit_subtree(r, tops[2], scram, ret_why); /* a user must not look as if it had no credentials */
+}
+
+/* ---- ACLs ---- */
+
+static GHashTable *acl_nodes(struct reader *r, const struct DescribeAclsResponse *response)
+{
+    struct image *image = image_new(NULL, NULL);
+    uint32_t count = 0;
+    EACH (resource, response->Resources)
+        EACH (acl, resource->Acls) {
+            struct AccessControlEntryRecord record = {.ResourceType = resource->ResourceType,
+                    .ResourceName = resource->ResourceName,
+                    .PatternType = resource->PatternType,
+                    .Principal = acl->Principal,
+                    .Host = acl->Host,
+                    .Operation = acl->Operation,
+                    .PermissionType = acl->PermissionType};
+            count++;
+            memcpy(record.Id.bytes, &count, sizeof count);
+            if (apply_access_control_entry(image, &record, (struct stamp){0}))
+                omission_note(r, "some ACLs", EOPNOTSUPP, "their resource type or operation is unknown to kafkafs");
+        }
+    return image_take_nodes(image);
+}
+
+int read_acls(struct reader *r, const char *path, char **ret_why)
+{
+    static const char *const tops[] = {"/kafka-acl", "/kafka-acl-extended", NULL};
+    g_autoptr(Request) request = request_new(&DescribeAclsRequest_message, 0);
+    struct acl_resource filter;
+    bool one = acl_resource_of(path, &filter) && !strchr(filter.name, '%') && omission_of(r, tops[0]) == 0;
+    if (!one)
+        filter = (struct acl_resource){ACL_ANY, ACL_ANY, NULL};
+    *(struct DescribeAclsRequest *)request->body = (struct DescribeAclsRequest){.ResourceTypeFilter = filter.type,
+            .ResourceNameFilter = filter.name,
+            .PatternTypeFilter = filter.pattern,
+            .Operation = ACL_ANY,
+            .PermissionType = ACL_ANY};
+    const struct DescribeAclsResponse *response = connection_call(&r->connection, request, LARGE_TIMEOUT_MS);
+    if (!response || request_check(request, response->ErrorCode, response->ErrorMessage) != 0)
+        return omit_subtrees(r, tops, request, ret_why);
+    g_autoptr(GHashTable) nodes = acl_nodes(r, response);
+    replace_subtrees(r, one ? (const char *[]){path, NULL} : tops, nodes);
+    update_set(&r->update, "/kafka-acl/Topic", NULL);
+    update_set(&r->update, "/kafka-acl-extended/prefixed/Topic", NULL);
+    return 0;
+}

@@ -1,0 +1,192 @@
+/* The overrides of topics, brokers, groups and client metrics. */
+#include <errno.h>
+#include <string.h>
+#include "controller/bootstrap/reader_core.h"
+#include "controller/config/dynamic_broker.h"
+#include "controller/config/entity.h"
+#include "controller/kraft/image_core.h"
+#include "controller/remote/config_requests.h"
+#include "fs/base/explain.h"
+#include "fs/tree/path.h"
+
+enum { SOURCE_CLIENT_METRICS = 7, SOURCE_GROUP = 8 };
+
+typedef struct DescribeConfigsRequest_DescribeConfigsResource Resource;
+typedef struct DescribeConfigsResponse_DescribeConfigsResult Result;
+
+static Request *describe_request(void)
+{
+    return request_new(&DescribeConfigsRequest_message, /* the first that tells overrides from defaults */ 1);
+}
+
+static void add_resource(Request *request, int8_t type, const char *name)
+{
+    struct DescribeConfigsRequest *body = request->body;
+    Resource *resource = wire_add(request->memory, body->Resources);
+    resource->ResourceType = type;
+    resource->ResourceName = request_text(request, name);
+    resource->ConfigurationKeys.n = -1; /* all */
+    body->IncludeSynonyms |= type == RESOURCE_BROKER;
+}
+
+static int override_source(const Resource *resource)
+{
+    switch (resource->ResourceType) {
+    case RESOURCE_TOPIC:
+        return SOURCE_TOPIC;
+    case RESOURCE_BROKER:
+        return *resource->ResourceName ? SOURCE_DYNAMIC_BROKER : SOURCE_DYNAMIC_DEFAULT_BROKER;
+    case RESOURCE_GROUP:
+        return SOURCE_GROUP;
+    default:
+        return SOURCE_CLIENT_METRICS;
+    }
+}
+
+/* A broker key also has the source of a synonym that overrides it: log.retention.hours that of log.retention.ms. */
+static bool is_override(const struct DescribeConfigsResponse_DescribeConfigsResourceResult *entry, int source)
+{
+    EACH (synonym, entry->Synonyms)
+        if (synonym->Source == source && strcmp(synonym->Name, entry->Name) == 0)
+            return true;
+    return entry->Synonyms.n <= 0 && entry->ConfigSource == source;
+}
+
+/* NULL: there is no node, as for any resource without overrides but a topic. */
+static struct bytes *overrides_of(const Resource *resource, const Result *result)
+{
+    g_autoptr(GHashTable) pairs = g_hash_table_new(g_str_hash, g_str_equal);
+    int source = override_source(resource);
+    EACH (entry, result->Configs)
+        if (is_override(entry, source))
+            g_hash_table_insert(pairs, (char *)entry->Name, (char *)(entry->Value ? entry->Value : HIDDEN_VALUE));
+    return g_hash_table_size(pairs) > 0 || source == SOURCE_TOPIC ? config_entity_encode(pairs) : NULL;
+}
+
+/* Sets the request's error to that of one resource. Results are mostly in the order of the request. */
+static const Result *find_result(Request *request, int32_t index)
+{
+    const Resource *resource = &((struct DescribeConfigsRequest *)request->body)->Resources.items[index];
+    const struct DescribeConfigsResponse *response = request->response;
+    for (int32_t i = 0; response && i < response->Results.n; i++) {
+        const Result *result = &response->Results.items[(index + i) % response->Results.n];
+        if (result->ResourceType == resource->ResourceType && strcmp(result->ResourceName, resource->ResourceName) == 0)
+            return request_check(request, result->ErrorCode, result->ErrorMessage) == 0 ? result : NULL;
+    }
+    if (response)
+        request_check(request, KERR_UNKNOWN_SERVER_ERROR, "the response lacks this resource");
+    return NULL;
+}
+
+/* ---- topics ---- */
+
+Request *topic_configs_send(struct reader *r, const char *const *names, guint n)
+{
+    Request *request = describe_request();
+    for (guint i = 0; i < n; i++)
+        add_resource(request, RESOURCE_TOPIC, names[i]);
+    connection_send(&r->connection, r->connection.broker, request, LARGE_TIMEOUT_MS);
+    return request;
+}
+
+static bool has_topic(const struct reader *r, const char *name)
+{
+    g_autofree char *path = path_join(PART_TOPICS, name);
+    g_autoptr(Bytes) shown = lookup_data(r->config.mirror, path);
+    return shown || g_hash_table_contains(r->update.nodes, path);
+}
+
+int topic_configs_receive(struct reader *r, Request *request, char **ret_why)
+{
+    const struct DescribeConfigsRequest *body = request->body;
+    bool answered = connection_wait(&r->connection, request);
+    if (!answered || r->loaded)
+        omission_note(r, PART_TOPIC_CONFIGS "/*", request->err, request->why);
+    for (int32_t i = 0; i < body->Resources.n; i++) {
+        const Resource *resource = &body->Resources.items[i];
+        const Result *result = find_result(request, i);
+        g_autofree char *path = path_join(PART_TOPIC_CONFIGS, resource->ResourceName);
+        if (!has_topic(r, resource->ResourceName))
+            continue;
+        bool deleted = request->err == ENOENT; /* the next poll removes it */
+        bool keeps = (deleted || (!answered && request->err == ETIMEDOUT)) && mirror_exists(r->config.mirror, path);
+        if (answered && !keeps)
+            omission_note(r, path, request->err, request->why);
+        if (!keeps)
+            update_set(&r->update, path, result ? overrides_of(resource, result) : placeholder_for(request->err));
+    }
+    return !answered && request->err == ETIMEDOUT ? explain(ETIMEDOUT, ret_why, "%s", request->why) : 0;
+}
+
+/* ---- the others ---- */
+
+static void add_nodes(struct reader *r, Request *request, GHashTable *nodes)
+{
+    const struct DescribeConfigsRequest *body = request->body;
+    connection_wait(&r->connection, request);
+    for (int32_t i = 0; i < body->Resources.n; i++) {
+        const Resource *resource = &body->Resources.items[i];
+        const Result *result = find_result(request, i);
+        g_autofree char *path = config_resource_path(resource->ResourceType, resource->ResourceName);
+        struct bytes *data = result ? overrides_of(resource, result) : placeholder_for(request->err);
+        bool down =
+                !request->response && request->err == ETIMEDOUT && override_source(resource) == SOURCE_DYNAMIC_BROKER;
+        omission_note(r, path, down ? EHOSTDOWN : request->err, request->why);
+        if (data)
+            g_hash_table_insert(nodes, g_steal_pointer(&path), data);
+    }
+}
+
+static void ask_broker(struct reader *r, int32_t broker, const char *name, GPtrArray *requests)
+{
+    Request *request = describe_request();
+    add_resource(request, RESOURCE_BROKER, name);
+    connection_send(&r->connection, broker, request, SMALL_TIMEOUT_MS);
+    g_ptr_array_add(requests, request);
+}
+
+/* Only a broker itself describes its settings. Those of a dead one are unknown, not absent. */
+void read_broker_configs(struct reader *r, const char *only)
+{
+    g_autoptr(GPtrArray) requests = request_list_new();
+    g_autoptr(GHashTable) nodes = node_table_new();
+    g_autoptr(GList) ids = g_hash_table_get_keys(r->known);
+    if (!only || strcmp(only, ENTITY_DEFAULT) == 0)
+        ask_broker(r, r->connection.broker, "", requests);
+    for (const GList *id = ids; id; id = id->next) {
+        g_autofree char *name = g_strdup_printf("%d", GPOINTER_TO_INT(id->data));
+        if (!only || strcmp(only, name) == 0)
+            ask_broker(r, GPOINTER_TO_INT(id->data), name, requests);
+    }
+    for (guint i = 0; i < requests->len; i++)
+        add_nodes(r, requests->pdata[i], nodes);
+    g_autofree char *top = g_strjoin("/", "/config/brokers", only, NULL);
+    update_replace(&r->update, top, nodes);
+}
+
+static int read_listed(struct reader *r, int8_t type, const char *top, char **ret_why)
+{
+    g_autoptr(Request) list = request_new(&ListConfigResourcesRequest_message, type == RESOURCE_GROUP ? 1 : 0);
+    g_autoptr(Request) describe = describe_request();
+    g_autoptr(GHashTable) nodes = node_table_new();
+    *wire_add(list->memory, ((struct ListConfigResourcesRequest *)list->body)->ResourceTypes) = type;
+    const struct ListConfigResourcesResponse *response = connection_call(&r->connection, list, SMALL_TIMEOUT_MS);
+    if (!response || request_check(list, response->ErrorCode, NULL) != 0)
+        return list->err == EOPNOTSUPP ? 0 /* older releases have none */ : omit_subtree(r, top, list, ret_why);
+    omission_note(r, top, 0, NULL);
+    EACH (resource, response->ConfigResources)
+        add_resource(describe, type, resource->ResourceName);
+    if (response->ConfigResources.n > 0) {
+        connection_send(&r->connection, r->connection.broker, describe, LARGE_TIMEOUT_MS);
+        add_nodes(r, describe, nodes);
+    }
+    update_replace(&r->update, top, nodes);
+    return 0;
+}
+
+int read_listed_configs(struct reader *r, char **ret_why)
+{
+    int err = read_listed(r, RESOURCE_GROUP, "/config/groups", ret_why);
+    int more = read_listed(r, RESOURCE_CLIENT_METRICS, "/config/client-metrics", err == 0 ? ret_why : NULL);
+    return err != 0 ? err : more;
+}

@@ -1,0 +1,305 @@
+/* Assignments, partition states and moves. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include "controller/bootstrap/reader_core.h"
+#include "controller/kafka/json.h"
+#include "fs/base/explain.h"
+#include "fs/tree/path.h"
+
+/* Bounds the memory of a commit, and of a DescribeConfigs response: about 1.4 KB a topic. */
+enum { TOPICS_PER_COMMIT = 250 };
+
+typedef struct MetadataResponseTopic Topic;
+typedef struct MetadataResponsePartition Partition;
+typedef struct ListPartitionReassignmentsResponse_OngoingTopicReassignment MovingTopic;
+typedef struct ListPartitionReassignmentsResponse_OngoingPartitionReassignment Move;
+
+#define IDS(array) broker_ids_new((array).items, (size_t)MAX((array).n, 0))
+#define SORT(array, compare)                                                                                           \
+    ((array).n > 1 ? qsort((array).items, (size_t)(array).n, sizeof *(array).items, compare) : (void)0)
+#define SEARCH(array, key, compare)                                                                                    \
+    ((array).n > 0 ? bsearch(key, (array).items, (size_t)(array).n, sizeof *(array).items, compare) : NULL)
+
+static int compare_topics(const void *a, const void *b)
+{
+    return g_strcmp0(((const Topic *)a)->Name, ((const Topic *)b)->Name);
+}
+
+static int compare_partitions(const void *a, const void *b)
+{
+    return id_compare(&((const Partition *)a)->PartitionIndex, &((const Partition *)b)->PartitionIndex);
+}
+
+/* ---- moves ---- */
+
+static int compare_moving_topics(const void *a, const void *b)
+{
+    return strcmp(((const MovingTopic *)a)->Name, ((const MovingTopic *)b)->Name);
+}
+
+static int compare_moves(const void *a, const void *b)
+{
+    return id_compare(&((const Move *)a)->PartitionIndex, &((const Move *)b)->PartitionIndex);
+}
+
+int read_moves(struct reader *r, char **ret_why)
+{
+    struct connection *c = &r->connection;
+    g_autoptr(Request) request = request_new(&ListPartitionReassignmentsRequest_message, 0);
+    g_autoptr(GArray) entries = reassignment_list_new();
+    ((struct ListPartitionReassignmentsRequest *)request->body)->TimeoutMs = SMALL_TIMEOUT_MS;
+    bool forwards = c->kraft || !connection_find(c, c->controller);
+    connection_send(c, forwards ? c->broker : c->controller, request, SMALL_TIMEOUT_MS);
+    const struct ListPartitionReassignmentsResponse *response = connection_wait(c, request);
+    if (!response || request_check(request, response->ErrorCode, NULL) != 0)
+        return omit_subtree(r, REASSIGN_PARTITIONS, request, ret_why);
+    SORT(response->Topics, compare_moving_topics);
+    EACH (t, response->Topics) {
+        SORT(t->Partitions, compare_moves);
+        EACH (p, t->Partitions) {
+            g_autoptr(BrokerIds) all = IDS(p->Replicas), removing = IDS(p->RemovingReplicas);
+            g_autoptr(BrokerIds) target = broker_ids_without(all, removing);
+            reassignment_add(entries, t->Name, p->PartitionIndex, target);
+        }
+    }
+    if (entries->len > 0)
+        update_set(&r->update, REASSIGN_PARTITIONS, reassignment_encode(entries, NULL));
+    else
+        update_remove(&r->update, REASSIGN_PARTITIONS);
+    omission_note(r, REASSIGN_PARTITIONS, 0, NULL);
+    g_clear_pointer(&r->moves, request_free);
+    r->moves = g_steal_pointer(&request);
+    return 0;
+}
+
+static const Move *find_move(const struct reader *r, const char *topic, int32_t partition)
+{
+    const struct ListPartitionReassignmentsResponse *all = r->moves ? r->moves->response : NULL;
+    const MovingTopic *t = all ? SEARCH(all->Topics, &(MovingTopic){.Name = topic}, compare_moving_topics) : NULL;
+    return t ? SEARCH(t->Partitions, &(Move){.PartitionIndex = partition}, compare_moves) : NULL;
+}
+
+/* ---- one topic ---- */
+
+static void topic_id_text(const Topic *t, char ret[23])
+{
+    ret[0] = '\0';
+    if (memcmp(&t->TopicId, &(struct wire_uuid){0}, sizeof t->TopicId) != 0)
+        uuid_to_text(t->TopicId.bytes, ret);
+}
+
+static bool is_described(const Topic *t)
+{
+    return t->ErrorCode == KERR_NONE && t->Name && path_valid_name(t->Name);
+}
+
+/* Metadata mixes a move's old and new replicas. The controller's list tells them apart. */
+static void add_assignment(
+        struct reader *r, const Topic *t, const Partition *p, bool fresh_moves, struct topic_assignment *a)
+{
+    const Move *m = find_move(r, t->Name, p->PartitionIndex);
+    if (m && (fresh_moves || m->Replicas.n == p->ReplicaNodes.n))
+        topic_assignment_add(a, p->PartitionIndex, IDS(m->Replicas), IDS(m->AddingReplicas), IDS(m->RemovingReplicas));
+    else
+        topic_assignment_add(a, p->PartitionIndex, IDS(p->ReplicaNodes), NULL, NULL);
+    EACH (id, p->ReplicaNodes)
+        g_hash_table_add(r->known, GINT_TO_POINTER(*id));
+}
+
+static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
+{
+    g_autoptr(TopicAssignment) a = topic_assignment_new();
+    g_autofree char *path = path_join(PART_TOPICS, t->Name);
+    topic_id_text(t, a->topic_id);
+    a->version = a->topic_id[0] ? 3 : 2;
+    SORT(t->Partitions, compare_partitions);
+    EACH (p, t->Partitions) {
+        if (p->PartitionIndex < 0 || topic_assignment_find(a, p->PartitionIndex))
+            continue;
+        g_autofree char *state = g_strdup_printf("%s/partitions/%d/state", path, p->PartitionIndex);
+        g_autoptr(BrokerIds) isr = IDS(p->IsrNodes);
+        const struct leader_and_isr l = {.leader = p->LeaderId, .leader_epoch = MAX(p->LeaderEpoch, 0), .isr = isr};
+        update_set(&r->update, state, leader_and_isr_encode(&l));
+        add_assignment(r, t, p, fresh_moves, a);
+        if (p->ErrorCode == KERR_LISTENER_NOT_FOUND)
+            omission_note(r, "some leaders", EOPNOTSUPP, "they lack this listener, and are shown as -1");
+    }
+    update_set(&r->update, path, topic_assignment_encode(a));
+}
+
+/* Is the mirror's topic deleted, or replaced by another of its name? A directory made with mkdir is neither. */
+static bool is_gone(struct mirror *m, const char *name, const Topic *now)
+{
+    g_autoptr(TopicAssignment) shown = topic_assignment_read(m, name, NULL);
+    char id[23];
+    if (!shown || !now)
+        return shown != NULL;
+    if (now->ErrorCode != KERR_NONE)
+        return now->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION || now->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED;
+    topic_id_text(now, id);
+    return strcmp(id, shown->topic_id) != 0 || now->Partitions.n < (int32_t)shown->partitions->len;
+}
+
+static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, const char *name)
+{
+    static const char *const parents[] = {PART_TOPICS, PART_TOPIC_CONFIGS, "/kraft/topics"};
+    if (!is_gone(r->config.mirror, name, SEARCH(m->Topics, &(Topic){.Name = name}, compare_topics)))
+        return;
+    for (size_t i = 0; i < G_N_ELEMENTS(parents); i++) {
+        g_autofree char *path = path_join(parents[i], name);
+        update_remove(&r->update, path);
+    }
+}
+
+/* ---- eligible leader replicas ---- */
+
+static void add_eligible(GHashTable *nodes, const struct DescribeTopicPartitionsResponse *page)
+{
+    EACH (t, page->Topics) {
+        if (!t->Name || !path_valid_name(t->Name))
+            continue;
+        g_autofree char *path = path_join("/kraft/topics", t->Name);
+        const struct bytes *earlier = g_hash_table_lookup(nodes, path); /* a topic can span pages */
+        g_autoptr(GString) out = g_string_new_len(earlier ? earlier->data : "{", earlier ? earlier->len - 1 : 1);
+        EACH (p, t->Partitions) {
+            g_autoptr(BrokerIds) eligible = IDS(p->EligibleLeaderReplicas), last = IDS(p->LastKnownElr);
+            if (eligible->n + last->n == 0)
+                continue;
+            g_string_append_printf(
+                    out, "%s\"%d\":{\"eligibleLeaderReplicas\":", out->len > 1 ? "," : "", p->PartitionIndex);
+            json_append_ids(out, eligible);
+            json_append_ids(g_string_append(out, ",\"lastKnownElr\":"), last);
+            g_string_append_c(out, '}');
+        }
+        if (out->len > 1)
+            g_hash_table_replace(nodes, g_steal_pointer(&path), bytes_from_string(g_string_append_c(out, '}')->str));
+    }
+}
+
+static bool is_under_replicated(const Topic *t)
+{
+    EACH (p, t->Partitions)
+        if (p->IsrNodes.n < p->ReplicaNodes.n)
+            return true;
+    return false;
+}
+
+/* Only a replica outside the ISR can be one, so a healthy cluster needs no request. */
+static void read_eligible_leaders(struct reader *r, const struct MetadataResponse *m)
+{
+    g_autoptr(Request) request = request_new(&DescribeTopicPartitionsRequest_message, 0);
+    g_autoptr(GHashTable) nodes = node_table_new();
+    struct DescribeTopicPartitionsRequest *body = request->body;
+    struct DescribeTopicPartitionsRequest_Cursor cursor;
+    int64_t pages = 0; /* at most */
+    EACH (t, m->Topics)
+        if (is_described(t) && is_under_replicated(t)) {
+            wire_add(request->memory, body->Topics)->Name = t->Name;
+            pages += t->Partitions.n;
+        }
+    while (pages-- > 0) {
+        const struct DescribeTopicPartitionsResponse *page = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
+        if (!page)
+            return;
+        add_eligible(nodes, page);
+        if (!page->NextCursor)
+            break;
+        cursor.TopicName = page->NextCursor->TopicName;
+        cursor.PartitionIndex = page->NextCursor->PartitionIndex;
+        body->Cursor = &cursor;
+    }
+    update_replace(&r->update, "/kraft/topics", nodes);
+}
+
+/* ---- all topics ---- */
+
+static Request *ask_metadata(struct reader *r, const char *only)
+{
+    /* Before version 4, naming a missing topic creates it. */
+    g_autoptr(Request) request = metadata_request(only ? 4 : 0);
+    struct MetadataRequest *body = request->body;
+    if (only)
+        wire_add(request->memory, body->Topics)->Name = only;
+    else
+        body->Topics.n = -1;
+    connection_call(&r->connection, request, only ? SMALL_TIMEOUT_MS : LARGE_TIMEOUT_MS);
+    return only && request->err == EOPNOTSUPP ? ask_metadata(r, NULL) : g_steal_pointer(&request);
+}
+
+/* For the topics of the commit that begins at `from`. NULL: none needs its configuration. */
+static Request *ask_configs(struct reader *r, const struct MetadataResponse *m, int32_t from, const char *only)
+{
+    const char *names[TOPICS_PER_COMMIT];
+    guint n = 0;
+    for (int32_t i = from; i < MIN(m->Topics.n, from + TOPICS_PER_COMMIT); i++) {
+        const Topic *t = &m->Topics.items[i];
+        g_autofree char *path = is_described(t) ? path_join(PART_TOPIC_CONFIGS, t->Name) : NULL;
+        g_autoptr(Bytes) shown = path ? lookup_data(r->config.mirror, path) : NULL;
+        if (path && (!shown || g_strcmp0(only, t->Name) == 0))
+            names[n++] = t->Name;
+    }
+    return n > 0 ? topic_configs_send(r, names, n) : NULL;
+}
+
+/* A new topic appears together with its configuration. The broker describes one slice while the last is applied. */
+static int set_topics(
+        struct reader *r, const struct MetadataResponse *m, const char *only, bool fresh_moves, char **ret_why)
+{
+    Request *next = ask_configs(r, m, 0, only);
+    int err = 0;
+    for (int32_t from = 0; from < m->Topics.n; from += TOPICS_PER_COMMIT) {
+        g_autoptr(Request) configs = next;
+        next = ask_configs(r, m, from + TOPICS_PER_COMMIT, only);
+        for (int32_t i = from; i < MIN(m->Topics.n, from + TOPICS_PER_COMMIT); i++)
+            if (is_described(&m->Topics.items[i]))
+                set_topic(r, &m->Topics.items[i], fresh_moves);
+        if (!configs)
+            continue;
+        if (topic_configs_receive(r, configs, only && err == 0 ? ret_why : NULL) != 0 && only)
+            err = ETIMEDOUT;
+        update_publish(&r->update);
+    }
+    return err;
+}
+
+/* In a commit of its own, so that a new topic of the same name has new nodes. */
+static void remove_topics(struct reader *r, const struct MetadataResponse *m, const char *only)
+{
+    g_autoptr(GPtrArray) shown = only ? NULL : mirror_children(r->config.mirror, PART_TOPICS);
+    guint staged = g_hash_table_size(r->update.nodes);
+    if (only)
+        remove_if_gone(r, m, only);
+    for (guint i = 0; shown && i < shown->len; i++)
+        remove_if_gone(r, m, shown->pdata[i]);
+    if (g_hash_table_size(r->update.nodes) > staged)
+        update_publish(&r->update);
+}
+
+int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret_why)
+{
+    g_autoptr(Request) request = ask_metadata(r, only);
+    const struct MetadataResponse *m = request->response;
+    if (!m || connection_learn(&r->connection, m, &request->why) != 0)
+        return explain(ETIMEDOUT, ret_why, "%s", request->why);
+    bool all = ((struct MetadataRequest *)request->body)->Topics.n < 0;
+    SORT(m->Topics, compare_topics);
+    remove_topics(r, m, all ? NULL : only);
+    if (all)
+        g_hash_table_remove_all(r->known);
+    read_brokers(r, m, all);
+    int64_t busy_us = r->connection.busy_us;
+    int err = set_topics(r, m, only, fresh_moves, ret_why);
+    r->connection.busy_us = busy_us; /* the next poll will not repeat the requests for new topics */
+    if (all && r->connection.kraft)
+        read_eligible_leaders(r, m);
+    EACH (t, m->Topics) {
+        g_autofree char *path = t->Name ? path_join(PART_TOPICS, t->Name) : g_strdup(PART_TOPICS);
+        int result = request_check(request, t->ErrorCode, NULL);
+        if (all)
+            omission_note(r, path, result == ENOENT ? 0 : result, request->why);
+        else if (err == 0 && result == EACCES)
+            err = explain(EACCES, ret_why, "this user may not describe topic %s, if it exists", only);
+    }
+    return err;
+}

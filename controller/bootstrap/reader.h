@@ -1,0 +1,56 @@
+#pragma once
+/* Reads a cluster through admin requests, into a mirror. It changes nothing in the cluster. One thread; it blocks. */
+#include "fs/tree/mirror.h"
+
+struct client;
+struct reader;
+
+/* Something that the tree lacks. */
+struct omission {
+    char *subject; /* usually a path */
+    int err;       /* EACCES, EOPNOTSUPP, ETIMEDOUT, or EHOSTDOWN for a dead broker's settings */
+    char *why;
+};
+
+struct reader_config {
+    const char *servers;    /* HOST[:PORT],... */
+    const char *cluster_id; /* NULL: the first one that answers */
+    struct client *client;
+    struct mirror *mirror;
+    void *ctx;
+    void (*publish)(void *ctx, struct commit *commit);    /* applies it to the mirror */
+    void (*omitted)(void *ctx, const struct omission *o); /* once for each cause; may be NULL */
+};
+
+#define PART_TOPICS "/brokers/topics"
+#define PART_TOPIC_CONFIGS "/config/topics"
+
+/* What is read in one go. */
+struct part {
+    char *path;
+    GPtrArray *topics; /* a slice of PART_TOPIC_CONFIGS; else NULL */
+};
+void part_free(void *part);
+
+struct reading {
+    int err; /* 0; EACCES: the named topic is hidden; ETIMEDOUT: the tree may be stale */
+    char *why;
+    bool connected;  /* a broker answers */
+    bool confirmed;  /* it had applied all that the KRaft controller had committed */
+    int32_t broker;  /* the one that was read */
+    int64_t busy_us; /* with a request in flight */
+};
+
+/* Reads the whole cluster. 0, or -errno with one line. Close the reader even after a failure. */
+int reader_open(const struct reader_config *config, struct reader **ret, char **ret_why);
+void reader_close(struct reader *r);
+/* Reads the part that has this path. `current`: first waits until the broker has caught up with the controller. */
+struct reading reader_read(struct reader *r, const struct part *part, bool current);
+/* Adds all parts (struct part) but PART_TOPICS, with up to `slice` topics in each. */
+void reader_list_settings(const struct reader *r, guint slice, GQueue *parts);
+/* Applies creations and removals to the mirror alone. */
+void reader_apply(struct reader *r, struct txn *txn);
+/* HOST:PORT of the broker that is read, to be freed; NULL: there is none. */
+char *reader_address(const struct reader *r);
+/* struct omission, borrowed, sorted by subject. */
+GPtrArray *reader_omissions(const struct reader *r);

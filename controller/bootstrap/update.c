@@ -1,0 +1,89 @@
+#include "controller/bootstrap/update.h"
+
+#include <string.h>
+#include "controller/kraft/changes.h"
+#include "fs/tree/path.h"
+
+static struct bytes removed = {.refs = 1};
+
+static void unref(void *data)
+{
+    bytes_unref(data);
+}
+
+GHashTable *node_table_new(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, unref);
+}
+
+void update_set(struct update *u, const char *path, struct bytes *data)
+{
+    g_autoptr(Bytes) shown = NULL;
+    /* A directory is always listed, so that it does not go with its last child. */
+    if (data && mirror_get(u->mirror, path, &shown, NULL) == ZOK && bytes_equal(shown, data)) {
+        g_hash_table_remove(u->nodes, path);
+        bytes_unref(data);
+    } else {
+        g_hash_table_replace(u->nodes, g_strdup(path), data);
+    }
+}
+
+/* `kept` NULL: everything goes. */
+static void remove_except(struct update *u, const char *path, GHashTable *kept)
+{
+    g_autoptr(GPtrArray) children = mirror_children(u->mirror, path);
+    g_autoptr(Bytes) data = lookup_data(u->mirror, path);
+    if (!children)
+        return;
+    if (!kept || (data && !g_hash_table_contains(kept, path)))
+        g_hash_table_replace(u->nodes, g_strdup(path), bytes_ref(&removed));
+    for (guint i = 0; i < children->len; i++) {
+        g_autofree char *child = path_join(path, children->pdata[i]);
+        remove_except(u, child, kept);
+    }
+}
+
+void update_remove(struct update *u, const char *path)
+{
+    remove_except(u, path, NULL);
+}
+
+void update_replace(struct update *u, const char *top, GHashTable *nodes)
+{
+    GHashTableIter it;
+    gpointer path, data;
+    remove_except(u, top, nodes);
+    g_hash_table_iter_init(&it, nodes);
+    while (g_hash_table_iter_next(&it, &path, &data))
+        if (path_is_under(path, top))
+            update_set(u, path, bytes_ref(data));
+}
+
+struct model {
+    GHashTable *nodes;
+    struct stamp at;
+};
+
+static bool get_node(void *model, const char *path, struct bytes **ret_data, struct zstat *ret_stat)
+{
+    const struct model *m = model;
+    gpointer data;
+    if (!g_hash_table_lookup_extended(m->nodes, path, NULL, &data) || data == &removed)
+        return false;
+    *ret_data = bytes_ref(data);
+    *ret_stat = (struct zstat){.czxid = m->at.offset,
+            .mzxid = m->at.offset,
+            .pzxid = m->at.offset,
+            .ctime = m->at.time_ms,
+            .mtime = m->at.time_ms,
+            .version = -1,
+            .ephemeral_owner = path_child_of(path, "/brokers/ids") || strcmp(path, "/controller") == 0};
+    return true;
+}
+
+void update_publish(struct update *u)
+{
+    struct model m = {u->nodes, {mirror_zxid(u->mirror) + 1, g_get_real_time() / 1000}};
+    changes_publish_model(get_node, &m, u->nodes, u->mirror, m.at, u->publish, u->ctx);
+    g_hash_table_remove_all(u->nodes);
+}

@@ -1,0 +1,151 @@
+/* AlterPartitionReassignments and ElectLeaders. */
+#include <errno.h>
+#include <string.h>
+#include "controller/bootstrap/writer.h"
+#include "controller/remote/alter_reassignments.h"
+
+/* ---- moves ---- */
+
+static void send_moves(const struct admin *a, const GArray *moves, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&AlterPartitionReassignmentsRequest_message, 0);
+    if (moves->len == 0 || plan->type == PLAN_REFUSE)
+        return;
+    r->question.body = alter_reassignments_body(r->memory, moves);
+    const struct AlterPartitionReassignmentsResponse *response = writer_send(a, TO_CONTROLLER, r, plan);
+    if (!response ||
+            (response->ErrorCode && !writer_result(a, r, response->ErrorCode, response->ErrorMessage, NULL, plan)))
+        return;
+    int32_t results = 0;
+    EACH (t, response->Responses)
+        EACH (p, t->Partitions) {
+            g_autofree char *name = g_strdup_printf("%s-%d", t->Name, p->PartitionIndex);
+            bool ended = p->ErrorCode == KERR_NO_REASSIGNMENT_IN_PROGRESS;
+            if (ended)
+                journal_error(writer_of(a)->errors, 0, REASSIGN_PARTITIONS, "%s: the move had ended already", name);
+            writer_result(a, r, ended ? KERR_NONE : p->ErrorCode, p->ErrorMessage, name, plan);
+            results++;
+        }
+    writer_has_results(a, r, results, (int32_t)moves->len, plan);
+}
+
+static bool has_target(const struct partition_assignment *p, const struct broker_ids *target)
+{
+    g_autoptr(BrokerIds) now = broker_ids_without(p->replicas, p->removing);
+    return broker_ids_equal(now, target);
+}
+
+static bool shows_moves(struct mirror *tree, const void *arg)
+{
+    const GArray *moves = arg;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, tree, m->topic, m->partition, NULL);
+        if (p && (m->cancels ? partition_is_moving(p) || p->replicas->n != m->target->n : !has_target(p, m->target)))
+            return false;
+    }
+    return true;
+}
+
+/* Would a cancel delete a finished copy that the new target wants? True if that cannot be told. */
+static bool keeps_added_replica(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
+{
+    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+    bool known = lookup_partition_state(tree, m->topic, m->partition, &state);
+    for (uint32_t i = 0; i < p->adding->n; i++)
+        if (broker_ids_contain(m->target, p->adding->id[i]) &&
+                (!known || broker_ids_contain(state.isr, p->adding->id[i])))
+            return true;
+    return false;
+}
+
+/* Kafka would refuse only this partition, after the others have begun to move. A fenced broker is accepted. */
+static bool refuse_unknown_broker(const struct admin *a, const struct move *m, struct plan *plan)
+{
+    for (uint32_t i = 0; m->unregistered && i < m->target->n; i++) {
+        int32_t id = m->target->id[i];
+        g_autofree char *path = g_strdup_printf("/kraft/brokers/%d", id);
+        if (!lookup_is_registered(a->mirror, id) && !mirror_exists(a->mirror, path)) {
+            plan_refuse(plan, EINVAL, "%s-%d: broker %d is not registered", m->topic, m->partition, id);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* KRaft adds a new target to a move in progress, and goes on waiting for the old one. So that move is cancelled first.
+ */
+void write_moves(const struct admin *a, const GArray *moves, struct plan *plan)
+{
+    g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
+    g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < moves->len; i++) {
+        struct move m = g_array_index(moves, struct move, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, a->mirror, m.topic, m.partition, NULL);
+        if (refuse_unknown_broker(a, &m, plan))
+            break;
+        if (m.cancels ? !m.in_progress : m.in_progress && p && has_target(p, m.target))
+            continue;
+        g_array_append_val(sent, m);
+        if (m.cancels || !m.in_progress || !p || !writer_is_kraft(a))
+            continue;
+        m.cancels = true;
+        if (keeps_added_replica(a->mirror, &m, p))
+            plan_warn(plan, "%s-%d keeps an added replica, so KRaft may still wait for the others of its old target",
+                    m.topic, m.partition);
+        else
+            g_array_append_val(cancels, m);
+    }
+    send_moves(a, cancels, plan);
+    send_moves(a, sent, plan);
+    writer_finish(a, PART_TOPICS, shows_moves, sent, plan);
+    if (plan->type != PLAN_REFUSE || writer_of(a)->applied)
+        poller_await_moves(writer_of(a)->poller, moves);
+}
+
+/* ---- elections ---- */
+
+static bool shows_leaders(struct mirror *tree, const void *arg)
+{
+    const GArray *partitions = arg;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < partitions->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, tree, e->topic, e->partition, NULL);
+        __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+        if (p && p->replicas->n > 0 && lookup_partition_state(tree, e->topic, e->partition, &state) &&
+                state.leader != p->replicas->id[0])
+            return false;
+    }
+    return true;
+}
+
+void write_election(const struct admin *a, const GArray *partitions, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&ElectLeadersRequest_message, 0);
+    g_autoptr(GHashTable) positions = g_hash_table_new(g_str_hash, g_str_equal); /* a topic may appear only once */
+    struct ElectLeadersRequest *body = r->body;                                  /* ElectionType 0: preferred */
+    if (partitions->len == 0)
+        return;
+    body->TimeoutMs = writer_timeout_ms(a);
+    for (guint i = 0; i < partitions->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
+        if (!g_hash_table_contains(positions, e->topic)) {
+            g_hash_table_insert(positions, e->topic, GINT_TO_POINTER(body->TopicPartitions.n));
+            wire_add(r->memory, body->TopicPartitions)->Topic = e->topic;
+        }
+        int position = GPOINTER_TO_INT(g_hash_table_lookup(positions, e->topic));
+        *wire_add(r->memory, body->TopicPartitions.items[position].Partitions) = e->partition;
+    }
+    const struct ElectLeadersResponse *response = writer_send(a, TO_CONTROLLER, r, plan);
+    if (response && (response->ErrorCode == KERR_NONE || writer_result(a, r, response->ErrorCode, NULL, NULL, plan)))
+        EACH (t, response->ReplicaElectionResults)
+            EACH (p, t->PartitionResult) {
+                g_autofree char *name = g_strdup_printf("%s-%d", t->Topic, p->PartitionId);
+                if (p->ErrorCode != KERR_ELECTION_NOT_NEEDED)
+                    writer_result(a, r, p->ErrorCode, p->ErrorMessage, name, plan);
+            }
+    writer_finish(a, PART_TOPICS, shows_leaders, partitions, plan);
+}

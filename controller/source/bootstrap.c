@@ -1,0 +1,141 @@
+#include "controller/source/bootstrap.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/bootstrap/request_executor.h"
+#include "controller/bootstrap/schedule.h"
+#include "controller/client/client.h"
+#include "controller/source/ensemble.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+#define SCHEME "kafka://"
+
+static char *probe(const struct source_options *o)
+{
+    return g_str_has_prefix(o->source, SCHEME) ? g_strdup(o->source) : NULL;
+}
+
+static int check(const struct source *s, char **ret_why)
+{
+    const struct source_options *o = &s->options;
+    if (o->raw)
+        return explain(
+                -EINVAL, ret_why, "-o raw writes znodes, and kafka:// has none. -o noguard turns the guards off");
+    if (o->listener)
+        return explain(-EINVAL, ret_why, "-o listener does not apply to kafka://: the port selects the listener");
+    if (o->zk_tls_file || o->zk_auth_file)
+        return explain(-EINVAL, ret_why, "kafka:// does not use ZooKeeper: give the login with --command-config=FILE");
+    return ensemble_check(s, ret_why);
+}
+
+/* ---- without a mount ---- */
+
+static void apply(void *mirror, struct commit *commit)
+{
+    mirror_apply(mirror, commit);
+}
+
+static void visit_tree(struct mirror *m, const char *path, const struct source_reader *reader)
+{
+    g_autoptr(GPtrArray) children = mirror_children(m, path);
+    g_autoptr(Bytes) data = NULL;
+    struct zstat stat;
+    mirror_get(m, path, &data, &stat);
+    if (bytes_error(data) != 0 && data != &bytes_denied)
+        return;
+    reader->visit(reader->arg, path, data, &stat);
+    for (guint i = 0; i < children->len; i++) {
+        g_autofree char *child = path_join(path, children->pdata[i]);
+        visit_tree(m, child, reader);
+    }
+}
+
+/* What a cluster does not offer, and a dead broker's settings, do not make the result incomplete. */
+static int report_omissions(const struct source *s, const struct reader *r, char **ret_why)
+{
+    g_autoptr(GPtrArray) all = reader_omissions(r);
+    unsigned missing = 0;
+    for (guint i = 0; i < all->len; i++) {
+        const struct omission *o = all->pdata[i];
+        g_autofree char *text = g_strdup_printf("%s: %s", o->subject, o->why);
+        g_autoptr(GString) line = g_string_new(NULL);
+        text_append_printable(line, text, strlen(text));
+        fprintf(stderr, "kafkafs: left out %s\n", line->str);
+        missing += o->err == EACCES || o->err == ETIMEDOUT;
+    }
+    return missing == 0 ? 0 : explain(-EUCLEAN, ret_why, "%s: %u parts could not be read", s->name, missing);
+}
+
+static int read_once(const struct source *s, const struct source_reader *visitor, char **ret_why)
+{
+    const struct source_options *o = &s->options;
+    struct mirror *m = mirror_new(NULL, NULL);
+    struct reader_config config = {
+            .servers = s->name + strlen(SCHEME), .cluster_id = o->cluster_id, .mirror = m, .ctx = m, .publish = apply};
+    struct reader *reader = NULL;
+    int rc = client_new(&(struct client_config){o->command_config, NULL, o->token_command}, &config.client, ret_why);
+    if (rc == 0)
+        rc = reader_open(&config, &reader, ret_why);
+    if (rc == 0) {
+        visit_tree(m, "/", visitor);
+        rc = report_omissions(s, reader, ret_why);
+    }
+    reader_close(reader);
+    client_free(config.client);
+    mirror_free(m);
+    return rc;
+}
+
+/* ---- mounted ---- */
+
+struct mounted {
+    struct poller *poller;
+    struct executor *executor;
+};
+
+static int open_mount(
+        struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
+{
+    struct mounted *m = s->state = g_new(struct mounted, 1);
+    m->poller = poller_new(&(struct poller_config){
+            .servers = s->name + strlen(SCHEME),
+            .cluster_id = s->options.cluster_id,
+            .refresh_ms = s->options.refresh_ms < 0 ? DEFAULT_REFRESH_MS : s->options.refresh_ms,
+            .client = mount->client,
+            .mirror = mount->mirror,
+            .settle = mount->settle,
+            .events = mount->events,
+            .errors = mount->errors,
+            .store = *config,
+    });
+    s->store = poller_store(m->poller);
+    s->executor = m->executor = request_executor_new(m->poller, mount->client, mount->errors);
+    return 0;
+}
+
+static char *status(const struct source *s)
+{
+    return poller_status(((struct mounted *)s->state)->poller);
+}
+
+static void free_mount(void *mounted)
+{
+    struct mounted *m = mounted;
+    poller_free(m->poller);
+    g_free(m->executor);
+    g_free(m);
+}
+
+const struct source_kind bootstrap_kind = {
+        .can = {.writable = true, .live = true, .remote_brokers = true, .polled = true},
+        .probe = probe,
+        .check = check,
+        .open = open_mount,
+        .read = read_once,
+        .status = status,
+        .free = free_mount,
+};
