@@ -74,7 +74,7 @@ class Campaign:
         self.cluster = lib.Cluster(kafkafs, PROTOCOLS[name].brokers, in_memory=True)
         self.shim = lib.Shim(f'{self.cluster.w}/shim')
         self.protocol = PROTOCOLS[name](self.cluster, self.shim, kind)
-        self.kind, self.pending, self.said = kind, [], 0
+        self.kind, self.pending, self.said, self.calls = kind, [], 0, 0
         self.protocol.setup()
 
     # ---- the daemon ----
@@ -131,7 +131,7 @@ class Campaign:
         self.shim.arm(self.kind, n)
         with Watch(self.cluster, point):
             self.under_fire(point)
-        call = self.shim.last()
+        call, self.calls = self.shim.last(), self.shim['calls']
         self.shim.disarm()
         point.hit(call)
         if self.cluster.daemon and self.kind == 'crash' and call and self.cluster.wait_dead() is None:
@@ -191,6 +191,9 @@ class Campaign:
 
     def first_deaths(self):
         """The numbers of the calls at which the protocol dies first: (number, name), a few that differ."""
+        if os.environ.get('LONG') != '1':
+            self.round(LIMIT)  # reaches no such call, and so counts them all
+            return [max(1, self.calls // 2)]
         names, n = {}, 0
         while True:
             reached, point = self.round(n + 1)
@@ -201,10 +204,8 @@ class Campaign:
             names.setdefault(point.where.partition('(')[2].split()[0].rstrip(')'), []).append(n)
         if self.pending:
             self.remount()
-        if os.environ.get('LONG') == '1':
-            quarters = {max(1, n * i // 4) for i in (1, 2, 3)}
-            return sorted(quarters | {x for numbers in names.values() for x in (numbers[0], numbers[-1])})
-        return [max(1, n // 2)]
+        quarters = {max(1, n * i // 4) for i in (1, 2, 3)}
+        return sorted(quarters | {x for numbers in names.values() for x in (numbers[0], numbers[-1])})
 
     def recoveries(self, n):
         """Dies at the n-th call, then at every call of the start. Returns (number of points, faults)."""
