@@ -29,6 +29,8 @@ def read_mistakes(path):
                 mistakes.append({'name': line[3:], 'old': '', 'new': ''})
             elif line.startswith('file '):
                 mistakes[-1]['file'] = line[5:]
+            elif line.startswith('seed '):
+                mistakes[-1]['seed'] = line[5:]
             elif line.startswith('- ') or line == '-':
                 mistakes[-1]['old'] += line[2:] + '\n'
             elif line.startswith('+ ') or line == '+':
@@ -87,7 +89,10 @@ def verdict(build, mistake, seeds):
         except RuntimeError as error:
             return False, str(error)
         try:
-            done = subprocess.run([sim, '--seeds', str(seeds)], capture_output=True, text=True, timeout=TIMEOUT_S)
+            for args in ['--first', mistake.get('seed', '1'), '--seeds', '1'], ['--seeds', str(seeds)]:
+                done = subprocess.run([sim, *args], capture_output=True, text=True, timeout=TIMEOUT_S)
+                if done.returncode != 0:
+                    break
         except subprocess.TimeoutExpired:
             return True, f'hangs ({TIMEOUT_S} s)'
         if done.returncode < 0:
