@@ -207,9 +207,10 @@ topic() {
 delete_topic() {
     mkdir "$M/admin/delete_topics/$1"
 }
-# field FILE FILTER: one value of a JSON file; lists without brackets.
+# field FILE FILTER: one value of a JSON file; lists without brackets, objects with sorted keys.
+# Debian 12's jq takes ten times as long to start as gojq.
 field() {
-    jq -r "$2 | if type == \"array\" then map(tostring) | join(\",\") else tostring end" "$1"
+    gojq -r "$2 | if type == \"array\" then map(tostring) | join(\",\") else tostring end" "$1"
 }
 partition() {
     field "$M/brokers/topics/$1/partitions/$2/state" ".$3"

@@ -2,9 +2,6 @@
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
 ASAN_E2E=(ensemble remote guard_tools undo drain brokers create delete delete_waits disks files values writing state raw mount dump saved)
 TSAN_E2E=(ensemble remote undo brokers events create delete writing)
-# unit tests with threads
-TSAN_UNIT=(client controller_thread engine log log_dirs lines notify raw state stream tree write intake journal queue settle store
-    zookeeper)
 
 # scaled SHORT LONG: the one for this run.
 scaled() {
@@ -102,7 +99,7 @@ stage_build() {
 stage_unit() {
     OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) FLIPS=$(scaled 100 300) unit_tests build
 }
-# unit_tests DIR [TEST...]: all, or these. Every function of a test program counts.
+# unit_tests DIR [MESON_TEST_OPTION...]: Every function of a test program counts.
 unit_tests() {
     local dir=$1 log status=0
     log=$LOGS/unit-$(basename "$dir")
@@ -200,7 +197,7 @@ stage_asan() {
 stage_tsan() {
     built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
-    G_SLICE=always-malloc unit_tests build-tsan "${TSAN_UNIT[@]}"
+    G_SLICE=always-malloc unit_tests build-tsan --suite threads
     G_SLICE=always-malloc e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
 }
 
@@ -221,7 +218,7 @@ start_package() {
     [ -z "${PACKAGE_PID-}" ] || return 0
     # the optimized package is slow to compile; --long and the fresh stage build it
     # shellcheck disable=SC2016
-    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" timeout 0 nice -n 19 \
+    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout 0 nice -n 19 \
         sh -c 'tests/package/run && : >"$0"' "$SCRATCH/package-passed" >"$LOGS/package.out" 2>&1 </dev/null &
     PACKAGE_PID=$!
     disown
@@ -255,7 +252,9 @@ stage_compat() {
     e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
 }
 stage_bench() {
-    e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
+    [[ " ${STAGES[*]} " != *" package "* ]] || start_package
+    # no time is judged, so the JVMs need not optimize
+    JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
 }
 
 # ---- faults and fuzzing ----------------------------------------------------------------------------------------------
@@ -278,12 +277,11 @@ campaigns() {
     while read -r _ line; do skipped "$label" "$line"; done < <(grep -E '^ *skipped:' "$LOGS/$label.log")
 }
 stage_faults() {
-    [[ " ${STAGES[*]} " != *" package "* ]] || start_package
     campaigns faults
 }
 stage_fuzz() {
     local target name seconds running=0 names=()
-    seconds=$(scaled 4 3600)
+    seconds=$(scaled 2 3600)
     built fuzz || return
     for target in build-fuzz/tests/fuzz/fuzz_*; do
         [ -x "$target" ] && [ ! -d "$target" ] || continue

@@ -66,17 +66,30 @@ recorded = {
     'saved/saved': [recordings / 'saved/3.9', recordings / 'saved/3.4', recordings / 'saved/3.5',
         recordings / 'saved/3.8-gz', recordings / 'saved/3.9-snappy'],
 }
+# tests with threads: the tsan stage builds and runs only these
+threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'stream', 'tree',
+    'write', 'intake', 'journal', 'queue', 'settle', 'store', 'zookeeper']
+threaded_programs = []
+# these start first, so that no core is idle at the end
+slow = ['store/file', 'core/faults', 'saved/saved', 'store/zookeeper', 'fuse/stream']
 foreach room, tests : rooms
     foreach name : tests[1]
         link_args = []
         foreach function : wrapped.get(room / name, [])
             link_args += '-Wl,--wrap=' + function
         endforeach
-        test(name, executable('test_@0@_@1@'.format(room, name), room / 'test_@0@.c'.format(name), include_directories: root,
-            dependencies: [tests[0], cmocka], link_args: link_args), args: recorded.get(room / name, []),
-            suite: room, timeout: 300)
+        program = executable('test_@0@_@1@'.format(room, name), room / 'test_@0@.c'.format(name), include_directories: root,
+            dependencies: [tests[0], cmocka], link_args: link_args)
+        suites = [room]
+        if name in threaded
+            suites += 'threads'
+            threaded_programs += program
+        endif
+        test(name, program, args: recorded.get(room / name, []), suite: suites, timeout: 300,
+            priority: room / name in slow ? 1 : 0)
     endforeach
 endforeach
+alias_target('threaded', threaded_programs)
 test('options', executable('test_options', 'program/test_options.c', '../../controller/program/options.c',
     dependencies: [check_dep, cmocka]), suite: 'program')
 test('cluster', executable('test_cluster', 'program/test_cluster.c', dependencies: [memory_cluster, cmocka]), suite: 'program',

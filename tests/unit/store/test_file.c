@@ -405,7 +405,7 @@ static void test_full_ext4(void **state)
         g_spawn_sync(NULL, argv, NULL, G_SPAWN_STDERR_TO_DEV_NULL, NULL, NULL, &device, NULL, &status, NULL);
     if (status == 0) {
         g_strchomp(device);
-        mounted = run_on_filesystem(dir, "ext4", device, "");
+        mounted = run_on_filesystem(dir, "ext4", device, "nobarrier");
         undo = g_strdup_printf("losetup -d %s", device);
         assert_int_equal(system(undo), 0);
     }
