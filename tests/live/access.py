@@ -29,7 +29,7 @@ def an_unencoded_name_is_refused_with_the_encoded_spelling(c):
     can_log_in(c, 'app@corp')
 
 
-@story
+@story_on('znodes')
 def check_reports_an_unencoded_user_name(c):
     with c.mounted_with('raw'):
         c.sh(write_json({'version': 1, 'config': {'producer_byte_rate': '1000'}}, 'config/users/old@corp'))
@@ -46,6 +46,7 @@ def a_password_is_dropped_only_by_the_printed_command(c):
     find('SCRAM-SHA-256', c.warning(f'echo producer_byte_rate=5000 > {file}'))
     c.shows('quotas user=anna', 'producer_byte_rate=5000')
     reason = c.refused(write_json({'version': 1, 'config': {}}, file), 'EPERM', 'SCRAM-SHA-256')
+    c.refused('rm -r config/users/anna', 'EPERM')
     can_log_in(c, 'anna')
     c.sh(printed_command(reason))
     cannot_log_in(c, 'anna')

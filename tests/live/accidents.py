@@ -27,7 +27,8 @@ def sed_with_a_backup_and_an_invalid_value_keeps_the_retention(c):
     command = 'sed -i.bak s/-1/forever/ config/topics/misedited'
     c.refused(command, 'EPERM|EINVAL')
     c.intact('misedited')
-    loses_messages_without_guards(c, 'misedited', command)
+    if 'znodes' in c.traits:  # kafka:// refuses the rename with -o noguard too
+        loses_messages_without_guards(c, 'misedited', command)
 
 
 @story
@@ -53,9 +54,13 @@ def a_recursive_removal_of_the_mount_changes_nothing(c):
 
 @story
 def a_restored_backup_starts_no_deletion(c):
-    start_endless_deletion(c, 'earlier')
     # as if the backup had the marker of an earlier topic with the same name
-    c.sh('cp -r . "$W/backup"; mv "$W"/backup/admin/delete_topics/{earlier,reborn}')
+    if 'znodes' in c.traits:
+        start_endless_deletion(c, 'earlier')
+        c.sh('cp -r . "$W/backup"; mv "$W"/backup/admin/delete_topics/{earlier,reborn}')
+    else:  # no deletion is ever pending here, so the marker is one that a zk:// mount showed
+        c.attempt('cp -r . "$W/backup"')  # a dead broker's settings cannot be read
+        c.sh('mkdir -m 555 "$W/backup/admin/delete_topics/reborn"')
     c.full_topic('reborn')
     for command in ('cp -a "$W/backup/admin" .', 'rsync -r "$W/backup/admin" .', 'rsync -a "$W/backup/admin" .',
                     'tar c -C "$W/backup" admin | tar x'):

@@ -8,7 +8,7 @@ kafka     a kafka:// mount
 kraft     a kafka:// mount of a cluster in KRaft mode
 kafka4    the same with Kafka 4
 broker9   replicas can be assigned to broker 9, which does not run
-slow      a kafka:// mount outside the default run, so a story may take long
+slow      a story may take long: all clusters except the kafka:// mount of the default run
 """
 import re
 
@@ -103,13 +103,25 @@ class Bootstrap(Real):
         self.attach()
         self.populate()
 
+    def topic(self, *args):
+        super().topic(*args)
+        self.settle()  # in ZooKeeper mode, brokers learn of a topic after its creation is acknowledged
+
+    def revive(self):
+        self.servers.start(*{1, 2} - set(self.brokers))
+        self.connect(self.brokers)
+        self.shows('brokers', '1 2')
+        for broker in self.brokers:
+            self.shows(f'leaders expiring{broker}', self.ask(f'replicas expiring{broker}'))
+
     def recover(self):
+        self.revive()
         self.ask('cancel-moves')
         self.mount()
 
 
 class Zk(Real):
-    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9'}
+    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9', 'slow'}
 
     def start(self):
         settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n'
@@ -144,7 +156,7 @@ class Zk(Real):
 
 
 class Clone(Mounted):
-    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9'}
+    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9', 'slow'}
     ready_file = '.state/controller/epoch'  # waits for the hosted brokers
 
     def start(self, real):

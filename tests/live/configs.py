@@ -1,5 +1,5 @@
 """Topic and broker configuration: deliberate changes, validation and protected keys."""
-from story import equal, find, printed_command, story, write_json
+from story import equal, find, printed_command, story, story_on, write_json
 
 
 @story
@@ -11,7 +11,7 @@ def a_change_reaches_the_partition_leader(c):
         find('RecordTooLarge', c.ask('produce limited 1 1000'))
 
 
-@story
+@story_on('znodes')
 def a_change_makes_one_notification(c):
     c.topic('notified')
     count = 'grep -rl topics/notified config/changes | wc -l'
@@ -32,7 +32,7 @@ def a_value_that_the_broker_rejects_is_refused(c):
     c.given('set-config brokers/2 num.io.threads=')
 
 
-@story
+@story_on('znodes')
 def a_config_for_an_unknown_topic_gives_a_warning(c):
     find('ordres', c.warning('echo segment.ms=800000 >> config/topics/ordres'))
     c.sh('rm config/topics/ordres')
@@ -45,7 +45,7 @@ def a_protected_key_is_dropped_only_by_the_printed_command(c):
     for setting in 'retention.ms=-1', 'cleanup.policy=compact', 'min.compaction.lag.ms=60000', 'min.insync.replicas=2':
         key = setting.split('=')[0]
         c.sh(f'echo {setting} >> {file}')
-        c.refused(f'mv {file} config/topics/elsewhere', 'EPERM', key)
+        c.refused(f'mv {file} config/topics/elsewhere', 'EPERM', key if 'znodes' in c.traits else '')
         c.refused(write_json({'version': 1, 'config': {}}, file), 'EPERM', key)
         reason = c.refused(f'rm {file}', 'EPERM', key)
         c.shows('config topics/protected', setting)
@@ -81,11 +81,12 @@ def the_fallback_decides_whether_a_key_is_protected(c):
 @story
 def a_broker_level_synonym_is_protected(c):
     for file, resource in ('config/brokers/1', 'brokers/1'), ("'config/brokers/<default>'", 'brokers/'):
+        before = c.ask(f'config {resource}')  # Kafka 4 has a default for min.insync.replicas
         c.sh(f'echo log.retention.ms=-1 >> {file}')
         try:
-            c.shows(f'config {resource}', 'log.retention.ms=-1')
+            c.shows(f'config {resource}', f'log.retention.ms=-1 {before}'.removesuffix(' none'))
             c.sh(printed_command(c.refused(f'rm {file}', 'EPERM', 'log.retention.ms')))
-            c.shows(f'config {resource}', 'none')
+            c.shows(f'config {resource}', before)
         finally:
             c.given(f'set-config {resource} log.retention.ms=')
 

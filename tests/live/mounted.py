@@ -22,7 +22,7 @@ class Mounted:
         self.name = name or self.kind
         self.dir = scratch / self.name
         self.root = self.dir / 'parent/mnt'
-        self.root.mkdir(parents=True)
+        self.root.mkdir(parents=True, exist_ok=True)
         self.env = {**os.environ, 'LC_ALL': 'C', 'W': str(self.dir), 'KAFKAFS': kafkafs}
 
     # ---- the mount ----
@@ -63,6 +63,17 @@ class Mounted:
         finally:
             self.mount()
 
+    @contextlib.contextmanager
+    def second_mount(self, name, source, options='ro', *arguments):
+        """Another mount, at $W/NAME/parent/mnt."""
+        other = Mounted(self.kafkafs, self.dir, self.judge, name)
+        other.source, other.options, other.arguments = source, options, arguments
+        try:
+            other.mount()
+            yield other
+        finally:
+            other.unmount()
+
     def read(self, path):
         return (self.root / path).read_text()
 
@@ -74,13 +85,13 @@ class Mounted:
 
     # ---- shell commands, run in the mount's root; $W is a scratch directory ----
 
-    def attempt(self, command):
+    def attempt(self, command, timeout=PATIENCE):
         """The exit status and the output."""
         assert self.daemon, 'the cluster is not mounted'
         shell = subprocess.Popen(['bash', '-euc', command], cwd=self.root, env=self.env, text=True, start_new_session=True,
                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         try:
-            output = shell.communicate(timeout=PATIENCE)[0]
+            output = shell.communicate(timeout=timeout)[0]
         except subprocess.TimeoutExpired:
             os.killpg(shell.pid, signal.SIGKILL)
             raise AssertionError(f'`{command}` hangs') from None

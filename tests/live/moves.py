@@ -1,10 +1,10 @@
-"""Reassignments. A move to broker 9, which is not registered, stays in progress."""
+"""Reassignments. A move to broker 9, which does not run, stays in progress."""
 import json
 import os
 
 from story import PLAN, equal, eventually, find, story, story_on, write_plan
 
-ORDER = -1
+ORDER = -2
 
 
 def targets(text):
@@ -58,7 +58,7 @@ def one_plan_drains_a_broker(c):
     c.shows('replicas expiring2', '2')
 
 
-@story
+@story_on('broker9')
 def a_drain_plan_is_never_partial(c):
     c.topic('undrainable', '2')
     c.sh(write_plan('undrainable', [9]))
@@ -76,7 +76,7 @@ def a_generated_plan_with_log_dirs_any_is_carried_out(c):
     moving(c)
 
 
-@story
+@story_on('broker9')
 def a_plan_is_stored_with_znode_fields_only(c):
     c.topic('fields')
     c.sh(write_plan('fields', [9], log_dirs=['any'], comment='text'))
@@ -90,14 +90,14 @@ def a_plan_that_names_a_log_dir_is_refused(c):
     c.refused(write_plan('cloned', [2], log_dirs=[str(c.log_dir(2))]), 'EINVAL', 'kafka-reassign-partitions')
 
 
-@story
+@story_on('broker9')
 def rm_cancels_and_a_later_plan_works(c):
     hold(c, 'cancelled')
     cancel(c, 'cancelled')
     move_to_2(c, 'cancelled')
 
 
-@story
+@story_on('broker9')
 def an_empty_write_cancels_nothing(c):
     hold(c, 'emptied')
     for command in ':', 'echo', '''echo '{"version":1,"partitions":[]}' ''':
@@ -106,7 +106,7 @@ def an_empty_write_cancels_nothing(c):
     cancel(c, 'emptied')
 
 
-@story
+@story_on('broker9')
 def a_second_plan_completes_while_the_first_continues(c):
     hold(c, 'overtaken')
     c.full_topic('overtaking')
@@ -115,7 +115,7 @@ def a_second_plan_completes_while_the_first_continues(c):
     cancel(c, 'overtaken')
 
 
-@story
+@story_on('broker9')
 def the_file_lists_the_moves_of_two_plans_and_rm_cancels_both(c):
     hold(c, 'first')
     c.full_topic('second')
@@ -126,7 +126,7 @@ def the_file_lists_the_moves_of_two_plans_and_rm_cancels_both(c):
     move_to_2(c, 'second')
 
 
-@story
+@story_on('broker9')
 def a_second_plan_gives_a_partition_a_new_target(c):
     hold(c, 'redirected')
     c.sh(write_plan('redirected', [1, 9]))
@@ -135,7 +135,7 @@ def a_second_plan_gives_a_partition_a_new_target(c):
     moving(c)
 
 
-@story_on('zk')
+@story_on('real')
 def a_throttled_move_is_cancelled_and_later_completed(c):
     c.topic('throttled', '1', 'retention.ms=-1')
     c.produce('throttled', size=10000)
@@ -149,8 +149,9 @@ def a_throttled_move_is_cancelled_and_later_completed(c):
         c.has_messages('throttled', 100)
         cancel(c, 'throttled')
         c.given('move throttled 2')  # rm may cancel a client's move only if the file lists it
-        c.sh(write_plan('cloned', [1, 9]))
-        c.shows('moves', 'cloned-0 throttled-0')
+        if 'broker9' in c.traits:
+            c.sh(write_plan('cloned', [1, 9]))
+            c.shows('moves', 'cloned-0 throttled-0')
         listed = targets(c.read(PLAN))
         c.sh(f'rm {PLAN}')
         c.shows('moves', 'none' if 'throttled' in listed else 'throttled-0')
@@ -168,7 +169,7 @@ def a_throttled_move_is_cancelled_and_later_completed(c):
     c.shows('topics throttled', 'none')
 
 
-@story
+@story_on('znodes')
 def a_plan_for_an_unknown_topic_or_broker_gives_a_warning(c):
     find('ordres', c.warning(write_plan('ordres', [1])))
     moving(c)
@@ -189,21 +190,21 @@ def plans_work_after(c, topic, jam):
     moving(c)
 
 
-@story
+@story_on('znodes')
 def plans_work_after_a_raw_removal(c):
     c.elect_controller()
     hold(c, 'raw_removed')
     plans_work_after(c, 'raw_removed', f'rm {PLAN}')
 
 
-@story
+@story_on('znodes')
 def plans_work_after_a_raw_overwrite(c):
     c.elect_controller()
     hold(c, 'raw_overwritten')
     plans_work_after(c, 'raw_overwritten', write_plan('raw_overwritten', [1, 9]))
 
 
-@story
+@story_on('znodes')
 def plans_work_after_a_raw_plan_with_log_dirs(c):
     c.elect_controller()
     c.full_topic('raw_log_dirs')
@@ -220,7 +221,7 @@ def check_reports_a_plan_that_the_controller_cannot_parse(c):
     cancel(c, 'cloned')
 
 
-@story
+@story_on('znodes')
 def plans_work_after_a_raw_write_of_no_plan(c):
     c.full_topic('raw_empty')
     with c.mounted_with('raw'):

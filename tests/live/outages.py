@@ -1,10 +1,10 @@
 """Stories that kill brokers or wreck the cluster. They run last, after the two clusters have been compared."""
 import json
 
-from story import PLAN, equal, story, story_on, write_plan
+from story import PLAN, equal, story_on, write_plan
 from suite import OUTAGES
 
-ORDER = OUTAGES
+ORDER = OUTAGES + 1
 
 
 @story_on('clone')
@@ -16,7 +16,7 @@ def brokers_can_be_killed_stopped_and_started(c):
         c.shows('brokers', brokers)
 
 
-@story
+@story_on('broker9', 'slow')
 def the_only_live_in_sync_replica_is_not_dropped(c):
     c.full_topic('rescued', '2')
     c.sh(write_plan('rescued', [1, 9]))
@@ -47,14 +47,14 @@ def without_a_broker_configs_are_validated_locally_and_moves_cannot_change(c):
     equal(json.loads(c.znode('config/topics/orphaned'))['config'], {'retention.ms': '60000', 'segment.ms': '800000'})
 
 
-@story
+@story_on('znodes')
 def a_marker_is_refused_if_topic_deletion_is_disabled(c):
     c.restart_with('delete.topic.enable=false')
     c.ask('moves')  # the controller answers this after its election
     c.refused('mkdir admin/delete_topics/cloned', 'EPERM', 'delete.topic.enable')
 
 
-@story
+@story_on('znodes')
 def control_noguard_lets_a_recursive_removal_drop_retention_and_quotas(c):
     c.mount('noguard')
     c.attempt('rm -rf "$W/parent"')

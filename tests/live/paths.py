@@ -64,10 +64,16 @@ class Cell:
         equal(self.c.changes_nothing(self.command()), (0, ''))
 
     def refused(self, reason):
-        reason = reason or self.row['hint']
+        reason = reason or self.get('hint')
         if self.operation == 'append' and self.value.startswith('{'):
             reason += '|>'  # a second JSON document is refused before the path is considered
         self.c.refused(self.command(), r'E[A-Z]+', reason)
+
+    def unsupported(self):
+        status, output = self.c.changes_nothing(self.command())
+        assert status != 0, f'`{self.command()}` succeeded'
+        second_document = '|Invalid argument' if self.operation == 'append' else ''
+        find(f'Operation not permitted|No such file|File exists{second_document}', output)
 
     def fails(self, message):
         find(message, self.c.changes_nothing(self.command())[1])
@@ -95,6 +101,10 @@ class Cell:
 
 def check_row(pattern, row, name, cluster):
     cells, failures = [Cell(cluster, pattern, row, operation, name) for operation in OPERATIONS], []
+    if cluster.kind in row.get('unsupported', '').split():
+        for cell in cells:
+            cell.unsupported()
+        return
     cells[0].prepare('before')
     for cell in cells:
         cell.prepare(f'before {cell.operation}')
@@ -106,5 +116,6 @@ def check_row(pattern, row, name, cluster):
     assert not failures, '\n'.join(failures)
 
 
-STORIES = [Story(f'paths: {pattern} ({row.name})', functools.partial(check_row, pattern, row, f'placed_{number}_'))
+STORIES = [Story(f'paths: {pattern} ({row.name})', functools.partial(check_row, pattern, row, f'placed_{number}_'),
+                 tuple(row.get('needs', '').split()))
            for number, (pattern, row) in enumerate(rows())]

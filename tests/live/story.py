@@ -35,9 +35,9 @@ def find(pattern, text):
     return match[match.lastindex or 0]
 
 
-def eventually(check):
+def eventually(check, seconds=PATIENCE):
     """Repeats the check until its assertions hold: Kafka's clients cannot subscribe to metadata changes."""
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + seconds
     while True:
         try:
             return check()

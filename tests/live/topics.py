@@ -28,7 +28,7 @@ def a_topic_is_created_by_counts(c):
 
 @story
 def impossible_counts_create_nothing(c):
-    for fields, reason in (({'partitions': 0}, 'partitions'), ({'replication_factor': 3}, '[Rr]eplication.factor'),
+    for fields, reason in (({'partitions': 0}, 'partitions'), ({'replication_factor': 4}, '[Rr]eplication.factor'),
                            ({'config': {'retention.ms': 'forever'}}, 'forever')):
         c.refused(write_json({'partitions': 1, **fields}, 'brokers/topics/impossible'), 'EINVAL', reason)
 
@@ -53,7 +53,7 @@ def removing_a_topic_directory_prints_the_command_that_deletes_it(c):
     c.shows('topics unwanted', 'none')
 
 
-@story
+@story_on('znodes')
 def a_marker_for_an_unknown_topic_gives_a_warning(c):
     find('paymnets', c.warning('mkdir admin/delete_topics/paymnets'))
     eventually(lambda: equal(c.exists('admin/delete_topics/paymnets'), False))
@@ -77,7 +77,7 @@ def control_noguard_deletes_an_internal_topic(c):
         c.shows('topics __transaction_state', 'none')
 
 
-@story
+@story_on('znodes')
 def a_delete_marker_is_removed_only_with_noguard(c):
     start_endless_deletion(c, 'stuck')
     c.refused('rmdir admin/delete_topics/stuck', 'EBUSY', 'noguard')

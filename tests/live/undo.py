@@ -2,7 +2,7 @@
 import json
 
 from moves import hold, move_to_2, moving
-from story import equal, eventually, find, story, write_acls, write_json, write_plan
+from story import equal, eventually, find, story, story_on, write_acls, write_json, write_plan
 
 
 def run_undo(c):
@@ -40,7 +40,7 @@ def the_script_reverts_configs_quotas_allow_entries_and_moves(c):
     c.given('set-config brokers/1 log.cleaner.backoff.ms=')
 
 
-@story
+@story_on('broker9')
 def the_script_reverts_a_move_in_progress(c):
     c.mount()
     hold(c, 'undone_early')
@@ -88,7 +88,7 @@ def the_script_refuses_another_cluster(c):
     c.shows('config topics/foreign', 'none')
 
 
-@story
+@story_on('znodes')
 def the_script_and_the_logs_hold_no_secret(c):
     file = 'config/users/dora/.data'
     c.given('set-password dora secret')

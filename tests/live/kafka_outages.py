@@ -1,0 +1,108 @@
+"""A kafka:// mount with dead nodes, and its agreement with the metadata log. Each story restarts what it kills."""
+import json
+
+from story import equal, eventually, find, story_on, write_json
+from suite import OUTAGES
+
+ORDER = OUTAGES
+WRITE_LIMIT = 35  # the promised 30 seconds, and some for a busy machine
+
+
+def facts(mount):
+    """Without what admin requests do not tell: epochs, times and secrets."""
+    mount.settle()
+    found = set()
+    for top in 'brokers/topics', 'config', 'kafka-acl', 'kafka-acl-extended':
+        for file in (mount.root / top).rglob('*'):
+            path = str(file.relative_to(mount.root))
+            dead_broker = file.parent.match('config/brokers') and file.name.isdigit() and not mount.exists(f'brokers/ids/{file.name}')
+            if dead_broker or file.is_dir():
+                continue
+            text = file.read_text()
+            fields = json.loads(text)
+            if file.name == 'state':
+                text = fields['leader'], fields['leader_epoch'], sorted(fields['isr'])
+            elif 'SCRAM' in text:
+                text = {key: 'SCRAM' in key or value for key, value in fields['config'].items()}
+            if fields.get('config') != {}:
+                found.add(f'{path} {text}'.strip())
+    return found | set(mount.sh('ls -d brokers/ids/*; grep -r . .state/partitions .state/topics/*/*/state').splitlines())
+
+
+def agree(c, log):
+    requested, logged = facts(c), facts(log)
+    assert requested == logged, '\n'.join(f'only {"kafka://" if fact in requested else "the log"}: {fact}'
+                                          for fact in sorted(requested ^ logged)[:20])
+    for path in 'brokers/topics/cloned/partitions/0/state', 'config/topics/cloned', 'config/clients/cloned', 'kafka-acl/Topic/cloned':
+        find(f'^{path} ', '\n'.join(logged))
+
+
+def agrees_with_the_log(c):
+    with c.second_mount('log', c.log_dir(c.servers.controller) / '__cluster_metadata-0') as log:
+        eventually(lambda: agree(c, log))
+
+
+@story_on('kraft')
+def the_mount_agrees_with_the_mount_of_the_metadata_log(c):
+    agrees_with_the_log(c)
+
+
+@story_on('kraft', 'slow')
+def a_dead_broker_is_shown_and_keeps_the_data_of_a_deleted_topic(c):
+    c.full_topic('held', '1,2')
+    c.full_topic('alone', '2')
+    c.kill_broker(2)
+    c.shows('brokers', '1')
+    c.settle()
+    equal(c.sh('ls brokers/ids'), '1')
+    equal(c.sh('cat .state/topics/alone/0/state'), 'OfflinePartition')
+    find('^alone-0$', c.read('.state/partitions/unavailable'))
+    find('^held-0$', c.read('.state/partitions/under_replicated'))
+    find(r'^\w*offlinepartitionscount [1-9]', c.read('.state/metrics'))
+    assert c.exists('.state/brokers/2')
+    c.sh('"$KAFKAFS" --dump $SOURCE')
+    agrees_with_the_log(c)
+    find(r'broker.* 2\b.*-stray', c.warning('mkdir admin/delete_topics/held'))
+    c.shows('topics held', 'none')
+    c.revive()
+    eventually(lambda: c.sh(f'ls -d {c.log_dir(2)}/held-0.*-stray'))
+    c.intact('alone')
+    c.settle()
+    equal(c.warning('mkdir admin/delete_topics/alone'), '')
+
+
+@story_on('kraft', 'slow')
+def without_a_controller_a_write_times_out_and_never_hits_a_later_topic(c):
+    c.topic('undecided')
+    c.servers.kill(c.servers.controller)
+    errors = c.logged('errors', lambda: find('timed out', c.attempt('mkdir admin/delete_topics/undecided', WRITE_LIMIT)[1]))
+    find('ETIMEDOUT.*unknown', errors)
+    c.sh('grep retention.ms config/topics/cloned')
+    c.revive()
+    c.ask('delete undecided')  # unless the broker has forwarded the old request by now
+    c.full_topic('undecided')
+    c.sh('echo segment.ms=800000 >> config/topics/undecided')
+    c.intact('undecided', 'retention.ms=-1 segment.ms=800000')
+
+
+@story_on('kafka', 'slow')
+def writes_go_on_after_the_controller_has_changed(c):
+    c.mount('refresh=0')
+    c.kill_broker(c.servers.controller)
+    c.revive()
+    c.shows('moves', 'none')
+    c.sh(write_json({'partitions': 1}, 'brokers/topics/placed_after_election'))
+    c.shows('replica-counts placed_after_election', '1')
+    c.mount()
+
+
+@story_on('kafka', 'slow')
+def without_brokers_reads_fail_until_they_are_back(c):
+    c.mount('refresh=1')
+    for broker in c.brokers:
+        c.kill_broker(broker)
+    eventually(lambda: find('^disconnected', c.read('.state/source')))
+    eventually(lambda: find('timed out', c.attempt('cat config/topics/cloned')[1]))
+    find('^/config/topics/cloned ', c.read('.state/last'))
+    c.revive()
+    eventually(lambda: c.sh('grep retention.ms config/topics/cloned'))
