@@ -113,7 +113,6 @@ static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
     g_autofree char *path = path_join(PART_TOPICS, t->Name);
     topic_id_text(t, a->topic_id);
     a->version = a->topic_id[0] ? 3 : 2;
-    SORT(t->Partitions, compare_partitions);
     EACH (p, t->Partitions) {
         if (p->PartitionIndex < 0 || topic_assignment_find(a, p->PartitionIndex))
             continue;
@@ -138,7 +137,13 @@ static bool is_gone(struct mirror *m, const char *name, const Topic *now)
     if (now->ErrorCode != KERR_NONE)
         return now->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION || now->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED;
     topic_id_text(now, id);
-    return strcmp(id, shown->topic_id) != 0 || now->Partitions.n < (int32_t)shown->partitions->len;
+    for (guint i = 0; i < shown->partitions->len; i++) { /* a topic never loses a partition */
+        const Partition key = {
+                .PartitionIndex = g_array_index(shown->partitions, struct partition_assignment, i).partition};
+        if (!SEARCH(now->Partitions, &key, compare_partitions))
+            return true;
+    }
+    return strcmp(id, shown->topic_id) != 0;
 }
 
 static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, const char *name)
@@ -284,6 +289,8 @@ int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
     bool all = ((struct MetadataRequest *)request->body)->Topics.n < 0;
     SORT(m->Topics, compare_topics);
+    EACH (t, m->Topics)
+        SORT(t->Partitions, compare_partitions);
     remove_topics(r, m, all ? NULL : only);
     if (all)
         g_hash_table_remove_all(r->known);

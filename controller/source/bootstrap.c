@@ -47,6 +47,9 @@ static void visit_tree(struct mirror *m, const char *path, const struct source_r
     mirror_get(m, path, &data, &stat);
     if (bytes_error(data) != 0 && data != &bytes_denied)
         return;
+    /* The cluster tells no times or versions. Constant ones make equal clusters give equal dumps. */
+    stat = (struct zstat){
+            .czxid = 1, .mzxid = 1, .pzxid = 1, .cversion = stat.cversion, .ephemeral_owner = stat.ephemeral_owner};
     reader->visit(reader->arg, path, data, &stat);
     for (guint i = 0; i < children->len; i++) {
         g_autofree char *child = path_join(path, children->pdata[i]);
