@@ -40,6 +40,7 @@ rooms = {
     'clone': [[clone_dep, saved_dep], ['clone']],
     'check': [check_tree, ['check']],
     'kraft': [kraft_fixture, ['follow', 'kraft', 'quorum']],
+    'bootstrap': [bootstrap_dep, ['connection']],
     'core': [core_fixture, ['broker_change', 'change_words', 'controller_election', 'deletion', 'faults', 'isr_change',
         'leader_election', 'log_dir_event', 'metrics', 'observer', 'partition_messages', 'reassignment', 'state_node', 'topic_change']],
     'broker': [broker_dep, ['alter_log_dirs', 'broker', 'controlled_shutdown', 'fetch', 'isr', 'log_dirs']],
@@ -51,6 +52,7 @@ rooms = {
 }
 # functions that a test puts its own in front of
 wrapped = {
+    'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],

@@ -1,0 +1,289 @@
+# kafka:// without a JVM. H is a hosted cluster, which also plays the other clients. M mounts it through a proxy that
+# injects the faults named by files in P (tests/lib/kafka_proxy.py). tests/live has the same source on real Kafka.
+load ../lib/mount
+
+ENOTSUP='Operation not supported' ETIMEDOUT='Connection timed out'
+
+setup() {
+    local port
+    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    H=$W/hosted P=$W/proxy
+    mkdir "$H" "$P"
+    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    M=$H topic orders '{"0":[1,2],"1":[3,1]}'
+    other 'echo retention.ms=1000 >config/topics/orders'
+    mkfifo "$P/port"
+    python3 -B "$BATS_TEST_DIRNAME/../lib/kafka_proxy.py" "$P" "$(field "$H/brokers/ids/1" .port)" >"$P/port" 3>&- 4>&- &
+    PROXY=$!
+    read -r port <"$P/port"
+    C=kafka://127.0.0.1:$port
+}
+teardown() {
+    local status=0
+    end_cluster || status=1
+    kill "$PROXY"
+    return $status
+}
+
+writable() {
+    start_kafkafs -o write,refresh=0 "$@"
+    cd "$M" || return
+}
+# other COMMAND: another client's change.
+other() { (cd "$H" && eval "$1" && cat .state/settled >/dev/null); }
+append() { echo "$2" >>"$1"; }
+sent() { grep -cx "$1" "$P/requests" || true; }
+stored() { jq -cS .config "$H/config/$1"; }
+acls() { jq -cn '{version: 1, acls: [$ARGS.positional[] | split(" ") |
+    {principal: .[0], permissionType: .[1], operation: "Read", host: "*"}]}' --args "$@"; }
+contents() { sed -E 's/ [a-zA-Z]+=[0-9]+//g' .state/last; }
+recreate() {
+    other 'mkdir admin/delete_topics/orders'
+    other 'mkdir -p brokers/topics/orders/partitions/0'
+}
+
+@test "the mount shows the cluster, follows it, and sends only reads" {
+    other 'echo producer_byte_rate=5 >config/clients/app; echo log.retention.ms=99 >config/brokers/2'
+    start_kafkafs -o refresh=0.05
+    diff -r -x changes "$H/config" "$M/config"
+    is "$(assigned orders 1) $(leader orders 1) $(isr orders 0)" '3,1 3 1,2'
+    is "$("$KAFKAFS" --dump "$C")" "$("$KAFKAFS" --dump "$C")"
+    refused "$EROFS" delete_topic orders
+    other 'rm brokers/ids/1; echo segment.ms=900000 >>config/topics/orders'
+    until_says 2 leader orders 0
+    until_says '*900000*' cat "$M/config/topics/orders"
+    until_says "*$ETIMEDOUT" cat "$M/config/brokers/1"
+    grep 'broker 1 is gone' "$M/.state/events"
+    is "$(grep -vE '^(ApiVersions|Metadata|Describe|List)' "$P/requests")" ''
+}
+
+@test "with refresh=0, only settled and touch read again" {
+    writable
+    other 'echo retention.ms=2000 >config/topics/orders'
+    grep 1000 config/topics/orders
+    touch config/topics/orders
+    grep 2000 config/topics/orders
+    recreate
+    settle
+    is "$(ls brokers/topics/orders/partitions) $(field config/topics/orders .config)" '0 {}'
+}
+
+@test "a broker that offers only Metadata gives topics, and errors for the rest" {
+    echo Metadata >"$P/only.ApiVersions"
+    writable
+    is "$(leader orders 1)" 3
+    for f in config/topics/orders config/brokers/1 admin/reassign_partitions; do refused "$ENOTSUP" cat $f; done
+    for f in config/users config/clients kafka-acl; do refused "$ENOTSUP" ls $f; done
+    refused "$ENOTSUP" delete_topic orders
+    run -0 --separate-stderr "$KAFKAFS" --dump "$C"
+    # shellcheck disable=SC2154 # set by run
+    [[ $stderr == *'left out /config/topics/*'* && $output == *'/brokers/topics/orders '* ]]
+    [[ $output != *'/config/topics/orders'* ]]
+    "$KAFKAFS" --check "$C"
+    "$KAFKAFS" --clone "$C" "$W/clone"
+}
+
+@test "what is refused is EACCES and fails the commands, until it is allowed" {
+    echo 29 >"$P/error.DescribeConfigs"
+    echo 31 | tee "$P"/error.{DescribeAcls,DescribeUserScramCredentials,DescribeLogDirs}
+    writable
+    refused "$EACCES" cat config/topics/orders
+    refused "$EACCES" ls kafka-acl
+    refused "$EACCES" ls config/users
+    refused "$EACCES" cat .state/plans/drain/1
+    run -2 "$KAFKAFS" --check "$C"
+    run -1 "$KAFKAFS" --dump "$C"
+    run -1 "$KAFKAFS" --clone "$C" "$W/clone"
+    rm "$P"/error.*
+    settle
+    cat config/topics/orders .state/plans/drain/1
+    ls kafka-acl config/users
+}
+
+@test "an own change shows at once, although the broker lags" {
+    writable
+    touch "$P"/stale.{Metadata,DescribeConfigs}
+    append config/topics/orders segment.ms=900000
+    grep 900000 config/topics/orders
+    mkdir brokers/topics/orders/partitions/2
+    [ -e brokers/topics/orders/partitions/2/state ]
+    delete_topic orders
+    is "$(find brokers/topics config/topics admin/delete_topics -mindepth 1)" ''
+}
+
+@test "a topic without partitions exists in the mount alone" {
+    writable
+    mkdir brokers/topics/{new,unwanted}
+    settle
+    is "$(ls "$H/brokers/topics")" orders
+    refused "$ENOENT" append config/topics/new retention.ms=5
+    rmdir brokers/topics/unwanted
+    mkdir -p brokers/topics/new/partitions/{0..2}
+    is "$(field "$H/brokers/topics/new/.data" '[.partitions[][0]] | sort')" 1,2,3
+    refused "$EPERM" rmdir brokers/topics/new
+}
+
+@test "each way to mark a topic sends one request, and a list reports each failure" {
+    writable
+    for t in a b c d; do topic $t '{"0":[1]}'; done
+    touch admin/delete_topics/a
+    echo reason >admin/delete_topics/b
+    truncate -s 0 admin/delete_topics/c
+    settle
+    is "$(sent DeleteTopics) $(grep -c 'does not exist' .state/errors)" '3 0'
+    refused "$ENOENT" put admin/delete_topics/.data '{"version":1,"topics":["x","d","y"]}'
+    grep 'topic x does not exist' .state/errors
+    reason 'topic y does not exist'
+    is "$(ls brokers/topics)" orders
+}
+
+@test "a write without an answer is not repeated, but a throttled one is" {
+    writable
+    touch "$P/hangup.IncrementalAlterConfigs" "$P"/throttle.{Create,Delete}Topics
+    refused "$ETIMEDOUT" append config/topics/orders segment.ms=900000
+    reason 'the outcome is unknown'
+    is "$(sent IncrementalAlterConfigs)" 1
+    grep segment.ms= .state/undo
+    topic new '{"0":[1]}'
+    delete_topic orders
+    is "$(sent CreateTopics) $(sent DeleteTopics) $(ls brokers/topics)" '2 2 new'
+}
+
+@test "neither a late request nor a stale tree deletes a recreated topic" {
+    writable
+    touch "$P/late.DeleteTopics"
+    refused "$ETIMEDOUT" delete_topic orders
+    recreate
+    rm "$P/late.DeleteTopics"
+    refused "$EBUSY" delete_topic orders
+    reason 'it is a new topic'
+    other :
+    [ -d "$H/brokers/topics/orders" ]
+    # control: a late request does delete the topic that it was meant for
+    touch "$P/late.DeleteTopics"
+    refused "$ETIMEDOUT" delete_topic orders
+    rm "$P/late.DeleteTopics"
+    settle
+    other :
+    [ ! -d "$H/brokers/topics/orders" ]
+}
+
+@test "guards judge by the cluster, not by the stale tree" {
+    writable
+    other 'echo retention.ms=-1 >config/topics/orders'
+    refused "$EBUSY" sed -i 's/}}/,"segment.ms":"900000"}}/' config/topics/orders
+    other 'echo cleanup.policy=compact >>config/topics/orders'
+    echo segment.ms=900000 >config/topics/orders
+    is "$(stored topics/orders)" '{"cleanup.policy":"compact","retention.ms":"-1","segment.ms":"900000"}'
+    other 'echo retention.ms=1000 >config/topics/orders; echo log.retention.ms=5 >config/brokers/3'
+    refused "$EPERM" rm config/topics/orders
+    other 'echo log.retention.ms=-1 >config/brokers/\<default\>; rm brokers/ids/3'
+    refused "$EPERM" rm config/topics/orders
+    reason 'on broker 3 is unknown'
+    other 'echo log.retention.ms= >>config/brokers/3; touch brokers/ids/3'
+    rm config/topics/orders
+    is "$(stored topics/orders)" '{}'
+}
+
+@test "only keys that differ are sent, but an appended key always is" {
+    writable
+    cp config/topics/orders "$W/same"
+    cp "$W/same" config/topics/orders
+    is "$(sent IncrementalAlterConfigs)" 0
+    append config/topics/orders retention.ms=1000
+    is "$(sent IncrementalAlterConfigs)" 1
+    refused "$EINVAL" append config/topics/orders retention.ms=soon
+    reason INVALID_CONFIG
+    refused "$EINVAL" append config/brokers/1 'plugin.password=[hidden]'
+    echo segment.ms=900000 >"$W/new"
+    mv "$W/new" config/topics/orders
+    is "$(stored topics/orders)" '{"segment.ms":"900000"}'
+}
+
+@test "ACL removals wait for the additions, and a stale file is not written back" {
+    writable
+    acls 'User:a Allow' >kafka-acl/Topic/orders
+    refused "$EPERM" rm kafka-acl/Topic/orders
+    touch "$P/hangup.CreateAcls"
+    refused "$ETIMEDOUT" sed -i s/User:a/User:b/ kafka-acl/Topic/orders
+    is "$(sent DeleteAcls)" 0
+    rm "$P/hangup.CreateAcls"
+    refused "$EBUSY" sed -i s/User:a/User:c/ kafka-acl/Topic/orders
+    sed -i s/User:a/User:c/ kafka-acl/Topic/orders
+    is "$(field "$H/kafka-acl/Topic/orders" '[.acls[].principal] | sort')" User:b,User:c
+}
+
+@test "rm cancels only the moves that the file listed" {
+    move() { other "echo '{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":$1,\"replicas\":[9]}]}' >admin/reassign_partitions"; }
+    move 0
+    writable
+    move 1
+    rm admin/reassign_partitions
+    is "$(field admin/reassign_partitions '[.partitions[].partition]')" 1
+}
+
+@test "undo restores a removed user, and skips what another client has changed" {
+    other 'echo producer_byte_rate=5 >config/users/anna'
+    writable
+    append config/users/anna/.data producer_byte_rate=
+    [ ! -e config/users/anna ]
+    append config/topics/orders segment.ms=900000
+    other 'echo segment.ms=700000 >>config/topics/orders'
+    sh -e .state/undo
+    is "$(stored users/anna/.data)" '{"producer_byte_rate":"5"}'
+    grep 700000 "$H/config/topics/orders"
+}
+
+@test "another cluster is refused, and stops the writes of a mount" {
+    refused 'not other' "$KAFKAFS" -o cluster_id=other "$C" "$M"
+    writable -o "cluster_id=$(field "$H/cluster/id" .id)"
+    echo '{"ClusterId":"other"}' >"$P/set.Metadata"
+    refused "$ETIMEDOUT" delete_topic orders
+    refused "$ETIMEDOUT" append config/clients/app producer_byte_rate=5
+    reason other
+    is "$(sent DeleteTopics) $(sent AlterClientQuotas)" '0 0'
+    grep ^disconnected .state/source
+}
+
+@test "a lost cluster keeps its tree, then fails, then comes back" {
+    writable
+    echo '{"Brokers":[],"Topics":[]}' >"$P/set.Metadata" # as from a broker that is starting
+    refused "$ETIMEDOUT" touch .
+    is "$(ls brokers/topics)" orders
+    refused "$ETIMEDOUT" settle
+    refused "$ETIMEDOUT" cat config/topics/orders
+    grep '^disconnected.*no metadata yet' .state/source
+    other 'echo retention.ms=2000 >config/topics/orders'
+    rm "$P/set.Metadata"
+    until_says 'connected *' cat .state/source
+    grep 2000 config/topics/orders
+}
+
+@test "mistakes on the command line name their cause" {
+    refused 'kafka://HOST:PORT' "$KAFKAFS" "${C#kafka://}" "$M"
+    refused 'is not a bootstrap server' "$KAFKAFS" --dump "$C/chroot"
+    refused 'no bootstrap server' "$KAFKAFS" --dump kafka://
+    refused '--command-config' "$KAFKAFS" --dump "kafka://anna:secret@${C#kafka://}"
+    refused '-o noguard' "$KAFKAFS" -o raw "$C" "$M"
+    refused 'only to kafka://' "$KAFKAFS" -o cluster_id=x "$W/cluster" "$M"
+    echo "{\"Port\":$(field "$H/brokers/ids/3" .port)}" >"$P/set.Metadata"
+    other 'rm brokers/ids/3'
+    refused advertised.listeners "$KAFKAFS" "$C" "$M"
+}
+
+@test "after any garbled responses, the next good ones restore the tree" {
+    other 'echo producer_byte_rate=5 | tee config/clients/app >config/users/anna'
+    writable
+    acls 'User:a Allow' 'User:b Deny' >kafka-acl/Topic/orders
+    local before seed garbled=0
+    before=$(contents)
+    for seed in $(seq "${GARBLED:-20}"); do
+        echo "$seed" | tee "$P"/garble.{Metadata,DescribeConfigs,DescribeAcls,DescribeClientQuotas}
+        touch . || true
+        [ "$(contents)" = "$before" ] || garbled=$((garbled + 1))
+        rm "$P"/garble.*
+        settle
+        diff <(echo "$before") <(contents)
+    done
+    [ $garbled -gt 5 ]
+}

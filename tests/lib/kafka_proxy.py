@@ -1,0 +1,115 @@
+"""A proxy in front of hosted brokers that injects the faults of real clusters.
+
+    kafka_proxy.py DIR PORT      prints its own port for the broker at PORT
+
+DIR/requests logs the name of each request. A file DIR/FAULT.REQUEST turns a fault on while it exists:
+
+    only.ApiVersions   lists the requests that are offered
+    error.REQUEST      holds an error code, which replaces all codes in the response
+    throttle.REQUEST   the next topic creation or deletion is refused as over the quota
+    hangup.REQUEST     the request is applied, but the connection closes
+    late.REQUEST       the connection closes, and the request is applied before the first one after the file has gone
+    stale.REQUEST      each response is given three more times
+    set.REQUEST        a JSON object of values for the fields of these names
+    garble.REQUEST     holds a seed: values in the response change at random
+"""
+import contextlib
+import json
+import pathlib
+import random
+import socket
+import struct
+import sys
+import threading
+
+import kafka_wire as wire
+
+DIR = pathlib.Path(sys.argv[1])
+PORTS, LATE, STALE = {}, [], {}
+LOCK = threading.Lock()
+
+
+def fault(kind, name):
+    with contextlib.suppress(FileNotFoundError):
+        return (DIR / f'{kind}.{name}').read_text() or ' '
+    return None
+
+
+def rewrite(value, change):
+    if isinstance(value, dict):
+        return {key: change(key, rewrite(item, change)) for key, item in value.items()}
+    return [rewrite(item, change) for item in value] if isinstance(value, list) else value
+
+
+def garble(chance, key, value):
+    if key in ('Host', 'Port', 'ThrottleTimeMs') or isinstance(value, bool) or key == 'TopicId' or chance.random() > 0.05:
+        return value
+    if isinstance(value, list):
+        return chance.choice([[], value * 2, value[::-1], value[1:]])
+    if isinstance(value, str):
+        return chance.choice(['', '..', 'a/b', '.data', '\n', 'x' * 300])
+    return chance.choice([-1, 0, 3, 29, 127]) if isinstance(value, int) else value
+
+
+def distort(name, request, response):
+    values = json.loads(fault('set', name) or '{}')
+    if code := fault('error', name):
+        values['ErrorCode'] = int(code)
+    response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
+    if offered := fault('only', name):
+        response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES[api['ApiKey']] in offered.split()]
+    if seed := fault('garble', name):
+        chance = random.Random(seed)
+        response = rewrite(response, lambda key, value: garble(chance, key, value))
+    if fault('stale', name):
+        STALE[request[8:]] = STALE.get(request[8:]) or [response] * 4
+        return STALE[request[8:]].pop()
+    return response
+
+
+def answer(broker, request):
+    """None closes the connection."""
+    key, version, correlation = struct.unpack_from('>hhi', request)
+    name = wire.NAMES[key]
+    with LOCK, open(DIR / 'requests', 'a', encoding='utf-8') as log:
+        print(name, file=log)
+        if LATE and not fault('late', LATE[0][0]):
+            broker.exchange(LATE.pop()[1])
+    if fault('late', name):
+        LATE.append((name, request))
+        return None
+    if fault('throttle', name):
+        (DIR / f'throttle.{name}').unlink()
+        response = {'ThrottleTimeMs': 100, 'Topics': [{'ErrorCode': 89}], 'Responses': [{'ErrorCode': 89}]}
+    else:
+        response = distort(name, request, wire.decode_response(key, version, broker.exchange(request))[1])
+    message = wire.MESSAGES[name + 'Response']
+    writer = wire.Writer(version, wire.has(message.flexible, version))
+    writer.out += struct.pack('>i', correlation) + (b'\0' if writer.flexible and name != 'ApiVersions' else b'')
+    writer.struct(message.fields, response)
+    return None if fault('hangup', name) else writer.out
+
+
+def serve(client, port):
+    with client, client.makefile('rb') as stream, contextlib.suppress(OSError, EOFError):
+        broker = wire.Broker(port)
+        while (size := stream.read(4)) and (response := answer(broker, stream.read(int.from_bytes(size, 'big')))):
+            client.sendall(struct.pack('>i', len(response)) + response)
+
+
+def accept(server, port):
+    while True:
+        threading.Thread(target=serve, args=(server.accept()[0], port)).start()
+
+
+def listen(port):
+    with LOCK:
+        if port not in PORTS:
+            server = socket.create_server(('127.0.0.1', 0))
+            PORTS[port] = server.getsockname()[1]
+            threading.Thread(target=accept, args=(server, port)).start()
+        return PORTS[port]
+
+
+print(listen(int(sys.argv[2])), flush=True)
+threading.Event().wait()
