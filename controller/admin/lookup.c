@@ -78,6 +78,9 @@ int32_t lookup_controller(struct mirror *m)
 char *lookup_bootstrap_option(struct mirror *m)
 {
     struct broker_registration *r = lookup_registration(m, lookup_controller(m));
+    g_autoptr(GArray) brokers = lookup_brokers(m);
+    if (!r && brokers->len > 0) /* a KRaft controller need not be a broker */
+        r = lookup_registration(m, g_array_index(brokers, int32_t, 0));
     const struct broker_endpoint *e = r && r->n_endpoints > 0 ? &r->endpoints[0] : NULL;
     g_autofree char *address =
             e ? g_strdup_printf(strchr(e->host, ':') ? "[%s]:%d" : "%s:%d", e->host, e->port) : g_strdup("HOST:PORT");

@@ -14,10 +14,12 @@ static enum progress progress_of(struct mirror *m, const struct reassignment_ent
         return ENDED;
     if (!partition_is_moving(p)) /* in ZooKeeper mode, Metadata can lag behind the controller's list */
         return p->replicas->n > e->replicas->n ? DUE : ENDED;
+    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
+    if (!broker_ids_equal(target, e->replicas)) /* another client's move */
+        return ENDED;
     __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
     if (!lookup_partition_state(m, e->topic, e->partition, &state) || state.leader < 0)
         return BLOCKED;
-    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
     g_autoptr(BrokerIds) behind = broker_ids_without(target, state.isr);
     for (uint32_t i = 0; i < behind->n; i++)
         if (lookup_is_registered(m, behind->id[i]))

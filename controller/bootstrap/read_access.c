@@ -6,6 +6,7 @@
 #include "controller/kafka/acl.h"
 #include "controller/kraft/image.h"
 #include "controller/kraft/image_core.h"
+#include "fs/tree/path.h"
 
 static int omit_subtrees(struct reader *r, const char *const *tops, const Request *failed, char **ret_why)
 {
@@ -53,7 +54,18 @@ static void add_credentials(struct image *image, const struct DescribeUserScramC
     }
 }
 
-int read_quotas(struct reader *r, char **ret_why)
+static void keep_directories(const struct reader *r, const char *path, GHashTable *nodes)
+{
+    if (!g_str_has_prefix(path, "/config/users/"))
+        return;
+    g_autofree char *parent = path_parent(path);
+    if (!path_matches(path, "/config/users/*/clients/*") && mirror_exists(r->config.mirror, path) &&
+            !g_hash_table_contains(nodes, path))
+        g_hash_table_insert(nodes, g_strdup(path), NULL);
+    keep_directories(r, parent, nodes);
+}
+
+int read_quotas(struct reader *r, const char *path, char **ret_why)
 {
     static const char *const tops[] = {"/config/clients", "/config/ips", "/config/users", NULL};
     g_autoptr(Request) quotas = request_new(&DescribeClientQuotasRequest_message, 0);
@@ -70,6 +82,7 @@ int read_quotas(struct reader *r, char **ret_why)
     if (s && scram->err == 0)
         add_credentials(image, s);
     g_autoptr(GHashTable) nodes = image_take_nodes(image);
+    keep_directories(r, path, nodes);
     omission_note(r, "SCRAM credentials", scram->err, scram->why);
     int missing = omission_of(r, "SCRAM credentials");
     if (missing == 0 || missing == EOPNOTSUPP) {

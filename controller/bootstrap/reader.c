@@ -84,7 +84,7 @@ static int read_part(struct reader *r, const struct part *p, char **ret_why)
     }
     if (path_is_under(path, "/config/groups") || path_is_under(path, "/config/client-metrics"))
         return read_listed_configs(r, ret_why);
-    return path_is_under(path, "/config") ? read_quotas(r, ret_why) : read_acls(r, path, ret_why);
+    return path_is_under(path, "/config") ? read_quotas(r, path, ret_why) : read_acls(r, path, ret_why);
 }
 
 static struct reading read_once(struct reader *r, const struct part *part, bool current)

@@ -57,7 +57,7 @@ void read_broker_configs(struct reader *r, const char *only);
 int read_listed_configs(struct reader *r, char **ret_why);
 
 /* ---- read_access.c ---- */
-/* With the users' SCRAM credentials. */
-int read_quotas(struct reader *r, char **ret_why);
+/* With the users' SCRAM credentials. The directories on the way to `path` stay, for its writer's next command. */
+int read_quotas(struct reader *r, const char *path, char **ret_why);
 /* Of one resource if `path` names one, else all. */
 int read_acls(struct reader *r, const char *path, char **ret_why);

@@ -11,7 +11,9 @@ bool polled_rules_begin(const struct admin *a, const struct request *r, struct p
 {
     const char *path = r->new_path ? r->new_path : r->path;
     if (r->path && r->new_path) {
-        plan_refuse(ret, EPERM, "no request moves an entry: use cp, then rm");
+        plan_refuse(ret, EPERM,
+                "no request moves an entry. Copy configs with cp, move replicas with admin/reassign_partitions, and "
+                "remove ACLs with kafka-acls.sh");
         ret->of_source = true;
         return true;
     }

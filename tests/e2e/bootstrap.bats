@@ -211,6 +211,9 @@ recreate() {
     refused "$EBUSY" sed -i s/User:a/User:c/ kafka-acl/Topic/orders
     sed -i s/User:a/User:c/ kafka-acl/Topic/orders
     is "$(field "$H/kafka-acl/Topic/orders" '[.acls[].principal] | sort')" User:b,User:c
+    mkdir kafka-acl/Group
+    cp kafka-acl/Topic/orders kafka-acl/Group/readers
+    grep User:c "$H/kafka-acl/Group/readers"
 }
 
 @test "rm cancels only the moves that the file listed" {
@@ -226,7 +229,7 @@ recreate() {
     other 'echo producer_byte_rate=5 >config/users/anna'
     writable
     append config/users/anna/.data producer_byte_rate=
-    [ ! -e config/users/anna ]
+    rmdir config/users/anna
     append config/topics/orders segment.ms=900000
     other 'echo segment.ms=700000 >>config/topics/orders'
     sh -e .state/undo
