@@ -1,0 +1,196 @@
+"""The benchmarks of a kafka:// mount: one broker, and topics of three partitions. tests/bench/run lends its tools."""
+import contextlib
+import itertools
+import os
+import select
+import socket
+import statistics
+import struct
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+
+import mounts
+
+sys.path[:0] = [os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', name) for name in ('lib', 'live')]
+import jvm  # noqa: E402
+import kafka_wire  # noqa: E402
+import servers  # noqa: E402
+import zookeeper  # noqa: E402
+
+PARTITIONS = 3
+KAFKA = '4.4.0'
+
+
+class Bare(kafka_wire.Broker):
+    """Adds up the time between a request and the end of its response, without Python's encoding and decoding."""
+    seconds = 0.0
+    last = b''
+
+    def exchange(self, request):
+        self.last, start = request, time.monotonic()
+        self.socket.sendall(struct.pack('>i', len(request)) + request)
+        with self.socket.makefile('rb') as stream:
+            response = stream.read(int.from_bytes(stream.read(4), 'big'))
+        self.seconds += time.monotonic() - start
+        return response
+
+    def time(self, work):
+        self.seconds = 0.0
+        work()
+        return self.seconds
+
+
+class Relay:
+    """The broker's second listener is advertised here. Adds up the time in which a request is in flight."""
+
+    def __init__(self):
+        self.server, self.busy, self.target = socket.create_server(('127.0.0.1', 0)), 0.0, None
+        self.port = self.server.getsockname()[1]
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        while True:
+            threading.Thread(target=self.relay, args=[self.server.accept()[0]], daemon=True).start()
+
+    def relay(self, client):
+        with client, socket.create_connection(('127.0.0.1', self.target)) as broker, contextlib.suppress(OSError):
+            for side in client, broker:
+                side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            last = 0.0
+            while data := (source := select.select([client, broker], [], [])[0][0]).recv(1 << 20):
+                now = time.monotonic()
+                self.busy += now - last if source is broker else 0
+                last = now
+                (client if source is broker else broker).sendall(data)
+
+
+@contextlib.contextmanager
+def mounted(port, *options):
+    root = tempfile.mkdtemp(prefix='m.', dir=mounts.where)
+    process = mounts.daemon([mounts.kafkafs, '-f', *options, f'kafka://127.0.0.1:{port}', root], stderr=subprocess.DEVNULL)
+    while not os.path.exists(root + '/config'):
+        assert process.poll() is None, 'the mount failed'
+        time.sleep(0.001)
+    try:
+        yield root, process.pid
+    finally:
+        mounts.sh('umount', root)
+        process.wait()
+
+
+def create_topics(bare, names):
+    for at in range(0, len(names), 500):
+        topics = [{'Name': name, 'NumPartitions': PARTITIONS, 'ReplicationFactor': 1,
+                   'Configs': [{'Name': 'segment.ms', 'Value': '900000'}]} for name in names[at:at + 500]]
+        assert not any(t['ErrorCode'] for t in bare.ask('CreateTopics', 7, Topics=topics)['Topics'])
+    while sum(len(t['Partitions']) for d in bare.ask('DescribeLogDirs', 2, Topics=None)['Results']
+              for t in d['Topics']) < len(names) * PARTITIONS:
+        time.sleep(0.2)
+
+
+def mounting(tools, label, port, bare, names):
+    """Returns the seconds and the bytes that a mount takes."""
+    bare.ask('Metadata', 12, Topics=None)
+    requests = [bare.last]
+    bare.ask('DescribeConfigs', 4, Resources=[{'ResourceType': 2, 'ResourceName': n, 'ConfigurationKeys': None} for n in names])
+    requests.append(bare.last)
+    ours, theirs = [], []
+    for _ in tools.rounds(15):
+        theirs.append(bare.time(lambda: [bare.exchange(request) for request in requests]))
+        start = time.monotonic()
+        with mounted(port) as (root, pid), open(f'{root}/config/topics/{names[-1]}') as last:
+            assert '900000' in last.read()
+            ours.append(time.monotonic() - start)
+            mounts.sh('cat', root + '/.state/settled', root + '/.state/metrics')
+            memory = mounts.anonymous(pid)
+    compare(tools, f'{label}: mount, to the bare requests', ours, theirs, 1.5, 'lower')
+    tools.row(f'{label}: memory', [memory / len(names) / PARTITIONS], 'B a partition', 2000, 'lower')
+    return statistics.median(ours), memory
+
+
+def compare(tools, name, these, those, goal, better):
+    tools.row(name, [a / b for a, b in zip(these, those)], '×', goal, better,
+              f'{statistics.median(these) * 1000:.1f} ms to {statistics.median(those) * 1000:.1f} ms')
+
+
+def writing(tools, label, port, bare, names):
+    values = itertools.count(900001)
+
+    def by_request():
+        resource = {'ResourceType': 2, 'ResourceName': names[0], 'Configs': [{'Name': 'segment.ms', 'Value': str(next(values))}]}
+        assert bare.ask('IncrementalAlterConfigs', 1, Resources=[resource])['Responses'][0]['ErrorCode'] == 0
+
+    def by_file():
+        with open(f'{root}/config/topics/{names[1]}', 'a') as f:
+            f.write(f'segment.ms={next(values)}\n')
+
+    with mounted(port, '-o', 'write') as (root, _):
+        pairs = [(tools.timed(by_file), bare.time(by_request)) for _ in tools.rounds(101)]
+    compare(tools, f'{label}: config write, to the bare request', *zip(*pairs), 2, 'lower')
+
+
+def reading(tools, label, port, names):
+    tool = jvm.command(mounts.where + '/tool', 'kafka.admin.ConfigCommand', '--bootstrap-server', f'127.0.0.1:{port}',
+                       '--describe', '--entity-type', 'topics')
+    tool[1] = '-Xmx2g'
+
+    def seconds(*command):
+        return tools.timed(lambda: mounts.sh(*command))
+
+    with mounted(port) as (root, _), mounted(port, '-o', 'write') as (writable, _):
+        for what, ours, path, options, goal in (('cat', ['cat'], names[2], ['--entity-name', names[2]], 200),
+                                                ('grep -r', ['grep', '-r', 'segment'], '', [], 20)):
+            theirs, *times = zip(*[(seconds(*tool, *options), *(seconds(*ours, f'{m}/config/topics/{path}') for m in (root, writable)))
+                                   for _ in tools.rounds(3)])
+            for mode, these in zip(('', ' with -o write'), times):
+                compare(tools, f'{label}: kafka-configs to {what}{mode}', theirs, these, goal, 'higher')
+
+
+def idling(tools, label, relay):
+    period = 60 / tools.SCALE
+    with mounted(relay.port):
+        assert relay.busy > 0, 'the mount does not use the relay'
+        relay.busy = 0.0
+        time.sleep(period)
+        tools.row(f'{label}: idle, request in flight', [100 * relay.busy / period], '%', 2, 'lower')
+
+
+def measure(tools, kind, port, relay, topics):
+    names, bare = [f't{i:06d}' for i in range(topics // tools.SCALE)], Bare(port)
+    label = f'{kind}, {len(names)} topics'
+    create_topics(bare, names)
+    cost = mounting(tools, label, port, bare, names)
+    writing(tools, label, port, bare, names)
+    if not tools.A.smoke:
+        reading(tools, label, port, names)
+    idling(tools, label, relay)
+    return cost
+
+
+def hosted(tools):
+    costs = []
+    for topics in 2000, 20000:
+        relay = Relay()
+        port, relay.target = zookeeper.free_ports(2)
+        listeners = f'listeners=PLAINTEXT://127.0.0.1:{port},TIMED://127.0.0.1:'
+        disk = mounts.Disk()  # a write costs a broker one fsync
+        cluster = mounts.Cluster(1, disk.m, f'{listeners}{relay.target}\nadvertised.{listeners}{relay.port}\n'
+                                 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,TIMED:PLAINTEXT\n')
+        costs.append(measure(tools, 'hosted', port, relay, topics))
+        cluster.close()
+        disk.close()
+    for what, small, large in zip(('time', 'memory'), *costs):
+        tools.row(f'hosted: {what} of a mount at ten times the topics', [large / small], '×', 12, 'lower')
+
+
+def real(tools):
+    relay = Relay()
+    advertised = f'advertised.listeners=PLAINTEXT://127.0.0.1:$PLAINTEXT,TIMED://127.0.0.1:{relay.port}'
+    with servers.Kraft(tools.W + '/kafka', KAFKA, advertised, ['PLAINTEXT', 'TIMED:PLAINTEXT'], ['-XX:TieredStopAtLevel=4'],
+                       controller=1) as kafka:
+        kafka.start(1)
+        relay.target = kafka.port(1, 'TIMED')
+        measure(tools, f'Kafka {KAFKA}', kafka.port(1, 'PLAINTEXT'), relay, 1000)
