@@ -2,6 +2,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.*;
@@ -230,7 +231,9 @@ public final class Judge {
     }
 
     private String scram(String user) throws Exception {
-        var found = admin.describeUserScramCredentials().all().get().get(user);
+        var all = admin.describeUserScramCredentials().all().get();
+        // Kafka 2.8 lists the names of the znodes
+        var found = all.getOrDefault(user, all.get(URLEncoder.encode(user, StandardCharsets.UTF_8)));
         return found == null ? null : sorted(found.credentialInfos().stream().map(c -> c.mechanism().mechanismName()));
     }
 

@@ -14,7 +14,7 @@ import re
 
 from mounted import Mounted
 from servers import Kraft, ZooKeeperMode
-from story import equal
+from story import PATIENCE, equal
 
 LISTENERS = 'PLAINTEXT', 'SASL_PLAINTEXT'
 SETTINGS = '''\
@@ -76,7 +76,7 @@ class Real(Mounted):
         sentinel = f'expiring{self.ask(f"leaders {topic}")[0]}'
         for _ in range(2):  # a retention check has been completed when the next one deletes a message
             self.produce(sentinel, 1)
-            self.shows(f'count {sentinel}', '0')
+            self.shows(f'count {sentinel}', '0', 30 + PATIENCE)  # Kafka 2.8 makes its first check after 30 seconds
         self.shows(f'count {topic}', str(count))
 
     def login(self, user, expected):

@@ -147,13 +147,13 @@ class Mounted:
             self.shows(request, 'none')  # repeated if a broker does not know a new topic yet
         self.settle()
 
-    def shows(self, request, expected):
+    def shows(self, request, expected, seconds=PATIENCE):
         """Waits for this response. To show that something did not change, call catch_up() first."""
         def check():
             actual = self.ask(request)
             assert expected == (actual.split(':')[0] if actual.startswith('error ') else actual), \
                 f'{request}: expected {expected!r}, got {actual!r}'
-        eventually(check)
+        eventually(check, seconds)
 
     def topic(self, name, assignment='1', config=''):
         self.given(f'create {name} {assignment} {config}')
