@@ -1,6 +1,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include "controller/config/definition.h"
+#include "controller/kafka/dialect.h"
+
+extern const struct config_table config_table_topic3, config_table_broker3, config_table_topic4, config_table_broker4;
+
+const struct config_release *config_release(void)
+{
+    static const struct config_release kafka3 = {"3.9", &config_table_topic3, &config_table_broker3};
+    static const struct config_release kafka4 = {"4.4", &config_table_topic4, &config_table_broker4};
+    return dialect_is_kafka4(dialect_selected()) ? &kafka4 : &kafka3;
+}
 
 static int compare_name(const void *key, const void *def)
 {

@@ -59,7 +59,15 @@ struct config_table {
     const struct config_def *defs; /* sorted by name */
     size_t n;
 };
-extern const struct config_table config_table_topic, config_table_broker;
+struct config_release {
+    const char *name; /* "3.9" */
+    const struct config_table *topic, *broker;
+};
+/* The definitions of the selected dialect (kafka/dialect.h). */
+const struct config_release *config_release(void);
+#define config_table_topic (*config_release()->topic)
+#define config_table_broker (*config_release()->broker)
+
 extern const struct config_table config_table_quota_client, config_table_quota_user, config_table_quota_ip;
 extern const struct config_table config_table_quota_broker; /* the replication throttle rates, dynamic only */
 extern const char *const config_metadata_versions[];        /* oldest first, ends with NULL */

@@ -146,7 +146,9 @@ void broker_configs_visit_topic(const struct broker_configs *c, GHashTable *conf
     gpointer key, value;
     for (guint i = 0; i < c->topic->len; i++) {
         const struct config_entry *e = &g_array_index(c->topic, struct config_entry, i);
-        visit(arg, e, g_hash_table_lookup(parsed, e->name));
+        const char *own = g_hash_table_lookup(parsed, e->name);
+        if (own || !e->def->internal)
+            visit(arg, e, own);
     }
     g_hash_table_iter_init(&it, parsed);
     while (g_hash_table_iter_next(&it, &key, &value)) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Writes the static tables of definition.h from the definitions of one Kafka version.
+"""Writes the static tables of definition.h from the definitions of Kafka 3.9 and 4.x.
 
-  generate.py KAFKA-VERSION.json OUT.c
+  generate.py KAFKA-3.json KAFKA-4.json OUT.c
 
 The data file has the sections topic, broker, quota_client, quota_user, quota_ip and quota_broker: key -> definition.
   type         BOOLEAN STRING SHORT INT LONG DOUBLE LIST CLASS PASSWORD
@@ -14,7 +14,12 @@ The data file has the sections topic, broker, quota_client, quota_user, quota_ip
   replaced_by  broker: the key that, when set dynamically, takes this one's static value out of the way
   older        broker: the key that a topic falls back to while this one has its default
   listener_only, mechanism   broker: dynamic only with a listener prefix; may follow a listener and a SASL mechanism
-  internal     broker: not shown unless it is set
+  internal     not shown unless it is set
+
+The second file has only the topic and broker fields that differ; null stands for a removed key. It was derived from the
+jars: LogConfig.CONFIG, AbstractKafkaConfig.CONFIG_DEF, ServerTopicConfigSynonyms and
+DynamicBrokerConfig.dynamicConfigUpdateModes(). Hosted brokers run in ZooKeeper mode, so node.id and process.roles keep
+their definitions, and removed broker keys stay as internal ones.
 """
 import json
 import re
@@ -94,21 +99,36 @@ class Writer:
         return '    {' + ', '.join(out) + '},'
 
 
+def patched(section, base, changes):
+    merged = dict(base)
+    for key, change in changes.items():
+        if change is None and section == 'topic':
+            del merged[key]
+        else:
+            merged[key] = {**base.get(key, {}), **(change or {'internal': True})}
+    return merged
+
+
 def main():
     data = json.load(open(sys.argv[1], encoding='utf-8'))
+    changes = json.load(open(sys.argv[2], encoding='utf-8'))
+    sections = {name: data[name] for name in SECTIONS}
+    for name in ('topic', 'broker'):
+        sections[name + '3'] = sections.pop(name)
+        sections[name + '4'] = patched(name, data[name], changes[name])
     writer, tables = Writer(), []
-    for section in SECTIONS:
-        keys = sorted(data[section], key=lambda k: k.encode())
-        rows = [writer.definition(k, data[section][k]) for k in keys]
+    for section, defs in sections.items():
+        rows = [writer.definition(k, defs[k]) for k in sorted(defs, key=lambda k: k.encode())]
         tables.append(f'const struct config_table config_table_{section} = {{(const struct config_def[]){{\n' + '\n'.join(rows) + f'\n}}, {len(rows)}}};\n')
-    for key, d in data['topic'].items():
-        for s in d.get('synonyms', []):
-            name = s if isinstance(s, str) else s[0]
-            if name not in data['broker']:
-                raise SystemExit(f'{key}: no broker key {name}')
+    for major in '34':
+        for key, d in sections['topic' + major].items():
+            for s in d.get('synonyms', []):
+                name = s if isinstance(s, str) else s[0]
+                if name not in sections['broker' + major]:
+                    raise SystemExit(f'{key}: no broker key {name}')
     versions = ', '.join(text(v) for v in data['metadata_versions']) + ', NULL'
     finished = max(i for i, v in enumerate(data['metadata_versions']) if v.startswith(data['kafka'])) + 1
-    with open(sys.argv[2], 'w', encoding='utf-8') as f:
+    with open(sys.argv[3], 'w', encoding='utf-8') as f:
         f.write(f'/* Written by generate.py from the definitions of Kafka {data["kafka"]}; not to be edited. */\n')
         f.write('#include "controller/config/definition.h"\n\n' + '\n'.join(writer.shared) + '\n\n')
         f.write(f'const char *const config_metadata_versions[] = {{{versions}}};\nconst int config_finished_versions = {finished};\n\n' + '\n'.join(tables))

@@ -1,7 +1,6 @@
-# Another version of Kafka is another data file.
 config_tables = custom_target('config_tables',
-    input: ['generate.py', 'kafka-3.9.json'], output: 'config_tables.c',
-    command: [find_program('python3'), '@INPUT0@', '@INPUT1@', '@OUTPUT@'])
+    input: ['generate.py', 'kafka-3.9.json', 'kafka-4.4.json'], output: 'config_tables.c',
+    command: [find_program('python3'), '@INPUT0@', '@INPUT1@', '@INPUT2@', '@OUTPUT@'])
 libconfig = static_library('kafka_config', config_tables, files(
     'broker_handler.c', 'definition.c', 'describe.c', 'dynamic_broker.c', 'entity.c', 'entity_node.c', 'files.c', 'java_text.c',
     'listener_update.c', 'manager.c', 'nearest.c', 'notification.c', 'quota.c', 'quota_handler.c', 'reconfiguration.c',

@@ -119,8 +119,11 @@ const char *topic_config_source(const struct dynamic_broker *broker, GHashTable 
 GPtrArray *topic_config_keys(GHashTable *overrides)
 {
     GPtrArray *keys = g_ptr_array_new_with_free_func(g_free);
-    for (size_t i = 0; i < config_table_topic.n; i++)
-        g_ptr_array_add(keys, g_strdup(config_table_topic.defs[i].name));
+    for (size_t i = 0; i < config_table_topic.n; i++) {
+        const struct config_def *def = &config_table_topic.defs[i];
+        if (!def->internal || (overrides && g_hash_table_contains(overrides, def->name)))
+            g_ptr_array_add(keys, g_strdup(def->name));
+    }
     GHashTableIter it;
     gpointer key;
     if (overrides) {

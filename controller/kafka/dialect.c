@@ -22,7 +22,9 @@ static const cJSON *member(const cJSON *object, const char *key)
 
 struct dialect dialect_of(struct mirror *tree)
 {
-    struct dialect d = {.kraft = mirror_exists(tree, DIALECT_KRAFT), .admin_api = mirror_exists(tree, DIALECT_ORIGIN)};
+    bool znodes = mirror_exists(tree, "/brokers/seqid"); /* a ZooKeeper-mode broker has run, so any marks are copies */
+    struct dialect d = {.kraft = !znodes && mirror_exists(tree, DIALECT_KRAFT),
+            .admin_api = !znodes && mirror_exists(tree, DIALECT_ORIGIN)};
     cJSON *clone = read_json(tree, DIALECT_CLONE), *feature = d.kraft ? read_json(tree, "/feature") : NULL;
     const cJSON *level = d.kraft ? member(member(member(feature, "features"), "metadata.version"), "max_version_level")
                                  : member(clone, "metadata.version");
@@ -34,6 +36,16 @@ struct dialect dialect_of(struct mirror *tree)
     cJSON_Delete(clone);
     cJSON_Delete(feature);
     return d;
+}
+
+bool dialect_has_znodes(const struct dialect *d)
+{
+    return !d->kraft && !d->admin_api;
+}
+
+bool dialect_hides(const struct dialect *d, const char *value)
+{
+    return d->admin_api && g_str_equal(value, "[hidden]");
 }
 
 bool dialect_is_kafka4(const struct dialect *d)

@@ -16,6 +16,10 @@ struct dialect {
 };
 
 struct dialect dialect_of(struct mirror *tree);
+/* False: the nodes were built from records or responses, and no broker reads them. */
+bool dialect_has_znodes(const struct dialect *d);
+/* Does this config value stand for one that the broker did not reveal? */
+bool dialect_hides(const struct dialect *d, const char *value);
 bool dialect_is_kafka4(const struct dialect *d);
 /* The data of DIALECT_CLONE. */
 struct bytes *dialect_encode(const struct dialect *d);

@@ -197,7 +197,9 @@ static void get_settings(struct parse *p)
 
     join_ids(p);
     c->reserved_broker_max_id = (int32_t)get_int(p, "reserved.broker.max.id", 1000, 0, INT32_MAX);
-    c->broker_id_generation_enable = get_bool(p, "broker.id.generation.enable", true);
+    const char *roles = broker_config_value(c, "process.roles"); /* KRaft reserves no ids */
+    c->broker_id_generation_enable =
+            get_bool(p, "broker.id.generation.enable", !roles || !*roles || !broker_config_value(c, "node.id"));
     c->broker_id = (int32_t)get_int(p, "broker.id", -1, INT32_MIN, INT32_MAX);
     if (c->broker_id < (c->broker_id_generation_enable ? -1 : 0))
         refuse(p, "broker.id", "must be 0 or more%s", c->broker_id_generation_enable ? ", or -1 to have one made" : "");
