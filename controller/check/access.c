@@ -266,13 +266,13 @@ static const struct rule tokens[] = {
                 "the token has another id in its data; a migration copies it under that one", .cures = {NULL}},
 };
 
-static bool migration_is_ahead(struct look *l)
+static bool always(struct look *l)
 {
-    return !l->check->in_kraft;
+    return true;
 }
 
 static const struct rule secrets[] = {
-        {"token-no-secret", CHECK_NOTE, COST_SETTINGS, migration_is_ahead,
+        {"token-no-secret", CHECK_NOTE, COST_SETTINGS, always,
                 "there are delegation tokens: KRaft controllers and brokers need the same "
                 "delegation.token.secret.key, or every change of metadata logs a fault",
                 .cures = {NULL}},

@@ -144,6 +144,10 @@ static bool name_has_space(struct look *l)
     return strchr(((const struct topic *)l->thing)->name, ' ') != NULL;
 }
 
+/* A KRaft controller creates no such topic, but can inherit one from ZooKeeper. */
+#define INHERITED(words)                                                                                               \
+    .kraft = {CHECK_ERROR, (words), {"# copy its messages to a new topic, and switch the clients to that one\n"}}
+
 #define DELETE_IT                                                                                                      \
     "# nothing repairs a name. If nobody needs the messages, delete the topic while all brokers run:\n"                \
     "# in a mount with -o raw: mkdir admin/delete_topics/{name}\n"
@@ -152,11 +156,12 @@ static const struct rule names[] = {
         {"topic-name-too-long", CHECK_ERROR, COST_BROKERS, name_is_too_long,
                 "the name has {length} bytes, Kafka allows 249: the log dir of each broker that is to hold a "
                 "replica goes offline, and the broker stops",
-                .cures = {DELETE_IT}},
+                .cures = {DELETE_IT}, INHERITED("the name has {length} bytes, Kafka allows 249")},
         {"topic-name-space", CHECK_ERROR, COST_BROKERS, name_has_space,
                 "a space in the name makes the checkpoint files of log dirs unreadable: brokers end at their next "
                 "start",
-                .cures = {DELETE_IT "# then remove its lines from the *-checkpoint files in the log dirs\n"}},
+                .cures = {DELETE_IT "# then remove its lines from the *-checkpoint files in the log dirs\n"},
+                INHERITED("a space in the name makes the checkpoint files of log dirs unreadable")},
 };
 
 /* ---- assignments that are lost, or that Kafka cannot read ---- */
@@ -448,20 +453,22 @@ static const struct rule replicas[] = {
         {"topic-replicas-repeated", CHECK_KRAFT, COST_HEADLESS, repeats_replicas,
                 "partition {partition} has a replica twice: after a migration the KRaft controller gives up its "
                 "leadership again and again",
-                WRITE_RAW},
+                WRITE_RAW, INHERITED("partition {partition} has a replica twice")},
         {"topic-partition-negative", CHECK_KRAFT, COST_HEADLESS, has_negative_partition,
                 "there is a partition {partition}: after a migration the KRaft controller gives up its leadership "
                 "again and again, and brokers do not start",
                 .cures = {"# whatever is in LOG_DIR/{name}-{partition} of its brokers is out of reach then; keep it "
                           "elsewhere first\n"
-                          "# in a mount with -o raw:\n# printf %s {fixed} > {file}\n"}},
+                          "# in a mount with -o raw:\n# printf %s {fixed} > {file}\n"},
+                INHERITED("there is a partition {partition}")},
         {"topic-partition-first-missing", CHECK_KRAFT, COST_HEADLESS, lacks_first_partition,
                 "the partitions begin with {first}, there is no 0: after a migration the KRaft controller gives up "
                 "its leadership again and again",
                 .cures = {"# which brokers have a log dir {name}-0? If none has, any, like 1,2,3\n"
                           "BROKERS=\n"
                           "# in a mount with -o raw:\n"
-                          "sed -i 's/\"partitions\" *: *{/&\"0\":['${BROKERS:?}'],/' {file}\n"}},
+                          "sed -i 's/\"partitions\" *: *{/&\"0\":['${BROKERS:?}'],/' {file}\n"},
+                INHERITED("the partitions begin with {first}, not with 0")},
 };
 
 void check_assignment(struct check *c, const char *path, const struct topic *t, GHashTable *owners)

@@ -34,7 +34,7 @@ static bool is_unreadable(struct look *l)
 /* A broker's own entry goes with its session. */
 static bool has_no_session(struct look *l)
 {
-    return ((const struct registration *)l->thing)->stat.ephemeral_owner == 0;
+    return dialect_has_znodes(&l->check->dialect) && ((const struct registration *)l->thing)->stat.ephemeral_owner == 0;
 }
 
 /* What has no session is nobody's. */
@@ -92,8 +92,11 @@ static void check_registration(struct check *c, const char *name)
     struct registration r = {0};
     struct look l;
     int32_t id;
-    if (!check_get(c, path, &r.data, &r.stat))
+    if (!check_get(c, path, &r.data, &r.stat)) {
+        if (check_is_unreadable(c, path) && read_int(name, &id)) /* it is registered all the same */
+            g_hash_table_insert(c->live, GINT_TO_POINTER(id), g_new0(struct broker_registration, 1));
         return;
+    }
     struct document d;
     document_read(&d, r.data);
     r.broker = read_registration(&d);
@@ -195,19 +198,23 @@ static const struct rule settings[] = {
         {"broker-log-dir-offline", CHECK_KRAFT, COST_BROKERS, has_bad_log_dir,
                 "log dir {dir} of {properties}: {fault}; in ZooKeeper mode the broker starts without it, in KRaft "
                 "mode it does not start",
-                .cures = {"# repair it, or take it out of log.dirs\n"}},
+                .cures = {"# repair it, or take it out of log.dirs\n"}, .admin_api = true,
+                .kraft = {CHECK_ERROR, "log dir {dir} of {properties} cannot be read: {fault}",
+                        {"# check the disk, its mount and its permissions\n"}}},
         {"broker-protocol-3.3", CHECK_KRAFT, COST_BROKERS, protocol_cannot_migrate,
                 "inter.broker.protocol.version is {protocol} in {properties}: with the migration enabled the broker "
                 "does not start",
-                .cures = {"# raise inter.broker.protocol.version to 3.4 or more, on all brokers\n"}},
+                .cures = {"# raise inter.broker.protocol.version to 3.4 or more, on all brokers\n"}, .admin_api = true},
         {"broker-without-migration", CHECK_KRAFT, COST_NO_START, is_left_behind,
                 "{properties} does not set zookeeper.metadata.migration.enable, as others do: a migration waits for "
                 "this broker for ever",
-                .cures = {"# set it, with all else that a migration needs, and restart the broker\n"}},
+                .cures = {"# set it, with all else that a migration needs, and restart the broker\n"},
+                .admin_api = true},
         {"broker-old-protocol", CHECK_NOTE, COST_NO_START, protocol_is_old,
                 "inter.broker.protocol.version is {protocol} in {properties}: a migration waits for ever if the "
                 "controllers are formatted for a later one",
-                .cures = {"# raise it, or format the controllers with --release-version {protocol}\n"}},
+                .cures = {"# raise it, or format the controllers with --release-version {protocol}\n"},
+                .admin_api = true},
 };
 
 static void check_settings(struct check *c, const struct check_broker *b)

@@ -1,7 +1,9 @@
 #include "controller/check/check.h"
 
+#include <errno.h>
 #include <string.h>
 #include "controller/check/rule.h"
+#include "fs/base/text.h"
 
 const char *const check_level_names[CHECK_LEVELS] = {"error", "kraft", "note"};
 
@@ -78,6 +80,25 @@ static bool has_log_dirs(const GPtrArray *brokers)
     return false;
 }
 
+static void append_unreadable(const struct check *c, GString *out)
+{
+    enum { SHOWN = 5 };
+    g_autoptr(GPtrArray) paths = text_sorted_keys(c->unreadable);
+    for (guint i = 0; i < paths->len && i < SHOWN; i++) {
+        const char *path = paths->pdata[i];
+        text_append_printable(out, path, strlen(path));
+        g_string_append_printf(out, " (%s), ", g_strerror(GPOINTER_TO_INT(g_hash_table_lookup(c->unreadable, path))));
+    }
+    if (paths->len > SHOWN)
+        g_string_append_printf(out, "%u more that could not be read, ", paths->len - SHOWN);
+}
+
+/* What a cluster does not offer, such as ACLs without an authorizer, is only listed. */
+static void count_unreadable(gpointer path, gpointer err, gpointer count)
+{
+    *(guint *)count += GPOINTER_TO_INT(err) != EOPNOTSUPP;
+}
+
 static char *say_what_is_not_shown(const struct check *c)
 {
     GString *out = g_string_new(NULL);
@@ -88,7 +109,12 @@ static char *say_what_is_not_shown(const struct check *c)
                 c->settings->len < g_hash_table_size(c->live) ? "settings of some, " : "");
     if (g_hash_table_size(c->live) == 0)
         g_string_append(out, "which brokers are gone (none is registered), ");
-    if (!c->in_kraft)
+    append_unreadable(c, out);
+    if (c->dialect.admin_api)
+        g_string_append(out, "topics that this user may not describe, ");
+    if (c->dialect.admin_api && !c->dialect.kraft)
+        g_string_append(out, "the znodes (check zk:// before a migration), ");
+    if (dialect_has_znodes(&c->dialect))
         g_string_append(out, "what ZooKeeper itself lets the KRaft controllers read and write, ");
     g_string_truncate(out, out->len >= 2 ? out->len - 2 : 0);
     return g_string_free(out, FALSE);
@@ -101,27 +127,33 @@ struct check_report *check_run(const struct check_source *source)
     c.live = g_hash_table_new_full(NULL, NULL, NULL, free_registration);
     c.hosts = g_hash_table_new(NULL, NULL);
     c.features = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    c.dialect = dialect_of(c.tree);
+    c.unreadable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c.deleted = read_deleted(&c);
     c.has_run = has_run(&c);
-    c.in_kraft = mirror_exists(c.tree, "/kraft");
-    read_epoch(&c);
+    c.incomplete |= check_is_unreadable(&c, "/brokers/topics");
+    c.reassigning = check_is_unreadable(&c, "/admin/reassign_partitions"); /* then throttles may be in use */
+    if (dialect_has_znodes(&c.dialect))
+        read_epoch(&c);
 
     check_brokers(&c);
     check_topics(&c);
-    if (!c.in_kraft) { /* there these nodes are made of what the quorum says */
+    if (dialect_has_znodes(&c.dialect))
         check_election(&c);
-        check_cluster(&c);
-    }
+    check_cluster(&c);
     check_requests(&c);
     check_configs(&c);
     check_quotas(&c);
     check_access(&c);
+    check_leftovers(&c);
 
     struct check_report *r = g_new0(struct check_report, 1);
     r->findings = c.findings;
     r->looked_at = say_what_was_looked_at(&c);
     r->not_checked = say_what_is_not_shown(&c);
     g_ptr_array_sort(r->findings, compare_findings);
+    g_hash_table_foreach(c.unreadable, count_unreadable, &r->unreadable);
+    g_hash_table_unref(c.unreadable);
     g_hash_table_unref(c.live);
     g_hash_table_unref(c.hosts);
     g_hash_table_unref(c.features);

@@ -37,6 +37,14 @@ struct check_log_dir {
     char *fault;           /* why it cannot be read; NULL */
     char *cluster_id;      /* of meta.properties; NULL: none */
     GHashTable *topic_ids; /* topic -> the id in partition.metadata; both char* */
+    GArray *logs;          /* struct check_log; may be NULL */
+};
+/* A partition's directory. */
+struct check_log {
+    char *name, *topic;
+    int32_t partition;
+    char topic_id[23]; /* "": unknown */
+    bool stray;
 };
 
 struct check_source {
@@ -48,6 +56,7 @@ struct check_source {
 struct check_report {
     GPtrArray *findings; /* struct finding, the dearest first */
     guint accepted;      /* findings that were taken out */
+    guint unreadable;    /* nodes that were denied or unreachable, and may hide findings */
     char *looked_at;     /* "3 brokers, 12 topics, ..." */
     char *not_checked;   /* what the source does not show */
 };

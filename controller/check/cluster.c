@@ -48,7 +48,10 @@ static const struct rule cluster_id[] = {
         {"cluster-id-null", CHECK_ERROR, COST_BROKERS, cluster_id_is_null, "no id: brokers end at their next start",
                 WRITE_CLUSTER_ID},
         {"cluster-id-other", CHECK_ERROR, COST_BROKERS, cluster_id_is_other,
-                "{here} is not the id in the log dirs, {id}: brokers end at their next start", WRITE_CLUSTER_ID},
+                "{here} is not the id in the log dirs, {id}: brokers end at their next start", WRITE_CLUSTER_ID,
+                .kraft = {CHECK_ERROR, "{here} is not the id in the log dirs, {id}: they belong to another cluster",
+                        {"# check SOURCE, -b and log.dirs. Do not edit meta.properties: the broker would set all its "
+                         "logs aside\n"}}},
 };
 
 /* ---- /feature (FeatureZNode) ---- */

@@ -39,7 +39,7 @@ static bool kafka_refuses(struct look *l)
     const struct setting *s = l->thing;
     g_autofree char *why = NULL;
     return config_value_parse(topic_def(l), s->value, NULL, &why) < 0 && fact(l, "why", "%s", why) &&
-           give_setting(l, false);
+           phrase(l, "release", config_release()->name) && give_setting(l, false);
 }
 
 static bool throttle_is_invalid(struct look *l)
@@ -113,6 +113,8 @@ static bool throttle_is_left(struct look *l)
 }
 
 #define ENDS "; brokers end at their next start"
+/* A KRaft controller has accepted the value, so its Kafka version may have other limits. */
+#define REFUSED_BY_RELEASE .kraft = {CHECK_NOTE, "Kafka {release} would refuse this: {why}"}
 #define WHICH_VALUE                                                                                                    \
     "# which value was meant? Without one the default of the cluster counts, and may remove messages\n"                \
     "echo {key}=VALUE >> {file}\n"
@@ -123,21 +125,26 @@ static bool throttle_is_left(struct look *l)
 
 static const struct rule topic_settings[] = {
         {"topic-config-throttle-bad", CHECK_ERROR, COST_BROKERS, throttle_is_invalid, "{why}" ENDS,
-                .cures = {"echo {key}= >> {file}\n"}},
-        {"topic-config-cleanup", CHECK_ERROR, COST_BROKERS, cleanup_is_invalid, "{why}" ENDS, .cures = {WHICH_VALUE}},
+                .cures = {"echo {key}= >> {file}\n"}, REFUSED_BY_RELEASE},
+        {"topic-config-cleanup", CHECK_ERROR, COST_BROKERS, cleanup_is_invalid, "{why}" ENDS, .cures = {WHICH_VALUE},
+                REFUSED_BY_RELEASE},
         {"topic-config-out-of-range", CHECK_ERROR, COST_BROKERS, number_is_out_of_range, "{why}" ENDS,
-                .cures = {WHICH_VALUE}},
-        {"topic-config-bad-value", CHECK_ERROR, COST_BROKERS, value_is_invalid, "{why}" ENDS, .cures = {WHICH_VALUE}},
+                .cures = {WHICH_VALUE}, REFUSED_BY_RELEASE},
+        {"topic-config-bad-value", CHECK_ERROR, COST_BROKERS, value_is_invalid, "{why}" ENDS, .cures = {WHICH_VALUE},
+                REFUSED_BY_RELEASE},
         {"topic-config-password", CHECK_KRAFT, COST_HEADLESS, PLAIN_PASSWORD},
         {"topic-config-remote", CHECK_ERROR, COST_BROKERS, is_remote_without_storage,
                 "the topic has remote storage, and {properties} has not" ENDS,
                 .cures = {"# set remote.log.storage.system.enable=true there: what is stored away is out of reach "
-                          "else\n"}},
+                          "else\n"},
+                .kraft = {CHECK_NOTE, "the topic has remote storage, and {properties} does not show it enabled",
+                        {"# every broker needs remote.log.storage.system.enable=true\n"}}},
         {"topic-config-remote", CHECK_NOTE, COST_NOTHING, is_remote,
-                "the topic has remote storage: brokers without remote.log.storage.system.enable=true do not start",
+                NOTE_EVERYWHERE("the topic has remote storage: brokers without remote.log.storage.system.enable=true "
+                                "do not start"),
                 .cures = {NULL}},
         {"topic-config-throttle-left", CHECK_NOTE, COST_NOTHING, throttle_is_left,
-                "{key} is still set, though nothing is being moved: the replicas stay throttled",
+                NOTE_EVERYWHERE("{key} is still set, though nothing is being moved: the replicas stay throttled"),
                 .cures = {"# echo {key}= >> {file}\n"}},
 };
 
@@ -181,7 +188,8 @@ static const struct rule brokers[] = {
         {"broker-config-name-empty", CHECK_ERROR, COST_HEADLESS, is_no_broker_and_empty, NO_BROKER,
                 .cures = {"{rm} {node}\n"}},
         {"broker-config-retired", CHECK_NOTE, COST_NOTHING, broker_has_retired,
-                "broker {name} is not registered and has no replica: these settings are of one that is gone",
+                NOTE_EVERYWHERE(
+                        "broker {name} is not registered and has no replica: these settings are of one that is gone"),
                 .cures = {NULL}},
 };
 
@@ -219,7 +227,8 @@ static const struct rule broker_settings[] = {
         {"broker-config-bad-value", CHECK_NOTE, COST_NOTHING, is_ignored, "brokers ignore this: {why}",
                 .cures = {"# echo {key}= >> {file}\n"}},
         {"broker-config-throttle-left", CHECK_NOTE, COST_NOTHING, rate_is_left,
-                "{key}={value} is still set, though nothing is being moved", .cures = {"# echo {key}= >> {file}\n"}},
+                NOTE_EVERYWHERE("{key}={value} is still set, though nothing is being moved"),
+                .cures = {"# echo {key}= >> {file}\n"}},
 };
 
 void check_configs(struct check *c)

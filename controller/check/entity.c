@@ -97,7 +97,7 @@ static void check_settings(struct check *c, const char *path, const struct entit
     const cJSON *item;
     cJSON_ArrayForEach(item, e->config)
     {
-        if (!cJSON_IsString(item))
+        if (!cJSON_IsString(item) || dialect_hides(&c->dialect, item->valuestring))
             continue;
         const struct setting s = {.entity = e, .key = item->string, .value = item->valuestring};
         struct look l;

@@ -5,7 +5,7 @@ void look_at_node(struct check *c, const char *path, const struct rule *rules, s
     struct node node = {0};
     struct look l;
     node.exists = check_get(c, path, &node.data, &node.stat);
-    if (!node.exists && (c->incomplete || !c->has_run))
+    if (!node.exists && (check_is_unreadable(c, path) || c->incomplete || !c->has_run))
         return;
     document_read(&node.doc, node.data);
     look_init(&l, c, path, &node);

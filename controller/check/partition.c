@@ -257,30 +257,43 @@ static const struct rule forms[] = {
                 "leader_recovery_state is neither 0 nor 1: " NO_CONTROLLER, WRITE_STATE},
 };
 
+/* A KRaft controller writes no such state, but can inherit one from ZooKeeper. */
+#define INHERITED(words)                                                                                               \
+    .kraft = {CHECK_ERROR, (words),                                                                                    \
+            {"# find out which replica has the longest log before any election:\n"                                     \
+             "# kafka-log-dirs.sh --bootstrap-server HOST:PORT --describe --topic-list={topic}\n"}}
+
 static const struct rule contents[] = {
         {"state-leader-none-isr-empty", CHECK_ERROR, COST_CONTROLLER, has_neither_leader_nor_isr,
-                "neither a leader nor anybody in sync: the partition stays without a leader", WRITE_STATE},
+                "neither a leader nor anybody in sync: the partition stays without a leader", WRITE_STATE,
+                .kraft = {CHECK_ERROR, "the partition is offline, and recovers when an eligible leader replica returns",
+                        {"# start the brokers that are listed under Elr or LastKnownElr. An unclean election would "
+                         "lose messages\n"
+                         "# kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic={topic}\n"}}},
         {"state-isr-empty", CHECK_ERROR, COST_DATA, has_empty_isr,
                 "nobody is in sync: after the next start of a broker nothing can be written, and after a migration "
                 "the partition has no leader for good",
-                WRITE_STATE},
+                WRITE_STATE, INHERITED("the partition has a leader, but its ISR is empty")},
         {"state-leader-stranger", CHECK_ERROR, COST_CONTROLLER, leader_is_stranger,
                 "the leader, broker {leader}, has no replica: the partition stays without a leader",
                 .cures = {"# has broker {leader} a log dir {topic}-{partition}? Then its messages count: make it a "
-                          "replica first\n" CHOOSE_LEADER}},
+                          "replica first\n" CHOOSE_LEADER},
+                INHERITED("the leader, broker {leader}, has no replica")},
         {"state-leader-not-in-isr", CHECK_KRAFT, COST_DATA, leader_is_not_in_sync,
                 "the leader, broker {leader}, is not in sync: after a migration the partition is offline for good",
-                WRITE_STATE},
+                WRITE_STATE, INHERITED("the leader, broker {leader}, is not in the ISR")},
         {"state-isr-stranger", CHECK_KRAFT, COST_DATA, isr_has_stranger,
                 "broker {stranger} counts as in sync and has no replica: after a migration the partition is offline "
                 "for good",
-                WRITE_STATE},
+                WRITE_STATE, INHERITED("broker {stranger} is in the ISR and has no replica")},
         {"state-leader-epoch-max", CHECK_KRAFT, COST_DATA, epoch_is_at_its_end,
                 "leader_epoch {last} overflows at one of the next elections: KRaft brokers cannot load the topic",
                 .cures = {LAST_EPOCH "EPOCH=\n" NEEDS_RAW
-                                     "sed -i 's/\\(\"leader_epoch\" *: *\\)[0-9]*/\\1'${EPOCH:?}/ {file}\n"}},
+                                     "sed -i 's/\\(\"leader_epoch\" *: *\\)[0-9]*/\\1'${EPOCH:?}/ {file}\n"},
+                INHERITED("leader_epoch {last} overflows at one of the next elections")},
         {"state-leader-none", CHECK_NOTE, COST_NOTHING, has_no_leader,
-                "the partition has no leader, though broker {follower} is in sync and registered", .cures = {NULL}},
+                NOTE_EVERYWHERE("the partition has no leader, though broker {follower} is in sync and registered"),
+                .cures = {NULL}},
 };
 
 /* Not a single partition has a node. */
@@ -290,7 +303,7 @@ static bool are_all_missing(struct look *l)
     guint n = 0;
     for (guint i = 0; i < t->assignment->partitions->len; i++)
         n += g_array_index(t->assignment->partitions, struct partition_assignment, i).replicas->n > 0;
-    return t->n_nodes == 0 && n > 0;
+    return t->n_nodes == 0 && n > 0 && !check_is_unreadable(l->check, l->path);
 }
 
 static const struct rule topics[] = {
@@ -307,6 +320,8 @@ static void check_partition(struct check *c, const char *parent, struct partitio
     g_autofree char *dir = g_strdup_printf("%s/%d", parent, p->assignment->partition),
                     *path = g_strconcat(dir, "/state", NULL);
     struct look l;
+    if (p->exists ? check_note_unreadable(c, path, p->data) : check_is_unreadable(c, path))
+        return;
     look_init(&l, c, path, p);
     read_state(p);
     c->above_epoch += p->state.controller_epoch > c->epoch;

@@ -33,7 +33,7 @@ static bool has_live_isr(const struct check *c, const struct topic *t, const str
     struct leader_and_isr state;
     if (!node || !leader_and_isr_decode(node->data, &state, NULL))
         return true;
-    bool found = state.isr->n == 0;
+    bool found = state.isr->n == 0 && dialect_has_znodes(&c->dialect); /* damage, which another rule reports */
     for (uint32_t i = 0; !found && i < state.isr->n; i++)
         found = is_live(c, state.isr->id[i]) && !broker_ids_contain(except, state.isr->id[i]);
     leader_and_isr_clear(&state);
@@ -185,18 +185,25 @@ static bool is_partly_gone(struct look *l)
 }
 
 #define GONE "brokers that are not registered ({gone})"
+#define FENCED "brokers that are fenced or not registered ({gone})"
 #define WAITS "a migration waits for them for ever"
 #define START "# start them: the messages are there. "
 
 static const struct rule gone[] = {
         {"topic-all-replicas-retired", CHECK_ERROR, COST_NO_START, is_all_gone,
                 "partition {partition} is out of reach, whoever has all of it is on " GONE "; " WAITS,
-                .cures = {START "If their disks are lost, so is the partition:\n# mkdir admin/delete_topics/{name}\n"}},
+                .cures = {START "If their disks are lost, so is the partition:\n# mkdir admin/delete_topics/{name}\n"},
+                .admin_api = true,
+                .kraft = {CHECK_ERROR,
+                        "partition {partition} is offline until one of its last in-sync replicas returns; the topic "
+                        "has replicas on " FENCED,
+                        {"# start them with their log dirs. An unclean election would lose messages\n"}}},
         {"topic-reassigning-to-dead", CHECK_KRAFT, COST_NO_START, moves_to_gone,
                 "partition {partition} is being moved to " GONE ": that never ends, and " WAITS,
                 .cures = {"# start them, or call the move off:\necho {request} > admin/reassign_partitions\n",
                         "# start them; if others have the whole log, the move can be called off, too:\n"
-                        "# kafka-reassign-partitions.sh --cancel\n"}},
+                        "# kafka-reassign-partitions.sh --cancel\n"},
+                .admin_api = true, .kraft = {CHECK_NOTE, "the move of partition {partition} waits for " FENCED}},
         {"topic-replica-retired", CHECK_KRAFT, COST_NO_START, is_partly_gone, "there are replicas on " GONE "; " WAITS,
                 .cures = {"{leaving}# moves in progress will remove these replicas: cat "
                           ".state/partitions/reassigning\n",
@@ -208,7 +215,8 @@ static const struct rule gone[] = {
                         "# echo {request} > admin/reassign_partitions\n",
                         "# start them; if they are gone for good, which BROKER takes over?\n"
                         "echo {request} > admin/reassign_partitions\n",
-                        "# start them; if they are gone for good, others take over: kafka-reassign-partitions.sh\n"}},
+                        "# start them; if they are gone for good, others take over: kafka-reassign-partitions.sh\n"},
+                .admin_api = true, .kraft = {CHECK_NOTE, "there are replicas on " FENCED}},
 };
 
 /* ---- deletions ---- */
@@ -297,7 +305,8 @@ static bool is_on_one_rack(struct look *l)
 
 static const struct rule racks[] = {
         {"topic-one-rack", CHECK_NOTE, COST_NOTHING, is_on_one_rack,
-                "all replicas of partition {partition} are on rack {rack}, though there are others", .cures = {NULL}},
+                NOTE_EVERYWHERE("all replicas of partition {partition} are on rack {rack}, though there are others"),
+                .cures = {NULL}},
 };
 
 void check_replicas(struct check *c, const char *path, const struct topic *t)

@@ -78,6 +78,7 @@ static char *sum(const struct check_report *r)
     append_count(out, report_count(r, 1U << CHECK_ERROR), "error", "errors");
     append_count(out, report_count(r, 1U << CHECK_KRAFT), "obstacle to a migration", "obstacles to a migration");
     append_count(out, report_count(r, 1U << CHECK_NOTE), "note", "notes");
+    append_count(out, r->unreadable, "unreadable node", "unreadable nodes");
     if (out->len == 0)
         g_string_append(out, "nothing found");
     if (r->accepted > 0)
@@ -140,6 +141,8 @@ char *report_json(const struct check_report *r)
     for (int level = 0; level < CHECK_LEVELS; level++)
         cJSON_AddNumberToObject(rest, check_level_names[level], report_count(r, 1U << level));
     cJSON_AddNumberToObject(rest, "accepted", r->accepted);
+    if (r->unreadable > 0)
+        cJSON_AddNumberToObject(rest, "unreadable", r->unreadable);
     cJSON_AddStringToObject(rest, "looked_at", r->looked_at);
     cJSON_AddStringToObject(rest, "not_checked", r->not_checked);
     char *text = cJSON_PrintUnformatted(rest);

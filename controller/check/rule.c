@@ -1,5 +1,6 @@
 #include "controller/check/rule.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <string.h>
 #include "fs/base/text.h"
@@ -137,20 +138,33 @@ static void give_file(struct look *l)
     fact(l, "name", "%s", path_name(l->path));
 }
 
+static char *choose_cure(const struct look *l, const char *const *cures)
+{
+    char *cure = cures[0] ? NULL : g_strdup("");
+    for (size_t i = 0; !cure && i < CURES_MAX && cures[i]; i++)
+        cure = expand(l, cures[i], append_quoted);
+    g_assert(cure);
+    return cure;
+}
+
 static void add_finding(struct look *l, const struct rule *rule)
 {
+    const struct dialect *d = &l->check->dialect;
+    const char *words = d->kraft ? rule->kraft.words : !d->admin_api || rule->admin_api ? rule->words : NULL;
+    if (!words)
+        return;
     give_file(l);
+    bool own_cures = d->kraft && rule->kraft.cures[0];
+    g_autofree char *cure = choose_cure(l, own_cures ? rule->kraft.cures : rule->cures);
+    bool other_mount = d->kraft && !d->admin_api && !own_cures && *cure; /* a metadata log is read-only */
     struct finding *f = g_new0(struct finding, 1);
     f->rule = rule->name;
-    f->level = rule->level;
+    f->level = d->kraft ? rule->kraft.level : rule->level;
     f->cost = rule->cost;
     f->path = g_strdup(l->path);
-    f->words = expand(l, rule->words, append_printable);
-    for (size_t i = 0; !f->cure && i < CURES_MAX && rule->cures[i]; i++)
-        f->cure = expand(l, rule->cures[i], append_quoted);
-    g_assert(f->words && (f->cure || !rule->cures[0]));
-    if (!f->cure)
-        f->cure = g_strdup("");
+    f->words = expand(l, words, append_printable);
+    f->cure = g_strconcat(other_mount ? "# writes need a kafka:// mount with -o write\n" : "", cure, NULL);
+    g_assert(f->words);
     g_ptr_array_add(l->check->findings, f);
 }
 
@@ -158,8 +172,7 @@ bool look_at(struct look *l, const struct rule *rules, size_t n)
 {
     for (size_t i = 0; i < n; i++)
         if (rules[i].fits(l)) {
-            if (!l->check->in_kraft || rules[i].level != CHECK_KRAFT)
-                add_finding(l, &rules[i]);
+            add_finding(l, &rules[i]);
             return true;
         }
     return false;
@@ -167,13 +180,41 @@ bool look_at(struct look *l, const struct rule *rules, size_t n)
 
 /* ---- reading ---- */
 
+bool check_note_unreadable(const struct check *c, const char *path, const struct bytes *data)
+{
+    int err = bytes_error(data);
+    if (err == 0 && c->dialect.admin_api && data && data->len == 0) /* a placeholder in a dump */
+        err = EACCES;
+    if (err != 0)
+        g_hash_table_insert(c->unreadable, g_strdup(path), GINT_TO_POINTER(err));
+    return err != 0;
+}
+
+bool check_is_unreadable(const struct check *c, const char *path)
+{
+    struct bytes *data = NULL;
+    if (mirror_get(c->tree, path, &data, NULL) != ZOK && path_depth(path) > 0) {
+        g_autofree char *parent = path_parent(path);
+        return check_is_unreadable(c, parent);
+    }
+    bool unreadable = check_note_unreadable(c, path, data);
+    bytes_unref(data);
+    return unreadable;
+}
+
 bool check_get(const struct check *c, const char *path, struct bytes **ret_data, struct zstat *ret_stat)
 {
-    return mirror_get(c->tree, path, ret_data, ret_stat) == ZOK;
+    struct bytes *data = NULL;
+    bool good = mirror_get(c->tree, path, &data, ret_stat) == ZOK && !check_note_unreadable(c, path, data);
+    if (good && ret_data)
+        *ret_data = bytes_ref(data);
+    bytes_unref(data);
+    return good;
 }
 
 GPtrArray *check_children(const struct check *c, const char *path)
 {
+    check_is_unreadable(c, path);
     GPtrArray *names = mirror_children(c->tree, path);
     return names ? names : g_ptr_array_new_with_free_func(g_free);
 }

@@ -15,6 +15,7 @@
  * placeholders are shell variables: ${NAME:?}. A command behind a `#` ends the line, and follows "# " or ": ".
  */
 #include "controller/check/check.h"
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
 
 /* What a rule's finding costs, for the order of the findings. */
@@ -40,15 +41,25 @@ struct rule {
     enum check_level level;
     enum check_cost cost;
     bool (*fits)(struct look *l); /* may give facts */
-    const char *words;
+    const char *words;            /* NULL: the rule does not hold in ZooKeeper mode */
     const char *cures[CURES_MAX]; /* the first of which all facts are given is used */
+    bool admin_api; /* admin requests to a ZooKeeper-mode cluster show this too, and the cures work through them */
+    struct {
+        enum check_level level;
+        const char *words;            /* NULL: the rule does not hold on KRaft */
+        const char *cures[CURES_MAX]; /* none: those above */
+    } kraft;
 };
+
+/* The words of a note that holds for every kind of tree. */
+#define NOTE_EVERYWHERE(text) .words = (text), .admin_api = true, .kraft = {CHECK_NOTE, (text)}
 
 /* All that the rules know of the whole tree. */
 struct check {
     struct mirror *tree;
     bool incomplete;
-    bool in_kraft;             /* no ZooKeeper stands behind this tree, and no migration is ahead */
+    struct dialect dialect;
+    GHashTable *unreadable;    /* path -> errno, of the placeholders that rules have met */
     const GPtrArray *settings; /* struct check_broker */
     GPtrArray *findings;
     GHashTable *live;      /* broker id -> struct broker_registration, of those that have a session */
@@ -79,9 +90,9 @@ struct look {
     GArray *facts;     /* struct fact; the last of a name counts */
 };
 
-/* Asks the rules in their order; the first that fits adds a finding. False: none does. Of the znode these facts are
- * given: `node`, its place in the mount, `file`, that of its data, `name`, the last component, and `rm`, the command
- * that removes it. */
+/* Asks the rules in their order; the first that fits adds a finding, if it holds for this kind of tree. False: none
+ * fits. Of the znode these facts are given: `node`, its place in the mount, `file`, that of its data, `name`, the last
+ * component, and `rm`, the command that removes it. */
 bool look_at(struct look *l, const struct rule *rules, size_t n);
 #define LOOK_AT(l, rules) look_at(l, rules, G_N_ELEMENTS(rules))
 void look_init(struct look *l, struct check *c, const char *path, const void *thing);
@@ -96,8 +107,12 @@ bool certain(struct look *l);
 
 /* ---- reading ---- */
 
-/* The node's data, one reference, and its stat; false if there is no such node. Outputs may be NULL. */
+/* The node's data, one reference, and its stat; false if it is missing or unreadable. Outputs may be NULL. */
 bool check_get(const struct check *c, const char *path, struct bytes **ret_data, struct zstat *ret_stat);
+/* Records the node if its data is a placeholder. */
+bool check_note_unreadable(const struct check *c, const char *path, const struct bytes *data);
+/* Is it, or the directory that would hold it, a placeholder? Records that. */
+bool check_is_unreadable(const struct check *c, const char *path);
 /* Names of the children (char*), never NULL. */
 GPtrArray *check_children(const struct check *c, const char *path);
 
@@ -134,3 +149,4 @@ void check_requests(struct check *c);
 void check_configs(struct check *c);
 void check_quotas(struct check *c);
 void check_access(struct check *c);
+void check_leftovers(struct check *c);

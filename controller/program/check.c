@@ -7,6 +7,7 @@
 #include "controller/check/report.h"
 #include "controller/cluster.h"
 #include "controller/engine/cluster_files.h"
+#include "controller/kafka/dialect.h"
 #include "controller/remote/settings.h"
 #include "fs/base/explain.h"
 #include "controller/program/asked.h"
@@ -80,6 +81,7 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
         rc = source_read(&s, &(struct source_reader){mirror_load, f->tree, keep_fault, f->faults}, ret_why);
     if (rc == 0 || rc == -EUCLEAN) { /* nobody has the log dirs any more */
         char *why = NULL;
+        dialect_select(f->tree);
         int brokers = read_brokers(f->brokers, o, s.cluster_dir, &why);
         if (brokers == 0)
             brokers = ask_brokers(f, &s, &why);

@@ -7,6 +7,7 @@
 #include "controller/engine/properties_file.h"
 #include "controller/disk/log_dir.h"
 #include "controller/disk/log_names.h"
+#include "controller/kafka/znodes.h"
 
 static void free_log_dir(gpointer item)
 {
@@ -15,6 +16,7 @@ static void free_log_dir(gpointer item)
     g_free(dir->fault);
     g_free(dir->cluster_id);
     g_hash_table_unref(dir->topic_ids);
+    g_array_unref(dir->logs);
     g_free(dir);
 }
 
@@ -31,18 +33,32 @@ GPtrArray *log_dirs_new(void)
     return g_ptr_array_new_with_free_func(free_broker);
 }
 
-/* One replica of a topic is enough to tell its id. */
-static void read_topic_id(struct check_log_dir *dir, int fd, const char *name)
+static void clear_log(gpointer item)
 {
-    char topic[NAME_MAX + 1], id[23];
-    int32_t partition;
-    if (log_name_parse(name, topic, &partition) != LOG_CURRENT || g_hash_table_contains(dir->topic_ids, topic))
+    struct check_log *log = item;
+    g_free(log->name);
+    g_free(log->topic);
+}
+
+static void read_log(struct check_log_dir *dir, int fd, const char *name)
+{
+    char topic[NAME_MAX + 1];
+    struct check_log log = {0};
+    enum log_name_kind kind = log_name_parse(name, topic, &log.partition);
+    log.stray = kind == LOG_STRAY;
+    int replica = kind == LOG_CURRENT || log.stray ? log_dir_open_child(fd, name) : -1;
+    if (replica < 0)
         return;
-    int replica = log_dir_open_child(fd, name);
-    if (replica >= 0 && log_read_topic_id(replica, id) == 0 && *id)
-        g_hash_table_insert(dir->topic_ids, g_strdup(topic), g_strdup(id));
-    if (replica >= 0)
-        close(replica);
+    if (log_read_topic_id(replica, log.topic_id) != 0)
+        log.topic_id[0] = '\0';
+    close(replica);
+    if (!log.stray && log.topic_id[0] && !g_hash_table_contains(dir->topic_ids, topic))
+        g_hash_table_insert(dir->topic_ids, g_strdup(topic), g_strdup(log.topic_id));
+    if (topic_name_why_bad(topic))
+        return;
+    log.name = g_strdup(name);
+    log.topic = g_strdup(topic);
+    g_array_append_val(dir->logs, log);
 }
 
 static int read_meta_properties(struct check_log_dir *dir, int fd)
@@ -63,13 +79,15 @@ static struct check_log_dir *read_log_dir(const char *path)
     struct check_log_dir *dir = g_new0(struct check_log_dir, 1);
     dir->path = g_strdup(path);
     dir->topic_ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    dir->logs = g_array_new(FALSE, FALSE, sizeof(struct check_log));
+    g_array_set_clear_func(dir->logs, clear_log);
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     int rc = fd < 0 ? -errno : read_meta_properties(dir, fd);
     if (rc < 0)
         dir->fault = g_strdup_printf("%s%s", fd < 0 ? "" : "meta.properties: ", g_strerror(-rc));
     g_autoptr(GDir) entries = fd < 0 ? NULL : g_dir_open(path, 0, NULL);
     for (const char *name; entries && (name = g_dir_read_name(entries));)
-        read_topic_id(dir, fd, name);
+        read_log(dir, fd, name);
     if (fd >= 0)
         close(fd);
     return dir;
