@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "controller/clone/clone_core.h"
+#include "controller/config/value.h"
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -29,9 +30,9 @@ static void add_assigned(GHashTable *ids, struct mirror *tree)
     }
 }
 
-static void add_registered(GHashTable *ids, struct mirror *tree)
+static void add_registered(GHashTable *ids, struct mirror *tree, const char *parent)
 {
-    g_autoptr(GPtrArray) names = mirror_children(tree, "/brokers/ids");
+    g_autoptr(GPtrArray) names = mirror_children(tree, parent);
     int32_t id;
     for (guint i = 0; names && i < names->len; i++)
         if (path_number(names->pdata[i], &id))
@@ -73,9 +74,11 @@ static void append_settings(struct clone *c, GString *out, const struct broker_c
     g_autoptr(GPtrArray) keys = text_sorted_keys(file->values);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(file->values, key);
-        if (is_own(key))
+        if (is_own(key) || (c->dialect.kraft && strcmp(key, "inter.broker.protocol.version") == 0)) /* unused there */
             continue;
         const char *why = clone_why_not(key, value);
+        if (!why && config_value_parse(config_def_broker(key), value, NULL, NULL) < 0)
+            why = "static settings that only another Kafka version accepts";
         if (why)
             clone_leave_out(c, why, file->file);
         else
@@ -98,6 +101,8 @@ static char *make_properties(struct clone *c, const struct clone_broker *b, int 
         append_pair(out, "broker.rack", b->rack);
     if (file)
         append_settings(c, out, file);
+    else if (c->assumes_tiering)
+        append_pair(out, "remote.log.storage.system.enable", "true");
     return g_string_free(out, FALSE);
 }
 
@@ -152,6 +157,23 @@ static bool look_up(struct mirror *tree, struct clone_broker *b, const struct br
     return !b->dead || file || find_kraft_rack(tree, b->id, &b->rack);
 }
 
+static bool has_tiered_topic(struct mirror *tree)
+{
+    g_autoptr(GPtrArray) topics = mirror_children(tree, "/config/topics");
+    bool found = false;
+    for (guint i = 0; !found && topics && i < topics->len; i++) {
+        g_autofree char *path = path_join("/config/topics", topics->pdata[i]);
+        g_autoptr(GHashTable) config = NULL;
+        struct bytes *data = NULL;
+        if (mirror_get(tree, path, &data, NULL) == ZOK && config_entity_decode(data, &config, NULL)) {
+            const char *value = g_hash_table_lookup(config, "remote.storage.enable");
+            found = value && g_ascii_strcasecmp(value, "true") == 0;
+        }
+        bytes_unref(data);
+    }
+    return found;
+}
+
 static void assume(struct clone *c, const char *what, const GString *brokers)
 {
     if (brokers->len == 0)
@@ -164,7 +186,9 @@ void clone_find_brokers(struct clone *c, const GPtrArray *files)
 {
     g_autoptr(GHashTable) ids = g_hash_table_new(NULL, NULL);
     g_autoptr(GString) no_file = g_string_new(NULL), no_rack = g_string_new(NULL);
-    add_registered(ids, c->original);
+    c->assumes_tiering = !dialect_has_znodes(&c->dialect) && has_tiered_topic(c->original);
+    add_registered(ids, c->original, "/brokers/ids");
+    add_registered(ids, c->original, "/kraft/brokers");
     add_assigned(ids, c->original);
     g_autoptr(GArray) sorted = ids_sorted_keys(ids);
     g_array_set_size(c->brokers, sorted->len);
@@ -179,5 +203,7 @@ void clone_find_brokers(struct clone *c, const GPtrArray *files)
         b->properties = make_properties(c, b, FIRST_PORT + (int)i, file);
     }
     assume(c, "Kafka's defaults for static settings, and one log dir", no_file);
+    if (c->assumes_tiering)
+        assume(c, "Tiered Storage, because a topic uses it", no_file);
     assume(c, "no rack (the tree knows those of live brokers)", no_rack);
 }

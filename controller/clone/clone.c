@@ -17,7 +17,7 @@ struct clone *clone_new(struct mirror *original, const char *cluster_id, const G
     struct clone *c = g_new0(struct clone, 1);
     c->original = original;
     c->cluster_id = cluster_id;
-    c->kraft = mirror_exists(original, "/kraft");
+    c->dialect = dialect_of(original);
     c->brokers = g_array_new(FALSE, TRUE, sizeof(struct clone_broker));
     g_array_set_clear_func(c->brokers, clear_broker);
     c->assumed = g_ptr_array_new_with_free_func(g_free);

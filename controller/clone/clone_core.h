@@ -1,14 +1,16 @@
 #pragma once
 /* What the files of this directory share. */
 #include "controller/clone/clone.h"
+#include "controller/kafka/dialect.h"
 
 struct clone {
     struct mirror *original;
     const char *cluster_id;
-    bool kraft;         /* the original is in KRaft mode */
-    GArray *brokers;    /* struct clone_broker */
-    GPtrArray *assumed; /* char* */
-    GArray *left_out;   /* struct left_out */
+    struct dialect dialect; /* of the original */
+    bool assumes_tiering;   /* brokers whose settings are unknown get Tiered Storage, which a topic needs */
+    GArray *brokers;        /* struct clone_broker */
+    GPtrArray *assumed;     /* char* */
+    GArray *left_out;       /* struct left_out */
 };
 
 /* report.c: all that was left out for one reason. */
@@ -21,6 +23,9 @@ void clone_leave_out(struct clone *c, const char *what, const char *where);
 
 /* brokers.c: fills in `brokers`. */
 void clone_find_brokers(struct clone *c, const GPtrArray *files);
+
+/* offline.c: the data of a partition's state, a reference. Needs the mirror's read lock. */
+struct bytes *clone_partition_state(struct clone *c, const char *path, struct bytes *data);
 
 /* settings.c: why a broker's setting cannot come along: a secret, a connection, a place outside; NULL: it can. */
 const char *clone_why_not(const char *key, const char *value);

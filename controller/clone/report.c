@@ -1,6 +1,7 @@
 /* What is not as in the original, in words. */
 #include <string.h>
 #include "controller/clone/clone_core.h"
+#include "controller/config/definition.h"
 
 void clone_leave_out(struct clone *c, const char *what, const char *where)
 {
@@ -18,6 +19,12 @@ void clone_leave_out(struct clone *c, const char *what, const char *where)
 char *clone_report(const struct clone *c)
 {
     g_autoptr(GString) text = g_string_new(NULL);
+    if (c->dialect.kraft)
+        g_string_append(text, "the original runs KRaft, but the clone's controller follows ZooKeeper-mode rules: a "
+                              "deletion waits for dead brokers and for moves\n");
+    if (c->dialect.canonical)
+        g_string_append_printf(
+                text, "configurations are validated by the definitions of Kafka %s\n", config_release()->name);
     for (guint i = 0; i < c->assumed->len; i++)
         g_string_append_printf(text, "assumed %s\n", (char *)c->assumed->pdata[i]);
     g_string_append(text, "left out: all messages, so that replicas on live brokers are in sync at once\n");

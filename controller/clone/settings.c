@@ -3,6 +3,7 @@
 #include "controller/clone/clone_core.h"
 #include "controller/config/entity.h"
 #include "controller/kafka/znodes.h"
+#include "fs/tree/path.h"
 
 #define SECRETS "passwords and SCRAM credentials"
 
@@ -27,6 +28,8 @@ static const char *why_not(const struct config_entity *e, const char *key, const
 {
     if (e->kind == ENTITY_BROKER)
         return clone_why_not(key, value);
+    if (e->kind != ENTITY_USER && e->kind != ENTITY_PAIR)
+        return NULL;
     const struct config_def *def = config_entity_def(e, key);
     if (!def)
         return "settings of brokers and users that Kafka does not know";
@@ -41,7 +44,8 @@ static guint remove_pairs(struct clone *c, const struct config_entity *e, const 
     guint before = g_hash_table_size(config);
     g_hash_table_iter_init(&it, config);
     while (g_hash_table_iter_next(&it, &key, &value)) {
-        const char *why = why_not(e, key, value);
+        const char *why =
+                dialect_hides(&c->dialect, value) ? "values that the brokers do not reveal" : why_not(e, key, value);
         if (!why)
             continue;
         clone_leave_out(c, why, path);
@@ -73,9 +77,12 @@ struct bytes *clone_entity(struct clone *c, const char *path, struct bytes *data
     if (!data)
         return NULL;
     struct bytes *ret = NULL;
-    if (config_entity_parse(path + strlen("/config/"), &e, NULL) < 0)
+    /* Hosted brokers ignore these. They are copied like a topic's, so that diff does not report them. */
+    bool inert = c->dialect.canonical &&
+                 (path_child_of(path, "/config/groups") || path_child_of(path, "/config/client-metrics"));
+    if (!inert && config_entity_parse(path + strlen("/config/"), &e, NULL) < 0)
         clone_leave_out(c, "configurations of what ZooKeeper mode does not know", path);
-    else if (e.kind == ENTITY_USER || e.kind == ENTITY_PAIR || e.kind == ENTITY_BROKER)
+    else if (c->dialect.admin_api || e.kind == ENTITY_USER || e.kind == ENTITY_PAIR || e.kind == ENTITY_BROKER)
         ret = without_secrets(c, &e, path, data);
     else
         ret = bytes_ref(data);

@@ -20,14 +20,59 @@ static bool is_kafkas(const char *path)
     return false;
 }
 
-/* Why a node and all below it is left out; NULL: it is not. "": that goes without saying. */
-static const char *why_left_out(const struct clone *c, const char *path)
+/* A dump has empty data in the place of a placeholder. */
+static bool is_unread(const struct clone *c, struct znode *n)
 {
+    return c->dialect.admin_api && znode_data(n) && znode_data(n)->len == 0;
+}
+
+/* Does add_znodes() write this node instead? */
+static bool is_replaced(const struct clone *c, struct znode *n, const char *path)
+{
+    if (dialect_has_znodes(&c->dialect))
+        return false;
+    if (strcmp(path, "/controller_epoch") == 0 || strcmp(path, "/latest_producer_id_block") == 0)
+        return !n || is_unread(c, n);
+    return strcmp(path, "/feature") == 0 || path_is_under(path, "/cluster");
+}
+
+/* What ZooKeeper mode needs and other trees lack. On failure, `path` names the node. */
+static const char *add_znodes(const struct clone *c, GString *path, node_taker *add, void *arg)
+{
+    const struct {
+        const char *path;
+        struct bytes *data;
+    } nodes[] = {
+            {"/cluster", NULL},
+            {"/cluster/id", cluster_id_encode(c->cluster_id)},
+            {DIALECT_CLONE, dialect_encode(&c->dialect)},
+            {"/controller_epoch", bytes_from_string("1")},
+            {"/feature", feature_encode(2, 1)},
+            {"/latest_producer_id_block", NULL},
+    };
+    const char *wrong = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(nodes); i++) {
+        if (!wrong && is_replaced(c, mirror_find(c->original, nodes[i].path), nodes[i].path)) {
+            g_string_assign(path, nodes[i].path);
+            wrong = add(arg, path->str, nodes[i].data, &(struct zstat){0});
+        }
+        bytes_unref(nodes[i].data);
+    }
+    return wrong;
+}
+
+/* Why a node and all below it is left out; NULL: it is not. "": that goes without saying. */
+static const char *why_left_out(const struct clone *c, struct znode *n, const char *path)
+{
+    if (strcmp(path, DIALECT_ORIGIN) == 0 || is_replaced(c, n, path))
+        return "";
+    if (is_unread(c, n) && !znode_next_child(n, 0))
+        return "what could not be read";
     if (path_depth(path) == 1) {
         if (strcmp(path, "/zookeeper") == 0 || strcmp(path, "/controller") == 0) /* a mount makes them */
             return "";
-        if (c->kraft && (strcmp(path, "/kraft") == 0 || strcmp(path, "/feature") == 0))
-            return "what only KRaft mode has";
+        if (c->dialect.kraft && strcmp(path, DIALECT_KRAFT) == 0)
+            return "feature levels and what else only KRaft mode has";
         return is_kafkas(path) ? NULL : "what is not Kafka's";
     }
     if (path_child_of(path, "/brokers/ids")) /* ephemeral or not: the clone's brokers register by themselves */
@@ -42,19 +87,21 @@ static struct bytes *new_data(struct clone *c, const char *path, struct bytes *d
         return cluster_id_encode(c->cluster_id);
     if (path_depth(path) >= 3 && path_is_under(path, "/config") && !path_is_under(path, "/config/changes"))
         return clone_entity(c, path, data);
+    if (!dialect_has_znodes(&c->dialect) && path_matches(path, "/brokers/topics/*/partitions/*/state"))
+        return clone_partition_state(c, path, data);
     return bytes_ref(data);
 }
 
 /* Changes `path`, and restores it. */
 static const char *walk(struct clone *c, struct znode *n, GString *path, node_taker *add, void *arg)
 {
-    const char *why = why_left_out(c, path->str);
+    const char *why = why_left_out(c, n, path->str);
     if (why) {
         if (*why)
             clone_leave_out(c, why, path->str);
         return NULL;
     }
-    struct bytes *data = new_data(c, path->str, znode_data(n));
+    struct bytes *data = is_unread(c, n) ? NULL : new_data(c, path->str, znode_data(n));
     const char *wrong = add(arg, path->str, data, znode_stat(n));
     bytes_unref(data);
     gsize len = path->len;
@@ -76,6 +123,8 @@ int clone_tree(struct clone *c, node_taker *add, void *arg, char **ret_why)
     g_autoptr(GString) path = g_string_new("/");
     mirror_rdlock(c->original);
     const char *wrong = walk(c, mirror_root(c->original), path, add, arg);
+    if (!wrong)
+        wrong = add_znodes(c, path, add, arg);
     mirror_unlock(c->original);
     if (!wrong)
         return 0;

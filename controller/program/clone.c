@@ -15,6 +15,7 @@
 #include "controller/engine/cluster_files.h"
 #include "controller/engine/known_brokers.h"
 #include "controller/engine/properties_file.h"
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
 #include "controller/remote/settings.h"
 #include "fs/base/directory.h"
@@ -242,6 +243,7 @@ static int ask_brokers(const struct source *s, struct mirror *tree, GPtrArray *f
 
 static int clone_tree_of(const struct source *s, struct mirror *tree, struct work *w, char **ret_why)
 {
+    dialect_select(tree);
     g_autoptr(GPtrArray) files = read_files(s->cluster_dir);
     char id[23];
     int asked = ask_brokers(s, tree, files, w, ret_why);
