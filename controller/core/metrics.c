@@ -4,6 +4,9 @@
 #include "controller/core/state_answers.h"
 #include "controller/core/state_machines.h"
 
+/* A gauge that depends on an unreadable node is left out: 0 would look healthy. */
+#define UNKNOWN UINT64_MAX
+
 struct counts {
     uint64_t active, topics, partitions, offline_partitions, under_replicated, imbalance;
     uint64_t topics_to_delete, topics_ineligible, replicas_to_delete, replicas_ineligible, reassigning;
@@ -93,7 +96,9 @@ static void append_gauges(GString *out, const struct counts *n)
                     "Partitions with fewer replicas in sync than assigned.", n->under_replicated},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(gauges); i++) {
-        append_one(out, gauges[i].name, "gauge", gauges[i].help, gauges[i].value);
+        if (gauges[i].value != UNKNOWN) {
+            append_one(out, gauges[i].name, "gauge", gauges[i].help, gauges[i].value);
+        }
     }
 }
 
@@ -131,6 +136,12 @@ void metrics_append(struct controller *c, GString *out)
     g_autoptr(GHashTable) balances = leader_balances(c);
     struct counts n = {0};
     count_all(c, &n, balances);
+    if (partitions_read_error(c) != 0) {
+        n.partitions = n.offline_partitions = n.under_replicated = n.imbalance = n.reassigning = UNKNOWN;
+        g_hash_table_remove_all(balances);
+    } else if (moves_read_error(c) != 0) {
+        n.reassigning = UNKNOWN;
+    }
     append_gauges(out, &n);
     append_imbalance(out, balances);
     append_one(out, "kafka_controller_controllerstats_leaderelections_total", "counter",

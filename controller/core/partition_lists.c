@@ -2,11 +2,82 @@
  * PartitionDescription), and `kafka-reassign-partitions.sh --list`. As there, a topic that is being deleted is left
  * out, but for its reassignments; a partition that never had a leader, which the tools do not see, is one without. */
 #include "controller/config/topic_config.h"
+#include "controller/core/nodes.h"
 #include "controller/core/state_answers.h"
+#include "controller/kafka/dialect.h"
+#include "fs/tree/path.h"
 
 const char *const partition_lists[] = {
         "at_min_isr", "reassigning", "unavailable", "under_min_isr", "under_replicated", NULL};
 enum { AT_MIN_ISR, REASSIGNING, UNAVAILABLE, UNDER_MIN_ISR, UNDER_REPLICATED };
+
+/* ---- unreadable nodes: a list without them would look healthy ---- */
+
+static bool exists(struct controller *c, const char *path)
+{
+    return c->env.get(c->env.ctx, path, NULL, NULL) == ZOK;
+}
+
+/* Of the node or, if it is missing, of the directory that would hold it. */
+static int read_error(struct controller *c, const char *path)
+{
+    struct bytes *data = NULL;
+    if (c->env.get(c->env.ctx, path, &data, NULL) != ZOK && path_depth(path) > 0) {
+        g_autofree char *parent = path_parent(path);
+        return read_error(c, parent);
+    }
+    int err = bytes_error(data);
+    if (err == 0 && data && data->len == 0 && exists(c, DIALECT_ORIGIN)) {
+        err = EACCES; /* a placeholder in a dump */
+    }
+    bytes_unref(data);
+    return err;
+}
+
+static int topic_read_error(struct controller *c, const struct topic *t)
+{
+    g_autofree char *path = t->partitions->len == 0 ? topic_path(t->ref->name) : NULL;
+    int err = path ? read_error(c, path) : 0;
+    for (guint i = 0; err == 0 && i < t->partitions->len; i++) {
+        const struct partition *p = t->partitions->pdata[i];
+        g_autofree char *state = p->has_leadership ? NULL : partition_state_path(p);
+        err = state ? read_error(c, state) : 0;
+    }
+    return err;
+}
+
+int partitions_read_error(struct controller *c)
+{
+    int err = read_error(c, "/brokers/topics");
+    GHashTableIter it;
+    gpointer topic;
+    g_hash_table_iter_init(&it, c->ctx.topics);
+    while (err == 0 && g_hash_table_iter_next(&it, NULL, &topic)) {
+        err = topic_read_error(c, topic);
+    }
+    return err;
+}
+
+/* Znodes and records have the moves in the assignments; Metadata responses do not. */
+int moves_read_error(struct controller *c)
+{
+    return exists(c, DIALECT_ORIGIN) ? read_error(c, REASSIGN_PARTITIONS) : 0;
+}
+
+static int min_isr_read_error(struct controller *c, const char *topic, bool inherited)
+{
+    g_autofree char *path = path_join("/config/topics", topic);
+    g_autofree char *broker = g_strdup_printf("/config/brokers/%d", c->broker_id);
+    int err = read_error(c, path);
+    if (err != 0 || !inherited) {
+        return err;
+    }
+    if (!c->active && !exists(c, path) && exists(c, DIALECT_ORIGIN)) {
+        return EOPNOTSUPP; /* a dump has left it out */
+    }
+    err = read_error(c, "/config/brokers/<default>");
+    return err != 0 ? err : read_error(c, broker);
+}
 
 /* ---- min.insync.replicas ---- */
 
@@ -41,14 +112,15 @@ static struct dynamic_broker *read_broker(struct controller *c, const struct bro
     return b;
 }
 
-static uint32_t min_isr(struct controller *c, const struct dynamic_broker *b, const char *topic)
+static int min_isr(struct controller *c, const struct dynamic_broker *b, const char *topic, uint32_t *ret)
 {
     g_autoptr(GHashTable) config = read_config(c, "topics", topic), overrides = NULL;
     if (config) {
         g_ptr_array_unref(topic_config_parse_lenient(config, &overrides));
     }
     g_autofree char *value = topic_config_value(b, overrides, "min.insync.replicas");
-    return (uint32_t)g_ascii_strtoull(value, NULL, 10);
+    *ret = (uint32_t)g_ascii_strtoull(value, NULL, 10);
+    return min_isr_read_error(c, topic, !overrides || !g_hash_table_contains(overrides, "min.insync.replicas"));
 }
 
 /* ---- the lists ---- */
@@ -79,7 +151,7 @@ static void add_partitions(struct controller *c, const struct topic *t, int list
     }
 }
 
-void partition_list_append(struct controller *c, int list, GString *out)
+int partition_list_append(struct controller *c, int list, GString *out)
 {
     g_autoptr(GPtrArray) found = g_ptr_array_new();
     g_autoptr(GHashTable) no_file = g_hash_table_new(g_str_hash, g_str_equal);
@@ -87,9 +159,15 @@ void partition_list_append(struct controller *c, int list, GString *out)
     bool by_min = list == AT_MIN_ISR || list == UNDER_MIN_ISR;
     struct dynamic_broker *b = by_min ? read_broker(c, c->config ? c->config : &unknown) : NULL;
     g_autoptr(GPtrArray) topics = context_topics(&c->ctx);
-    for (guint i = 0; i < topics->len; i++) {
+    int err = partitions_read_error(c);
+    if (err == 0 && list == REASSIGNING) {
+        err = moves_read_error(c);
+    }
+    for (guint i = 0; err == 0 && i < topics->len; i++) {
         const struct topic *t = topics->pdata[i];
-        add_partitions(c, t, list, b ? min_isr(c, b, t->ref->name) : 0, found);
+        uint32_t min = 0;
+        err = b && t->partitions->len > 0 ? min_isr(c, b, t->ref->name, &min) : 0;
+        add_partitions(c, t, list, min, found);
     }
     dynamic_broker_free(b);
     g_ptr_array_sort(found, partition_compare);
@@ -97,4 +175,5 @@ void partition_list_append(struct controller *c, int list, GString *out)
         const struct partition *p = found->pdata[i];
         g_string_append_printf(out, "%s-%d\n", p->topic->ref->name, p->id);
     }
+    return err;
 }

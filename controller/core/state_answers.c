@@ -200,7 +200,8 @@ static void append_lines(GString *out, const struct broker_ids *ids)
     }
 }
 
-static void append_content(struct controller *c, const struct place *at, GString *out)
+/* 0 or an errno. */
+static int append_content(struct controller *c, const struct place *at, GString *out)
 {
     g_autofree char *text = NULL;
     switch (at->what) {
@@ -234,11 +235,11 @@ static void append_content(struct controller *c, const struct place *at, GString
         g_string_append_printf(out, "%s\n", replica_state_name(replica_get_state(at->p, at->broker)));
         break;
     case LIST:
-        partition_list_append(c, at->list, out);
-        break;
+        return partition_list_append(c, at->list, out);
     default: /* QUEUE: the thread knows what waits (controller_thread.c) */
         break;
     }
+    return 0;
 }
 
 void controller_state_ask(struct controller *c, struct state_question *q)
@@ -253,8 +254,12 @@ void controller_state_ask(struct controller *c, struct state_question *q)
             answer_list(c, &at, q);
         } else {
             g_autoptr(GString) out = g_string_new(NULL);
-            append_content(c, &at, out);
-            state_answer_bytes(q, out->str, out->len);
+            int err = append_content(c, &at, out);
+            if (err != 0) {
+                state_answer_error(q, err);
+            } else {
+                state_answer_bytes(q, out->str, out->len);
+            }
         }
     }
 }

@@ -4,8 +4,11 @@
 
 /* ---- partition_lists.c ---- */
 extern const char *const partition_lists[]; /* names, ends with NULL */
-/* The partitions on the list of that index, "topic-0" a line. */
-void partition_list_append(struct controller *c, int list, GString *out);
+/* The partitions on the list of that index, "topic-0" a line. 0, or the errno of a node that the list depends on. */
+int partition_list_append(struct controller *c, int list, GString *out);
+/* 0, or the errno of a node without which the states of partitions, or their moves, are not all known. */
+int partitions_read_error(struct controller *c);
+int moves_read_error(struct controller *c);
 
 /* ---- metrics.c ---- */
 /* Prometheus text. */

@@ -111,8 +111,11 @@ struct topic *topic_load(struct controller *c, const char *name)
  * epochs, and there an empty ISR means that the partition is offline. */
 static bool never_led(const struct controller *c, const struct leader_and_isr *l)
 {
-    return l->controller_epoch == 0 && l->isr->n == 0 && c->env.get(c->env.ctx, DIALECT_KRAFT, NULL, NULL) != ZOK &&
-           c->env.get(c->env.ctx, DIALECT_ORIGIN, NULL, NULL) != ZOK;
+    if (l->controller_epoch != 0 || l->isr->n > 0) {
+        return false;
+    }
+    return c->active || (c->env.get(c->env.ctx, DIALECT_KRAFT, NULL, NULL) != ZOK &&
+                                c->env.get(c->env.ctx, DIALECT_ORIGIN, NULL, NULL) != ZOK);
 }
 
 void topic_load_leadership(struct controller *c, struct topic *t)

@@ -16,6 +16,7 @@
 enum {
     RETRY_MS = 200,       /* while the log is being made anew */
     INCOMPLETE_MS = 1000, /* after that, half a batch is not one that is being written */
+    SILENT_MS = 3000,     /* an active controller writes a NoOpRecord every 500 ms (metadata.max.idle.interval.ms) */
 };
 
 struct kraft_store {
@@ -38,6 +39,8 @@ struct kraft_store {
     bool closing;
     GPtrArray *submitted; /* struct txn */
     struct stamp end;
+    int64_t advanced_ms; /* wall clock when `end` last moved */
+    bool has_log;        /* false: a snapshot alone */
     bool confirmed;
     char *lost; /* why the log cannot be read now; NULL: it can */
 };
@@ -124,8 +127,15 @@ static void begin_to_follow(struct kraft_store *s)
 
 static void note_end(struct kraft_store *s, const char *lost)
 {
+    struct stamp end = replay_end(s->replay);
+    int64_t now = g_get_real_time() / 1000;
     pthread_mutex_lock(&s->lock);
-    s->end = replay_end(s->replay);
+    if (!s->following) /* only at first is the controller's clock trusted */
+        s->advanced_ms = CLAMP(end.time_ms, 0, now);
+    else if (end.offset != s->end.offset)
+        s->advanced_ms = now;
+    s->end = end;
+    s->has_log = replay_has_log(s->replay);
     s->confirmed = is_confirmed(s);
     g_free(s->lost);
     s->lost = g_strdup(lost);
@@ -413,9 +423,11 @@ char *kraft_source(void *store)
     pthread_mutex_lock(&s->lock);
     g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(s->end.time_ms / 1000);
     g_autofree char *when = time ? g_date_time_format(time, "%Y-%m-%dT%H:%M:%SZ") : g_strdup("?");
+    bool silent = s->has_log && g_get_real_time() / 1000 - s->advanced_ms > SILENT_MS;
     char *text = s->lost ? g_strdup_printf("disconnected: %s", s->lost)
-                         : g_strdup_printf("metadata log, offset %" PRId64 " of %s, %s", s->end.offset, when,
-                                   s->confirmed ? "confirmed" : "unconfirmed");
+                         : g_strdup_printf("metadata log, offset %" PRId64 " of %s, %s%s", s->end.offset, when,
+                                   s->confirmed ? "confirmed" : "unconfirmed",
+                                   silent ? "; stale: no controller is writing to this log" : "");
     pthread_mutex_unlock(&s->lock);
     return text;
 }
