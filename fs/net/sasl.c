@@ -35,19 +35,30 @@ struct sasl_login *sasl_login_new(const char *entry, const char *mechanism)
 {
     g_autofree char *user = jaas_value(entry, "username"), *password = jaas_value(entry, "password"),
                     *keytab = jaas_value(entry, "keyTab");
-    bool kerberos = !(user && password) && strstr(entry, "Krb5LoginModule");
-    if (!(user && password) && !kerberos)
-        return NULL;
+    if (user && password)
+        return sasl_login_password(mechanism, user, password);
+    return strstr(entry, "Krb5LoginModule") ? sasl_login_kerberos(keytab) : NULL;
+}
+
+struct sasl_login *sasl_login_kerberos(const char *keytab)
+{
     struct sasl_login *l = g_new0(struct sasl_login, 1);
-    l->mechanism = g_strdup(kerberos ? "GSSAPI" : mechanism);
-    if (kerberos && keytab) {
-        g_setenv("KRB5_CLIENT_KTNAME", keytab, FALSE);
+    l->mechanism = g_strdup("GSSAPI");
+    if (keytab) {
+        /* absolute, because it is read after the daemon has changed directory; TYPE:NAME stays */
+        g_autofree char *name = strchr(keytab, ':') ? g_strdup(keytab) : g_canonicalize_filename(keytab, NULL);
+        g_setenv("KRB5_CLIENT_KTNAME", name, FALSE);
         g_setenv("KRB5CCNAME", "MEMORY:kafkafs", FALSE); /* not the tickets of whoever starts it */
     }
-    if (kerberos)
-        return l;
+    return l;
+}
+
+struct sasl_login *sasl_login_password(const char *mechanism, const char *user, const char *password)
+{
+    struct sasl_login *l = g_new0(struct sasl_login, 1);
     size_t len = strlen(password);
-    l->user = g_steal_pointer(&user);
+    l->mechanism = g_strdup(mechanism);
+    l->user = g_strdup(user);
     l->password = g_malloc0(sizeof *l->password + len + 1);
     l->password->len = len;
     memcpy(l->password->data, password, len);

@@ -8,6 +8,9 @@ struct sasl_login;
 /* From an entry of a JAAS configuration: username and password, to be used with `mechanism`, or Kerberos (GSSAPI).
  * NULL: it has neither. */
 struct sasl_login *sasl_login_new(const char *entry, const char *mechanism);
+struct sasl_login *sasl_login_password(const char *mechanism, const char *user, const char *password);
+/* `keytab` NULL: the caller's ticket cache. */
+struct sasl_login *sasl_login_kerberos(const char *keytab);
 void sasl_login_free(struct sasl_login *l); /* accepts NULL */
 const char *sasl_login_mechanism(const struct sasl_login *l);
 

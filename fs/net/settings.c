@@ -17,8 +17,10 @@ int settings_text(const char *file, char **ret, char **ret_why)
         size_t len = fread(text, 1, MAX_FILE, in);
         err = ferror(in) ? EIO : len == MAX_FILE ? EFBIG : 0;
         fclose(in);
-        if (err == 0)
-            *ret = g_strndup(text, len);
+        if (err == 0 && memchr(text, '\0', len))
+            return explain(-EINVAL, ret_why, "%s: the file is binary or UTF-16; expected UTF-8 text", file);
+        if (err == 0) /* a byte order mark would hide the first setting */
+            *ret = g_strdup(g_str_has_prefix(text, "\xEF\xBB\xBF") ? text + 3 : text);
     }
     if (err != 0)
         return explain(-err, ret_why, "%s: %s", file, g_strerror(err));

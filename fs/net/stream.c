@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
+#include <openssl/err.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
@@ -177,6 +178,7 @@ static int after_ssl(struct stream *s, int rc, char **ret_why)
         return 0;
     if (err != SSL_ERROR_ZERO_RETURN)
         *ret_why = tls_why(s->ssl, rc);
+    ERR_clear_error(); /* or the thread's other connections would fail with this error */
     return -ECONNRESET;
 }
 

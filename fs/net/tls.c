@@ -3,14 +3,10 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <openssl/err.h>
-#include <openssl/pkcs12.h>
-#include <openssl/provider.h>
 #include <stdbool.h>
 #include <string.h>
 #include "fs/base/explain.h"
-
-/* The first bytes of Java's own formats: JKS, JCEKS. */
-static const char *const java_magic[] = {"\xFE\xED\xFE\xED", "\xCE\xCE\xCE\xCE"};
+#include "fs/net/keys.h"
 
 struct tls {
     SSL_CTX *ctx;
@@ -20,12 +16,6 @@ struct tls {
 struct settings {
     GHashTable *table;
     const char *prefix;
-};
-
-/* What one of the two files holds that Java calls stores. */
-struct keys {
-    EVP_PKEY *key;
-    STACK_OF(X509) * certs; /* one's own first */
 };
 
 static const char *get(const struct settings *s, const char *name)
@@ -45,8 +35,7 @@ static const char *reason(void)
     ERR_clear_error();
     if (ERR_SYSTEM_ERROR(code))
         return g_strerror(ERR_GET_REASON(code));
-    bool wrong = text && (strcmp(text, "bad decrypt") == 0 || strcmp(text, "mac verify failure") == 0);
-    return wrong ? "the password is wrong" : text ? text : "it cannot be read";
+    return text ? text : "unknown error";
 }
 
 static int fail(char **ret_why, const char *where, const char *why)
@@ -69,23 +58,39 @@ static bool refused_without_certificate(const SSL *ssl, int what)
                    what == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED);
 }
 
+static const char *certificate_advice(long error)
+{
+    switch (error) {
+    case X509_V_ERR_HOSTNAME_MISMATCH:
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
+        return "; use a name that it has, or set ssl.endpoint.identification.algorithm to an empty value";
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+    case X509_V_ERR_CERT_REVOKED:
+        return "";
+    default:
+        return "; set ssl.truststore.location to a file with its CA";
+    }
+}
+
 char *tls_why(SSL *ssl, int rc)
 {
     int err = SSL_get_error(ssl, rc), system = errno;
     long verified = SSL_get_verify_result(ssl);
-    bool other_name = verified == X509_V_ERR_HOSTNAME_MISMATCH || verified == X509_V_ERR_IP_ADDRESS_MISMATCH;
-    if (verified != X509_V_OK)
-        return g_strdup_printf("its certificate is not accepted: %s; %s", X509_verify_cert_error_string(verified),
-                other_name ? "use the name that it has, or set ssl.endpoint.identification.algorithm to nothing"
-                           : "ssl.truststore.location names those that are");
+    if (verified != X509_V_OK && SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE)
+        return g_strdup_printf("the server's certificate is not accepted: %s%s",
+                X509_verify_cert_error_string(verified), certificate_advice(verified));
     unsigned long code = ERR_peek_error();
     int what = ERR_GET_REASON(code);
-    if (err == SSL_ERROR_SYSCALL && code == 0 && system != 0)
+    if (err == SSL_ERROR_SYSCALL && code == 0 && system != 0 && system != ECONNRESET && system != EPIPE)
         return g_strdup(g_strerror(system));
     if (refused_without_certificate(ssl, what))
         return g_strdup_printf(
                 "TLS: %s; the server asked for a client certificate and got none: check ssl.keystore.location",
                 reason());
+    if (what == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE || what == SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN ||
+            what == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED || what == SSL_R_TLSV1_ALERT_UNKNOWN_CA)
+        return g_strdup_printf("TLS: %s; the server does not accept the client certificate", reason());
     if (err == SSL_ERROR_SSL && what != SSL_R_UNEXPECTED_EOF_WHILE_READING && what != SSL_R_WRONG_VERSION_NUMBER)
         return g_strdup_printf("TLS: %s", reason());
     ERR_clear_error();
@@ -94,93 +99,74 @@ char *tls_why(SSL *ssl, int rc)
 
 /* ---- reading ---- */
 
-static int give_password(char *buf, int size, int writes, void *password)
+static int refuse_password(const struct settings *s, const char *name, const char *where, char **ret_why)
 {
-    return password ? (int)g_strlcpy(buf, password, (gsize)size) : 0;
+    return explain(-EINVAL, ret_why, "%s: %s%s is %s", where, s->prefix, name, get(s, name) ? "wrong" : "missing");
 }
 
-static void read_pem(const char *text, size_t len, const char *password, struct keys *ret)
+/* `where`: the file, or the setting that the data comes from. */
+static int read_keys(
+        const struct settings *s, const char *where, const char *data, size_t len, struct keys *k, char **ret_why)
 {
-    BIO *in = BIO_new_mem_buf(text, (int)len);
-    for (X509 *cert; (cert = PEM_read_bio_X509(in, NULL, give_password, (void *)password));)
-        sk_X509_push(ret->certs, cert);
-    BIO_free(in);
-    ERR_clear_error(); /* that there is no other */
-    if (!g_strstr_len(text, (gssize)len, "PRIVATE KEY-----"))
-        return;
-    in = BIO_new_mem_buf(text, (int)len);
-    ret->key = PEM_read_bio_PrivateKey(in, NULL, give_password, (void *)password);
-    BIO_free(in);
-}
-
-static bool read_pkcs12(const char *data, size_t len, const char *password, struct keys *ret)
-{
-    BIO *in = BIO_new_mem_buf(data, (int)len);
-    PKCS12 *p12 = d2i_PKCS12_bio(in, NULL);
-    X509 *cert = NULL;
-    /* What older versions of keytool wrote is encrypted in a way that OpenSSL knows only when it is told to. */
-    OSSL_PROVIDER *legacy = OSSL_PROVIDER_try_load(NULL, "legacy", /* retain_fallbacks= */ 1);
-    bool read = p12 && PKCS12_parse(p12, password ? password : "", &ret->key, &cert, &ret->certs);
-    if (cert)
-        sk_X509_unshift(ret->certs, cert);
-    if (legacy)
-        OSSL_PROVIDER_unload(legacy);
-    PKCS12_free(p12);
-    BIO_free(in);
-    return read;
-}
-
-/* `where`: the file, or the setting that the text comes from. */
-static int read_keys(const struct settings *s, const char *store, const char *where, const char *data, size_t len,
-        struct keys *ret, char **ret_why)
-{
-    g_autofree char *name = g_strconcat(store, ".password", NULL);
-    const char *password = get(s, name), *key_password = get(s, "key.password");
-    for (size_t i = 0; i < G_N_ELEMENTS(java_magic); i++)
-        if (len >= 4 && memcmp(data, java_magic[i], 4) == 0)
-            return explain(-EINVAL, ret_why,
-                    "%s: this format is Java's own; `keytool -importkeystore -srckeystore %s "
-                    "-destkeystore %s.p12 -deststoretype PKCS12` makes a file that can be used",
-                    where, where, where);
-    if (g_strstr_len(data, (gssize)len, "-----BEGIN "))
-        read_pem(data, len, key_password ? key_password : password, ret);
-    else if (!read_pkcs12(data, len, password, ret))
-        return fail(ret_why, where, reason());
-    return 0;
-}
-
-/* The keys of `store`, truststore or keystore: a file, or PEM in the two settings. `*ret_where` stays NULL if there are
- * none. */
-static int load(const struct settings *s, const char *store, const char *const texts[2], struct keys *ret,
-        char **ret_where, char **ret_why)
-{
-    g_autofree char *location = g_strconcat(store, ".location", NULL), *data = NULL;
-    const char *file = get(s, location), *first = get(s, texts[0]), *second = get(s, texts[1]);
-    g_autoptr(GError) error = NULL;
-    gsize len;
-    ERR_clear_error();
-    ret->certs = sk_X509_new_null();
-    if (file) {
-        *ret_where = g_strdup(file);
-        if (g_file_get_contents(file, &data, &len, &error))
-            return read_keys(s, store, file, data, len, ret, ret_why);
-        *ret_why = g_strdup(error->message);
-        return -EINVAL;
-    }
-    if (!first && !second)
+    const char *password = k->identity ? "keystore.password" : "truststore.password";
+    g_autofree char *quoted = g_shell_quote(where);
+    k->password = get(s, password);
+    k->key_password = get(s, "key.password") ? get(s, "key.password") : k->password;
+    switch (keys_read(k, data, len)) {
+    case KEYS_OK:
         return 0;
-    *ret_where = g_strconcat(s->prefix, texts[0], NULL);
-    data = g_strdup_printf("%s\n%s", first ? first : "", second ? second : "");
-    return read_keys(s, store, *ret_where, data, strlen(data), ret, ret_why);
+    case KEYS_WRONG_PASSWORD:
+        return refuse_password(s, password, where, ret_why);
+    case KEYS_WRONG_KEY_PASSWORD:
+        return refuse_password(s, "key.password", where, ret_why);
+    case KEYS_JCEKS:
+        return explain(-EINVAL, ret_why,
+                "%s: JCEKS is not supported; convert it with `keytool -importkeystore -srckeystore %s "
+                "-destkeystore %s.p12 -deststoretype PKCS12`",
+                where, quoted, quoted);
+    default:
+        return fail(ret_why, where, "damaged, or not in PEM, PKCS12 or JKS format");
+    }
+}
+
+/* Reads the first of these settings that is set: a file if it is a location, else PEM text. Replaces `*where` with its
+ * name. */
+static int load(const struct settings *s, const char *const *names, struct keys *k, char **where, char **ret_why)
+{
+    const char *value = NULL;
+    while (*names && !(value = get(s, *names)))
+        names++;
+    if (!value)
+        return 0;
+    bool is_file = g_str_has_suffix(*names, ".location");
+    g_free(*where);
+    *where = is_file ? g_strdup(value) : g_strconcat(s->prefix, *names, NULL);
+    if (!is_file)
+        return read_keys(s, *where, value, strlen(value), k, ret_why);
+    g_autoptr(GError) error = NULL;
+    g_autofree char *data = NULL;
+    gsize len;
+    if (!g_file_get_contents(value, &data, &len, &error))
+        return explain(-EINVAL, ret_why, "%s%s: %s", s->prefix, *names, error->message);
+    return read_keys(s, value, data, len, k, ret_why);
 }
 
 static int use_trust(SSL_CTX *ctx, const struct settings *s, struct keys *k, char **ret_why)
 {
-    static const char *const texts[] = {"truststore.certificates", ""};
+    const char *ca = get(s, "ca.location");
+    bool is_directory = ca && g_file_test(ca, G_FILE_TEST_IS_DIR), is_system = g_strcmp0(ca, "probe") == 0;
+    const char *const names[] = {"truststore.location", "truststore.certificates", "ca.pem",
+            is_directory || is_system ? NULL : "ca.location", NULL};
     g_autofree char *where = NULL;
-    int rc = load(s, "truststore", texts, k, &where, ret_why);
-    if (rc < 0 || !where)
-        return rc < 0 || SSL_CTX_set_default_verify_paths(ctx) ? rc : -EIO;
+    int rc = load(s, names, k, &where, ret_why);
+    if (rc < 0)
+        return rc;
+    if (!where) {
+        /* absolute, because it is read after the daemon has changed directory */
+        g_autofree char *directory = is_directory ? g_canonicalize_filename(ca, NULL) : NULL;
+        bool ok = directory ? SSL_CTX_load_verify_dir(ctx, directory) : SSL_CTX_set_default_verify_paths(ctx);
+        return ok ? 0 : fail(ret_why, "CA certificates", reason());
+    }
     for (int i = 0; i < sk_X509_num(k->certs); i++)
         X509_STORE_add_cert(SSL_CTX_get_cert_store(ctx), sk_X509_value(k->certs, i));
     return sk_X509_num(k->certs) > 0 ? 0 : fail(ret_why, where, "there is no certificate in it");
@@ -188,27 +174,30 @@ static int use_trust(SSL_CTX *ctx, const struct settings *s, struct keys *k, cha
 
 static int use_identity(SSL_CTX *ctx, const struct settings *s, struct keys *k, char **ret_why)
 {
-    static const char *const texts[] = {"keystore.certificate.chain", "keystore.key"};
+    static const char *const chains[] = {
+            "keystore.location", "keystore.certificate.chain", "certificate.pem", "certificate.location", NULL};
+    static const char *const keys[] = {"keystore.key", "key.pem", "key.location", NULL};
     g_autofree char *where = NULL;
-    int rc = load(s, "keystore", texts, k, &where, ret_why);
+    int rc = load(s, chains, k, &where, ret_why);
+    if (rc == 0 && !k->key)
+        rc = load(s, keys, k, &where, ret_why);
     if (rc < 0 || !where)
         return rc;
     if (!k->key)
-        return fail(ret_why, where, ERR_peek_error() ? reason() : "there is no private key in it");
+        return fail(ret_why, where, "there is no private key in it");
     X509 *own = sk_X509_shift(k->certs);
-    rc = own && SSL_CTX_use_cert_and_key(ctx, own, k->key, k->certs, 1) == 1 ? 0 : fail(ret_why, where, reason());
+    if (!own)
+        return fail(ret_why, where, "there is no certificate for this key");
+    rc = SSL_CTX_use_cert_and_key(ctx, own, k->key, k->certs, 1) == 1 ? 0 : fail(ret_why, where, reason());
     X509_free(own);
     return rc;
 }
 
-static int use_keys(int use(SSL_CTX *ctx, const struct settings *s, struct keys *k, char **ret_why), SSL_CTX *ctx,
-        const struct settings *s, char **ret_why)
+static int use_revocations(SSL_CTX *ctx, const char *file, char **ret_why)
 {
-    struct keys k = {0};
-    int rc = use(ctx, s, &k, ret_why);
-    EVP_PKEY_free(k.key);
-    sk_X509_pop_free(k.certs, X509_free);
-    return rc;
+    X509_LOOKUP *lookup = X509_STORE_add_lookup(SSL_CTX_get_cert_store(ctx), X509_LOOKUP_file());
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ctx), X509_V_FLAG_CRL_CHECK);
+    return X509_load_crl_file(lookup, file, X509_FILETYPE_PEM) > 0 ? 0 : fail(ret_why, file, reason());
 }
 
 /* ---- life ---- */
@@ -218,18 +207,25 @@ int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_
     const struct settings settings = {table, prefix};
     g_autofree char *identification = g_strconcat(prefix, "endpoint.identification.algorithm", NULL);
     const char *algorithm = g_hash_table_lookup(table, identification);
+    const char *verify = g_hash_table_lookup(table, "enable.ssl.certificate.verification");
     struct tls *t = g_new0(struct tls, 1);
     t->ctx = SSL_CTX_new(TLS_client_method());
-    t->any_host = algorithm && *algorithm == '\0';
+    t->any_host = algorithm && (*algorithm == '\0' || g_ascii_strcasecmp(algorithm, "none") == 0);
     SSL_CTX_set_min_proto_version(t->ctx, TLS1_2_VERSION);
     SSL_CTX_set_mode(t->ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-    SSL_CTX_set_verify(t->ctx, SSL_VERIFY_PEER, NULL);
+    SSL_CTX_set_verify(
+            t->ctx, verify && g_ascii_strcasecmp(verify, "false") == 0 ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, NULL);
     SSL_CTX_set_client_cert_cb(t->ctx, no_client_certificate);
     /* Java trusts each certificate of its store, not only those that have signed themselves. */
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(t->ctx), X509_V_FLAG_PARTIAL_CHAIN);
-    int rc = use_keys(use_trust, t->ctx, &settings, ret_why);
+    struct keys trusted = {0}, own = {.identity = true};
+    int rc = use_trust(t->ctx, &settings, &trusted, ret_why);
     if (rc == 0)
-        rc = use_keys(use_identity, t->ctx, &settings, ret_why);
+        rc = use_identity(t->ctx, &settings, &own, ret_why);
+    if (rc == 0 && get(&settings, "crl.location"))
+        rc = use_revocations(t->ctx, get(&settings, "crl.location"), ret_why);
+    keys_clear(&trusted);
+    keys_clear(&own);
     if (rc < 0)
         tls_free(t);
     else

@@ -1,8 +1,9 @@
 #pragma once
 /*
  * TLS as Java's programs describe it in their properties: `truststore.location`, `keystore.location`,
- * `endpoint.identification.algorithm` and their neighbours, behind a prefix. A file is what its content says, PEM or
- * PKCS12, whatever its name or `type`; the old format of Java alone is refused, with the command that converts it.
+ * `endpoint.identification.algorithm` and their neighbours, behind a prefix.
+ * librdkafka's names (`ca.location`, `key.pem`, ...) work too. A file's content decides its format (keys.h), whatever
+ * its name or `type`.
  */
 #include <glib.h>
 #include <openssl/ssl.h>

@@ -13,6 +13,8 @@
 #include <unistd.h>
 #include "fs/net/tls.h"
 
+#define CA "openssl ca -config ca.conf -name c -cert ca.pem -keyfile ca.key "
+
 /* One authority; a server `localhost` and a client that it has signed; each as PEM and PKCS12, also as keytool wrote
  * that for long. */
 static const char *const make_files[] = {
@@ -26,7 +28,14 @@ static const char *const make_files[] = {
         "openssl pkcs12 -export -in client.crt -inkey client.key -passout pass:secret -out client.p12",
         "openssl pkcs12 -export -legacy -in client.crt -inkey client.key -passout pass:secret -out client.old",
         "openssl pkcs12 -export -nokeys -in ca.pem -passout pass:secret -out ca.p12",
-        "sh -c 'printf \"\\376\\355\\376\\355\\0\\0\\0\\2\" > java.jks'",
+        "sh -c 'printf \"\\316\\316\\316\\316\" > a.jceks; echo $(cat ca.pem) > ca.line; head -5 ca.pem > ca.cut'",
+        "openssl x509 -in ca.pem -outform DER -out ca.der",
+        "openssl rsa -in client.key -traditional -aes256 -passout pass:secret -out client.traditional",
+        "sh -c 'mkdir cas; cp ca.pem cas; openssl rehash cas'",
+        "sh -c 'printf \"[c]\\ndatabase=index\\ndefault_md=sha256\\n\" > ca.conf; : > index'",
+        CA "-gencrl -crldays 2 -out empty.crl",
+        CA "-revoke server.pem",
+        CA "-gencrl -crldays 2 -out server.crl",
 };
 
 static int make_all(void **state)
@@ -112,19 +121,31 @@ static void files_of_every_kind(void **state)
     } cases[] = {
             {"truststore.location=ca.pem", "localhost", "nobody"},
             {"truststore.location=ca.pem", "127.0.0.1",
-                    "its certificate is not accepted: IP address mismatch; use the name that it has, or set "
-                    "ssl.endpoint.identification.algorithm to nothing"},
+                    "the server's certificate is not accepted: IP address mismatch; use a name that it has, or set "
+                    "ssl.endpoint.identification.algorithm to an empty value"},
             {"truststore.location=ca.pem endpoint.identification.algorithm=", "127.0.0.1", "nobody"},
             {"truststore.certificates=@ca.pem", "localhost", "nobody"},
             {"truststore.location=server.pem", "localhost", "nobody"},
             {"truststore.location=client.crt", "localhost",
-                    "its certificate is not accepted: self-signed certificate in certificate chain; "
-                    "ssl.truststore.location names those that are"},
+                    "the server's certificate is not accepted: self-signed certificate in certificate chain; "
+                    "set ssl.truststore.location to a file with its CA"},
             {"truststore.location=ca.p12 truststore.password=secret truststore.type=JKS", "localhost", "nobody"},
-            {"truststore.location=ca.p12 truststore.password=wrong", "", "ca.p12: the password is wrong"},
-            {"truststore.location=java.jks", "",
-                    "java.jks: this format is Java's own; `keytool -importkeystore -srckeystore java.jks -destkeystore "
-                    "java.jks.p12 -deststoretype PKCS12` makes a file that can be used"},
+            {"truststore.location=ca.p12 truststore.password=wrong", "", "ca.p12: ssl.truststore.password is wrong"},
+            {"truststore.location=ca.p12", "", "ca.p12: ssl.truststore.password is missing"},
+            {"truststore.location=a.jceks", "",
+                    "a.jceks: JCEKS is not supported; convert it with `keytool -importkeystore -srckeystore 'a.jceks' "
+                    "-destkeystore 'a.jceks'.p12 -deststoretype PKCS12`"},
+            {"truststore.location=ca.cut", "", "ca.cut: damaged, or not in PEM, PKCS12 or JKS format"},
+            {"ca.location=ca.der endpoint.identification.algorithm=none", "127.0.0.1", "nobody"},
+            {"ca.location=cas crl.location=empty.crl", "localhost", "nobody"},
+            {"ca.location=cas crl.location=server.crl", "localhost",
+                    "the server's certificate is not accepted: certificate revoked"},
+            {"ca.pem=@ca.line certificate.pem=@client.crt key.pem=@client.key", "localhost", "anna"},
+            {"ca.location=ca.pem certificate.location=client.crt key.location=client.traditional key.password=secret",
+                    "localhost", "anna"},
+            {"ca.location=ca.pem key.location=client.key", "", "client.key: there is no certificate for this key"},
+            {"ca.location=ca.pem certificate.location=client.crt key.location=server.key", "",
+                    "server.key: private key mismatch"},
             {"truststore.location=client.locked", "", "client.locked: there is no certificate in it"},
             {"truststore.location=ca.pem keystore.location=client.p12 keystore.password=secret", "localhost", "anna"},
             {"truststore.location=ca.pem keystore.location=client.old keystore.password=secret", "localhost", "anna"},
@@ -132,7 +153,7 @@ static void files_of_every_kind(void **state)
             {"truststore.location=ca.pem keystore.certificate.chain=@client.crt keystore.key=@client.key", "localhost",
                     "anna"},
             {"truststore.location=ca.pem keystore.location=client.pem key.password=wrong", "",
-                    "client.pem: the password is wrong"},
+                    "client.pem: ssl.key.password is wrong"},
             {"truststore.location=ca.pem keystore.location=client.crt", "",
                     "client.crt: there is no private key in it"},
     };

@@ -1,0 +1,10 @@
+#pragma once
+/* Java's JKS format, which OpenSSL does not read. */
+#include <stdint.h>
+#include "fs/net/keys.h"
+
+#define JKS_MAGIC "\xFE\xED\xFE\xED"
+
+/* As in Java, a store is not verified without its password, and the certificate of a key counts as trusted. The
+ * identity is the first key that the key password opens. */
+enum keys_result jks_read(struct keys *k, const uint8_t *data, size_t len);
