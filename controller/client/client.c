@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <pthread.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -72,6 +73,10 @@ static void *run(void *arg)
     struct client *c = arg;
     g_autoptr(GArray) fds = g_array_new(FALSE, FALSE, sizeof(struct pollfd));
     pthread_setname_np(pthread_self(), "client");
+    sigset_t broken_pipe; /* OpenSSL writes without MSG_NOSIGNAL */
+    sigemptyset(&broken_pipe);
+    sigaddset(&broken_pipe, SIGPIPE);
+    pthread_sigmask(SIG_BLOCK, &broken_pipe, NULL);
     while (take_asked(c)) {
         GHashTableIter it;
         gpointer peer;
@@ -89,7 +94,6 @@ static void *run(void *arg)
 void client_ask(struct client *c, struct client_question *q)
 {
     const uint64_t one = 1;
-    q->repeated = false;
     q->sent = false;
     q->err = 0;
     q->version = -1;
@@ -179,7 +183,7 @@ static void free_peer(gpointer peer)
 int client_new(const struct client_config *config, struct client **ret, char **ret_why)
 {
     struct client *c = g_new0(struct client, 1);
-    int rc = security_read(&c->security, config->command_config, ret_why);
+    int rc = security_read(&c->security, config->command_config, config->token_command, ret_why);
     c->listener = g_strdup(config->listener);
     c->peers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_peer);
     c->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

@@ -15,7 +15,12 @@
  *
  * One that is silent is waited for once, for CLIENT_SILENCE_MS. Until it speaks again, questions fail at once.
  *
- *   peer.c      one of them: its connection, its versions, login, questions and answers in order
+ * A connection is replaced before its SASL session expires. While a broker throttles a connection, nothing is sent on
+ * it, and that time does not count towards the timeout of a read.
+ *
+ *   peer.c      one of them: its connection, questions and answers in order, timeouts
+ *   greeting.c  versions, login and cluster id of a new connection
+ *   token.c     --token-command
  *   security.c  the properties file that Kafka's own tools take as --command-config
  *   client.c    the thread
  *   address.c   where a broker is asked, by its registration in a tree
@@ -25,6 +30,7 @@
 
 #define CLIENT_SILENCE_MS 3000
 #define CLIENT_WRITE_MS 30000
+#define CLIENT_THROTTLE_MS 20000
 
 struct client;
 
@@ -51,7 +57,8 @@ struct client_question {
     struct arena *memory; /* the response will lie in it */
     /* Called once, on the client's thread, or before client_ask() has returned. `response`: NULL with a positive errno
      * and one line. ETIMEDOUT: nobody answers there; EACCES: the login is refused; EOPNOTSUPP: it does not know the
-     * request; EPROTO: what answers is no Kafka; ESHUTDOWN: client_stop(). */
+     * request; EPROTO: what answers is no Kafka; EAGAIN: it is throttled for longer than CLIENT_THROTTLE_MS or a
+     * write's timeout; ESHUTDOWN: client_stop(). */
     void (*answer)(struct client_question *q, const void *response, int err, const char *why);
     /* Set by the caller: the request changes the cluster. It is never sent twice, and its response may take
      * CLIENT_WRITE_MS. Later requests on the same connection wait behind it. */
@@ -66,8 +73,8 @@ struct client_question {
     int err;     /* set by the client: as passed to answer() */
     int version; /* set by the client: the version sent, else -1 */
     /* private to the client */
-    bool repeated;
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
+    int64_t left_ms;     /* of the timeout, while a read waits to be sent again */
 };
 
 /* 0, or -errno with one line. */

@@ -17,25 +17,77 @@ static bool is_one_of(const char *const *list, const char *value)
     return *list;
 }
 
-static int read_login(struct security *s, const char *file, GHashTable *settings, char **ret_why)
+static const char *get(GHashTable *settings, const char *key, const char *fallback)
 {
-    static const char *const mechanisms[] = {"GSSAPI", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};
-    const char *mechanism = g_hash_table_lookup(settings, "sasl.mechanism");
-    const char *entry = g_hash_table_lookup(settings, "sasl.jaas.config");
-    const char *service = g_hash_table_lookup(settings, "sasl.kerberos.service.name");
-    mechanism = mechanism ? mechanism : "GSSAPI"; /* Kafka's default */
-    if (!is_one_of(mechanisms, mechanism))
-        return refuse(ret_why, file, "sasl.mechanism", mechanism,
-                "only GSSAPI, PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512 can be used here");
-    s->service = g_strdup(service ? service : "kafka");
-    s->login = entry ? sasl_login_new(entry, mechanism) : NULL;
-    if (s->login && strcmp(sasl_login_mechanism(s->login), mechanism) == 0)
-        return 0;
-    return explain(
-            -EINVAL, ret_why, "%s: sasl.jaas.config does not say who one is to sasl.mechanism=%s", file, mechanism);
+    const char *value = g_hash_table_lookup(settings, key);
+    return value && *value ? value : fallback;
 }
 
-int security_read(struct security *ret, const char *file, char **ret_why)
+/* `pattern` captures a key and a value. */
+static void add_extensions(GString *extensions, const char *pattern, const char *text)
+{
+    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    for (g_regex_match(regex, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_autofree char *key = g_match_info_fetch(match, 1), *value = g_match_info_fetch(match, 2);
+        g_string_append_printf(extensions, "\001%s=%s", key, g_strstrip(value));
+    }
+}
+
+static void read_bearer(struct security *s, GHashTable *settings, const char *token_command)
+{
+    s->tokens = token_source_new(token_command);
+    s->extensions = g_string_new(NULL);
+    add_extensions(s->extensions, "\\bextension_(\\w+)\\s*=\\s*(?|\"([^\"]*)\"|'([^']*)'|([^\\s;]+))",
+            get(settings, "sasl.jaas.config", ""));
+    if (s->extensions->len == 0)
+        add_extensions(s->extensions, "([^\\s,=]+)\\s*=([^,]*)", get(settings, "sasl.oauthbearer.extensions", ""));
+}
+
+static int read_credentials(struct security *s, const char *file, GHashTable *settings, char **ret_why)
+{
+    const char *entry = get(settings, "sasl.jaas.config", NULL);
+    const char *user = get(settings, "sasl.username", NULL), *password = get(settings, "sasl.password", NULL);
+    bool kerberos = strcmp(s->mechanism, "GSSAPI") == 0;
+    s->service = g_strdup(get(settings, "sasl.kerberos.service.name", "kafka"));
+    if (kerberos && (entry ? !strstr(entry, "Krb5LoginModule") : password != NULL))
+        return explain(-EINVAL, ret_why,
+                "%s: the credentials are not for Kerberos (GSSAPI, the default): set sasl.mechanism", file);
+    if (entry)
+        s->login = sasl_login_new(entry, s->mechanism);
+    else if (kerberos)
+        s->login = sasl_login_kerberos(get(settings, "sasl.kerberos.keytab", NULL));
+    else if (user && password)
+        s->login = sasl_login_password(s->mechanism, user, password);
+    if (s->login && strcmp(sasl_login_mechanism(s->login), s->mechanism) == 0)
+        return 0;
+    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s", file, s->mechanism,
+            entry ? "username and password in sasl.jaas.config"
+                  : "sasl.jaas.config, or sasl.username and sasl.password");
+}
+
+static int read_login(
+        struct security *s, const char *file, GHashTable *settings, const char *token_command, char **ret_why)
+{
+    static const char *const by_libsasl[] = {"GSSAPI", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};
+    const char *mechanism = get(settings, "sasl.mechanism", get(settings, "sasl.mechanisms", "GSSAPI"));
+    /* AWS_MSK_IAM is a Java plugin. Other clients log in at the same listener with OAUTHBEARER. */
+    bool iam = g_ascii_strcasecmp(mechanism, "AWS_MSK_IAM") == 0;
+    s->mechanism = g_ascii_strup(iam ? "OAUTHBEARER" : mechanism, -1);
+    if (is_one_of(by_libsasl, s->mechanism))
+        return read_credentials(s, file, settings, ret_why);
+    if (strcmp(s->mechanism, "OAUTHBEARER") != 0)
+        return refuse(ret_why, file, "sasl.mechanism", mechanism,
+                "expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI");
+    if (!token_command)
+        return refuse(ret_why, file, "sasl.mechanism", mechanism,
+                iam ? "add --token-command=CMD, where CMD prints a token from AWS's aws-msk-iam-sasl-signer"
+                    : "add --token-command=CMD, where CMD prints an access token");
+    read_bearer(s, settings, token_command);
+    return 0;
+}
+
+int security_read(struct security *ret, const char *file, const char *token_command, char **ret_why)
 {
     static const char *const protocols[] = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL", NULL};
     g_autoptr(GHashTable) settings = NULL;
@@ -48,7 +100,11 @@ int security_read(struct security *ret, const char *file, char **ret_why)
     if (rc == 0 && g_str_has_suffix(ret->protocol, "SSL"))
         rc = tls_new(settings, "ssl.", &ret->tls, ret_why);
     if (rc == 0 && g_str_has_prefix(ret->protocol, "SASL"))
-        rc = read_login(ret, file, settings, ret_why);
+        rc = read_login(ret, file, settings, token_command, ret_why);
+    if (rc == 0 && token_command && !ret->tokens)
+        return explain(-EINVAL, ret_why,
+                "--token-command needs --command-config=FILE with sasl.mechanism=OAUTHBEARER and "
+                "security.protocol=SASL_SSL or SASL_PLAINTEXT");
     return rc;
 }
 
@@ -56,6 +112,10 @@ void security_clear(struct security *s)
 {
     g_free(s->protocol);
     g_free(s->service);
+    g_free(s->mechanism);
+    token_source_free(s->tokens);
+    if (s->extensions)
+        g_string_free(s->extensions, TRUE);
     tls_free(s->tls);
     sasl_login_free(s->login);
     *s = (struct security){0};

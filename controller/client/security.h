@@ -1,20 +1,23 @@
 #pragma once
 /*
  * The properties file that Kafka's own tools take as `--command-config`: `security.protocol`, `ssl.*` (fs/net/tls.h),
- * `sasl.mechanism` (GSSAPI, PLAIN, SCRAM-SHA-256, SCRAM-SHA-512), `sasl.jaas.config`. What else is in it is not looked
- * at.
+ * and `sasl.*`, under their Java or librdkafka names (docs/logins.md). Other properties are ignored.
  */
 #include <stdbool.h>
+#include "controller/client/token.h"
 #include "fs/net/sasl.h"
 #include "fs/net/tls.h"
 
 struct security {
-    char *protocol;           /* PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL */
-    struct tls *tls;          /* NULL: without */
-    struct sasl_login *login; /* NULL: none */
-    char *service;            /* the broker's name to Kerberos */
+    char *protocol;              /* PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL */
+    struct tls *tls;             /* NULL: without */
+    char *mechanism;             /* NULL: no SASL */
+    struct token_source *tokens; /* OAUTHBEARER */
+    GString *extensions;         /* OAUTHBEARER: \001KEY=VALUE for each */
+    struct sasl_login *login;    /* the other mechanisms */
+    char *service;               /* the broker's name to Kerberos */
 };
 
 /* `file` NULL: plaintext. 0, or -errno with one line. Clear it either way. */
-int security_read(struct security *ret, const char *file, char **ret_why);
+int security_read(struct security *ret, const char *file, const char *token_command, char **ret_why);
 void security_clear(struct security *s);

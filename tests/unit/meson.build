@@ -20,6 +20,8 @@ fuse_kernel_dep = declare_dependency(dependencies: [fusefs_dep, cmocka], link_wi
 check_tree = declare_dependency(dependencies: [check_dep, saved_dep], link_with: static_library('check_tree',
     files('check/check_tree.c'), include_directories: root, dependencies: tree_dep,
     c_args: '-DCHECK_RULES="@0@"'.format(meson.current_source_dir() / 'check/check_rules.txt')))
+mock_broker = declare_dependency(dependencies: client_dep, link_with: static_library('mock_broker',
+    files('client/mock_broker.c'), include_directories: root, dependencies: [client_dep, cmocka]))
 kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_library('kraft_fixture',
     files('kraft/kraft_fixture.c', '../fixture/metadata_log.c'), include_directories: root, dependencies: [kraft_dep, cmocka]))
 
@@ -27,8 +29,8 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
 rooms = {
     'base': [base_dep, ['journal', 'log', 'queue', 'settle']],
     'tree': [memory_tree, ['mirror', 'path', 'plan', 'txn']],
-    'net': [net_dep, ['tls']],
-    'client': [client_dep, ['client']],
+    'net': [net_dep, ['jks', 'tls']],
+    'client': [mock_broker, ['client', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper']],
     'saved': [saved_dep, ['saved']],
@@ -53,6 +55,7 @@ rooms = {
 # functions that a test puts its own in front of
 wrapped = {
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
+    'client/token': ['g_get_monotonic_time'],
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
@@ -62,6 +65,7 @@ wrapped = {
 # what real servers wrote, for a test to read
 recordings = meson.current_source_dir() / '..'
 recorded = {
+    'net/jks': files('net/store.jks'),
     'server/requests': files('server/requests.txt'),
     'wire/wire': files('wire/wire-3.9.txt'),
     'kraft/kraft': [recordings / 'kraft/3.9', recordings / 'kraft/4.4'],

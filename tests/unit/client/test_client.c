@@ -5,166 +5,24 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include <arpa/inet.h>
 #include <errno.h>
-#include <pthread.h>
+#include <semaphore.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 #include "controller/client/client.h"
 #include "controller/client/peer.h"
-#include "controller/wire/header.h"
 #include "controller/wire/messages.h"
+#include "tests/unit/client/mock_broker.h"
 
-enum behaviour { GOOD, OLD, SILENT, SPEAKS_TLS, SPEAKS_HTTP, CLOSES_WHEN_IDLE, IGNORES_DELETIONS };
+#define SASL "security.protocol=SASL_PLAINTEXT\n"
+#define PLAIN SASL "sasl.mechanisms=PLAIN\nsasl.username=anna\nsasl.password=x\n"
+#define OAUTH SASL "sasl.mechanism=OAUTHBEARER\n"
 
-struct broker {
-    int listener;
-    int32_t port;
-    pthread_t thread;
-    enum behaviour behaviour;
-    const char *mechanism, *token; /* the login that it takes */
-    atomic_int connections;
-    atomic_int deletions; /* DeleteTopics requests received */
-    atomic_int drops;     /* how many of them close the connection instead of getting a response */
-    atomic_bool deaf;     /* it answers nothing more, until it is told otherwise */
-};
+static atomic_int skipped_ms; /* added to the clock */
 
-/* ---- the broker ---- */
-
-static bool read_all(int fd, void *data, size_t len)
-{
-    return recv(fd, data, len, MSG_WAITALL) == (ssize_t)len;
-}
-
-static void write_answer(int fd, const struct request_header *h, int version, const void *body)
-{
-    g_autoptr(GByteArray) out = g_byte_array_new();
-    wire_write_int(out, 0, 4);
-    response_header_write(h, out);
-    wire_encode(h->response, version, body, out);
-    uint32_t len = GUINT32_TO_BE(out->len - 4);
-    memcpy(out->data, &len, sizeof len);
-    assert_int_equal(send(fd, out->data, out->len, MSG_NOSIGNAL), out->len);
-}
-
-static void answer_versions(const struct broker *b, int fd, const struct request_header *h, struct arena *memory)
-{
-    static const int16_t known[][2] = {{3, 9}, {17, 1}, {18, 3}, {20, 1}, {36, 2}, {60, 0}};
-    struct ApiVersionsResponse *r = wire_new(memory, h->response);
-    bool refused = b->behaviour == OLD && h->version > 0;
-    r->ErrorCode = refused ? KERR_UNSUPPORTED_VERSION : KERR_NONE;
-    for (size_t i = 0; i < G_N_ELEMENTS(known) && !refused; i++) {
-        struct ApiVersionsResponse_ApiVersion *v = wire_add(memory, r->ApiKeys);
-        v->ApiKey = known[i][0];
-        v->MaxVersion = known[i][1];
-    }
-    write_answer(fd, h, refused ? 0 : h->version, r);
-}
-
-static void answer_login(
-        const struct broker *b, int fd, const struct request_header *h, const void *body, struct arena *memory)
-{
-    if (h->request == &SaslHandshakeRequest_message) {
-        struct SaslHandshakeResponse *r = wire_new(memory, h->response);
-        r->ErrorCode = strcmp(((const struct SaslHandshakeRequest *)body)->Mechanism, b->mechanism) == 0
-                               ? KERR_NONE
-                               : KERR_UNSUPPORTED_SASL_MECHANISM;
-        *(const char **)wire_array_add(memory, &r->Mechanisms, sizeof(char *)) = b->mechanism;
-        write_answer(fd, h, h->version, r);
-        return;
-    }
-    const struct SaslAuthenticateRequest *q = body;
-    struct SaslAuthenticateResponse *r = wire_new(memory, h->response);
-    size_t len = sizeof "anna\0anna"; /* both as in the message, with the NUL behind them */
-    bool right = q->AuthBytes.n == (int32_t)(len + strlen(b->token)) &&
-                 memcmp(q->AuthBytes.items, "anna\0anna", len) == 0 &&
-                 memcmp(q->AuthBytes.items + len, b->token, strlen(b->token)) == 0;
-    r->ErrorCode = right ? KERR_NONE : KERR_SASL_AUTHENTICATION_FAILED;
-    r->ErrorMessage = right ? NULL : "who are you?";
-    write_answer(fd, h, h->version, r);
-}
-
-/* False: the connection is closed. */
-static bool answer(struct broker *b, int fd, const uint8_t *data, size_t len, int n)
-{
-    struct arena *memory = arena_new();
-    struct wire_reader in = wire_reader_of(data, len);
-    struct request_header h;
-    assert_true(request_header_read(&h, &in, memory));
-    const void *body = wire_decode(h.request, h.version, &in, memory);
-    assert_non_null(body);
-    bool goes_on = true;
-    if (h.request == &ApiVersionsRequest_message) {
-        answer_versions(b, fd, &h, memory);
-    } else if (h.request == &SaslHandshakeRequest_message || h.request == &SaslAuthenticateRequest_message) {
-        answer_login(b, fd, &h, body, memory);
-    } else if (b->behaviour == CLOSES_WHEN_IDLE && n > 3 && atomic_load(&b->connections) == 1) {
-        goes_on = false;
-    } else if (h.request == &DeleteTopicsRequest_message) {
-        goes_on = atomic_fetch_add(&b->deletions, 1) >= atomic_load(&b->drops);
-        if (goes_on && b->behaviour != IGNORES_DELETIONS)
-            write_answer(fd, &h, h.version, wire_new(memory, h.response));
-    } else if (!atomic_load(&b->deaf)) {
-        struct MetadataResponse *r = wire_new(memory, h.response);
-        r->ClusterId = "here";
-        r->ControllerId = 7;
-        write_answer(fd, &h, h.version, r);
-    }
-    arena_free(memory);
-    return goes_on;
-}
-
-static void serve(struct broker *b, int fd)
-{
-    uint32_t len;
-    for (int n = 1; read_all(fd, &len, sizeof len); n++) {
-        g_autofree uint8_t *data = g_malloc(GUINT32_FROM_BE(len));
-        if (!read_all(fd, data, GUINT32_FROM_BE(len)))
-            return;
-        if (b->behaviour == SPEAKS_TLS)
-            assert_int_equal(send(fd, "\x15\x03\x03\x00\x02\x02\x50", 7, MSG_NOSIGNAL), 7);
-        else if (b->behaviour == SPEAKS_HTTP)
-            assert_int_equal(send(fd, "HTTP/1.1 400 Bad Request\r\n\r\n", 28, MSG_NOSIGNAL), 28);
-        else if (b->behaviour != SILENT && !answer(b, fd, data, GUINT32_FROM_BE(len), n))
-            return;
-    }
-}
-
-static void *run(void *arg)
-{
-    struct broker *b = arg;
-    for (int fd; (fd = accept(b->listener, NULL, NULL)) >= 0; close(fd)) {
-        atomic_fetch_add(&b->connections, 1);
-        serve(b, fd);
-    }
-    return NULL;
-}
-
-static void broker_start(struct broker *b, enum behaviour behaviour)
-{
-    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    socklen_t len = sizeof at;
-    *b = (struct broker){.behaviour = behaviour, .listener = socket(AF_INET, SOCK_STREAM, 0)};
-    assert_int_equal(bind(b->listener, (struct sockaddr *)&at, sizeof at), 0);
-    assert_int_equal(getsockname(b->listener, (struct sockaddr *)&at, &len), 0);
-    assert_int_equal(listen(b->listener, 8), 0);
-    b->port = ntohs(at.sin_port);
-    assert_int_equal(pthread_create(&b->thread, NULL, run, b), 0);
-}
-
-static void broker_stop(struct broker *b)
-{
-    shutdown(b->listener, SHUT_RDWR);
-    pthread_join(b->thread, NULL);
-    close(b->listener);
-}
-
-/* ---- the client ---- */
-
-static struct client *new_client(const char *properties)
+static struct client *new_client(const char *properties, const char *token_command)
 {
     struct client *c = NULL;
     char *why = NULL;
@@ -173,7 +31,7 @@ static struct client *new_client(const char *properties)
         close(g_file_open_tmp("client.XXXXXX", &file, NULL));
         assert_true(g_file_set_contents(file, properties, -1, NULL));
     }
-    if (client_new(&(struct client_config){.command_config = file}, &c, &why) < 0)
+    if (client_new(&(struct client_config){.command_config = file, .token_command = token_command}, &c, &why) < 0)
         fail_msg("%s", why);
     if (file)
         unlink(file);
@@ -214,12 +72,12 @@ static void what_answers_there(void **state)
             {GOOD, "there", "another cluster answers there (here, not there)"},
             {OLD, "here", "7"},
             {CLOSES_WHEN_IDLE, "here", "7"},
-            {SPEAKS_TLS, NULL, "TLS is spoken there: --command-config=FILE with security.protocol=SSL says how"},
-            {SPEAKS_HTTP, NULL, "what answers there is no Kafka broker"},
+            {SPEAKS_TLS, NULL, "the listener uses TLS: set security.protocol=SSL or SASL_SSL in --command-config=FILE"},
+            {SPEAKS_HTTP, NULL, "the server is not a Kafka broker"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct broker b;
-        struct client *c = new_client(NULL);
+        struct client *c = new_client(NULL, NULL);
         broker_start(&b, cases[i].behaviour);
         for (int n = 0; n < 3; n++)
             assert_says(c, &b, cases[i].cluster, cases[i].says);
@@ -233,7 +91,7 @@ static void what_answers_there(void **state)
 static void silence_is_waited_for_once(void **state)
 {
     struct broker b;
-    struct client *c = new_client(NULL);
+    struct client *c = new_client(NULL, NULL);
     broker_start(&b, GOOD);
     assert_says(c, &b, NULL, "7");
     atomic_store(&b.deaf, true);
@@ -245,6 +103,7 @@ static void silence_is_waited_for_once(void **state)
     int64_t others = g_get_monotonic_time() - begun - first;
     assert_true(first >= CLIENT_SILENCE_MS * 1000 && others < first / 2);
     atomic_store(&b.deaf, false);
+    skipped_ms += CLIENT_SILENCE_MS;  /* ends the attempt that the broker ignored */
     for (bool back = false; !back;) { /* the question after the one that finds it speaking */
         g_autofree char *said = ask(c, &b, NULL);
         back = strcmp(said, "7") == 0;
@@ -255,22 +114,33 @@ static void silence_is_waited_for_once(void **state)
 
 static void logins(void **state)
 {
-    static const char *const properties = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"
-                                          "sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule "
-                                          "required \\\n  username=\"anna\" password=\"a \\\\\"b\\\\\"\";\n";
+    static const char jaas[] = SASL "sasl.mechanism=PLAIN\n"
+                                    "sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule "
+                                    "required \\\n  username=\"anna\" password=\"a \\\\\"b\\\\\"\";\n";
     static const struct {
-        const char *mechanism, *token, *says;
+        const char *properties, *token_command, *mechanism, *login, *says;
     } cases[] = {
-            {"PLAIN", "a \"b\"", "7"},
-            {"PLAIN", "another", "the login is refused: who are you?"},
-            {"SCRAM-SHA-512", "", "its listener takes another sasl.mechanism (SCRAM-SHA-512)"},
+            {jaas, NULL, "PLAIN", "anna|anna|a \"b\"", "7"},
+            {"\xEF\xBB\xBF" PLAIN, NULL, "PLAIN", "anna|anna|x", "7"},
+            {PLAIN, NULL, "PLAIN", "", "the login is refused: who are you?; check the user name and password"},
+            {PLAIN, NULL, "SCRAM-SHA-512", "", "the listener does not offer sasl.mechanism=PLAIN, only SCRAM-SHA-512"},
+            {NULL, NULL, "PLAIN", "",
+                    "the connection was closed; the listener probably requires a SASL login: set "
+                    "security.protocol=SASL_PLAINTEXT in --command-config=FILE"},
+            {SASL "sasl.mechanism=AWS_MSK_IAM", "echo t", "OAUTHBEARER", "n,,|auth=Bearer t||", "7"},
+            {OAUTH "sasl.jaas.config=M required extension_a='1' extension_b=\"2\" extension_c=3;", "echo t",
+                    "OAUTHBEARER", "n,,|auth=Bearer t|a=1|b=2|c=3||", "7"},
+            {OAUTH "sasl.oauthbearer.extensions=a=1, b=2", "echo t", "OAUTHBEARER", "n,,|auth=Bearer t|a=1|b=2||", "7"},
+            {OAUTH, "echo you", "OAUTHBEARER", "",
+                    "the login is refused: who are [hidden]?; check the token that --token-command prints"},
+            {OAUTH, "false", "OAUTHBEARER", "", "--token-command failed with exit status 1"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct broker b;
-        struct client *c = new_client(properties);
+        struct client *c = new_client(cases[i].properties, cases[i].token_command);
         broker_start(&b, GOOD);
         b.mechanism = cases[i].mechanism;
-        b.token = cases[i].token;
+        b.login = cases[i].login;
         assert_says(c, &b, NULL, cases[i].says);
         client_free(c);
         broker_stop(&b);
@@ -282,10 +152,11 @@ static void files_that_cannot_be_used(void **state)
     static const struct {
         const char *properties, *says;
     } cases[] = {
-            {"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n",
-                    "sasl.mechanism=OAUTHBEARER: only GSSAPI, PLAIN, "},
-            {"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n",
-                    "sasl.jaas.config does not say who one is to sasl.mechanism=PLAIN"},
+            {OAUTH, "sasl.mechanism=OAUTHBEARER: add --token-command"},
+            {SASL "sasl.mechanism=AWS_MSK_IAM", "sasl.mechanism=AWS_MSK_IAM: add --token-command"},
+            {SASL "sasl.mechanism=SCRAM", "expected PLAIN, SCRAM-SHA-256"},
+            {SASL "sasl.mechanism=PLAIN", "needs sasl.jaas.config, or sasl.username and sasl.password"},
+            {SASL "sasl.username=anna\nsasl.password=x", "set sasl.mechanism"},
             {"security.protocol=SSL\nssl.truststore.location=/missing.p12\n", "/missing.p12"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
@@ -310,7 +181,7 @@ static void note(struct client_question *q, const void *response, int err, const
 static void who_still_asks_is_answered_at_the_end(void **state)
 {
     struct broker b;
-    struct client *c = new_client(NULL);
+    struct client *c = new_client(NULL, NULL);
     struct arena *memory = arena_new();
     broker_start(&b, SILENT);
     struct client_question q[2];
@@ -353,7 +224,7 @@ static void a_write_is_sent_at_most_once(void **state)
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct broker b;
-        struct client *c = new_client(NULL);
+        struct client *c = new_client(NULL, NULL);
         g_autofree char *why = NULL;
         broker_start(&b, cases[i].behaviour);
         atomic_store(&b.drops, cases[i].drops);
@@ -369,7 +240,6 @@ static void a_write_is_sent_at_most_once(void **state)
     }
 }
 
-static atomic_int skipped_ms;
 gint64 __real_g_get_monotonic_time(void);
 gint64 __wrap_g_get_monotonic_time(void);
 gint64 __wrap_g_get_monotonic_time(void)
@@ -411,6 +281,168 @@ static void a_write_waits_longer_than_a_read(void **state)
     }
 }
 
+/* A broker and a client. Timeouts are long, and tests move the clock. */
+struct world {
+    struct broker broker;
+    struct client *client;
+    struct arena *memory;
+};
+
+struct pending {
+    struct client_question q; /* first */
+    sem_t answered;
+};
+
+static void world_start(struct world *w, enum behaviour behaviour, const char *properties, const char *token_command)
+{
+    broker_start(&w->broker, behaviour);
+    w->client = new_client(properties, token_command);
+    w->memory = arena_new();
+}
+
+static void world_stop(struct world *w)
+{
+    client_free(w->client);
+    broker_stop(&w->broker);
+    arena_free(w->memory);
+}
+
+static void post(struct client_question *q, const void *response, int err, const char *why)
+{
+    sem_post(&((struct pending *)q)->answered);
+}
+
+enum kind { READ, HANGING_READ, WRITE };
+
+static void submit(struct world *w, struct pending *p, enum kind kind, int timeout_ms)
+{
+    const struct wire_message *request = kind == READ ? &MetadataRequest_message : &DeleteTopicsRequest_message;
+    p->q = (struct client_question){.host = "127.0.0.1",
+            .port = w->broker.port,
+            .request = request,
+            .body = request->body->defaults,
+            .memory = w->memory,
+            .answer = post,
+            .writes = kind == WRITE,
+            .channel = CHANNEL_ADMIN,
+            .timeout_ms = timeout_ms};
+    sem_init(&p->answered, 0, 0);
+    client_ask(w->client, &p->q);
+}
+
+static int result(struct pending *p)
+{
+    assert_int_equal(sem_wait(&p->answered), 0);
+    return p->q.err;
+}
+
+static int call(struct world *w, enum kind kind, int timeout_ms)
+{
+    struct pending p;
+    submit(w, &p, kind, timeout_ms);
+    return result(&p);
+}
+
+/* The requests go through another channel. They make the client's thread see the time before and after. */
+static void pass_time(struct world *w, int ms)
+{
+    assert_says(w->client, &w->broker, NULL, "7");
+    skipped_ms += ms;
+    assert_says(w->client, &w->broker, NULL, "7");
+}
+
+static void a_timeout_fails_only_its_request(void **state)
+{
+    struct world w;
+    struct pending hanging, behind;
+    world_start(&w, IGNORES_DELETIONS, NULL, NULL);
+    assert_int_equal(call(&w, READ, 0), 0);
+    submit(&w, &hanging, HANGING_READ, 60000);
+    submit(&w, &behind, READ, 120000);
+    pass_time(&w, 2 * CLIENT_SILENCE_MS);
+    assert_int_equal(sem_trywait(&hanging.answered), -1);
+    pass_time(&w, 60000);
+    assert_int_equal(result(&hanging), ETIMEDOUT);
+    assert_int_equal(result(&behind), 0);
+    assert_int_equal(behind.q.version, 9);
+    world_stop(&w);
+}
+
+static void a_write_that_times_out_unsent_stays_unsent(void **state)
+{
+    struct world w;
+    struct pending hanging, behind;
+    world_start(&w, IGNORES_DELETIONS, NULL, NULL);
+    assert_int_equal(call(&w, READ, 0), 0);
+    submit(&w, &hanging, HANGING_READ, 60000);
+    submit(&w, &behind, WRITE, 20000);
+    pass_time(&w, 20000);
+    assert_int_equal(result(&behind), ETIMEDOUT);
+    assert_false(behind.q.sent);
+    pass_time(&w, 40000);
+    assert_int_equal(call(&w, READ, 0), 0);
+    world_stop(&w);
+    assert_int_equal(w.broker.deletions, 1);
+}
+
+static void a_throttle_is_waited_out(void **state)
+{
+    struct world w;
+    struct pending next;
+    world_start(&w, GOOD, NULL, NULL);
+    w.broker.throttle_ms = CLIENT_THROTTLE_MS;
+    assert_int_equal(call(&w, WRITE, 0), 0);
+    assert_int_equal(call(&w, WRITE, CLIENT_THROTTLE_MS / 2), EAGAIN);
+    submit(&w, &next, READ, CLIENT_SILENCE_MS);
+    pass_time(&w, 2 * CLIENT_SILENCE_MS);
+    assert_int_equal(sem_trywait(&next.answered), -1);
+    pass_time(&w, CLIENT_THROTTLE_MS);
+    assert_int_equal(result(&next), 0);
+
+    w.broker.throttle_ms = INT32_MAX;
+    assert_int_equal(call(&w, WRITE, 0), 0);
+    assert_int_equal(call(&w, READ, 0), EAGAIN);
+    world_stop(&w);
+    assert_int_equal(w.broker.deletions, 2);
+}
+
+static void sessions_are_replaced_before_they_expire(void **state)
+{
+    struct world w;
+    world_start(&w, GOOD, PLAIN, NULL);
+    w.broker.mechanism = "PLAIN";
+    w.broker.login = "anna|anna|x";
+    w.broker.session_ms = 60000;
+    for (int i = 0; i < 12; i++) {
+        assert_int_equal(call(&w, i % 3 ? WRITE : READ, 0), 0);
+        skipped_ms += 20000;
+    }
+    assert_int_equal(w.broker.expired, 0);
+    assert_int_equal(w.broker.connections, 6);
+
+    w.broker.session_ms = -1; /* no endless logins */
+    assert_int_equal(call(&w, WRITE, 0), ETIMEDOUT);
+    world_stop(&w);
+    assert_int_equal(w.broker.deletions, 8);
+}
+
+static void a_refused_token_is_replaced(void **state)
+{
+    struct world w;
+    g_autofree char *runs = NULL;
+    close(g_file_open_tmp("runs.XXXXXX", &runs, NULL));
+    g_autofree char *command = g_strdup_printf("echo >>'%s'; wc -l <'%s'", runs, runs);
+    world_start(&w, GOOD, OAUTH, command);
+    w.broker.mechanism = "OAUTHBEARER";
+    w.broker.login = "n,,|auth=Bearer 1||";
+    assert_says(w.client, &w.broker, NULL, "7");
+    w.broker.login = "n,,|auth=Bearer 2||";
+    assert_int_equal(call(&w, WRITE, 0), 0);
+    assert_int_equal(w.broker.connections, 3); /* the first token was tried */
+    world_stop(&w);
+    unlink(runs);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -419,6 +451,11 @@ int main(void)
             cmocka_unit_test(a_write_is_sent_at_most_once),
             cmocka_unit_test(a_write_waits_longer_than_a_read),
             cmocka_unit_test(logins),
+            cmocka_unit_test(a_timeout_fails_only_its_request),
+            cmocka_unit_test(a_write_that_times_out_unsent_stays_unsent),
+            cmocka_unit_test(a_throttle_is_waited_out),
+            cmocka_unit_test(sessions_are_replaced_before_they_expire),
+            cmocka_unit_test(a_refused_token_is_replaced),
             cmocka_unit_test(files_that_cannot_be_used),
             cmocka_unit_test(who_still_asks_is_answered_at_the_end),
     };

@@ -1,0 +1,212 @@
+"""Each kind of login over TLS, and the message of each mistake, on one Kafka 4 broker with several listeners."""
+import contextlib
+import os
+import shutil
+import socket
+import subprocess
+from pathlib import Path
+
+import zookeeper
+from servers import Kraft
+from story import PATIENCE, equal, eventually, find
+from suite import suite
+
+MODULES = 'org.apache.kafka.common.security'
+PLAIN = f'{MODULES}.plain.PlainLoginModule required'
+SCRAM = f'{MODULES}.scram.ScramLoginModule required'
+BEARER = f'{MODULES}.oauthbearer.OAuthBearerLoginModule required'
+KERBEROS = 'com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true'
+LISTENERS = ['PLAINTEXT', 'SSL', 'SASL_SSL', 'SASL_PLAINTEXT', 'EXPIRING:SASL_SSL']
+
+MAKE_KEYS = '''
+new='openssl req -x509 -newkey rsa:2048 -nodes -days 2'
+$new -keyout ca.key -out ca.pem -subj /CN=authority
+$new -keyout stranger.key -out stranger.pem -subj /CN=stranger
+for name in broker anna; do
+    $new -keyout $name.key -out $name.pem -subj /CN=$name -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1
+    openssl pkcs12 -export -in $name.pem -inkey $name.key -name $name -passout pass:secret -out $name.p12
+done
+openssl pkcs8 -topk8 -in anna.key -passout pass:another -out anna.locked
+keytool -importkeystore -srckeystore anna.p12 -srcstorepass secret -srcalias anna \\
+    -destkeystore anna.jks -deststoretype JKS -deststorepass secret -destkeypass another
+for type in jks pkcs12; do keytool -importcert -noprompt -file ca.pem -keystore ca.$type -storetype $type -storepass secret; done
+'''
+MAKE_REALM = '''
+kdb5_util -P master create -s -r TEST
+for name in kafka/127.0.0.1 anna; do
+    kadmin.local -q "addprinc -randkey $name"
+    kadmin.local -q "ktadd -k ${name%/*}.keytab $name"
+done
+'''
+# An unsigned JWT that lasts $1 seconds, which Kafka's default validator accepts.
+TOKEN = '''
+part() { printf %s "$1" | basenc --base64url -w0 | tr -d =; }
+now=$(date +%s)
+echo "$(part '{"alg":"none"}').$(part '{"sub":"anna","iat":'$((now - 600))',"exp":'$((now + $1))'}')." | tee -a tokens
+'''
+
+SSL = ['security.protocol=SSL', 'ssl.truststore.location=ca.jks', 'ssl.truststore.password=secret']
+SASL = [*SSL, 'security.protocol=SASL_SSL']
+JKS = [*SSL, 'ssl.keystore.location=anna.jks', 'ssl.keystore.password=secret', 'ssl.key.password=another']
+OAUTH = [*SASL, 'sasl.mechanism=OAUTHBEARER', f"sasl.jaas.config={BEARER} extension_logicalCluster='lkc-1';"]
+
+
+def password(mechanism, word='secret'):
+    module = PLAIN if mechanism == 'PLAIN' else SCRAM
+    return [*SASL, f'sasl.mechanism={mechanism}', f'sasl.jaas.config={module} username="anna" password="{word}";']
+
+
+class Site:
+    """The broker and the user's directory. Paths are relative and kafkafs runs as a daemon, which changes directory."""
+
+    def __init__(self, run):
+        self.dir, self.kafkafs, self.topics = run.scratch, run.kafkafs, 0
+        self.env = {**os.environ, 'LC_ALL': 'C', 'KRB5_CONFIG': f'{self.dir}/krb5.conf', 'KRB5_KDC_PROFILE': f'{self.dir}/krb5.conf'}
+        (self.dir / 'mnt').mkdir()
+        (self.dir / 'token').write_text(TOKEN)
+        self.sh(MAKE_KEYS)
+        self.start_kdc(run)
+        users = [f'--add-scram=SCRAM-SHA-{bits}=[name=anna,password=secret]' for bits in (256, 512)]
+        self.kafka = run.enter_context(Kraft(self.dir / 'kafka', '4.4.0', self.settings(), LISTENERS,
+                                             [f'-Djava.security.krb5.conf={self.dir}/krb5.conf'], controller=1, format_options=users))
+        self.kafka.start(1)
+
+    def start_kdc(self, run):
+        assert shutil.which('krb5kdc') and shutil.which('kadmin.local') and any(Path('/usr/lib').glob('*/sasl2/libgssapiv2.so')), \
+            'run: apt-get install krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit'
+        address = f'127.0.0.1:{zookeeper.free_ports(1)[0]}'
+        (self.dir / 'krb5.conf').write_text('\n'.join([
+            '[libdefaults]', 'default_realm=TEST', 'dns_canonicalize_hostname=false', 'dns_lookup_kdc=false', 'udp_preference_limit=1',
+            '[kdcdefaults]', f'kdc_listen={address}', f'kdc_tcp_listen={address}',
+            '[realms]', 'TEST = {', f'kdc={address}', f'database_name={self.dir}/principal', f'key_stash_file={self.dir}/stash', '}\n']))
+        self.sh(MAKE_REALM)
+        kdc = run.enter_context(subprocess.Popen(['krb5kdc', '-n'], env=self.env, stderr=subprocess.PIPE, text=True))
+        run.callback(kdc.kill)
+        find('starting', kdc.stderr.readline())
+
+    def settings(self):
+        entries = {'PLAIN': f'{PLAIN} user_anna="secret"', 'SCRAM-SHA-256': SCRAM, 'SCRAM-SHA-512': SCRAM,
+                   'OAUTHBEARER': f'{BEARER} unsecuredLoginStringClaim_sub="broker"',
+                   'GSSAPI': f'{KERBEROS} keyTab="{self.dir}/kafka.keytab" principal="kafka/127.0.0.1@TEST"'}
+        lines = [f'ssl.keystore.location={self.dir}/broker.p12', 'ssl.keystore.password=secret',
+                 f'ssl.truststore.location={self.dir}/ca.jks', 'listener.name.ssl.ssl.client.auth=required',
+                 'sasl.kerberos.service.name=kafka', 'listener.name.expiring.scram-sha-256.connections.max.reauth.ms=1000',
+                 'listener.name.expiring.oauthbearer.connections.max.reauth.ms=3600000']
+        for listener, mechanisms in ('sasl_ssl', entries), ('sasl_plaintext', ['PLAIN']), ('expiring', ['SCRAM-SHA-256', 'OAUTHBEARER']):
+            lines.append(f'listener.name.{listener}.sasl.enabled.mechanisms={",".join(mechanisms)}')
+            lines += [f'listener.name.{listener}.{name.lower()}.sasl.jaas.config={entries[name]};' for name in mechanisms]
+        return '\n'.join(lines)
+
+    def attempt(self, *command):
+        return subprocess.run(command, cwd=self.dir, env=self.env, text=True, timeout=2 * PATIENCE,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+    def sh(self, script):
+        done = self.attempt('bash', '-euc', script)
+        assert done.returncode == 0, done.stdout + self.attempt('tail', '-3', 'mnt/.state/errors').stdout
+        return done.stdout.strip()
+
+    def pem(self, file, line_break):
+        return (self.dir / file).read_text().strip().replace('\n', line_break)
+
+    @contextlib.contextmanager
+    def mount(self, where, properties, token_command=None):
+        """`where` is a listener's name or an address."""
+        (self.dir / 'client.properties').write_text('\n'.join(properties))
+        try:
+            yield self.attempt(self.kafkafs, '-o', 'write,log=none', '--command-config=client.properties',
+                               *([f'--token-command={token_command}'] if token_command else []),
+                               f'kafka://{where if ":" in where else self.kafka.address(1, where)}', 'mnt')
+        finally:
+            self.attempt('fusermount3', '-uzq', 'mnt')
+
+    @contextlib.contextmanager
+    def new_topic(self, *login):
+        """Mounts and creates a topic. Yields its config file."""
+        self.topics += 1
+        with self.mount(*login) as done:
+            assert done.returncode == 0, done.stdout
+            self.sh(f'mkdir -p mnt/brokers/topics/t{self.topics}/partitions/0')
+            yield f'mnt/config/topics/t{self.topics}'
+
+    def works(self, *login):
+        with self.new_topic(*login):
+            eventually(lambda: equal((self.kafka.log_dir(1) / f't{self.topics}-0').is_dir(), True))
+
+    def refused(self, message, *login):
+        with self.mount(*login) as done:
+            equal(done.returncode, 1)
+            find(message, done.stdout)
+            assert 'eyJ' not in done.stdout, 'the token is in the message'
+
+    def outlives_sessions(self, *login):
+        with self.new_topic(*login) as config:
+            self.sh(f'''for ((ms = 700000000; SECONDS < 8; ms++)); do
+                echo retention.ms=$ms >>{config}
+                cat mnt/.state/settled >/dev/null
+                grep -q $ms {config}
+            done''')
+            equal(self.sh('cat mnt/.state/errors'), '')
+
+    def renews_tokens(self):
+        self.sh(': >tokens')
+        self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 3')
+        assert len(set(self.sh('cat tokens').split())) >= 3
+
+
+def good_logins(site):
+    continued = ' \\\n    '
+    return {
+        'a certificate in JKS': ('SSL', JKS),
+        'a certificate in PKCS12': ('SSL', [*SSL, 'ssl.truststore.location=ca.pkcs12', 'ssl.keystore.location=anna.p12',
+                                            'ssl.keystore.password=secret']),
+        'a certificate in PEM, on continuation lines': ('SSL', [
+            'security.protocol=SSL', f'ssl.truststore.certificates={site.pem("ca.pem", continued)}',
+            f'ssl.keystore.certificate.chain={site.pem("anna.pem", continued)}', f'ssl.keystore.key={site.pem("anna.key", continued)}']),
+        "a certificate in PEM, by librdkafka's names": ('SSL', [
+            'security.protocol=ssl', 'ssl.ca.location=ca.pem', 'ssl.certificate.location=anna.pem', 'ssl.key.location=anna.locked',
+            'ssl.key.password=another']),
+        'no certificate check': ('SSL', [*JKS, 'ssl.truststore.location=stranger.pem', 'enable.ssl.certificate.verification=false']),
+        'no host name check': (f'localhost:{site.kafka.port(1, "SSL")}', [*JKS, 'ssl.endpoint.identification.algorithm=none']),
+        **{name: ('SASL_SSL', password(name)) for name in ('PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512')},
+        "SCRAM by librdkafka's names": ('SASL_SSL', ['security.protocol=sasl_ssl', 'ssl.ca.location=ca.pem',
+                                                     'sasl.mechanisms=SCRAM-SHA-512', 'sasl.username=anna', 'sasl.password=secret']),
+        'OAUTHBEARER': ('SASL_SSL', OAUTH, 'sh ./token 600'),
+        'GSSAPI': ('SASL_SSL', [*SASL, f'sasl.jaas.config={KERBEROS} keyTab="anna.keytab" principal="anna@TEST";']),
+        "GSSAPI by librdkafka's names": ('SASL_SSL', [*SASL, 'sasl.kerberos.keytab=anna.keytab']),
+    }
+
+
+def mistakes(site, closed_port):
+    without_tls = 'security.protocol=SASL_PLAINTEXT'
+    return {
+        **{f'a wrong {name} password': ('login is refused.*check the user name and password', 'SASL_SSL', password(name, 'wrong'))
+           for name in ('PLAIN', 'SCRAM-SHA-512')},
+        'a wrong store password': ('anna.jks: ssl.keystore.password is wrong', 'SSL', [*JKS, 'ssl.keystore.password=wrong']),
+        'a wrong key password': ('anna.jks: ssl.key.password is wrong', 'SSL', [*JKS, 'ssl.key.password=wrong']),
+        'an expired token': ('login is refused.*invalid_token', 'SASL_SSL', OAUTH, 'sh ./token -300'),
+        'a failing token command': ('exit status 3: log in first', 'SASL_SSL', OAUTH, 'echo log in first >&2; exit 3'),
+        'plaintext to a TLS port': ('the listener uses TLS', 'SSL', []),
+        'TLS to a plaintext port': ('does not use TLS, set security.protocol=PLAINTEXT', 'PLAINTEXT', JKS),
+        'no login at a SASL port': ('requires a SASL login.*=SASL_PLAINTEXT', 'SASL_PLAINTEXT', []),
+        'no login at a SASL port with TLS': ('requires a SASL login.*=SASL_SSL', 'SASL_SSL', SSL),
+        'a login at a port without SASL': ('does not use SASL', 'PLAINTEXT', [*password('PLAIN'), without_tls]),
+        'another mechanism': ('SCRAM-SHA-256, only PLAIN', 'SASL_PLAINTEXT', [*password('SCRAM-SHA-256'), without_tls]),
+        'an untrusted broker': ('certificate is not accepted.*ssl.truststore.location', 'SSL', [*JKS, 'ssl.truststore.location=stranger.pem']),
+        'a certificate for another host': ('hostname mismatch', f'localhost:{site.kafka.port(1, "SSL")}', JKS),
+        'no client certificate': ('client certificate', 'SSL', SSL),
+        'an untrusted client': ('client certificate', 'SSL', [*SSL, 'ssl.certificate.location=stranger.pem', 'ssl.key.location=stranger.key']),
+        'a closed port': ('cannot connect: Connection refused', f'127.0.0.1:{closed_port}', []),
+    }
+
+
+@suite('logins')
+def logins(run):
+    site, closed = Site(run), run.enter_context(socket.socket())
+    closed.bind(('127.0.0.1', 0))
+    for name, login in good_logins(site).items():
+        run.test(f'logins: {name}', site.works, *login)
+    for name, mistake in mistakes(site, closed.getsockname()[1]).items():
+        run.test(f'logins: the message for {name}', site.refused, *mistake)
+    run.test('logins: sessions expire under writes', site.outlives_sessions, 'EXPIRING', password('SCRAM-SHA-256'))
+    run.test('logins: tokens expire under writes', site.renews_tokens)
