@@ -114,7 +114,7 @@ Request *api_versions_request(void)
 static int64_t offset_of(const struct ApiVersionsResponse *v)
 {
     if (v)
-        EACH (feature, v->FinalizedFeatures)
+        WIRE_FOREACH (feature, v->FinalizedFeatures)
             if (strcmp(feature->Name, "metadata.version") == 0)
                 return v->FinalizedFeaturesEpoch;
     return -1;
@@ -123,7 +123,7 @@ static int64_t offset_of(const struct ApiVersionsResponse *v)
 static bool is_kraft(const struct ApiVersionsResponse *v)
 {
     if (v)
-        EACH (api, v->ApiKeys)
+        WIRE_FOREACH (api, v->ApiKeys)
             if (api->ApiKey == DescribeQuorumRequest_message.number)
                 return true;
     return offset_of(v) >= 0;
@@ -181,7 +181,7 @@ int connection_learn(struct connection *c, const struct MetadataResponse *m, cha
         c->cluster_id = g_strdup(id);
     c->controller = m->ControllerId;
     g_array_set_size(c->brokers, 0);
-    EACH (b, m->Brokers) {
+    WIRE_FOREACH (b, m->Brokers) {
         struct broker_address a = {.id = b->NodeId, .port = b->Port, .host = g_strdup(b->Host)};
         g_array_append_val(c->brokers, a);
     }

@@ -27,12 +27,12 @@ static void replace_subtrees(struct reader *r, const char *const *tops, GHashTab
 
 static void add_quotas(struct reader *r, struct image *image, const struct DescribeClientQuotasResponse *response)
 {
-    EACH (entry, response->Entries) {
+    WIRE_FOREACH (entry, response->Entries) {
         struct ClientQuotaRecord *record = wire_new(image->memory, &ClientQuotaRecord_message);
-        EACH (e, entry->Entity)
+        WIRE_FOREACH (e, entry->Entity)
             *wire_add(image->memory, record->Entity) =
                     (struct ClientQuotaRecord_EntityData){e->EntityType, e->EntityName};
-        EACH (v, entry->Values) {
+        WIRE_FOREACH (v, entry->Values) {
             record->Key = v->Key;
             record->Value = v->Value;
             if (apply_client_quota(image, record, (struct stamp){0}))
@@ -43,10 +43,10 @@ static void add_quotas(struct reader *r, struct image *image, const struct Descr
 
 static void add_credentials(struct image *image, const struct DescribeUserScramCredentialsResponse *response)
 {
-    EACH (user, response->Results) {
+    WIRE_FOREACH (user, response->Results) {
         g_autofree char *name = sanitizer_sanitize(user->User, strlen(user->User));
         g_autofree char *path = node_path("/config/users", name);
-        EACH (c, user->CredentialInfos) {
+        WIRE_FOREACH (c, user->CredentialInfos) {
             g_autofree char *value = g_strdup_printf("iterations=%d", c->Iterations);
             const char *key = c->Mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
             document_set_part(&image->documents, path, config_entity_encode, key, value, (struct stamp){0});
@@ -99,8 +99,8 @@ static GHashTable *acl_nodes(struct reader *r, const struct DescribeAclsResponse
 {
     struct image *image = image_new(NULL, NULL);
     uint32_t count = 0;
-    EACH (resource, response->Resources)
-        EACH (acl, resource->Acls) {
+    WIRE_FOREACH (resource, response->Resources)
+        WIRE_FOREACH (acl, resource->Acls) {
             struct AccessControlEntryRecord record = {.ResourceType = resource->ResourceType,
                     .ResourceName = resource->ResourceName,
                     .PatternType = resource->PatternType,

@@ -61,8 +61,8 @@ static const struct DescribeQuorumResponse_PartitionData *describe_quorum(struct
     const struct DescribeQuorumResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
     if (!response || request_check(request, response->ErrorCode, NULL) != 0)
         return NULL;
-    EACH (t, response->Topics)
-        EACH (p, t->Partitions)
+    WIRE_FOREACH (t, response->Topics)
+        WIRE_FOREACH (p, t->Partitions)
             return request_check(request, p->ErrorCode, NULL) == 0 ? p : NULL;
     request_check(request, KERR_UNKNOWN_SERVER_ERROR, "the response is empty");
     return NULL;
@@ -90,7 +90,7 @@ static void read_features(struct reader *r)
     if (!versions)
         return;
     struct image *image = image_new(NULL, NULL);
-    EACH (f, versions->FinalizedFeatures)
+    WIRE_FOREACH (f, versions->FinalizedFeatures)
         apply_feature_level(image, &(struct FeatureLevelRecord){f->Name, f->MaxVersionLevel}, (struct stamp){0});
     g_autoptr(GHashTable) nodes = image_take_nodes(image);
     update_replace(&r->update, "/feature", nodes);
@@ -114,7 +114,7 @@ static bool add_fenced_brokers(struct reader *r, GHashTable *nodes)
     const struct DescribeClusterResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
     if (!response)
         return request->err == EOPNOTSUPP;
-    EACH (b, response->Brokers) {
+    WIRE_FOREACH (b, response->Brokers) {
         g_hash_table_add(r->known, GINT_TO_POINTER(b->BrokerId));
         if (!connection_find(&r->connection, b->BrokerId))
             add_kraft_broker(nodes, b->BrokerId, b->Rack, true);
@@ -126,7 +126,7 @@ void read_brokers(struct reader *r, const struct MetadataResponse *m, bool with_
 {
     g_autoptr(GHashTable) nodes = node_table_new();
     char *protocol = (char *)client_protocol(r->config.client);
-    EACH (b, m->Brokers) {
+    WIRE_FOREACH (b, m->Brokers) {
         struct broker_endpoint endpoint = {
                 .listener = protocol, .host = (char *)b->Host, .security_protocol = protocol, .port = b->Port};
         const struct broker_registration registration = {.endpoints = &endpoint,

@@ -46,7 +46,7 @@ static int override_source(const Resource *resource)
 /* A broker key also has the source of a synonym that overrides it: log.retention.hours that of log.retention.ms. */
 static bool is_override(const struct DescribeConfigsResponse_DescribeConfigsResourceResult *entry, int source)
 {
-    EACH (synonym, entry->Synonyms)
+    WIRE_FOREACH (synonym, entry->Synonyms)
         if (synonym->Source == source && strcmp(synonym->Name, entry->Name) == 0)
             return true;
     return entry->Synonyms.n <= 0 && entry->ConfigSource == source;
@@ -57,7 +57,7 @@ static struct bytes *overrides_of(const Resource *resource, const Result *result
 {
     g_autoptr(GHashTable) pairs = g_hash_table_new(g_str_hash, g_str_equal);
     int source = override_source(resource);
-    EACH (entry, result->Configs)
+    WIRE_FOREACH (entry, result->Configs)
         if (is_override(entry, source))
             g_hash_table_insert(pairs, (char *)entry->Name, (char *)(entry->Value ? entry->Value : HIDDEN_VALUE));
     return g_hash_table_size(pairs) > 0 || source == SOURCE_TOPIC ? config_entity_encode(pairs) : NULL;
@@ -174,7 +174,7 @@ static int read_listed(struct reader *r, int8_t type, const char *top, char **re
     if (!response || request_check(list, response->ErrorCode, NULL) != 0)
         return list->err == EOPNOTSUPP ? 0 /* older releases have none */ : omit_subtree(r, top, list, ret_why);
     omission_note(r, top, 0, NULL);
-    EACH (resource, response->ConfigResources)
+    WIRE_FOREACH (resource, response->ConfigResources)
         add_resource(describe, type, resource->ResourceName);
     if (response->ConfigResources.n > 0) {
         connection_send(&r->connection, r->connection.broker, describe, LARGE_TIMEOUT_MS);

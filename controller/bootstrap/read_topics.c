@@ -55,9 +55,9 @@ int read_moves(struct reader *r, char **ret_why)
     if (!response || request_check(request, response->ErrorCode, NULL) != 0)
         return omit_subtree(r, REASSIGN_PARTITIONS, request, ret_why);
     SORT(response->Topics, compare_moving_topics);
-    EACH (t, response->Topics) {
+    WIRE_FOREACH (t, response->Topics) {
         SORT(t->Partitions, compare_moves);
-        EACH (p, t->Partitions) {
+        WIRE_FOREACH (p, t->Partitions) {
             g_autoptr(BrokerIds) all = IDS(p->Replicas), removing = IDS(p->RemovingReplicas);
             g_autoptr(BrokerIds) target = broker_ids_without(all, removing);
             reassignment_add(entries, t->Name, p->PartitionIndex, target);
@@ -103,7 +103,7 @@ static void add_assignment(
         topic_assignment_add(a, p->PartitionIndex, IDS(m->Replicas), IDS(m->AddingReplicas), IDS(m->RemovingReplicas));
     else
         topic_assignment_add(a, p->PartitionIndex, IDS(p->ReplicaNodes), NULL, NULL);
-    EACH (id, p->ReplicaNodes)
+    WIRE_FOREACH (id, p->ReplicaNodes)
         g_hash_table_add(r->known, GINT_TO_POINTER(*id));
 }
 
@@ -113,7 +113,7 @@ static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
     g_autofree char *path = path_join(PART_TOPICS, t->Name);
     topic_id_text(t, a->topic_id);
     a->version = a->topic_id[0] ? 3 : 2;
-    EACH (p, t->Partitions) {
+    WIRE_FOREACH (p, t->Partitions) {
         if (p->PartitionIndex < 0 || topic_assignment_find(a, p->PartitionIndex))
             continue;
         g_autofree char *state = g_strdup_printf("%s/partitions/%d/state", path, p->PartitionIndex);
@@ -161,13 +161,13 @@ static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, c
 
 static void add_eligible(GHashTable *nodes, const struct DescribeTopicPartitionsResponse *page)
 {
-    EACH (t, page->Topics) {
+    WIRE_FOREACH (t, page->Topics) {
         if (!t->Name || !path_valid_name(t->Name))
             continue;
         g_autofree char *path = path_join("/kraft/topics", t->Name);
         const struct bytes *earlier = g_hash_table_lookup(nodes, path); /* a topic can span pages */
         g_autoptr(GString) out = g_string_new_len(earlier ? earlier->data : "{", earlier ? earlier->len - 1 : 1);
-        EACH (p, t->Partitions) {
+        WIRE_FOREACH (p, t->Partitions) {
             g_autoptr(BrokerIds) eligible = IDS(p->EligibleLeaderReplicas), last = IDS(p->LastKnownElr);
             if (eligible->n + last->n == 0)
                 continue;
@@ -184,7 +184,7 @@ static void add_eligible(GHashTable *nodes, const struct DescribeTopicPartitions
 
 static bool is_under_replicated(const Topic *t)
 {
-    EACH (p, t->Partitions)
+    WIRE_FOREACH (p, t->Partitions)
         if (p->IsrNodes.n < p->ReplicaNodes.n)
             return true;
     return false;
@@ -198,7 +198,7 @@ static void read_eligible_leaders(struct reader *r, const struct MetadataRespons
     struct DescribeTopicPartitionsRequest *body = request->body;
     struct DescribeTopicPartitionsRequest_Cursor cursor;
     int64_t pages = 0; /* at most */
-    EACH (t, m->Topics)
+    WIRE_FOREACH (t, m->Topics)
         if (is_described(t) && is_under_replicated(t)) {
             wire_add(request->memory, body->Topics)->Name = t->Name;
             pages += t->Partitions.n;
@@ -289,7 +289,7 @@ int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
     bool all = ((struct MetadataRequest *)request->body)->Topics.n < 0;
     SORT(m->Topics, compare_topics);
-    EACH (t, m->Topics)
+    WIRE_FOREACH (t, m->Topics)
         SORT(t->Partitions, compare_partitions);
     remove_topics(r, m, all ? NULL : only);
     if (all)
@@ -300,7 +300,7 @@ int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret
     r->connection.busy_us = busy_us; /* the next poll will not repeat the requests for new topics */
     if (all && r->connection.kraft)
         read_eligible_leaders(r, m);
-    EACH (t, m->Topics) {
+    WIRE_FOREACH (t, m->Topics) {
         g_autofree char *path = t->Name ? path_join(PART_TOPICS, t->Name) : g_strdup(PART_TOPICS);
         int result = request_check(request, t->ErrorCode, NULL);
         if (all)

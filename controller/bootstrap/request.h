@@ -7,10 +7,6 @@
 /* Stands for a value that the broker does not reveal. */
 #define HIDDEN_VALUE "[hidden]"
 
-/* Declares `item`, which points to each element of a WIRE_ARRAY in turn. */
-#define EACH(item, array)                                                                                              \
-    for (typeof (&*(array).items)(item) = (array).items; (array).n > 0 && (item) < (array).items + (array).n; (item)++)
-
 typedef struct {
     struct client_question question; /* first */
     struct arena *memory;            /* holds the body and the response */

@@ -43,8 +43,8 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
         request_check(r, response->ErrorCode ?: response->Results.n > 0 ? 0 : KERR_CLUSTER_AUTHORIZATION_FAILED, NULL);
     if (!response || r->err != 0)
         return explain(r->err, ret_why, "cannot tell whether broker %d holds hidden topics: %s", broker, r->why);
-    EACH (dir, response->Results)
-        EACH (t, dir->Topics)
+    WIRE_FOREACH (dir, response->Results)
+        WIRE_FOREACH (t, dir->Topics)
             if (t->Partitions.n > 0 && !lookup_topic_exists(a->mirror, t->Name))
                 return explain(EACCES, ret_why,
                         "broker %d holds topic %s, which is hidden from this user or being deleted", broker, t->Name);

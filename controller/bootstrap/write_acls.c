@@ -21,7 +21,7 @@ static void create_acls(const struct admin *a, const struct acl_update *u, struc
     }
     const struct CreateAclsResponse *response = body->Creations.n > 0 ? writer_send(a, TO_CONTROLLER, r, plan) : NULL;
     if (response && writer_has_results(a, r, response->Results.n, body->Creations.n, plan))
-        EACH (result, response->Results)
+        WIRE_FOREACH (result, response->Results)
             writer_result(a, r, result->ErrorCode, result->ErrorMessage, NULL, plan);
 }
 
@@ -40,9 +40,9 @@ static void delete_acls(const struct admin *a, const struct acl_update *u, struc
     const struct DeleteAclsResponse *response = body->Filters.n > 0 ? writer_send(a, TO_CONTROLLER, r, plan) : NULL;
     if (!response || !writer_has_results(a, r, response->FilterResults.n, body->Filters.n, plan))
         return;
-    EACH (result, response->FilterResults) {
+    WIRE_FOREACH (result, response->FilterResults) {
         writer_result(a, r, result->ErrorCode, result->ErrorMessage, NULL, plan);
-        EACH (match, result->MatchingAcls)
+        WIRE_FOREACH (match, result->MatchingAcls)
             writer_result(a, r, match->ErrorCode, match->ErrorMessage, NULL, plan);
     }
 }

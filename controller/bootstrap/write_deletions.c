@@ -74,7 +74,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
     if (!response)
         return false;
     bool complete = writer_has_results(a, r, response->Responses.n, body->Topics.n, plan), again = false;
-    EACH (result, response->Responses) {
+    WIRE_FOREACH (result, response->Responses) {
         struct deletion *d = find(all, result);
         again = again || (complete && writer_outwaits_throttle(a, result->ErrorCode, response->ThrottleTimeMs));
         if (again && result->ErrorCode == KERR_THROTTLING_QUOTA_EXCEEDED)

@@ -17,8 +17,8 @@ static void send_moves(const struct admin *a, const GArray *moves, struct plan *
             (response->ErrorCode && !writer_result(a, r, response->ErrorCode, response->ErrorMessage, NULL, plan)))
         return;
     int32_t results = 0;
-    EACH (t, response->Responses)
-        EACH (p, t->Partitions) {
+    WIRE_FOREACH (t, response->Responses)
+        WIRE_FOREACH (p, t->Partitions) {
             g_autofree char *name = g_strdup_printf("%s-%d", t->Name, p->PartitionIndex);
             bool ended = p->ErrorCode == KERR_NO_REASSIGNMENT_IN_PROGRESS;
             if (ended)
@@ -141,8 +141,8 @@ void write_election(const struct admin *a, const GArray *partitions, struct plan
     }
     const struct ElectLeadersResponse *response = writer_send(a, TO_CONTROLLER, r, plan);
     if (response && (response->ErrorCode == KERR_NONE || writer_result(a, r, response->ErrorCode, NULL, NULL, plan)))
-        EACH (t, response->ReplicaElectionResults)
-            EACH (p, t->PartitionResult) {
+        WIRE_FOREACH (t, response->ReplicaElectionResults)
+            WIRE_FOREACH (p, t->PartitionResult) {
                 g_autofree char *name = g_strdup_printf("%s-%d", t->Topic, p->PartitionId);
                 if (p->ErrorCode != KERR_ELECTION_NOT_NEEDED)
                     writer_result(a, r, p->ErrorCode, p->ErrorMessage, name, plan);

@@ -15,6 +15,9 @@ static const char readme[] =
         "events                   every change of state, a line each; for tail -f\n"
         "topics/T/deletion        what the deletion of topic T waits for\n"
         "topics/T/P/              partition P as the controller sees it\n"
+        "topics/T/groups, size    live cluster: the groups that use T; its bytes on disk, all replicas\n"
+        "groups/G/                live cluster: state, members, offsets and lag of consumer group G\n"
+        "bootstrap                live cluster: the running brokers, for --bootstrap-server\n"
         "partitions/              which partitions are unavailable, under-replicated, ...\n"
         "controller/              who it is, its epoch, and what it is doing\n"
         "brokers/B/               log dirs, metadata cache, settings in force\n"
@@ -25,16 +28,33 @@ static const char readme[] =
         "last                     only of a running cluster: the tree as it was last known\n"
         "metrics                  for Prometheus\n";
 
+/* Only hosted brokers have `default_int`, and a source without brokers has no `describe`. */
+static bool has_real_brokers(const struct state_view *v)
+{
+    return v->brokers.describe && !v->brokers.default_int;
+}
+
+static bool needs_real_brokers(const char *path)
+{
+    return strcmp(path, "/.state/bootstrap") == 0 || path_is_under(path, "/.state/groups");
+}
+
 static void answer_top(const struct state_view *v, struct state_question *q)
 {
-    static const struct state_entry entries[] = {
-            {"README", STATE_FILE}, {"brokers", STATE_DIRECTORY}, {"check", STATE_FILE},
-            {"controller", STATE_DIRECTORY}, {"metrics", STATE_FILE}, {"partitions", STATE_DIRECTORY},
-            {"plans", STATE_DIRECTORY}, {"source", STATE_FILE}, {"topics", STATE_DIRECTORY},
-            {"undo", STATE_FILE}, /* last */
-    };
-    if (state_wants_content(q, STATE_DIRECTORY))
-        state_answer_list(q, entries, G_N_ELEMENTS(entries) - !v->undo);
+    static const struct state_entry all[] = {{"README", STATE_FILE}, {"bootstrap", STATE_FILE},
+            {"brokers", STATE_DIRECTORY}, {"check", STATE_FILE}, {"controller", STATE_DIRECTORY},
+            {"groups", STATE_DIRECTORY}, {"metrics", STATE_FILE}, {"partitions", STATE_DIRECTORY},
+            {"plans", STATE_DIRECTORY}, {"source", STATE_FILE}, {"topics", STATE_DIRECTORY}, {"undo", STATE_FILE}};
+    if (!state_wants_content(q, STATE_DIRECTORY))
+        return;
+    struct state_entry entries[G_N_ELEMENTS(all)];
+    size_t n = 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(all); i++) {
+        g_autofree char *path = path_join("/.state", all[i].name);
+        if ((has_real_brokers(v) || !needs_real_brokers(path)) && (v->undo || strcmp(all[i].name, "undo") != 0))
+            entries[n++] = all[i];
+    }
+    state_answer_list(q, entries, n);
 }
 
 static void answer_readme(struct state_question *q)
@@ -88,7 +108,8 @@ void state_view_ask(struct state_view *v, struct state_question *q)
     else if (path_is_under(path, STATE_PLANS))
         view_thread_ask(v->plans, q);
     else if (path_is_under(path, "/.state/partitions") || path_is_under(path, "/.state/controller") ||
-             path_is_under(path, "/.state/topics") || strcmp(path, "/.state/metrics") == 0)
+             path_is_under(path, "/.state/topics") || strcmp(path, "/.state/metrics") == 0 ||
+             (has_real_brokers(v) && needs_real_brokers(path)))
         v->controller.ask(v->controller.ctx, q);
     else
         state_answer_error(q, ENOENT);

@@ -46,7 +46,7 @@ static void read_broker(
         const struct explanation *x, const struct survey_item *i, GString *failed, GString *found, bool *gone)
 {
     const struct DescribeLogDirsResponse *r = i->response;
-    if (r->ErrorCode != KERR_NONE || r->Results.n == 0) /* we may not know */
+    if (log_dirs_error(r) != KERR_NONE) /* we may not know */
         return;
     g_autoptr(GString) dirs = g_string_new(NULL), missing = g_string_new(NULL), here = g_string_new(NULL);
     for (int32_t d = 0; d < r->Results.n; d++)
@@ -148,30 +148,12 @@ static void told(struct state_question *q, const struct state_answer *a)
     explanation_free(x);
 }
 
-static void ask(void *ctx, struct state_question *q)
+void topic_deletion_read(struct remote *r, struct state_question *q, const char *topic)
 {
-    struct remote *r = ctx;
-    if (q->query != STATE_READ || !path_matches(q->path, "/.state/topics/*/deletion")) {
-        r->tree.ask(r->tree.ctx, q);
-        return;
-    }
     struct explanation *x = g_new0(struct explanation, 1);
-    const char *topic = q->path + strlen("/.state/topics/");
     x->tree = (struct state_question){.query = q->query, .path = q->path, .gen = q->gen, .answer = told};
     x->remote = r;
     x->asker = q;
-    x->topic = g_strndup(topic, strcspn(topic, "/"));
+    x->topic = g_strdup(topic);
     r->tree.ask(r->tree.ctx, &x->tree);
-}
-
-static void retry_deletion(void *ctx, const char *topic, gen_t gen)
-{
-    struct remote *r = ctx;
-    r->tree.retry_deletion(r->tree.ctx, topic, gen);
-}
-
-struct controller_port remote_controller_port(struct remote *r, struct controller_port tree)
-{
-    r->tree = tree;
-    return (struct controller_port){.ctx = r, .ask = ask, .retry_deletion = retry_deletion};
 }

@@ -9,6 +9,12 @@
 typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;
 typedef struct DescribeLogDirsResponse_DescribeLogDirsTopic topic_result;
 
+/* Every broker has a log dir. Before version 3, a refusal is a response without any. */
+int log_dirs_error(const struct DescribeLogDirsResponse *r)
+{
+    return r->ErrorCode == KERR_NONE && r->Results.n == 0 ? KERR_CLUSTER_AUTHORIZATION_FAILED : r->ErrorCode;
+}
+
 static bool ask_dirs(struct inquiry *i, struct state_content *ret)
 {
     struct DescribeLogDirsRequest *body = wire_new(i->memory, &DescribeLogDirsRequest_message);
@@ -78,13 +84,13 @@ static int read_dirs(
 static int read_online(const struct inquiry *i, const void *response, struct state_content *ret)
 {
     const struct DescribeLogDirsResponse *r = response;
-    return r->ErrorCode != KERR_NONE ? r->ErrorCode : read_dirs(i, r, true, ret);
+    return log_dirs_error(r) != KERR_NONE ? log_dirs_error(r) : read_dirs(i, r, true, ret);
 }
 
 static int read_offline(const struct inquiry *i, const void *response, struct state_content *ret)
 {
     const struct DescribeLogDirsResponse *r = response;
-    return r->ErrorCode != KERR_NONE ? r->ErrorCode : read_dirs(i, r, false, ret);
+    return log_dirs_error(r) != KERR_NONE ? log_dirs_error(r) : read_dirs(i, r, false, ret);
 }
 
 static void add_logs(const struct inquiry *i, const dir_result *d, GPtrArray *names, struct state_content *ret)
@@ -107,8 +113,8 @@ static void add_logs(const struct inquiry *i, const dir_result *d, GPtrArray *na
 static int read_logs(const struct inquiry *i, const void *response, struct state_content *ret)
 {
     const struct DescribeLogDirsResponse *r = response;
-    if (r->ErrorCode != KERR_NONE)
-        return r->ErrorCode;
+    if (log_dirs_error(r) != KERR_NONE)
+        return log_dirs_error(r);
     GPtrArray *names = state_names_new();
     for (int32_t k = 0; k < r->Results.n; k++)
         add_logs(i, &r->Results.items[k], names, ret);

@@ -1,4 +1,5 @@
 /* `metadata`: what the broker's metadata cache holds of each partition. */
+#include "controller/admin/lookup.h"
 #include "controller/kafka/broker_metadata.h"
 #include "controller/kafka/znodes.h"
 #include "controller/remote/remote_core.h"
@@ -7,6 +8,18 @@
 
 /* From this version on a question does not create the topic that it names. */
 #define ASKS_ONLY 4
+/* Before Kafka 2.8 a request that names a missing internal topic creates it in any version. */
+#define SPARES_INTERNAL_TOPICS 11
+
+int metadata_min_version(struct mirror *tree, const struct MetadataRequest *request)
+{
+    WIRE_FOREACH (t, request->Topics) {
+        bool internal = g_str_equal(t->Name, "__consumer_offsets") || g_str_equal(t->Name, "__transaction_state");
+        if (internal && !lookup_topic_exists(tree, t->Name))
+            return SPARES_INTERNAL_TOPICS;
+    }
+    return ASKS_ONLY;
+}
 
 static bool ask_metadata(struct inquiry *i, struct state_content *ret)
 {
@@ -19,7 +32,7 @@ static bool ask_metadata(struct inquiry *i, struct state_content *ret)
         body->Topics.n = -1; /* all */
     else
         ((struct MetadataRequestTopic *)wire_add(i->memory, body->Topics))->Name = i->path[0];
-    i->question.min_version = ASKS_ONLY;
+    i->question.min_version = metadata_min_version(i->remote->config.mirror, body);
     i->question.body = body;
     return true;
 }

@@ -24,26 +24,43 @@ static const struct subject *find_subject(const char *name)
 static void list_brokers(struct remote *r, struct state_question *q)
 {
     struct state_content content = {0};
-    state_content_answer(
-            q, state_directory(&content, mirror_children(r->config.mirror, "/brokers/ids"), STATE_DIRECTORY), &content);
+    if (!state_wants_content(q, STATE_DIRECTORY))
+        return;
+    g_autoptr(GArray) fenced = brokers_fenced(r);
+    state_directory(&content, mirror_children(r->config.mirror, "/brokers/ids"), STATE_DIRECTORY);
+    for (guint i = 0; i < fenced->len; i++)
+        g_ptr_array_add(content.names, g_strdup_printf("%d", g_array_index(fenced, int32_t, i)));
+    state_content_answer(q, true, &content);
 }
 
-static void list_subjects(struct state_question *q)
+static bool is_fenced(struct remote *r, int32_t id)
+{
+    g_autoptr(GArray) fenced = brokers_fenced(r);
+    return g_array_binary_search(fenced, &id, id_compare, NULL);
+}
+
+static void refuse_fenced(struct remote *r, struct state_question *q, int32_t id)
+{
+    journal_error(r->config.errors, ETIMEDOUT, q->path, "broker %d is fenced", id);
+    state_answer_error(q, ETIMEDOUT);
+}
+
+static void list_subjects(struct state_question *q, bool running)
 {
     struct state_content content = {.writable = "state"};
     GPtrArray *names = state_names_new();
-    for (size_t i = 0; i < G_N_ELEMENTS(subjects); i++)
+    for (size_t i = 0; running && i < G_N_ELEMENTS(subjects); i++)
         g_ptr_array_add(names, g_strdup(subjects[i]->name));
     state_content_answer(q, state_directory(&content, names, STATE_DIRECTORY), &content);
 }
 
-static void answer_state(struct remote *r, struct state_question *q)
+static void answer_state(struct remote *r, struct state_question *q, const char *line)
 {
     if (q->query == STATE_WRITE) {
         journal_error(r->config.errors, EPERM, q->path, "this broker runs elsewhere, and is not ours to start or end");
         state_answer_error(q, EPERM);
     } else if (state_wants_content(q, STATE_WRITABLE_FILE)) {
-        state_answer_bytes(q, "running\n", strlen("running\n"));
+        state_answer_bytes(q, line, strlen(line));
     }
 }
 
@@ -125,7 +142,10 @@ static void inquire(
         client_ask(r->config.client, &i->question);
         return;
     }
-    state_content_answer(q, found, &content);
+    if (i->err != 0)
+        state_answer_error(q, i->err);
+    else
+        state_content_answer(q, found, &content);
     inquiry_free(i);
 }
 
@@ -137,14 +157,17 @@ static void remote_ask(void *ctx, struct state_question *q)
     guint n = g_strv_length(pieces);
     int32_t id = -1;
     g_autofree char *path = n > 0 && path_number(pieces[0], &id) ? g_strdup_printf("/brokers/ids/%d", id) : NULL;
-    bool exists = path && mirror_exists(r->config.mirror, path);
+    bool running = path && mirror_exists(r->config.mirror, path);
+    bool exists = running || (path && is_fenced(r, id));
     const struct subject *subject = exists && n > 1 ? find_subject(pieces[1]) : NULL;
     if (n == 0)
         list_brokers(r, q);
     else if (exists && n == 1)
-        list_subjects(q);
+        list_subjects(q, running);
     else if (exists && n == 2 && strcmp(pieces[1], "state") == 0)
-        answer_state(r, q);
+        answer_state(r, q, running ? "running\n" : "fenced\n");
+    else if (subject && !running)
+        refuse_fenced(r, q, id);
     else if (subject && n == 2 && q->query == STATE_LOOKUP)
         state_answer_kind(q, STATE_DIRECTORY);
     else if (subject && q->query != STATE_WRITE)
@@ -192,6 +215,7 @@ struct remote *remote_new(const struct remote_config *config)
     struct remote *r = g_new0(struct remote, 1);
     r->config = *config;
     r->faults = g_hash_table_new_full(NULL, NULL, NULL, g_free);
+    r->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     pthread_mutex_init(&r->lock, NULL);
     return r;
 }
@@ -201,6 +225,8 @@ void remote_free(struct remote *r)
     if (!r)
         return;
     g_hash_table_unref(r->faults);
+    g_hash_table_unref(r->recent_groups);
+    g_clear_pointer(&r->down, g_array_unref);
     pthread_mutex_destroy(&r->lock);
     g_free(r);
 }

@@ -8,9 +8,14 @@
  *   config_queries.c  the settings and the validation that admin operations need
  *   zookeeper_executor.c, alter_reassignments.c  admin operations that a znode cannot express
  *   tree_configs.c  what brokers take from the tree: quotas, throttles
+ *   brokers.c   fenced brokers, and `.state/bootstrap`
+ *   views.c     routes the paths outside `.state/brokers`
+ *   groups.c    `.state/groups` and a topic's groups; group_query.h lists its stages, group.c has the formats
+ *   topic_size.c  a topic's bytes on disk
  *   deletion.c  what a deletion waits for
  *   settings.c  static settings, for --check and --clone
  *   survey.c    a question to several brokers
+ *   query.c     a read that takes several surveys
  */
 #include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
@@ -29,5 +34,5 @@ struct remote *remote_new(const struct remote_config *config);
 void remote_free(struct remote *r); /* accepts NULL */
 /* None of them is ours to start or end. */
 struct brokers_port remote_port(struct remote *r);
-/* Answers as `tree` does, who reads the tree, and adds to a deletion what only brokers know of it. */
+/* Answers as `tree` does, who reads the tree, and adds what only brokers know: groups, sizes, stuck deletions. */
 struct controller_port remote_controller_port(struct remote *r, struct controller_port tree);

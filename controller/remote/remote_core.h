@@ -11,6 +11,9 @@ struct remote {
     struct controller_port tree; /* who reads the tree */
     pthread_mutex_t lock;        /* protects what is below */
     GHashTable *faults;          /* broker -> why it could not be asked when it was last tried */
+    GHashTable *recent_groups;   /* file name -> struct recent_group (group_list.c) */
+    GArray *down;                /* brokers_down() at `down_zxid`; it reads every assignment */
+    int64_t down_zxid;
 };
 
 /* A question about `.state/brokers/B/SUBJECT/...`, while a broker is asked. */
@@ -23,6 +26,7 @@ struct inquiry {
     int32_t broker;
     char **path;   /* the names below the subject */
     guint n;       /* of them */
+    int err;       /* set by `ask`, which has logged the reason */
     char **pieces; /* what `path` points into */
 };
 
@@ -41,6 +45,23 @@ int remote_describe(
         void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why);
 int remote_validate(
         void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why);
+
+/* The files outside `.state/brokers`; views.c routes to them. */
+void groups_ask(struct remote *r, struct state_question *asker);
+void bootstrap_read(struct remote *r, struct state_question *asker);
+void topic_deletion_read(struct remote *r, struct state_question *q, const char *topic);
+void topic_groups_read(struct remote *r, struct state_question *asker, const char *topic);
+void topic_size_read(struct remote *r, struct state_question *asker, const char *topic);
+
+/* The brokers (int32_t, ascending) that KRaft or an assignment names, and that are not running. */
+GArray *brokers_down(struct remote *r);
+/* The same on a KRaft cluster, and none in ZooKeeper mode. */
+GArray *brokers_fenced(struct remote *r);
+
+/* The lowest version in which the request creates no topic, given AllowAutoTopicCreation=false. */
+int metadata_min_version(struct mirror *tree, const struct MetadataRequest *request);
+/* The kafka_error of the whole response. */
+int log_dirs_error(const struct DescribeLogDirsResponse *r);
 
 extern const struct subject metadata_subject;
 extern const struct subject config_subject, config_source_subject;

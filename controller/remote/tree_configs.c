@@ -1,10 +1,49 @@
 /* Users, clients, addresses and throttles: brokers follow what the tree says of them, and tell it nobody. So a broker
  * that answers has in force what one has that reads the tree now. */
+#include <string.h>
+#include "controller/admin/lookup.h"
 #include "controller/config/files.h"
 #include "controller/remote/remote_core.h"
+#include "fs/tree/path.h"
+
+/* A node that could not be read would look like one without settings. `child` NULL: all nodes below `path`. */
+static void require_readable(struct inquiry *i, const char *path, const char *child)
+{
+    if (i->err != 0)
+        return;
+    g_autoptr(Bytes) data = lookup_data(i->remote->config.mirror, path);
+    i->err = bytes_error(data);
+    if (i->err != 0)
+        journal_error(i->remote->config.errors, i->err, i->asker->path, "depends on %s, which cannot be read", path);
+    g_autoptr(GPtrArray) names = mirror_children(i->remote->config.mirror, path);
+    for (guint k = 0; names && k < names->len; k++) {
+        if (child && strcmp(child, names->pdata[k]) != 0)
+            continue;
+        g_autofree char *below = path_join(path, names->pdata[k]);
+        require_readable(i, below, NULL);
+    }
+}
+
+static void require_sources(struct inquiry *i)
+{
+    const char *entity = i->n > 1 ? i->path[1] : NULL;
+    if (!entity && i->asker->query == STATE_LOOKUP)
+        return; /* these directories always exist */
+    if (i->subject == &quotas_subject) {
+        require_readable(i, "/config", "users");
+        require_readable(i, "/config", "clients");
+    } else if (i->subject != &throttled_subject) {
+        require_readable(i, "/config", i->path[0]);
+    } else if (i->n > 0) {
+        require_readable(i, "/config/topics", entity);
+    }
+}
 
 bool ask_whether_it_runs(struct inquiry *i, struct state_content *ret)
 {
+    require_sources(i);
+    if (i->err != 0)
+        return false;
     i->question.request = &MetadataRequest_message; /* of no topic */
     i->question.body = wire_new(i->memory, &MetadataRequest_message);
     return true;

@@ -32,6 +32,10 @@ struct wire_uuid {
         const struct wire_struct *of; /* NULL: items are no structs */                                                 \
     }
 
+/* `item` points to each item in turn. */
+#define WIRE_FOREACH(item, array)                                                                                      \
+    for (typeof (&*(array).items)(item) = (array).items; (array).n > 0 && (item) < (array).items + (array).n; (item)++)
+
 struct wire_versions {
     int8_t first, last;
 };

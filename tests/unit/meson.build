@@ -49,6 +49,7 @@ rooms = {
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
     'engine': [engine_dep, ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
     'source': [[source_dep, memory_tree], ['awaited']],
+    'remote': [[remote_dep, memory_tree], ['group', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'state_view', 'topic_actions']],
 }
@@ -60,12 +61,14 @@ wrapped = {
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
     'kraft/quorum': ['client_ask', 'g_get_monotonic_time'],
+    'remote/views': ['client_ask', 'g_get_monotonic_time'],
     'store/intake': ['sem_clockwait'],
 }
 # what real servers wrote, for a test to read
 recordings = meson.current_source_dir() / '..'
 recorded = {
     'net/jks': files('net/store.jks'),
+    'remote/views': files('remote/views.txt'),
     'server/requests': files('server/requests.txt'),
     'wire/wire': files('wire/wire-3.9.txt'),
     'kraft/kraft': [recordings / 'kraft/3.9', recordings / 'kraft/4.4'],

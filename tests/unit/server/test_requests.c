@@ -16,67 +16,7 @@
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
 #include "tests/fixture/memory_cluster.h"
-
-/* ---- a request, from its fields ---- */
-
-static void fill(const struct wire_struct *s, char *body, const cJSON *fields, struct arena *memory);
-
-static void set_value(const struct wire_field *f, void *value, const cJSON *json, struct arena *memory)
-{
-    switch (f->type) {
-    case WIRE_BOOL:
-        *(bool *)value = cJSON_IsTrue(json);
-        return;
-    case WIRE_INT8:
-        *(int8_t *)value = (int8_t)json->valueint;
-        return;
-    case WIRE_INT16:
-        *(int16_t *)value = (int16_t)json->valueint;
-        return;
-    case WIRE_INT32:
-        *(int32_t *)value = json->valueint;
-        return;
-    case WIRE_INT64:
-        *(int64_t *)value = (int64_t)json->valuedouble;
-        return;
-    case WIRE_FLOAT64:
-        *(double *)value = json->valuedouble;
-        return;
-    case WIRE_STRING:
-        *(const char **)value = cJSON_IsNull(json) ? NULL : json->valuestring;
-        return;
-    case WIRE_STRUCT:
-        fill(f->of, value, json, memory);
-        return;
-    default:
-        fail_msg("no request of the table has such a field: %s", f->name);
-    }
-}
-
-static void set_array(const struct wire_field *f, void *array, const cJSON *json, struct arena *memory)
-{
-    const cJSON *item;
-    if (cJSON_IsNull(json))
-        ((WIRE_ARRAY(char) *)array)->n = -1;
-    cJSON_ArrayForEach(item, json) set_value(f, wire_array_add(memory, array, wire_item_size(f)), item, memory);
-}
-
-static void fill(const struct wire_struct *s, char *body, const cJSON *fields, struct arena *memory)
-{
-    const cJSON *json;
-    cJSON_ArrayForEach(json, fields)
-    {
-        const struct wire_field *f = s->fields;
-        while (f < s->fields + s->n_fields && strcmp(f->name, json->string) != 0)
-            f++;
-        if (f == s->fields + s->n_fields)
-            fail_msg("there is no field %s", json->string);
-        if (f->array)
-            set_array(f, body + f->offset, json, memory);
-        else
-            set_value(f, body + f->offset, json, memory);
-    }
-}
+#include "tests/fixture/wire_json.h"
 
 /* ---- to a broker and back ---- */
 
@@ -103,7 +43,7 @@ static char *ask(int32_t port, const char *name, int16_t version, const cJSON *f
     h.key = h.request->number;
     h.response = wire_find(&kafka_responses, h.key);
     void *body = wire_new(memory, h.request);
-    fill(h.request->body, body, fields, memory);
+    wire_fill(h.request->body, body, fields, memory);
     g_autoptr(GByteArray) out = g_byte_array_new();
     request_header_write(&h, out);
     wire_encode(h.request, version, body, out);
