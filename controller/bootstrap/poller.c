@@ -1,6 +1,7 @@
 #include "controller/bootstrap/poller.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <string.h>
 #include "controller/admin/executor.h"
@@ -15,7 +16,7 @@ enum {
     RECONNECT_MS = 1000,
     MOVES_POLL_MS = 200,
     POLL_SLICE = 100, /* topics in one DescribeConfigs request */
-    SWEEP_SLICE = 500,
+    SWEEP_SLICE = 200,
 };
 #define NEVER INT64_MAX
 
@@ -250,6 +251,7 @@ static void step_sweep(struct poller *p)
     if (r.connected && last) {
         set_connection(p, NULL);
         note_settings(p, p->sweep_began);
+        malloc_trim(0);
     }
     if (r.connected ? last && !p->moving : !in_reach(&p->base))
         answer_all(&p->settling);
@@ -321,6 +323,7 @@ static void *run(void *poller)
 {
     struct poller *p = poller;
     pthread_setname_np(pthread_self(), "poller");
+    malloc_trim(0); /* the responses took more memory than the tree does */
     pthread_mutex_lock(&p->lock);
     while (!p->closing) {
         int64_t due;

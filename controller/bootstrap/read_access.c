@@ -41,10 +41,18 @@ static void add_quotas(struct reader *r, struct image *image, const struct Descr
     }
 }
 
-static void add_credentials(struct image *image, const struct DescribeUserScramCredentialsResponse *response)
+/* Old ZooKeeper-mode brokers list users by the names of their znodes, which are encoded already. */
+static char *encode_user(const struct reader *r, const char *user)
+{
+    g_autofree char *canonical = r->connection.kraft ? NULL : sanitizer_canonical(user);
+    return g_strcmp0(canonical, user) == 0 ? g_steal_pointer(&canonical) : sanitizer_sanitize(user, strlen(user));
+}
+
+static void add_credentials(
+        const struct reader *r, struct image *image, const struct DescribeUserScramCredentialsResponse *response)
 {
     WIRE_FOREACH (user, response->Results) {
-        g_autofree char *name = sanitizer_sanitize(user->User, strlen(user->User));
+        g_autofree char *name = encode_user(r, user->User);
         g_autofree char *path = node_path("/config/users", name);
         WIRE_FOREACH (c, user->CredentialInfos) {
             g_autofree char *value = g_strdup_printf("iterations=%d", c->Iterations);
@@ -80,7 +88,7 @@ int read_quotas(struct reader *r, const char *path, char **ret_why)
     struct image *image = image_new(NULL, NULL);
     add_quotas(r, image, q);
     if (s && scram->err == 0)
-        add_credentials(image, s);
+        add_credentials(r, image, s);
     g_autoptr(GHashTable) nodes = image_take_nodes(image);
     keep_directories(r, path, nodes);
     omission_note(r, "SCRAM credentials", scram->err, scram->why);

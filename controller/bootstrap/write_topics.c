@@ -26,6 +26,16 @@ static void finish(const struct admin *a, const char *topic, guint partitions, s
     writer_finish(a, path, shows_size, &(struct size){topic, partitions}, plan);
 }
 
+/* In ZooKeeper mode a deleted topic leaves Metadata before its name is free, and no request tells when that is. */
+static bool outwaits_deletion(const struct admin *a, const char *topic, int error_code, int *tries)
+{
+    if (error_code != KERR_TOPIC_ALREADY_EXISTS || writer_is_kraft(a) || count_partitions(a->mirror, topic) > 0 ||
+            ++*tries > 30)
+        return false;
+    g_usleep(100000);
+    return true;
+}
+
 /* Either `assignment`, or the counts of `op`. */
 static void create(const struct admin *a, const struct create_topic *op, const struct topic_assignment *assignment,
         const struct entity_update *config, struct plan *plan)
@@ -46,13 +56,15 @@ static void create(const struct admin *a, const struct create_topic *op, const s
     for (const GList *k = keys; k; k = k->next)
         *wire_add(r->memory, topic->Configs) =
                 (struct CreateTopicsRequest_CreatableTopicConfig){k->data, g_hash_table_lookup(config->after, k->data)};
+    int tries = 0;
     for (bool again = true; again;) {
         body->timeoutMs = writer_timeout_ms(a);
         const struct CreateTopicsResponse *response = writer_send(a, TO_CONTROLLER, r, plan);
         if (!response || !writer_has_results(a, r, response->Topics.n, 1, plan))
             break;
         const struct CreateTopicsResponse_CreatableTopicResult *result = response->Topics.items;
-        again = writer_outwaits_throttle(a, result->ErrorCode, response->ThrottleTimeMs);
+        again = outwaits_deletion(a, op->name, result->ErrorCode, &tries) ||
+                writer_outwaits_throttle(a, result->ErrorCode, response->ThrottleTimeMs);
         if (!again)
             writer_result(a, r, result->ErrorCode, result->ErrorMessage, NULL, plan);
     }

@@ -262,12 +262,35 @@ static void tell(struct mirror *before, const struct change *change, GString *ou
     }
 }
 
+/* A node that becomes readable or unreadable has not changed in the cluster, and neither have those below it. */
+static GHashTable *find_unread(struct mirror *before, const struct commit *commit)
+{
+    GHashTable *paths = g_hash_table_new(g_str_hash, g_str_equal);
+    for (size_t i = 0; i < commit->n_changes; i++) {
+        const struct change *c = &commit->changes[i];
+        struct bytes *old = NULL;
+        if (c->type == NODE_DATA_CHANGED && mirror_get(before, c->path, &old, NULL) == ZOK &&
+                (bytes_error(old) || bytes_error(c->data)))
+            g_hash_table_add(paths, (char *)c->path);
+        bytes_unref(old);
+    }
+    return paths;
+}
+
+static bool is_at_or_below(GHashTable *tops, const char *path)
+{
+    g_autofree char *parent = path[1] && g_hash_table_size(tops) > 0 ? path_parent(path) : NULL;
+    return parent && (g_hash_table_contains(tops, path) || is_at_or_below(tops, parent));
+}
+
 void change_words(
         struct mirror *before, const struct commit *commit, void (*line)(void *ctx, const char *text), void *ctx)
 {
     g_autoptr(GString) out = g_string_new(NULL);
+    g_autoptr(GHashTable) unread = find_unread(before, commit);
     for (size_t i = 0; i < commit->n_changes; i++) {
-        tell(before, &commit->changes[i], out);
+        if (!is_at_or_below(unread, commit->changes[i].path))
+            tell(before, &commit->changes[i], out);
         if (out->len > 0)
             line(ctx, out->str);
         g_string_truncate(out, 0);

@@ -88,6 +88,7 @@ recreate() {
     echo 31 | tee "$P"/error.{DescribeAcls,DescribeUserScramCredentials,DescribeLogDirs}
     writable
     refused "$EACCES" cat config/topics/orders
+    refused "$EACCES" cat .state/partitions/under_min_isr
     refused "$EACCES" ls kafka-acl
     refused "$EACCES" ls config/users
     refused "$EACCES" cat .state/plans/drain/1
@@ -98,6 +99,11 @@ recreate() {
     settle
     cat config/topics/orders .state/plans/drain/1
     ls kafka-acl config/users
+    acls 'User:a Deny' >kafka-acl/Topic/orders
+    echo 31 >"$P/error.DescribeAcls"
+    settle
+    is "$(grep -o '. User:a Deny' .state/events)" '+ User:a Deny'
+    run -1 grep 'nothing found' .state/check
 }
 
 @test "an own change shows at once, although the broker lags" {
