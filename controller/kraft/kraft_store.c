@@ -40,7 +40,7 @@ struct kraft_store {
     GPtrArray *submitted; /* struct txn */
     struct stamp end;
     int64_t advanced_ms; /* wall clock when `end` last moved */
-    bool has_log;        /* false: a snapshot alone */
+    bool was_live;       /* it has grown, or lies beside Kafka's lock file: it is not a copy */
     bool confirmed;
     char *lost; /* why the log cannot be read now; NULL: it can */
 };
@@ -134,8 +134,8 @@ static void note_end(struct kraft_store *s, const char *lost)
         s->advanced_ms = CLAMP(end.time_ms, 0, now);
     else if (end.offset != s->end.offset)
         s->advanced_ms = now;
+    s->was_live |= s->following && end.offset != s->end.offset;
     s->end = end;
-    s->has_log = replay_has_log(s->replay);
     s->confirmed = is_confirmed(s);
     g_free(s->lost);
     s->lost = g_strdup(lost);
@@ -412,6 +412,8 @@ int store_open_kraft(
     if (kraft->client)
         s->quorum = quorum_new(&(struct quorum_config){
                 .client = kraft->client, .mirror = kraft->mirror, .ctx = s, .answered = on_answer, .warn = warn});
+    g_autofree char *lock_file = g_build_filename(s->source, "..", ".lock", NULL);
+    s->was_live = access(lock_file, F_OK) == 0;
     note_end(s, NULL);
     *ret = &s->base;
     return 0;
@@ -423,10 +425,10 @@ char *kraft_source(void *store)
     pthread_mutex_lock(&s->lock);
     g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(s->end.time_ms / 1000);
     g_autofree char *when = time ? g_date_time_format(time, "%Y-%m-%dT%H:%M:%SZ") : g_strdup("?");
-    bool silent = s->has_log && g_get_real_time() / 1000 - s->advanced_ms > SILENT_MS;
+    bool silent = s->was_live && g_get_real_time() / 1000 - s->advanced_ms > SILENT_MS;
     char *text = s->lost ? g_strdup_printf("disconnected: %s", s->lost)
                          : g_strdup_printf("metadata log, offset %" PRId64 " of %s, %s%s", s->end.offset, when,
-                                   s->confirmed ? "confirmed" : "unconfirmed",
+                                   s->confirmed && !silent ? "confirmed" : "unconfirmed",
                                    silent ? "; stale: no controller is writing to this log" : "");
     pthread_mutex_unlock(&s->lock);
     return text;
