@@ -7,8 +7,10 @@
 #include "controller/config/value.h"
 #include "fs/base/text.h"
 
-static const struct config_table *const tables[] = {&config_table_topic, &config_table_broker,
-        &config_table_quota_client, &config_table_quota_user, &config_table_quota_ip, &config_table_quota_broker};
+extern const struct config_table config_table_topic3, config_table_broker3, config_table_topic4, config_table_broker4;
+static const struct config_table *const tables[] = {&config_table_topic3, &config_table_broker3, &config_table_topic4,
+        &config_table_broker4, &config_table_quota_client, &config_table_quota_user, &config_table_quota_ip,
+        &config_table_quota_broker};
 
 static void test_tables(void **state)
 {
