@@ -146,7 +146,7 @@ class Site:
                 cat mnt/.state/settled >/dev/null
                 grep -q $ms {config}
             done''')
-            equal(self.sh('cat mnt/.state/errors'), '')
+            equal(self.sh('sed /SECURITY_DISABLED/d mnt/.state/errors'), '')  # there is no authorizer
 
     def renews_tokens(self):
         self.sh(': >tokens')

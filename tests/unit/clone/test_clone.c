@@ -90,8 +90,11 @@ static void test_tree(void **state)
             "/controller_epoch 1\n", "what is not Kafka's (/hbase)");
     expect_tree(
             "/brokers\n/brokers/ids\n/brokers/ids/1 data={}\n/controller data={}\n", "/brokers\n/brokers/ids\n", NULL);
-    expect_tree(
-            "/kraft\n/kraft/topics\n/feature data={}\n/admin\n", "/admin\n", "KRaft mode has (/feature and 1 more)");
+    expect_tree("/kraft\n/kraft/topics\n/feature data={}\n/admin\n",
+            "/admin\n/cluster\n/cluster/id {\"version\":\"1\",\"id\":\"" ID "\"}\n"
+            "/cluster/clone {\"version\":1,\"metadata.version\":0,\"parsed_values\":false}\n/controller_epoch 1\n"
+            "/feature {\"features\":{},\"version\":2,\"status\":1}\n/latest_producer_id_block\n",
+            "KRaft mode has (/kraft)");
 }
 
 static void test_settings(void **state)

@@ -113,6 +113,11 @@ static void run_lines(const char *text)
             run_line(*line);
 }
 
+static int64_t now_ms(void *unused)
+{
+    return 1;
+}
+
 static void feed(void *arg, struct commit *commit)
 {
     mirror_apply(tree.mirror, commit);
@@ -128,7 +133,7 @@ static void run_section(void **state)
     struct client *client;
     g_autofree char *why = NULL;
     assert_int_equal(client_new(&(struct client_config){0}, &client, &why), 0);
-    tree_open(&tree, &(struct store_config){.feed = feed});
+    tree_open(&tree, &(struct store_config){.now_ms = now_ms, .feed = feed});
     errors = journal_new(1 << 16);
     remote = remote_new(&(struct remote_config){.client = client, .mirror = tree.mirror, .errors = errors});
     rules = g_ptr_array_new_with_free_func(g_free);
