@@ -1,4 +1,4 @@
-# Every benchmark runs to its end at a tiny size. No test here depends on a measured time.
+# Every benchmark runs to its end at a tiny size, bootstrap_real only with --long. No test here depends on a measured time.
 bats_require_minimum_version 1.5.0
 
 setup() {
@@ -20,12 +20,15 @@ skip_like() {
 }
 
 @test "every benchmark of tests/bench/run gives figures" {
-    run bench run --smoke
+    local names
+    mapfile -t names < <(sed -n '/bench_bootstrap_real/d; s/^def bench_\(.*\)():$/\1/p' "$BATS_TEST_DIRNAME/run")
+    [ "${LONG:-}" != 1 ] || names+=(bootstrap_real)
+    run bench run --smoke "${names[@]}"
     echo "$output"
     [ "$status" = 0 ]
     jq -e 'length > 0 and all(.median | type == "number")' "$RESULT"
     skip_like "$output"
-    [ "$(grep -cE '^# [a-z_]+: [0-9]+ s$' <<<"$output")" = "$(grep -c '^def bench_' "$BATS_TEST_DIRNAME/run")" ]
+    [ "$(grep -cE '^# [a-z_]+: [0-9]+ s$' <<<"$output")" = "${#names[@]}" ]
 }
 
 @test "tests/bench/kafka compares all four workloads with a real Kafka" {
