@@ -59,7 +59,8 @@ def a_dead_broker_is_shown_and_keeps_the_data_of_a_deleted_topic(c):
     find('^alone-0$', c.read('.state/partitions/unavailable'))
     find('^held-0$', c.read('.state/partitions/under_replicated'))
     find(r'^\w*offlinepartitionscount [1-9]', c.read('.state/metrics'))
-    assert c.exists('.state/brokers/2')
+    if 'kafka4' in c.traits:  # earlier versions do not list fenced brokers
+        assert c.exists('.state/brokers/2')
     c.sh('"$KAFKAFS" --dump $SOURCE')
     agrees_with_the_log(c)
     find(r'broker.* 2\b.*-stray', c.warning('mkdir admin/delete_topics/held'))
