@@ -20,7 +20,7 @@ void actions_plan(const struct actions *a, const struct request *request, struct
 static inline bool actions_may_block(void *unused, const char *path)
 {
     return path_is_under(path, "/config") || path_is_under(path, "/admin") || path_is_under(path, "/brokers/topics") ||
-           g_str_has_prefix(path, "/kafka-acl") || !path[1];
+           g_str_has_prefix(path, "/kafka-acl") || path_depth(path) == 0;
 }
 /* Can `path` be written at all, or be created? 0, or an errno with a reason to be freed. Pure. */
 int actions_may_write(const char *path, bool creates, char **ret_why);

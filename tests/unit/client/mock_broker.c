@@ -155,6 +155,7 @@ void broker_start(struct broker *b, enum behaviour behaviour)
     struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t len = sizeof at;
     *b = (struct broker){.behaviour = behaviour, .listener = socket(AF_INET, SOCK_STREAM, 0)};
+    g_assert(b->listener >= 0);
     assert_int_equal(bind(b->listener, (struct sockaddr *)&at, sizeof at), 0);
     assert_int_equal(getsockname(b->listener, (struct sockaddr *)&at, &len), 0);
     assert_int_equal(listen(b->listener, 8), 0);
