@@ -43,13 +43,14 @@ static int override_source(const Resource *resource)
     }
 }
 
-/* A broker key also has the source of a synonym that overrides it: log.retention.hours that of log.retention.ms. */
-static bool is_override(const struct DescribeConfigsResponse_DescribeConfigsResourceResult *entry, int source)
+/* NULL: the key is not set at this level. For a broker, only the synonyms tell: the entry itself has the effective
+ * value, which follows a change later, and the source of any synonym that overrides it. */
+static const char *override_of(const struct DescribeConfigsResponse_DescribeConfigsResourceResult *entry, int source)
 {
     WIRE_FOREACH (synonym, entry->Synonyms)
         if (synonym->Source == source && strcmp(synonym->Name, entry->Name) == 0)
-            return true;
-    return entry->Synonyms.n <= 0 && entry->ConfigSource == source;
+            return synonym->Value ?: HIDDEN_VALUE;
+    return entry->Synonyms.n <= 0 && entry->ConfigSource == source ? entry->Value ?: HIDDEN_VALUE : NULL;
 }
 
 /* NULL: there is no node, as for any resource without overrides but a topic. */
@@ -57,9 +58,11 @@ static struct bytes *overrides_of(const Resource *resource, const Result *result
 {
     g_autoptr(GHashTable) pairs = g_hash_table_new(g_str_hash, g_str_equal);
     int source = override_source(resource);
-    WIRE_FOREACH (entry, result->Configs)
-        if (is_override(entry, source))
-            g_hash_table_insert(pairs, (char *)entry->Name, (char *)(entry->Value ? entry->Value : HIDDEN_VALUE));
+    WIRE_FOREACH (entry, result->Configs) {
+        const char *value = override_of(entry, source);
+        if (value)
+            g_hash_table_insert(pairs, (char *)entry->Name, (char *)value);
+    }
     return g_hash_table_size(pairs) > 0 || source == SOURCE_TOPIC ? config_entity_encode(pairs) : NULL;
 }
 

@@ -2,10 +2,8 @@
 /* One request to one broker, for code that may block. Several can be in flight at a time. */
 #include <semaphore.h>
 #include "controller/client/client.h"
+#include "controller/kafka/dialect.h"
 #include "controller/wire/messages.h"
-
-/* Stands for a value that the broker does not reveal. */
-#define HIDDEN_VALUE "[hidden]"
 
 typedef struct {
     struct client_question question; /* first */

@@ -60,14 +60,19 @@ static bool keeps_added_replica(struct mirror *tree, const struct move *m, const
     return false;
 }
 
-/* Kafka would refuse only this partition, after the others have begun to move. A fenced broker is accepted. */
-static bool refuse_unknown_broker(const struct admin *a, const struct move *m, struct plan *plan)
+/* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
+ * not list it before 4.0. Then the cluster judges, unless a running move would be cancelled for nothing. */
+static bool refuse_unknown_broker(
+        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
 {
-    for (uint32_t i = 0; m->unregistered && i < m->target->n; i++) {
+    if (!m->unregistered || (writer_is_kraft(a) && !dialect_is_kafka4(dialect_selected()) && !m->in_progress))
+        return false;
+    for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];
         g_autofree char *path = g_strdup_printf("/kraft/brokers/%d", id);
-        if (!lookup_is_registered(a->mirror, id) && !mirror_exists(a->mirror, path)) {
-            plan_refuse(plan, EINVAL, "%s-%d: broker %d is not registered", m->topic, m->partition, id);
+        if (!lookup_is_registered(a->mirror, id) && !mirror_exists(a->mirror, path) &&
+                !(p && broker_ids_contain(p->replicas, id))) {
+            plan_refuse(plan, EINVAL, "%s-%d: broker %d is not registered, or not running", m->topic, m->partition, id);
             return true;
         }
     }
@@ -84,7 +89,7 @@ void write_moves(const struct admin *a, const GArray *moves, struct plan *plan)
     for (guint i = 0; i < moves->len; i++) {
         struct move m = g_array_index(moves, struct move, i);
         const struct partition_assignment *p = topic_cache_partition(topics, a->mirror, m.topic, m.partition, NULL);
-        if (refuse_unknown_broker(a, &m, plan))
+        if (refuse_unknown_broker(a, &m, p, plan))
             break;
         if (m.cancels ? !m.in_progress : m.in_progress && p && has_target(p, m.target))
             continue;

@@ -45,7 +45,7 @@ bool dialect_has_znodes(const struct dialect *d)
 
 bool dialect_hides(const struct dialect *d, const char *value)
 {
-    return d->admin_api && g_str_equal(value, "[hidden]");
+    return d->admin_api && g_str_equal(value, HIDDEN_VALUE);
 }
 
 bool dialect_is_kafka4(const struct dialect *d)

@@ -6,6 +6,8 @@
 #define DIALECT_ORIGIN "/cluster/origin"
 /* In the clone of a KRaft or admin-api tree: what the clone must remember of the original. */
 #define DIALECT_CLONE "/cluster/clone"
+/* In an admin-api tree: a config value that the broker does not reveal. */
+#define HIDDEN_VALUE "[hidden]"
 
 struct dialect {
     bool kraft;           /* the cluster runs KRaft */

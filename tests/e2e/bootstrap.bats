@@ -111,6 +111,9 @@ recreate() {
     touch "$P"/stale.{Metadata,DescribeConfigs}
     append config/topics/orders segment.ms=900000
     grep 900000 config/topics/orders
+    touch "$P/applying.DescribeConfigs"
+    append config/brokers/2 num.io.threads=9
+    is "$(field config/brokers/2 .config)" '{"num.io.threads":"9"}'
     mkdir brokers/topics/orders/partitions/2
     [ -e brokers/topics/orders/partitions/2/state ]
     delete_topic orders

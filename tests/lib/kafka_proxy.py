@@ -10,6 +10,7 @@ DIR/requests logs the name of each request. A file DIR/FAULT.REQUEST turns a fau
     hangup.REQUEST     the request is applied, but the connection closes
     late.REQUEST       the connection closes, and the request is applied before the first one after the file has gone
     stale.REQUEST      each response is given three more times
+    applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
     set.REQUEST        a JSON object of values for the fields of these names
     garble.REQUEST     holds a seed: values in the response change at random
 """
@@ -58,6 +59,9 @@ def distort(name, request, response):
     response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
     if offered := fault('only', name):
         response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES[api['ApiKey']] in offered.split()]
+    if fault('applying', name):
+        for entry in (entry for result in response['Results'] for entry in result['Configs'] if entry['Synonyms']):
+            entry['Value'] = '0'
     if seed := fault('garble', name):
         chance = random.Random(seed)
         response = rewrite(response, lambda key, value: garble(chance, key, value))
