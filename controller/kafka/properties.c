@@ -83,11 +83,26 @@ static void get_log_dirs(struct parse *p)
         refuse(p, "log.dirs", "no log dir");
 }
 
+/* Without a map, KRaft's controller listeners are PLAINTEXT (KafkaConfig.effectiveListenerSecurityProtocolMap). */
+static char *protocol_map(const struct broker_config *c)
+{
+    const char *map = broker_config_value(c, "listener.security.protocol.map");
+    const char *controllers = broker_config_value(c, "controller.listener.names");
+    if (map || !controllers || !broker_config_value(c, "process.roles"))
+        return g_strdup(map);
+    g_auto(GStrv) names = g_strsplit(controllers, ",", -1);
+    GString *out = g_string_new(NULL);
+    for (char **name = names; *name; name++)
+        g_string_append_printf(out, "%s:PLAINTEXT,", *name);
+    g_string_append(out, "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL");
+    return g_string_free(out, FALSE);
+}
+
 static void get_listeners(struct parse *p)
 {
     const char *advertised = broker_config_value(p->c, "advertised.listeners");
     const char *listeners = broker_config_value(p->c, "listeners");
-    const char *map = broker_config_value(p->c, "listener.security.protocol.map");
+    g_autofree char *map = protocol_map(p->c);
     bool own = advertised && *advertised;
     struct broker_endpoint *bound;
     size_t n;
@@ -223,7 +238,8 @@ static void get_settings(struct parse *p)
     c->file_delete_delay_ms = get_int(p, "log.segment.delete.delay.ms", 0, 0, INT64_MAX);
     get_log_dirs(p);
     get_listeners(p);
-    check_inter_broker_listener(p);
+    if (g_strcmp0(roles, "controller") != 0)
+        check_inter_broker_listener(p);
     get_ibp(p);
 }
 
