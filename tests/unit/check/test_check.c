@@ -359,6 +359,64 @@ static void test_incomplete_tree(void **state)
     mirror_free(tree);
 }
 
+static void test_no_rule_gives_zookeeper_advice_on_kraft(void **state)
+{
+    g_autoptr(GPtrArray) rules = check_tree_rules();
+    guint findings = 0;
+    for (guint i = 0; i < rules->len; i++) {
+        g_autofree char *znodes = check_tree(rules->pdata[i], false);
+        g_autoptr(GString) text = g_string_new(znodes);
+        assert_int_equal(g_string_replace(text, "/brokers/seqid", "/kraft", 0), 1);
+        struct check_report *r = check_text(text->str, NULL);
+        g_autofree char *said = report_text(r, false);
+        if (g_regex_match_simple("migrat|ZooKeeper|-o raw|delete_topics|\\brm ", said, 0, 0))
+            fail_msg("%s", said);
+        findings += r->findings->len;
+        check_report_free(r);
+    }
+    assert_true(findings > 20);
+}
+
+struct hiding {
+    struct mirror *tree;
+    const char *path;
+    struct bytes *placeholder;
+};
+
+static void load_hiding(void *arg, const char *path, struct bytes *data, const struct zstat *stat)
+{
+    const struct hiding *h = arg;
+    if (strcmp(path, h->path) == 0)
+        mirror_load(h->tree, path, h->placeholder, stat);
+    else if (!path_is_under(path, h->path))
+        mirror_load(h->tree, path, data, stat);
+}
+
+static void test_unreadable_nodes_give_neither_findings_nor_an_all_clear(void **state)
+{
+    static const char *const paths[] = {"/brokers/ids/1", "/brokers/topics", "/brokers/topics/good",
+            "/brokers/topics/good/partitions", "/brokers/topics/good/partitions/0/state", "/config",
+            "/config/topics/good", "/cluster", "/feature", "/controller", "/controller_epoch"};
+    struct bytes *placeholders[] = {&bytes_denied, &bytes_unreachable, &bytes_unsupported};
+    g_autofree char *text = check_tree(NULL, false), *why = NULL;
+    struct data_tree *t = data_tree_new();
+    assert_int_equal(saved_text_read(text, strlen(text), t, &why), 0);
+    for (size_t i = 0; i < G_N_ELEMENTS(paths); i++)
+        for (size_t k = 0; k < G_N_ELEMENTS(placeholders); k++) {
+            struct hiding h = {mirror_new(NULL, NULL), paths[i], placeholders[k]};
+            data_tree_walk(t, "/", load_hiding, &h);
+            struct check_report *r = check_run(&(struct check_source){.tree = h.tree});
+            g_autofree char *said = report_text(r, false);
+            bool all_clear = strstr(said, "nothing found");
+            if (r->findings->len > 0 || !strstr(r->not_checked, h.path) ||
+                    all_clear != (h.placeholder == &bytes_unsupported))
+                fail_msg("%s: %s", h.path, said);
+            check_report_free(r);
+            mirror_free(h.tree);
+        }
+    data_tree_free(t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -376,6 +434,8 @@ int main(void)
             cmocka_unit_test(test_many_of_a_rule),
             cmocka_unit_test(test_large_values_are_quick),
             cmocka_unit_test(test_incomplete_tree),
+            cmocka_unit_test(test_no_rule_gives_zookeeper_advice_on_kraft),
+            cmocka_unit_test(test_unreadable_nodes_give_neither_findings_nor_an_all_clear),
     };
     return cmocka_run_group_tests(tests, NULL, NULL) + faults;
 }

@@ -192,6 +192,33 @@ static void an_empty_isr_is_offline_unless_the_state_was_copied(void **state)
     }
 }
 
+static void unreadable_nodes_do_not_look_healthy(void **state)
+{
+    static const struct {
+        const char *node, *list, *gauge;
+    } cases[] = {
+            {"/config/topics/a", "under_min_isr", NULL},
+            {"/config/brokers/<default>", "at_min_isr", NULL},
+            {"/admin/reassign_partitions", "reassigning", "reassigningpartitionscount"},
+            {"/brokers/topics/b", "unavailable", "offlinepartitionscount"},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autoptr(world) w = world_new(3, NULL);
+        g_autofree char *list = g_strconcat("/.state/partitions/", cases[i].list, NULL);
+        world_create(w, "/cluster/origin", "admin-api");
+        world_create(w, "/brokers/topics/a", "{\"partitions\":{\"0\":[1]}}");
+        world_create(w, "/config/topics/a", "{\"config\":{}}");
+        for (int denied = 0; denied < 2; denied++) {
+            if (denied)
+                tree_put(&w->tree, cases[i].node, bytes_ref(&bytes_denied));
+            g_autofree char *answer = world_ask(w, list), *metrics = world_ask(w, "/.state/metrics");
+            assert_int_equal(strcmp(answer, "") != 0 && strcmp(answer, "a-0\n") != 0, denied);
+            if (cases[i].gauge)
+                assert_int_equal(!strstr(metrics, cases[i].gauge), denied);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -201,6 +228,7 @@ int main(void)
             cmocka_unit_test(lists_of_partitions),
             cmocka_unit_test(a_damaged_tree),
             cmocka_unit_test(an_empty_isr_is_offline_unless_the_state_was_copied),
+            cmocka_unit_test(unreadable_nodes_do_not_look_healthy),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
