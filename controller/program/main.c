@@ -332,9 +332,13 @@ static int work_clone(const struct options *o)
     return rc == 0 ? 0 : 1;
 }
 
+/* A text longer than the buffer fails here, a shorter one at the flush. */
 static int print(const char *text)
 {
-    return fputs(text, stdout) < 0;
+    if (fputs(text, stdout) >= 0)
+        return 0;
+    daemon_fail(strerror(errno));
+    return 1;
 }
 
 int main(int argc, char **argv)

@@ -27,7 +27,7 @@ static char *not_found(const struct source_options *o, int err)
 {
     const char *hint = "";
     if (err == ENOENT && g_regex_match_simple("^([A-Za-z_]+://)?[^/]+:[0-9]+(,|/|$)", o->source, 0, 0))
-        hint = " (a running cluster is kafka://HOST:PORT, or its ZooKeeper, zk://HOST:PORT[,HOST:PORT...][/CHROOT])";
+        hint = " (a running cluster is zk://HOST:PORT[,HOST:PORT...][/CHROOT], or kafka://HOST:PORT for a broker)";
     else if (err == ENOENT && o->use == SOURCE_MOUNT)
         hint = " (--brokers=N makes a new cluster there)";
     return g_strdup_printf("%s: %s%s", o->source, strerror(err), hint);
