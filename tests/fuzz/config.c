@@ -14,9 +14,6 @@
 #include "tests/fixture/config_write.h"
 #include "tests/fuzz/fuzz.h"
 
-static const struct config_table *const tables[] = {&config_table_topic, &config_table_broker,
-        &config_table_quota_client, &config_table_quota_user, &config_table_quota_ip, &config_table_quota_broker};
-
 /* What a value is printed as must read as the same value. */
 static void check_value(const struct config_def *def, const char *text)
 {
@@ -34,6 +31,8 @@ static void check_value(const struct config_def *def, const char *text)
 
 static void value(uint8_t which, const uint8_t *input, size_t size)
 {
+    const struct config_table *const tables[] = {&config_table_topic, &config_table_broker, &config_table_quota_client,
+            &config_table_quota_user, &config_table_quota_ip, &config_table_quota_broker};
     const struct config_table *table = tables[which % G_N_ELEMENTS(tables)];
     g_autofree char *text = NULL;
 

@@ -6,6 +6,7 @@ fuzz_targets = {
     'codec': [kafka_dep],
     'config': [namespace_dep],
     'json_pieces': [fusefs_dep, kafka_dep],
+    'keys': [net_dep],
     'kraft': [kraft_dep],
     'load': [store_dep],
     'path': [fusefs_dep],
