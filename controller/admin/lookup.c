@@ -98,6 +98,12 @@ bool lookup_partition_state(struct mirror *m, const char *topic, int32_t partiti
     return leader_and_isr_decode(data, ret, NULL);
 }
 
+struct broker_ids *lookup_in_sync(struct mirror *m, const char *topic, int32_t partition)
+{
+    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+    return lookup_partition_state(m, topic, partition, &state) && state.isr->n > 0 ? broker_ids_ref(state.isr) : NULL;
+}
+
 bool partition_is_moving(const struct partition_assignment *p)
 {
     return p->adding->n > 0 || p->removing->n > 0;

@@ -3,9 +3,12 @@
 #include <string.h>
 #include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
+#include "controller/admin/settings.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
+
+#define UNCLEAN "unclean.leader.election.enable"
 
 /* One operation, while its entries are resolved against the tree. */
 struct batch {
@@ -15,6 +18,7 @@ struct batch {
     GArray *moves;      /* struct move */
     GArray *way_back;   /* struct reassignment_entry */
     GString *script;
+    const char *clean_topic; /* the last one that was found to forbid unclean elections */
 };
 
 static void clear_move(void *item)
@@ -34,7 +38,7 @@ static void batch_clear(struct batch *b)
 static bool batch_begin(struct batch *b, const struct admin *a, struct plan *plan)
 {
     *b = (struct batch){a, plan, topic_cache_new(), g_array_new(FALSE, FALSE, sizeof(struct move)),
-            reassignment_list_new(), g_string_new(NULL)};
+            reassignment_list_new(), g_string_new(NULL), NULL};
     g_array_set_clear_func(b->moves, clear_move);
     int err = a->executor->refresh ? a->executor->refresh(a) : 0;
     if (err != 0)
@@ -51,19 +55,17 @@ static bool batch_begin(struct batch *b, const struct admin *a, struct plan *pla
 static bool guard_in_sync(const struct batch *b, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
-    struct leader_and_isr state = {0};
     if (dropped->n == 0)
         return true;
-    bool known = lookup_partition_state(b->admin->mirror, m->topic, m->partition, &state);
-    bool drops = !known, remains = false;
-    for (uint32_t i = 0; known && i < state.isr->n; i++) {
-        int32_t id = state.isr->id[i];
+    g_autoptr(BrokerIds) isr = lookup_in_sync(b->admin->mirror, m->topic, m->partition);
+    bool drops = !isr, remains = false;
+    for (uint32_t i = 0; isr && i < isr->n; i++) {
+        int32_t id = isr->id[i];
         if (broker_ids_contain(dropped, id))
             drops = true;
         else if (broker_ids_contain(p->replicas, id) && lookup_is_registered(b->admin->mirror, id))
             remains = true;
     }
-    leader_and_isr_clear(&state);
     if (drops && !remains)
         plan_refuse(b->plan, EBUSY,
                 "%s-%d: this could delete the last in-sync replica. Wait until an original replica is back in sync, "
@@ -71,6 +73,42 @@ static bool guard_in_sync(const struct batch *b, const struct move *m, const str
                 "brokers/topics/%s/partitions/%d/state",
                 m->topic, m->partition, m->topic, m->partition);
     return !drops || remains;
+}
+
+static bool forbids_unclean_elections(const struct admin *a, const char *topic)
+{
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL), *why = NULL, *fallback = NULL;
+    if ((a->executor->polled && a->executor->polled->reread(a, path, &why) != 0) ||
+            admin_unreadable(a->mirror, path, "configuration", NULL) != 0)
+        return false;
+    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    const char *own = g_hash_table_lookup(config, UNCLEAN);
+    if (!own)
+        settings_of_cluster(a, UNCLEAN, &fallback, NULL);
+    return (own || fallback) && g_ascii_strcasecmp(own ? own : fallback, "false") == 0;
+}
+
+/* An unclean election takes any live replica, even an empty one. The others then truncate their logs to match it. */
+static bool guard_offline(struct batch *b, const struct move *m, const struct partition_assignment *p)
+{
+    const struct admin *a = b->admin;
+    g_autoptr(BrokerIds) empty = broker_ids_without(m->target, p->replicas);
+    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+    if (empty->n == 0 || !lookup_partition_state(a->mirror, m->topic, m->partition, &state) ||
+            lookup_is_registered(a->mirror, state.leader))
+        return true;
+    if (g_strcmp0(b->clean_topic, m->topic) == 0 || forbids_unclean_elections(a, m->topic)) {
+        b->clean_topic = m->topic;
+        return true;
+    }
+    g_autofree char *word = text_shell_word(m->topic);
+    plan_refuse(b->plan, EBUSY,
+            "%s-%d is offline, and an unclean election could make broker %d its leader without any messages. Start its "
+            "brokers, or mount with -o noguard to give the messages up. To let the move wait: echo " UNCLEAN
+            "=false >> config/topics/%s",
+            m->topic, m->partition, empty->id[0], word);
+    return false;
 }
 
 static void note_way_back(struct batch *b, const struct move *m, const struct partition_assignment *p)
@@ -134,7 +172,7 @@ static bool batch_add(struct batch *b, const struct reassignment_entry *e, struc
     g_array_append_val(b->moves, m);
     if (a->live)
         note_way_back(b, &m, p);
-    return !a->guard || guard_in_sync(b, &m, p);
+    return !a->guard || (guard_in_sync(b, &m, p) && guard_offline(b, &m, p));
 }
 
 static void batch_end(struct batch *b)

@@ -48,16 +48,14 @@ static bool shows_moves(struct mirror *tree, const void *arg)
     return true;
 }
 
-/* Would a cancel delete a finished copy that the new target wants? True if that cannot be told. */
-static bool keeps_added_replica(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
+/* A cancel must not delete a finished copy that the new target wants. Without an ISR, it is an unclean election. */
+static bool can_cancel_first(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
 {
-    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
-    bool known = lookup_partition_state(tree, m->topic, m->partition, &state);
-    for (uint32_t i = 0; i < p->adding->n; i++)
-        if (broker_ids_contain(m->target, p->adding->id[i]) &&
-                (!known || broker_ids_contain(state.isr, p->adding->id[i])))
-            return true;
-    return false;
+    g_autoptr(BrokerIds) isr = lookup_in_sync(tree, m->topic, m->partition);
+    for (uint32_t i = 0; isr && i < isr->n; i++)
+        if (broker_ids_contain(p->adding, isr->id[i]) && broker_ids_contain(m->target, isr->id[i]))
+            return false;
+    return isr != NULL;
 }
 
 /* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
@@ -97,11 +95,11 @@ void write_moves(const struct admin *a, const GArray *moves, struct plan *plan)
         if (m.cancels || !m.in_progress || !p || !writer_is_kraft(a))
             continue;
         m.cancels = true;
-        if (keeps_added_replica(a->mirror, &m, p))
-            plan_warn(plan, "%s-%d keeps an added replica, so KRaft may still wait for the others of its old target",
-                    m.topic, m.partition);
-        else
+        if (can_cancel_first(a->mirror, &m, p))
             g_array_append_val(cancels, m);
+        else
+            plan_warn(plan, "%s-%d: a cancel could delete a full copy, so KRaft may still wait for the old target",
+                    m.topic, m.partition);
     }
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);

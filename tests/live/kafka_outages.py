@@ -1,7 +1,7 @@
 """A kafka:// mount with dead nodes, and its agreement with the metadata log. Each story restarts what it kills."""
 import json
 
-from story import equal, eventually, find, story_on, write_json
+from story import PLAN, equal, eventually, find, printed_command, story_on, write_json, write_plan
 from suite import OUTAGES
 
 ORDER = OUTAGES
@@ -70,6 +70,48 @@ def a_dead_broker_is_shown_and_keeps_the_data_of_a_deleted_topic(c):
     c.intact('alone')
     c.settle()
     equal(c.warning('mkdir admin/delete_topics/alone'), '')
+
+
+@story_on('kraft', 'slow')
+def an_offline_partition_keeps_the_added_replica_that_led_it_last(c):
+    """Kafka 4 empties the ISR. If unclean elections are allowed, it accepts a cancel that drops the only full copy."""
+    c.servers.start(3)
+    c.topic('offline', '3', 'retention.ms=-1 unclean.leader.election.enable=true')
+    c.sh(write_plan('offline', [2, 9]))
+    c.shows('isr offline', '2,3')
+    c.kill_broker(3)
+    c.shows('isr offline', '2')
+    c.produce('offline')
+    c.kill_broker(2)
+    c.shows('leaders offline', '-1')
+    c.refused(f'rm {PLAN}', 'EBUSY', 'offline-0')
+    c.refused(write_plan('offline', [3, 9]), 'EBUSY', 'offline-0')
+    find('offline-0.*wait', c.warning(write_plan('offline', [9, 2])))
+    c.revive()
+    c.shows('leaders offline', '2')
+    c.has_messages('offline', 100)
+    c.given('delete offline')
+
+
+@story_on('kafka', 'slow')
+def an_offline_partition_gets_no_empty_leader(c):
+    for topic, unclean in ('unclean', 'true'), ('given_up', 'true'), ('clean', 'false'):
+        c.full_topic(topic, '2', f'retention.ms=-1 unclean.leader.election.enable={unclean}')
+    c.given('set-config topics/clean unclean.leader.election.enable=')
+    c.kill_broker(2)
+    c.shows('leaders unclean', '-1')
+    c.sh(write_plan('clean', [1]))
+    c.sh(printed_command(c.refused(write_plan('unclean', [1]), 'EBUSY', 'unclean election')))
+    c.sh(write_plan('unclean', [1]))
+    with c.mounted_with('noguard'):
+        c.sh(write_plan('given_up', [1]))
+    c.revive()
+    for topic in 'clean', 'unclean', 'given_up':
+        c.shows(f'replicas {topic}', '1')
+    c.has_messages('clean', 100)
+    c.has_messages('unclean', 100)
+    if 'kafka4' in c.traits:  # the control; earlier versions hold that election at other times
+        c.has_messages('given_up', 0)
 
 
 @story_on('kraft', 'slow')

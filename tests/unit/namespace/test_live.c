@@ -200,6 +200,8 @@ static void test_last_in_sync_replica(void **state)
 #define IN_SYNC(isr) "{\"leader\":3,\"leader_epoch\":0,\"controller_epoch\":1,\"isr\":[" isr "]}"
     node(REASSIGN_PARTITIONS, PLAN("moving", "3"), 1, 0);
     guarded(REQ_UNLINK, REASSIGN_PARTITIONS, NULL, "EBUSY: moving-0*"); /* the state is unknown */
+    node(T "moving/partitions/0/state", IN_SYNC(""), 1, 0);             /* offline, as Kafka 4 shows it */
+    guarded(REQ_UNLINK, REASSIGN_PARTITIONS, NULL, "EBUSY: moving-0*");
     node(T "moving/partitions/0/state", IN_SYNC("3"), 1, 0);
     guarded(REQ_UNLINK, REASSIGN_PARTITIONS, NULL, "EBUSY: moving-0*");
     guarded(REQ_SET, REASSIGN_PARTITIONS, PLAN("moving", "2"), "EBUSY: moving-0*");
@@ -208,6 +210,27 @@ static void test_last_in_sync_replica(void **state)
     check(REQ_UNLINK, REASSIGN_PARTITIONS, NULL, "delete *");
     remove_node("/brokers/ids/1");
     guarded(REQ_UNLINK, REASSIGN_PARTITIONS, NULL, "EBUSY: moving-0*");
+}
+
+static void test_offline_partition(void **state)
+{
+#define UNCLEAN "unclean.leader.election.enable"
+    const char *plan = PLAN("moving", "3,2"), *refusal = "EBUSY: moving-0 is offline*broker 2*";
+    node(T "moving/partitions/0/state", IN_SYNC("3"), 1, 0);
+    all_files(UNCLEAN, "true", 0);
+    check(REQ_SET, REASSIGN_PARTITIONS, plan, "create *");
+    remove_node("/brokers/ids/3");
+    guarded(REQ_SET, REASSIGN_PARTITIONS, plan, refusal);
+    check(REQ_SET, REASSIGN_PARTITIONS, PLAN("moving", "3,1"), "create *"); /* no new replica */
+    all_files(UNCLEAN, "false", ETIMEDOUT);
+    guarded(REQ_SET, REASSIGN_PARTITIONS, plan, refusal);
+    node("/config/topics/moving", CONFIG(PAIR(UNCLEAN, "false")), 1, 0);
+    check(REQ_SET, REASSIGN_PARTITIONS, plan, "create *");
+    all_files(UNCLEAN, "false", 0);
+    node("/config/topics/moving", CONFIG(""), 1, 0);
+    check(REQ_SET, REASSIGN_PARTITIONS, plan, "create *");
+    node("/config/topics/moving", CONFIG(PAIR(UNCLEAN, "true")), 1, 0);
+    guarded(REQ_SET, REASSIGN_PARTITIONS, plan, refusal);
 }
 
 static void test_acls(void **state)
@@ -312,9 +335,9 @@ static void test_undo_script_is_bounded(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {TEST(test_protected_keys), TEST(test_fallbacks), TEST(test_secrets),
-            TEST(test_names), TEST(test_broker_validation), TEST(test_last_in_sync_replica), TEST(test_acls),
-            TEST(test_deletions), TEST(test_new_topics), TEST(test_plain_writes),
-            TEST(test_missing_value_is_no_removal), TEST(test_writes_without_effect), TEST(test_undo_widens_no_access),
-            TEST(test_undo_script_is_bounded)};
+            TEST(test_names), TEST(test_broker_validation), TEST(test_last_in_sync_replica),
+            TEST(test_offline_partition), TEST(test_acls), TEST(test_deletions), TEST(test_new_topics),
+            TEST(test_plain_writes), TEST(test_missing_value_is_no_removal), TEST(test_writes_without_effect),
+            TEST(test_undo_widens_no_access), TEST(test_undo_script_is_bounded)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
