@@ -48,14 +48,50 @@ static bool shows_moves(struct mirror *tree, const void *arg)
     return true;
 }
 
-/* A cancel must not delete a finished copy that the new target wants. Without an ISR, it is an unclean election. */
-static bool can_cancel_first(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
+/* KRaft keeps a move's lists of added and removed replicas unless the new target gives it other ones. It would then
+ * remove a replica that the target keeps. Kafka 4 would also wait forever for an added one that the target drops. */
+static bool needs_cancel(const struct move *m, const struct partition_assignment *p)
+{
+    g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
+    g_autoptr(BrokerIds) removing = broker_ids_without(p->replicas, m->target);
+    g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
+    return (removing->n == 0 && p->removing->n > 0) ||
+           (adding->n == 0 && dropped->n > 0 && dialect_is_kafka4(dialect_selected()));
+}
+
+enum cancel_cost { COSTS_NOTHING, COSTS_COPY, COSTS_MESSAGES };
+
+/* A cancel deletes all added replicas, also finished ones that the new target keeps. */
+static enum cancel_cost cancel_cost(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) isr = lookup_in_sync(tree, m->topic, m->partition);
-    for (uint32_t i = 0; isr && i < isr->n; i++)
-        if (broker_ids_contain(p->adding, isr->id[i]) && broker_ids_contain(m->target, isr->id[i]))
-            return false;
-    return isr != NULL;
+    bool has_original = false, has_copy = false;
+    for (uint32_t i = 0; isr && i < isr->n; i++) {
+        if (broker_ids_contain(p->adding, isr->id[i]))
+            has_copy |= broker_ids_contain(m->target, isr->id[i]);
+        else
+            has_original |= lookup_is_registered(tree, isr->id[i]);
+    }
+    return !has_original ? COSTS_MESSAGES : has_copy ? COSTS_COPY : COSTS_NOTHING;
+}
+
+/* Before a new target on KRaft. Without a cancel, the old target's replicas count as original ones from then on. */
+static bool cancels_first(
+        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
+{
+    enum cancel_cost cost = cancel_cost(a->mirror, m, p);
+    if (cost == COSTS_NOTHING || !needs_cancel(m, p))
+        return cost == COSTS_NOTHING;
+    if (cost == COSTS_COPY)
+        plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
+                m->topic, m->partition);
+    else
+        plan_refuse(plan, EBUSY,
+                "%s-%d: KRaft reaches this target only after a cancel, which could lose messages. Wait until the move "
+                "has ended or an original replica is in sync, or name a target that both adds a new broker and drops "
+                "one",
+                m->topic, m->partition);
+    return cost == COSTS_COPY;
 }
 
 /* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
@@ -77,14 +113,12 @@ static bool refuse_unknown_broker(
     return false;
 }
 
-/* KRaft adds a new target to a move in progress, and goes on waiting for the old one. So that move is cancelled first.
- */
 void write_moves(const struct admin *a, const GArray *moves, struct plan *plan)
 {
     g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
     g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
     g_autoptr(GHashTable) topics = topic_cache_new();
-    for (guint i = 0; i < moves->len; i++) {
+    for (guint i = 0; i < moves->len && plan->type != PLAN_REFUSE; i++) {
         struct move m = g_array_index(moves, struct move, i);
         const struct partition_assignment *p = topic_cache_partition(topics, a->mirror, m.topic, m.partition, NULL);
         if (refuse_unknown_broker(a, &m, p, plan))
@@ -92,14 +126,10 @@ void write_moves(const struct admin *a, const GArray *moves, struct plan *plan)
         if (m.cancels ? !m.in_progress : m.in_progress && p && has_target(p, m.target))
             continue;
         g_array_append_val(sent, m);
-        if (m.cancels || !m.in_progress || !p || !writer_is_kraft(a))
-            continue;
-        m.cancels = true;
-        if (can_cancel_first(a->mirror, &m, p))
+        if (!m.cancels && m.in_progress && p && writer_is_kraft(a) && cancels_first(a, &m, p, plan)) {
+            m.cancels = true;
             g_array_append_val(cancels, m);
-        else
-            plan_warn(plan, "%s-%d: a cancel could delete a full copy, so KRaft may still wait for the old target",
-                    m.topic, m.partition);
+        }
     }
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);

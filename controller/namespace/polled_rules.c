@@ -12,8 +12,8 @@ bool polled_rules_begin(const struct admin *a, const struct request *r, struct p
     const char *path = r->new_path ? r->new_path : r->path;
     if (r->path && r->new_path) {
         plan_refuse(ret, EPERM,
-                "no request moves an entry. Copy configs with cp, move replicas with admin/reassign_partitions, and "
-                "remove ACLs with kafka-acls.sh");
+                "no request moves an entry. Copy configs with cp, move replicas with admin/reassign_partitions, cancel "
+                "moves with rm, and remove ACLs with kafka-acls.sh");
         ret->of_source = true;
         return true;
     }

@@ -135,6 +135,19 @@ def a_second_plan_gives_a_partition_a_new_target(c):
     moving(c)
 
 
+@story_on('broker9')
+def a_new_target_takes_effect_after_an_added_replica_has_caught_up(c):
+    for topic in 'narrowed', 'widened':
+        c.full_topic(topic)
+        c.sh(write_plan(topic, [2, 9]))
+        c.shows(f'isr {topic}', '1,2')
+    move_to_2(c, 'narrowed')
+    c.sh(write_plan('widened', [2, 9, 1]))
+    moving(c, widened=[2, 9, 1])
+    cancel(c, 'widened')
+    c.has_messages('widened', 100)
+
+
 @story_on('real')
 def a_throttled_move_is_cancelled_and_later_completed(c):
     c.topic('throttled', '1', 'retention.ms=-1')

@@ -1,7 +1,7 @@
 """Stories that kill brokers or wreck the cluster. They run last, after the two clusters have been compared."""
 import json
 
-from story import PLAN, equal, find, story_on, write_plan
+from story import PLAN, equal, story_on, write_plan
 from suite import OUTAGES
 
 ORDER = OUTAGES + 1
@@ -26,10 +26,13 @@ def the_only_live_in_sync_replica_is_not_dropped(c):
     c.shows('moves', 'rescued-0')
     c.refused(f'rm {PLAN}', 'EBUSY', 'rescued')
     c.refused(write_plan('rescued', [2, 9]), 'EBUSY', 'rescued')
-    warning = c.warning(write_plan('rescued', [1]))
-    if 'kraft' in c.traits:  # only a cancel ends its wait for broker 9, and that would delete the last copy
-        find('rescued-0.*wait', warning)
-        c.servers.start(9)
+    if 'kafka4' in c.traits:  # it would wait for broker 9 forever, unless the target has a new broker
+        c.refused(write_plan('rescued', [1]), 'EBUSY', 'adds a new broker')
+        c.servers.start(4)
+        c.shows('brokers', '1 4')
+        c.sh(write_plan('rescued', [1, 4]))
+        c.shows('replicas rescued', '1,4')
+    c.sh(write_plan('rescued', [1]))
     c.shows('replicas rescued', '1')
     c.intact('rescued')
 

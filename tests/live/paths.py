@@ -73,7 +73,7 @@ class Cell:
         status, output = self.c.changes_nothing(self.command())
         assert status != 0, f'`{self.command()}` succeeded'
         second_document = '|Invalid argument' if self.operation == 'append' else ''
-        find(f'Operation not permitted|No such file|File exists{second_document}', output)
+        find(f'Operation not (permitted|supported)|No such file|File exists{second_document}', output)
 
     def fails(self, message):
         find(message, self.c.changes_nothing(self.command())[1])
