@@ -41,6 +41,7 @@ struct mount {
     bool raw;
     struct printer *last; /* of `.state/last`; NULL: there is none */
     double longest;       /* that the kernel may keep anything, in seconds */
+    double longest_name;  /* the same for a name, or its absence */
     struct timespec started;
     struct fuse_session *session;
     bool mounted;

@@ -25,10 +25,10 @@ static bool own(const struct feed *f, const char *path, enum request_type a, enu
     return e && e->kernel_knows && (e->type == a || e->type == b) && e->path && strcmp(e->path, path) == 0;
 }
 
-/* Whoever made the change must see the new attributes when it is answered. */
+/* Whoever made the change must see the new attributes when it is answered. A polled commit names nobody. */
 static void attr(const struct feed *f, uint64_t ino)
 {
-    if (f->edit)
+    if (f->edit || store_is_polled(f->m->config.store))
         notify_attr_now(f->n, ino);
 }
 

@@ -130,9 +130,8 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->errors = config->errors;
     m->raw = config->raw;
     m->longest = store_is_remote(m->config.store) ? AWAY_TIMEOUT : LONG_TIMEOUT;
-    /* A writer must see its change at once, but the notices of a polled commit reach the kernel later. */
-    if (store_is_polled(m->config.store) && !m->config.read_only)
-        m->longest = 0;
+    /* A writer must see its change at once. Of a polled commit, only the attributes can be told in time (notify.h). */
+    m->longest_name = store_is_polled(m->config.store) && !m->config.read_only ? 0 : m->longest;
     if (store_is_remote(m->config.store))
         m->last = printer_new(m->mirror);
     clock_gettime(CLOCK_REALTIME, &m->started);

@@ -151,7 +151,7 @@ static bool add_node(
 {
     if (entry_size(l, name) > l->size - l->used)
         return false;
-    struct fuse_entry_param e = {.attr_timeout = l->m->longest, .entry_timeout = l->m->longest};
+    struct fuse_entry_param e = {.attr_timeout = l->m->longest, .entry_timeout = l->m->longest_name};
     if (l->plus) {
         struct inode *i = inode_lookup_node(l->m->inodes, n, type, path);
         e.ino = i->ino;

@@ -7,7 +7,7 @@ static int fill_entry(struct mount *m, struct inode *i, double entry_timeout, st
 {
     *e = (struct fuse_entry_param){.ino = i->ino};
     int err = attr_get(m, i, &e->attr, &e->attr_timeout);
-    e->entry_timeout = MIN(entry_timeout, e->attr_timeout);
+    e->entry_timeout = MIN(MIN(entry_timeout, e->attr_timeout), m->longest_name);
     return err;
 }
 
@@ -54,7 +54,7 @@ void reply_opened(fuse_req_t req, struct handle *h)
 
 void reply_no_entry(fuse_req_t req, bool keep)
 {
-    const struct fuse_entry_param none = {.entry_timeout = mount_of(req)->longest};
+    const struct fuse_entry_param none = {.entry_timeout = mount_of(req)->longest_name};
     if (keep)
         fuse_reply_entry(req, &none);
     else

@@ -301,6 +301,31 @@ static void test_own_attributes_before_the_answer(void **state)
     k_release(k, ino, fh);
 }
 
+/* Only the store's thread sends the notices that leave the pages alone. */
+static bool told_by_the_store(const char *value)
+{
+    kernel_forget_notices(k);
+    other_set(k, "/f", value);
+    kernel_settle(k);
+    for (GList *l = k->notices.head; l; l = l->next)
+        if (((struct notice_seen *)l->data)->off == -1)
+            return true;
+    return false;
+}
+
+/* Any commit of a polled store may be the writer's own. */
+static void test_polled_attributes_at_once(void **state)
+{
+    static struct store_ops polled;
+    other_create(k, "/f", "x");
+    k_walk(k, "/f");
+    assert_false(told_by_the_store("longer"));
+    polled = *k->store->ops;
+    polled.polled = true;
+    k->store->ops = &polled;
+    assert_true(told_by_the_store("longer still"));
+}
+
 /* A file that gains a child becomes a directory under a new number; who has the old one open goes on. */
 static void test_file_becomes_directory(void **state)
 {
@@ -448,6 +473,7 @@ int main(void)
             TEST(test_told_of_deletion),
             TEST(test_told_of_data),
             TEST(test_own_attributes_before_the_answer),
+            TEST(test_polled_attributes_at_once),
             TEST(test_file_becomes_directory),
             TEST(test_removed_while_open),
             TEST(test_directory_time),
