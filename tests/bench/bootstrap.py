@@ -44,10 +44,10 @@ class Bare(kafka_wire.Broker):
 
 
 class Relay:
-    """The broker's second listener is advertised here. Adds up the time in which a request is in flight."""
+    """Puts its own address into the broker's responses. Adds up the time in which a request is in flight."""
 
-    def __init__(self):
-        self.server, self.busy, self.target = socket.create_server(('127.0.0.1', 0)), 0.0, None
+    def __init__(self, target):
+        self.server, self.busy, self.target = socket.create_server(('127.0.0.1', 0)), 0.0, target
         self.port = self.server.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
 
@@ -59,12 +59,12 @@ class Relay:
         with client, socket.create_connection(('127.0.0.1', self.target)) as broker, contextlib.suppress(OSError):
             for side in client, broker:
                 side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            last = 0.0
+            last, addresses = 0.0, [b'127.0.0.1' + struct.pack('>i', port) for port in (self.target, self.port)]
             while data := (source := select.select([client, broker], [], [])[0][0]).recv(1 << 20):
                 now = time.monotonic()
                 self.busy += now - last if source is broker else 0
                 last = now
-                (client if source is broker else broker).sendall(data)
+                (client if source is broker else broker).sendall(data.replace(*addresses))
 
 
 @contextlib.contextmanager
@@ -149,16 +149,16 @@ def reading(tools, label, port, names):
                 compare(tools, f'{label}: kafka-configs to {what}{mode}', theirs, these, goal, 'higher')
 
 
-def idling(tools, label, relay):
-    period = 60 / tools.SCALE
-    with mounted(relay.port):
-        assert relay.busy > 0, 'the mount does not use the relay'
+def idling(tools, label, port):
+    period, relay = 60 / tools.SCALE, Relay(port)
+    with mounted(relay.port) as (root, _), open(root + '/.state/source') as source:
+        assert f':{relay.port} ' in source.read(), 'the mount does not poll through the relay'
         relay.busy = 0.0
         time.sleep(period)
         tools.row(f'{label}: idle, request in flight', [100 * relay.busy / period], '%', 2, 'lower')
 
 
-def measure(tools, kind, port, relay, topics):
+def measure(tools, kind, port, topics):
     names, bare = [f't{i:06d}' for i in range(topics // tools.SCALE)], Bare(port)
     label = f'{kind}, {len(names)} topics'
     create_topics(bare, names)
@@ -166,20 +166,17 @@ def measure(tools, kind, port, relay, topics):
     writing(tools, label, port, bare, names)
     if not tools.A.smoke:
         reading(tools, label, port, names)
-    idling(tools, label, relay)
+    idling(tools, label, port)
     return cost
 
 
 def hosted(tools):
     costs = []
     for topics in 2000, 20000:
-        relay = Relay()
-        port, relay.target = zookeeper.free_ports(2)
-        listeners = f'listeners=PLAINTEXT://127.0.0.1:{port},TIMED://127.0.0.1:'
+        port, = zookeeper.free_ports(1)
         disk = mounts.Disk()  # a write costs a broker one fsync
-        cluster = mounts.Cluster(1, disk.m, f'{listeners}{relay.target}\nadvertised.{listeners}{relay.port}\n'
-                                 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,TIMED:PLAINTEXT\n')
-        costs.append(measure(tools, 'hosted', port, relay, topics))
+        cluster = mounts.Cluster(1, disk.m, f'listeners=PLAINTEXT://127.0.0.1:{port}\n')
+        costs.append(measure(tools, 'hosted', port, topics))
         cluster.close()
         disk.close()
     for what, small, large in zip(('time', 'memory'), *costs):
@@ -187,10 +184,6 @@ def hosted(tools):
 
 
 def real(tools):
-    relay = Relay()
-    advertised = f'advertised.listeners=PLAINTEXT://127.0.0.1:$PLAINTEXT,TIMED://127.0.0.1:{relay.port}'
-    with servers.Kraft(tools.W + '/kafka', KAFKA, advertised, ['PLAINTEXT', 'TIMED:PLAINTEXT'], ['-XX:TieredStopAtLevel=4'],
-                       controller=1) as kafka:
+    with servers.Kraft(tools.W + '/kafka', KAFKA, java_options=['-XX:TieredStopAtLevel=4'], controller=1) as kafka:
         kafka.start(1)
-        relay.target = kafka.port(1, 'TIMED')
-        measure(tools, f'Kafka {KAFKA}', kafka.port(1, 'PLAINTEXT'), relay, 1000)
+        measure(tools, f'Kafka {KAFKA}', kafka.port(1, 'PLAINTEXT'), 1000)
