@@ -14,6 +14,7 @@
 enum {
     EXPIRY_MS = 18000, /* how long the last tree is shown without a connection, as for a ZooKeeper session */
     RECONNECT_MS = 1000,
+    STALL_MS = 3000, /* a failed reading that took this long has waited for a timeout */
     MOVES_POLL_MS = 200,
     POLL_SLICE = 100, /* topics in one DescribeConfigs request */
     SWEEP_SLICE = 200,
@@ -42,6 +43,8 @@ struct poller {
     int64_t cycle_began, sweep_began;
     GQueue settling; /* struct txn: answered when the sweep ends */
     bool moving;     /* but not while one of own_moves is pending */
+    char *stall;     /* why the last reading that waited for a timeout failed */
+    int64_t stall_ms;
 
     pthread_mutex_t lock; /* protects all below */
     pthread_cond_t changed;
@@ -166,7 +169,12 @@ static void log_omission(void *poller, const struct omission *o)
 
 static struct reading read_part(struct poller *p, const struct part *part, bool current)
 {
+    int64_t began = monotonic_ms();
     struct reading r = reader_read(p->reader, part, current);
+    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS) {
+        replace(&p->stall, g_strdup(r.why));
+        p->stall_ms = monotonic_ms();
+    }
     if (r.err != 0) /* this round of settings is incomplete, so their age goes on counting */
         p->cycle_began = p->sweep_began = 0;
     if (!r.connected) {
@@ -274,6 +282,14 @@ static struct reading read_everything(struct poller *p)
     return r;
 }
 
+/* The kernel lets one writer at a time into a file or directory. Those behind it must not each wait for a timeout. */
+static struct reading read_for_job(struct poller *p, char *path)
+{
+    if (p->stall && monotonic_ms() - p->stall_ms < RECONNECT_MS)
+        return (struct reading){.err = ETIMEDOUT, .why = g_strdup(p->stall)};
+    return strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){.path = path}, true);
+}
+
 static void run_job(struct poller *p)
 {
     pthread_mutex_lock(&p->lock);
@@ -282,7 +298,7 @@ static void run_job(struct poller *p)
     pthread_mutex_unlock(&p->lock);
     if (!path)
         return;
-    struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){.path = path}, true);
+    struct reading r = read_for_job(p, path);
     pthread_mutex_lock(&p->lock);
     if (p->running)
         *p->running = (struct job){.result = r, .done = true};
@@ -463,6 +479,7 @@ void poller_free(struct poller *p)
     g_array_unref(p->own_moves.entries);
     pthread_cond_destroy(&p->changed);
     pthread_mutex_destroy(&p->lock);
+    g_free(p->stall);
     g_free(p->address);
     g_free(p->since);
     g_free(p->trouble);

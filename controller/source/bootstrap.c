@@ -70,7 +70,9 @@ static int report_omissions(const struct source *s, const struct reader *r, char
         fprintf(stderr, "kafkafs: left out %s\n", line->str);
         missing += o->err == EACCES || o->err == ETIMEDOUT;
     }
-    return missing == 0 ? 0 : explain(-EUCLEAN, ret_why, "%s: %u parts could not be read", s->name, missing);
+    return missing == 0 ? 0
+                        : explain(-EUCLEAN, ret_why, "%s: %u %s could not be read", s->name, missing,
+                                  missing == 1 ? "part" : "parts");
 }
 
 static int read_once(const struct source *s, const struct source_reader *visitor, char **ret_why)

@@ -121,6 +121,9 @@ def without_a_controller_a_write_times_out_and_never_hits_a_later_topic(c):
     c.servers.kill(c.servers.controller)
     errors = c.logged('errors', lambda: find('timed out', c.attempt('mkdir admin/delete_topics/undecided', WRITE_LIMIT)[1]))
     find('ETIMEDOUT.*unknown', errors)
+    # the kernel queues the writers of one file
+    output = c.attempt('for n in {1..8}; do echo flush.ms=$n >> config/topics/undecided & done; wait', WRITE_LIMIT)[1]
+    equal(output.count('timed out'), 8)
     c.sh('grep retention.ms config/topics/cloned')
     c.revive()
     c.ask('delete undecided')  # unless the broker has forwarded the old request by now
