@@ -140,12 +140,17 @@ def reading(tools, label, port, names):
     def seconds(*command):
         return tools.timed(lambda: mounts.sh(*command))
 
-    with mounted(port) as (root, _), mounted(port, '-o', 'write') as (writable, _):
+    with mounted(port) as (root, _), mounted(port, '-o', 'write') as (writable, _), mounted(port) as (pinned, pid):
+        # each FUSE request wakes another process, which on another core of a virtual machine can cost most of the time
+        core = str(min(os.sched_getaffinity(0)))
+        mounts.sh('taskset', '-apc', core, str(pid))
+        modes = {'': ([], root), ' with -o write': ([], writable), ' on one core': (['taskset', '-c', core], pinned)}
         for what, ours, path, options, goal in (('cat', ['cat'], names[2], ['--entity-name', names[2]], 200),
                                                 ('grep -r', ['grep', '-r', 'segment'], '', [], 20)):
-            theirs, *times = zip(*[(seconds(*tool, *options), *(seconds(*ours, f'{m}/config/topics/{path}') for m in (root, writable)))
+            theirs, *times = zip(*[(seconds(*tool, *options),
+                                    *(seconds(*prefix, *ours, f'{m}/config/topics/{path}') for prefix, m in modes.values()))
                                    for _ in tools.rounds(3)])
-            for mode, these in zip(('', ' with -o write'), times):
+            for mode, these in zip(modes, times):
                 compare(tools, f'{label}: kafka-configs to {what}{mode}', theirs, these, goal, 'higher')
 
 
