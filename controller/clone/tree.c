@@ -72,7 +72,7 @@ static const char *why_left_out(const struct clone *c, struct znode *n, const ch
         if (strcmp(path, "/zookeeper") == 0 || strcmp(path, "/controller") == 0) /* a mount makes them */
             return "";
         if (c->dialect.kraft && strcmp(path, DIALECT_KRAFT) == 0)
-            return "what only KRaft mode has, such as feature levels";
+            return "what only KRaft mode has";
         return is_kafkas(path) ? NULL : "what is not Kafka's";
     }
     if (path_child_of(path, "/brokers/ids")) /* ephemeral or not: the clone's brokers register by themselves */
