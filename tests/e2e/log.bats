@@ -38,7 +38,8 @@ P
         cat "$M/.state/settled"
         cp "$M/.state/events" "$W/events"
         umount "$M"
-        "$KAFKAFS" --dump "$C" >/dev/null' # this waits for the end of the daemon
+        # the daemon writes the count last, after it has released the store
+        timeout 30 grep -q "^<30>.* left out$" < <(tail -n +1 -s 0.1 --pid=$$ -f "$W/syslog")'
     grep -Eq "^<29>.* kafkafs\[[0-9]+\]: $C is mounted at $M\$" "$W/syslog"
     grep -q '^<28>.*: EINVAL /config/topics/t: "x" is neither JSON nor key=value$' "$W/syslog"
     grep -q '^<30>.*: broker 1 registered' "$W/syslog"
