@@ -2,7 +2,7 @@
 /* The files that say how to reach a server, and who one is there. */
 #include <glib.h>
 
-/* The whole text of a file of at most 1 MB. 0 or -errno with one line. */
+/* The whole text of a file (fs/base/input.h). 0 or -errno with one line. */
 int settings_text(const char *file, char **ret, char **ret_why);
 /* The file as Java's Properties, values trimmed; both strings owned by the table. 0 or -errno with one line. */
 int settings_read(const char *file, GHashTable **ret, char **ret_why);
