@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include "fs/base/line_reader.h"
+#include "fs/base/log.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 #include "fs/base/explain.h"
@@ -201,58 +203,103 @@ static const char *parse_path(char *text, char **ret)
     return NULL;
 }
 
+#define BLANKS " \t"
+
+/* Ends the word at `text`, and returns the start of the next. */
+static char *cut_word(char *text)
+{
+    char *end = text + strcspn(text, BLANKS), *next = end + strspn(end, BLANKS);
+    *end = '\0';
+    return next;
+}
+
 /* Takes a line apart, which it changes. The caller owns the line's path and data, also after an error. */
 static const char *parse_line(char *text, size_t len, struct line *ret)
 {
     if (strlen(text) != len)
         return "a zero byte";
-    char *rest = strchr(text, ' ');
-    if (rest)
-        *rest++ = '\0';
-    const char *wrong = parse_path(text, &ret->path);
-    while (!wrong && rest && *rest) {
+    char *path = text + strspn(text, BLANKS), *rest = cut_word(path);
+    const char *wrong = parse_path(path, &ret->path);
+    while (!wrong && *rest) {
         if (g_str_has_prefix(rest, "data="))
             return parse_data(rest + 5, len - (size_t)(rest + 5 - text), &ret->data);
         char *field = rest;
-        rest = strchr(rest, ' ');
-        if (rest)
-            *rest++ = '\0';
+        rest = cut_word(field);
         wrong = parse_field(field, &ret->stat);
     }
     return wrong;
 }
 
-const char *tree_text_read_line(char *text, size_t len, node_taker *add, void *arg)
+static const char *read_line(const struct text_line *text, node_taker *add, void *arg)
 {
     struct line line = {0};
-    if (text[len - 1] != '\n')
+    if (!text->ended)
         return "it does not end with a newline: the text has been cut";
-    text[--len] = '\0';
-    const char *wrong = parse_line(text, len, &line);
+    const char *wrong = parse_line(text->text, text->len, &line);
     if (!wrong)
         wrong = add(arg, line.path, line.data, &line.stat);
     clear_line(&line);
     return wrong;
 }
 
+const char *tree_text_read_line(char *text, size_t len, node_taker *add, void *arg)
+{
+    bool ended = text[len - 1] == '\n';
+    text[len - 1] = '\0';
+    return read_line(&(struct text_line){.text = text, .len = len - 1, .ended = ended}, add, arg);
+}
+
+struct tally {
+    size_t lines, bad; /* blank lines do not count */
+    size_t first_bad;  /* its number */
+    const char *wrong; /* with that line */
+};
+
+/* Stops after `max_bad` bad lines, unless they are a minority. */
+static int read_lines(FILE *in, size_t max_bad, node_taker *add, void *arg, struct tally *t, char **ret_why)
+{
+    struct line_reader *reader = line_reader_new(in, TREE_TEXT_MAX_LINE, TREE_TEXT_MAX_SIZE);
+    struct text_line text;
+    bool warned = false;
+    int rc;
+    while ((rc = line_reader_next(reader, &text, ret_why)) > 0) {
+        if (strspn(text.text, BLANKS) == text.len)
+            continue;
+        bool foreign = !warned && !g_utf8_validate_len(text.text, text.len, NULL);
+        const char *wrong = read_line(&text, add, arg);
+        t->lines++;
+        if (!wrong && foreign) { /* --dump escapes such bytes, so an editor has changed the encoding */
+            log_warning("line %zu of the dump is not UTF-8; its bytes are taken unchanged", text.number);
+            warned = true;
+        }
+        if (wrong && t->bad++ == 0) {
+            t->first_bad = text.number;
+            t->wrong = wrong;
+        }
+        if (t->bad > max_bad && (max_bad == 0 || t->bad > t->lines / 2))
+            break;
+    }
+    line_reader_free(reader);
+    if (rc == 0 && t->lines == 0) /* a dump has a line for the root at least: what wrote this has failed */
+        return explain(-EINVAL, ret_why, "there is no text");
+    return MIN(rc, 0);
+}
+
 int tree_text_read(FILE *in, node_taker *add, void *arg, char **ret_why)
 {
-    char *text = NULL;
-    const char *wrong = NULL;
-    size_t capacity = 0, number = 0;
-    ssize_t len;
-    while (!wrong && (len = getline(&text, &capacity, in)) >= 0) {
-        wrong = tree_text_read_line(text, (size_t)len, add, arg);
-        number++;
-    }
-    free(text);
-    if (wrong)
-        return explain(-EINVAL, ret_why, "line %zu: %s", number, wrong);
-    if (ferror(in)) {
-        return explain(-EIO, ret_why, "cannot read: %s", g_strerror(errno));
-    }
-    if (number == 0) { /* a dump has a line for the root at least: what wrote this has failed */
-        return explain(-EINVAL, ret_why, "there is no text");
-    }
-    return 0;
+    struct tally t = {0};
+    int rc = read_lines(in, 0, add, arg, &t, ret_why);
+    return rc == 0 && t.bad > 0 ? explain(-EINVAL, ret_why, "line %zu: %s", t.first_bad, t.wrong) : rc;
+}
+
+int tree_text_salvage(FILE *in, node_taker *add, void *arg, char **ret_why)
+{
+    enum { MAX_BAD = 1000000 }; /* a large file of another kind is not read to its end */
+    struct tally t = {0};
+    int rc = read_lines(in, MAX_BAD, add, arg, &t, ret_why);
+    if (rc < 0 || t.bad == 0)
+        return rc;
+    if (t.bad >= t.lines - t.lines / 2) /* any file has a line that looks like a path */
+        return explain(-EINVAL, ret_why, "no text that --dump made: line %zu: %s", t.first_bad, t.wrong);
+    return explain(-EUCLEAN, ret_why, "line %zu: %s; left out %zu of %zu lines", t.first_bad, t.wrong, t.bad, t.lines);
 }

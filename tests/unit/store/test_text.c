@@ -144,7 +144,8 @@ static void test_bad_lines(void **state)
     } cases[] = {
             {"/a\n/b/c\n", "line 2: its parent is not before it"},
             {"/a\n/a data=x\n", "line 2: a path that was there before"},
-            {"/a\n\n", "line 2: not a valid path"},
+            {"/a\n\nb\n", "line 3: not a valid path"},
+            {" \r\n\n", "there is no text"},
             {"/a czxid=x\n", "line 1: not a number"},
             {"/a czxid=9223372036854775808\n", "line 1: not a number"},
             {"/a mzxid=9223372036854775807\n", "line 1: not a number"},
