@@ -59,7 +59,8 @@ int store_start(struct store *s);
 size_t store_step(struct store *s);
 
 /* Queues a transaction; never blocks. Any thread. From here it belongs to the store until `done`. One without
- * operations is answered when everything that the store had acknowledged to anybody by now has been published. */
+ * operations is answered when everything that the store had acknowledged to anybody by now has been published. With
+ * `refreshes`, that includes what an ensemble does not announce: changes of ACLs, and unreadable nodes. */
 void store_submit(struct store *s, struct txn *txn);
 
 /* The embedded store only: a new session, which can own ephemeral nodes. Any thread. */

@@ -11,6 +11,11 @@
 /* Up to this long, at random, before the tree is compared: many mounts come back together. A part of the session's
  * timeout, after which the mount answers no more. */
 #define COMPARE_DELAY_PART 9
+/* Nodes in one slice of the audit. An old server needs two requests for each. */
+#define AUDIT_NODES 1000
+#define AUDIT_PLAIN_NODES 100
+/* Nodes of the two top levels that are read with each slice: a migration of ACLs shows there. */
+#define AUDIT_TOP_NODES 100
 
 enum follower_phase {
     FOLLOWER_OFF,
@@ -35,6 +40,15 @@ struct follower {
     GPtrArray *names;
     node_visitor *visit;
     void *visit_arg;
+    const char *load_refused;
+    /* of what is not announced */
+    int64_t checked_zxid; /* all up to this is shown when the current round ends */
+    bool refresh;         /* the next round reads everything */
+    int64_t audit_zxid;   /* the server's when the audit began; 0: there is no audit */
+    GQueue unaudited;     /* paths, each with all below it */
+    guint allowance;      /* nodes that this slice may still read */
+    int64_t slice_ms;     /* when the next slice is due */
+    int64_t slice_zxid;   /* the server's at the last slice */
 };
 
 /* ---- paths ---- */
@@ -100,28 +114,105 @@ static void begin_round(struct follower *f, bool gently)
 
 static void compare(struct follower *f)
 {
-    f->phase = FOLLOWER_COMPARING;
+    f->checked_zxid = f->slice_zxid = session_zxid(f->config.session);
+    f->refresh = false;
+    f->audit_zxid = 0;
+    g_queue_clear_full(&f->unaudited, g_free);
     g_hash_table_remove_all(f->dirty);
-    begin_round(f, /* gently= */ !f->visit);
-    reader_add(f->reader, "/", true);
+    begin_round(f, /* gently= */ f->phase == FOLLOWER_COMPARING && !f->visit);
+    reader_add(f->reader, "/", REACH_TREE);
     reader_go(f->reader);
 }
+
+/* ---- the audit ---- */
+
+static void audit(struct follower *f, const char *path)
+{
+    if (f->allowance == 0) {
+        g_queue_push_head(&f->unaudited, g_strdup(path));
+        return;
+    }
+    f->allowance--;
+    reader_add(f->reader, path, REACH_CHILDREN);
+}
+
+/* Each root gets an equal share, so that one with many children does not crowd out the others. */
+static void mark_top(struct follower *f)
+{
+    g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
+    mirror_rdlock(f->config.mirror);
+    struct znode *top = mirror_root(f->config.mirror);
+    guint share = AUDIT_TOP_NODES / MAX(znode_num_children(top), 1);
+    for (struct znode *root = znode_next_child(top, 0); root && paths->len < AUDIT_TOP_NODES;
+            root = znode_next_child(top, znode_ino(root))) {
+        g_ptr_array_add(paths, znode_path(root));
+        struct znode *child = znode_next_child(root, 0);
+        for (guint n = 0; child && n < share; n++, child = znode_next_child(root, znode_ino(child)))
+            g_ptr_array_add(paths, znode_path(child));
+    }
+    mirror_unlock(f->config.mirror);
+    for (guint i = 0; i < paths->len; i++)
+        mark_dirty(f, paths->pdata[i]);
+}
+
+/* Adds to the round that has begun. */
+static void add_slice(struct follower *f)
+{
+    int64_t zxid = session_zxid(f->config.session);
+    f->slice_ms = monotonic_ms() + f->config.audit_ms;
+    f->allowance = f->plain ? AUDIT_PLAIN_NODES : AUDIT_NODES;
+    mark_dirty(f, "/"); /* the answer has the server's zxid */
+    if (zxid > MAX(f->slice_zxid, f->checked_zxid))
+        mark_top(f);
+    f->slice_zxid = zxid;
+    if (f->audit_zxid == 0 && zxid > f->checked_zxid) {
+        f->audit_zxid = zxid;
+        audit(f, "/");
+    }
+    while (f->allowance > 0 && !g_queue_is_empty(&f->unaudited)) {
+        g_autofree char *path = g_queue_pop_head(&f->unaudited);
+        audit(f, path);
+    }
+}
+
+void follower_wrote(struct follower *f, int64_t zxid)
+{
+    if (zxid == f->checked_zxid + 1)
+        f->checked_zxid = zxid;
+}
+
+void follower_refresh(struct follower *f)
+{
+    f->refresh |= session_zxid(f->config.session) > f->checked_zxid;
+}
+
+/* ---- reading ---- */
 
 static void read_dirty(struct follower *f)
 {
     GHashTableIter it;
     gpointer path;
     begin_round(f, /* gently= */ false);
+    if (monotonic_ms() >= f->slice_ms)
+        add_slice(f);
     g_hash_table_iter_init(&it, f->dirty);
     while (g_hash_table_iter_next(&it, &path, NULL))
-        reader_add(f->reader, path, false);
+        reader_add(f->reader, path, REACH_NODE);
     g_hash_table_remove_all(f->dirty);
     reader_go(f->reader);
 }
 
+static void descend(struct follower *f, const char *child, enum reach reach)
+{
+    if (reach == REACH_TREE)
+        reader_add(f->reader, child, REACH_TREE);
+    else if (reach == REACH_CHILDREN)
+        audit(f, child);
+}
+
 /* The names are those of the children now: what the mirror has beyond them is gone, what it lacks is to be read, and
  * all of them if everything is compared. */
-static void listed(void *ctx, const char *path, GPtrArray *names, bool deep)
+static void listed(void *ctx, const char *path, GPtrArray *names, enum reach reach)
 {
     struct follower *f = ctx;
     if (strcmp(path, "/") == 0) {
@@ -136,8 +227,8 @@ static void listed(void *ctx, const char *path, GPtrArray *names, bool deep)
         const char *name = names->pdata[i];
         g_autofree char *child = path_join(path, name);
         bool is_known = g_hash_table_remove(gone, name);
-        if ((deep || !is_known) && path_valid_name(name) && follower_follows(f, child))
-            reader_add(f->reader, child, true);
+        if (path_valid_name(name) && follower_follows(f, child))
+            descend(f, child, is_known ? reach : REACH_TREE);
     }
     GHashTableIter it;
     gpointer name;
@@ -148,15 +239,51 @@ static void listed(void *ctx, const char *path, GPtrArray *names, bool deep)
     }
 }
 
+static bool shows_denied(const struct follower *f, const char *path)
+{
+    struct bytes *data = NULL;
+    bool denied = mirror_get(f->config.mirror, path, &data, NULL) == ZOK && data == &bytes_denied;
+    bytes_unref(data);
+    return denied;
+}
+
+/* The children of a node that has become unreadable are not deleted, which would be reported as an event. Each has its
+ * own ACL, and is read by name. */
+static void follow_acl(struct follower *f, const struct found *node)
+{
+    bool denied = node->rc == ZNOAUTH;
+    bool changed = node->reach != REACH_TREE && denied != shows_denied(f, node->path);
+    if (changed && !denied)
+        reader_add(f->reader, node->path, REACH_TREE);
+    g_autoptr(GPtrArray) known = denied ? mirror_children(f->config.mirror, node->path) : NULL;
+    for (guint i = 0; known && i < known->len; i++) {
+        g_autofree char *child = path_join(node->path, known->pdata[i]);
+        descend(f, child, changed ? REACH_TREE : node->reach);
+    }
+}
+
+static void load(struct follower *f, const struct found *node)
+{
+    if (node->revoked)
+        f->load_refused = "an ACL changed while the tree was read; try again";
+    else if (node->rc == ZNOAUTH && strcmp(node->path, "/") == 0)
+        f->load_refused = "an ACL forbids reading it; log in with --zk-auth-file=FILE";
+    else if (node->rc != ZNONODE)
+        f->visit(f->visit_arg, node->path, node->rc == ZOK ? node->data : &bytes_denied, &node->stat);
+}
+
 static void found(void *ctx, const struct found *node)
 {
     struct follower *f = ctx;
     if (node->rc == ZNONODE && strcmp(node->path, "/") == 0)
         g_clear_pointer(&f->names, g_ptr_array_unref);
-    if (f->visit && node->rc != ZNONODE)
-        f->visit(f->visit_arg, node->path, node->rc == ZOK ? node->data : &bytes_denied, &node->stat);
-    else if (!f->visit)
-        news_found(f->news, node->path, node->rc, node->data, &node->stat);
+    if (f->visit) {
+        load(f, node);
+        return;
+    }
+    news_found(f->news, node->path, node->rc, node->data, &node->stat);
+    if (node->rc != ZNONODE)
+        follow_acl(f, node);
 }
 
 static void round_done(void *ctx, int rc)
@@ -167,8 +294,14 @@ static void round_done(void *ctx, int rc)
         return;             /* the connection is gone: all is compared after the next */
     bool loaded = f->visit; /* then nothing is new */
     f->visit = NULL;
-    if (f->phase == FOLLOWER_COMPARING)
+    if (f->phase == FOLLOWER_COMPARING) {
         f->phase = FOLLOWER_CURRENT;
+        f->slice_ms = monotonic_ms() + f->config.audit_ms;
+    }
+    if (f->audit_zxid != 0 && g_queue_is_empty(&f->unaudited)) {
+        f->checked_zxid = MAX(f->checked_zxid, f->audit_zxid);
+        f->audit_zxid = 0;
+    }
     f->ended = f->begun;
     if (!loaded)
         news_publish(f->news, f->config.now_ms(f->config.ctx), publish, read_again, f);
@@ -247,6 +380,8 @@ void follower_deleted(struct follower *f, const char *path, int64_t zxid)
 {
     if (follower_follows(f, path))
         news_deleted_by(f->news, path, zxid);
+    if (shows_denied(f, path)) /* no event comes for it */
+        read_again(f, path);
 }
 
 int follower_work(struct follower *f)
@@ -257,9 +392,13 @@ int follower_work(struct follower *f)
     if (f->phase == FOLLOWER_WAITING && now < f->compare_ms)
         return (int)(f->compare_ms - now);
     if (f->phase == FOLLOWER_WAITING)
+        f->phase = FOLLOWER_COMPARING;
+    if (f->phase == FOLLOWER_COMPARING || f->refresh)
         compare(f);
-    else if (g_hash_table_size(f->dirty) > 0)
+    else if (g_hash_table_size(f->dirty) > 0 || now >= f->slice_ms)
         read_dirty(f);
+    else
+        return (int)(f->slice_ms - now);
     return -1;
 }
 
@@ -287,6 +426,7 @@ void follower_free(struct follower *f)
     reader_free(f->reader);
     news_free(f->news);
     g_hash_table_unref(f->dirty);
+    g_queue_clear_full(&f->unaudited, g_free);
     g_clear_pointer(&f->names, g_ptr_array_unref);
     g_free(f);
 }
@@ -309,18 +449,23 @@ bool follower_is_loading(const struct follower *f)
 
 bool follower_is_reading(const struct follower *f)
 {
-    return f->phase == FOLLOWER_CURRENT && (f->reading || g_hash_table_size(f->dirty) > 0);
+    return f->phase == FOLLOWER_CURRENT && (f->reading || f->refresh || g_hash_table_size(f->dirty) > 0);
 }
 
 uint64_t follower_bound(const struct follower *f)
 {
-    bool later = g_hash_table_size(f->dirty) > 0 || f->phase < FOLLOWER_COMPARING;
+    bool later = f->refresh || g_hash_table_size(f->dirty) > 0 || f->phase < FOLLOWER_COMPARING;
     return f->begun + later;
 }
 
 uint64_t follower_reached(const struct follower *f)
 {
     return f->ended;
+}
+
+const char *follower_load_refused(const struct follower *f)
+{
+    return f->load_refused;
 }
 
 GPtrArray *follower_names(const struct follower *f)

@@ -4,6 +4,10 @@
  * changes. After each connection it compares the whole tree, since no server tells what a watch has missed.
  *
  * Reading goes in rounds, one at a time, each with everything that had been announced when it began.
+ *
+ * ZooKeeper announces neither a change of an ACL nor the creation or deletion of a node that the client may not read.
+ * Each takes a zxid, though. So whenever the server's zxid has moved, the tree is read again: in slices (the audit), or
+ * at once for follower_refresh().
  */
 #include "fs/store/zookeeper/session.h"
 #include "fs/tree/change.h"
@@ -16,6 +20,7 @@ struct follower_config {
     const char *chroot;       /* "" for none */
     const char *const *roots; /* names in the root that are followed; NULL: all */
     struct mirror *mirror;
+    int audit_ms; /* between two slices of the audit */
     void *ctx;
     int64_t (*now_ms)(void *ctx);
     /* Has to apply the commit to the mirror. */
@@ -36,6 +41,10 @@ bool follower_disconnected(struct follower *f);
 void follower_event(struct follower *f, enum zookeeper_event type, const char *path, int64_t zxid);
 /* An own transaction deleted this node. */
 void follower_deleted(struct follower *f, const char *path, int64_t zxid);
+/* An own transaction has taken this zxid. */
+void follower_wrote(struct follower *f, int64_t zxid);
+/* Makes follower_bound() cover what the server has done by now without announcing it. */
+void follower_refresh(struct follower *f);
 /* Begins what is due. The time in ms until something will be; -1: nothing. */
 int follower_work(struct follower *f);
 
@@ -52,6 +61,8 @@ uint64_t follower_reached(const struct follower *f);
 /* The names in the root of the ensemble's tree (of the chroot), also those that are not followed; NULL: there is no
  * such node. As it was read last. */
 GPtrArray *follower_names(const struct follower *f);
+/* Why an ACL has spoiled the load; NULL: none has. */
+const char *follower_load_refused(const struct follower *f);
 /* The path as the ensemble has it. To be freed. */
 char *follower_real_path(const struct follower *f, const char *path);
 const char *follower_chroot(const struct follower *f);

@@ -17,7 +17,8 @@
 /* A node to be read: first its data, which tells whether there are names to be asked for. Most nodes have none. */
 struct wanted {
     char *path;
-    bool deep, listing;
+    enum reach reach;
+    bool listing;
 };
 
 /* Nodes that were asked for together. */
@@ -78,10 +79,10 @@ void reader_begin(struct reader *r, bool plain, bool gently)
     r->read = 0;
 }
 
-void reader_add(struct reader *r, const char *path, bool deep)
+void reader_add(struct reader *r, const char *path, enum reach reach)
 {
     struct wanted *w = g_new(struct wanted, 1);
-    *w = (struct wanted){.path = g_strdup(path), .deep = deep};
+    *w = (struct wanted){.path = g_strdup(path), .reach = reach};
     g_queue_push_head(&r->wanted, w); /* depth first: so the least has to wait at a time */
 }
 
@@ -139,7 +140,7 @@ static bool is_answer(int rc)
 
 static void take_data(struct reader *r, struct wanted *w, struct jute_reader *body)
 {
-    struct found f = {.path = w->path, .rc = read_result(body, ZOP_GET_DATA)};
+    struct found f = {.path = w->path, .reach = w->reach, .rc = read_result(body, ZOP_GET_DATA)};
     int32_t children = 0;
     if (f.rc == ZOK) {
         f.data = jute_bytes(body);
@@ -150,15 +151,15 @@ static void take_data(struct reader *r, struct wanted *w, struct jute_reader *bo
     if (!body->bad)
         r->config.found(r->config.ctx, &f);
     bytes_unref(f.data);
-    if (body->bad || f.rc != ZOK || !w->deep)
+    if (body->bad || f.rc != ZOK || w->reach == REACH_NODE)
         return;
     if (children > 0) {
         struct wanted *listing = g_new(struct wanted, 1);
-        *listing = (struct wanted){.path = g_steal_pointer(&w->path), .deep = true, .listing = true};
+        *listing = (struct wanted){.path = g_steal_pointer(&w->path), .reach = w->reach, .listing = true};
         g_queue_push_head(&r->wanted, listing);
     } else {
         g_autoptr(GPtrArray) none = g_ptr_array_new();
-        r->config.listed(r->config.ctx, w->path, none, true);
+        r->config.listed(r->config.ctx, w->path, none, w->reach);
     }
 }
 
@@ -170,7 +171,9 @@ static void take_names(struct reader *r, const struct wanted *w, struct jute_rea
     if (!is_answer(rc))
         body->bad = true;
     if (names && !body->bad)
-        r->config.listed(r->config.ctx, w->path, names, true);
+        r->config.listed(r->config.ctx, w->path, names, w->reach);
+    else if (rc == ZNOAUTH && !body->bad) /* or it would look empty */
+        r->config.found(r->config.ctx, &(struct found){.path = w->path, .rc = rc, .reach = w->reach, .revoked = true});
 }
 
 static void take_batch(void *arg, struct reply *reply)
@@ -207,14 +210,18 @@ static void take_plain_names(void *arg, struct reply *reply)
     struct reader *r = b->reader;
     const struct wanted *w = &g_array_index(b->nodes, struct wanted, 0);
     g_autoptr(GPtrArray) names = reply->rc == ZOK ? read_children(&reply->body) : NULL;
-    const struct found f = {.path = w->path, .data = b->data, .stat = b->stat, .rc = b->rc == ZOK ? reply->rc : b->rc};
+    const struct found f = {.path = w->path,
+            .data = b->data,
+            .stat = b->stat,
+            .reach = w->reach,
+            .rc = b->rc == ZOK ? reply->rc : b->rc};
     int rc = is_answer(f.rc) && (reply->rc != ZOK || !reply->body.bad) ? ZOK : ZCONNECTIONLOSS;
     if (rc == ZOK)
         r->config.found(r->config.ctx, &f);
     else if (reply->rc != ZCONNECTIONLOSS)
         session_give_up(r->config.session, "its answer cannot be read");
     if (rc == ZOK && names)
-        r->config.listed(r->config.ctx, w->path, names, w->deep);
+        r->config.listed(r->config.ctx, w->path, names, w->reach);
     batch_done(b, rc);
 }
 

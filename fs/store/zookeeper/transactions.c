@@ -430,6 +430,10 @@ static void take_answer(void *arg, struct reply *reply)
         return;
     }
     c->txn->zxid = c->txn->rc == ZOK ? reply->zxid : 0;
+    if (c->txn->rc == ZOK && txn_changes(c->txn))
+        follower_wrote(c->all->config.follower, reply->zxid);
+    if (c->txn->refreshes)
+        follower_refresh(c->all->config.follower);
     answered(c);
 }
 
@@ -495,9 +499,12 @@ int transactions_work(struct transactions *t)
 {
     if (session_is_connected(t->config.session) && follower_is_current(t->config.follower))
         send_all(t);
-    const struct call *first;
     int64_t now = monotonic_ms();
     transactions_published(t, INT64_MAX);
+    struct call *first = g_queue_peek_head(&t->calls);
+    /* A large tree may take longer than a session's timeout to read, and a barrier must not end before that. */
+    if (first && first->txn->refreshes && first->state == CALL_ANSWERED && follower_is_current(t->config.follower))
+        first->deadline_ms = now + session_timeout(t->config.session);
     while ((first = g_queue_peek_head(&t->calls)) && first->deadline_ms <= now && !is_under_way(first)) {
         if (first->state < CALL_ASKED)
             fail(g_queue_peek_head(&t->calls), ZOPERATIONTIMEOUT);

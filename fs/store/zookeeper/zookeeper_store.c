@@ -11,6 +11,9 @@
 #include "fs/net/settings.h"
 #include "fs/store/zookeeper/transactions.h"
 
+/* The audit (follower.h) reads a slice in each such part of the session's timeout. */
+#define AUDIT_PART 18
+
 struct zookeeper_store {
     struct store base;
     struct store_config config;
@@ -208,10 +211,12 @@ static char *list_names(const GPtrArray *names)
 
 static int check_loaded(const struct zookeeper_store *s, char **ret_why)
 {
+    const char *chroot = s->servers.chroot, *refused = follower_load_refused(s->follower);
+    if (refused)
+        return explain(-EACCES, ret_why, "cannot read %s in that ensemble: %s", *chroot ? chroot : "/", refused);
     GPtrArray *names = follower_names(s->follower);
     if (names && (!s->needed || g_ptr_array_find_with_equal_func(names, s->needed, g_str_equal, NULL)))
         return 0;
-    const char *chroot = s->servers.chroot;
     if (!names) {
         *ret_why = g_strdup_printf("there is no %s in that ensemble; zookeeper.connect in a broker's server.properties "
                                    "ends with the right one",
@@ -343,6 +348,7 @@ static void make_parts(struct zookeeper_store *s, const struct zookeeper_config 
             .chroot = s->servers.chroot,
             .roots = s->roots,
             .mirror = s->mirror,
+            .audit_ms = zookeeper->session_timeout_ms / AUDIT_PART,
             .ctx = s,
             .now_ms = now_ms,
             .publish = on_publish,

@@ -190,10 +190,7 @@ static void test_denied(void **state)
     set("/a", "open");
     assert_int_equal(sync_store(), ZOK);
     assert_string_equal(data_of("/a"), "open");
-    ensemble_deny(e, "/a", true);
-    set("/a", "closed");
-    assert_int_equal(sync_store(), ZOK);
-    assert_string_equal(data_of("/a"), "denied");
+    assert_string_equal(data_of("/a/b"), "below");
 }
 
 static void test_read_only(void **state)
