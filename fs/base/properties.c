@@ -159,10 +159,9 @@ static void skip_separator(struct reader *r)
     }
 }
 
-int properties_parse(const char *text, size_t len, GHashTable *ret, char **ret_why)
+int properties_scan(const char *text, size_t len, property_taker *take, void *arg, char **ret_why)
 {
     struct reader r = {.at = text, .end = text + len, .line = 1};
-    g_autoptr(GHashTable) all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 
     while (r.at < r.end) {
         skip_blanks(&r);
@@ -185,8 +184,27 @@ int properties_parse(const char *text, size_t len, GHashTable *ret, char **ret_w
         }
         if (!good)
             return explain(-EINVAL, ret_why, "line %d: malformed \\uxxxx escape or NUL byte", line);
-        g_hash_table_replace(all, g_strdup(key->str), g_strdup(value->str));
+        take(arg, key->str, value->str, line);
     }
+    return 0;
+}
+
+GHashTable *properties_new(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+}
+
+static void keep(void *table, const char *key, const char *value, int line)
+{
+    g_hash_table_replace(table, g_strdup(key), g_strdup(value));
+}
+
+int properties_parse(const char *text, size_t len, GHashTable *ret, char **ret_why)
+{
+    g_autoptr(GHashTable) all = properties_new();
+    int rc = properties_scan(text, len, keep, all, ret_why);
+    if (rc < 0)
+        return rc;
 
     GHashTableIter it;
     gpointer k, v;

@@ -4,5 +4,5 @@
 
 /* The whole text of a file (fs/base/input.h). 0 or -errno with one line. */
 int settings_text(const char *file, char **ret, char **ret_why);
-/* The file as Java's Properties, values trimmed; both strings owned by the table. 0 or -errno with one line. */
+/* The file's properties (fs/base/settings_file.h); both strings owned by the table. 0 or -errno with one line. */
 int settings_read(const char *file, GHashTable **ret, char **ret_why);

@@ -27,7 +27,7 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
 
 # room: what its tests link with, and their names: ROOM/test_NAME.c
 rooms = {
-    'base': [base_dep, ['journal', 'log', 'queue', 'settle']],
+    'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle']],
     'tree': [memory_tree, ['mirror', 'path', 'plan', 'txn']],
     'net': [net_dep, ['jks', 'tls']],
     'client': [mock_broker, ['client', 'token']],

@@ -1,0 +1,8 @@
+#pragma once
+/* A properties file of a broker or a client, read as Kafka reads it. */
+#include <glib.h>
+
+/* Fills `ret` (properties_new()) with the trimmed values, after config providers have resolved their variables; for
+ * `unresolved` see config_providers.h. A provider's relative path starts at `dir`, or with NULL at the working
+ * directory. Logs a warning for overridden lines. 0, or -errno with a line that names the file. */
+int settings_file_read(const char *file, const char *dir, GHashTable *ret, GHashTable *unresolved, char **ret_why);
