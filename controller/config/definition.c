@@ -22,6 +22,11 @@ const struct config_def *config_def_find(const struct config_table *table, const
     return bsearch(key, table->defs, table->n, sizeof(*table->defs), compare_name);
 }
 
+bool config_is_broker_key_of_any_release(const char *key)
+{
+    return config_def_find(&config_table_broker3, key) || config_def_find(&config_table_broker4, key);
+}
+
 const char *config_listener_key(const char *key)
 {
     static const char prefix[] = "listener.name.";

@@ -78,6 +78,7 @@ const struct config_def *config_def_find(const struct config_table *table, const
 /* A broker key: its own definition, a throttle rate's, or that of the key behind a listener prefix
  * (`listener.name.<listener>.[<mechanism>.]<key>`). NULL: a custom key. */
 const struct config_def *config_def_broker(const char *key);
+bool config_is_broker_key_of_any_release(const char *key);
 /* What follows `listener.name.<listener>.`, inside `key`; NULL without such a prefix. */
 const char *config_listener_key(const char *key);
 /* Must the value stay hidden? PASSWORD types and SCRAM credentials. */

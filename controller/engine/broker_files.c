@@ -157,6 +157,8 @@ static int add_file(struct engine *e, struct taken *t, const char *file, bool re
     char *why = NULL;
     int rc = broker_config_load(file, &config, &why);
     if (rc == 0) {
+        for (guint i = 0; i < config->warnings->len; i++)
+            journal_error(e->config.errors, 0, file, "%s", (char *)config->warnings->pdata[i]);
         rc = e->config.known ? known_brokers_admit(e->config.known, config, ret_why) : 0;
         if (rc == 0)
             add_broker(e, t, config);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/base/explain.h"
+#include "fs/base/settings_file.h"
 #include "fs/base/text.h"
 
 /* Ports that brokers without a listener of their own get: from FIRST_PORT on. */
@@ -69,12 +70,14 @@ int cluster_files_missing(int n, const GPtrArray *files, GArray **ret, char **re
 
 int32_t cluster_files_guess_id(const char *file)
 {
-    g_autofree char *text = NULL;
-    gsize len;
-    g_autoptr(GHashTable) values = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    if (!g_file_get_contents(file, &text, &len, NULL) || properties_parse(text, len, values, NULL) != 0)
+    g_autofree char *dir = g_path_get_dirname(file);
+    g_autoptr(GHashTable) values = properties_new();
+    g_autoptr(GHashTable) unresolved = properties_new();
+    if (settings_file_read(file, dir, values, unresolved, NULL) < 0)
         return -1;
     const char *id = g_hash_table_lookup(values, "broker.id");
+    if (!id)
+        id = g_hash_table_lookup(values, "node.id");
     gint64 value;
     return id && g_ascii_string_to_signed(id, 10, 0, INT32_MAX, &value, NULL) ? (int32_t)value : -1;
 }

@@ -1,33 +1,77 @@
 #include "controller/engine/properties_file.h"
-#include "controller/config/manager.h"
-#include "fs/base/explain.h"
 #include <errno.h>
+#include <string.h>
+#include "controller/config/manager.h"
+#include "controller/config/nearest.h"
+#include "fs/base/explain.h"
+#include "fs/base/settings_file.h"
+#include "fs/base/text.h"
 
-#define MAX_SIZE 1048576
+#define KAFKAS_LOG_DIR "/tmp/kafka-logs"
+#define MAX_WARNINGS 20
 
-static int fail(int err, char **ret_why, const char *file, const char *what, const char *why)
+static bool has(GHashTable *values, const char *key)
 {
-    return explain(err, ret_why, "%s: %s%s", file, what, why);
+    return g_hash_table_contains(values, key);
+}
+
+static void add_warnings(struct broker_config *c, GHashTable *unresolved)
+{
+    g_autoptr(GPtrArray) keys = text_sorted_keys(c->values);
+    for (guint i = 0; i < keys->len && c->warnings->len < MAX_WARNINGS; i++) {
+        const char *key = keys->pdata[i], *why = g_hash_table_lookup(unresolved, key);
+        const char *meant = config_meant_broker_key(key);
+        if (why)
+            g_ptr_array_add(c->warnings, g_strdup_printf("%s: %s", text_clip(key), why));
+        else if (meant)
+            g_ptr_array_add(c->warnings,
+                    g_strdup_printf("%s is not a broker setting and has no effect; did you mean %s?", key, meant));
+    }
+}
+
+/* Nothing needs most unresolved values, such as a key store's password. Others are the cause of `failure`. */
+static int refuse_unresolved(
+        const char *file, GHashTable *unresolved, const char *dirs_key, const char *failure, char **ret_why)
+{
+    g_autoptr(GPtrArray) keys = text_sorted_keys(unresolved);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i];
+        if (strcmp(key, dirs_key) == 0 || (failure && strstr(failure, key)))
+            return explain(-EINVAL, ret_why, "%s: %s: %s", file, key, (char *)g_hash_table_lookup(unresolved, key));
+    }
+    return failure ? explain(-EINVAL, ret_why, "%s", failure) : 0;
+}
+
+static int load(const char *file, bool hosted, struct broker_config **ret, char **ret_why)
+{
+    g_autoptr(GHashTable) values = properties_new();
+    g_autoptr(GHashTable) unresolved = properties_new();
+    g_autofree char *dir = g_path_get_dirname(file), *failure = NULL, *why = NULL;
+    struct broker_config *c = NULL;
+    int rc = settings_file_read(file, dir, values, unresolved, ret_why);
+    if (rc < 0)
+        return rc;
+    const char *dirs_key = has(values, "log.dirs") ? "log.dirs" : "log.dir";
+    if (!hosted && !has(values, dirs_key) && (has(values, "zookeeper.connect") || has(values, "process.roles")))
+        g_hash_table_insert(values, g_strdup(dirs_key), g_strdup(KAFKAS_LOG_DIR));
+    if (broker_config_from(file, g_steal_pointer(&values), &c, &failure) == 0 && config_static_validate(c, &why) < 0)
+        failure = g_strdup_printf("%s: %s", file, why);
+    rc = refuse_unresolved(file, unresolved, dirs_key, failure, ret_why);
+    if (rc < 0) {
+        *ret = broker_config_free(c);
+        return rc;
+    }
+    add_warnings(c, unresolved);
+    *ret = c;
+    return 0;
 }
 
 int broker_config_load(const char *file, struct broker_config **ret, char **ret_why)
 {
-    g_autoptr(GError) error = NULL;
-    g_autofree char *text = NULL, *why = NULL;
-    gsize len;
+    return load(file, /* hosted= */ true, ret, ret_why);
+}
 
-    while (!g_file_get_contents(file, &text, &len, &error) && g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_INTR))
-        g_clear_error(&error);
-    if (!text)
-        return fail(g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_NOENT)   ? -ENOENT
-                    : g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_ACCES) ? -EACCES
-                                                                               : -EIO,
-                ret_why, file, "cannot be read: ", error->message);
-    if (len > MAX_SIZE)
-        return fail(-EFBIG, ret_why, file, "larger than ", G_STRINGIFY(MAX_SIZE) " bytes");
-    int r = broker_config_parse(file, text, len, ret, ret_why);
-    if (r < 0 || (r = config_static_validate(*ret, &why)) == 0)
-        return r;
-    *ret = broker_config_free(*ret);
-    return fail(r, ret_why, file, why, "");
+int broker_config_inspect(const char *file, struct broker_config **ret, char **ret_why)
+{
+    return load(file, /* hosted= */ false, ret, ret_why);
 }

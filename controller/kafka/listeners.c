@@ -161,6 +161,8 @@ int listeners_parse(const char *list, const char *protocol_map, const char *defa
 
     if (!map)
         return -EINVAL;
+    if (g_strv_length(items) > BROKER_MAX_LIST)
+        return explain(-EINVAL, ret_why, "more than the limit of %d listeners", BROKER_MAX_LIST);
     all = g_array_new(FALSE, FALSE, sizeof(struct broker_endpoint));
     for (char **p = items; *p && r == 0; p++) {
         struct broker_endpoint e;

@@ -13,3 +13,6 @@ int listeners_advertised(const char *advertised, const char *listeners, const ch
         struct broker_endpoint **ret, size_t *ret_n, char **ret_why);
 struct broker_endpoint *listeners_copy(const struct broker_endpoint *endpoints, size_t n);
 bool listeners_equal(const struct broker_endpoint *a, size_t n_a, const struct broker_endpoint *b, size_t n_b);
+
+/* The most listeners, and log dirs, of one broker. */
+#define BROKER_MAX_LIST 1000

@@ -48,6 +48,13 @@ static int64_t get_int(struct parse *p, const char *key, int64_t fallback, int64
     return v;
 }
 
+/* Kafka takes any number of the type, and one outside `min` to `max` acts like the nearer of them. */
+static int64_t get_clamped(struct parse *p, const char *key, int64_t fallback, int64_t min, int64_t max)
+{
+    int64_t value = get_int(p, key, fallback, INT64_MIN, INT64_MAX);
+    return CLAMP(value, min, max);
+}
+
 static bool get_bool(struct parse *p, const char *key, bool fallback)
 {
     const char *text = broker_config_value(p->c, key);
@@ -70,6 +77,10 @@ static void get_log_dirs(struct parse *p)
     g_auto(GStrv) items = g_strsplit(text ? text : "", ",", -1);
     g_autofree char *base = g_path_get_dirname(p->c->file);
 
+    if (g_strv_length(items) > BROKER_MAX_LIST) {
+        refuse(p, key, "more than the limit of %d log dirs", BROKER_MAX_LIST);
+        return;
+    }
     for (char **i = items; *i; i++) {
         if (*g_strstrip(*i) == '\0')
             continue;
@@ -137,24 +148,22 @@ static void check_inter_broker_listener(struct parse *p)
         refuse(p, by_name, "%s is none of the advertised listeners", wanted);
 }
 
-/* "2.6", "2.6-IV0", "0.10.2-IV0": see properties.h for how a release before 1.0 is kept. */
+/* "2.6", "2.6-IV0", "0.10.2-IV0": see properties.h for how a release before 1.0 is kept. Like Kafka's MetadataVersion,
+ * this ignores what follows the second number, or the third before 1.0: "0.11.0.0", "3.9.1-ccs". */
 static bool parse_ibp(const char *text, int *ret_major, int *ret_minor, int *ret_iv)
 {
-    int v[3] = {0}, n = 0, iv = INT_MAX;
+    int v[3] = {0}, iv = INT_MAX;
     const char *at = text;
 
-    for (;;) {
+    for (int n = 0; n < (v[0] == 0 ? 3 : 2); n++) {
         char *end;
-        if (n == 3 || !g_ascii_isdigit(*at))
+        if ((n > 0 && *at++ != '.') || !g_ascii_isdigit(*at))
             return false;
         gint64 x = g_ascii_strtoll(at, &end, 10);
         if (x > 99)
             return false;
-        v[n++] = (int)x;
+        v[n] = (int)x;
         at = end;
-        if (*at != '.')
-            break;
-        at++;
     }
     if (g_str_has_prefix(at, "-IV") && g_ascii_isdigit(at[3])) {
         char *end;
@@ -164,7 +173,7 @@ static bool parse_ibp(const char *text, int *ret_major, int *ret_minor, int *ret
         iv = (int)x;
         at = end;
     }
-    if (*at != '\0' || n < 2)
+    if (*at != '\0' && *at != '.')
         return false;
     if (v[0] == 0) {
         if (v[1] < 8 || v[1] > 11)
@@ -179,7 +188,8 @@ static bool parse_ibp(const char *text, int *ret_major, int *ret_minor, int *ret
     return true;
 }
 
-static void get_ibp(struct parse *p)
+/* In KRaft mode the metadata version decides, and Kafka 4 does not read this key at all. */
+static void get_ibp(struct parse *p, bool kraft)
 {
     const char *key = "inter.broker.protocol.version";
     const char *text = broker_config_value(p->c, key);
@@ -187,7 +197,7 @@ static void get_ibp(struct parse *p)
     p->c->ibp_major = 3;
     p->c->ibp_minor = 9;
     p->c->ibp_iv = INT_MAX;
-    if (text && !parse_ibp(text, &p->c->ibp_major, &p->c->ibp_minor, &p->c->ibp_iv))
+    if (text && !parse_ibp(text, &p->c->ibp_major, &p->c->ibp_minor, &p->c->ibp_iv) && !kraft)
         refuse(p, key, "'%s' is no version of a Kafka with ZooKeeper", text);
 }
 
@@ -213,8 +223,8 @@ static void get_settings(struct parse *p)
     join_ids(p);
     c->reserved_broker_max_id = (int32_t)get_int(p, "reserved.broker.max.id", 1000, 0, INT32_MAX);
     const char *roles = broker_config_value(c, "process.roles"); /* KRaft reserves no ids */
-    c->broker_id_generation_enable =
-            get_bool(p, "broker.id.generation.enable", !roles || !*roles || !broker_config_value(c, "node.id"));
+    bool kraft = roles && *roles && broker_config_value(c, "node.id");
+    c->broker_id_generation_enable = get_bool(p, "broker.id.generation.enable", true) && !kraft;
     c->broker_id = (int32_t)get_int(p, "broker.id", -1, INT32_MIN, INT32_MAX);
     if (c->broker_id < (c->broker_id_generation_enable ? -1 : 0))
         refuse(p, "broker.id", "must be 0 or more%s", c->broker_id_generation_enable ? ", or -1 to have one made" : "");
@@ -227,20 +237,21 @@ static void get_settings(struct parse *p)
     c->unclean_leader_election_enable = get_bool(p, "unclean.leader.election.enable", false);
     c->controlled_shutdown_enable = get_bool(p, "controlled.shutdown.enable", true);
     c->num_partitions = (int32_t)get_int(p, "num.partitions", 1, 1, INT32_MAX);
-    c->default_replication_factor = (int32_t)get_int(p, "default.replication.factor", 1, 1, INT16_MAX);
+    c->default_replication_factor = (int32_t)get_int(p, "default.replication.factor", 1, INT32_MIN, INT32_MAX);
     c->leader_imbalance_per_broker_percentage =
-            (int32_t)get_int(p, "leader.imbalance.per.broker.percentage", 10, 0, INT32_MAX);
+            (int32_t)get_clamped(p, "leader.imbalance.per.broker.percentage", 10, 0, INT32_MAX);
     c->leader_imbalance_check_interval_seconds =
-            get_int(p, "leader.imbalance.check.interval.seconds", 300, 1, INT32_MAX);
-    c->controlled_shutdown_max_retries = (int32_t)get_int(p, "controlled.shutdown.max.retries", 3, 0, INT32_MAX);
-    c->controlled_shutdown_retry_backoff_ms = get_int(p, "controlled.shutdown.retry.backoff.ms", 5000, 0, INT32_MAX);
+            MIN(get_int(p, "leader.imbalance.check.interval.seconds", 300, 1, INT64_MAX), INT32_MAX);
+    c->controlled_shutdown_max_retries = (int32_t)get_clamped(p, "controlled.shutdown.max.retries", 3, 0, INT32_MAX);
+    c->controlled_shutdown_retry_backoff_ms =
+            get_clamped(p, "controlled.shutdown.retry.backoff.ms", 5000, 0, INT32_MAX);
     /* Kafka has 60000. Here a deletion is complete when it has been answered. */
     c->file_delete_delay_ms = get_int(p, "log.segment.delete.delay.ms", 0, 0, INT64_MAX);
     get_log_dirs(p);
     get_listeners(p);
     if (g_strcmp0(roles, "controller") != 0)
         check_inter_broker_listener(p);
-    get_ibp(p);
+    get_ibp(p, kraft);
 }
 
 static void trim_values(GHashTable *values)
@@ -259,6 +270,7 @@ int broker_config_from(const char *name, GHashTable *values, struct broker_confi
 
     p.c->file = g_strdup(name);
     p.c->log_dirs = g_ptr_array_new_with_free_func(g_free);
+    p.c->warnings = g_ptr_array_new_with_free_func(g_free);
     p.c->values = values;
     trim_values(values);
     get_settings(&p);
@@ -296,6 +308,7 @@ struct broker_config *broker_config_free(struct broker_config *c)
     broker_endpoints_free(c->endpoints, c->n_endpoints);
     g_free(c->rack);
     g_hash_table_unref(c->values);
+    g_ptr_array_unref(c->warnings);
     g_free(c);
     return NULL;
 }

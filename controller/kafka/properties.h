@@ -29,6 +29,7 @@ struct broker_config {
     int ibp_iv;               /* the IVn suffix; INT_MAX without one (the last of that release) */
                               /* before 1.0 the minor is 100 * x + y of 0.x.y: 0.10.2 is major 0, minor 1002 */
     GHashTable *values;       /* every key of the file -> value, trimmed (char* -> char*) */
+    GPtrArray *warnings;      /* char*: lines of the file that have no effect */
 };
 
 /* 0, or -EINVAL with one line that names file, line or key. `file` is only a name. Keys that are none of this struct's

@@ -64,6 +64,18 @@ static void test_load(void **state)
     g_free(why);
 }
 
+static void test_default_log_dir_is_never_hosted(void **state)
+{
+    g_autofree char *file = put("real.properties", "zookeeper.connect=zk"),
+                    *client = put("client.properties", "acks=1");
+    struct broker_config *c;
+    assert_int_equal(broker_config_load(file, &c, NULL), -EINVAL);
+    assert_int_equal(broker_config_inspect(client, &c, NULL), -EINVAL);
+    assert_int_equal(broker_config_inspect(file, &c, NULL), 0);
+    assert_string_equal(c->log_dirs->pdata[0], "/tmp/kafka-logs");
+    broker_config_free(c);
+}
+
 static void test_list(void **state)
 {
     g_autofree char *b = put("b.properties", ""), *a = put("a.properties", ""), *other = put("a.properties.off", "");
@@ -189,6 +201,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test_setup_teardown(test_load, setup, teardown),
+            cmocka_unit_test_setup_teardown(test_default_log_dir_is_never_hosted, setup, teardown),
             cmocka_unit_test_setup_teardown(test_list, setup, teardown),
             cmocka_unit_test_setup_teardown(test_missing, setup, teardown),
             cmocka_unit_test_setup_teardown(test_guess, setup, teardown),

@@ -263,7 +263,8 @@ static void protocol_versions(void **state)
         const char *text;
         int major, minor, iv;
     } good_ones[] = {{"2.6", 2, 6, INT_MAX}, {"2.7-IV0", 2, 7, 0}, {"2.7-IV2", 2, 7, 2}, {"0.10.2", 0, 1002, INT_MAX},
-            {"0.10.0-IV0", 0, 1000, 0}, {"0.9.0", 0, 900, INT_MAX}, {"0.8.2.0", 0, 0, 0}, {"3.9-IV0", 3, 9, 0}};
+            {"0.10.0-IV0", 0, 1000, 0}, {"0.9.0", 0, 900, INT_MAX}, {"0.8.2.0", 0, 802, INT_MAX}, {"3.9-IV0", 3, 9, 0},
+            {"0.11.0.0", 0, 1100, INT_MAX}, {"3.9.1-ccs", 3, 9, INT_MAX}, {"2.8.x", 2, 8, INT_MAX}, {"0.11", 0, 0, 0}};
 
     for (size_t i = 0; i < G_N_ELEMENTS(good_ones); i++) {
         g_autofree char *text = g_strdup_printf("log.dirs=/a\ninter.broker.protocol.version=%s", good_ones[i].text);
