@@ -99,9 +99,30 @@ static void count_unreadable(gpointer path, gpointer err, gpointer count)
     *(guint *)count += GPOINTER_TO_INT(err) != EOPNOTSUPP;
 }
 
-static char *say_what_is_not_shown(const struct check *c)
+/* Such as those of a broker that has never run, or that runs on another machine. */
+static void append_missing_log_dirs(const GPtrArray *brokers, GString *out)
 {
-    GString *out = g_string_new(NULL);
+    for (guint b = 0; brokers && b < brokers->len; b++) {
+        const GPtrArray *dirs = ((const struct check_broker *)brokers->pdata[b])->log_dirs;
+        for (guint i = 0; i < dirs->len; i++) {
+            const struct check_log_dir *dir = dirs->pdata[i];
+            if (!dir->missing)
+                continue;
+            g_string_append(out, "log dir ");
+            text_append_printable(out, dir->path, strlen(dir->path));
+            g_string_append(out, " (it does not exist), ");
+        }
+    }
+}
+
+static char *say_what_is_not_shown(const struct check *c, const struct check_source *source)
+{
+    GString *out = g_string_new(source->incomplete ? "the part of the source that could not be read, " : NULL);
+    for (guint i = 0; source->unread && i < source->unread->len; i++) {
+        text_append_printable(out, source->unread->pdata[i], strlen(source->unread->pdata[i]));
+        g_string_append(out, ", ");
+    }
+    append_missing_log_dirs(c->settings, out);
     if (!c->settings || c->settings->len == 0)
         g_string_append(out, "settings and log dirs of the brokers (-b server.properties), ");
     else if (!has_log_dirs(c->settings))
@@ -149,8 +170,9 @@ struct check_report *check_run(const struct check_source *source)
 
     struct check_report *r = g_new0(struct check_report, 1);
     r->findings = c.findings;
+    r->incomplete = source->incomplete || (source->unread && source->unread->len > 0);
     r->looked_at = say_what_was_looked_at(&c);
-    r->not_checked = say_what_is_not_shown(&c);
+    r->not_checked = say_what_is_not_shown(&c, source);
     g_ptr_array_sort(r->findings, compare_findings);
     g_hash_table_foreach(c.unreadable, count_unreadable, &r->unreadable);
     g_hash_table_unref(c.unreadable);
@@ -158,6 +180,7 @@ struct check_report *check_run(const struct check_source *source)
     g_hash_table_unref(c.hosts);
     g_hash_table_unref(c.features);
     g_hash_table_unref(c.deleted);
+    g_free(c.first_above);
     return r;
 }
 

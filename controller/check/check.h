@@ -35,6 +35,7 @@ struct check_broker {
 struct check_log_dir {
     char *path;
     char *fault;           /* why it cannot be read; NULL */
+    bool missing;          /* there is no such directory */
     char *cluster_id;      /* of meta.properties; NULL: none */
     GHashTable *topic_ids; /* topic -> the id in partition.metadata; both char* */
     GArray *logs;          /* struct check_log; may be NULL */
@@ -51,14 +52,17 @@ struct check_source {
     struct mirror *tree;
     bool incomplete;          /* a part of it could not be read: what is missing says nothing */
     const GPtrArray *brokers; /* struct check_broker; empty: none is known */
+    const GPtrArray *unread;  /* char*: broker files and log dirs that could not be read; may be NULL */
 };
 
 struct check_report {
-    GPtrArray *findings; /* struct finding, the dearest first */
-    guint accepted;      /* findings that were taken out */
-    guint unreadable;    /* nodes that were denied or unreachable, and may hide findings */
-    char *looked_at;     /* "3 brokers, 12 topics, ..." */
-    char *not_checked;   /* what the source does not show */
+    GPtrArray *findings;              /* struct finding, the dearest first */
+    guint accepted;                   /* findings that were taken out */
+    guint unmatched, first_unmatched; /* lines that accept nothing, and the number of the first */
+    guint unreadable;                 /* nodes that were denied or unreachable, and may hide findings */
+    bool incomplete;                  /* so may a part of the source, a broker file or a log dir */
+    char *looked_at;                  /* "3 brokers, 12 topics, ..." */
+    char *not_checked;                /* what the source does not show */
 };
 
 struct check_report *check_run(const struct check_source *source);

@@ -101,7 +101,8 @@ static bool epoch_is_at_its_end(struct look *l)
     return l->check->epoch > INT32_MAX - ELECTIONS_LEFT && fact(l, "epoch", "%d", l->check->epoch) && give_epoch(l);
 }
 
-/* One partition alone may have been written by hand; of more, or of all, a controller has been there. */
+/* One partition alone may have been written by hand, and has its own rule; of more, or of all, a controller has been
+ * there. */
 static bool epoch_is_set_back(struct look *l)
 {
     const struct check *c = l->check;
@@ -132,9 +133,31 @@ static const struct rule controller_epoch[] = {
                 WRITE_EPOCH},
 };
 
+static bool is_alone_above_epoch(struct look *l)
+{
+    const struct check *c = l->check;
+    return c->above_epoch == 1 && c->epoch > 0 && c->partitions > 1 && fact(l, "epoch", "%d", c->epoch) &&
+           fact(l, "highest", "%d", c->highest_epoch) && give_epoch(l);
+}
+
+static const struct rule states[] = {
+        {"state-controller-epoch-high", CHECK_ERROR, COST_CONTROLLER, is_alone_above_epoch,
+                "controller_epoch {highest} is above the controller's, {epoch}: the controller does not change this "
+                "state, so the partition gets no new leader when its leader fails",
+                .cures = {"# raise the epoch of the controller and elect a new one; in a mount with -o raw:\n"
+                          "printf {next} > controller_epoch\nrm -f controller\n",
+                        "# write a controller_epoch of at most {epoch} into this state, then: rm controller\n"}},
+};
+
 void check_election(struct check *c)
 {
     LOOK_AT_NODE(c, "/controller_epoch", controller_epoch);
+    if (c->first_above) {
+        struct look l;
+        look_init(&l, c, c->first_above, NULL);
+        LOOK_AT(&l, states);
+        look_clear(&l);
+    }
     if (mirror_exists(c->tree, "/controller")) /* none is elected yet, or the cluster is down */
         LOOK_AT_NODE(c, "/controller", controller);
 }

@@ -324,7 +324,8 @@ static void check_partition(struct check *c, const char *parent, struct partitio
         return;
     look_init(&l, c, path, p);
     read_state(p);
-    c->above_epoch += p->state.controller_epoch > c->epoch;
+    if (p->state.controller_epoch > c->epoch && c->above_epoch++ == 0)
+        c->first_above = g_strdup(path);
     c->highest_epoch = MAX(c->highest_epoch, p->state.controller_epoch);
     fact(&l, "dir", "%s", dir + 1);
     if (!LOOK_AT(&l, forms))

@@ -30,26 +30,63 @@ guint report_count(const struct check_report *r, unsigned levels)
 
 /* ---- accepted findings ---- */
 
+#define BLANKS " \t"
+
+static char *key_of(const struct finding *f)
+{
+    g_autofree char *path = printable(f->path);
+    return g_strconcat(f->rule, " ", path, NULL);
+}
+
+/* `found`: `RULE PATH` -> is it accepted? A path may hold blanks and `#`, so a comment is cut off only afterwards. */
+static bool mark_accepted(GHashTable *found, const char *rule, size_t rule_len, const char *path)
+{
+    g_autofree char *key = g_strdup_printf("%.*s %s", (int)rule_len, rule, path);
+    if (!g_hash_table_contains(found, key)) {
+        char *comment = strstr(g_strdelimit(key, "\t", ' '), " #");
+        if (comment)
+            *comment = '\0';
+        if (!g_hash_table_contains(found, g_strchomp(key)))
+            return false;
+    }
+    g_hash_table_insert(found, g_steal_pointer(&key), GINT_TO_POINTER(true));
+    return true;
+}
+
+static void remove_accepted(struct check_report *r, GHashTable *found)
+{
+    guint kept = 0;
+    for (guint i = 0; i < r->findings->len; i++) {
+        struct finding *f = r->findings->pdata[i];
+        g_autofree char *key = key_of(f);
+        if (g_hash_table_lookup(found, key))
+            continue;
+        r->findings->pdata[i] = r->findings->pdata[kept];
+        r->findings->pdata[kept++] = f;
+    }
+    r->accepted += r->findings->len - kept;
+    g_ptr_array_set_size(r->findings, (gint)kept);
+}
+
 int report_accept(struct check_report *r, const char *text, char **ret_why)
 {
-    g_autoptr(GHashTable) accepted = g_hash_table_new(g_str_hash, g_str_equal);
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    for (guint i = 0; lines[i]; i++) {
-        char *line = g_strstrip(lines[i]), *path = strstr(line, " /");
+    g_autoptr(GHashTable) found = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; i < r->findings->len; i++)
+        g_hash_table_insert(found, key_of(finding_at(r, i)), GINT_TO_POINTER(false));
+    for (guint number = 1; *text; number++) {
+        size_t len = strcspn(text, "\n");
+        g_autofree char *line = g_strstrip(g_strndup(text, len));
+        text += len + (text[len] == '\n');
         if (*line == '\0' || *line == '#')
             continue;
-        if (!path || memchr(line, ' ', (size_t)(path - line)))
-            return explain(-EINVAL, ret_why, "line %u: RULE PATH is wanted", i + 1);
-        g_hash_table_add(accepted, line);
+        size_t rule_len = strcspn(line, BLANKS);
+        const char *path = line + rule_len + strspn(line + rule_len, BLANKS);
+        if (*path != '/')
+            return explain(-EINVAL, ret_why, "line %u: RULE PATH is wanted", number);
+        if (!mark_accepted(found, line, rule_len, path) && r->unmatched++ == 0)
+            r->first_unmatched = number;
     }
-    for (guint i = r->findings->len; i-- > 0;) {
-        g_autofree char *path = printable(finding_at(r, i)->path);
-        g_autofree char *line = g_strdup_printf("%s %s", finding_at(r, i)->rule, path);
-        if (g_hash_table_contains(accepted, line)) {
-            g_ptr_array_remove_index(r->findings, i);
-            r->accepted++;
-        }
-    }
+    remove_accepted(r, found);
     return 0;
 }
 
@@ -80,7 +117,7 @@ static char *sum(const struct check_report *r)
     append_count(out, report_count(r, 1U << CHECK_NOTE), "note", "notes");
     append_count(out, r->unreadable, "unreadable node", "unreadable nodes");
     if (out->len == 0)
-        g_string_append(out, "nothing found");
+        g_string_append(out, r->incomplete ? "incomplete: no finding" : "nothing found");
     if (r->accepted > 0)
         g_string_append_printf(out, " (and %u accepted)", r->accepted);
     return g_string_free(out, FALSE);
@@ -143,6 +180,8 @@ char *report_json(const struct check_report *r)
     cJSON_AddNumberToObject(rest, "accepted", r->accepted);
     if (r->unreadable > 0)
         cJSON_AddNumberToObject(rest, "unreadable", r->unreadable);
+    if (r->incomplete || r->unreadable > 0)
+        cJSON_AddTrueToObject(rest, "incomplete");
     cJSON_AddStringToObject(rest, "looked_at", r->looked_at);
     cJSON_AddStringToObject(rest, "not_checked", r->not_checked);
     char *text = cJSON_PrintUnformatted(rest);

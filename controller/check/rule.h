@@ -70,6 +70,7 @@ struct check {
     int32_t epoch;         /* of the controller, as its node has it; -1: none */
     int32_t highest_epoch; /* of a controller in a partition's state */
     unsigned above_epoch;  /* partitions with one above that of the node */
+    char *first_above;     /* the state node of the first of them */
     bool has_topic_ids;    /* one of the topics has, so all should */
     bool has_run;          /* a broker or a controller has used this tree */
     bool reassigning;      /* a partition is being moved */

@@ -7,18 +7,25 @@
 #include "controller/check/report.h"
 #include "controller/cluster.h"
 #include "controller/engine/cluster_files.h"
+#include "controller/engine/properties_file.h"
 #include "controller/kafka/dialect.h"
 #include "controller/remote/settings.h"
 #include "fs/base/explain.h"
+#include "fs/base/input.h"
+#include "fs/base/log.h"
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
 #include "controller/program/find_source.h"
+
+#define MAX_IGNORE_FILE ((size_t)64 << 20)
 
 /* What is known of the source. */
 struct findings {
     struct mirror *tree;
     GPtrArray *brokers; /* struct check_broker */
     GPtrArray *faults;  /* of the store: char*, where and what in turn */
+    GPtrArray *unread;  /* char*: broker files and log dirs, each with the cause */
+    char *accepted;     /* the text of --ignore; NULL: none */
 };
 
 static void keep_fault(void *arg, const char *where, const char *what)
@@ -31,19 +38,32 @@ static void keep_fault(void *arg, const char *where, const char *what)
 
 /* ---- reading ---- */
 
+static int add_broker(struct findings *f, const char *file,
+        int (*load)(const char *file, struct broker_config **ret, char **ret_why), char **ret_why)
+{
+    struct broker_config *config;
+    int rc = load(file, &config, ret_why);
+    if (rc < 0)
+        return rc;
+    for (guint i = 0; i < config->warnings->len; i++)
+        log_warning("%s: %s", file, (char *)config->warnings->pdata[i]);
+    log_dirs_add(f->brokers, config, f->unread);
+    return 0;
+}
+
 /* The brokers that are named, and those of a cluster directory. */
-static int read_brokers(GPtrArray *brokers, const struct options *o, const char *cluster_dir, char **ret_why)
+static int read_brokers(struct findings *f, const struct options *o, const char *cluster_dir, char **ret_why)
 {
     GPtrArray *files = NULL;
-    g_autofree char *ignored = NULL;
     int rc = 0;
     for (guint i = 0; rc == 0 && i < o->broker_files->len; i++)
-        rc = log_dirs_add(brokers, o->broker_files->pdata[i], ret_why);
-    if (rc < 0 || !cluster_dir || cluster_files_list(cluster_dir, &files, &ignored) < 0)
+        rc = add_broker(f, o->broker_files->pdata[i], broker_config_inspect, ret_why);
+    if (rc < 0 || !cluster_dir || (rc = cluster_files_list(cluster_dir, &files, ret_why)) < 0)
         return rc;
     for (guint i = 0; i < files->len; i++) {
-        g_autofree char *bad = NULL; /* a mount says that */
-        log_dirs_add(brokers, files->pdata[i], &bad);
+        char *why = NULL;
+        if (add_broker(f, files->pdata[i], broker_config_load, &why) < 0)
+            g_ptr_array_add(f->unread, why);
     }
     g_ptr_array_unref(files);
     return 0;
@@ -82,7 +102,7 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
     if (rc == 0 || rc == -EUCLEAN) { /* nobody has the log dirs any more */
         char *why = NULL;
         dialect_select(f->tree);
-        int brokers = read_brokers(f->brokers, o, s.cluster_dir, &why);
+        int brokers = read_brokers(f, o, s.cluster_dir, &why);
         if (brokers == 0)
             brokers = ask_brokers(f, &s, &why);
         if (brokers < 0) {
@@ -97,19 +117,16 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
 
 /* ---- reporting ---- */
 
-static int accept(struct check_report *report, const char *file, char **ret_why)
+static int accept(struct check_report *report, const char *file, const char *text, char **ret_why)
 {
-    g_autofree char *text = NULL, *why = NULL;
-    g_autoptr(GError) error = NULL;
-    if (!file)
-        return 0;
-    if (!g_file_get_contents(file, &text, NULL, &error)) {
-        *ret_why = g_strdup(error->message);
-        return -EIO;
-    }
-    int rc = report_accept(report, text, &why);
+    g_autofree char *why = NULL;
+    int rc = file ? report_accept(report, text, &why) : 0;
     if (rc < 0)
         return explain(rc, ret_why, "%s: %s", file, why);
+    if (report->unmatched == 1)
+        log_warning("%s: line %u matches no finding", file, report->first_unmatched);
+    else if (report->unmatched > 1)
+        log_warning("%s: line %u and %u more match no finding", file, report->first_unmatched, report->unmatched - 1);
     return 0;
 }
 
@@ -130,10 +147,12 @@ static int print_report(const struct check_report *report, const struct options 
 /* The source has been read, if only in part. */
 static int report_source(const struct findings *f, const struct options *o, bool incomplete, char **ret_why)
 {
-    const struct check_source source = {
-            .tree = f->tree, .brokers = f->brokers, .incomplete = incomplete || f->faults->len > 0};
+    const struct check_source source = {.tree = f->tree,
+            .brokers = f->brokers,
+            .unread = f->unread,
+            .incomplete = incomplete || f->faults->len > 0};
     struct check_report *report = check_run(&source);
-    int rc = accept(report, o->ignore, ret_why);
+    int rc = accept(report, o->ignore, f->accepted, ret_why);
     add_store_faults(report, f->faults); /* these cannot be accepted */
     if (rc == 0)
         rc = print_report(report, o);
@@ -149,12 +168,20 @@ int check_source(const struct options *o, char **ret_why)
             .tree = mirror_new(cluster_always_directory, NULL),
             .brokers = log_dirs_new(),
             .faults = g_ptr_array_new_with_free_func(g_free),
+            .unread = g_ptr_array_new_with_free_func(g_free),
     };
-    int rc = read_source(&f, o, ret_why);
+    int rc = o->ignore ? input_read_text(o->ignore, MAX_IGNORE_FILE, &f.accepted, ret_why) : 0;
+    if (rc == 0)
+        rc = read_source(&f, o, ret_why);
     bool incomplete = rc == -EUCLEAN;
     if (rc == 0 || incomplete)
         rc = report_source(&f, o, incomplete, ret_why);
+    for (guint i = 0; rc >= 0 && i < f.unread->len; i++)
+        log_error("%s", (char *)f.unread->pdata[i]);
+    incomplete |= f.unread->len > 0;
     mirror_free(f.tree);
+    g_ptr_array_unref(f.unread);
+    g_free(f.accepted);
     g_ptr_array_unref(f.brokers);
     g_ptr_array_unref(f.faults);
     return rc >= 0 && incomplete ? 2 : rc;

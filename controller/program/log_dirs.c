@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
-#include "controller/engine/properties_file.h"
 #include "controller/disk/log_dir.h"
 #include "controller/disk/log_names.h"
 #include "controller/kafka/znodes.h"
@@ -40,16 +39,25 @@ static void clear_log(gpointer item)
     g_free(log->topic);
 }
 
-static void read_log(struct check_log_dir *dir, int fd, const char *name)
+/* Keeps the first error that hides something. What is missing or malformed has been seen for what it is. */
+static void note_unread(int rc, const char *name, char **why)
+{
+    if (rc < 0 && rc != -ENOENT && rc != -ENOTDIR && rc != -EINVAL && rc != -ELOOP && !*why)
+        *why = g_strdup_printf("%s%s%s", name, *name ? ": " : "", g_strerror(-rc));
+}
+
+static void read_log(struct check_log_dir *dir, int fd, const char *name, char **why)
 {
     char topic[NAME_MAX + 1];
     struct check_log log = {0};
     enum log_name_kind kind = log_name_parse(name, topic, &log.partition);
     log.stray = kind == LOG_STRAY;
-    int replica = kind == LOG_CURRENT || log.stray ? log_dir_open_child(fd, name) : -1;
+    int replica = kind == LOG_CURRENT || log.stray ? log_dir_open_child(fd, name) : -ENOENT;
+    int rc = replica < 0 ? replica : log_read_topic_id(replica, log.topic_id);
+    note_unread(rc, name, why);
     if (replica < 0)
         return;
-    if (log_read_topic_id(replica, log.topic_id) != 0)
+    if (rc != 0)
         log.topic_id[0] = '\0';
     close(replica);
     if (!log.stray && log.topic_id[0] && !g_hash_table_contains(dir->topic_ids, topic))
@@ -74,7 +82,7 @@ static int read_meta_properties(struct check_log_dir *dir, int fd)
     return 0;
 }
 
-static struct check_log_dir *read_log_dir(const char *path)
+static struct check_log_dir *read_log_dir(const char *path, char **ret_why)
 {
     struct check_log_dir *dir = g_new0(struct check_log_dir, 1);
     dir->path = g_strdup(path);
@@ -85,9 +93,11 @@ static struct check_log_dir *read_log_dir(const char *path)
     int rc = fd < 0 ? -errno : read_meta_properties(dir, fd);
     if (rc < 0)
         dir->fault = g_strdup_printf("%s%s", fd < 0 ? "" : "meta.properties: ", g_strerror(-rc));
+    dir->missing = fd < 0 && (rc == -ENOENT || rc == -ENOTDIR);
+    note_unread(rc, fd < 0 ? "" : "meta.properties", ret_why);
     g_autoptr(GDir) entries = fd < 0 ? NULL : g_dir_open(path, 0, NULL);
     for (const char *name; entries && (name = g_dir_read_name(entries));)
-        read_log(dir, fd, name);
+        read_log(dir, fd, name, ret_why);
     if (fd >= 0)
         close(fd);
     return dir;
@@ -107,14 +117,13 @@ void log_dirs_add_settings(GPtrArray *ret, struct broker_config *config)
     add_broker(ret, config);
 }
 
-int log_dirs_add(GPtrArray *ret, const char *file, char **ret_why)
+void log_dirs_add(GPtrArray *ret, struct broker_config *config, GPtrArray *unread)
 {
-    struct broker_config *config;
-    int rc = broker_config_load(file, &config, ret_why);
-    if (rc < 0)
-        return rc;
     const struct check_broker *b = add_broker(ret, config);
-    for (guint i = 0; i < config->log_dirs->len; i++)
-        g_ptr_array_add(b->log_dirs, read_log_dir(config->log_dirs->pdata[i]));
-    return 0;
+    for (guint i = 0; i < config->log_dirs->len; i++) {
+        g_autofree char *why = NULL;
+        g_ptr_array_add(b->log_dirs, read_log_dir(config->log_dirs->pdata[i], &why));
+        if (why)
+            g_ptr_array_add(unread, g_strdup_printf("log dir %s: %s", (char *)config->log_dirs->pdata[i], why));
+    }
 }

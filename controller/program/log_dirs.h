@@ -3,8 +3,9 @@
  */
 #include "controller/check/check.h"
 
-/* Adds the broker of one file to `ret` (struct check_broker; made by log_dirs_new()). 0, or -errno with one line. */
-int log_dirs_add(GPtrArray *ret, const char *file, char **ret_why);
+/* Adds a broker to `ret` (struct check_broker; made by log_dirs_new()), and takes its settings over. `unread` gets a
+ * line for each log dir that could not be read whole. */
+void log_dirs_add(GPtrArray *ret, struct broker_config *config, GPtrArray *unread);
 GPtrArray *log_dirs_new(void);
 /* Adds a broker whose settings alone are known; takes them over. */
 void log_dirs_add_settings(GPtrArray *ret, struct broker_config *config);
