@@ -6,6 +6,7 @@
 #include "controller/admin/lookup.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/config/dynamic_broker.h"
+#include "controller/config/nearest.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 
@@ -80,8 +81,6 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
         const struct config_def *def = config_entity_def(e, key);
         if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
             return refuse_password(a, e, key, ret_why);
-        if (!def && value)
-            plan_warn(plan, "Kafka has no broker key %s, so only a plugin can use it", text_clip(key));
         if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
             g_ptr_array_remove_index(keys, i); /* requests do not take the stored form of a secret */
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
@@ -101,6 +100,21 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
                 "remote.storage.enable is true",
                 why);
     return 0;
+}
+
+static void warn_of_unknown_keys(const struct entity_update *u, struct plan *plan)
+{
+    enum { MAX_WARNINGS = 20 };
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0, n = 0; i < keys->len && n < MAX_WARNINGS; i++) {
+        const char *key = keys->pdata[i];
+        if (config_entity_def(&u->entity, key) || !g_hash_table_contains(u->after, key))
+            continue;
+        const char *meant = config_meant_broker_key(key);
+        plan_warn(plan, "Kafka has no broker key %s, so only a plugin can use it%s%s%s", text_clip(key),
+                meant ? "; did you mean " : "", meant ? meant : "", meant ? "?" : "");
+        n++;
+    }
 }
 
 static int prepare(const struct admin *a, const struct alter_config *op, struct entity_update *u, struct plan *plan,
@@ -127,6 +141,8 @@ static int prepare(const struct admin *a, const struct alter_config *op, struct 
         err = config_check(&u->entity, u->before, u->after, ret_why);
     if (err == 0 && op->scope != SCOPE_NODE)
         err = config_encode(stored, u->after, op, &u->value, ret_why);
+    if (err == 0 && u->entity.kind == ENTITY_BROKER)
+        warn_of_unknown_keys(u, plan);
     return err == 0 && a->live && !a->executor->polled ? ask_brokers(a, u, plan, ret_why) : err;
 }
 

@@ -15,6 +15,7 @@
 #include "controller/namespace/schema.h"
 #include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
+#include "controller/namespace/written_text.h"
 #include "fs/tree/path.h"
 
 #define CONTROLLER "/controller"
@@ -234,7 +235,7 @@ static bool has_data(const struct actions *a, const char *path)
     return data;
 }
 
-static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
+static void plan_clean_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     if (kafka_format(NULL, r->path) != FORMAT_OPAQUE && r->value->len == 0) {
         if (r->type == REQ_SET && has_data(a, r->path))
@@ -259,6 +260,24 @@ static void plan_write(const struct actions *a, const struct request *r, struct 
         plan_marks(a, doc, ret);
     else if (!doc || !plan_admin_document(a, r, doc, stored, ret))
         plan_value(a, r, stored, ret);
+}
+
+static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    if (kafka_format(NULL, r->path) == FORMAT_OPAQUE) {
+        plan_clean_write(a, r, ret);
+        return;
+    }
+    g_autoptr(Bytes) text = written_text_clean(r->value);
+    struct request clean = *r;
+    clean.value = text;
+    plan_clean_write(a, &clean, ret);
+    bool invalid = ret->type == PLAN_REFUSE && ret->err == EINVAL;
+    char *better = invalid ? written_text_why_refused(r->value->data, r->value->len) : NULL;
+    if (better) {
+        g_free(ret->reason);
+        ret->reason = better;
+    }
 }
 
 /* ---- plain transactions on a live cluster ---- */
@@ -404,7 +423,7 @@ static void plan_judged(const struct actions *a, const struct request *r, struct
         plan_create(a, r, ret);
     } else if (r->type == REQ_APPEND) {
         if (mirror_exists(a->admin.mirror, r->path) || !refuse_name(r->path, ret))
-            plan_config_write(a, r, ret);
+            plan_write(a, r, ret);
     } else if (r->value) {
         plan_write(a, r, ret);
     } else if (!plan_admin_removal(a, r, ret)) {

@@ -7,6 +7,7 @@
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 /* Such as the result of `jq '."retention.ms" = "-1"'`. */
@@ -28,12 +29,14 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     int err = r->type == REQ_APPEND
                       ? config_text_line(r->path, stored, a->admin.executor->polled, r->value, edits, &why)
                       : config_text_whole(r->path, stored, a->admin.executor->polled, r->value, edits, &document, &why);
-    if (err == 0 && document && a->admin.live)
-        err = check_misplaced_keys(document, &why);
-    if (err != 0) {
-        plan_refuse_with(ret, err, why);
+    bool misplaced = err == 0 && document && check_misplaced_keys(document, &why) != 0;
+    if (err != 0 || (misplaced && a->admin.live)) {
+        plan_refuse_with(ret, misplaced ? EINVAL : err, why);
         return;
     }
+    if (misplaced)
+        plan_warn(ret, "%s", why);
+    g_free(why);
     /* Unlike the close after `>`, a rename can report an error. */
     enum config_scope whole = document || r->replace ? SCOPE_DOCUMENT : SCOPE_LINES;
     const struct alter_config op = {.path = r->path,
@@ -61,8 +64,28 @@ static bool names_log_dir(const cJSON *plan)
     return false;
 }
 
+static const char *unknown_field(const cJSON *object, const char *const *known)
+{
+    for (const cJSON *item = object->child; item; item = item->next)
+        if (!g_strv_contains(known, item->string))
+            return item->string;
+    return NULL;
+}
+
+static void warn_of_unknown_field(const cJSON *doc, struct plan *ret)
+{
+    static const char *const of_plan[] = {"version", "partitions", NULL};
+    static const char *const of_entry[] = {"topic", "partition", "replicas", "log_dirs", NULL};
+    const char *field = unknown_field(doc, of_plan);
+    for (const cJSON *e = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->child; e && !field; e = e->next)
+        field = unknown_field(e, of_entry);
+    if (field)
+        plan_warn(ret, "the field \"%s\" is not part of a plan and has no effect", text_clip(field));
+}
+
 static bool plan_reassignment(const struct admin *a, const cJSON *doc, const struct bytes *stored, struct plan *ret)
 {
+    warn_of_unknown_field(doc, ret);
     if (names_log_dir(doc)) {
         g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
         plan_warn(ret,

@@ -4,8 +4,10 @@
 #include <string.h>
 #include "controller/admin/config_edit.h"
 #include "controller/admin/lookup.h"
+#include "controller/namespace/config_forms.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/values.h"
+#include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 
@@ -57,23 +59,30 @@ static GHashTable *old_pairs(struct target *t)
     return t->old;
 }
 
-/* `a=1,b=2` is the form of kafka-configs.sh. As one value it could put a password where it is not hidden. */
-static bool holds_second_setting(const struct target *t, const char *value)
+/* Kafka's tools allow no others. A broker would take a key with a quote or an invisible character for a plugin's. */
+static int check_spelling(const struct target *t, const char *key, char **ret_why)
 {
-    for (const char *comma = strchr(value, ','); comma; comma = strchr(comma + 1, ',')) {
-        const char *end = comma + 1 + strcspn(comma + 1, ",=");
-        g_autofree char *key = *end == '=' ? trimmed(comma + 1, end) : NULL;
-        if (key && config_entity_def(&t->entity, key))
-            return true;
-    }
-    return false;
+    const char *bad = key + strspn(key, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "$.-_");
+    if (!*bad || t->entity.kind != ENTITY_BROKER || config_entity_def(&t->entity, key))
+        return 0;
+    gunichar c = g_utf8_get_char(bad);
+    return explain(
+            EINVAL, ret_why, "a key cannot hold the character U+%04X (%c)", c, c < 0x7f && c > ' ' ? (char)c : '?');
 }
 
-static int check_set(struct target *t, const char *key, const char *value, char **ret_why)
+/* May shorten `value`. */
+static int check_set(struct target *t, const char *key, char *value, char **ret_why)
 {
-    if (holds_second_setting(t, value))
-        return explain(
-                EINVAL, ret_why, "%s: another setting follows a comma; write one setting a line", text_clip(key));
+    g_autofree char *written = g_strdup(value), *why = NULL;
+    int err = check_spelling(t, key, &why);
+    if (err == 0)
+        err = config_forms_read(&t->entity, key, value, &why);
+    if ((err != 0 || strcmp(written, value) != 0) && g_strcmp0(g_hash_table_lookup(old_pairs(t), key), written) == 0) {
+        memcpy(value, written, strlen(written) + 1); /* it is stored like that already */
+        return 0;
+    }
+    if (err != 0)
+        return explain(err, ret_why, "%s", why);
     if (t->cluster_judges)
         return 0;
     if (config_entity_parse_value(&t->entity, key, value, NULL, NULL) == 0) /* without parsing what is stored */
@@ -115,11 +124,16 @@ static bool is_key(const char *key)
 /* `ended`: nothing follows, so an `=` is there. */
 static int split_line(const char *text, size_t len, bool ended, bool quote, struct line *ret, char **ret_why)
 {
-    while (len > 0 && is_space(*text)) {
-        text++;
+    size_t skip = ended ? encoding_mark(text, len) : encoding_mark_begun(text, len);
+    while (skip < len && is_space(text[skip]))
+        skip++;
+    text += skip;
+    len -= skip;
+    while (len > 0 && is_space(text[len - 1]))
         len--;
-    }
-    if (len == 0 || *text == '#')
+    if (memchr(text, '\r', len))
+        return explain(EINVAL, ret_why, "a line ends with CR alone. Convert the text: tr '\\r' '\\n'");
+    if (len == 0 || *text == '#' || *text == '!')
         return 0;
     const char *bad, *end = text + len, *equals = memchr(text, '=', len);
     if (!g_utf8_validate_len(text, len, &bad)) {
@@ -151,6 +165,8 @@ static bool sets_key(const char *before, size_t len, const char *key)
             start--;
         while (after < end && is_space(*after))
             after++;
+        if (start - before >= 3 && encoding_mark(start - 3, 3))
+            start -= 3;
         if ((start == before || start[-1] == '\n') && after < end && *after == '=')
             return true;
         at++;
@@ -182,7 +198,8 @@ static bool begins_old_key(struct target *t, const char *text)
 /* Can this be the beginning of a good line? */
 static int check_begun(struct target *t, const struct line *l, char **ret_why)
 {
-    if (config_entity_may_begin(&t->entity, l->key, l->value) || t->cluster_judges)
+    const char *value = l->value && *l->value == '[' ? "" : l->value; /* a list is judged when it has ended */
+    if (config_entity_may_begin(&t->entity, l->key, value) || t->cluster_judges)
         return 0;
     if (!l->value)
         return begins_old_key(t, l->key) ? 0
@@ -198,6 +215,7 @@ int config_text_check_lines(const char *path, const struct bytes *stored, bool p
         size_t from, bool ended, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     const char *end = text + len, *at = text + from;
     int err = target_init(&t, path, stored, polled, ret_why);
     while (err == 0 && at < end) {
@@ -205,7 +223,7 @@ int config_text_check_lines(const char *path, const struct bytes *stored, bool p
         const char *newline = memchr(at, '\n', (size_t)(end - at)), *stop = newline ? newline : end;
         bool whole = newline || ended;
         err = split_line(at, (size_t)(stop - at), whole, t.quote, &l, ret_why);
-        if (err == 0 && l.value && at > text && sets_key(text, (size_t)(at - text), l.key))
+        if (err == 0 && l.value && (!g_hash_table_add(seen, g_strdup(l.key)) || sets_key(text, from, l.key)))
             err = refuse_twice(ret_why, l.key);
         if (err == 0 && l.key)
             err = whole ? check_pair(&t, &l, ret_why) : check_begun(&t, &l, ret_why);

@@ -10,6 +10,7 @@
 #include "controller/namespace/state_view.h"
 #include "controller/namespace/undo_script.h"
 #include "controller/namespace/view_thread.h"
+#include "controller/namespace/written_text.h"
 
 #define UNDO_BYTES (16u << 20)
 
@@ -93,6 +94,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .sensitive = kafka_sensitive,
             .may_write = may_write,
             .check_lines = check_lines,
+            .why_refused = written_text_why_refused,
             .plan = config->read_only ? refuse_all : plan,
             .plan_blocks = config->live && !config->read_only ? actions_may_block : NULL,
             .remember = remember,

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/base/encoding.h"
 
 struct staging {
     struct staging_budget *budget;
@@ -11,6 +12,7 @@ struct staging {
     size_t write_end;         /* end of the last write */
     bool uncut;               /* a document ends there, and something follows */
     struct json_pieces *json; /* has been fed a prefix of the content; NULL: to be made anew */
+    size_t json_start;        /* from this offset on */
     /* to take the last change back */
     GByteArray *undo_bytes; /* what stood at undo_offset */
     size_t undo_offset, undo_len;
@@ -56,7 +58,7 @@ static int reserve(struct staging *s, size_t len)
 /* The parser cannot go back: what it has been fed must not change. */
 static void changed_from(struct staging *s, size_t offset)
 {
-    if (s->json && offset < json_pieces_len(s->json)) {
+    if (s->json && offset < s->json_start + json_pieces_len(s->json)) {
         json_pieces_free(s->json);
         s->json = NULL;
     }
@@ -142,10 +144,16 @@ size_t staging_len(const struct staging *s)
     return s->content->len;
 }
 
+/* Where the value begins: after a byte order mark. While the mark is not complete, at the end. */
+static size_t value_start(const struct staging *s)
+{
+    return encoding_mark_begun(staging_data(s), s->content->len);
+}
+
 static char *describe(const struct staging *s)
 {
-    size_t line = 1, column = 1, at = MIN(json_pieces_error_at(s->json), s->content->len);
-    for (size_t i = 0; i < at; i++) {
+    size_t line = 1, column = 1, at = MIN(s->json_start + json_pieces_error_at(s->json), s->content->len);
+    for (size_t i = s->json_start; i < at; i++) {
         column++;
         if (s->content->data[i] == '\n')
             line++, column = 1;
@@ -155,7 +163,7 @@ static char *describe(const struct staging *s)
 
 bool staging_begins_object(const struct staging *s)
 {
-    const char *p = staging_data(s), *end = p + s->content->len;
+    const char *p = staging_data(s) + value_start(s), *end = staging_data(s) + s->content->len;
     while (p < end && g_ascii_isspace(*p))
         p++;
     return p < end && *p == '{';
@@ -163,10 +171,14 @@ bool staging_begins_object(const struct staging *s)
 
 enum verdict staging_check_json(struct staging *s, char **ret_why)
 {
-    if (!s->json)
-        s->json = json_pieces_new();
     s->uncut = false;
-    size_t fed = json_pieces_len(s->json);
+    if (value_start(s) == s->content->len)
+        return VERDICT_EMPTY;
+    if (!s->json) {
+        s->json = json_pieces_new();
+        s->json_start = value_start(s);
+    }
+    size_t fed = s->json_start + json_pieces_len(s->json);
     enum verdict v = json_pieces_add(s->json, staging_data(s) + fed, s->content->len - fed);
     if (v == VERDICT_PREFIX && !staging_begins_object(s)) {
         *ret_why = g_strdup("a JSON object is wanted: {...}");
@@ -176,7 +188,8 @@ enum verdict staging_check_json(struct staging *s, char **ret_why)
         return v;
     if (s->write_end < s->content->len) {
         struct json_pieces *before = json_pieces_new();
-        enum verdict going_on = json_pieces_add(before, staging_data(s), s->write_end);
+        enum verdict going_on = json_pieces_add(
+                before, staging_data(s) + s->json_start, MAX(s->write_end, s->json_start) - s->json_start);
         json_pieces_free(before);
         s->uncut = going_on == VERDICT_COMPLETE;
         if (going_on != VERDICT_IMPOSSIBLE)
@@ -193,7 +206,7 @@ bool staging_uncut(const struct staging *s)
 
 enum verdict staging_check_number(const struct staging *s, char **ret_why)
 {
-    const char *p = staging_data(s), *end = p + s->content->len;
+    const char *start = staging_data(s) + value_start(s), *p = start, *end = staging_data(s) + s->content->len;
     if (p == end)
         return VERDICT_EMPTY;
     if (*p == '-')
@@ -201,13 +214,14 @@ enum verdict staging_check_number(const struct staging *s, char **ret_why)
     const char *digits = p;
     while (p < end && g_ascii_isdigit(*p))
         p++;
-    g_autofree char *number = g_strndup(staging_data(s), (size_t)(p - staging_data(s)));
+    g_autofree char *number = g_strndup(start, (size_t)(p - start));
     errno = 0;
     g_ascii_strtoll(number, NULL, 10);
     if (errno == ERANGE) {
         *ret_why = g_strdup("the number has more than 64 bits");
         return VERDICT_IMPOSSIBLE;
     }
+    p += p > digits && p < end && *p == '\r';
     if (p == end)
         return VERDICT_PREFIX;
     if (p > digits && *p == '\n' && p + 1 == end)

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include "fs/base/encoding.h"
 #include "fs/fuse/caller.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
@@ -33,7 +34,8 @@ static bool appends_lines(struct mount *m, struct handle *h, const char *data, s
         mirror_unlock(m->mirror);
         znode_unref(n);
     }
-    h->appending = has_value || (len > 0 && data[0] != '{');
+    size_t mark = encoding_mark(data, len);
+    h->appending = has_value || (len > 0 && (mark == len || data[mark] != '{'));
     return h->appending;
 }
 

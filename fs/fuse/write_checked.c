@@ -50,6 +50,7 @@ static void staged(fuse_req_t req, struct handle *h, size_t from, enum answer an
         h->checked = 0; /* it may be within a line */
     enum verdict verdict = check(m, h, &why);
     if (verdict == VERDICT_IMPOSSIBLE) {
+        value_improve_reason(m, h, &why);
         refuse_value(req, h, why);
         return;
     }

@@ -77,6 +77,7 @@ static void begin_last(struct edit *e)
     g_autofree char *why = NULL;
     int err = check(e->mount, e->handle, 0, /* ended= */ false, &why);
     if (err != 0) {
+        value_improve_reason(e->mount, e->handle, &why);
         if (a->taken == 0)
             journal_error(e->mount->errors, err, e->path, "%s", why);
         refused(e, err);

@@ -52,6 +52,16 @@ void value_refuse_size(fuse_req_t req, struct handle *h, int rc)
     refuse_size(req, h->inode, -rc);
 }
 
+void value_improve_reason(struct mount *m, const struct handle *h, char **why)
+{
+    char *better =
+            m->policy->why_refused ? m->policy->why_refused(staging_data(h->staging), staging_len(h->staging)) : NULL;
+    if (better) {
+        g_free(*why);
+        *why = better;
+    }
+}
+
 /* ---- applying ---- */
 
 struct edit *value_edit(

@@ -24,6 +24,9 @@ void value_refused(struct mount *m, struct handle *h);
 /* The same where there is no room for it (`rc` is staging.h's); answers. */
 void value_refuse_size(fuse_req_t req, struct handle *h, int rc);
 
+/* Replaces the reason why the staged text is refused, if the policy has a better one. */
+void value_improve_reason(struct mount *m, const struct handle *h, char **why);
+
 /* Applies what is staged. */
 void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t count);
 /* Plans the finished lines without applying them, and answers the write of `count` bytes. */

@@ -124,6 +124,9 @@ struct policy {
      * refused only if that cannot make it right. 0, or an errno with a reason to be freed. Also on the store thread. */
     int (*check_lines)(
             void *ctx, const char *path, const char *text, size_t len, size_t from, bool ended, char **ret_reason);
+    /* For a text that is no value of its format: a better reason than the parser's, to be freed, or NULL. The function
+     * may be NULL. */
+    char *(*why_refused)(const char *text, size_t len);
     /* Judges a request against the tree as the mirror has it now, and says what to do. Fills in `ret`. Whatever has no
      * rule of its own gets plan_default(). Also on the store thread (plan_again). */
     void (*plan)(void *ctx, const struct request *request, struct plan *ret);

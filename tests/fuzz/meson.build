@@ -15,6 +15,7 @@ fuzz_targets = {
     'saved': [saved_dep],
     'server': [memory_cluster],
     'stream': [fusefs_dep, fuse_kernel_dep],
+    'text': [namespace_dep],
     'wire': [wire_dep],
     'zookeeper': [zookeeper_dep],
 }

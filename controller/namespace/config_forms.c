@@ -1,0 +1,77 @@
+#include "controller/namespace/config_forms.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+
+#define BLANKS " \t"
+#define KEY_CHARACTERS G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS ".-_"
+
+/* Does `key=` begin here? With `any`, the key may be a plugin's or a misspelled one. */
+static bool begins_setting(const struct config_entity *e, const char *text, bool any)
+{
+    size_t len = strspn(text, KEY_CHARACTERS);
+    if (text[len + strspn(text + len, BLANKS)] != '=')
+        return false;
+    g_autofree char *key = g_strndup(text, len);
+    return config_entity_def(e, key) || strcmp(key, "sensitive") == 0 /* from the output of --describe */ ||
+           (any && g_ascii_islower(*key) && strchr(key, '.'));
+}
+
+/* As part of the first value, a second setting could put a password where it is not hidden. Returns its separator. */
+static const char *find_second_setting(const struct config_entity *e, const char *key, const char *value)
+{
+    const struct config_def *def = config_entity_def(e, key);
+    bool jaas = g_str_has_suffix(key, "sasl.jaas.config"); /* has options that look like settings */
+    const char *separators = jaas ? "," : ",;" BLANKS;
+    bool quoted = false;
+    for (const char *at = value; *at; at++) {
+        quoted ^= *at == '"';
+        if (!strchr(separators, *at))
+            continue;
+        const char *separator = at;
+        at += strspn(at + 1, BLANKS);
+        if (begins_setting(e, at + 1, def && *separator == ',' && !quoted))
+            return *separator == ',' ? "comma" : *separator == ';' ? "semicolon" : "blank";
+    }
+    return NULL;
+}
+
+/* A backslash at the end of a word may belong to a password. */
+static bool is_continued(const char *value, size_t len)
+{
+    return len > 0 && value[len - 1] == '\\' && (len == 1 || strchr("," BLANKS, value[len - 2]));
+}
+
+static bool is_json(const char *value, size_t len)
+{
+    g_autoptr(cJSON) doc = json_parse(value, len, NULL);
+    return doc != NULL;
+}
+
+int config_forms_read(const struct config_entity *e, const char *key, char *value, char **ret_why)
+{
+    const struct config_def *def = config_entity_def(e, key);
+    const char *separator = find_second_setting(e, key, value);
+    size_t len = strlen(value);
+    if (separator)
+        return explain(EINVAL, ret_why, "%s: another setting follows a %s; write one setting a line", text_clip(key),
+                separator);
+    if (is_continued(value, len))
+        return explain(EINVAL, ret_why, "%s: a backslash does not continue a line here; write the value on one line",
+                text_clip(key));
+    if (len < 2 || value[0] != '[' || value[len - 1] != ']' || (!def && is_json(value, len)))
+        return 0;
+    if (def && def->rule == RULE_SCRAM)
+        return explain(
+                EINVAL, ret_why, "%s: [password=...] is a form of kafka-configs.sh; set passwords with that tool", key);
+    g_autofree char *inner = g_strstrip(g_strndup(value + 1, len - 2));
+    if (!def || config_def_is_secret(def) || !*inner)
+        return explain(EINVAL, ret_why,
+                "%s: kafka-configs.sh would drop the [brackets]. Leave them out, or write the exact value as JSON",
+                text_clip(key));
+    g_strlcpy(value, inner, len);
+    return 0;
+}

@@ -1,0 +1,51 @@
+#include "controller/namespace/written_text.h"
+
+#include <glib.h>
+#include <stdbool.h>
+#include <string.h>
+#include "fs/base/encoding.h"
+
+struct bytes *written_text_clean(const struct bytes *text)
+{
+    g_autoptr(GString) out = g_string_sized_new(text->len);
+    bool after_cr = false;
+    for (const char *at = text->data, *end = at + text->len; at < end; at++) {
+        size_t mark = out->len == 0 || out->str[out->len - 1] == '\n' ? encoding_mark(at, (size_t)(end - at)) : 0;
+        if (mark == 0 && !(after_cr && (*at == '\n' || *at == '\r')))
+            g_string_append_c(out, *at == '\r' ? '\n' : *at);
+        after_cr = *at == '\r';
+        at += mark > 0 ? mark - 1 : 0;
+    }
+    return bytes_new(out->str, out->len);
+}
+
+static bool holds(const char *text, size_t len, const char *part)
+{
+    return memmem(text, len, part, strlen(part)) != NULL;
+}
+
+/* A line begins with `{` after a `}`, with no comma between them. */
+static bool holds_two_documents(const char *text, size_t len)
+{
+    char last = '\0';
+    for (size_t i = 0; i < len; i++) {
+        if (last == '}' && text[i] == '{' && i > 0 && text[i - 1] == '\n')
+            return true;
+        if (!g_ascii_isspace(text[i]))
+            last = text[i];
+    }
+    return false;
+}
+
+char *written_text_why_refused(const char *text, size_t len)
+{
+    const char *encoding = encoding_wide(text, len);
+    if (encoding)
+        return g_strdup_printf("the text is %s, not UTF-8. Convert it: iconv -f %s -t UTF-8 FILE", encoding, encoding);
+    if (holds(text, len, "Current partition replica assignment") ||
+            holds(text, len, "Proposed partition reassignment configuration") ||
+            (holds(text, len, "\"replicas\"") && holds_two_documents(text, len)))
+        return g_strdup("the output of kafka-reassign-partitions.sh --generate holds two plans, the current assignment "
+                        "and the proposed one. Write only the JSON of one; `tail -n 1` gives the proposed plan");
+    return NULL;
+}

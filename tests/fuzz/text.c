@@ -1,0 +1,59 @@
+/* Text as people save it: the decoder, and what reads its result: config providers, ignore files, written values. */
+#include <stdio.h>
+#include "controller/check/report.h"
+#include "controller/namespace/written_text.h"
+#include "fs/base/input.h"
+#include "tests/fixture/provider_host.h"
+#include "tests/fuzz/fuzz.h"
+
+static void providers(const char *text)
+{
+    g_autofree char *all = g_strconcat(FAKE_PROVIDERS, text, NULL), *why = NULL;
+    g_autoptr(GHashTable) settings = properties_new();
+    g_autoptr(GHashTable) unresolved = properties_new();
+    if (properties_parse(all, strlen(all), settings, NULL) < 0)
+        return;
+    guint n = g_hash_table_size(settings);
+    FUZZ_CHECK(config_providers_resolve(settings, &fake_host, unresolved, &why) == 0 || why);
+    FUZZ_CHECK(g_hash_table_size(settings) == n && g_hash_table_size(unresolved) <= n);
+}
+
+static void ignore_file(const char *text)
+{
+    struct mirror *tree = mirror_new(NULL, NULL);
+    struct check_report *r = check_run(&(struct check_source){.tree = tree});
+    g_autofree char *why = NULL;
+    check_report_add(r, "a", "/b", "", "");
+    check_report_add(r, "a", "/c #d", "", "");
+    guint n = r->findings->len;
+    FUZZ_CHECK(report_accept(r, text, &why) == 0 || why);
+    FUZZ_CHECK(r->findings->len + r->accepted == n);
+    check_report_free(r);
+    mirror_free(tree);
+}
+
+static void written(const uint8_t *input, size_t size)
+{
+    struct bytes *value = bytes_new(input, size), *clean = written_text_clean(value);
+    FUZZ_CHECK(clean->len <= size && !memchr(clean->data, '\r', clean->len));
+    g_free(written_text_why_refused(value->data, size));
+    bytes_unref(clean);
+    bytes_unref(value);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
+{
+    g_autofree char *text = NULL, *why = NULL;
+    if (size == 0)
+        return 0;
+    written(input, size);
+    FILE *in = fmemopen((void *)input, size, "r");
+    int rc = input_text(in, INPUT_MAX_SETTINGS, &text, &why);
+    fclose(in);
+    FUZZ_CHECK(rc == 0 ? g_utf8_validate(text, -1, NULL) && !strchr(text, '\r') : why != NULL);
+    if (rc == 0) {
+        providers(text);
+        ignore_file(text);
+    }
+    return 0;
+}
