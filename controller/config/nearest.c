@@ -12,20 +12,24 @@ static bool is_synonym(const struct config_def *def, const char *key)
     return false;
 }
 
-/* Levenshtein's distance, whatever the case: letters put in, taken out or replaced. Both have MAX_KEY at most. */
-static size_t distance(const char *a, const char *b)
+/* Levenshtein's distance, whatever the case: letters put in, taken out or replaced. Both have MAX_KEY at most.
+ * Gives up at `limit`. */
+static size_t distance(const char *a, const char *b, size_t limit)
 {
     size_t row[MAX_KEY + 1], len = strlen(b);
     for (size_t i = 0; i <= len; i++)
         row[i] = i;
     for (size_t n = 1; *a; a++, n++) {
-        size_t diagonal = row[0];
+        size_t diagonal = row[0], least = n;
         row[0] = n;
         for (size_t i = 1; i <= len; i++) {
             size_t replaced = diagonal + (g_ascii_tolower(*a) != g_ascii_tolower(b[i - 1]));
             diagonal = row[i];
             row[i] = MIN(replaced, MIN(row[i], row[i - 1]) + 1);
+            least = MIN(least, row[i]);
         }
+        if (least >= limit)
+            return limit;
     }
     return row[len];
 }
@@ -38,7 +42,7 @@ const char *config_nearest_key(const struct config_table *table, const char *key
         const struct config_def *def = &table->defs[i];
         if (is_synonym(def, key))
             return def->name;
-        size_t d = strlen(def->name) <= MAX_KEY ? distance(key, def->name) : best;
+        size_t d = strlen(def->name) <= MAX_KEY ? distance(key, def->name, best) : best;
         if (d < best) {
             best = d;
             nearest = def->name;
@@ -61,7 +65,7 @@ const char *config_meant_broker_key(const char *key)
     for (size_t i = 0; i < config_table_broker.n; i++) {
         const char *name = config_table_broker.defs[i].name;
         size_t n = strlen(name);
-        size_t d = n <= MAX_KEY && MAX(n, len) - MIN(n, len) < best ? distance(key, name) : best;
+        size_t d = n <= MAX_KEY && MAX(n, len) - MIN(n, len) < best ? distance(key, name, best) : best;
         if (d < best) {
             best = d;
             nearest = name;

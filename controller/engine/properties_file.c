@@ -42,6 +42,20 @@ static int refuse_unresolved(
     return failure ? explain(-EINVAL, ret_why, "%s", failure) : 0;
 }
 
+/* A line that is not UTF-8 was read as ISO 8859-1. If it named an existing directory byte by byte, that one is meant.
+ */
+static void keep_existing_log_dirs(struct broker_config *c)
+{
+    for (guint i = 0; i < c->log_dirs->len; i++) {
+        char *bytes = g_convert(c->log_dirs->pdata[i], -1, "ISO-8859-1", "UTF-8", NULL, NULL, NULL);
+        bool meant = bytes && !g_file_test(c->log_dirs->pdata[i], G_FILE_TEST_EXISTS) &&
+                     g_file_test(bytes, G_FILE_TEST_IS_DIR);
+        g_free(meant ? c->log_dirs->pdata[i] : bytes);
+        if (meant)
+            c->log_dirs->pdata[i] = bytes;
+    }
+}
+
 static int load(const char *file, bool hosted, struct broker_config **ret, char **ret_why)
 {
     g_autoptr(GHashTable) values = properties_new();
@@ -61,6 +75,7 @@ static int load(const char *file, bool hosted, struct broker_config **ret, char 
         *ret = broker_config_free(c);
         return rc;
     }
+    keep_existing_log_dirs(c);
     add_warnings(c, unresolved);
     *ret = c;
     return 0;

@@ -60,6 +60,14 @@ append() {
     done
 }
 
+@test "an existing log dir with a name that is not UTF-8 stays the log dir" {
+    dir=$W/Z$'\xfc'rich
+    mkdir "$dir"
+    { broker_file 4 | grep -v ^log.dirs && echo "log.dirs=$dir"; } >"$C/4.properties"
+    start_kafkafs
+    [ -f "$dir/meta.properties" ]
+}
+
 @test "an ignore file may have columns, comments and Windows line ends, and a line without effect is named" {
     "$TREE" quota-text >"$W/dump"
     for way in cat windows utf16; do
