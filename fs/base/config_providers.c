@@ -107,7 +107,7 @@ static const struct {
 static int look_up(struct resolver *r, const struct variable *v, char **ret, char **ret_why)
 {
     if (!g_hash_table_contains(r->listed, v->provider))
-        return explain(-ENOENT, ret_why, PROVIDERS " does not list this provider");
+        return explain(-ENOENT, ret_why, PROVIDERS " does not list this provider (a blank there is part of the name)");
     g_autofree char *class = g_strdup(provider_setting(r, v, "class"));
     if (!class)
         return explain(-ENOENT, ret_why, PROVIDERS ".%s.class is not set", text_clip(v->provider));
@@ -164,7 +164,7 @@ int config_providers_resolve(
             g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
     struct resolver r = {.host = host, .settings = settings, .listed = listed, .files = files};
     for (char **name = names; *name; name++)
-        g_hash_table_add(listed, g_strstrip(*name));
+        g_hash_table_add(listed, *name); /* Kafka does not trim them */
 
     GHashTableIter it;
     gpointer key, value;

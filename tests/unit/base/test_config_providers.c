@@ -39,6 +39,7 @@ static void examples(void **state)
             {"", "${file:password}", NULL, "expected ${PROVIDER:PATH:KEY}"},
             {"", "${dir:/:secrets/one}", NULL, "the name of a file in that directory"},
             {"config.providers=file", "${env:HOME}", NULL, "config.providers does not list"},
+            {"config.providers=file, env", "${env:HOME}", NULL, "config.providers does not list"},
             {"config.providers=vault", "${vault:a:b}", NULL, "config.providers.vault.class is not set"},
             {"config.providers.env.class=org.example.Vault", "${env:HOME}", NULL, "org.example.Vault is not one of"},
             {"config.providers.env.param.allowlist.pattern=H.*", "${env:HOME}", "/home/anna", NULL},
