@@ -117,6 +117,11 @@ int batch_file_next(struct batch_file *f, struct batch *ret, char **ret_why)
     return 1;
 }
 
+void batch_file_drop_read_ahead(struct batch_file *f)
+{
+    f->filled = f->used = 0;
+}
+
 bool batch_file_has_more(const struct batch_file *f)
 {
     struct stat st;

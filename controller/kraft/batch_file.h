@@ -14,6 +14,8 @@ const char *batch_file_path(const struct batch_file *f);
 /* The next batch, good until the next call. 1; 0: there is none (yet); -EAGAIN: some of it is missing (yet); -EUCLEAN:
  * it is damaged; -EIO. For all but 0 with one line. */
 int batch_file_next(struct batch_file *f, struct batch *ret, char **ret_why);
+/* Discards what was buffered beyond the last batch: the writer may have truncated and replaced it since. */
+void batch_file_drop_read_ahead(struct batch_file *f);
 /* Has the file more than has been read? */
 bool batch_file_has_more(const struct batch_file *f);
 /* Is what has been read still what the file says? Not so when it was cut, written anew or replaced. */

@@ -193,6 +193,7 @@ enum replay_state replay_read(struct replay *r, char **ret_why)
         return REPLAY_END;
     if (!batch_file_is_same(r->segment))
         return changed(ret_why, "what had not been confirmed was withdrawn from the metadata log");
+    batch_file_drop_read_ahead(r->segment); /* it is older than the limit, which may confirm another batch there */
     do {
         if (r->next >= r->limit && batch_file_has_more(r->segment))
             return REPLAY_HELD;

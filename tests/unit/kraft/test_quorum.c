@@ -186,6 +186,30 @@ static void test_an_election(void **state)
     assert_source_ends(w, "unconfirmed");
 }
 
+/* The withdrawn batch lies right behind a confirmed one, so one read of the file returns both. */
+static void test_a_withdrawn_batch_is_never_shown(void **state)
+{
+    struct quorum_world *w = *state;
+    answer(w->log->next, 0);
+    write_value(w, "second");
+    int64_t confirmed = w->log->next;
+    off_t size = lseek(w->log->fd, 0, SEEK_END);
+    write_value(w, "withdrawn");
+    await_question(w);
+    answer(confirmed, 0);
+    assert_true(shows(w, "second") && !shows(w, "withdrawn"));
+
+    assert_int_equal(ftruncate(w->log->fd, size), 0);
+    w->log->next = confirmed;
+    w->log->epoch++;
+    write_value(w, "its.replacement");
+    await_question(w);
+    answer(w->log->next, 0);
+    assert_false(shows(w, "withdrawn"));
+    assert_true(shows(w, "its.replacement"));
+    assert_source_ends(w, "confirmed");
+}
+
 /* A controller that was away goes on behind the leader's snapshot, with what the others may not have yet. */
 static void test_a_log_that_begins_anew(void **state)
 {
@@ -276,8 +300,9 @@ static void test_the_barrier_waits_for_the_answer(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {TEST(test_what_is_confirmed_is_shown), TEST(test_nobody_says_it),
-            TEST(test_an_election), TEST(test_a_log_that_begins_anew), TEST(test_a_cluster_that_is_formatted_anew),
-            TEST(test_a_broker_that_refuses), TEST(test_the_barrier_waits_for_the_answer)};
+            TEST(test_an_election), TEST(test_a_withdrawn_batch_is_never_shown), TEST(test_a_log_that_begins_anew),
+            TEST(test_a_cluster_that_is_formatted_anew), TEST(test_a_broker_that_refuses),
+            TEST(test_the_barrier_waits_for_the_answer)};
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
     g_free(asked_host);
     return failed;
