@@ -9,7 +9,10 @@
 #include "fs/base/explain.h"
 
 /* A controller writes no more than 8 MB at once (KafkaRaftClient.MAX_BATCH_SIZE_BYTES). */
-enum { CHUNK = 1 << 20, MAX_BATCH = 64 << 20 };
+#define MAX_BATCH_MIB 64
+/* Kafka cannot write a segment above 2 GiB. */
+#define MAX_FILE_GIB 2
+#define CHUNK ((size_t)1 << 20)
 
 struct batch_file {
     char *path;
@@ -21,8 +24,23 @@ struct batch_file {
     int64_t last_at;            /* -1: none was */
 };
 
+static int check_file(const char *path, char **ret_why)
+{
+    struct stat st;
+    if (stat(path, &st) != 0)
+        return 0; /* open() reports it */
+    if (!S_ISREG(st.st_mode))
+        return explain(-EINVAL, ret_why, "%s: not a regular file", path);
+    if (st.st_size > (int64_t)MAX_FILE_GIB << 30)
+        return explain(-EFBIG, ret_why, "%s: larger than the limit of %d GiB", path, MAX_FILE_GIB);
+    return 0;
+}
+
 int batch_file_open(const char *path, struct batch_file **ret, char **ret_why)
 {
+    int rc = check_file(path, ret_why);
+    if (rc < 0)
+        return rc;
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK /* a pipe */);
     if (fd < 0) {
         int err = errno;
@@ -93,8 +111,10 @@ int batch_file_next(struct batch_file *f, struct batch *ret, char **ret_why)
     if (have >= BATCH_PREFIX) {
         struct stat st;
         size = batch_size(f->buffer + f->used);
-        if (size < 0 || size > MAX_BATCH)
+        if (size < 0)
             return fail(f, EUCLEAN, "its length cannot be", ret_why);
+        if (size > MAX_BATCH_MIB << 20)
+            return fail(f, EUCLEAN, "its length cannot be: the limit is " G_STRINGIFY(MAX_BATCH_MIB) " MiB", ret_why);
         if (fstat(f->fd, &st) == 0 && st.st_size - f->at >= size) /* no memory for what is not there */
             have = fill(f, (size_t)size);
     }

@@ -5,9 +5,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include "fs/base/explain.h"
+#include "fs/base/input.h"
 
-enum { OFFSET_DIGITS = 20, EPOCH_DIGITS = 10 };
+enum { OFFSET_DIGITS = 20, EPOCH_DIGITS = 10, MAX_TEXT = 1 << 20 };
 
 /* Exactly so many digits, as Kafka writes them. */
 static bool parse_digits(const char **text, size_t digits, int64_t max, int64_t *ret)
@@ -79,6 +81,15 @@ int64_t log_files_segment_of(const struct log_files *f, int64_t offset)
     for (guint i = 0; i < f->segments->len && g_array_index(f->segments, int64_t, i) <= offset; i++)
         found = g_array_index(f->segments, int64_t, i);
     return found;
+}
+
+int log_files_read_text(const char *dir, const char *name, char **ret, char **ret_why)
+{
+    g_autofree char *path = g_build_filename(dir, name, NULL);
+    struct stat st;
+    if (stat(path, &st) == 0 && !S_ISREG(st.st_mode)) /* opening a FIFO would block */
+        return explain(-EINVAL, ret_why, "%s: not a regular file", path);
+    return input_read_text(path, MAX_TEXT, ret, ret_why);
 }
 
 char *segment_path(const char *dir, int64_t offset)

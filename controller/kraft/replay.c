@@ -21,6 +21,7 @@ struct replay {
     int64_t base;               /* its first offset */
     int64_t next;               /* the offset that comes next in it */
     int64_t known;              /* what is below was in the snapshot */
+    int64_t last_base;          /* first offset of the last segment at the time of opening */
     int64_t limit;
     struct stamp end;
     int32_t leader; /* -1: no record has named one */
@@ -139,11 +140,16 @@ static int open_segment(struct replay *r, int64_t offset, char **ret_why)
     return rc;
 }
 
-/* The segment goes on in another, if that is there. */
-static bool go_on(struct replay *r)
+/* Opens the next segment. 1; 0: there is none (yet); or -errno with one line. */
+static int go_on(struct replay *r, char **ret_why)
 {
-    g_autofree char *why = NULL;
-    return r->next > r->base && batch_file_is_same(r->segment) && open_segment(r, r->next, &why) == 0;
+    if (r->next <= r->base || !batch_file_is_same(r->segment))
+        return 0;
+    int rc = open_segment(r, r->next, ret_why);
+    if (rc != -ENOENT)
+        return rc == 0 ? 1 : rc;
+    g_clear_pointer(ret_why, g_free);
+    return 0;
 }
 
 static bool has_later_snapshot(const struct replay *r)
@@ -155,6 +161,12 @@ static bool has_later_snapshot(const struct replay *r)
     bool later = files.snapshots->len > 0 && g_array_index(files.snapshots, struct snapshot_id, 0).offset > r->next;
     log_files_clear(&files);
     return later;
+}
+
+static bool has_later_segment(const struct replay *r)
+{
+    g_autofree char *path = r->next < r->last_base ? segment_path(r->dir, r->last_base) : NULL;
+    return path && g_file_test(path, G_FILE_TEST_EXISTS); /* a truncation may have removed it */
 }
 
 /* False: it is not the one that follows. */
@@ -202,9 +214,15 @@ enum replay_state replay_read(struct replay *r, char **ret_why)
             *ret_why = g_strdup_printf("%s: offset %" PRId64 " is missing", batch_file_path(r->segment), r->next);
             rc = -EUCLEAN;
         }
-    } while (rc == 1 || (rc == 0 && go_on(r)));
+        if (rc == 0)
+            rc = go_on(r, ret_why);
+    } while (rc == 1);
     if ((rc == 0 || rc == -EAGAIN) && batch_file_is_gone(r->segment))
         return changed(ret_why, "the metadata log was made anew");
+    if (rc == 0 && has_later_segment(r))
+        rc = explain(-EUCLEAN, ret_why,
+                "%s: a segment is missing: no file begins at offset %" PRId64 ", but later ones exist", r->dir,
+                r->next);
     if (rc < 0 && rc != -EAGAIN && has_later_snapshot(r))
         return changed(ret_why, "the metadata log goes on in a later snapshot");
     return rc == 0 ? REPLAY_END : rc == -EAGAIN ? REPLAY_INCOMPLETE : REPLAY_STUCK;
@@ -212,11 +230,23 @@ enum replay_state replay_read(struct replay *r, char **ret_why)
 
 /* ---- opening ---- */
 
+/* The text of a file that the log can do without; NULL if it is absent, or with a warning. */
+static char *read_optional(const struct replay *r, const char *dir, const char *name)
+{
+    g_autofree char *why = NULL;
+    char *text = NULL;
+    int rc = log_files_read_text(dir, name, &text, &why);
+    if (rc < 0 && rc != -ENOENT)
+        r->config.warn(r->config.ctx, why);
+    return text;
+}
+
 /* The logs of topics have the same files. */
 static bool is_metadata_topic(const char *dir)
 {
-    g_autofree char *path = g_build_filename(dir, "partition.metadata", NULL), *text = NULL;
-    return !g_file_get_contents(path, &text, NULL, NULL) || strstr(text, "topic_id: AAAAAAAAAAAAAAAAAAAAAQ");
+    g_autofree char *text = NULL, *why = NULL; /* open_directory() reports it */
+    return log_files_read_text(dir, "partition.metadata", &text, &why) < 0 ||
+           strstr(text, "topic_id: AAAAAAAAAAAAAAAAAAAAAQ");
 }
 
 /* Does it begin with messages? Metadata records have no key, and begin with the number of their frame. */
@@ -282,12 +312,11 @@ static int find_start(struct replay *r, const struct log_files *files, char **re
 /* Whom the quorum follows, if the log that is left does not say it. */
 static void read_quorum_state(struct replay *r)
 {
-    g_autofree char *path = g_build_filename(r->dir, "quorum-state", NULL), *text = NULL;
-    gsize len;
+    g_autofree char *text = r->leader < 0 ? read_optional(r, r->dir, "quorum-state") : NULL;
     int64_t leader, epoch;
-    if (r->leader >= 0 || !g_file_get_contents(path, &text, &len, NULL))
+    if (!text)
         return;
-    cJSON *state = json_parse(text, len, NULL);
+    cJSON *state = json_parse(text, strlen(text), NULL);
     const cJSON *voters = cJSON_GetObjectItemCaseSensitive(state, "currentVoters");
     if (r->voters == 0)
         r->voters = cJSON_GetArraySize(voters);
@@ -299,9 +328,8 @@ static void read_quorum_state(struct replay *r)
 
 static void read_cluster_id(struct replay *r)
 {
-    g_autofree char *parent = g_path_get_dirname(r->dir), *path = g_build_filename(parent, "meta.properties", NULL);
-    g_autofree char *text = NULL;
-    if (!g_file_get_contents(path, &text, NULL, NULL))
+    g_autofree char *parent = g_path_get_dirname(r->dir), *text = read_optional(r, parent, "meta.properties");
+    if (!text)
         return;
     g_auto(GStrv) lines = g_strsplit(text, "\n", 0);
     for (size_t i = 0; lines[i]; i++)
@@ -315,7 +343,9 @@ static int open_directory(struct replay *r, char **ret_why)
     int rc = log_files_list(r->dir, &files, ret_why);
     if (rc < 0)
         return rc;
+    g_free(read_optional(r, r->dir, "partition.metadata"));
     rc = find_start(r, &files, ret_why);
+    r->last_base = log_files_segment_of(&files, INT64_MAX);
     int64_t segment = log_files_segment_of(&files, r->known);
     if (rc == 0 && segment >= 0)
         rc = open_segment(r, segment, ret_why);

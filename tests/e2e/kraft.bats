@@ -132,6 +132,21 @@ within() {
     [[ $output == *"0193-0000000001.checkpoint: $EACCES"*setfacl* ]]
 }
 
+@test "a huge file, a FIFO or a device beside the log is named" {
+    local name
+    for name in partition.metadata quorum-state ../meta.properties 00000000000000000193-0000000001.checkpoint; do
+        log_of 4.4
+        rm -f "$C/$name" "$C"/*.log # without the log, only quorum-state names the leader
+        truncate -s 4G "$C/$name"
+        refused "${name#../}: larger than the limit of" "$KAFKAFS" --check "$C"
+        rm "$C/$name"
+        mkfifo "$C/$name"
+        refused "${name#../}: not a regular file" "$KAFKAFS" --check "$C"
+        ln -sf /dev/zero "$C/$name"
+        refused "${name#../}: not a regular file" "$KAFKAFS" --dump "$C"
+    done
+}
+
 @test "what it is not" {
     refused "can only be looked at" "$KAFKAFS" --brokers=1 "$C" "$M"
     refused "a cluster needs a directory of its own" "$KAFKAFS" --load "$C" </dev/null

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define ADD(w, type, ...) log_writer_add(w, &type##_message, &(struct type){__VA_ARGS__})
@@ -88,6 +89,30 @@ static void test_the_next_segment(void **state)
 }
 
 /* A controller that was away takes a snapshot from the leader, and begins a new log behind it. */
+static void test_a_segment_that_cannot_be_read_is_not_the_end(void **state)
+{
+    struct follower *f = follower_new();
+    for (int64_t offset = 0; offset < 3; offset++) {
+        struct log_writer *w = write_segment(f, offset);
+        write_value(w, "key", "1");
+        log_writer_free(w);
+    }
+    g_autofree char *middle = segment(f, 1), *large = NULL, *absent = NULL, *fifo = NULL;
+    assert_int_equal(truncate(middle, (off_t)3 << 30), 0);
+    g_hash_table_unref(tree_of_source(f->dir, &large));
+    assert_non_null(large);
+    assert_non_null(strstr(large, "1.log: larger than the limit of 2 GiB"));
+    assert_int_equal(unlink(middle), 0);
+    g_hash_table_unref(tree_of_source(f->dir, &absent));
+    assert_non_null(absent);
+    assert_non_null(strstr(absent, "a segment is missing: no file begins at offset 1"));
+    assert_int_equal(mkfifo(middle, 0600), 0);
+    g_hash_table_unref(tree_of_source(f->dir, &fifo));
+    assert_non_null(fifo);
+    assert_non_null(strstr(fifo, "1.log: not a regular file"));
+    follower_free(f);
+}
+
 static void test_a_log_that_begins_anew(void **state)
 {
     struct follower *f = follower_new();
@@ -385,6 +410,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(test_the_next_segment),
+            cmocka_unit_test(test_a_segment_that_cannot_be_read_is_not_the_end),
             cmocka_unit_test(test_a_log_that_begins_anew),
             cmocka_unit_test(test_a_directory_that_is_removed),
             cmocka_unit_test(test_an_end_that_is_withdrawn),
