@@ -140,9 +140,10 @@ static bool is_expected(const struct op *op, const struct zstat *stat)
 /* pRequest2Txn(setData), DataTree.setData */
 static int apply_set(struct applier *a, struct op *op)
 {
-    if (op->data && op->data->len > ZNODE_MAX_DATA)
-        return ZTOOLARGE;
     struct entry *e = find_node(a, op->path);
+    bool oversized = e && e->node.data && e->node.data->len > ZNODE_MAX_DATA; /* the controller must still update it */
+    if (op->data && op->data->len > (oversized ? STORE_DATA_MAX : ZNODE_MAX_DATA))
+        return ZTOOLARGE;
     if (!e)
         return ZNONODE;
     if (!is_expected(op, &e->node.stat))

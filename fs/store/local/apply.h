@@ -12,6 +12,10 @@
 /* No system call could name a longer path. */
 #define STORE_PATH_MAX 4095
 
+/* The limit for a znode that comes from an ensemble with a raised jute.maxbuffer. Others stay within ZNODE_MAX_DATA. */
+#define STORE_DATA_MAX_MIB 16
+#define STORE_DATA_MAX (STORE_DATA_MAX_MIB << 20)
+
 struct applier;
 
 struct applier *applier_new(struct backend *b);

@@ -43,8 +43,8 @@ static const char *add_node(void *arg, const char *path, struct bytes *data, con
     struct load_text *t = arg;
     if (strlen(path) > STORE_PATH_MAX || strlen(path_name(path)) > RECORD_NAME_MAX)
         return "not a valid path";
-    if (data && data->len > ZNODE_MAX_DATA)
-        return "data over ZooKeeper's limit";
+    if (data && data->len > STORE_DATA_MAX)
+        return "data over the limit of " G_STRINGIFY(STORE_DATA_MAX_MIB) " MiB for one znode";
     if (strcmp(path, "/") == 0) {
         struct node *root = &((struct loaded *)g_ptr_array_index(t->all, 0))->node;
         if (t->all->len > 1)
