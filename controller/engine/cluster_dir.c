@@ -60,20 +60,28 @@ static const char *told_by(const char *dir, const char *name)
     return has_segment(path) ? LOG_DIR : NULL;
 }
 
-static int refuse_foreign(const char *dir, char **ret_why)
+const char *cluster_dir_foreign(const char *dir, char **ret_entry)
 {
     g_autoptr(GDir) d = g_dir_open(dir, 0, NULL);
     const char *name, *what;
-    while (d && (name = g_dir_read_name(d))) {
-        if (!(what = told_by(dir, name)))
-            continue;
-        g_autofree char *log = g_build_filename(dir, "__cluster_metadata-0", NULL);
-        bool kraft = g_file_test(log, G_FILE_TEST_IS_DIR);
-        return explain(-ENOTDIR, ret_why,
-                "%s: this is %s (it has %s); a cluster needs a directory of its own, new or empty%s%s", dir, what, name,
-                kraft ? "; to look at the one that is here, mount " : "", kraft ? log : "");
-    }
-    return 0;
+    while (d && (name = g_dir_read_name(d)))
+        if ((what = told_by(dir, name))) {
+            *ret_entry = g_strdup(name);
+            return what;
+        }
+    return NULL;
+}
+
+static int refuse_foreign(const char *dir, char **ret_why)
+{
+    g_autofree char *name = NULL, *log = g_build_filename(dir, "__cluster_metadata-0", NULL);
+    const char *what = cluster_dir_foreign(dir, &name);
+    if (!what)
+        return 0;
+    bool kraft = g_file_test(log, G_FILE_TEST_IS_DIR);
+    return explain(-ENOTDIR, ret_why,
+            "%s: this is %s (it has %s); a cluster needs a directory of its own, new or empty%s%s", dir, what, name,
+            kraft ? "; to look at the one that is here, mount " : "", kraft ? log : "");
 }
 
 bool cluster_dir_has_store(const char *dir)

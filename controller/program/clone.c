@@ -20,6 +20,7 @@
 #include "controller/remote/settings.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 #include "controller/program/asked.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
@@ -50,7 +51,7 @@ static void keep_first(void *arg, const char *where, const char *what)
 
 static int read_original(const struct source *s, struct mirror *tree, char **ret_why)
 {
-    g_autofree char *fault = NULL, *why = NULL;
+    g_autofree char *fault = NULL, *why = NULL, *source = text_shell_word(s->name);
     show("reading");
     int rc = source_read(s, &(struct source_reader){mirror_load, tree, keep_first, &fault}, &why);
     show("");
@@ -58,7 +59,7 @@ static int read_original(const struct source *s, struct mirror *tree, char **ret
         return 0;
     if (rc == 0 || rc == -EUCLEAN)
         return explain(-EUCLEAN, ret_why, "%s (a text of what can be read can be cloned: kafkafs --dump %s > FILE)",
-                fault ? fault : why, s->name);
+                fault ? fault : why, source);
     *ret_why = g_steal_pointer(&why);
     return rc;
 }

@@ -14,6 +14,8 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .adopt = o->adopt,
             .raw = o->raw,
             .broker_files = o->broker_files->len > 0,
+            .broker_paths = o->broker_files,
+            .chroot = o->chroot,
             .brokers = o->brokers > 0,
             .zk_tls_file = o->zk_tls_file,
             .zk_auth_file = o->zk_auth_file,

@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "controller/check/check.h"
 #include "fs/base/explain.h"
+#include "fs/tree/path.h"
 
 #define DEFAULT_EXPIRY_S 900
 #define MAX_EXPIRY_S (100 * 365 * 86400LL)
@@ -56,8 +57,10 @@ const char options_help[] =
         "                             config_change_expiry=SECONDS  for notifications in config/changes (900)\n"
         "                             refresh=SECONDS  how often kafka:// is polled\n"
         "                             cluster_id=ID   refuse a kafka:// cluster with another id\n"
+        "                             chroot=PATH     --chroot, for fstab\n"
         "                             command_config=FILE  --command-config, for fstab\n"
         "                             token_command=CMD  --token-command, for fstab\n"
+        "  --chroot=PATH            the cluster to take from saved ZooKeeper data or a dump that holds several\n"
         "  --command-config=FILE    how to reach real brokers (TLS, SASL), as Kafka's own tools take it\n"
         "  --token-command=CMD      shell command that prints a token for sasl.mechanism=OAUTHBEARER\n"
         "  --zk-tls-config-file=FILE  TLS to ZooKeeper, as zookeeper-shell takes it (PEM, PKCS12, JKS)\n"
@@ -81,6 +84,7 @@ const char options_help[] =
 
 enum {
     OPT_BROKERS = 256,
+    OPT_CHROOT,
     OPT_COMMAND_CONFIG,
     OPT_TOKEN_COMMAND,
     OPT_CHECK,
@@ -97,6 +101,8 @@ enum {
 static const struct option long_options[] = {
         {"broker", required_argument, NULL, 'b'},
         {"brokers", required_argument, NULL, OPT_BROKERS},
+        {"chroot", required_argument, NULL, OPT_CHROOT},
+        {.name = "ch", .val = OPT_CHECK}, /* the released abbreviation, which --chroot would make ambiguous */
         {"command-config", required_argument, NULL, OPT_COMMAND_CONFIG},
         {"token-command", required_argument, NULL, OPT_TOKEN_COMMAND},
         {"help", no_argument, NULL, 'h'},
@@ -196,6 +202,15 @@ static bool set_cluster_id(struct options *o, const char *value)
     return set_text(&o->cluster_id, value);
 }
 
+static bool set_chroot(struct options *o, const char *value)
+{
+    g_free(o->chroot);
+    o->chroot = g_strconcat(*value == '/' ? "" : "/", value, NULL);
+    for (size_t len = strlen(o->chroot); len > 1 && o->chroot[len - 1] == '/'; len--)
+        o->chroot[len - 1] = '\0';
+    return *value && path_valid(o->chroot);
+}
+
 static bool set_command_config(struct options *o, const char *value)
 {
     return set_text(&o->command_config, value);
@@ -272,6 +287,7 @@ static const struct {
         {"listener=", set_listener, "the name of a listener"},
         {"refresh=", set_refresh, "a number of seconds up to 86400"},
         {"cluster_id=", set_cluster_id, "a cluster id"},
+        {"chroot=", set_chroot, "a znode path such as /kafka"},
         {"command_config=", set_command_config, "a file"},
         {"token_command=", set_token_command, "a command"},
         {"uid=", set_uid, "a user"},
@@ -356,6 +372,10 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
             return 0;
         }
         return explain(-EINVAL, ret_why, "--brokers=%s: a number from 1 to %d is wanted", argument, MAX_BROKERS);
+    case OPT_CHROOT:
+        if (set_chroot(o, argument))
+            return 0;
+        return explain(-EINVAL, ret_why, "--chroot=%s: expected a znode path such as /kafka", argument);
     case OPT_COMMAND_CONFIG:
         set_command_config(o, argument);
         return 0;
@@ -453,6 +473,7 @@ void options_clear(struct options *o)
     g_free(o->listen);
     g_free(o->listener);
     g_free(o->cluster_id);
+    g_free(o->chroot);
     g_free(o->command_config);
     g_free(o->token_command);
     *o = (struct options){0};

@@ -25,6 +25,7 @@ struct options {
     char *command_config;     /* NULL: not given */
     char *token_command;      /* NULL: not given */
     char *cluster_id;         /* NULL: not given */
+    char *chroot;             /* a valid znode path; NULL: not given */
     int64_t refresh_ms;       /* -1: not given */
     char *listener;           /* the listener at which brokers are asked; NULL: not given */
     int brokers;              /* --brokers=N, 0: not given */

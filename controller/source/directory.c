@@ -3,12 +3,18 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
-#include "controller/engine/cluster_dir.h"
+#include "controller/engine/cluster_files.h"
 #include "controller/source/adopted.h"
+#include "controller/source/chroot.h"
+#include "controller/source/new_store.h"
 #include "controller/source/predecessor.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
+#include "fs/saved/layout.h"
+#include "fs/saved/saved_file.h"
 #include "fs/store/local/local.h"
+
+#define EXTRACT "`kafkafs --dump --chroot=PATH SOURCE | kafkafs --load NEW` makes one of a single cluster"
 
 char *source_path(const char *source)
 {
@@ -46,7 +52,10 @@ static int check(const struct source *s, char **ret_why)
     }
     if (err == 0 && !S_ISDIR(st.st_mode))
         return explain(-ENOTDIR, ret_why, "%s: not a directory", o->source);
-    return cluster_dir_check(s->name, ret_why);
+    if (o->chroot && o->use != SOURCE_READ)
+        return explain(-EINVAL, ret_why, "%s: a cluster directory takes no --chroot for a mount or --load; " EXTRACT,
+                o->source);
+    return new_store_check(s->name, o->broker_paths, ret_why);
 }
 
 static char *store_dir(const struct source *s)
@@ -83,11 +92,38 @@ static int open_store(
     return rc;
 }
 
-static void loaded(struct source *s)
+static enum chroot_result judge(const struct source *s, enum chroot_result result, char **text)
 {
-    g_autofree char *metadata = store_dir(s);
-    if (s->options.adopt && s->can.hosts_brokers)
+    g_autoptr(GPtrArray) files = NULL;
+    g_autofree char *why = NULL;
+    if (result != CHROOT_EMPTY && result != CHROOT_UNUSED)
+        return result;
+    if (cluster_files_list(s->name, &files, &why) == 0 && files->len > 0) {
+        if (result == CHROOT_EMPTY) /* its brokers create the nodes at their first start */
+            g_clear_pointer(text, g_free);
+        return CHROOT_UNUSED;
+    }
+    if (!layout_exists(s->name))
+        return result;
+    g_free(*text); /* release 690d6de created a store when it mounted the directory above a backup */
+    *text = g_strdup("its store has no broker and no topic, and hides ZooKeeper's data: move the directory `metadata` "
+                     "out of it to read that data");
+    return CHROOT_FOREIGN;
+}
+
+/* The mirror follows the store's feed, so it needs the whole tree. */
+static int load_mirror(struct source *s, const struct source_mount *mount, char **ret_why)
+{
+    g_autofree char *metadata = store_dir(s), *text = NULL;
+    struct chroot_filter *filter = chroot_filter_new(CHROOT_WHOLE, mirror_load, mount->mirror);
+    int rc = store_load(s->store, chroot_filter_add, filter, ret_why);
+    enum chroot_result result = judge(s, chroot_filter_finish(filter, &text), &text);
+    chroot_filter_free(filter);
+    if (rc == 0 && (result == CHROOT_OTHER || result == CHROOT_FOREIGN))
+        journal_error(mount->errors, 0, "/", "%s: %s%s", s->name, text, result == CHROOT_OTHER ? "; " EXTRACT : "");
+    if (rc == 0 && s->options.adopt && s->can.hosts_brokers)
         adopted_note(metadata);
+    return rc;
 }
 
 static char *status(const struct source *s)
@@ -124,8 +160,21 @@ static int dump(const struct source *s, char **ret_why)
 /* Without a second try: the text has been read. */
 static int load(const struct source *s, char **ret_why)
 {
-    g_autofree char *metadata = store_dir(s);
-    return store_load_text(metadata, stdin, ret_why);
+    g_autofree char *metadata = store_dir(s), *why = NULL;
+    struct unpack *in;
+    int rc = saved_file_open("-", SAVED_FILE_OR_PIPE, &in, &why);
+    if (rc < 0)
+        return explain(rc, ret_why, "stdin: %s", why);
+    FILE *text = unpack_stream(in);
+    rc = text ? store_load_text(metadata, text, ret_why) : -ENOMEM;
+    if (text)
+        fclose(text);
+    if (rc < 0 && unpack_error(in, &why) < 0) {
+        g_free(*ret_why);
+        *ret_why = g_strdup_printf("stdin: %s", why);
+    }
+    unpack_free(in);
+    return rc;
 }
 
 const struct source_kind directory_kind = {
@@ -135,7 +184,8 @@ const struct source_kind directory_kind = {
         .open = open_store,
         .read = read_store,
         .status = status,
-        .loaded = loaded,
+        .load_mirror = load_mirror,
+        .judge = judge,
         .dump = dump,
         .load = load,
 };

@@ -1,5 +1,6 @@
 #pragma once
 /* A kind of source. To add one, define this struct beside its code and list it in `kinds` in source.c. */
+#include "controller/source/chroot.h"
 #include "controller/source/source.h"
 
 struct source_kind {
@@ -14,7 +15,10 @@ struct source_kind {
     char *(*status)(const struct source *s);
 
     /* The rest is optional. */
-    void (*loaded)(struct source *s); /* the mount's mirror has the tree */
+    /* Default: store_load(), narrowed to the cluster's chroot. */
+    int (*load_mirror)(struct source *s, const struct source_mount *mount, char **ret_why);
+    /* Revises the verdict of chroot_filter_finish() with what lies beside the tree. */
+    enum chroot_result (*judge)(const struct source *s, enum chroot_result result, char **text);
     gen_t (*feed)(void *state, const struct commit *commit);
     void (*connection)(void *state, enum store_state now, const char *why);
     void (*stop)(void *state); /* ends its threads, before the store is closed */

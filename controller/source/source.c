@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include "controller/source/bootstrap.h"
+#include "controller/source/chroot.h"
 #include "controller/source/directory.h"
 #include "controller/source/ensemble.h"
 #include "controller/source/observed.h"
@@ -11,6 +12,17 @@
 /* Probed in this order. The last one takes any name. */
 static const struct source_kind *const kinds[] = {
         &bootstrap_kind, &ensemble_kind, &kraft_kind, &saved_kind, &directory_kind};
+
+/* A running cluster and a KRaft log are one cluster by nature. */
+static bool may_have_chroots(const struct source *s)
+{
+    return !s->can.remote_brokers;
+}
+
+static bool is_cluster(enum chroot_result result)
+{
+    return result == CHROOT_CLUSTER || result == CHROOT_UNUSED;
+}
 
 int source_find(const struct source_options *o, struct source *ret, char **ret_why)
 {
@@ -25,6 +37,10 @@ int source_find(const struct source_options *o, struct source *ret, char **ret_w
     ret->cluster_dir = ret->can.hosts_brokers ? ret->name : NULL;
     if (!ret->can.polled && (o->cluster_id || o->refresh_ms >= 0))
         return explain(-EINVAL, ret_why, "-o %s applies only to kafka://", o->cluster_id ? "cluster_id" : "refresh");
+    if (o->chroot && !may_have_chroots(ret))
+        return explain(-EINVAL, ret_why,
+                "--chroot applies only to saved ZooKeeper data, dumps and cluster directories; for a running ensemble, "
+                "use zk://HOST:PORT/CHROOT");
     return ret->kind->check(ret, ret_why);
 }
 
@@ -38,13 +54,31 @@ void source_clear(struct source *s)
 
 /* ---- mounted ---- */
 
+/* A tree without one clear cluster is mounted as it is, with a line in `.state/errors`. */
+static int load_cluster(struct source *s, const struct source_mount *mount, char **ret_why)
+{
+    g_autofree char *text = NULL;
+    struct chroot_filter *filter = chroot_filter_new(s->options.chroot, mirror_load, mount->mirror);
+    int rc = store_load(s->store, chroot_filter_add, filter, ret_why);
+    enum chroot_result result = chroot_filter_finish(filter, &text);
+    chroot_filter_free(filter);
+    if (rc == 0 && result == CHROOT_ABSENT)
+        return explain(-ENOENT, ret_why, "%s: %s", s->name, text);
+    if (rc == 0 && text)
+        journal_error(
+                mount->errors, 0, "/", "%s: %s%s", s->name, text, is_cluster(result) ? "" : "; all of it is shown");
+    return rc;
+}
+
 int source_open(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
     int rc = s->kind->open(s, mount, config, ret_why);
-    if (rc == 0)
+    if (rc == 0 && s->kind->load_mirror)
+        rc = s->kind->load_mirror(s, mount, ret_why);
+    else if (rc == 0 && may_have_chroots(s))
+        rc = load_cluster(s, mount, ret_why);
+    else if (rc == 0)
         rc = store_load(s->store, mirror_load, mount->mirror, ret_why);
-    if (rc == 0 && s->kind->loaded)
-        s->kind->loaded(s);
     return rc;
 }
 
@@ -75,17 +109,61 @@ char *source_status(void *source)
 
 /* ---- offline ---- */
 
+struct faults {
+    const struct source_reader *reader;
+    char *first;
+};
+
+static void note_fault(void *arg, const char *where, const char *what)
+{
+    struct faults *f = arg;
+    if (!f->first)
+        f->first = g_strdup_printf("%s: %s", where, what);
+    if (f->reader->fault)
+        f->reader->fault(f->reader->fault_arg, where, what);
+}
+
+/* Missing data may be why there is no cluster, so that reason stays. */
+static int refuse_tree(const struct source *s, const char *text, char **why)
+{
+    g_autofree char *missing = g_steal_pointer(why);
+    return explain(-ENOENT, why, "%s: %s%s%s", s->name, text, missing ? "; " : "", missing ? missing : "");
+}
+
+static int read_tree(const struct source *s, const struct source_reader *reader, bool needs_cluster, char **ret_why)
+{
+    if (!may_have_chroots(s))
+        return s->kind->read(s, reader, ret_why);
+    struct faults faults = {.reader = reader};
+    struct chroot_filter *filter = chroot_filter_new(s->options.chroot, reader->visit, reader->arg);
+    int rc = s->kind->read(s, &(struct source_reader){chroot_filter_add, filter, note_fault, &faults}, ret_why);
+    g_autofree char *fault = faults.first, *text = NULL;
+    enum chroot_result result = chroot_filter_finish(filter, &text);
+    chroot_filter_free(filter);
+    if (rc == 0 && fault && !reader->fault)
+        return explain(-EUCLEAN, ret_why, "%s: damaged: %s", s->name, fault);
+    if (rc == 0 && s->kind->judge)
+        result = s->kind->judge(s, result, &text);
+    if ((rc < 0 && rc != -EUCLEAN) || fault || !text)
+        return rc;
+    if (result == CHROOT_ABSENT || (needs_cluster && !is_cluster(result)))
+        return refuse_tree(s, text, ret_why);
+    if (rc == 0 || is_cluster(result))
+        fprintf(stderr, "kafkafs: %s: %s%s\n", s->name, text, is_cluster(result) ? "" : "; all of it is shown");
+    return rc;
+}
+
 int source_read(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
-    return s->kind->read(s, reader, ret_why);
+    return read_tree(s, reader, true, ret_why);
 }
 
 int source_dump(const struct source *s, char **ret_why)
 {
-    if (s->kind->dump)
+    if (s->kind->dump && !s->options.chroot)
         return s->kind->dump(s, ret_why);
     struct tree_text *text = tree_text_new();
-    int rc = source_read(s, &(struct source_reader){.visit = tree_text_add, .arg = text}, ret_why);
+    int rc = read_tree(s, &(struct source_reader){.visit = tree_text_add, .arg = text}, false, ret_why);
     int written = rc == 0 || rc == -EUCLEAN ? tree_text_print(text, stdout) : 0;
     if (written < 0) {
         g_free(*ret_why);

@@ -5,6 +5,7 @@
  *
  * Functions that return an int return 0, or -errno with one line in `*ret_why` (to be freed).
  */
+#include <glib.h>
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
@@ -20,6 +21,8 @@ struct source_options {
     bool read_only, write, adopt, raw; /* -o */
     bool broker_files;                 /* -b */
     bool brokers;                      /* --brokers */
+    const GPtrArray *broker_paths;     /* char *, those of -b */
+    const char *chroot;                /* a valid znode path */
     const char *zk_tls_file, *zk_auth_file, *command_config, *listener, *token_command, *cluster_id;
     int64_t refresh_ms;                    /* -1: not given */
     char *(*mounted_at)(const char *name); /* the source's mount point, to be freed; NULL: not mounted */
@@ -76,7 +79,8 @@ struct source_reader {
     void (*fault)(void *arg, const char *where, const char *what); /* as in store_check() */
     void *fault_arg;
 };
-/* Visits all that can be read. -EUCLEAN: something is missing, and no fault says so. */
+/* Visits all that can be read of the cluster. -EUCLEAN: something is missing, and no fault says so. -ENOENT: the tree
+ * holds no cluster, or several. */
 int source_read(const struct source *s, const struct source_reader *reader, char **ret_why);
 /* `--dump` on stdout; `--load` from stdin. */
 int source_dump(const struct source *s, char **ret_why);

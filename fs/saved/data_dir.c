@@ -2,134 +2,74 @@
 
 #include <errno.h>
 #include <glib.h>
+#include <inttypes.h>
 #include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
-#include "fs/saved/snapshot.h"
+#include "fs/base/explain.h"
+#include "fs/saved/layout.h"
+#include "fs/saved/saved_file.h"
 #include "fs/saved/transaction_log.h"
-#include "fs/saved/unpack.h"
 
-#define LINK_BOTH "if dataLogDir is apart from dataDir, link the files of both into one directory"
-
-/* A file of a data directory: `snapshot.1f`, `snapshot.1f.gz`, `log.20`. */
-struct saved_file {
-    char *path;
-    int64_t zxid;
-};
+#define LINK_BOTH                                                                                                      \
+    "if dataLogDir is apart from dataDir, name the directory above both, or link the files of both into one directory"
 
 struct data_dir {
-    GArray *snapshots, *logs; /* struct saved_file, oldest first */
+    struct layout files;
     const struct saved_config *saved;
+    struct data_tree *tree;
+    int64_t snapshot;    /* the zxid that the replay starts from */
+    int64_t fuzzy_epoch; /* the snapshot may hold the results of later transactions up to this epoch */
+    int64_t zxid;        /* the last transaction that was applied */
+    int64_t in_log;      /* the last one that was found in a log */
+    bool incomplete;
 };
 
-G_GNUC_PRINTF(2, 3) static void warn(const struct data_dir *d, const char *format, ...)
+G_GNUC_PRINTF(2, 3) static void warn(struct data_dir *d, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
     g_autofree char *text = g_strdup_vprintf(format, args);
     va_end(args);
     d->saved->warn(d->saved->ctx, text);
+    d->incomplete = true;
 }
 
-static void clear_file(void *p)
+static const struct layout_file *file_at(const GArray *files, guint i)
 {
-    g_free(((struct saved_file *)p)->path);
+    return &g_array_index(files, struct layout_file, i);
 }
 
-static int compare_zxids(const void *a, const void *b)
-{
-    int64_t x = ((const struct saved_file *)a)->zxid, y = ((const struct saved_file *)b)->zxid;
-    return (x > y) - (x < y);
-}
-
-/* The zxid in the name of a file; -1: it has another name. */
-static int64_t zxid_in(const char *name, const char *prefix)
-{
-    if (!g_str_has_prefix(name, prefix))
-        return -1;
-    const char *digits = name + strlen(prefix);
-    size_t n = strspn(digits, "0123456789abcdef");
-    if (n == 0 || n > 16 || (digits[n] && strcmp(digits + n, ".gz") != 0 && strcmp(digits + n, ".snappy") != 0))
-        return -1;
-    return (int64_t)g_ascii_strtoull(digits, NULL, 16);
-}
-
-static GArray *list(const char *dir, const char *prefix)
-{
-    GArray *files = g_array_new(FALSE, FALSE, sizeof(struct saved_file));
-    g_autoptr(GDir) d = g_dir_open(dir, 0, NULL);
-    const char *name;
-    g_array_set_clear_func(files, clear_file);
-    while (d && (name = g_dir_read_name(d))) {
-        struct saved_file file = {.zxid = zxid_in(name, prefix)};
-        if (file.zxid < 0)
-            continue;
-        file.path = g_build_filename(dir, name, NULL);
-        g_array_append_val(files, file);
-    }
-    g_array_sort(files, compare_zxids);
-    return files;
-}
-
-/* The directory that has the files. */
-static char *find_files(const char *path)
-{
-    char *below = g_build_filename(path, "version-2", NULL);
-    if (g_file_test(below, G_FILE_TEST_IS_DIR))
-        return below;
-    g_free(below);
-    return g_strdup(path);
-}
-
-/* Others' logs are called log.1, too. */
-static bool is_log(const char *path)
-{
-    uint8_t magic[4];
-    FILE *in = fopen(path, "re");
-    size_t n = in ? fread(magic, 1, sizeof magic, in) : 0;
-    if (in)
-        fclose(in);
-    return transaction_log_begins(magic, n);
-}
-
-bool data_dir_is_one(const char *path)
-{
-    g_autofree char *dir = find_files(path);
-    if (strcmp(dir, path) != 0)
-        return true;
-    g_autoptr(GArray) snapshots = list(dir, "snapshot.");
-    g_autoptr(GArray) logs = list(dir, "log.");
-    return snapshots->len > 0 || (logs->len > 0 && is_log(g_array_index(logs, struct saved_file, 0).path));
-}
+/* ---- the starting point ---- */
 
 static int read_snapshot(const char *path, struct data_tree **ret, char **ret_why)
 {
-    g_autoptr(GByteArray) bytes = NULL;
     g_autofree char *why = NULL;
-    int rc = unpack_file(path, &bytes, &why);
+    struct unpack *in;
+    int rc = saved_file_open(path, SAVED_FILE_ONLY, &in, &why);
+    if (rc < 0)
+        return explain(rc, ret_why, "%s: %s", path, why);
     struct data_tree *t = data_tree_new();
-    if (rc == 0 && (why = g_strdup(snapshot_read(bytes->data, bytes->len, t))))
-        rc = -EUCLEAN;
+    rc = saved_file_read_snapshot(in, t, &why);
+    unpack_free(in);
     if (rc == 0) {
         *ret = t;
         return 0;
     }
     data_tree_free(t);
-    *ret_why = g_strdup_printf("%s: %s", path, why);
-    return rc;
+    return explain(rc, ret_why, "%s: %s", path, why);
 }
 
 /* The newest one that is whole, as the server does it. */
-static int read_newest(const struct data_dir *d, int64_t *ret_zxid, struct data_tree **ret, char **ret_why)
+static int read_newest(struct data_dir *d, char **ret_why)
 {
     g_autofree char *first = NULL;
-    for (guint i = d->snapshots->len; i-- > 0;) {
-        const struct saved_file *file = &g_array_index(d->snapshots, struct saved_file, i);
+    for (guint i = d->files.snapshots->len; i-- > 0;) {
         g_autofree char *why = NULL;
-        *ret_zxid = file->zxid;
-        int rc = read_snapshot(file->path, ret, &why);
-        if (rc == 0 && first)
-            d->saved->note(d->saved->ctx, first);
+        d->snapshot = file_at(d->files.snapshots, i)->zxid;
+        int rc = read_snapshot(file_at(d->files.snapshots, i)->path, &d->tree, &why);
+        if (rc == 0 && first) {
+            g_autofree char *text = g_strdup_printf("%s; the snapshot before it was taken", first);
+            d->saved->note(d->saved->ctx, text);
+        }
         if (rc == 0)
             return 0;
         if (rc != -EUCLEAN) { /* an older one is no answer to a missing right */
@@ -137,64 +77,116 @@ static int read_newest(const struct data_dir *d, int64_t *ret_zxid, struct data_
             return rc;
         }
         if (!first)
-            first = g_strdup_printf("%s; the snapshot before it was taken", why);
+            first = g_steal_pointer(&why);
     }
-    *ret_why = g_strdup_printf("%s: this is a ZooKeeper data directory, but %s", d->saved->source,
-            d->snapshots->len > 0 ? "none of its snapshots is whole" : "it has no snapshot; " LINK_BOTH);
-    return -EUCLEAN;
+    return explain(-EUCLEAN, ret_why, "%s: this is a ZooKeeper data directory, but none of its snapshots is whole (%s)",
+            d->saved->source, first);
 }
 
-/* Applies what comes after `*zxid`. False: it is damaged, and what comes after that has no ground. `*in_log`: the last
- * transaction that was found. */
-static bool replay(
-        const struct data_dir *d, const struct saved_file *file, int64_t *zxid, int64_t *in_log, struct data_tree *t)
+/* ZooKeeper 3.4 writes no snapshot at its first start. The first transaction is 0x1, or 0x100000001 in an ensemble. */
+static int start_empty(struct data_dir *d, char **ret_why)
 {
-    struct transaction_log_end end = {.zxid = *zxid};
+    static const char *const built_in[] = {"/", "/zookeeper", "/zookeeper/quota"};
+    int64_t first = d->files.logs->len > 0 ? file_at(d->files.logs, 0)->zxid : 0;
+    if (first != 0x1 && first != 0x100000001)
+        return explain(-EUCLEAN, ret_why, "%s: this is a ZooKeeper data directory, but it has no snapshot; " LINK_BOTH,
+                d->saved->source);
+    struct bytes *empty = bytes_from_string("");
+    d->tree = data_tree_new();
+    for (size_t i = 0; i < G_N_ELEMENTS(built_in); i++)
+        data_tree_add(d->tree, built_in[i], empty, &(struct zstat){0});
+    data_tree_count_deleted(d->tree);
+    bytes_unref(empty);
+    return 0;
+}
+
+/* ---- the logs ---- */
+
+static GBytes *read_log(const char *path, char **ret_why)
+{
+    struct unpack *in;
+    size_t len;
+    if (saved_file_open(path, SAVED_FILE_ONLY, &in, ret_why) < 0)
+        return NULL;
+    const uint8_t *head = unpack_head(in, &len);
+    /* The head is enough to refuse another kind of file. */
+    GBytes *bytes = transaction_log_begins(head, len) ? unpack_rest(in) : g_bytes_new(head, len);
+    if (unpack_error(in, ret_why) < 0)
+        g_clear_pointer(&bytes, g_bytes_unref);
+    unpack_free(in);
+    return bytes;
+}
+
+static void report_gaps(struct data_dir *d, const struct layout_file *file, const struct transaction_log_end *end)
+{
+    int64_t missing = end->in_log ? end->missing : transaction_log_gap(d->zxid, file->zxid);
+    if (missing)
+        warn(d, "%s: transactions are missing %s it, from zxid 0x%" PRIx64 " on", file->path,
+                end->missing_inside ? "in" : "before", missing);
+    /* Zxids do not show that the end of an epoch is missing, but later transactions may. */
+    else if (!d->incomplete && zxid_epoch(end->misfit) > d->fuzzy_epoch)
+        warn(d, "%s: transactions of an earlier epoch are missing: zxid 0x%" PRIx64 " depends on them", file->path,
+                end->misfit);
+}
+
+/* Applies what comes after `d->zxid`. False: it is damaged, and what comes after that has no ground. */
+static bool replay(struct data_dir *d, const struct layout_file *file)
+{
+    struct transaction_log_end end = {0};
     size_t damaged_at;
     do { /* again if it is damaged: the server may have written there while it was read */
-        g_autoptr(GByteArray) bytes = NULL;
         g_autofree char *why = NULL;
-        damaged_at = end.at;
-        if (unpack_file(file->path, &bytes, &why) < 0) {
+        g_autoptr(GBytes) bytes = read_log(file->path, &why);
+        if (!bytes) {
             warn(d, "%s: %s; its transactions are missing, and all later ones", file->path, why);
             return false;
         }
-        end = transaction_log_read(bytes->data, bytes->len, end.zxid, t);
-        if (end.missing)
-            warn(d, "%s: transactions are missing before it, from zxid 0x%" G_GINT64_MODIFIER "x on", file->path,
-                    end.missing);
+        damaged_at = end.at;
+        end = transaction_log_read(g_bytes_get_data(bytes, NULL), g_bytes_get_size(bytes), d->zxid, d->tree);
+        report_gaps(d, file, &end);
+        d->zxid = end.zxid;
     } while (end.why && end.at != damaged_at);
-    *zxid = end.zxid;
-    *in_log = MAX(*in_log, end.in_log);
+    d->in_log = MAX(d->in_log, end.in_log);
     if (end.why)
         warn(d, "%s: the transaction at byte %zu: %s; it is missing, and all later ones", file->path, end.at, end.why);
     return !end.why;
 }
 
-static void replay_all(const struct data_dir *d, int64_t snapshot, struct data_tree *t)
+static void replay_all(struct data_dir *d)
 {
-    int64_t zxid = snapshot, in_log = 0;
-    guint first = 0;
-    for (guint i = 0; i < d->logs->len; i++) /* the last that may begin before the snapshot ends */
-        if (g_array_index(d->logs, struct saved_file, i).zxid <= zxid + 1)
-            first = i;
-    while (first < d->logs->len && replay(d, &g_array_index(d->logs, struct saved_file, first), &zxid, &in_log, t))
-        first++;
-    if (snapshot > 0 && d->logs->len == 0)
+    const GArray *logs = d->files.logs, *snapshots = d->files.snapshots;
+    guint next = 0;
+    d->zxid = d->snapshot;
+    d->fuzzy_epoch = zxid_epoch(MAX(d->snapshot, data_tree_zxid(d->tree)));
+    for (guint i = 0; i < logs->len; i++) /* the last that may begin before the snapshot ends */
+        if (file_at(logs, i)->zxid - 1 <= d->snapshot)
+            next = i;
+    while (next < logs->len && replay(d, file_at(logs, next)))
+        next++;
+    if (next < logs->len)
+        return;
+    const struct layout_file *newest = snapshots->len > 0 ? file_at(snapshots, snapshots->len - 1) : NULL;
+    if (logs->len == 0)
         warn(d, "there is no log of transactions, only what the snapshot has; " LINK_BOTH);
-    else if (in_log < snapshot && first == d->logs->len) /* so it is also after a server has got all from its leader */
+    else if (!newest && d->in_log == 0)
+        warn(d, "there is no snapshot, and the logs hold no transaction; " LINK_BOTH);
+    else if (newest && newest->zxid > d->zxid && (uint32_t)newest->zxid != 0) /* an epoch has no transaction 0 */
+        warn(d, "%s cannot be read, and the logs end before it, at zxid 0x%" PRIx64, newest->path, d->zxid);
+    else if (d->in_log < d->snapshot) /* so it is also after a server has got all from its leader */
         d->saved->note(d->saved->ctx, "the logs end before the newest snapshot; " LINK_BOTH);
 }
 
 int data_dir_read(const struct saved_config *saved, struct data_tree **ret, char **ret_why)
 {
-    g_autofree char *dir = find_files(saved->source);
-    const struct data_dir d = {list(dir, "snapshot."), list(dir, "log."), saved};
-    int64_t zxid;
-    int rc = read_newest(&d, &zxid, ret, ret_why);
-    if (rc == 0)
-        replay_all(&d, zxid, *ret);
-    g_array_unref(d.snapshots);
-    g_array_unref(d.logs);
+    struct data_dir d = {.saved = saved};
+    int rc = layout_find(saved, &d.files, ret_why);
+    if (rc < 0)
+        return rc;
+    rc = d.files.snapshots->len > 0 ? read_newest(&d, ret_why) : start_empty(&d, ret_why);
+    if (rc == 0) {
+        replay_all(&d);
+        *ret = d.tree;
+    }
+    layout_clear(&d.files);
     return rc;
 }

@@ -14,7 +14,7 @@ struct data_node {
 
 struct data_tree {
     GHashTable *nodes;      /* path, the node's own -> struct data_node */
-    GHashTable *ephemerals; /* a set of the nodes that have an owner */
+    GHashTable *ephemerals; /* session -> the set of its nodes */
     int64_t zxid, time_ms;
 };
 
@@ -37,6 +37,16 @@ static void free_node(void *p)
     g_free(n);
 }
 
+static void add_ephemeral(struct data_tree *t, struct data_node *n)
+{
+    GHashTable *owned = g_hash_table_lookup(t->ephemerals, &n->stat.ephemeral_owner);
+    if (!owned) {
+        owned = g_hash_table_new(NULL, NULL);
+        g_hash_table_insert(t->ephemerals, g_memdup2(&n->stat.ephemeral_owner, sizeof(int64_t)), owned);
+    }
+    g_hash_table_add(owned, n);
+}
+
 static struct data_node *insert(
         struct data_tree *t, struct data_node *parent, const char *path, struct bytes *data, const struct zstat *stat)
 {
@@ -55,7 +65,7 @@ static struct data_node *insert(
     }
     g_hash_table_insert(t->nodes, n->path, n);
     if (stat->ephemeral_owner)
-        g_hash_table_add(t->ephemerals, n);
+        add_ephemeral(t, n);
     return n;
 }
 
@@ -70,7 +80,8 @@ static void remove_leaf(struct data_tree *t, struct data_node *n)
     if (n->next)
         n->next->previous = n->previous;
     n->parent->num_children--;
-    g_hash_table_remove(t->ephemerals, n);
+    if (n->stat.ephemeral_owner)
+        g_hash_table_remove(g_hash_table_lookup(t->ephemerals, &n->stat.ephemeral_owner), n);
     g_hash_table_remove(t->nodes, n->path);
 }
 
@@ -84,7 +95,7 @@ struct data_tree *data_tree_new(void)
 {
     struct data_tree *t = g_new0(struct data_tree, 1);
     t->nodes = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_node);
-    t->ephemerals = g_hash_table_new(NULL, NULL);
+    t->ephemerals = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, (GDestroyNotify)g_hash_table_unref);
     insert(t, NULL, "/", NULL, &(struct zstat){0});
     return t;
 }
@@ -131,12 +142,12 @@ void data_tree_count_deleted(struct data_tree *t)
 
 /* ---- what a transaction does ---- */
 
-void data_tree_create(struct data_tree *t, const char *path, struct bytes *data, int64_t owner, int32_t parent_cversion,
+bool data_tree_create(struct data_tree *t, const char *path, struct bytes *data, int64_t owner, int32_t parent_cversion,
         int64_t zxid, int64_t time_ms)
 {
     struct data_node *parent = find_parent(t, path);
     if (!parent)
-        return;
+        return false;
     int32_t created = (int32_t)(((int64_t)parent->stat.cversion + parent->num_children) / 2);
     if (parent_cversion == -1)
         parent_cversion = add(created, 1);
@@ -154,19 +165,22 @@ void data_tree_create(struct data_tree *t, const char *path, struct bytes *data,
         parent->stat.pzxid = zxid;
     }
     parent->stat.cversion = add(add(created, created), -(int64_t)parent->num_children);
+    return true;
 }
 
-void data_tree_set(
+bool data_tree_set(
         struct data_tree *t, const char *path, struct bytes *data, int32_t version, int64_t zxid, int64_t time_ms)
 {
     struct data_node *n = find(t, path);
     if (!n)
-        return;
+        return false;
+    bool follows = version <= (int64_t)n->stat.version + 1;
     bytes_unref(n->data);
     n->data = bytes_ref(data);
     n->stat.version = version;
     n->stat.mzxid = zxid;
     n->stat.mtime = time_ms;
+    return follows;
 }
 
 void data_tree_delete(struct data_tree *t, const char *path, int64_t zxid)
@@ -188,17 +202,18 @@ void data_tree_delete(struct data_tree *t, const char *path, int64_t zxid)
 
 void data_tree_end_session(struct data_tree *t, int64_t session, int64_t zxid)
 {
+    GHashTable *owned = g_hash_table_lookup(t->ephemerals, &session);
+    if (!owned)
+        return;
     g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
     GHashTableIter i;
     void *key;
-    g_hash_table_iter_init(&i, t->ephemerals);
-    while (g_hash_table_iter_next(&i, &key, NULL)) {
-        const struct data_node *n = key;
-        if (n->stat.ephemeral_owner == session)
-            g_ptr_array_add(paths, g_strdup(n->path));
-    }
+    g_hash_table_iter_init(&i, owned);
+    while (g_hash_table_iter_next(&i, &key, NULL))
+        g_ptr_array_add(paths, g_strdup(((const struct data_node *)key)->path));
     for (guint p = 0; p < paths->len; p++)
         data_tree_delete(t, paths->pdata[p], zxid);
+    g_hash_table_remove(t->ephemerals, &session);
 }
 
 void data_tree_note(struct data_tree *t, int64_t zxid, int64_t time_ms)
@@ -217,26 +232,6 @@ int64_t data_tree_zxid(const struct data_tree *t)
 int64_t data_tree_time_ms(const struct data_tree *t)
 {
     return t->time_ms;
-}
-
-const char *data_tree_kafka_root(const struct data_tree *t)
-{
-    const char *found = NULL;
-    GHashTableIter i;
-    void *value;
-    if (find(t, "/brokers"))
-        return "/";
-    g_hash_table_iter_init(&i, t->nodes);
-    while (g_hash_table_iter_next(&i, NULL, &value)) {
-        const struct data_node *n = value;
-        if (n->depth < 3 || strcmp(path_name(n->path), "ids") != 0 ||
-                strcmp(path_name(n->parent->path), "brokers") != 0)
-            continue;
-        if (found)
-            return NULL;
-        found = n->parent->parent->path;
-    }
-    return found;
 }
 
 /* Parents come first. */

@@ -19,10 +19,12 @@ const char *data_tree_add(struct data_tree *t, const char *path, struct bytes *d
 void data_tree_count_deleted(struct data_tree *t);
 
 /* ---- what a transaction does ---- */
-/* `parent_cversion`: children that were created in the parent, with this one; -1: one more than before. */
-void data_tree_create(struct data_tree *t, const char *path, struct bytes *data, int64_t owner, int32_t parent_cversion,
+/* `parent_cversion`: children that were created in the parent, with this one; -1: one more than before. False: the
+ * parent does not exist. */
+bool data_tree_create(struct data_tree *t, const char *path, struct bytes *data, int64_t owner, int32_t parent_cversion,
         int64_t zxid, int64_t time_ms);
-void data_tree_set(
+/* False: the node does not exist, or has missed a version. */
+bool data_tree_set(
         struct data_tree *t, const char *path, struct bytes *data, int32_t version, int64_t zxid, int64_t time_ms);
 void data_tree_delete(struct data_tree *t, const char *path, int64_t zxid);
 /* Deletes the ephemeral nodes of a session. */
@@ -33,8 +35,5 @@ void data_tree_note(struct data_tree *t, int64_t zxid, int64_t time_ms);
 /* The latest transaction that is known of, and its time. */
 int64_t data_tree_zxid(const struct data_tree *t);
 int64_t data_tree_time_ms(const struct data_tree *t);
-/* Where Kafka's nodes are (zookeeper.connect may end with a path): the one node that has `brokers/ids`. NULL if
- * there is none, or more than one. Borrowed, until the tree changes. */
-const char *data_tree_kafka_root(const struct data_tree *t);
 /* Visits `top` as the root, and what is below it; children in the order of their creation. */
 void data_tree_walk(const struct data_tree *t, const char *top, node_visitor *visit, void *arg);

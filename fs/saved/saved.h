@@ -14,11 +14,9 @@ struct saved_config {
     void *ctx;
 };
 
-/* Is it one? Every file is, and every directory with ZooKeeper's files. */
+/* Is it one? Every file is, and every directory with ZooKeeper's files in or below it. */
 bool saved_is_source(const char *path);
-/* Reads it into memory. 0, or -errno with one line. The store answers changes with ZNOTREADONLY, and publishes none. If
- * Kafka's nodes are not at the root (zookeeper.connect may end with a path), but in one place below it, that is shown.
- */
+/* Reads it into memory. 0, or -errno with one line. The store answers changes with ZNOTREADONLY, and publishes none. */
 int store_open_saved(const struct saved_config *saved, struct store **ret, char **ret_why);
 /* The line for `.state/source`, to be freed. Any thread. */
 char *saved_source(void *store);

@@ -5,17 +5,17 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "fs/saved/data_dir.h"
+#include "fs/saved/layout.h"
 #include "fs/saved/saved.h"
+#include "fs/saved/saved_file.h"
 #include "fs/saved/snapshot.h"
 #include "fs/saved/text.h"
 #include "fs/saved/transaction_log.h"
-#include "fs/saved/unpack.h"
 #include "fs/base/explain.h"
 
 struct saved_store {
     struct store base;
     struct data_tree *tree; /* NULL: it has been loaded */
-    char *root;
     int64_t zxid, time_ms;
     GAsyncQueue *submitted; /* struct txn; the store itself: the end */
     GThread *thread;        /* NULL: not started */
@@ -47,7 +47,7 @@ static int saved_load(struct store *store, node_visitor *visit, void *arg, char 
 {
     struct saved_store *s = of(store);
     g_assert(s->tree);
-    data_tree_walk(s->tree, s->root, visit, arg);
+    data_tree_walk(s->tree, "/", visit, arg);
     g_clear_pointer(&s->tree, data_tree_free);
     return 0;
 }
@@ -88,7 +88,6 @@ static void saved_close(struct store *store)
     saved_step(store);
     g_async_queue_unref(s->submitted);
     data_tree_free(s->tree);
-    g_free(s->root);
     g_free(s);
 }
 
@@ -103,38 +102,40 @@ static const struct store_ops saved_ops = {
 
 /* ---- opening ---- */
 
-/* A snapshot or a text, by how it begins. -EINVAL: it is of no use; -EUCLEAN: a part of a text is missing. */
-static int read_bytes(const GByteArray *bytes, struct data_tree *t, char **ret_why)
+/* A snapshot or a text, by how it begins. -EUCLEAN: a part of a text is missing. */
+static int read_content(struct unpack *in, struct data_tree *t, char **ret_why)
 {
-    const char *why = NULL;
-    if (transaction_log_begins(bytes->data, bytes->len)) {
-        why = "a log of ZooKeeper's transactions needs the snapshot before it: name the directory that has both";
-    } else if (snapshot_begins(bytes->data, bytes->len)) {
-        why = snapshot_read(bytes->data, bytes->len, t);
-    } else {
-        g_autofree char *wrong = NULL;
-        int rc = saved_text_read((char *)bytes->data, bytes->len, t, &wrong);
-        *ret_why = g_strconcat(rc == -EINVAL ? "not a directory, no snapshot, and " : "", wrong, NULL);
-        return rc;
-    }
-    *ret_why = g_strdup(why);
-    return why ? -EINVAL : 0;
+    size_t len;
+    const uint8_t *head = unpack_head(in, &len);
+    if (transaction_log_begins(head, len))
+        return explain(-EINVAL, ret_why,
+                "a log of ZooKeeper's transactions needs the snapshot before it: name the directory that has both");
+    if (snapshot_begins(head, len))
+        return saved_file_read_snapshot(in, t, ret_why) < 0 ? -EINVAL : 0;
+    g_autofree char *why = NULL;
+    FILE *text = unpack_stream(in);
+    int rc = text ? saved_text_read_stream(text, t, &why) : explain(-ENOMEM, &why, "%s", g_strerror(ENOMEM));
+    if (text)
+        fclose(text);
+    if (unpack_error(in, ret_why) < 0)
+        return -EINVAL;
+    return rc < 0 ? explain(rc, ret_why, "%s%s", rc == -EINVAL ? "not a directory, no snapshot, and " : "", why) : 0;
 }
 
 static int read_file(const struct saved_config *saved, struct data_tree **ret, char **ret_why)
 {
-    g_autoptr(GByteArray) bytes = NULL;
     g_autofree char *why = NULL;
     const char *name = strcmp(saved->source, "-") == 0 ? "stdin" : saved->source;
-    int rc = unpack_file(saved->source, &bytes, &why);
+    struct unpack *in;
+    int rc = saved_file_open(saved->source, SAVED_FILE_OR_PIPE, &in, &why);
     if (rc < 0)
         return explain(rc, ret_why, "%s: %s", name, why);
     struct data_tree *t = data_tree_new();
-    rc = read_bytes(bytes, t, &why);
-    if (rc == -EINVAL) {
-        *ret_why = g_strdup_printf("%s: %s", name, why);
+    rc = read_content(in, t, &why);
+    unpack_free(in);
+    if (rc < 0 && rc != -EUCLEAN) {
         data_tree_free(t);
-        return rc;
+        return explain(rc, ret_why, "%s: %s", name, why);
     }
     if (rc == -EUCLEAN) {
         g_autofree char *text = g_strdup_printf("%s: %s", name, why);
@@ -149,7 +150,7 @@ bool saved_is_source(const char *path)
     struct stat st;
     if (strcmp(path, "-") == 0)
         return true;
-    return stat(path, &st) == 0 && (!S_ISDIR(st.st_mode) || data_dir_is_one(path));
+    return stat(path, &st) == 0 && (!S_ISDIR(st.st_mode) || layout_exists(path));
 }
 
 int store_open_saved(const struct saved_config *saved, struct store **ret, char **ret_why)
@@ -162,19 +163,9 @@ int store_open_saved(const struct saved_config *saved, struct store **ret, char 
     struct saved_store *s = g_new0(struct saved_store, 1);
     s->base.ops = &saved_ops;
     s->tree = t;
-    const char *root = data_tree_kafka_root(t);
-    s->root = g_strdup(root ? root : "/");
     s->zxid = data_tree_zxid(t);
     s->time_ms = data_tree_time_ms(t);
     s->submitted = g_async_queue_new();
-    if (!root || strcmp(root, "/") != 0) {
-        g_autofree char *text =
-                root ? g_strdup_printf(
-                               "%s: Kafka's nodes are below %s, which is shown as the root", saved->source, root)
-                     : g_strdup_printf(
-                               "%s: it holds no Kafka cluster, or more than one; all of it is shown", saved->source);
-        saved->note(saved->ctx, text);
-    }
     *ret = &s->base;
     return 0;
 }

@@ -10,7 +10,11 @@ enum {
     VERSION = 2,
     LEAST_SESSION = 12,
     LEAST_ACLS = 12,
+    CHUNK = 1 << 16,
 };
+#define MAX_RECORD_MIB 128
+
+static const char cut[] = "it ends too early";
 
 bool snapshot_begins(const uint8_t *bytes, size_t size)
 {
@@ -54,36 +58,89 @@ static struct zstat read_stat(struct jute_reader *in)
     return stat;
 }
 
-/* The nodes, parents first. The root has an empty path; a path `/` is the end. */
-static const char *read_nodes(struct jute_reader *in, struct data_tree *t)
+/* A snapshot is read record by record, so only the tree takes memory. */
+struct reading {
+    struct data_tree *tree;
+    enum { HEADER, NODES, CHECKSUM, DONE } part;
+    bool has_root;
+    uLong sum; /* of the records so far */
+};
+
+/* The root has an empty path; a path `/` is the end. */
+static const char *read_node(struct reading *r, struct jute_reader *in)
 {
-    for (;;) {
-        g_autofree char *path = jute_string(in);
-        if (!path || strcmp(path, "/") == 0)
-            return path ? NULL : "it ends too early";
-        struct bytes *data = jute_bytes(in);
-        jute_long(in); /* its list of rights */
-        struct zstat stat = read_stat(in);
-        const char *why = in->bad ? "it ends too early" : data_tree_add(t, *path ? path : "/", data, &stat);
-        bytes_unref(data);
-        if (why)
-            return why;
+    g_autofree char *path = jute_string(in);
+    if (!path)
+        return cut;
+    if (strcmp(path, "/") == 0) {
+        r->part = CHECKSUM;
+        return NULL;
     }
+    struct bytes *data = jute_bytes(in);
+    jute_long(in); /* its list of rights */
+    struct zstat stat = read_stat(in);
+    const char *why = in->bad                 ? cut
+                      : !*path && r->has_root ? "a path that was there before" /* zeros read as roots without end */
+                                              : data_tree_add(r->tree, *path ? path : "/", data, &stat);
+    r->has_root |= !why;
+    bytes_unref(data);
+    return why;
 }
 
-const char *snapshot_read(const uint8_t *bytes, size_t size, struct data_tree *t)
+static const char *read_header(struct reading *r, struct jute_reader *in)
 {
-    struct jute_reader in = {bytes, bytes + size, false};
-    if (jute_int(&in) != MAGIC)
+    if (jute_int(in) != MAGIC && !in->bad)
         return "it is no snapshot of ZooKeeper";
-    if (jute_int(&in) != VERSION)
+    if (jute_int(in) != VERSION && !in->bad)
         return "its format is unknown to this version";
-    jute_long(&in); /* dbid */
-    skip_preface(&in);
-    const char *why = read_nodes(&in, t);
-    uLong sum = adler32_z(1, bytes, (size_t)(in.at - bytes));
-    if (!why && (uint64_t)jute_long(&in) != sum)
-        why = in.bad ? "it ends too early" : "its checksum is wrong";
+    jute_long(in); /* dbid */
+    skip_preface(in);
+    if (!in->bad)
+        r->part = NODES;
+    return NULL;
+}
+
+/* Changes nothing if it leaves `in` bad, so it can be repeated with more input. */
+static const char *read_record(struct reading *r, struct jute_reader *in)
+{
+    if (r->part != CHECKSUM)
+        return r->part == HEADER ? read_header(r, in) : read_node(r, in);
+    if ((uint64_t)jute_long(in) != r->sum || in->bad)
+        return "its checksum is wrong";
+    r->part = DONE;
+    return NULL;
+}
+
+/* Drops the `used` bytes and at least doubles the rest, up to the limit. */
+static const char *read_more(GByteArray *window, guint used, byte_source *source, void *arg)
+{
+    guint kept = window->len - used, size = CLAMP(2 * kept, CHUNK, MAX_RECORD_MIB << 20);
+    if (kept == size)
+        return "it is damaged, or has a znode above the limit of " G_STRINGIFY(MAX_RECORD_MIB) " MiB";
+    g_byte_array_remove_range(window, 0, used);
+    g_byte_array_set_size(window, size);
+    size_t n = source(arg, window->data + kept, size - kept);
+    g_byte_array_set_size(window, kept + (guint)n);
+    return n > 0 ? NULL : cut;
+}
+
+const char *snapshot_read(byte_source *source, void *arg, struct data_tree *t)
+{
+    struct reading r = {.tree = t, .sum = 1};
+    g_autoptr(GByteArray) window = g_byte_array_sized_new(CHUNK);
+    const char *why = NULL;
+    for (guint used = 0; !why && r.part != DONE;) {
+        const uint8_t *start = window->data + used;
+        struct jute_reader in = {start, window->data + window->len, false};
+        why = read_record(&r, &in);
+        if (in.bad) {
+            why = read_more(window, used, source, arg);
+            used = 0;
+        } else {
+            r.sum = adler32_z(r.sum, start, (size_t)(in.at - start));
+            used += (guint)(in.at - start);
+        }
+    }
     if (!why)
         data_tree_count_deleted(t);
     return why;

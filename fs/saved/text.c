@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <glib.h>
-#include <string.h>
 #include "fs/store/tree_text.h"
 #include "fs/base/explain.h"
 
@@ -11,26 +10,17 @@ static const char *add_node(void *tree, const char *path, struct bytes *data, co
     return data_tree_add(tree, path, data, stat);
 }
 
+int saved_text_read_stream(FILE *in, struct data_tree *t, char **ret_why)
+{
+    return tree_text_salvage(in, add_node, t, ret_why);
+}
+
 int saved_text_read(char *text, size_t size, struct data_tree *t, char **ret_why)
 {
-    size_t number = 0, first = 0, bad = 0;
-    const char *why = NULL;
-    for (char *line = text, *end = text + size, *next; line < end; line = next) {
-        char *newline = memchr(line, '\n', (size_t)(end - line));
-        next = newline ? newline + 1 : end;
-        const char *wrong = tree_text_read_line(line, (size_t)(next - line), add_node, t);
-        number++;
-        if (wrong && bad++ == 0) {
-            first = number;
-            why = wrong;
-        }
-    }
-    if (bad >= number - number / 2) { /* any file has a line that looks like a path */
-        *ret_why = why ? g_strdup_printf("no text that --dump made: line %zu: %s", first, why)
-                       : g_strdup("there is no text");
-        return -EINVAL;
-    }
-    if (bad == 0)
-        return 0;
-    return explain(-EUCLEAN, ret_why, "line %zu: %s; left out %zu of %zu lines", first, why, bad, number);
+    FILE *in = fmemopen(text, size, "r");
+    if (!in)
+        return explain(-ENOMEM, ret_why, "%s", g_strerror(ENOMEM));
+    int rc = saved_text_read_stream(in, t, ret_why);
+    fclose(in);
+    return rc;
 }

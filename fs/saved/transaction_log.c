@@ -37,6 +37,7 @@ enum {
 struct txn_header {
     int64_t session, zxid, time_ms;
     int32_t type;
+    int64_t *misfit; /* gets the zxid if the tree lacks what the transaction builds on */
 };
 
 /* ---- one transaction ---- */
@@ -48,8 +49,8 @@ static void apply_create(const struct txn_header *h, struct jute_reader *in, con
     bool can_be_ephemeral = h->type == CREATE || h->type == CREATE2;
     int64_t owner = can_be_ephemeral && jute_bool(in) ? h->session : 0;
     int32_t parent_cversion = in->at == in->end ? -1 /* before 3.4 */ : jute_int(in);
-    if (!in->bad)
-        data_tree_create(t, path, data, owner, parent_cversion, h->zxid, h->time_ms);
+    if (!in->bad && !data_tree_create(t, path, data, owner, parent_cversion, h->zxid, h->time_ms))
+        *h->misfit = h->zxid;
     bytes_unref(data);
 }
 
@@ -57,8 +58,9 @@ static void apply_set(const struct txn_header *h, struct jute_reader *in, const 
 {
     struct bytes *data = jute_bytes(in);
     int32_t version = jute_int(in);
-    if (!in->bad)
-        data_tree_set(t, path, data, version, h->zxid, h->time_ms);
+    /* The server creates /zookeeper/config without a transaction, and gives it no ordinary version. */
+    if (!in->bad && !data_tree_set(t, path, data, version, h->zxid, h->time_ms) && h->type != RECONFIG)
+        *h->misfit = h->zxid;
     bytes_unref(data);
 }
 
@@ -149,7 +151,7 @@ static const char *apply(const struct txn_header *h, struct jute_reader *in, str
 
 static struct txn_header read_txn_header(struct jute_reader *in)
 {
-    struct txn_header h;
+    struct txn_header h = {0};
     h.session = jute_long(in);
     jute_int(in); /* cxid */
     h.zxid = jute_long(in);
@@ -210,17 +212,18 @@ static bool goes_on(struct jute_reader in)
     return false;
 }
 
-/* Within an epoch, the upper half, zxids follow one another. */
-static int64_t missing_between(int64_t last, int64_t next)
+int64_t transaction_log_gap(int64_t last, int64_t next)
 {
-    return last >> 32 == next >> 32 && next > last + 1 ? last + 1 : 0;
+    if (next <= last)
+        return 0;
+    int64_t expected = (zxid_epoch(last) == zxid_epoch(next) ? last : next & ~(int64_t)UINT32_MAX) + 1;
+    return next > expected ? expected : 0;
 }
 
 struct transaction_log_end transaction_log_read(const uint8_t *bytes, size_t size, int64_t zxid, struct data_tree *t)
 {
     struct transaction_log_end end = {.zxid = zxid};
     struct jute_reader in = {bytes, bytes + size, false}, txn;
-    bool first = true;
     enum found found;
     if (size < HEADER) /* it has just been made */
         return end;
@@ -234,14 +237,16 @@ struct transaction_log_end transaction_log_read(const uint8_t *bytes, size_t siz
         end.in_log = h.zxid;
         if (h.zxid <= zxid)
             continue;
-        if (first)
-            end.missing = missing_between(zxid, h.zxid);
-        first = false;
+        if (!end.missing) {
+            end.missing = transaction_log_gap(end.zxid, h.zxid);
+            end.missing_inside = at != bytes + HEADER;
+        }
+        h.misfit = &end.misfit;
         end.why = txn.bad ? "it ends too early" : apply(&h, &txn, t);
         end.at = (size_t)(at - bytes);
         if (end.why)
             return end;
-        end.zxid = h.zxid;
+        end.zxid = MAX(end.zxid, h.zxid);
     }
     end.at = (size_t)(in.at - bytes);
     if (found == DAMAGED)

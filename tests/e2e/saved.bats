@@ -108,8 +108,10 @@ setup() {
     mv "$C"/version-2/log.* "$W/logs"
     run -1 "$KAFKAFS" --dump "$C"
     [[ $output == *"link the files of both into one directory"* ]]
-    refused "link the files of both into one directory" "$KAFKAFS" "$W/logs" "$M"
-    run -2 --separate-stderr "$KAFKAFS" --check "$W/logs"
+    mkdir "$W/purged"
+    cp "$W/logs/log.32" "$W/purged"
+    refused "link the files of both into one directory" "$KAFKAFS" "$W/purged" "$M"
+    run -2 --separate-stderr "$KAFKAFS" --check "$W/purged"
     is "$output" ""
     ln -s "$C"/version-2/* "$W"/logs/* "$W/both"
     "$KAFKAFS" --dump "$W/both" | diff - "$W/tree.txt"

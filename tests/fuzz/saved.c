@@ -22,8 +22,7 @@ static void visit(void *seen, const char *path, struct bytes *data, const struct
 static void walk(struct data_tree *t)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    const char *root = data_tree_kafka_root(t);
-    data_tree_walk(t, root ? root : "/", visit, seen);
+    data_tree_walk(t, "/", visit, seen);
 }
 
 /* The checksums are right. */
@@ -43,16 +42,23 @@ static GByteArray *make_log(const uint8_t *input, size_t size)
     return log;
 }
 
+static void unpack_all(struct unpack *in)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(GBytes) bytes = unpack_rest(in);
+    FUZZ_CHECK(!bytes == (unpack_error(in, &why) < 0));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
     if (size < 2)
         return 0;
-    const char *why = NULL;
+    struct unpack *in = unpack_new(fmemopen((void *)(input + 1), size - 1, "r"));
     struct data_tree *t = data_tree_new();
     g_autoptr(GByteArray) bytes = NULL;
     switch (input[0] % 4) {
     case 0:
-        snapshot_read(input + 1, size - 1, t);
+        snapshot_read(unpack_read, in, t);
         break;
     case 1:
         bytes = make_log(input + 1, size - 1);
@@ -62,9 +68,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
         transaction_log_read(input + 1, size - 1, 0, t);
         break;
     default:
-        bytes = input[0] & 4 ? unpack_gzip(input + 1, size - 1, &why) : unpack_snappy(input + 1, size - 1, &why);
-        FUZZ_CHECK(!bytes == !!why);
+        unpack_all(in);
     }
+    unpack_free(in);
     walk(t);
     data_tree_free(t);
     return 0;

@@ -11,10 +11,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <zlib.h>
 #include "fs/saved/data_dir.h"
+#include "fs/saved/saved_file.h"
 #include "fs/saved/snapshot.h"
 #include "fs/saved/transaction_log.h"
-#include "fs/saved/unpack.h"
 #include "fs/store/tree_text.h"
 
 static char *const *samples; /* directories; each has `tree.txt`, what the server said of its tree at the end */
@@ -42,10 +43,12 @@ static char *print_tree(const struct data_tree *t)
 static GByteArray *read_file(const char *dir, const char *name)
 {
     g_autofree char *path = g_build_filename(dir, name, NULL), *why = NULL;
-    GByteArray *bytes;
-    if (unpack_file(path, &bytes, &why) < 0)
+    struct unpack *in;
+    if (saved_file_open(path, SAVED_FILE_ONLY, &in, &why) < 0)
         fail_msg("%s: %s", path, why);
-    return bytes;
+    GBytes *bytes = unpack_rest(in);
+    unpack_free(in);
+    return g_bytes_unref_to_array(bytes);
 }
 
 /* Reads `dir`, whose tree is `sample`'s; `reports` gets what was said. */
@@ -148,6 +151,20 @@ static void test_transactions_that_a_snapshot_has_are_applied_again(void **state
     }
 }
 
+static void test_logs_from_the_first_transaction_need_no_snapshot(void **state)
+{
+    const char *sample = samples[1]; /* 3.4 */
+    struct copy c = copy_of(sample);
+    g_autoptr(GString) reports = g_string_new(NULL);
+    for (guint i = 0; i < c.snapshots->len; i++) {
+        g_autofree char *path = in(&c, c.snapshots->pdata[i]);
+        g_unlink(path);
+    }
+    expect_tree(c.dir, sample, reports);
+    assert_string_equal(reports->str, "");
+    copy_clear(&c);
+}
+
 /* dataLogDir was moved, and the old logs were left. */
 static void test_old_logs_are_said(void **state)
 {
@@ -191,12 +208,11 @@ static void test_missing_log_is_said(void **state)
 static const char *read_snapshot(const uint8_t *bytes, size_t size, char **ret_text)
 {
     struct data_tree *t = data_tree_new();
-    /* a copy, so that a sanitizer sees whoever reads too far */
-    uint8_t *exact = g_memdup2(bytes, size);
-    const char *why = snapshot_read(exact, size, t);
+    struct unpack *in = unpack_new(fmemopen((void *)bytes, size, "r"));
+    const char *why = snapshot_read(unpack_read, in, t);
     if (!why)
         *ret_text = print_tree(t);
-    g_free(exact);
+    unpack_free(in);
     data_tree_free(t);
     return why;
 }
@@ -267,30 +283,109 @@ static void test_log_cut_or_changed_anywhere(void **state)
     }
 }
 
+/* Either it is refused, or it gives the whole tree. */
 static void test_compressed_bytes_cut_or_changed_anywhere(void **state)
 {
-    static const struct {
-        const char *sample, *name;
-        GByteArray *(*unpack)(const uint8_t *in, size_t size, const char **ret_why);
-    } cases[] = {{"3.8-gz", "snapshot.4a.gz", unpack_gzip}, {"3.9-snappy", "snapshot.43.snappy", unpack_snappy}};
-    for (size_t c = 0; c < G_N_ELEMENTS(cases); c++) {
+    static const char *const names[] = {"3.8-gz/snapshot.4a.gz", "3.9-snappy/snapshot.43.snappy"};
+    for (size_t c = 0; c < G_N_ELEMENTS(names); c++) {
         g_autofree char *parent = g_path_get_dirname(samples[0]);
-        g_autofree char *path = g_build_filename(parent, cases[c].sample, cases[c].name, NULL), *text = NULL;
+        g_autofree char *path = g_build_filename(parent, names[c], NULL), *text = NULL;
+        char *whole = NULL;
         gsize size;
         assert_true(g_file_get_contents(path, &text, &size, NULL));
+        assert_null(read_snapshot((uint8_t *)text, size, &whole));
         for (size_t i = 0; i < 2 * size; i++) {
-            size_t len = i < size ? i : size;
-            g_autofree uint8_t *bytes = g_memdup2(text, len);
-            const char *why = NULL;
+            g_autofree uint8_t *bytes = g_memdup2(text, size);
             char *tree = NULL;
             if (i >= size)
                 bytes[i - size] ^= (uint8_t)(1 << i % 8);
-            g_autoptr(GByteArray) out = cases[c].unpack(bytes, len, &why);
-            assert_true(!out == !!why);
-            if (out && i < size)
-                assert_non_null(read_snapshot(out->data, out->len, &tree));
+            if (!read_snapshot(bytes, MIN(i, size), &tree))
+                assert_string_equal(tree, whole);
+            free(tree);
         }
+        free(whole);
     }
+}
+
+struct pieces {
+    const GByteArray *bytes;
+    guint at;
+    GRand *dice;
+};
+
+static size_t read_piece(void *arg, void *buffer, size_t size)
+{
+    struct pieces *p = arg;
+    size_t wanted = (size_t)g_rand_int_range(p->dice, 1, 200), n = MIN(MIN(size, wanted), p->bytes->len - p->at);
+    memcpy(buffer, p->bytes->data + p->at, n);
+    p->at += (guint)n;
+    return n;
+}
+
+static GRand *new_dice(void)
+{
+    return g_rand_new_with_seed(getenv("SEED") ? (guint32)g_ascii_strtoull(getenv("SEED"), NULL, 10) : 1);
+}
+
+static void test_snapshot_in_random_pieces(void **state)
+{
+    g_autoptr(GByteArray) bytes = read_file(samples[0], "snapshot.30");
+    g_autoptr(GRand) dice = new_dice();
+    char *whole = NULL;
+    assert_null(read_snapshot(bytes->data, bytes->len, &whole));
+    for (int round = 0; round < 200; round++) {
+        struct data_tree *t = data_tree_new();
+        assert_null(snapshot_read(read_piece, &(struct pieces){bytes, 0, dice}, t));
+        char *text = print_tree(t);
+        assert_string_equal(text, whole);
+        free(text);
+        data_tree_free(t);
+    }
+    free(whole);
+}
+
+static void append_gzip(GByteArray *out, const uint8_t *bytes, guint size)
+{
+    guint len = out->len, room = size + size / 100 + 100;
+    g_byte_array_set_size(out, len + room);
+    z_stream z = {.next_in = (Bytef *)bytes, .avail_in = size, .next_out = out->data + len, .avail_out = room};
+    assert_int_equal(deflateInit2(&z, 1, Z_DEFLATED, 15 + 16, 8, Z_DEFAULT_STRATEGY), Z_OK);
+    assert_int_equal(deflate(&z, Z_FINISH), Z_STREAM_END);
+    deflateEnd(&z);
+    g_byte_array_set_size(out, len + room - z.avail_out);
+}
+
+static void test_random_gzip_members_are_joined(void **state)
+{
+    g_autoptr(GRand) dice = new_dice();
+    for (int round = 0; round < 30; round++) {
+        g_autoptr(GByteArray) plain = g_byte_array_sized_new(1), packed = g_byte_array_new();
+        for (int members = g_rand_int_range(dice, 1, 5); members > 0; members--) {
+            guint start = plain->len, size = (guint)g_rand_int_range(dice, 0, 1 << g_rand_int_range(dice, 1, 18));
+            g_byte_array_set_size(plain, start + size);
+            for (guint i = start; i < plain->len; i++)
+                plain->data[i] = (uint8_t)g_rand_int_range(dice, 0, 100);
+            append_gzip(packed, plain->data + start, size);
+        }
+        struct unpack *in = unpack_new(fmemopen(packed->data, packed->len, "r"));
+        g_autoptr(GBytes) got = unpack_rest(in), expected = g_bytes_new(plain->data, plain->len);
+        assert_true(got && g_bytes_equal(got, expected));
+        unpack_free(in);
+    }
+}
+
+/* In a random history with empty epochs, a gap shows unless it ends right before an epoch's first transaction. */
+static void test_random_gaps(void **state)
+{
+    g_autoptr(GRand) dice = new_dice();
+    int64_t history[300] = {0};
+    for (size_t i = 1; i < G_N_ELEMENTS(history); i++)
+        history[i] = g_rand_int_range(dice, 0, 10) > 0
+                             ? history[i - 1] + 1
+                             : ((zxid_epoch(history[i - 1]) + g_rand_int_range(dice, 1, 4)) << 32) + 1;
+    for (size_t i = 0; i < G_N_ELEMENTS(history); i++)
+        for (size_t k = 0; k < G_N_ELEMENTS(history); k++)
+            assert_int_equal(transaction_log_gap(history[i], history[k]) != 0, k > i + 1 && (uint32_t)history[k] != 1);
 }
 
 int main(int argc, char **argv)
@@ -301,8 +396,12 @@ int main(int argc, char **argv)
             cmocka_unit_test(test_cut_snapshot_is_passed_over),
             cmocka_unit_test(test_transactions_that_a_snapshot_has_are_applied_again),
             cmocka_unit_test(test_missing_log_is_said),
+            cmocka_unit_test(test_logs_from_the_first_transaction_need_no_snapshot),
             cmocka_unit_test(test_old_logs_are_said),
             cmocka_unit_test(test_snapshot_cut_or_changed_anywhere),
+            cmocka_unit_test(test_snapshot_in_random_pieces),
+            cmocka_unit_test(test_random_gzip_members_are_joined),
+            cmocka_unit_test(test_random_gaps),
             cmocka_unit_test(test_log_cut_or_changed_anywhere),
             cmocka_unit_test(test_compressed_bytes_cut_or_changed_anywhere),
     };

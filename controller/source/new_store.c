@@ -1,0 +1,93 @@
+#include "controller/source/new_store.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+#include "controller/engine/cluster_dir.h"
+#include "controller/engine/cluster_files.h"
+#include "controller/engine/properties_file.h"
+#include "fs/base/directory.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+#include "fs/saved/folders.h"
+#include "fs/saved/layout.h"
+
+#define OWN_DIRECTORY "a cluster needs a directory of its own, new or empty"
+
+struct search {
+    const char *top;
+    GHashTable *own; /* resolved paths of the cluster's log dirs */
+    int rc;
+    char **why;
+};
+
+static void add_log_dirs(GHashTable *own, const GPtrArray *files)
+{
+    for (guint i = 0; files && i < files->len; i++) {
+        struct broker_config *config;
+        g_autofree char *why = NULL, *file = directory_resolve(files->pdata[i]);
+        if (!file || !g_file_test(file, G_FILE_TEST_IS_REGULAR) || broker_config_load(file, &config, &why) < 0)
+            continue;
+        for (guint k = 0; k < config->log_dirs->len; k++) {
+            char *dir = directory_resolve(config->log_dirs->pdata[k]);
+            if (dir)
+                g_hash_table_add(own, dir);
+        }
+        broker_config_free(config);
+    }
+}
+
+static enum folders_step refuse(struct search *s, const char *what, const char *dir, const char *source)
+{
+    g_autofree char *word = source ? text_shell_word(source) : NULL;
+    s->rc = explain(-ENOTDIR, s->why, "%s: it holds %s (%s); " OWN_DIRECTORY "%s%s", s->top, what, dir,
+            word ? "; to look at the one that is here, mount " : "", word ? word : "");
+    return FOLDERS_STOP;
+}
+
+static enum folders_step visit(void *arg, const char *dir, int depth)
+{
+    struct search *s = arg;
+    g_autofree char *real = directory_resolve(dir), *entry = NULL;
+    g_autofree char *log = g_build_filename(dir, "__cluster_metadata-0", NULL);
+    if (g_file_test(log, G_FILE_TEST_IS_DIR))
+        return refuse(s, "the metadata log of a KRaft cluster", log, log);
+    if (depth > 0 && real && g_hash_table_contains(s->own, real))
+        return FOLDERS_SKIP;
+    if (depth > 0 && cluster_dir_has_store(dir))
+        return refuse(s, "another cluster directory", dir, dir);
+    if (layout_has_files(dir))
+        return refuse(s, "ZooKeeper's data", dir, NULL);
+    const char *what = cluster_dir_foreign(dir, &entry);
+    if (what)
+        return refuse(s, what, dir, NULL);
+    if (depth == 1 && access(dir, R_OK | X_OK) != 0 && !g_str_has_suffix(dir, "/lost+found"))
+        return refuse(s, "a directory that cannot be read, which may be Kafka's or ZooKeeper's", dir, NULL);
+    return FOLDERS_ENTER;
+}
+
+static char *nearest_existing(const char *dir)
+{
+    char *path = g_strdup(dir);
+    while (path[1] && !g_file_test(path, G_FILE_TEST_EXISTS)) {
+        g_autofree char *child = path;
+        path = g_path_get_dirname(child);
+    }
+    return path;
+}
+
+int new_store_check(const char *dir, const GPtrArray *broker_files, char **ret_why)
+{
+    g_autofree char *existing = nearest_existing(dir), *ignored = NULL;
+    int rc = cluster_dir_check(existing, ret_why);
+    if (rc < 0 || strcmp(existing, dir) != 0 || cluster_dir_has_store(dir))
+        return rc;
+    g_autoptr(GHashTable) own = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) files = NULL;
+    if (cluster_files_list(dir, &files, &ignored) == 0)
+        add_log_dirs(own, files);
+    add_log_dirs(own, broker_files);
+    struct search s = {.top = dir, .own = own, .why = ret_why};
+    folders_search(dir, visit, &s);
+    return s.rc;
+}

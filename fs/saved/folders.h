@@ -1,0 +1,7 @@
+#pragma once
+/* A bounded search of the directories below one, the nearest first. It follows links and skips hidden names. */
+
+enum folders_step { FOLDERS_ENTER, FOLDERS_SKIP, FOLDERS_STOP };
+
+/* `depth` is 0 for `top`. Each directory is visited once, under its first path. */
+void folders_search(const char *top, enum folders_step (*visit)(void *arg, const char *dir, int depth), void *arg);
