@@ -92,6 +92,7 @@ static int refuse_login(const struct greeting *g, const char *reason, char **ret
     g_autofree char *line = token_redact(reason, g->token);
     const char *suspect = g->token                                        ? "the token that --token-command prints"
                           : strcmp(g->security->mechanism, "GSSAPI") == 0 ? "the Kerberos principal"
+                          : sasl_login_is_token(g->security->login)       ? "the delegation token's id, HMAC and expiry"
                                                                           : "the user name and password";
     token_expire(g->security->tokens, g->token, 0);
     return explain(EACCES, ret_why, "the login is refused: %s; check %s", line, suspect);
@@ -184,8 +185,11 @@ int greeting_take(struct greeting *g, struct wire_reader *in, const void **ret, 
         return take_handshake(g, response, ret_why);
     if (type == &SaslAuthenticateResponse_message)
         return take_challenge(g, response, ret_why);
-    if (type == &MetadataResponse_message)
-        return take_cluster(g, ((const struct MetadataResponse *)response)->ClusterId);
+    if (type == &MetadataResponse_message) {
+        const struct MetadataResponse *m = response;
+        g->uninformed = m->Brokers.n <= 0;
+        return take_cluster(g, m->ClusterId);
+    }
     return take_cluster(g, ((const struct DescribeClusterResponse *)response)->ClusterId);
 }
 
@@ -212,4 +216,5 @@ void greeting_reset(struct greeting *g)
     g_clear_pointer(&g->cluster_id, g_free);
     g->request = NULL;
     g->renew_ms = 0;
+    g->uninformed = false;
 }

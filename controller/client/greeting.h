@@ -19,6 +19,7 @@ struct greeting {
     /* results */
     char *cluster_id; /* NULL: the broker does not tell it */
     int64_t renew_ms; /* CLOCK_MONOTONIC: from then on the session is too near its end to use; 0: never */
+    bool uninformed;  /* the broker has no metadata yet */
     /* private */
     struct wire_versions versions[GREETING_MAX_KEY];
     struct sasl_talk *talk;

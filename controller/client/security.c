@@ -23,59 +23,74 @@ static const char *get(GHashTable *settings, const char *key, const char *fallba
     return value && *value ? value : fallback;
 }
 
-/* `pattern` captures a key and a value. */
-static void add_extensions(GString *extensions, const char *pattern, const char *text)
+static gboolean add_jaas_extension(void *key, void *value, void *extensions)
 {
-    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
-    g_autoptr(GMatchInfo) match = NULL;
-    for (g_regex_match(regex, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
-        g_autofree char *key = g_match_info_fetch(match, 1), *value = g_match_info_fetch(match, 2);
-        g_string_append_printf(extensions, "\001%s=%s", key, g_strstrip(value));
+    static const char prefix[] = "extension_";
+    if (g_str_has_prefix(key, prefix))
+        g_string_append_printf(extensions, "\001%s=%s", (const char *)key + strlen(prefix), (const char *)value);
+    return FALSE;
+}
+
+/* librdkafka's KEY=VALUE,KEY=VALUE */
+static void add_listed_extensions(GString *extensions, const char *list)
+{
+    g_auto(GStrv) items = g_strsplit(list, ",", -1);
+    for (char **item = items; *item; item++) {
+        g_auto(GStrv) pair = g_strsplit(*item, "=", 2);
+        if (pair[0] && pair[1] && *g_strstrip(pair[0]))
+            g_string_append_printf(extensions, "\001%s=%s", pair[0], g_strstrip(pair[1]));
     }
 }
 
-static void read_bearer(struct security *s, GHashTable *settings, const char *token_command)
+static void read_bearer(struct security *s, GHashTable *settings, const struct jaas *jaas, const char *token_command)
 {
     s->tokens = token_source_new(token_command);
     s->extensions = g_string_new(NULL);
-    add_extensions(s->extensions, "\\bextension_(\\w+)\\s*=\\s*(?|\"([^\"]*)\"|'([^']*)'|([^\\s;]+))",
-            get(settings, "sasl.jaas.config", ""));
+    for (guint i = 0; jaas && i < jaas->entries->len; i++)
+        g_tree_foreach(((struct jaas_entry *)jaas->entries->pdata[i])->options, add_jaas_extension, s->extensions);
     if (s->extensions->len == 0)
-        add_extensions(s->extensions, "([^\\s,=]+)\\s*=([^,]*)", get(settings, "sasl.oauthbearer.extensions", ""));
+        add_listed_extensions(s->extensions, get(settings, "sasl.oauthbearer.extensions", ""));
 }
 
-static int read_credentials(struct security *s, const char *file, GHashTable *settings, char **ret_why)
+static int read_credentials(
+        struct security *s, const char *file, GHashTable *settings, const struct jaas *jaas, char **ret_why)
 {
-    const char *entry = get(settings, "sasl.jaas.config", NULL);
+    const struct jaas_entry *entry = jaas ? jaas_credentials(jaas) : NULL;
     const char *user = get(settings, "sasl.username", NULL), *password = get(settings, "sasl.password", NULL);
+    const char *service = entry ? jaas_option(entry, "serviceName") : NULL;
     bool kerberos = strcmp(s->mechanism, "GSSAPI") == 0;
-    s->service = g_strdup(get(settings, "sasl.kerberos.service.name", "kafka"));
-    if (kerberos && (entry ? !strstr(entry, "Krb5LoginModule") : password != NULL))
+    s->service = g_strdup(get(settings, "sasl.kerberos.service.name", service ? service : "kafka"));
+    if (kerberos && (jaas ? !entry || !jaas_is_kerberos(entry) : password != NULL))
         return explain(-EINVAL, ret_why,
                 "%s: the credentials are not for Kerberos (GSSAPI, the default): set sasl.mechanism", file);
-    if (entry)
-        s->login = sasl_login_new(entry, s->mechanism);
+    if (jaas)
+        s->login = entry ? sasl_login_new(entry, s->mechanism) : NULL;
     else if (kerberos)
         s->login = sasl_login_kerberos(get(settings, "sasl.kerberos.keytab", NULL));
     else if (user && password)
         s->login = sasl_login_password(s->mechanism, user, password);
     if (s->login && strcmp(sasl_login_mechanism(s->login), s->mechanism) == 0)
         return 0;
-    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s", file, s->mechanism,
-            entry ? "username and password in sasl.jaas.config"
-                  : "sasl.jaas.config, or sasl.username and sasl.password");
+    const char *mistake = jaas ? jaas->mistake : NULL;
+    return explain(-EINVAL, ret_why, "%s: sasl.mechanism=%s needs %s%s%s", file, s->mechanism,
+            jaas ? "username and password in sasl.jaas.config" : "sasl.jaas.config, or sasl.username and sasl.password",
+            mistake ? ": " : "", mistake ? mistake : "");
 }
 
 static int read_login(
         struct security *s, const char *file, GHashTable *settings, const char *token_command, char **ret_why)
 {
-    static const char *const by_libsasl[] = {"GSSAPI", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};
+    static const char *const with_credentials[] = {"GSSAPI", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};
     const char *mechanism = get(settings, "sasl.mechanism", get(settings, "sasl.mechanisms", "GSSAPI"));
     /* AWS_MSK_IAM is a Java plugin. Other clients log in at the same listener with OAUTHBEARER. */
     bool iam = g_ascii_strcasecmp(mechanism, "AWS_MSK_IAM") == 0;
     s->mechanism = g_ascii_strup(iam ? "OAUTHBEARER" : mechanism, -1);
-    if (is_one_of(by_libsasl, s->mechanism))
-        return read_credentials(s, file, settings, ret_why);
+    const char *config = get(settings, "sasl.jaas.config", NULL);
+    g_autoptr(Jaas) jaas = config ? jaas_parse(config, JAAS_PROPERTY, NULL) : NULL;
+    if (jaas && jaas->unusable)
+        return explain(-EINVAL, ret_why, "%s: sasl.jaas.config: %s", file, jaas->mistake);
+    if (is_one_of(with_credentials, s->mechanism))
+        return read_credentials(s, file, settings, jaas, ret_why);
     if (strcmp(s->mechanism, "OAUTHBEARER") != 0)
         return refuse(ret_why, file, "sasl.mechanism", mechanism,
                 "expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI");
@@ -83,7 +98,7 @@ static int read_login(
         return refuse(ret_why, file, "sasl.mechanism", mechanism,
                 iam ? "add --token-command=CMD, where CMD prints a token from AWS's aws-msk-iam-sasl-signer"
                     : "add --token-command=CMD, where CMD prints an access token");
-    read_bearer(s, settings, token_command);
+    read_bearer(s, settings, jaas, token_command);
     return 0;
 }
 

@@ -2,42 +2,28 @@
 
 #include <errno.h>
 #include <glib.h>
+#include <openssl/rand.h>
 #include <sasl/sasl.h>
 #include <string.h>
 #include "fs/base/explain.h"
+#include "fs/net/scram.h"
 
 struct sasl_login {
     char *mechanism;
     char *user;              /* NULL: Kerberos knows */
     sasl_secret_t *password; /* likewise */
+    bool delegation_token;   /* they are its id and its HMAC */
 };
 
-/* `key="value"` or `key=value` in the entry; NULL without. In quotation marks a backslash escapes, as in Java. */
-static char *jaas_value(const char *entry, const char *key)
+struct sasl_login *sasl_login_new(const struct jaas_entry *entry, const char *mechanism)
 {
-    for (const char *p = entry; (p = strstr(p, key)); p += strlen(key)) {
-        const char *q = p + strlen(key);
-        if ((p > entry && (g_ascii_isalnum(p[-1]) || p[-1] == '_')) || *(q += strspn(q, " \t")) != '=')
-            continue;
-        q += 1 + strspn(q + 1, " \t");
-        if (*q != '"')
-            return g_strndup(q, strcspn(q, " \t\r\n;"));
-        size_t len = 1;
-        while (q[len] && q[len] != '"')
-            len += q[len] == '\\' && q[len + 1] ? 2 : 1;
-        g_autofree char *quoted = g_strndup(q + 1, len - 1);
-        return g_strcompress(quoted);
-    }
-    return NULL;
-}
-
-struct sasl_login *sasl_login_new(const char *entry, const char *mechanism)
-{
-    g_autofree char *user = jaas_value(entry, "username"), *password = jaas_value(entry, "password"),
-                    *keytab = jaas_value(entry, "keyTab");
-    if (user && password)
-        return sasl_login_password(mechanism, user, password);
-    return strstr(entry, "Krb5LoginModule") ? sasl_login_kerberos(keytab) : NULL;
+    if (jaas_is_kerberos(entry))
+        return sasl_login_kerberos(jaas_option(entry, "keyTab"));
+    const char *token = jaas_option(entry, "tokenauth");
+    struct sasl_login *l =
+            sasl_login_password(mechanism, jaas_option(entry, "username"), jaas_option(entry, "password"));
+    l->delegation_token = token && g_ascii_strcasecmp(token, "true") == 0;
+    return l;
 }
 
 struct sasl_login *sasl_login_kerberos(const char *keytab)
@@ -80,8 +66,14 @@ const char *sasl_login_mechanism(const struct sasl_login *l)
     return l->mechanism;
 }
 
+bool sasl_login_is_token(const struct sasl_login *l)
+{
+    return l && l->delegation_token;
+}
+
 struct sasl_talk {
     const struct sasl_login *login;
+    struct scram *scram; /* NULL: libsasl2 talks, with the members below */
     sasl_conn_t *conn;
     sasl_callback_t callbacks[4];
     bool over; /* but for the server's last word */
@@ -103,12 +95,36 @@ static int give_password(sasl_conn_t *conn, void *context, int id, sasl_secret_t
     return SASL_OK;
 }
 
+static struct sasl_talk *begin_scram(const struct sasl_login *l, struct bytes **ret_token, char **ret_why)
+{
+    guchar random[24];
+    if (RAND_bytes(random, sizeof random) != 1) {
+        *ret_why = g_strdup("OpenSSL has no random numbers for the SCRAM nonce");
+        return NULL;
+    }
+    g_autofree char *nonce = g_base64_encode(random, sizeof random), *first = NULL;
+    struct sasl_talk *t = g_new0(struct sasl_talk, 1);
+    t->scram = scram_begin(l->mechanism, l->user, (const char *)l->password->data, l->delegation_token, nonce, &first);
+    *ret_token = bytes_from_string(first);
+    return t;
+}
+
+static int next_scram(struct sasl_talk *t, const struct bytes *token, struct bytes **ret_token, char **ret_why)
+{
+    g_autofree char *next = NULL;
+    int rc = scram_next(t->scram, token ? token->data : "", &next, ret_why);
+    *ret_token = next ? bytes_from_string(next) : NULL;
+    return rc;
+}
+
 typedef int (*callback)(void);
 
 struct sasl_talk *sasl_talk_begin(
         const struct sasl_login *l, const char *service, const char *host, struct bytes **ret_token, char **ret_why)
 {
     static gsize initialized;
+    if (scram_is_mechanism(l->mechanism))
+        return begin_scram(l, ret_token, ret_why);
     if (g_once_init_enter(&initialized))
         g_once_init_leave(&initialized, sasl_client_init(NULL) == SASL_OK ? 1 : 2);
     struct sasl_talk *t = g_new0(struct sasl_talk, 1);
@@ -143,6 +159,8 @@ int sasl_talk_next(struct sasl_talk *t, const struct bytes *token, struct bytes 
     const char *out = NULL;
     unsigned len = 0;
     *ret_token = NULL;
+    if (t->scram)
+        return next_scram(t, token, ret_token, ret_why);
     if (t->over)
         return 0;
     int rc = sasl_client_step(t->conn, token ? token->data : "", token ? token->len : 0, NULL, &out, &len);
@@ -158,6 +176,7 @@ void sasl_talk_free(struct sasl_talk *t)
 {
     if (!t)
         return;
+    scram_free(t->scram);
     sasl_dispose(&t->conn);
     g_free(t);
 }

@@ -88,6 +88,7 @@ public final class Judge {
             case "scram" -> scram(name);
             case "set-password" -> setPassword(name, words.pop());
             case "login" -> login(name, words.pop(), words.pop());
+            case "delegation-token" -> delegationToken(name, words.pop(), words.pop());
             case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()));
             case "count" -> count(name);
             case "commit" -> commit(name, words.pop(), Long.parseLong(words.pop()));
@@ -244,11 +245,22 @@ public final class Judge {
 
     /** The topics that the user may see. */
     private String login(String user, String password, String server) throws Exception {
-        try (Admin client = Admin.create(settings("bootstrap.servers=" + server, "security.protocol=SASL_PLAINTEXT",
-                "sasl.mechanism=SCRAM-SHA-256", "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule"
-                        + " required username=\"" + user + "\" password=\"" + password + "\";"))) {
+        try (Admin client = adminAs(user, password, server)) {
             return sorted(topics(client));
         }
+    }
+
+    private String delegationToken(String user, String password, String server) throws Exception {
+        try (Admin client = adminAs(user, password, server)) {
+            var token = client.createDelegationToken().delegationToken().get();
+            return token.tokenInfo().tokenId() + " " + token.hmacAsBase64String();
+        }
+    }
+
+    private Admin adminAs(String user, String password, String server) {
+        return Admin.create(settings("bootstrap.servers=" + server, "security.protocol=SASL_PLAINTEXT",
+                "sasl.mechanism=SCRAM-SHA-256", "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule"
+                        + " required username=\"" + user + "\" password=\"" + password + "\";"));
     }
 
     // Messages. TOPIC means partition 0, and TOPIC:N partition N.

@@ -16,6 +16,7 @@ PLAIN = f'{MODULES}.plain.PlainLoginModule required'
 SCRAM = f'{MODULES}.scram.ScramLoginModule required'
 BEARER = f'{MODULES}.oauthbearer.OAuthBearerLoginModule required'
 KERBEROS = 'com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true'
+ODD_USER, ODD_PASSWORD = 'CN=anna,O=x', 'a;b}c//d"e=/*'
 LISTENERS = ['PLAINTEXT', 'SSL', 'SASL_SSL', 'SASL_PLAINTEXT', 'EXPIRING:SASL_SSL']
 
 MAKE_KEYS = '''
@@ -56,6 +57,10 @@ def password(mechanism, word='secret'):
     return [*SASL, f'sasl.mechanism={mechanism}', f'sasl.jaas.config={module} username="anna" password="{word}";']
 
 
+def scram(options, mechanism='SCRAM-SHA-256'):
+    return [*SASL, f'sasl.mechanism={mechanism}', f'sasl.jaas.config={SCRAM} {options};']
+
+
 class Site:
     """The broker and the user's directory. Paths are relative and kafkafs runs as a daemon, which changes directory."""
 
@@ -70,6 +75,13 @@ class Site:
         self.kafka = run.enter_context(Kraft(self.dir / 'kafka', '4.4.0', self.settings(), LISTENERS,
                                              [f'-Djava.security.krb5.conf={self.dir}/krb5.conf'], controller=1, format_options=users))
         self.kafka.start(1)
+        self.token_id, self.token_hmac = self.add_logins(run.judge('4.4.0'))
+
+    def add_logins(self, judge):
+        """Returns the id and the HMAC of a delegation token."""
+        equal(judge.ask(f'site connect {self.kafka.address(1)}'), 'none')
+        equal(judge.ask(f'site set-password {ODD_USER} {ODD_PASSWORD}'), 'none')
+        return judge.ask(f'site delegation-token anna secret {self.kafka.address(1, "SASL_PLAINTEXT")}').split()
 
     def start_kdc(self, run):
         assert shutil.which('krb5kdc') and shutil.which('kadmin.local') and any(Path('/usr/lib').glob('*/sasl2/libgssapiv2.so')), \
@@ -90,9 +102,11 @@ class Site:
                    'GSSAPI': f'{KERBEROS} keyTab="{self.dir}/kafka.keytab" principal="kafka/127.0.0.1@TEST"'}
         lines = [f'ssl.keystore.location={self.dir}/broker.p12', 'ssl.keystore.password=secret',
                  f'ssl.truststore.location={self.dir}/ca.jks', 'listener.name.ssl.ssl.client.auth=required',
-                 'sasl.kerberos.service.name=kafka', 'listener.name.expiring.scram-sha-256.connections.max.reauth.ms=1000',
+                 'sasl.kerberos.service.name=kafka', 'delegation.token.secret.key=secret',
+                 'listener.name.expiring.scram-sha-256.connections.max.reauth.ms=1000',
                  'listener.name.expiring.oauthbearer.connections.max.reauth.ms=3600000']
-        for listener, mechanisms in ('sasl_ssl', entries), ('sasl_plaintext', ['PLAIN']), ('expiring', ['SCRAM-SHA-256', 'OAUTHBEARER']):
+        for listener, mechanisms in (('sasl_ssl', entries), ('sasl_plaintext', ['PLAIN', 'SCRAM-SHA-256']),
+                                     ('expiring', ['SCRAM-SHA-256', 'OAUTHBEARER'])):
             lines.append(f'listener.name.{listener}.sasl.enabled.mechanisms={",".join(mechanisms)}')
             lines += [f'listener.name.{listener}.{name.lower()}.sasl.jaas.config={entries[name]};' for name in mechanisms]
         return '\n'.join(lines)
@@ -155,7 +169,7 @@ class Site:
 
 
 def good_logins(site):
-    continued = ' \\\n    '
+    continued, joined = ' \\\n    ', '\\\n'
     return {
         'a certificate in JKS': ('SSL', JKS),
         'a certificate in PKCS12': ('SSL', [*SSL, 'ssl.truststore.location=ca.pkcs12', 'ssl.keystore.location=anna.p12',
@@ -163,6 +177,9 @@ def good_logins(site):
         'a certificate in PEM, on continuation lines': ('SSL', [
             'security.protocol=SSL', f'ssl.truststore.certificates={site.pem("ca.pem", continued)}',
             f'ssl.keystore.certificate.chain={site.pem("anna.pem", continued)}', f'ssl.keystore.key={site.pem("anna.key", continued)}']),
+        'two CAs in PEM, on continuation lines without spaces': ('SSL', [
+            *JKS[3:], 'security.protocol=SSL', 'ssl.truststore.type=PEM',
+            f'ssl.truststore.certificates={site.pem("stranger.pem", joined)}{joined}{site.pem("ca.pem", joined)}']),
         "a certificate in PEM, by librdkafka's names": ('SSL', [
             'security.protocol=ssl', 'ssl.ca.location=ca.pem', 'ssl.certificate.location=anna.pem', 'ssl.key.location=anna.locked',
             'ssl.key.password=another']),
@@ -171,6 +188,11 @@ def good_logins(site):
         **{name: ('SASL_SSL', password(name)) for name in ('PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512')},
         "SCRAM by librdkafka's names": ('SASL_SSL', ['security.protocol=sasl_ssl', 'ssl.ca.location=ca.pem',
                                                      'sasl.mechanisms=SCRAM-SHA-512', 'sasl.username=anna', 'sasl.password=secret']),
+        'SCRAM with punctuation, single quotes and a comment': (
+            'SASL_SSL', scram(f"username='{ODD_USER}' /* password='old' */ password='{ODD_PASSWORD}'")),
+        **{f'a delegation token with {name}': (
+            'SASL_SSL', scram(f'username="{site.token_id}" password="{site.token_hmac}" tokenauth="true"', name))
+           for name in ('SCRAM-SHA-256', 'SCRAM-SHA-512')},
         'OAUTHBEARER': ('SASL_SSL', OAUTH, 'sh ./token 600'),
         'GSSAPI': ('SASL_SSL', [*SASL, f'sasl.jaas.config={KERBEROS} keyTab="anna.keytab" principal="anna@TEST";']),
         "GSSAPI by librdkafka's names": ('SASL_SSL', [*SASL, 'sasl.kerberos.keytab=anna.keytab']),
@@ -182,6 +204,8 @@ def mistakes(site, closed_port):
     return {
         **{f'a wrong {name} password': ('login is refused.*check the user name and password', 'SASL_SSL', password(name, 'wrong'))
            for name in ('PLAIN', 'SCRAM-SHA-512')},
+        'a wrong delegation token': ("login is refused.*check the delegation token's id", 'SASL_SSL',
+                                     scram(f'username="{site.token_id}" password="wrong" tokenauth=true')),
         'a wrong store password': ('anna.jks: ssl.keystore.password is wrong', 'SSL', [*JKS, 'ssl.keystore.password=wrong']),
         'a wrong key password': ('anna.jks: ssl.key.password is wrong', 'SSL', [*JKS, 'ssl.key.password=wrong']),
         'an expired token': ('login is refused.*invalid_token', 'SASL_SSL', OAUTH, 'sh ./token -300'),
@@ -191,7 +215,7 @@ def mistakes(site, closed_port):
         'no login at a SASL port': ('requires a SASL login.*=SASL_PLAINTEXT', 'SASL_PLAINTEXT', []),
         'no login at a SASL port with TLS': ('requires a SASL login.*=SASL_SSL', 'SASL_SSL', SSL),
         'a login at a port without SASL': ('does not use SASL', 'PLAINTEXT', [*password('PLAIN'), without_tls]),
-        'another mechanism': ('SCRAM-SHA-256, only PLAIN', 'SASL_PLAINTEXT', [*password('SCRAM-SHA-256'), without_tls]),
+        'another mechanism': ('SCRAM-SHA-512, only .*PLAIN', 'SASL_PLAINTEXT', [*password('SCRAM-SHA-512'), without_tls]),
         'an untrusted broker': ('certificate is not accepted.*ssl.truststore.location', 'SSL', [*JKS, 'ssl.truststore.location=stranger.pem']),
         'a certificate for another host': ('hostname mismatch', f'localhost:{site.kafka.port(1, "SSL")}', JKS),
         'no client certificate': ('client certificate', 'SSL', SSL),

@@ -46,16 +46,18 @@ static int read_lines(struct login *l, const char *file, const char *text, char 
     return explain(-EINVAL, ret_why, "%s: it names nobody", file);
 }
 
-/* Behind the word Client, which begins the section that is ZooKeeper's among others (KafkaClient); NULL: there is none.
- */
-static const char *find_section(const char *text)
+static int read_jaas(struct login *l, const char *file, const struct jaas *jaas, char **ret_why)
 {
-    for (const char *p = text; (p = strstr(p, "Client")); p += strlen("Client")) {
-        const char *open = p + strlen("Client") + strspn(p + strlen("Client"), " \t\r\n");
-        if (*open == '{' && (p == text || !g_ascii_isalnum(p[-1])))
-            return open + 1;
-    }
-    return NULL;
+    const struct jaas_entry *entry = jaas_credentials(jaas);
+    if (jaas->unusable)
+        return explain(-EINVAL, ret_why, "%s: %s", file, jaas->mistake);
+    if (!entry)
+        return explain(-EINVAL, ret_why, "%s: %s%s%s", file,
+                jaas->found ? "the section Client has neither username and password nor Kerberos"
+                            : "there is no section Client, which is the one for ZooKeeper",
+                jaas->mistake ? "; " : "", jaas->mistake ? jaas->mistake : "");
+    l->sasl = sasl_login_new(entry, "DIGEST-MD5");
+    return 0;
 }
 
 int login_new(const char *file, struct login **ret, char **ret_why)
@@ -67,20 +69,8 @@ int login_new(const char *file, struct login **ret, char **ret_why)
     struct login *l = g_new0(struct login, 1);
     l->schemes = g_array_new(FALSE, TRUE, sizeof(struct scheme));
     g_array_set_clear_func(l->schemes, clear_scheme);
-    const char *begin = find_section(text), *end = begin ? strchr(begin, '}') : NULL;
-    if (begin && !end) {
-        *ret_why = g_strdup_printf("%s: the section Client has no end: } is missing", file);
-        rc = -EINVAL;
-    } else if (begin) {
-        g_autofree char *section = g_strndup(begin, (size_t)(end - begin));
-        l->sasl = sasl_login_new(section, "DIGEST-MD5");
-        if (!l->sasl) {
-            *ret_why = g_strdup_printf("%s: the section Client has neither username and password nor Kerberos", file);
-            rc = -EINVAL;
-        }
-    } else {
-        rc = read_lines(l, file, text, ret_why);
-    }
+    g_autoptr(Jaas) jaas = jaas_parse(text, JAAS_FILE, "Client");
+    rc = jaas->found || jaas->sectioned ? read_jaas(l, file, jaas, ret_why) : read_lines(l, file, text, ret_why);
     if (rc < 0)
         login_free(l);
     else

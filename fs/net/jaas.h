@@ -1,0 +1,40 @@
+#pragma once
+/*
+ * JAAS configurations: a file with sections, or the value of sasl.jaas.config. Pure.
+ *
+ * A text that Java accepts gives the options that Java reads. Any other text is read again, leniently: whatever is not
+ * KEY=VALUE is skipped, and an unquoted value ends only at a space or a semicolon.
+ *
+ * GScanner cannot do this: it has no escapes in single quotes, and its octal escapes are bytes, not characters.
+ */
+#include <glib.h>
+#include <stdbool.h>
+
+#define JAAS_MAX_ENTRIES 1000
+
+enum jaas_form { JAAS_FILE, JAAS_PROPERTY };
+
+struct jaas_entry {
+    char *module;   /* the class; "" if it is missing */
+    GTree *options; /* char* -> char* */
+};
+
+typedef struct jaas {
+    GPtrArray *entries; /* struct jaas_entry: of the wanted section */
+    bool found;         /* the wanted section begins somewhere */
+    bool sectioned;     /* the text begins with some section */
+    /* Why the text is not valid JAAS; NULL: it is. It quotes nothing, since any word may be a secret. */
+    char *mistake;
+    bool unusable; /* even the lenient reading failed, for the reason in `mistake` */
+} Jaas;
+
+/* `section`: the one that is wanted of a JAAS_FILE. */
+struct jaas *jaas_parse(const char *text, enum jaas_form form, const char *section);
+void jaas_free(struct jaas *j); /* accepts NULL */
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Jaas, jaas_free)
+
+/* The first entry with a user name and a password, or else for Kerberos; NULL: there is none. */
+const struct jaas_entry *jaas_credentials(const struct jaas *j);
+bool jaas_is_kerberos(const struct jaas_entry *e);
+/* NULL: not set. */
+const char *jaas_option(const struct jaas_entry *e, const char *key);

@@ -1,0 +1,121 @@
+#include "fs/net/scram.h"
+
+#include <errno.h>
+#include <glib.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+#include <string.h>
+#include "fs/base/explain.h"
+
+/* No channel binding and no authorization id. Kafka compares the id without unescaping it, so `a=b` could not log in.
+ */
+#define HEADER "n,,"
+#define HEADER_BASE64 "biws"
+
+struct scram {
+    const EVP_MD *hash;
+    char *password, *nonce;
+    char *first;     /* the first message, without HEADER */
+    char *signature; /* what the server must send last; NULL before its first message */
+};
+
+bool scram_is_mechanism(const char *mechanism)
+{
+    return strcmp(mechanism, "SCRAM-SHA-256") == 0 || strcmp(mechanism, "SCRAM-SHA-512") == 0;
+}
+
+struct scram *scram_begin(const char *mechanism, const char *user, const char *password, bool delegation_token,
+        const char *nonce, char **ret_message)
+{
+    GString *first = g_string_new("n=");
+    for (const char *c = user; *c; c++)
+        if (*c == '=' || *c == ',')
+            g_string_append_printf(first, "=%02X", *c);
+        else
+            g_string_append_c(first, *c);
+    g_string_append_printf(first, ",r=%s%s", nonce, delegation_token ? ",tokenauth=true" : "");
+    struct scram *s = g_new(struct scram, 1);
+    *s = (struct scram){.hash = g_str_has_suffix(mechanism, "256") ? EVP_sha256() : EVP_sha512(),
+            .password = g_strdup(password),
+            .nonce = g_strdup(nonce),
+            .first = g_string_free(first, FALSE)};
+    *ret_message = g_strconcat(HEADER, s->first, NULL);
+    return s;
+}
+
+/* The value of the field at `*at` if it has this name, to be freed; moves to the next field. */
+static char *take_field(const char **at, char name)
+{
+    if ((*at)[0] != name || (*at)[1] != '=')
+        return NULL;
+    const char *value = *at + 2;
+    size_t len = strcspn(value, ",");
+    *at = value + len + (value[len] == ',');
+    return g_strndup(value, len);
+}
+
+static bool sign(const struct scram *s, const guchar *key, const char *text, guchar *ret)
+{
+    return HMAC(s->hash, key, EVP_MD_get_size(s->hash), (const guchar *)text, strlen(text), ret, NULL);
+}
+
+/* The client's proof in base64; NULL if OpenSSL fails. Sets the server's signature. */
+static char *prove(struct scram *s, const char *salt_base64, int iterations, const char *transcript)
+{
+    guchar salted[EVP_MAX_MD_SIZE], client_key[EVP_MAX_MD_SIZE], stored_key[EVP_MAX_MD_SIZE], proof[EVP_MAX_MD_SIZE],
+            server_key[EVP_MAX_MD_SIZE], signature[EVP_MAX_MD_SIZE];
+    gsize size = (gsize)EVP_MD_get_size(s->hash), salt_len;
+    g_autofree guchar *salt = g_base64_decode(salt_base64, &salt_len);
+    if (!PKCS5_PBKDF2_HMAC(s->password, -1, salt, (int)salt_len, iterations, s->hash, (int)size, salted) ||
+            !sign(s, salted, "Client Key", client_key) ||
+            !EVP_Digest(client_key, size, stored_key, NULL, s->hash, NULL) || !sign(s, stored_key, transcript, proof) ||
+            !sign(s, salted, "Server Key", server_key) || !sign(s, server_key, transcript, signature))
+        return NULL;
+    for (gsize i = 0; i < size; i++)
+        proof[i] ^= client_key[i];
+    s->signature = g_base64_encode(signature, size);
+    return g_base64_encode(proof, size);
+}
+
+static int take_challenge(struct scram *s, const char *message, char **ret_message, char **ret_why)
+{
+    const char *at = message;
+    g_autofree char *nonce = take_field(&at, 'r'), *salt = take_field(&at, 's'), *count = take_field(&at, 'i');
+    guint64 iterations;
+    if (!nonce || !salt || !count || !g_ascii_string_to_unsigned(count, 10, 1, G_MAXUINT64, &iterations, NULL))
+        return explain(-EACCES, ret_why, "the server's SCRAM challenge is malformed");
+    if (!g_str_has_prefix(nonce, s->nonce))
+        return explain(-EACCES, ret_why, "the server's SCRAM challenge has another login's nonce");
+    if (iterations > SCRAM_MAX_ITERATIONS)
+        return explain(-EACCES, ret_why, "the server asks for %s SCRAM iterations; the limit is %d", count,
+                SCRAM_MAX_ITERATIONS);
+    g_autofree char *last = g_strconcat("c=" HEADER_BASE64 ",r=", nonce, NULL);
+    g_autofree char *transcript = g_strjoin(",", s->first, message, last, NULL);
+    g_autofree char *proof = prove(s, salt, (int)iterations, transcript);
+    if (!proof)
+        return explain(-EACCES, ret_why, "OpenSSL cannot compute the SCRAM proof");
+    *ret_message = g_strconcat(last, ",p=", proof, NULL);
+    return 0;
+}
+
+int scram_next(struct scram *s, const char *message, char **ret_message, char **ret_why)
+{
+    *ret_message = NULL;
+    if (!s->signature)
+        return take_challenge(s, message, ret_message, ret_why);
+    g_autofree char *signature = take_field(&message, 'v');
+    if (g_strcmp0(signature, s->signature) != 0)
+        return explain(-EACCES, ret_why, "the server has not proved that it knows the password");
+    return 0;
+}
+
+void scram_free(struct scram *s)
+{
+    if (!s)
+        return;
+    g_free(s->password);
+    g_free(s->nonce);
+    g_free(s->first);
+    g_free(s->signature);
+    g_free(s);
+}

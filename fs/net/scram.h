@@ -1,0 +1,18 @@
+#pragma once
+/* The client's side of SCRAM (RFC 5802) as Kafka speaks it. libsasl2 cannot send the extension for delegation tokens.
+ */
+#include <stdbool.h>
+
+/* Kafka allows 16,384. The limit keeps a server from occupying the thread. */
+#define SCRAM_MAX_ITERATIONS 1000000
+
+struct scram;
+
+bool scram_is_mechanism(const char *mechanism);
+/* `nonce`: random, printable and without commas. `*ret_message`: what to send first, to be freed. */
+struct scram *scram_begin(const char *mechanism, const char *user, const char *password, bool delegation_token,
+        const char *nonce, char **ret_message);
+/* Takes a message of the server. `*ret_message`: the answer, to be freed, or NULL once the server has proved that it
+ * knows the password. 0, or -EACCES with one line. */
+int scram_next(struct scram *s, const char *message, char **ret_message, char **ret_why);
+void scram_free(struct scram *s); /* accepts NULL */
