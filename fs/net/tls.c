@@ -3,13 +3,16 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <stdbool.h>
 #include <string.h>
 #include "fs/base/explain.h"
+#include "fs/base/input.h"
 #include "fs/net/keys.h"
 
 struct tls {
     SSL_CTX *ctx;
+    char *prefix; /* of the settings that messages name */
     bool any_host;
 };
 
@@ -58,36 +61,40 @@ static bool refused_without_certificate(const SSL *ssl, int what)
                    what == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED);
 }
 
-static const char *certificate_advice(long error)
+static char *refuse_certificate(long error, const char *prefix)
 {
+    g_autofree char *line =
+            g_strdup_printf("the server's certificate is not accepted: %s", X509_verify_cert_error_string(error));
     switch (error) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-        return "; use a name that it has, or set ssl.endpoint.identification.algorithm to an empty value";
+        return g_strdup_printf(
+                "%s; use a name that it has, or set %sendpoint.identification.algorithm to an empty value", line,
+                prefix);
     case X509_V_ERR_CERT_HAS_EXPIRED:
     case X509_V_ERR_CERT_NOT_YET_VALID:
     case X509_V_ERR_CERT_REVOKED:
-        return "";
+        return g_steal_pointer(&line);
     default:
-        return "; set ssl.truststore.location to a file with its CA";
+        return g_strdup_printf("%s; set %struststore.location to a file with its CA", line, prefix);
     }
 }
 
 char *tls_why(SSL *ssl, int rc)
 {
     int err = SSL_get_error(ssl, rc), system = errno;
+    const struct tls *t = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
     long verified = SSL_get_verify_result(ssl);
     if (verified != X509_V_OK && SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE)
-        return g_strdup_printf("the server's certificate is not accepted: %s%s",
-                X509_verify_cert_error_string(verified), certificate_advice(verified));
+        return refuse_certificate(verified, t->prefix);
     unsigned long code = ERR_peek_error();
     int what = ERR_GET_REASON(code);
     if (err == SSL_ERROR_SYSCALL && code == 0 && system != 0 && system != ECONNRESET && system != EPIPE)
         return g_strdup(g_strerror(system));
     if (refused_without_certificate(ssl, what))
         return g_strdup_printf(
-                "TLS: %s; the server asked for a client certificate and got none: check ssl.keystore.location",
-                reason());
+                "TLS: %s; the server asked for a client certificate and got none: check %skeystore.location", reason(),
+                t->prefix);
     if (what == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE || what == SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN ||
             what == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED || what == SSL_R_TLSV1_ALERT_UNKNOWN_CA)
         return g_strdup_printf("TLS: %s; the server does not accept the client certificate", reason());
@@ -129,6 +136,14 @@ static int read_keys(
     }
 }
 
+static int read_file(const struct settings *s, const char *name, char **ret, size_t *ret_len, char **ret_why)
+{
+    g_autofree char *why = NULL;
+    if (input_read(get(s, name), INPUT_MAX_SETTINGS, ret, ret_len, &why) < 0)
+        return explain(-EINVAL, ret_why, "%s%s: %s", s->prefix, name, why);
+    return 0;
+}
+
 /* Reads the first of these settings that is set: a file if it is a location, else PEM text. Replaces `*where` with its
  * name. */
 static int load(const struct settings *s, const char *const *names, struct keys *k, char **where, char **ret_why)
@@ -143,12 +158,10 @@ static int load(const struct settings *s, const char *const *names, struct keys 
     *where = is_file ? g_strdup(value) : g_strconcat(s->prefix, *names, NULL);
     if (!is_file)
         return read_keys(s, *where, value, strlen(value), k, ret_why);
-    g_autoptr(GError) error = NULL;
     g_autofree char *data = NULL;
-    gsize len;
-    if (!g_file_get_contents(value, &data, &len, &error))
-        return explain(-EINVAL, ret_why, "%s%s: %s", s->prefix, *names, error->message);
-    return read_keys(s, value, data, len, k, ret_why);
+    size_t len = 0;
+    int rc = read_file(s, *names, &data, &len, ret_why);
+    return rc < 0 ? rc : read_keys(s, value, data, len, k, ret_why);
 }
 
 static int use_trust(SSL_CTX *ctx, const struct settings *s, struct keys *k, char **ret_why)
@@ -193,11 +206,24 @@ static int use_identity(SSL_CTX *ctx, const struct settings *s, struct keys *k, 
     return rc;
 }
 
-static int use_revocations(SSL_CTX *ctx, const char *file, char **ret_why)
+static int use_revocations(SSL_CTX *ctx, const struct settings *s, char **ret_why)
 {
-    X509_LOOKUP *lookup = X509_STORE_add_lookup(SSL_CTX_get_cert_store(ctx), X509_LOOKUP_file());
+    g_autofree char *data = NULL;
+    size_t len = 0;
+    int rc = read_file(s, "crl.location", &data, &len, ret_why), lists = 0;
+    if (rc < 0)
+        return rc;
+    BIO *in = BIO_new_mem_buf(data, (int)len);
+    for (X509_CRL *list; (list = PEM_read_bio_X509_CRL(in, NULL, NULL, (char *)"")); lists++) {
+        X509_STORE_add_crl(SSL_CTX_get_cert_store(ctx), list);
+        X509_CRL_free(list);
+    }
+    BIO_free(in);
+    if (lists == 0 || ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
+        return fail(ret_why, get(s, "crl.location"), reason());
+    ERR_clear_error();
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ctx), X509_V_FLAG_CRL_CHECK);
-    return X509_load_crl_file(lookup, file, X509_FILETYPE_PEM) > 0 ? 0 : fail(ret_why, file, reason());
+    return 0;
 }
 
 /* ---- life ---- */
@@ -210,6 +236,8 @@ int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_
     const char *verify = g_hash_table_lookup(table, "enable.ssl.certificate.verification");
     struct tls *t = g_new0(struct tls, 1);
     t->ctx = SSL_CTX_new(TLS_client_method());
+    t->prefix = g_strdup(prefix);
+    SSL_CTX_set_app_data(t->ctx, t);
     t->any_host = algorithm && (*algorithm == '\0' || g_ascii_strcasecmp(algorithm, "none") == 0);
     SSL_CTX_set_min_proto_version(t->ctx, TLS1_2_VERSION);
     SSL_CTX_set_mode(t->ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
@@ -223,7 +251,7 @@ int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_
     if (rc == 0)
         rc = use_identity(t->ctx, &settings, &own, ret_why);
     if (rc == 0 && get(&settings, "crl.location"))
-        rc = use_revocations(t->ctx, get(&settings, "crl.location"), ret_why);
+        rc = use_revocations(t->ctx, &settings, ret_why);
     keys_clear(&trusted);
     keys_clear(&own);
     if (rc < 0)
@@ -235,8 +263,10 @@ int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_
 
 void tls_free(struct tls *t)
 {
-    if (t)
-        SSL_CTX_free(t->ctx);
+    if (!t)
+        return;
+    SSL_CTX_free(t->ctx);
+    g_free(t->prefix);
     g_free(t);
 }
 

@@ -135,6 +135,11 @@ static void files_of_every_kind(void **state)
             {"truststore.location=a.jceks", "",
                     "a.jceks: JCEKS is not supported; convert it with `keytool -importkeystore -srckeystore 'a.jceks' "
                     "-destkeystore 'a.jceks'.p12 -deststoretype PKCS12`"},
+            {"truststore.location=/dev/zero", "",
+                    "ssl.truststore.location: /dev/zero: larger than the limit of 16 MiB"},
+            {"ca.location=cas crl.location=/dev/zero", "",
+                    "ssl.crl.location: /dev/zero: larger than the limit of 16 MiB"},
+            {"ca.location=cas crl.location=ca.pem", "", "ca.pem: no start line"},
             {"truststore.location=ca.cut", "", "ca.cut: damaged, or not in PEM, PKCS12 or JKS format"},
             {"ca.location=ca.der endpoint.identification.algorithm=none", "127.0.0.1", "nobody"},
             {"ca.location=cas crl.location=empty.crl", "localhost", "nobody"},
@@ -167,6 +172,22 @@ static void files_of_every_kind(void **state)
             fail_msg("%s, %s: %s", cases[i].settings, cases[i].host, result);
         tls_free(tls);
         g_free(result);
+    }
+}
+
+static void hints_name_the_settings_of_the_file(void **state)
+{
+    g_autoptr(GHashTable) table = g_hash_table_new(g_str_hash, g_str_equal);
+    static const char *const cases[][3] = {{"client.crt", "localhost", "set zookeeper.ssl.truststore.location"},
+            {"ca.pem", "127.0.0.1", "set zookeeper.ssl.endpoint.identification.algorithm"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        struct tls *tls = NULL;
+        g_autofree char *why = NULL;
+        g_hash_table_insert(table, (char *)"zookeeper.ssl.truststore.location", (char *)cases[i][0]);
+        assert_int_equal(tls_new(table, "zookeeper.ssl.", &tls, &why), 0);
+        why = shake_hands(tls, cases[i][1]);
+        assert_non_null(strstr(why, cases[i][2]));
+        tls_free(tls);
     }
 }
 
@@ -213,7 +234,7 @@ static void missing_client_certificate(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-            cmocka_unit_test(files_of_every_kind), cmocka_unit_test(missing_client_certificate)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(files_of_every_kind),
+            cmocka_unit_test(hints_name_the_settings_of_the_file), cmocka_unit_test(missing_client_certificate)};
     return cmocka_run_group_tests(tests, make_all, remove_all);
 }
