@@ -46,8 +46,12 @@ static void read_broker(
         const struct explanation *x, const struct survey_item *i, GString *failed, GString *found, bool *gone)
 {
     const struct DescribeLogDirsResponse *r = i->response;
-    if (log_dirs_error(r) != KERR_NONE) /* we may not know */
+    if (log_dirs_error(r) != KERR_NONE) {
+        journal_error(x->remote->config.errors, log_dirs_error(r) == KERR_CLUSTER_AUTHORIZATION_FAILED ? EACCES : EIO,
+                x->asker->path, "the answer omits the log dirs of broker %d, which says %s", i->broker,
+                kafka_error_name(log_dirs_error(r)));
         return;
+    }
     g_autoptr(GString) dirs = g_string_new(NULL), missing = g_string_new(NULL), here = g_string_new(NULL);
     for (int32_t d = 0; d < r->Results.n; d++)
         if (r->Results.items[d].ErrorCode == KERR_KAFKA_STORAGE_ERROR)

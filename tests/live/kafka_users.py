@@ -2,7 +2,7 @@
 from story import equal, eventually, find, story_on, write_json
 
 
-def mount_as(c, user, visible, *rights):
+def mount_as(c, user, visible, *rights, source=None):
     c.given(f'set-password {user} secret', *(f'allow {user} {right}' for right in rights))
     c.catch_up()
     c.login(user, visible)
@@ -10,7 +10,7 @@ def mount_as(c, user, visible, *rights):
     file.touch(0o600)
     file.write_text('security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config='
                     f'org.apache.kafka.common.security.scram.ScramLoginModule required username="{user}" password="secret";\n')
-    return c.second_mount(user, f'kafka://{c.servers.bootstrap("SASL_PLAINTEXT")}', 'write', f'--command-config={file}')
+    return c.second_mount(user, source or f'kafka://{c.servers.bootstrap("SASL_PLAINTEXT")}', 'write', f'--command-config={file}')
 
 
 @story_on('kafka')

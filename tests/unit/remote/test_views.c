@@ -64,6 +64,12 @@ static void answer(struct state_question *q, const struct state_answer *a)
     answered = g_strdelimit(state_answer_text(q, a), "\n", '|');
 }
 
+/* The observer, to whom every topic is queued for deletion. */
+static void ask_tree(void *ctx, struct state_question *q)
+{
+    state_answer_bytes(q, "queued\n", strlen("queued\n"));
+}
+
 static void expect(enum state_query query, const char *name, const char *expected)
 {
     g_autofree char *path = g_strconcat("/.state/", name, NULL);
@@ -74,7 +80,7 @@ static void expect(enum state_query query, const char *name, const char *expecte
     if (g_str_has_prefix(name, "brokers"))
         remote_port(remote).ask(remote, &q);
     else
-        remote_controller_port(remote, (struct controller_port){0}).ask(remote, &q);
+        remote_controller_port(remote, (struct controller_port){.ask = ask_tree}).ask(remote, &q);
     journal_read(errors, &position, logged, sizeof logged - 1);
     if (g_strcmp0(answered, *expected ? parts[0] : "") != 0 || (*expected && parts[1] && !strstr(logged, parts[1])))
         fail_msg("%s: expected `%s`, got `%s` %s", name, expected, answered, logged);
