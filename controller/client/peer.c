@@ -97,15 +97,39 @@ static void take_back(struct peer *p)
     }
 }
 
-static void close_connection(struct peer *p)
+static void forget_connection(struct peer *p)
 {
     take_back(p);
-    g_clear_pointer(&p->stream, stream_close);
     greeting_reset(&p->greeting);
     g_byte_array_set_size(p->in, 0);
     g_byte_array_set_size(p->out, 0);
-    p->phase = PHASE_CLOSED;
     p->used = false;
+}
+
+static void close_connection(struct peer *p)
+{
+    forget_connection(p);
+    g_clear_pointer(&p->stream, stream_close);
+    p->phase = PHASE_CLOSED;
+}
+
+/* Until the greeting is over, another address of the name may do better. A refused login would be refused there too. */
+static bool can_move_on(const struct peer *p)
+{
+    return (p->phase == PHASE_CONNECTING || p->phase == PHASE_GREETING) && !p->used && p->err != EACCES &&
+           stream_has_next(p->stream);
+}
+
+static void move_on(struct peer *p)
+{
+    char *token = g_steal_pointer(&p->greeting.token);
+    forget_connection(p);
+    p->greeting.token = token;
+    p->err = 0;
+    g_clear_pointer(&p->why, g_free);
+    stream_reopen(p->stream, false);
+    p->phase = PHASE_CONNECTING;
+    p->heard_ms = now_ms();
 }
 
 static void fail_sent_writes(struct peer *p, int err, const char *why)
@@ -275,6 +299,8 @@ static void take_greeting(struct peer *p, const struct sent *s, struct wire_read
 {
     const void *response = NULL;
     p->err = greeting_take(&p->greeting, in, &response, &p->why);
+    if (p->greeting.uninformed && can_move_on(p))
+        give_up(p, ETIMEDOUT, "the broker has no metadata yet");
     if (p->err != 0)
         return;
     note_throttle(p, s->header.response->body, response);
@@ -312,8 +338,11 @@ static void take_messages(struct peer *p)
     while (p->err == 0 && p->in->len - done >= 4) {
         struct wire_reader in = wire_reader_of(p->in->data + done, 4);
         int64_t len = wire_read_int(&in, 4);
-        if (len < 0 || len > (int64_t)MAX_MESSAGE) {
+        if (len < 0 || (len > (int64_t)MAX_MESSAGE && p->greeting.request == &ApiVersionsRequest_message)) {
             give_up(p, EPROTO, GREETING_NOT_KAFKA);
+        } else if (len > (int64_t)MAX_MESSAGE) {
+            give_up(p, EPROTO, "its response has %" G_GINT64_FORMAT " bytes; the limit is %u MiB", len,
+                    MAX_MESSAGE >> 20);
         } else if (p->in->len - done - 4 < (size_t)len) {
             break;
         } else {
@@ -473,7 +502,9 @@ void peer_work(struct peer *p)
     bool quiet = p->stream && p->err == 0 && now_ms() >= quiet_until(p);
     if (quiet && is_waited_for(p))
         give_up(p, ETIMEDOUT, "%s", why_silent(p));
-    if (p->err != 0)
+    if (p->err != 0 && can_move_on(p))
+        move_on(p);
+    else if (p->err != 0)
         end_connection(p, quiet);
     else if (quiet)
         close_connection(p);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <string.h>
 #include "controller/admin/lookup.h"
 #include "controller/namespace/schema.h"
@@ -13,6 +14,7 @@
 #define SCHEME "zk://"
 /* Kafka's zookeeper.session.timeout.ms */
 #define SESSION_TIMEOUT_MS 18000
+#define STALE "the server has no quorum and is in read-only mode, so its data may be stale"
 
 /* ---- opening ---- */
 
@@ -66,7 +68,13 @@ struct visitor {
     node_visitor *visit;
     void *arg;
     unsigned denied;
+    bool stale;
 };
+
+static void note_stale(void *arg, enum store_state state, const char *why)
+{
+    ((struct visitor *)arg)->stale = state == STORE_STALE;
+}
 
 static void visit_and_count(void *arg, const char *path, struct bytes *data, const struct zstat *stat)
 {
@@ -77,9 +85,9 @@ static void visit_and_count(void *arg, const char *path, struct bytes *data, con
 
 static int read_once(const struct source *s, const struct source_reader *reader, char **ret_why)
 {
-    const struct store_config config = {0}; /* what changes meanwhile does not matter */
     const struct source_mount nothing = {.mirror = mirror_new(NULL, NULL)};
     struct visitor v = {.visit = reader->visit, .arg = reader->arg};
+    const struct store_config config = {.state = note_stale, .ctx = &v}; /* what changes meanwhile does not matter */
     struct store *store = NULL;
     int rc = open_store(s, &nothing, &config, &store, ret_why);
     if (rc == 0)
@@ -87,6 +95,8 @@ static int read_once(const struct source *s, const struct source_reader *reader,
     if (rc == 0 && v.denied > 0) {
         *ret_why = g_strdup_printf("%s: %u entries may not be read by this user", s->name, v.denied);
         rc = -EUCLEAN;
+    } else if (rc == 0 && v.stale) {
+        rc = explain(-EUCLEAN, ret_why, "%s: " STALE, s->name);
     }
     store_close(store);
     mirror_free(nothing.mirror);
@@ -100,7 +110,7 @@ struct ensemble {
     struct executor *executor;
     struct awaited *awaited; /* NULL: read-only */
     pthread_mutex_t lock;    /* protects all below */
-    bool connected;
+    bool connected, stale;
     char *since; /* NULL: nothing is known yet */
     char *why;   /* the server, or why there is no connection */
 };
@@ -129,7 +139,7 @@ static int ensemble_open(
 static void ensemble_state(void *ensemble, enum store_state state, const char *why)
 {
     struct ensemble *e = ensemble;
-    bool connected = state == STORE_CONNECTED;
+    bool stale = state == STORE_STALE, connected = stale || state == STORE_CONNECTED;
     pthread_mutex_lock(&e->lock);
     bool changed = !e->since || connected != e->connected;
     if (changed) {
@@ -139,12 +149,27 @@ static void ensemble_state(void *ensemble, enum store_state state, const char *w
     }
     g_free(e->why);
     e->why = g_strdup(why);
+    bool warns = stale && !e->stale;
     e->connected = connected;
+    if (connected)
+        e->stale = stale;
     pthread_mutex_unlock(&e->lock);
     if (changed && e->awaited)
         awaited_connection(e->awaited, connected);
     if (changed)
         journal_event(e->mount.events, connected ? "connected to %s" : "disconnected: %s", why);
+    if (warns)
+        journal_error(e->mount.errors, 0, "/", "%s: " STALE, why);
+}
+
+/* Whoever mounts in the background does not see the log. */
+static int load_and_warn(struct source *s, const struct source_mount *mount, char **ret_why)
+{
+    const struct ensemble *e = s->state;
+    int rc = store_load(s->store, mirror_load, mount->mirror, ret_why);
+    if (rc == 0 && e->stale)
+        fprintf(stderr, "kafkafs: %s: " STALE "\n", e->why);
+    return rc;
 }
 
 static char *status(const struct source *s)
@@ -152,7 +177,8 @@ static char *status(const struct source *s)
     struct ensemble *e = s->state;
     const char *migrating = lookup_is_migrating(e->mount.mirror) ? "migrating, " : "";
     pthread_mutex_lock(&e->lock);
-    char *line = e->connected ? g_strdup_printf("%sconnected %s since %s", migrating, e->why, e->since)
+    char *line = e->connected ? g_strdup_printf("%sconnected %s since %s%s", migrating, e->why, e->since,
+                                        e->stale ? ": " STALE : "")
                               : g_strdup_printf("%sdisconnected since %s: %s", migrating, e->since, e->why);
     pthread_mutex_unlock(&e->lock);
     return line;
@@ -188,6 +214,7 @@ const struct source_kind ensemble_kind = {
         .open = ensemble_open,
         .read = read_once,
         .status = status,
+        .load_mirror = load_and_warn,
         .feed = feed,
         .connection = ensemble_state,
         .stop = stop,

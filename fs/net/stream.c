@@ -27,6 +27,7 @@ struct stream {
     const struct tls *tls;
     struct lookup *lookup;      /* NULL once it is done */
     struct addrinfo *addresses; /* all that were found */
+    struct addrinfo *current;   /* the last that was tried */
     struct addrinfo *next;      /* the next to try */
     int fd;
     bool connected, open;
@@ -127,6 +128,20 @@ void stream_close(struct stream *s)
     g_free(s);
 }
 
+bool stream_has_next(const struct stream *s)
+{
+    return s->next;
+}
+
+void stream_reopen(struct stream *s, bool same)
+{
+    close_socket(s);
+    s->connected = s->open = false;
+    s->ssl_wants = 0;
+    if (same && s->current)
+        s->next = s->current;
+}
+
 /* 0 or -errno: begins with the next address. */
 static int begin_next(struct stream *s)
 {
@@ -134,6 +149,7 @@ static int begin_next(struct stream *s)
     const int on = 1;
     if (!a)
         return -EHOSTUNREACH;
+    s->current = s->next;
     s->next = a->ai_next;
     s->fd = socket(a->ai_family, a->ai_socktype | SOCK_NONBLOCK | SOCK_CLOEXEC, a->ai_protocol);
     if (s->fd < 0)

@@ -9,6 +9,11 @@ struct stream;
 /* Begins to connect. What it is given is kept by the caller until stream_close(); `tls` may be NULL. */
 struct stream *stream_open(const char *host, const char *port, const struct tls *tls);
 void stream_close(struct stream *s);
+/* A name may have several addresses. stream_connect() skips those that refuse the connection; whether a server is of
+ * any use, only the caller can tell. */
+bool stream_has_next(const struct stream *s);
+/* Closes the connection, and begins one to the next address, or to the `same`. */
+void stream_reopen(struct stream *s, bool same);
 /* What to poll for; -1 while the name is looked up (ask again in a moment). `writes`: there is something to send. */
 int stream_fd(const struct stream *s);
 short stream_events(const struct stream *s, bool writes);

@@ -33,6 +33,7 @@ struct store;
 /* ZooKeeper's KeeperState, of a store that is somewhere else. */
 enum store_state {
     STORE_CONNECTED,    /* in reach; what has changed meanwhile is in the feed already. `why` is the server */
+    STORE_STALE,        /* the same, but the server is in read-only mode: it has no quorum, and its tree may be old */
     STORE_DISCONNECTED, /* out of reach: told again with each attempt that fails */
     STORE_EXPIRED,      /* the ensemble has ended the session: what is known of the tree is old */
 };

@@ -218,12 +218,47 @@ events() {
     is "$(ls "$M/config" | xargs)" "changes topics users"
 }
 
+@test "a change of an ACL shows, though no event announces it" {
+    zk create /config/users/anna '{"version":1,"config":{}}'
+    mount_ensemble
+    ls "$M/config/users"
+    cat "$M/config/users/anna/.data"
+    zk deny /config/users/anna
+    zk deny /config/users
+    settle
+    refused "$EACCES" ls "$M/config/users"
+    refused "$EACCES" cat "$M/config/users/anna/.data"
+    zk create /config/users/bob
+    zk allow /config/users/anna
+    zk allow /config/users
+    until_says "anna?bob" ls "$M/config/users"
+}
+
+@test "a server in read-only mode is mounted with a warning, and passes no check" {
+    local stale="read-only mode, so its data may be stale"
+    zk read-only
+    refused "it can only be mounted without -o write" "$KAFKAFS" -o write "zk://$Z" "$M"
+    run -2 "$KAFKAFS" --check "zk://$Z"
+    [[ $output == *"$stale"* ]]
+    run -1 "$KAFKAFS" --dump "zk://$Z"
+    [[ $output == *"/controller_epoch "*"$stale"* ]] || [[ $output == *"$stale"*"/controller_epoch "* ]]
+    mount_ensemble
+    is "$(cat "$M/controller_epoch")" 7
+    [[ $(cat "$(S source)") == "connected $Z since "*"$stale" ]]
+    grep -q "$stale" "$(S errors)"
+    zk back
+    zk disconnect
+    until_says "connected $Z since *Z" cat "$(S source)"
+}
+
 @test "a start that fails says why in one line" {
     refused "Connection refused" "$KAFKAFS" zk://127.0.0.1:1 "$M"
     refused "there is no /kafka" "$KAFKAFS" "zk://$Z/kafka" "$M"
     refused "no HOST:PORT" "$KAFKAFS" zk://a:b "$M"
     echo 'KafkaClient { x required username="a" password="b"; }; Client {' >"$W/jaas"
     refused "the section Client has no end" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
+    echo 'KafkaClient { x required username="a" password="b"; };' >"$W/jaas"
+    refused "there is no section Client" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
     echo digest anna >"$W/who"
     refused "line 1: neither \`digest USER:PASSWORD\`" "$KAFKAFS" --zk-auth-file="$W/who" "zk://$Z" "$M"
     zk silent

@@ -22,6 +22,15 @@ void stream_close(struct stream *s)
 {
 }
 
+bool stream_has_next(const struct stream *s)
+{
+    return false;
+}
+
+void stream_reopen(struct stream *s, bool same)
+{
+}
+
 int stream_fd(const struct stream *s)
 {
     return -1;

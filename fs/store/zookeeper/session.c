@@ -15,6 +15,9 @@
 /* Between two rounds through the list, at random up to this part of the timeout: many clients come back together. */
 #define ROUND_PART 18
 
+/* A server in read-only mode is left after so many timeouts, to see whether another has a quorum by now. */
+#define STALE_TIMEOUTS 5
+
 #define LOGIN_REFUSED "the login is refused; --zk-auth-file says who one is"
 
 /* Xids that are no request's. */
@@ -41,6 +44,10 @@ struct session {
     unsigned rounds;
     bool same_again;
     char *given_up; /* why */
+    /* of servers in read-only mode */
+    int stale_server; /* the index of one that this round has passed over; -1: none */
+    bool takes_stale; /* this round is the second, and does not pass them over */
+    bool stale;       /* this connection is to one */
     /* of the session */
     int64_t id, zxid;
     uint8_t password[16];
@@ -78,27 +85,54 @@ static void answer_all(struct session *s)
     }
 }
 
-static void choose_next(struct session *s)
+static void forget_session(struct session *s)
+{
+    s->id = 0;
+    memset(s->password, 0, sizeof s->password);
+}
+
+static void end_round(struct session *s)
+{
+    s->tried = 0;
+    s->takes_stale = s->stale_server >= 0 && !s->takes_stale;
+    if (s->takes_stale)
+        s->server = (guint)s->stale_server;
+    s->stale_server = -1;
+    if (s->takes_stale)
+        return;
+    s->rounds++;
+    if (s->config.read_only && s->rounds > 1) /* a server in read-only mode refuses the sessions of the quorum */
+        forget_session(s);
+    int most = s->timeout_ms / ROUND_PART + 5;
+    s->next_ms += g_random_int_range(most / 5, most);
+}
+
+/* Each address of a name counts as a server. After a connection that has worked, names are looked up again. */
+static void choose_next(struct session *s, bool worked)
 {
     guint n = s->config.servers->list->len;
     s->next_ms = monotonic_ms();
-    if (s->same_again) {
+    if (s->same_again || (!worked && stream_has_next(s->stream))) {
+        stream_reopen(s->stream, s->same_again);
         s->same_again = false;
         return;
     }
+    g_clear_pointer(&s->stream, stream_close);
     s->server = (s->server + 1) % n;
-    if (++s->tried < n)
-        return;
-    s->tried = 0;
-    s->rounds++;
-    int most = s->timeout_ms / ROUND_PART + 5;
-    s->next_ms += g_random_int_range(most / 5, most);
+    if (worked) {
+        s->takes_stale = false;
+        s->stale_server = -1;
+    }
+    if (++s->tried == n)
+        end_round(s);
 }
 
 static void disconnect(struct session *s, const char *why)
 {
     g_autofree char *line = g_strdup_printf("%s: %s", server_of(s)->name, why);
-    g_clear_pointer(&s->stream, stream_close);
+    bool worked = s->phase == PHASE_CONNECTED;
+    if (s->stale) /* no other server knows it */
+        forget_session(s);
     g_clear_pointer(&s->talk, sasl_talk_free);
     g_clear_pointer(&s->given_up, g_free);
     g_byte_array_set_size(s->in, 0);
@@ -107,7 +141,7 @@ static void disconnect(struct session *s, const char *why)
     s->phase = PHASE_WAITING;
     answer_all(s);
     s->config.disconnected(s->config.ctx, line);
-    choose_next(s);
+    choose_next(s, worked);
 }
 
 void session_give_up(struct session *s, const char *why)
@@ -152,7 +186,8 @@ static void greet(struct session *s)
     jute_put_int(r, s->config.timeout_ms);
     jute_put_long(r, s->id);
     jute_put_buffer(r, s->password, sizeof s->password);
-    jute_put_bool(r, false);
+    /* A writer asks only to learn why it is refused. It must not risk its session, which orders its lost writes. */
+    jute_put_bool(r, s->config.read_only || s->id == 0);
     send_message(s, NULL, 0, r);
     s->phase = PHASE_GREETING;
 }
@@ -237,20 +272,39 @@ static void login_next(struct session *s)
 
 /* ---- what comes ---- */
 
+/* Since 3.7, a server in read-only mode answers the greeting with this error, unless it has local sessions. */
+static bool lacks_local_sessions(struct jute_reader r)
+{
+    jute_int(&r);
+    jute_long(&r);
+    return jute_int(&r) == ZNOTREADONLY && r.at == r.end;
+}
+
 static void take_greeting(struct session *s, struct jute_reader *r)
 {
+    if (lacks_local_sessions(*r)) {
+        session_give_up(s, "the server has no quorum, and its read-only mode takes no clients without "
+                           "localSessionsEnabled=true in zoo.cfg");
+        return;
+    }
     jute_int(r);
     int timeout = jute_int(r);
     int64_t id = jute_long(r);
     struct bytes *password = jute_bytes(r);
+    s->stale = timeout > 0 && r->at < r->end && jute_bool(r);
     if (r->bad || (timeout > 0 && (!password || password->len != sizeof s->password))) {
         session_give_up(s, "what answers there is no ZooKeeper");
     } else if (timeout <= 0) {
-        s->id = 0;
-        memset(s->password, 0, sizeof s->password);
+        forget_session(s);
         session_give_up(s, "the session has expired");
         session_same_again(s);
         s->config.expired(s->config.ctx);
+    } else if (s->stale && !s->config.read_only) {
+        session_give_up(
+                s, "the server has no quorum and is in read-only mode: it can only be mounted without -o write");
+    } else if (s->stale && !s->takes_stale) {
+        s->stale_server = (int)s->server;
+        session_give_up(s, "the server has no quorum and is in read-only mode");
     } else {
         s->timeout_ms = MIN(timeout, TIMEOUT_MAX_MS);
         s->id = id;
@@ -288,6 +342,9 @@ static void take_message(struct session *s, struct jute_reader *r)
         session_give_up(s, "a message is too short");
     else if (xid == XID_EVENT)
         take_event(s, r, reply.zxid);
+    else if (reply.rc == ZLOGINREQUIRED && s->phase == PHASE_CONNECTED)
+        session_give_up(
+                s, "the server requires a SASL login: pass --zk-auth-file=FILE, a JAAS file with a section Client");
     else if (xid == XID_AUTH && reply.rc != ZOK)
         session_give_up(s, LOGIN_REFUSED);
     else if (xid == XID_AUTH)
@@ -309,6 +366,11 @@ static bool next_message(struct session *s, struct jute_reader *ret)
         return false;
     bool tls_alert = s->phase == PHASE_GREETING && *r.at == 0x15;
     uint32_t len = (uint32_t)jute_int(&r);
+    if (len > MAX_MESSAGE && s->phase != PHASE_GREETING) {
+        g_autofree char *why = g_strdup_printf("its answer has %u bytes; the limit is %u MiB", len, MAX_MESSAGE >> 20);
+        session_give_up(s, why);
+        return false;
+    }
     if (len > MAX_MESSAGE || tls_alert) {
         session_give_up(s, tls_alert ? "TLS is spoken there: --zk-tls-config-file=FILE says how"
                                      : "what answers there is no ZooKeeper");
@@ -365,20 +427,32 @@ static const char *guess_why(const struct session *s)
 
 static int work_connected(struct session *s, char **ret_why)
 {
-    int rc = stream_write(s->stream, s->out, ret_why);
-    while (rc == 0 && (rc = stream_read(s->stream, s->in, ret_why)) == 1) {
-        take_messages(s);
-        rc = s->given_up ? 0 : stream_write(s->stream, s->out, ret_why);
-        if (s->given_up)
-            break;
+    g_autofree char *write_why = NULL;
+    int got = 1, put = 0;
+    while (got == 1 && !s->given_up) {
+        if (put == 0)
+            put = stream_write(s->stream, s->out, &write_why);
+        /* also after a failed write: the server may have said why it closes the connection */
+        if ((got = stream_read(s->stream, s->in, ret_why)) == 1)
+            take_messages(s);
     }
-    return rc;
+    if (!*ret_why)
+        *ret_why = g_steal_pointer(&write_why);
+    return MIN(got, put);
+}
+
+static bool should_seek_quorum(const struct session *s)
+{
+    return s->phase == PHASE_CONNECTED && s->stale &&
+           monotonic_ms() - s->begun_ms > (int64_t)STALE_TIMEOUTS * s->timeout_ms;
 }
 
 static void begin(struct session *s)
 {
     s->begun_ms = monotonic_ms();
-    s->stream = stream_open(server_of(s)->host, server_of(s)->port, s->config.tls);
+    s->stale = false;
+    if (!s->stream)
+        s->stream = stream_open(server_of(s)->host, server_of(s)->port, s->config.tls);
     s->phase = PHASE_CONNECTING;
 }
 
@@ -406,6 +480,8 @@ void session_work(struct session *s)
     } else if (monotonic_ms() >= silent_at(s)) {
         disconnect(
                 s, s->phase == PHASE_GREETING ? "it does not answer; is it a Kafka listener?" : "it does not answer");
+    } else if (should_seek_quorum(s)) {
+        disconnect(s, "the server is in read-only mode; looking for one that has a quorum");
     } else if (monotonic_ms() >= ping_at(s)) {
         const int32_t xid = XID_PING;
         send_message(s, &xid, ZOP_PING, NULL);
@@ -433,6 +509,7 @@ struct session *session_new(const struct session_config *config)
     s->in = g_byte_array_new();
     s->out = g_byte_array_new();
     s->timeout_ms = config->timeout_ms;
+    s->stale_server = -1;
     s->server = (guint)g_random_int_range(0, (gint32)config->servers->list->len);
     return s;
 }
@@ -462,6 +539,11 @@ void session_free(struct session *s)
 bool session_is_connected(const struct session *s)
 {
     return s->phase == PHASE_CONNECTED;
+}
+
+bool session_is_stale(const struct session *s)
+{
+    return s->stale;
 }
 
 const char *session_server(const struct session *s)

@@ -33,6 +33,9 @@ enum zookeeper_op {
 /* KeeperException.Code: the session is at another server now, and what was asked was not done. */
 #define ZSESSIONMOVED (-118)
 
+/* The server takes no request before a login (enforce.auth.enabled, sessionRequireClientSASLAuth). */
+#define ZLOGINREQUIRED (-124)
+
 /* EventType */
 enum zookeeper_event { ZEVENT_CREATED = 1, ZEVENT_DELETED = 2, ZEVENT_CHANGED = 3, ZEVENT_CHILD = 4 };
 
@@ -51,6 +54,7 @@ struct session_config {
     const struct tls *tls;     /* may be NULL */
     const struct login *login; /* may be NULL */
     int timeout_ms;            /* of the session, as it is asked for */
+    bool read_only;            /* if no server has a quorum, one in read-only mode will do */
     void *ctx;
     void (*connected)(void *ctx);
     /* The connection is over, or could not be made; what was asked has been answered with ZCONNECTIONLOSS. */
@@ -68,6 +72,8 @@ void session_free(struct session *s);
 /* Sends a request; `record` is copied. Answered once, in the order of the requests. Only while connected. */
 void session_request(struct session *s, enum zookeeper_op type, const GByteArray *record, reply_fn *answer, void *arg);
 bool session_is_connected(const struct session *s);
+/* Is its server in read-only mode? Then that is cut off from the quorum, and its tree may be old. */
+bool session_is_stale(const struct session *s);
 /* HOST:PORT of the server that it is connected to, or tries. */
 const char *session_server(const struct session *s);
 /* What an answer says cannot be right: gives this connection up. Takes effect with the next session_work(). */

@@ -33,7 +33,7 @@ struct zookeeper_store {
     struct follower *follower;
     struct transactions *transactions;
     bool connected;       /* as the state function was told */
-    char *last_why;       /* why there is no connection */
+    GPtrArray *causes;    /* while it loads: why each server has failed */
     size_t taken;         /* transactions, ever */
     size_t answered;      /* rounds through transactions_work() */
     int wake;             /* eventfd */
@@ -44,7 +44,7 @@ struct zookeeper_store {
 
 static void tell_state(struct zookeeper_store *s, enum store_state state, const char *why)
 {
-    s->connected = state == STORE_CONNECTED;
+    s->connected = state == STORE_CONNECTED || state == STORE_STALE;
     if (s->config.state)
         s->config.state(s->config.ctx, state, why);
 }
@@ -66,8 +66,8 @@ static void on_disconnected(void *ctx, const char *why)
         session_same_again(s->session);
         return;
     }
-    g_free(s->last_why);
-    s->last_why = g_strdup(why);
+    if (s->causes && !g_ptr_array_find_with_equal_func(s->causes, why, g_str_equal, NULL))
+        g_ptr_array_add(s->causes, g_strdup(why));
     tell_state(s, STORE_DISCONNECTED, why);
 }
 
@@ -131,7 +131,7 @@ static void on_round(void *ctx)
     note_fresh(s);
     transactions_round(s->transactions);
     if (!s->connected)
-        tell_state(s, STORE_CONNECTED, session_server(s->session));
+        tell_state(s, session_is_stale(s->session) ? STORE_STALE : STORE_CONNECTED, session_server(s->session));
 }
 
 /* ---- the loop ---- */
@@ -235,17 +235,23 @@ static int check_loaded(const struct zookeeper_store *s, char **ret_why)
 static int zookeeper_load(struct store *base, node_visitor *visit, void *arg, char **ret_why)
 {
     struct zookeeper_store *s = (struct zookeeper_store *)base;
+    g_autoptr(GPtrArray) causes = s->causes = g_ptr_array_new_with_free_func(g_free);
     follower_load(s->follower, visit, arg);
     while (!follower_is_current(s->follower)) {
         await(s, work(s));
         bool broken = follower_is_loading(s->follower) && !session_is_connected(s->session);
         if (broken || session_rounds(s->session) > 0) {
             bool nobody = session_heard_ms(s->session) == 0 && !s->tls;
-            *ret_why = g_strconcat(s->last_why,
-                    nobody ? "; zookeeper.connect in a broker's server.properties names the servers" : NULL, NULL);
+            if (nobody)
+                g_ptr_array_add(
+                        causes, g_strdup("zookeeper.connect in a broker's server.properties names the servers"));
+            g_ptr_array_add(causes, NULL);
+            *ret_why = g_strjoinv("; ", (char **)causes->pdata);
+            s->causes = NULL;
             return -EHOSTUNREACH;
         }
     }
+    s->causes = NULL;
     return check_loaded(s, ret_why);
 }
 
@@ -316,7 +322,6 @@ static void zookeeper_close(struct store *base)
     g_ptr_array_unref(s->submitted);
     pthread_mutex_destroy(&s->lock);
     close(s->wake);
-    g_free(s->last_why);
     g_free(s);
 }
 
@@ -337,6 +342,7 @@ static void make_parts(struct zookeeper_store *s, const struct zookeeper_config 
             .tls = s->tls,
             .login = s->login,
             .timeout_ms = zookeeper->session_timeout_ms,
+            .read_only = zookeeper->read_only,
             .ctx = s,
             .connected = on_connected,
             .disconnected = on_disconnected,

@@ -102,10 +102,14 @@ static bool answer(struct connection *c, const uint8_t *data, size_t len, int n)
         c->stuck = b->behaviour == IGNORES_DELETIONS;
         if (goes_on && !c->stuck)
             write_answer(fd, &h, h.version, &(struct DeleteTopicsResponse){.ThrottleTimeMs = b->throttle_ms});
+    } else if (b->behaviour == BOASTS) {
+        send(fd, "\x40\0\0\0", 4, MSG_NOSIGNAL);
     } else if (!b->deaf && !c->stuck) {
         struct MetadataResponse *r = wire_new(memory, h.response);
         r->ClusterId = "here";
-        r->ControllerId = 7;
+        r->ControllerId = b->behaviour == UNINFORMED ? -1 : 7;
+        if (b->behaviour != UNINFORMED)
+            wire_add(memory, r->Brokers)->Host = "127.0.0.1";
         write_answer(fd, &h, h.version, r);
     }
     arena_free(memory);
@@ -120,7 +124,7 @@ static void *serve(void *arg)
     uint32_t len;
     for (int n = 1; read_all(fd, &len, sizeof len); n++) {
         g_autofree uint8_t *data = g_malloc(GUINT32_FROM_BE(len));
-        if (!read_all(fd, data, GUINT32_FROM_BE(len)))
+        if (!read_all(fd, data, GUINT32_FROM_BE(len)) || b->behaviour == CLOSES)
             break;
         if (b->behaviour == SPEAKS_TLS)
             assert_int_equal(send(fd, "\x15\x03\x03\x00\x02\x02\x50", 7, MSG_NOSIGNAL), 7);

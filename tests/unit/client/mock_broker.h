@@ -5,7 +5,18 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-enum behaviour { GOOD, OLD, SILENT, SPEAKS_TLS, SPEAKS_HTTP, CLOSES_WHEN_IDLE, IGNORES_DELETIONS };
+enum behaviour {
+    GOOD,
+    OLD,
+    SILENT,
+    SPEAKS_TLS,
+    SPEAKS_HTTP,
+    CLOSES_WHEN_IDLE,
+    IGNORES_DELETIONS,
+    CLOSES,
+    UNINFORMED,
+    BOASTS
+};
 
 struct broker {
     int listener;

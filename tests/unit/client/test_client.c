@@ -74,6 +74,7 @@ static void what_answers_there(void **state)
             {CLOSES_WHEN_IDLE, "here", "7"},
             {SPEAKS_TLS, NULL, "the listener uses TLS: set security.protocol=SSL or SASL_SSL in --command-config=FILE"},
             {SPEAKS_HTTP, NULL, "the server is not a Kafka broker"},
+            {BOASTS, NULL, "its response has 1073741824 bytes; the limit is 256 MiB"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct broker b;
@@ -156,6 +157,10 @@ static void files_that_cannot_be_used(void **state)
             {SASL "sasl.mechanism=AWS_MSK_IAM", "sasl.mechanism=AWS_MSK_IAM: add --token-command"},
             {SASL "sasl.mechanism=SCRAM", "expected PLAIN, SCRAM-SHA-256"},
             {SASL "sasl.mechanism=PLAIN", "needs sasl.jaas.config, or sasl.username and sasl.password"},
+            {SASL "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password='b;",
+                    "sasl.jaas.config: a closing quote is missing"},
+            {SASL "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password 'b';",
+                    "in sasl.jaas.config: expected KEY=VALUE"},
             {SASL "sasl.username=anna\nsasl.password=x", "set sasl.mechanism"},
             {"security.protocol=SSL\nssl.truststore.location=/missing.p12\n", "/missing.p12"},
     };
