@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/engine/cluster_files.h"
 #include "controller/kafka/znodes.h"
+#include "fs/base/input.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
@@ -84,18 +85,20 @@ int known_brokers_open(
         const char *dir, struct mirror *tree, struct journal *errors, struct known_brokers **ret, char **ret_why)
 {
     struct known_brokers *k = g_new0(struct known_brokers, 1);
-    g_autoptr(GError) error = NULL;
+    g_autofree char *why = NULL;
+    size_t len;
     k->dir = g_strdup(dir);
     k->file = g_build_filename(dir, "metadata", "brokers", NULL);
     k->errors = errors;
-    if (g_file_get_contents(k->file, &k->saved, NULL, &error)) {
+    int rc = input_read(k->file, INPUT_MAX_SETTINGS, &k->saved, &len, &why);
+    if (rc == 0) {
         k->doc = cJSON_Parse(k->saved);
         if (!is_document(k->doc))
             *ret_why = g_strdup_printf("%s: is damaged; rm it if %s is no copy of another directory", k->file, dir);
-    } else if (g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_NOENT)) {
+    } else if (rc == -ENOENT) {
         make_document(k, tree);
     } else {
-        *ret_why = g_strdup(error->message);
+        *ret_why = g_steal_pointer(&why);
     }
     if (!is_document(k->doc)) {
         known_brokers_free(k);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "controller/check/report.h"
 #include "controller/cluster.h"
@@ -38,6 +39,22 @@ static void keep_fault(void *arg, const char *where, const char *what)
 
 /* ---- reading ---- */
 
+static const struct broker_config *find_broker(const GPtrArray *brokers, int32_t id)
+{
+    for (guint i = 0; i < brokers->len; i++) {
+        const struct broker_config *config = ((const struct check_broker *)brokers->pdata[i])->config;
+        if (config->broker_id == id)
+            return config;
+    }
+    return NULL;
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+    struct stat x, y;
+    return stat(a, &x) == 0 && stat(b, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
 static int add_broker(struct findings *f, const char *file,
         int (*load)(const char *file, struct broker_config **ret, char **ret_why), char **ret_why)
 {
@@ -45,6 +62,14 @@ static int add_broker(struct findings *f, const char *file,
     int rc = load(file, &config, ret_why);
     if (rc < 0)
         return rc;
+    const struct broker_config *other = config->broker_id >= 0 ? find_broker(f->brokers, config->broker_id) : NULL;
+    if (other) {
+        if (!is_same_file(file, other->file))
+            g_ptr_array_add(f->unread,
+                    g_strdup_printf("%s: broker.id %d is already that of %s", file, config->broker_id, other->file));
+        broker_config_free(config);
+        return 0;
+    }
     for (guint i = 0; i < config->warnings->len; i++)
         log_warning("%s: %s", file, (char *)config->warnings->pdata[i]);
     log_dirs_add(f->brokers, config, f->unread);
@@ -69,14 +94,6 @@ static int read_brokers(struct findings *f, const struct options *o, const char 
     return 0;
 }
 
-static bool is_known(const GPtrArray *brokers, int32_t id)
-{
-    for (guint i = 0; i < brokers->len; i++)
-        if (((const struct check_broker *)brokers->pdata[i])->config->broker_id == id)
-            return true;
-    return false;
-}
-
 /* The settings of those that run elsewhere. What is known from a file is not asked for. */
 static int ask_brokers(struct findings *f, const struct source *s, char **ret_why)
 {
@@ -84,7 +101,7 @@ static int ask_brokers(struct findings *f, const struct source *s, char **ret_wh
     int rc = asked_settings(s, f->tree, &settings, ret_why);
     for (guint i = 0; rc == 0 && i < settings->len; i++) {
         struct remote_settings *r = &g_array_index(settings, struct remote_settings, i);
-        if (r->config && !is_known(f->brokers, r->broker))
+        if (r->config && !find_broker(f->brokers, r->broker))
             log_dirs_add_settings(f->brokers, g_steal_pointer(&r->config));
     }
     g_autofree char *in_vain = rc == 0 ? asked_in_vain(settings) : NULL;

@@ -1,10 +1,11 @@
 /*
  * The syntax of java.util.Properties: comments, continuation lines, escapes, `key=value`, `key:value`, `key value`.
  *
- * One difference is meant: Java reads the bytes as ISO 8859-1, here they are kept as they are, so that a log dir with a
- * UTF-8 name is the directory of that name.
+ * Two differences are meant: Java reads the bytes as ISO 8859-1, here they are kept as they are, so that a log dir with
+ * a UTF-8 name is the directory of that name. And a byte order mark does not hide the first key.
  */
 #include "fs/base/properties.h"
+#include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include <errno.h>
 #include <stdbool.h>
@@ -161,7 +162,7 @@ static void skip_separator(struct reader *r)
 
 int properties_scan(const char *text, size_t len, property_taker *take, void *arg, char **ret_why)
 {
-    struct reader r = {.at = text, .end = text + len, .line = 1};
+    struct reader r = {.at = text + encoding_mark(text, len), .end = text + len, .line = 1};
 
     while (r.at < r.end) {
         skip_blanks(&r);

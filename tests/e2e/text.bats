@@ -68,6 +68,13 @@ append() {
     [ -f "$dir/meta.properties" ]
 }
 
+@test "a byte order mark does not hide the cluster id of another cluster's log dir" {
+    mkdir -p "$D/3"
+    printf '%s\n' cluster.id=AAECAwQFBgcICQoLDA0ODw broker.id=3 version=0 | windows >"$D/3/meta.properties"
+    start_kafkafs
+    [[ $(broker_state 3) == failed:*'belongs to cluster AAECAwQFBgcICQoLDA0ODw'* ]]
+}
+
 @test "an ignore file may have columns, comments and Windows line ends, and a line without effect is named" {
     "$TREE" quota-text >"$W/dump"
     for way in cat windows utf16; do

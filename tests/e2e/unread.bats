@@ -32,6 +32,12 @@ without_override() {
     incomplete 'server-3.properties: num.partitions' "$KAFKAFS" --check "$C"
 }
 
+@test "a second file of one broker is named, but not the same file twice" {
+    run -0 "$KAFKAFS" --check "$C" -b "$C/server-3.properties"
+    cp "$C/server-3.properties" "$C/server-4.properties"
+    incomplete 'server-4.properties: broker.id 3 is already' "$KAFKAFS" --check "$C"
+}
+
 @test "a dump with a damaged line is incomplete" {
     echo '/a czxid=x' >>"$W/dump"
     incomplete 'not a number' "$KAFKAFS" --check "$W/dump"
@@ -56,7 +62,7 @@ without_override() {
         refused 'limit of 16 MiB' "$KAFKAFS" --dump kafka://127.0.0.1:1 --command-config="$file"
     done
     refused 'line 1: longer than the limit of 65 MiB' "$KAFKAFS" --load "$W/new" </dev/zero
-    refused 'limit of 2048 MiB' "$KAFKAFS" --load "$W/new" <"$W/huge"
+    refused 'limit of 2 GiB' "$KAFKAFS" --load "$W/new" <"$W/huge"
     echo "log.dirs=$(seq -s, 1001)" >"$W/many.properties"
     refused 'limit of 1000 log dirs' "$KAFKAFS" --check "$W/dump" -b "$W/many.properties"
 }
