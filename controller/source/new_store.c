@@ -11,17 +11,19 @@
 #include "fs/base/text.h"
 #include "fs/saved/folders.h"
 #include "fs/saved/layout.h"
+#include "fs/tree/path.h"
 
 #define OWN_DIRECTORY "a cluster needs a directory of its own, new or empty"
 
 struct search {
     const char *top;
-    GHashTable *own; /* resolved paths of the cluster's log dirs */
+    const GPtrArray *broker_files;
+    GPtrArray *own; /* resolved paths of the cluster's log dirs; NULL: not read yet */
     int rc;
     char **why;
 };
 
-static void add_log_dirs(GHashTable *own, const GPtrArray *files)
+static void add_log_dirs(GPtrArray *own, const GPtrArray *files)
 {
     for (guint i = 0; files && i < files->len; i++) {
         struct broker_config *config;
@@ -31,10 +33,27 @@ static void add_log_dirs(GHashTable *own, const GPtrArray *files)
         for (guint k = 0; k < config->log_dirs->len; k++) {
             char *dir = directory_resolve(config->log_dirs->pdata[k]);
             if (dir)
-                g_hash_table_add(own, dir);
+                g_ptr_array_add(own, dir);
         }
         broker_config_free(config);
     }
+}
+
+/* Reading a broker file prints its warnings, so that waits until it is needed. */
+static bool is_own(struct search *s, const char *dir)
+{
+    g_autofree char *real = directory_resolve(dir), *why = NULL;
+    if (!s->own) {
+        g_autoptr(GPtrArray) files = NULL;
+        s->own = g_ptr_array_new_with_free_func(g_free);
+        if (cluster_files_list(s->top, &files, &why) == 0)
+            add_log_dirs(s->own, files);
+        add_log_dirs(s->own, s->broker_files);
+    }
+    for (guint i = 0; real && i < s->own->len; i++)
+        if (path_is_under(real, s->own->pdata[i]))
+            return true;
+    return false;
 }
 
 static enum folders_step refuse(struct search *s, const char *what, const char *dir, const char *source)
@@ -48,22 +67,20 @@ static enum folders_step refuse(struct search *s, const char *what, const char *
 static enum folders_step visit(void *arg, const char *dir, int depth)
 {
     struct search *s = arg;
-    g_autofree char *real = directory_resolve(dir), *entry = NULL;
+    g_autofree char *entry = NULL;
     g_autofree char *log = g_build_filename(dir, "__cluster_metadata-0", NULL);
     if (g_file_test(log, G_FILE_TEST_IS_DIR))
         return refuse(s, "the metadata log of a KRaft cluster", log, log);
-    if (depth > 0 && real && g_hash_table_contains(s->own, real))
-        return FOLDERS_SKIP;
     if (depth > 0 && cluster_dir_has_store(dir))
         return refuse(s, "another cluster directory", dir, dir);
     if (layout_has_files(dir))
         return refuse(s, "ZooKeeper's data", dir, NULL);
     const char *what = cluster_dir_foreign(dir, &entry);
-    if (what)
-        return refuse(s, what, dir, NULL);
-    if (depth == 1 && access(dir, R_OK | X_OK) != 0 && !g_str_has_suffix(dir, "/lost+found"))
-        return refuse(s, "a directory that cannot be read, which may be Kafka's or ZooKeeper's", dir, NULL);
-    return FOLDERS_ENTER;
+    if (!what && depth == 1 && access(dir, R_OK | X_OK) != 0 && !g_str_has_suffix(dir, "/lost+found"))
+        what = "a directory that cannot be read, which may be Kafka's or ZooKeeper's";
+    if (!what)
+        return FOLDERS_ENTER;
+    return is_own(s, dir) ? FOLDERS_SKIP : refuse(s, what, dir, NULL);
 }
 
 static char *nearest_existing(const char *dir)
@@ -78,16 +95,12 @@ static char *nearest_existing(const char *dir)
 
 int new_store_check(const char *dir, const GPtrArray *broker_files, char **ret_why)
 {
-    g_autofree char *existing = nearest_existing(dir), *ignored = NULL;
+    g_autofree char *existing = nearest_existing(dir);
     int rc = cluster_dir_check(existing, ret_why);
     if (rc < 0 || strcmp(existing, dir) != 0 || cluster_dir_has_store(dir))
         return rc;
-    g_autoptr(GHashTable) own = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GPtrArray) files = NULL;
-    if (cluster_files_list(dir, &files, &ignored) == 0)
-        add_log_dirs(own, files);
-    add_log_dirs(own, broker_files);
-    struct search s = {.top = dir, .own = own, .why = ret_why};
+    struct search s = {.top = dir, .broker_files = broker_files, .why = ret_why};
     folders_search(dir, visit, &s);
+    g_clear_pointer(&s.own, g_ptr_array_unref);
     return s.rc;
 }

@@ -58,8 +58,10 @@ static int await_writer(FILE *raw, char **ret_why)
         int c = getc(raw);
         if (feof(raw))
             return explain(-ENXIO, ret_why, "this is a FIFO that no process writes to");
-        ungetc(c, raw);
-        clearerr(raw);
+        if (c == EOF)
+            clearerr(raw);
+        else
+            ungetc(c, raw);
     }
     return fcntl(p.fd, F_SETFL, 0) == 0 ? 0 : fail(errno, ret_why);
 }
