@@ -123,6 +123,8 @@ static void choose_next(struct session *s, bool worked)
         s->takes_stale = false;
         s->stale_server = -1;
     }
+    if (worked && s->stale) /* a whole round begins, so that it leads back here if no other server will do */
+        return;
     if (++s->tried == n)
         end_round(s);
 }
