@@ -26,6 +26,7 @@ as_kafka() {
     JVM_OPTIONS=-Djava.security.auth.login.config=$R/client.jaas "$@"
 }
 migrate() {
+    # shellcheck disable=SC2153 # jvm.bash sets it
     as_kafka "$JVM" run kafka.admin.ZkSecurityMigrator --zookeeper.connect "$Z" --zookeeper.acl "$1"
 }
 # there_and_back COMMAND: it gets a pattern and a command, and waits until the mount is current.

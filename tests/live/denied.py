@@ -16,7 +16,7 @@ def brokers_refuse(c, user, source):
             find('Permission denied', f'{command}: {m.attempt(command)[1]}')
         status, output = m.attempt(f'"$KAFKAFS" --check {m.arguments[0]} {m.source}')
         find('broker 1 .*CLUSTER_AUTHORIZATION_FAILED', output)
-        find('^not checked: settings and log dirs', output)
+        find('^not checked: .*settings and log dirs', output)
         return status
 
 
