@@ -29,10 +29,10 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
 rooms = {
     'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle']],
     'tree': [memory_tree, ['mirror', 'path', 'plan', 'txn']],
-    'net': [net_dep, ['jks', 'tls']],
-    'client': [mock_broker, ['client', 'token']],
+    'net': [net_dep, ['jaas', 'jks', 'scram', 'tls']],
+    'client': [mock_broker, ['addresses', 'client', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
-        'zookeeper']],
+        'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
     'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'name', 'notify', 'raw', 'staging', 'state', 'stream', 'tree',
         'write']],
@@ -56,6 +56,8 @@ rooms = {
 # functions that a test puts its own in front of
 wrapped = {
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
+    'client/addresses': ['getaddrinfo'],
+    'store/zookeeper_servers': ['getaddrinfo'],
     'client/token': ['g_get_monotonic_time'],
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
