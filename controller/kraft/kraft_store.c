@@ -410,8 +410,12 @@ int store_open_kraft(
         return rc;
     }
     if (kraft->client)
-        s->quorum = quorum_new(&(struct quorum_config){
-                .client = kraft->client, .mirror = kraft->mirror, .ctx = s, .answered = on_answer, .warn = warn});
+        s->quorum = quorum_new(&(struct quorum_config){.dir = s->source,
+                .client = kraft->client,
+                .mirror = kraft->mirror,
+                .ctx = s,
+                .answered = on_answer,
+                .warn = warn});
     g_autofree char *lock_file = g_build_filename(s->source, "..", ".lock", NULL);
     s->was_live = access(lock_file, F_OK) == 0;
     note_end(s, NULL);

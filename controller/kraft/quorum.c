@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <string.h>
 #include "controller/client/address.h"
+#include "controller/kraft/log_files.h"
 #include "controller/wire/messages.h"
 #include "fs/tree/path.h"
 
@@ -74,6 +75,17 @@ static void ask_next(struct quorum *q)
     finish(q, -1);
 }
 
+/* The high watermark is about the leader's log. A log without the leader's epoch may still end with what a deposed
+ * leader wrote at the same offsets. The file has a version, a count, and `EPOCH OFFSET` lines. */
+static bool has_epoch(const struct quorum *q, int32_t epoch)
+{
+    g_autofree char *text = NULL;
+    if (log_files_read_text(q->config.dir, "leader-epoch-checkpoint", &text, NULL) < 0)
+        return true;
+    const char *last = strrchr(g_strchomp(text), '\n');
+    return !last || !strchr(last, ' ') || g_ascii_strtoll(last + 1, NULL, 10) >= epoch;
+}
+
 static void answered(struct client_question *question, const void *response, int err, const char *why)
 {
     struct quorum *q = (struct quorum *)question;
@@ -83,7 +95,7 @@ static void answered(struct client_question *question, const void *response, int
         const struct DescribeQuorumResponse_PartitionData *p = &r->Topics.items[0].Partitions.items[0];
         error = p->ErrorCode;
         if (error == 0) {
-            finish(q, p->HighWatermark);
+            finish(q, has_epoch(q, p->LeaderEpoch) ? p->HighWatermark : -1);
             return;
         }
     }

@@ -9,6 +9,7 @@
 struct quorum;
 
 struct quorum_config {
+    const char *dir; /* of the log */
     struct client *client;
     struct mirror *mirror; /* has the brokers */
     void *ctx;

@@ -77,3 +77,23 @@ signal() { # SIGNAL NODE...
     until_says '*, confirmed' cat "$M/.state/source"
     run -1 grep withdrawn "$M/.state/events"
 }
+
+@test "the high watermark of a new leader does not confirm what the deposed one wrote" {
+    mount_log 1
+    local first others log size before now
+    first=$(field "$M/controller" .brokerid)
+    read -ra others <<<"$(tr -d "$first" <<<"1 2 3")"
+    stop_kafkafs
+    mount_log "$first"
+    log=$C/00000000000000000000.log
+    signal STOP "${others[@]}"
+    for _ in 1 2 3; do
+        size=$(stat -c %s "$log")
+        until [ "$(stat -c %s "$log")" -gt "$size" ]; do :; done
+    done
+    signal KILL "$first"
+    before=$(cat "$M/.state/source")
+    signal CONT "${others[@]}"
+    until now=$(cat "$M/.state/source") && [ "${now%% of *}" != "${before%% of *}" ]; do sleep 0.05; done
+    [[ $now == *unconfirmed* ]] || fail "$before, then $now"
+}

@@ -94,6 +94,7 @@ static void answer(int64_t high_watermark, int16_t error)
     struct DescribeQuorumResponse_TopicData *topic = wire_add(memory, r->Topics);
     struct DescribeQuorumResponse_PartitionData *p = wire_add(memory, topic->Partitions);
     p->HighWatermark = high_watermark;
+    p->LeaderEpoch = 2;
     p->ErrorCode = error;
     question = NULL;
     q->answer(q, r, 0, NULL);
@@ -127,6 +128,24 @@ static void assert_source_ends(struct quorum_world *w, const char *word)
 {
     g_autofree char *source = kraft_source(w->f->store), *end = g_strconcat(", ", word, NULL);
     assert_true(g_str_has_suffix(source, end));
+}
+
+static void test_a_deposed_leader_is_not_confirmed_by_its_successor(void **state)
+{
+    struct quorum_world *w = *state;
+    g_autofree char *epochs = follower_file(w->f, "leader-epoch-checkpoint");
+    assert_true(shows(w, "first"));
+    answer(w->log->next, 0);
+    assert_true(g_file_set_contents(epochs, "0\n1\n1 0\n", -1, NULL));
+    write_value(w, "second");
+    await_question(w);
+    answer(w->log->next + 5, 0);
+    assert_false(shows(w, "second"));
+
+    assert_true(g_file_set_contents(epochs, "0\n2\n1 0\n2 9\n", -1, NULL));
+    await_question(w);
+    answer(w->log->next + 5, 0);
+    assert_true(shows(w, "second"));
 }
 
 static void test_what_is_confirmed_is_shown(void **state)
@@ -300,7 +319,8 @@ static void test_the_barrier_waits_for_the_answer(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {TEST(test_what_is_confirmed_is_shown), TEST(test_nobody_says_it),
-            TEST(test_an_election), TEST(test_a_withdrawn_batch_is_never_shown), TEST(test_a_log_that_begins_anew),
+            TEST(test_an_election), TEST(test_a_deposed_leader_is_not_confirmed_by_its_successor),
+            TEST(test_a_withdrawn_batch_is_never_shown), TEST(test_a_log_that_begins_anew),
             TEST(test_a_cluster_that_is_formatted_anew), TEST(test_a_broker_that_refuses),
             TEST(test_the_barrier_waits_for_the_answer)};
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
