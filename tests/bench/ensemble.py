@@ -160,6 +160,10 @@ def measure(run, n, port, w):
     z.close()
     before = received(port)
     time.sleep(run.seconds(10))
+    run.row(f'ensemble: what it is sent in the {run.seconds(10)} s after those changes', [received(port) - before], 'requests')
+    run.sh('cat', m.m + '/.state/settled')  # ends the search for changed ACLs
+    before = received(port)
+    time.sleep(run.seconds(10))
     run.row(f'ensemble: what it is sent in {run.seconds(10)} s in which nothing changes', [received(port) - before], 'pings', 4, 'lower')
     m.close()
 

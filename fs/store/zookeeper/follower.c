@@ -114,7 +114,7 @@ static void begin_round(struct follower *f, bool gently)
 
 static void compare(struct follower *f)
 {
-    f->checked_zxid = f->slice_zxid = session_zxid(f->config.session);
+    f->checked_zxid = f->slice_zxid = session_server_zxid(f->config.session);
     f->refresh = false;
     f->audit_zxid = 0;
     g_queue_clear_full(&f->unaudited, g_free);
@@ -155,10 +155,16 @@ static void mark_top(struct follower *f)
         mark_dirty(f, paths->pdata[i]);
 }
 
+/* An idle ensemble gets no request: the answer to a ping shows when its zxid moves. */
+static bool needs_audit(const struct follower *f)
+{
+    return f->audit_zxid != 0 || session_server_zxid(f->config.session) > f->checked_zxid;
+}
+
 /* Adds to the round that has begun. */
 static void add_slice(struct follower *f)
 {
-    int64_t zxid = session_zxid(f->config.session);
+    int64_t zxid = session_server_zxid(f->config.session);
     f->slice_ms = monotonic_ms() + f->config.audit_ms;
     f->allowance = f->plain ? AUDIT_PLAIN_NODES : AUDIT_NODES;
     mark_dirty(f, "/"); /* the answer has the server's zxid */
@@ -183,7 +189,7 @@ void follower_wrote(struct follower *f, int64_t zxid)
 
 void follower_refresh(struct follower *f)
 {
-    f->refresh |= session_zxid(f->config.session) > f->checked_zxid;
+    f->refresh |= session_server_zxid(f->config.session) > f->checked_zxid;
 }
 
 /* ---- reading ---- */
@@ -193,7 +199,7 @@ static void read_dirty(struct follower *f)
     GHashTableIter it;
     gpointer path;
     begin_round(f, /* gently= */ false);
-    if (monotonic_ms() >= f->slice_ms)
+    if (needs_audit(f) && monotonic_ms() >= f->slice_ms)
         add_slice(f);
     g_hash_table_iter_init(&it, f->dirty);
     while (g_hash_table_iter_next(&it, &path, NULL))
@@ -395,9 +401,9 @@ int follower_work(struct follower *f)
         f->phase = FOLLOWER_COMPARING;
     if (f->phase == FOLLOWER_COMPARING || f->refresh)
         compare(f);
-    else if (g_hash_table_size(f->dirty) > 0 || now >= f->slice_ms)
+    else if (g_hash_table_size(f->dirty) > 0 || (needs_audit(f) && now >= f->slice_ms))
         read_dirty(f);
-    else
+    else if (needs_audit(f))
         return (int)(f->slice_ms - now);
     return -1;
 }

@@ -50,6 +50,7 @@ struct session {
     bool stale;       /* this connection is to one */
     /* of the session */
     int64_t id, zxid;
+    int64_t ping_zxid; /* in the last answer to a ping on this connection */
     uint8_t password[16];
     int timeout_ms;
     /* of the login */
@@ -351,9 +352,11 @@ static void take_message(struct session *s, struct jute_reader *r)
         session_give_up(s, LOGIN_REFUSED);
     else if (xid == XID_AUTH)
         login_next(s);
-    else if (xid != XID_PING && (!first || first->xid != xid))
+    else if (xid == XID_PING)
+        s->ping_zxid = reply.zxid;
+    else if (!first || first->xid != xid)
         session_give_up(s, "an answer comes out of turn");
-    else if (xid != XID_PING) {
+    else {
         g_autofree struct call *c = g_queue_pop_head(&s->calls);
         s->zxid = MAX(s->zxid, reply.zxid);
         c->answer(c->arg, &reply);
@@ -453,6 +456,7 @@ static void begin(struct session *s)
 {
     s->begun_ms = monotonic_ms();
     s->stale = false;
+    s->ping_zxid = 0;
     if (!s->stream)
         s->stream = stream_open(server_of(s)->host, server_of(s)->port, s->config.tls);
     s->phase = PHASE_CONNECTING;
@@ -561,6 +565,11 @@ unsigned session_rounds(const struct session *s)
 int session_timeout(const struct session *s)
 {
     return s->timeout_ms;
+}
+
+int64_t session_server_zxid(const struct session *s)
+{
+    return MAX(s->zxid, s->ping_zxid);
 }
 
 int64_t session_zxid(const struct session *s)

@@ -86,6 +86,8 @@ unsigned session_rounds(const struct session *s);
 int session_timeout(const struct session *s);
 /* The highest zxid that an answer has told. */
 int64_t session_zxid(const struct session *s);
+/* The same, or what the server has said with the answer to a ping. */
+int64_t session_server_zxid(const struct session *s);
 /* CLOCK_MONOTONIC of the last message that came from a server; 0: none has. */
 int64_t session_heard_ms(const struct session *s);
 

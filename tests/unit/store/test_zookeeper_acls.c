@@ -7,6 +7,7 @@
 
 /* The audit's pace follows from the timeout that the client asks for. */
 #define QUICK_AUDIT_MS 90
+#define PINGED_SOON_MS 3000
 #define NO_AUDIT_MS (3600 * 1000)
 
 static struct fixture f;
@@ -144,8 +145,20 @@ static void test_refresh(void **state)
 static void test_audit(void **state)
 {
     create_many(*state ? 120 : 1200);
+    ensemble_timeout(e, PINGED_SOON_MS);
     must_open(QUICK_AUDIT_MS);
     change_acls(eventually);
+}
+
+static void test_idle_ensemble_is_not_read(void **state)
+{
+    ensemble_timeout(e, PINGED_SOON_MS);
+    must_open(QUICK_AUDIT_MS);
+    refresh();
+    unsigned reads = ensemble_reads(e);
+    for (int64_t end = g_get_monotonic_time() + QUICK_AUDIT_MS * G_GINT64_CONSTANT(1000); g_get_monotonic_time() < end;)
+        store_step(f.store);
+    assert_int_equal(ensemble_reads(e), reads);
 }
 
 static void test_refresh_reads_only_after_others_changes(void **state)
@@ -204,6 +217,7 @@ int main(void)
             TEST_OLD(test_refresh),
             TEST(test_audit),
             TEST_OLD(test_audit),
+            TEST(test_idle_ensemble_is_not_read),
             TEST(test_refresh_reads_only_after_others_changes),
             TEST(test_own_deletion_of_unreadable_node),
             TEST(test_denied_between_data_and_children),
