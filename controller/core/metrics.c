@@ -142,6 +142,12 @@ void metrics_append(struct controller *c, GString *out)
     } else if (moves_read_error(c) != 0) {
         n.reassigning = UNKNOWN;
     }
+    if (node_is_denied(c, "/brokers/topics")) {
+        n.topics = UNKNOWN;
+    }
+    if (node_is_denied(c, "/admin/delete_topics")) {
+        n.topics_to_delete = n.topics_ineligible = n.replicas_to_delete = n.replicas_ineligible = UNKNOWN;
+    }
     append_gauges(out, &n);
     append_imbalance(out, balances);
     append_one(out, "kafka_controller_controllerstats_leaderelections_total", "counter",

@@ -46,9 +46,32 @@ static int topic_read_error(struct controller *c, const struct topic *t)
     return err;
 }
 
+bool node_is_denied(struct controller *c, const char *path)
+{
+    struct bytes *data = NULL;
+    if (c->env.get(c->env.ctx, path, &data, NULL) != ZOK && path_depth(path) > 0) {
+        g_autofree char *parent = path_parent(path);
+        return node_is_denied(c, parent);
+    }
+    bool denied = data == &bytes_denied;
+    bytes_unref(data);
+    return denied;
+}
+
+bool brokers_are_denied(struct controller *c)
+{
+    bool denied = node_is_denied(c, "/brokers/ids");
+    g_autoptr(GPtrArray) ids = c->env.children(c->env.ctx, "/brokers/ids");
+    for (guint i = 0; ids && !denied && i < ids->len; i++) {
+        g_autofree char *path = path_join("/brokers/ids", ids->pdata[i]);
+        denied = node_is_denied(c, path);
+    }
+    return denied;
+}
+
 int partitions_read_error(struct controller *c)
 {
-    int err = read_error(c, "/brokers/topics");
+    int err = brokers_are_denied(c) ? EACCES : read_error(c, "/brokers/topics");
     GHashTableIter it;
     gpointer topic;
     g_hash_table_iter_init(&it, c->ctx.topics);

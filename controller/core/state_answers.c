@@ -1,6 +1,7 @@
 /* The controller's part of `.state`: controller/{broker,epoch,queue}, topics/..., partitions/..., metrics.
  * Answered from memory, between two events. */
 #include "controller/core/deletion.h"
+#include "controller/core/nodes.h"
 #include "controller/core/state_answers.h"
 #include "fs/tree/path.h"
 #include "fs/tree/state_question.h"
@@ -242,12 +243,40 @@ static int append_content(struct controller *c, const struct place *at, GString 
     return 0;
 }
 
+/* Would the answer rest on a node that an ACL hides? */
+static bool is_denied(struct controller *c, const struct place *at)
+{
+    g_autofree char *topic = at->name && path_valid_name(at->name) ? topic_path(at->name) : NULL;
+    g_autofree char *state = at->p ? partition_state_path(at->p) : NULL;
+    switch (at->what) {
+    case BROKER:
+        return node_is_denied(c, "/controller");
+    case EPOCH:
+        return node_is_denied(c, "/controller") || node_is_denied(c, "/controller_epoch");
+    case TOPICS:
+        return node_is_denied(c, "/brokers/topics");
+    case TOPIC:
+    case NOWHERE:
+        return topic && node_is_denied(c, topic);
+    case DELETION:
+        return node_is_denied(c, "/admin/delete_topics") ||
+               (g_hash_table_contains(c->ctx.deletions, at->name) && brokers_are_denied(c));
+    case STATE:
+    case REPLICA:
+        return node_is_denied(c, state) || brokers_are_denied(c);
+    default:
+        return false;
+    }
+}
+
 void controller_state_ask(struct controller *c, struct state_question *q)
 {
     g_auto(GStrv) parts = g_strsplit(q->path, "/", -1);
     guint n = g_strv_length(parts);
     struct place at = find_place(c, parts + MIN(n, 2u), n > 2 ? n - 2 : 0);
-    if (at.what == NOWHERE) {
+    if (!c->active && (at.what == NOWHERE || q->query != STATE_LOOKUP) && is_denied(c, &at)) {
+        state_answer_error(q, EACCES);
+    } else if (at.what == NOWHERE) {
         state_answer_error(q, ENOENT);
     } else if (state_wants_content(q, is_directory(&at) ? STATE_DIRECTORY : STATE_FILE)) {
         if (is_directory(&at)) {

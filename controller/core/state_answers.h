@@ -13,3 +13,7 @@ int moves_read_error(struct controller *c);
 /* ---- metrics.c ---- */
 /* Prometheus text. */
 void metrics_append(struct controller *c, GString *out);
+/* Does an ACL hide the node or, if it is missing, the directory that would hold it? */
+bool node_is_denied(struct controller *c, const char *path);
+/* Does one hide a registration? That broker would look dead. */
+bool brokers_are_denied(struct controller *c);

@@ -265,3 +265,30 @@ events() {
     refused "is it a Kafka listener?" "$KAFKAFS" "zk://$Z" "$M"
     is "$(findmnt -n "$M")" ""
 }
+
+@test ".state does not answer from nodes that an ACL hides, and recovers" {
+    mount_ensemble
+    while read -r node tool file; do
+        before=$("$tool" "$(S "$file")")
+        zk deny "$node"
+        settle
+        refused "$EACCES" "$tool" "$(S "$file")"
+        zk allow "$node"
+        settle
+        is "$("$tool" "$(S "$file")")" "$before" "$file after $node"
+    done <<LIST
+/controller cat controller/broker
+/controller_epoch cat controller/epoch
+/admin/delete_topics cat topics/orders/deletion
+/brokers/ids/1 cat topics/orders/0/state
+/brokers/ids/1 cat partitions/unavailable
+/brokers/ids cat topics/orders/0/replicas/1
+/brokers/topics ls topics
+/brokers/topics/orders ls topics/orders
+/brokers/topics/orders/partitions/0/state cat topics/orders/0/state
+LIST
+    grep -q ^kafka.*topicstodeletecount "$(S metrics)"
+    zk deny /admin/delete_topics
+    settle
+    run -1 grep topicstodeletecount "$(S metrics)"
+}
