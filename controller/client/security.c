@@ -1,6 +1,7 @@
 #include "controller/client/security.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include "fs/base/explain.h"
 #include "fs/net/settings.h"
@@ -102,6 +103,18 @@ static int read_login(
     return 0;
 }
 
+/* Usually security.protocol is missing or misspelled. */
+static void warn_of_unused(const char *file, GHashTable *settings, const char *protocol)
+{
+    static const char *const keys[] = {"sasl.jaas.config", "sasl.username", "ssl.truststore.location",
+            "ssl.truststore.certificates", "ssl.keystore.location", "ssl.ca.location", "ssl.certificate.location"};
+    for (size_t i = 0; settings && i < G_N_ELEMENTS(keys); i++)
+        if (get(settings, keys[i], NULL) && !strstr(protocol, g_str_has_prefix(keys[i], "ssl") ? "SSL" : "SASL")) {
+            fprintf(stderr, "kafkafs: %s: %s has no effect with security.protocol=%s\n", file, keys[i], protocol);
+            return;
+        }
+}
+
 int security_read(struct security *ret, const char *file, const char *token_command, char **ret_why)
 {
     static const char *const protocols[] = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL", NULL};
@@ -112,6 +125,7 @@ int security_read(struct security *ret, const char *file, const char *token_comm
     if (rc == 0 && !is_one_of(protocols, ret->protocol))
         return refuse(
                 ret_why, file, "security.protocol", protocol, "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL is wanted");
+    warn_of_unused(file, settings, ret->protocol);
     if (rc == 0 && g_str_has_suffix(ret->protocol, "SSL"))
         rc = tls_new(settings, "ssl.", &ret->tls, ret_why);
     if (rc == 0 && g_str_has_prefix(ret->protocol, "SASL"))

@@ -192,10 +192,19 @@ LINES
     reason 'retention.ms has no effect there'
     echo "${PLAN/\"replicas\"/\"log_dir\":\"a\",\"replicas\"}" >"$M/admin/reassign_partitions"
     grep -q 'the field "log_dir" is not part of a plan' "$M/.state/errors"
+    settle
     stop_kafkafs
     run -0 "$KAFKAFS" --check "$C"
     [[ $output == *"log.retention.hour is not a broker setting"* ]]
     [[ $output == *"sets num.partitions again, so its earlier value has no effect"* ]]
+}
+
+@test "credentials that the protocol does not use get a warning" {
+    start_kafkafs
+    printf '%s\n' security.protcol=SASL_SSL sasl.username=anna sasl.password=sesame >"$W/client.properties"
+    address=kafka://$(jq -r '"\(.host):\(.port)"' "$M/brokers/ids/1")
+    run "$KAFKAFS" --check --command-config="$W/client.properties" "$address"
+    [[ $output == *"sasl.username has no effect with security.protocol=PLAINTEXT"* ]]
 }
 
 # shellcheck disable=SC2016
