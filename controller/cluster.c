@@ -92,6 +92,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
                                    : no_brokers,
             .source = config->source,
             .source_ctx = config->source_ctx,
+            .incomplete = config->incomplete,
             .errors = config->errors,
             .executor = config->executor,
             .read_only = config->read_only,

@@ -21,6 +21,7 @@ struct cluster_config {
     int64_t config_change_expiry_ms;
     char *(*source)(void *ctx); /* the line of `.state/source`, to be freed; NULL: `directory` */
     void *source_ctx;
+    bool incomplete;                 /* a part of the source could not be read */
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: none */
     bool live, guard;                /* controller/namespace/policy.h */
     bool adopt;                      /* host log dirs that hold messages */

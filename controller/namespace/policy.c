@@ -125,6 +125,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->state.undo = config->live ? undo_script_new(UNDO_BYTES) : NULL;
     p->state.source = config->source;
     p->state.source_ctx = config->source_ctx;
+    p->state.incomplete = config->incomplete;
     uint64_t seed;
     if (getentropy(&seed, sizeof(seed)) != 0)
         seed = (uint64_t)g_get_real_time();

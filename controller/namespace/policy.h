@@ -23,6 +23,7 @@ struct kafka_policy_config {
     struct brokers_port brokers;
     char *(*source)(void *ctx); /* state_view.h */
     void *source_ctx;
+    bool incomplete; /* a part of the source could not be read */
     struct journal *errors;
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
     bool read_only;

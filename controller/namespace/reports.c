@@ -11,12 +11,17 @@
 #include "fs/tree/state_content.h"
 
 /* A topic that is made or deleted meanwhile can look wrong for a moment, so a tree that changes is looked at again. */
-static struct check_report *run_check(struct mirror *mirror)
+static struct check_report *run_check(const struct state_view *v)
 {
     enum { TRIES = 3 };
+    struct mirror *mirror = v->mirror;
+    g_autoptr(GPtrArray) unread = g_ptr_array_new();
+    if (!mirror_exists(mirror, "/brokers"))
+        g_ptr_array_add(unread, (char *)"any Kafka cluster (there is no /brokers)");
     for (int i = 1;; i++) {
         int64_t zxid = mirror_zxid(mirror);
-        struct check_report *report = check_run(&(struct check_source){.tree = mirror});
+        struct check_report *report =
+                check_run(&(struct check_source){.tree = mirror, .incomplete = v->incomplete, .unread = unread});
         if (i == TRIES || mirror_zxid(mirror) == zxid || report_count(report, ~(1U << CHECK_NOTE)) == 0)
             return report;
         check_report_free(report);
@@ -25,7 +30,7 @@ static struct check_report *run_check(struct mirror *mirror)
 
 void reports_answer_check(void *view, GPtrArray *questions)
 {
-    struct check_report *report = run_check(((struct state_view *)view)->mirror);
+    struct check_report *report = run_check(view);
     g_autofree char *text = report_text(report, /* colour= */ false);
     for (guint i = 0; i < questions->len; i++)
         state_answer_bytes(questions->pdata[i], text, strlen(text));

@@ -20,6 +20,7 @@ struct state_view {
     struct undo_script *undo;   /* NULL: changes are not recorded */
     char *(*source)(void *ctx); /* what is mounted, in one line, to be freed; NULL: a cluster directory */
     void *source_ctx;
+    bool incomplete;   /* a part of the source could not be read */
     atomic_bool ready; /* the start is done: `.state/controller/epoch` may appear */
 };
 

@@ -69,21 +69,18 @@ static void free_config(void *config)
     broker_config_free(config);
 }
 
-/* The properties files of a cluster directory, those that are good. */
-static GPtrArray *read_files(const char *dir)
+/* The properties files of a cluster directory. Without one of them, its broker would get other settings. */
+static int read_files(const char *dir, GPtrArray *configs, char **ret_why)
 {
-    GPtrArray *configs = g_ptr_array_new_with_free_func(free_config), *files = NULL;
-    g_autofree char *ignored = NULL;
-    if (!dir || cluster_files_list(dir, &files, &ignored) < 0)
-        return configs;
-    for (guint i = 0; i < files->len; i++) {
+    g_autoptr(GPtrArray) files = NULL;
+    int rc = dir ? cluster_files_list(dir, &files, ret_why) : 0;
+    for (guint i = 0; rc == 0 && files && i < files->len; i++) {
         struct broker_config *config;
-        g_autofree char *bad = NULL;
-        if (broker_config_load(files->pdata[i], &config, &bad) == 0)
+        rc = broker_config_load(files->pdata[i], &config, ret_why);
+        if (rc == 0)
             g_ptr_array_add(configs, config);
     }
-    g_ptr_array_unref(files);
-    return configs;
+    return rc;
 }
 
 /* ---- the new directory ---- */
@@ -245,16 +242,18 @@ static int ask_brokers(const struct source *s, struct mirror *tree, GPtrArray *f
 static int clone_tree_of(const struct source *s, struct mirror *tree, struct work *w, char **ret_why)
 {
     dialect_select(tree);
-    g_autoptr(GPtrArray) files = read_files(s->cluster_dir);
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(free_config);
     char id[23];
-    int asked = ask_brokers(s, tree, files, w, ret_why);
-    if (asked < 0)
-        return asked;
+    int rc = read_files(s->cluster_dir, files, ret_why);
+    if (rc == 0)
+        rc = ask_brokers(s, tree, files, w, ret_why);
+    if (rc < 0)
+        return rc;
     uuid_generate(random_bits, NULL, id);
     w->clone = clone_new(tree, id, files);
     w->all = mirror_count(tree);
     signals_block(); /* so that nothing half made is left */
-    int rc = make_directory(w, ret_why);
+    rc = make_directory(w, ret_why);
     show("");
     if (rc == 0)
         report(w, s->name);

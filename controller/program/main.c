@@ -113,6 +113,7 @@ static int open_cluster(struct app *a, char **why)
             .config_change_expiry_ms = o->config_change_expiry_ms,
             .source = source_status,
             .source_ctx = &a->source,
+            .incomplete = atomic_load(&a->source.incomplete),
             .executor = a->source.executor,
             .live = live || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),

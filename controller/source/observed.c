@@ -24,9 +24,15 @@ static int check_read_only(const struct source_options *o, const char *what, cha
             what);
 }
 
-static void note_error(void *errors, const char *text)
+static void note_error(void *source, const char *text)
 {
-    journal_error(errors, 0, "/", "%s", text);
+    journal_error(((struct source *)source)->errors, 0, "/", "%s", text);
+}
+
+static void note_incomplete(void *source, const char *text)
+{
+    atomic_store(&((struct source *)source)->incomplete, true);
+    note_error(source, text);
 }
 
 /* The first is said, and how many more there are. */
@@ -77,8 +83,8 @@ static int open_kraft(
 {
     const struct kraft_config kraft = {
             .source = s->name,
-            .warn = note_error,
-            .ctx = mount->errors,
+            .warn = note_incomplete,
+            .ctx = s,
             .mirror = mount->mirror,
             .settle = mount->settle,
             .events = mount->events,
@@ -129,7 +135,7 @@ static int check_saved(const struct source *s, char **ret_why)
 static int open_saved(
         struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
-    const struct saved_config saved = {.source = s->name, .warn = note_error, .note = note_error, .ctx = mount->errors};
+    const struct saved_config saved = {.source = s->name, .warn = note_incomplete, .note = note_error, .ctx = s};
     return store_open_saved(&saved, &s->store, ret_why);
 }
 

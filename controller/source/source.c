@@ -72,6 +72,7 @@ static int load_cluster(struct source *s, const struct source_mount *mount, char
 
 int source_open(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
+    s->errors = mount->errors;
     int rc = s->kind->open(s, mount, config, ret_why);
     if (rc == 0 && s->kind->load_mirror)
         rc = s->kind->load_mirror(s, mount, ret_why);

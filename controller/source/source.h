@@ -6,6 +6,7 @@
  * Functions that return an int return 0, or -errno with one line in `*ret_why` (to be freed).
  */
 #include <glib.h>
+#include <stdatomic.h>
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
@@ -51,6 +52,8 @@ struct source {
     const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
     struct store *store;             /* set by source_open() */
     const struct executor *executor; /* set by source_open() if it is live (controller/admin/executor.h) */
+    struct journal *errors;          /* of the mount */
+    atomic_bool incomplete;          /* after source_open(): a part of its files could not be read */
     void *state;                     /* the kind's own */
 };
 

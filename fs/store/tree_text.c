@@ -242,13 +242,6 @@ static const char *read_line(const struct text_line *text, node_taker *add, void
     return wrong;
 }
 
-const char *tree_text_read_line(char *text, size_t len, node_taker *add, void *arg)
-{
-    bool ended = text[len - 1] == '\n';
-    text[len - 1] = '\0';
-    return read_line(&(struct text_line){.text = text, .len = len - 1, .ended = ended}, add, arg);
-}
-
 struct tally {
     size_t lines, bad; /* blank lines do not count */
     size_t first_bad;  /* its number */

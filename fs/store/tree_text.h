@@ -30,5 +30,3 @@ int tree_text_print(struct tree_text *t, FILE *out);
 int tree_text_read(FILE *in, node_taker *add, void *arg, char **ret_why);
 /* The same, but leaves out bad lines: then -EUCLEAN, or -EINVAL if half of the lines are bad. */
 int tree_text_salvage(FILE *in, node_taker *add, void *arg, char **ret_why);
-/* Deprecated: use tree_text_salvage(). */
-const char *tree_text_read_line(char *text, size_t len, node_taker *add, void *arg);

@@ -30,6 +30,8 @@ without_override() {
 @test "an unusable broker file is named" {
     echo 'num.partitions=3 # as agreed' >>"$C/server-3.properties"
     incomplete 'server-3.properties: num.partitions' "$KAFKAFS" --check "$C"
+    refused 'server-3.properties: num.partitions' "$KAFKAFS" --clone "$C" "$W/clone"
+    [ ! -e "$W/clone" ]
 }
 
 @test "a second file of one broker is named, but not the same file twice" {
@@ -41,6 +43,17 @@ without_override() {
 @test "a dump with a damaged line is incomplete" {
     echo '/a czxid=x' >>"$W/dump"
     incomplete 'not a number' "$KAFKAFS" --check "$W/dump"
+}
+
+@test ".state/check of a damaged dump, or of one without a cluster, is incomplete" {
+    { cat "$W/dump" && echo '/a czxid=x'; } >"$W/damaged"
+    printf '/\n/app\n' >"$W/other"
+    for source in "$W/damaged" "$W/other" "$W/dump"; do
+        C=$source start_kafkafs
+        tail -n 1 "$M/.state/check" | sed 's/ in .*//' >>"$W/verdicts"
+        stop_kafkafs
+    done
+    is "$(paste -sd, "$W/verdicts")" 'incomplete: no finding,incomplete: no finding,nothing found'
 }
 
 @test "a forbidden log dir or replica is named, and a missing log dir is listed" {

@@ -1,5 +1,5 @@
 # Files that Kafka's own programs read or print, and a finding of --check whose harm only a real controller shows.
-# shellcheck disable=SC2016
+# shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2153 # literal ${...}; variables of the loaded libraries
 export BATS_TEST_TIMEOUT=${BATS_TEST_TIMEOUT:-300}
 load ../lib/mount
 load ../lib/jvm
