@@ -35,7 +35,8 @@ kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/p
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
 install_data('controller/program/completion.bash', rename: 'kafkafs',
     install_dir: get_option('datadir') / 'bash-completion' / 'completions')
-install_data('controller/program/dashboard.json', 'docs/bootstrap.md', 'docs/live-writes.md', 'docs/logins.md',
+install_data('controller/program/dashboard.json', 'docs/backups.md', 'docs/bootstrap.md', 'docs/input.md',
+    'docs/live-writes.md', 'docs/logins.md',
     install_dir: get_option('datadir') / 'doc' / 'kafkafs')
 install_data('controller/program/completion.zsh', rename: '_kafkafs', install_dir: get_option('datadir') / 'zsh' / 'site-functions')
 
