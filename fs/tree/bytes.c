@@ -4,7 +4,9 @@
 #include <glib.h>
 #include <string.h>
 
-struct bytes bytes_denied = {.refs = 1}, bytes_unsupported = {.refs = 1}, bytes_unreachable = {.refs = 1};
+struct bytes bytes_denied = {.refs = 1, .data = ""};
+struct bytes bytes_unsupported = {.refs = 1, .data = ""};
+struct bytes bytes_unreachable = {.refs = 1, .data = ""};
 
 int bytes_error(const struct bytes *b)
 {
