@@ -104,7 +104,7 @@ static enum chroot_result judge(const struct source *s, enum chroot_result resul
         return CHROOT_UNUSED;
     }
     if (!layout_exists(s->name))
-        return result;
+        return CHROOT_UNUSED; /* an empty store is one whose first start has not finished */
     g_free(*text); /* release 690d6de created a store when it mounted the directory above a backup */
     *text = g_strdup("its store has no broker and no topic, and hides ZooKeeper's data: move the directory `metadata` "
                      "out of it to read that data");

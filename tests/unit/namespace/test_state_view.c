@@ -73,6 +73,7 @@ static void test_epoch_appears(void **state)
 static void test_check(void **state)
 {
     struct mirror *mirror = view.mirror = mirror_new(NULL, NULL);
+    mirror_load(mirror, "/brokers", NULL, &(struct zstat){0});
     for (int i = 0; i < 3; i++) {
         view.check = view_thread_new("check", reports_answer_check, &view);
         struct state_question q = {.query = STATE_READ, .path = "/.state/check", .answer = answer};
