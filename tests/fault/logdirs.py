@@ -297,8 +297,10 @@ class Delete(Restart):
         os.mkdir(cluster.path('admin/delete_topics/t'))
 
     def again(self, cluster):
-        if os.path.exists(cluster.path('admin/delete_topics/t')):
+        try:
             os.utime(cluster.path('admin/delete_topics/t'))
+        except FileNotFoundError:  # the restart has finished the deletion
+            pass
 
     def faults(self, cluster):
         return cluster.topic_faults('t', {}, False)
