@@ -105,7 +105,7 @@ static enum chroot_result judge(const struct source *s, enum chroot_result resul
     }
     if (!layout_exists(s->name))
         return CHROOT_UNUSED; /* an empty store is one whose first start has not finished */
-    g_free(*text); /* release 690d6de created a store when it mounted the directory above a backup */
+    g_free(*text);            /* release 690d6de created a store when it mounted the directory above a backup */
     *text = g_strdup("its store has no broker and no topic, and hides ZooKeeper's data: move the directory `metadata` "
                      "out of it to read that data");
     return CHROOT_FOREIGN;
