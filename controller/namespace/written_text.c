@@ -42,6 +42,10 @@ char *written_text_why_refused(const char *text, size_t len)
     const char *encoding = encoding_wide(text, len);
     if (encoding)
         return g_strdup_printf("the text is %s, not UTF-8. Convert it: iconv -f %s -t UTF-8 FILE", encoding, encoding);
+    if (holds(text, len, "during rollback"))
+        return g_strdup(
+                "this is the output of kafka-reassign-partitions.sh --execute. To roll back, write only its line "
+                "of JSON: grep '^{' FILE");
     if (holds(text, len, "Current partition replica assignment") ||
             holds(text, len, "Proposed partition reassignment configuration") ||
             (holds(text, len, "\"replicas\"") && holds_two_documents(text, len)))

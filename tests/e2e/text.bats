@@ -137,6 +137,9 @@ append() {
         refused "$EINVAL" copy "$M/admin/reassign_partitions" <"$W/$file"
         reason 'holds two plans'
     done
+    { head -n 3 "$W/generated" && echo 'Save this to use as the --reassignment-json-file option during rollback'; } >"$W/executed"
+    refused "$EINVAL" copy "$M/admin/reassign_partitions" <"$W/executed"
+    reason 'To roll back, write only its line of JSON'
     refused "$EINVAL" put_line "$M/admin/reassign_partitions" "$PLAN}"
     reason 'line 1, column'
     tail -n 1 "$W/generated" >"$M/admin/reassign_partitions"
