@@ -3,15 +3,9 @@
 #include <errno.h>
 #include <stdbool.h>
 #include "fs/base/explain.h"
-#include "fs/base/input.h"
 #include "fs/base/properties.h"
 #include "fs/base/settings_file.h"
 #include "fs/base/text.h"
-
-int settings_text(const char *file, char **ret, char **ret_why)
-{
-    return input_read_text(file, INPUT_MAX_SETTINGS, ret, ret_why);
-}
 
 /* The file may also configure other programs. */
 static bool is_for_connections(const char *key)

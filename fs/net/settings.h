@@ -2,7 +2,5 @@
 /* The files that say how to reach a server, and who one is there. */
 #include <glib.h>
 
-/* The whole text of a file (fs/base/input.h). 0 or -errno with one line. */
-int settings_text(const char *file, char **ret, char **ret_why);
 /* The file's properties (fs/base/settings_file.h); both strings owned by the table. 0 or -errno with one line. */
 int settings_read(const char *file, GHashTable **ret, char **ret_why);

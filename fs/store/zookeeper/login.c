@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/base/explain.h"
-#include "fs/net/settings.h"
+#include "fs/base/input.h"
 
 struct scheme {
     char *name, *credentials;
@@ -63,7 +63,7 @@ static int read_jaas(struct login *l, const char *file, const struct jaas *jaas,
 int login_new(const char *file, struct login **ret, char **ret_why)
 {
     g_autofree char *text = NULL;
-    int rc = settings_text(file, &text, ret_why);
+    int rc = input_read_text(file, INPUT_MAX_SETTINGS, &text, ret_why);
     if (rc < 0)
         return rc;
     struct login *l = g_new0(struct login, 1);
