@@ -2,3 +2,4 @@
 executable('work', 'work.c', dependencies: lmdb)
 executable('floor', 'floor.c', dependencies: fuse)
 executable('metadata', files('metadata.c', '../fixture/metadata_log.c'), include_directories: root, dependencies: [wire_dep, base_dep])
+executable('replicas', 'replicas.c')

@@ -31,12 +31,13 @@ skip_like() {
     [ "$(grep -cE '^# [a-z_]+: [0-9]+ s$' <<<"$output")" = "${#names[@]}" ]
 }
 
-@test "tests/bench/kafka compares all four workloads with a real Kafka" {
-    run bench kafka --topics 2 --partitions 2 --rounds 1
+@test "tests/bench/kafka compares every workload with a real Kafka, and bulk requests with the bare file work" {
+    run bench kafka --topics 2 --bulk-topics 2 --partitions 2 --rounds 1
     echo "$output"
     [ "$status" = 0 ]
     skip_like "$output"
-    jq -e 'length == 4 and all(.kafka > 0 and .kafkafs > 0)' "$RESULT"
+    jq -e 'length == 7 and all(.kafka > 0 and .kafkafs > 0)' "$RESULT"
+    jq -e 'map(select(.bare > 0)) | length == 3' "$RESULT"
 }
 
 @test "a run below the full size says that it judged no goal" {
