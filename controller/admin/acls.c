@@ -99,6 +99,20 @@ static void record_undo(const struct admin *a, const struct acl_update *u, struc
         undo_step(plan, condition->str, command);
 }
 
+bool admin_refuse_acl_resource(
+        const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
+{
+    if (!acl_has_wrong_cluster_name(r))
+        return false;
+    g_autofree char *path = acl_path(r);
+    g_autoptr(Bytes) stored = lookup_data(a->mirror, path);
+    g_autoptr(GArray) before = acls_decode(stored);
+    bool adds = has_extra(acls, before, ACL_ALLOW) || has_extra(acls, before, ACL_DENY);
+    if (adds)
+        plan_refuse(plan, EINVAL, "the cluster resource has one name: use kafka-acl/Cluster/kafka-cluster");
+    return adds;
+}
+
 void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret)
 {
     g_autofree char *path = acl_path(&op->resource);
@@ -117,11 +131,8 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
     g_assert(before && after);
     add_except(after, op->replace ? NULL : before, op->remove);
     add_except(after, op->add, NULL);
-    if (a->live && after->len > 0 && op->resource.type == ACL_RESOURCE_CLUSTER &&
-            strcmp(op->resource.name, "kafka-cluster") != 0) {
-        plan_refuse(ret, EINVAL, "the cluster resource has one name: use kafka-acl/Cluster/kafka-cluster");
+    if (admin_refuse_acl_resource(a, &op->resource, after, ret))
         return;
-    }
     const char *widens = a->guard ? how_dropping_widens(before, after) : NULL;
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, &op->resource, before, after);

@@ -38,6 +38,7 @@ struct create_topic {
     struct bytes *assignment; /* a valid TopicZNode value; NULL: no partitions yet */
     const GArray *config;     /* struct config_edit; NULL: config/topics is not written */
     enum config_scope scope;  /* what happens to a configuration that is already stored under this name */
+    const int32_t *broker;    /* as in struct alter_config */
     /* Instead of `assignment`, for a polled cluster. A factor of 0 is its default. */
     int32_t partitions, replication_factor;
 };
@@ -82,6 +83,9 @@ struct alter_acls {
     bool replace;               /* entries that are not in `add` are removed */
 };
 void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret);
+/* Would these entries (struct acl) add one to a resource that cannot exist? Then the plan is a refusal. */
+bool admin_refuse_acl_resource(
+        const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan);
 /* Kafka's own command that removes all ACLs of a resource. */
 char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 

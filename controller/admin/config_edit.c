@@ -61,18 +61,37 @@ GPtrArray *config_changed_keys(GHashTable *before, GHashTable *after)
 
 /* ---- merging ---- */
 
-/* The list with the items of `change`, or without them. */
+/* String.split(","), which drops empty items at the end, but not a text that is empty. */
+static GPtrArray *split_list(const char *list)
+{
+    g_auto(GStrv) items = g_strsplit(list, ",", -1);
+    GPtrArray *out = g_ptr_array_new_with_free_func(g_free);
+    guint n = g_strv_length(items);
+    while (n > 0 && !*items[n - 1])
+        n--;
+    for (guint i = 0; i < n; i++)
+        g_ptr_array_add(out, g_strdup(items[i]));
+    if (!*list)
+        g_ptr_array_add(out, g_strdup(""));
+    return out;
+}
+
+/* The list with the items of `change`, or without one occurrence of each (prepareIncrementalConfigs). */
 static char *change_list(const char *list, const char *change, bool append)
 {
-    g_auto(GStrv) old = g_strsplit(list, ",", -1), items = g_strsplit(change, ",", -1);
-    GString *out = g_string_new(NULL);
-    for (char **p = old; *p; p++)
-        if (**p && (append || !g_strv_contains((const char *const *)items, *p)))
-            g_string_append_printf(out, "%s%s", out->len > 0 ? "," : "", *p);
-    for (char **p = items; append && *p; p++)
-        if (**p && !g_strv_contains((const char *const *)old, *p))
-            g_string_append_printf(out, "%s%s", out->len > 0 ? "," : "", *p);
-    return g_string_free(out, FALSE);
+    g_autoptr(GPtrArray) out = split_list(list), items = split_list(change);
+    if (!*list)
+        g_ptr_array_set_size(out, 0);
+    guint n_old = out->len, at;
+    for (guint i = 0; i < items->len; i++) {
+        bool found = g_ptr_array_find_with_equal_func(out, items->pdata[i], g_str_equal, &at) && at < n_old;
+        if (append && !found)
+            g_ptr_array_add(out, g_strdup(items->pdata[i]));
+        else if (!append && found)
+            g_ptr_array_remove_index(out, at);
+    }
+    g_ptr_array_add(out, NULL);
+    return g_strjoinv(",", (char **)out->pdata);
 }
 
 static void copy_pair(void *key, void *value, void *pairs)

@@ -29,6 +29,7 @@ struct alter_config {
     const GArray *edits;      /* may be NULL */
     struct bytes *document;   /* SCOPE_DOCUMENT: the edits as the user wrote them, stored unchanged; may be NULL */
     const struct zstat *seen; /* the version of the node that the edits were made from; may be NULL */
+    const int32_t *broker;    /* the hosted broker that a client has asked; NULL for the mount */
     bool maybe_cut;           /* the text had no final newline, so a removal may be half of a setting */
     bool validate_only;       /* the plan is a refusal, or nothing */
 };

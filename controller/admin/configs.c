@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/hosted_rules.h"
 #include "controller/admin/lookup.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/config/dynamic_broker.h"
@@ -143,7 +144,9 @@ static int prepare(const struct admin *a, const struct alter_config *op, struct 
         err = config_encode(stored, u->after, op, &u->value, ret_why);
     if (err == 0 && u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
-    return err == 0 && a->live && !a->executor->polled ? ask_brokers(a, u, plan, ret_why) : err;
+    if (err == 0 && a->live && !a->executor->polled)
+        err = ask_brokers(a, u, plan, ret_why);
+    return err == 0 ? hosted_rules_check(a, u, op->broker, ret_why) : err;
 }
 
 bool entity_update_prepare(

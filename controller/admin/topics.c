@@ -94,7 +94,8 @@ void admin_create_topic(const struct admin *a, const struct create_topic *op, st
 {
     __attribute__((cleanup(entity_update_clear))) struct entity_update config = {0};
     g_autofree char *config_path = path_join("/config/topics", op->name);
-    const struct alter_config alter = {.path = config_path, .scope = op->scope, .edits = op->config};
+    const struct alter_config alter = {
+            .path = config_path, .scope = op->scope, .edits = op->config, .broker = op->broker};
     if (refuse_name(a, op->name, ret) || refuse_size(op->assignment, ret) ||
             (op->config && !entity_update_prepare(a, &alter, &config, ret)))
         return;

@@ -89,7 +89,7 @@ static struct config_entry describe_key(const struct dynamic_broker *b, const ch
     const struct config_def *def = config_def_broker(key);
     struct config_entry e = {.def = def, .name = g_strdup(key), .is_sensitive = !def || config_def_is_secret(def)};
     e.value = e.is_sensitive ? NULL : dynamic_broker_value(b, key);
-    e.is_read_only = !def || def->update == UPDATE_READ_ONLY;
+    e.is_read_only = !def || def->update == UPDATE_READ_ONLY || config_listener_key(key);
     e.origins = find_origins(b, key, e.is_sensitive);
     return e;
 }

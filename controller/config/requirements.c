@@ -253,11 +253,23 @@ static bool given(GHashTable *config, const char *key, int64_t *ret)
     return value && java_parse_long(value, ret);
 }
 
+bool requirements_is_true(GHashTable *config, const char *key)
+{
+    const char *value = g_hash_table_lookup(config, key);
+    g_autofree char *trimmed = value ? java_trim(value) : NULL;
+    return trimmed && g_ascii_strcasecmp(trimmed, "true") == 0;
+}
+
 const char *requirements_of_topic(GHashTable *config)
 {
     int64_t a, b;
     if (given(config, "min.compaction.lag.ms", &a) && given(config, "max.compaction.lag.ms", &b) && a > b)
         return "min.compaction.lag.ms must not be above max.compaction.lag.ms";
+    if (!requirements_is_true(config, "remote.storage.enable"))
+        return NULL;
+    const char *policy = g_hash_table_lookup(config, "cleanup.policy");
+    if (policy && strstr(policy, "compact"))
+        return "remote.storage.enable must not be true for a compacted topic";
     if (given(config, "local.retention.ms", &a) && given(config, "retention.ms", &b) && !local_retention_fits(a, b))
         return "local.retention.ms must not be above retention.ms";
     if (given(config, "local.retention.bytes", &a) && given(config, "retention.bytes", &b) &&

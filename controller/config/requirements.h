@@ -16,3 +16,5 @@ void requirements_of_broker(const struct dynamic_broker *b, requirement_missed m
 void requirements_of_logs(const struct dynamic_broker *b, requirement_missed missed, void *arg);
 /* A topic's overrides (char* -> char*): NULL, or why they cannot be together (static). */
 const char *requirements_of_topic(GHashTable *config);
+/* Is this boolean key set, and true? */
+bool requirements_is_true(GHashTable *config, const char *key);

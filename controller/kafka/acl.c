@@ -128,6 +128,11 @@ struct bytes *acls_encode(const GArray *acls)
     return json_take(out);
 }
 
+bool acl_has_wrong_cluster_name(const struct acl_resource *r)
+{
+    return r->type == ACL_RESOURCE_CLUSTER && strcmp(r->name, "kafka-cluster") != 0;
+}
+
 char *acl_parent(int8_t type, int8_t pattern)
 {
     return g_strdup_printf(

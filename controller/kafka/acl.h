@@ -34,6 +34,9 @@ void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
 /* NULL: there is no such operation. */
 const char *acl_operation_name(int8_t operation);
 
+/* The cluster resource has one name. */
+bool acl_has_wrong_cluster_name(const struct acl_resource *r);
+
 /* Paths, newly allocated. The first is NULL for a resource that cannot exist. */
 char *acl_path(const struct acl_resource *r);
 char *acl_parent(int8_t type, int8_t pattern);

@@ -119,15 +119,17 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
     struct acl_resource resource;
     if (strcmp(r->path, REASSIGN_PARTITIONS) == 0)
         return plan_reassignment(&a->admin, doc, stored, ret);
+    if (acl_resource_of(r->path, &resource)) {
+        list = acls_decode(stored);
+        if (!a->admin.live)
+            return admin_refuse_acl_resource(&a->admin, &resource, list, ret);
+        admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = list, .replace = true}, ret);
+        return true;
+    }
     if (!a->admin.live)
         return false;
     if (strcmp(r->path, PREFERRED_ELECTION) == 0 && partition_list_decode(stored, &list, NULL)) {
         admin_elect_preferred_leaders(&a->admin, list, ret);
-        return true;
-    }
-    if (acl_resource_of(r->path, &resource)) {
-        list = acls_decode(stored);
-        admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = list, .replace = true}, ret);
         return true;
     }
     return path_child_of(r->path, "/config/changes") && refuse_notification(stored, ret);

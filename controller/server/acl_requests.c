@@ -24,6 +24,15 @@ static bool has_authorizer(const struct call *call)
     return name && *name;
 }
 
+/* Kafka cannot parse a request with the code 0, UNKNOWN. True: the call has ended. */
+static bool drop_unknown(struct call *call, int8_t type, int8_t pattern, int8_t operation, int8_t permission)
+{
+    bool unknown = !type || !pattern || !operation || !permission;
+    if (unknown)
+        unsupported_drop(call, EPROTO, "a resource type, pattern type, operation or permission type is UNKNOWN");
+    return unknown;
+}
+
 /* ---- filters ---- */
 
 static bool same(const char *filter, const char *value)
@@ -102,6 +111,8 @@ void handle_describe_acls(struct call *call)
     struct DescribeAclsResponse *r = call->response;
     const struct filter f = {q->ResourceTypeFilter, q->PatternTypeFilter, q->Operation, q->PermissionType,
             q->ResourceNameFilter, q->PrincipalFilter, q->HostFilter};
+    if (drop_unknown(call, f.type, f.pattern, f.operation, f.permission))
+        return;
     if (has_authorizer(call)) {
         each_match(call, &f, describe, NULL);
     } else {
@@ -140,7 +151,7 @@ static void changed(struct call *call, void *about, int err, const char *why)
 {
     const struct acl_change *c = about;
     if (err != 0) {
-        *c->error = KERR_UNKNOWN_SERVER_ERROR;
+        *c->error = err == EINVAL ? KERR_INVALID_REQUEST : KERR_UNKNOWN_SERVER_ERROR;
         *c->message = call_text(call, why ? why : strerror(err));
     }
     call_part_done(call);
@@ -148,31 +159,61 @@ static void changed(struct call *call, void *about, int err, const char *why)
 
 /* ---- CreateAcls ---- */
 
+typedef struct CreateAclsRequest_AclCreation creation;
+
+/* Such a creation fails all of the request. */
+static bool is_filter(const creation *c)
+{
+    return c->ResourceType == ACL_ANY || c->ResourcePatternType == ACL_ANY || c->ResourcePatternType == PATTERN_MATCH ||
+           c->Operation == ACL_ANY || c->PermissionType == ACL_ANY;
+}
+
+/* Of the resource's node; NULL: the creation is invalid. */
+static const char *path_of(const struct call *call, const creation *c)
+{
+    g_autofree char *path = acl_path(&(struct acl_resource){c->ResourceType, c->ResourcePatternType, c->ResourceName});
+    bool valid = acl_is_operation(acl_operation_name(c->Operation)) &&
+                 (c->PermissionType == ACL_DENY || c->PermissionType == ACL_ALLOW);
+    return valid ? call_text(call, path) : NULL;
+}
+
 void handle_create_acls(struct call *call)
 {
     const struct CreateAclsRequest *q = call->request;
     struct CreateAclsResponse *r = call->response;
-    bool may = has_authorizer(call);
-    for (int32_t i = 0; i < q->Creations.n; i++)
+    bool may = has_authorizer(call), has_filter = false;
+    WIRE_FOREACH (c, q->Creations) {
+        if (drop_unknown(call, c->ResourceType, c->ResourcePatternType, c->Operation, c->PermissionType))
+            return;
         wire_add(call->memory, r->Results);
+        has_filter |= is_filter(c);
+        if (!strchr(c->Principal, ':') && path_of(call, c)) /* fails all creations for that resource */
+            call_count(call, path_of(call, c));
+    }
     call->pending = (unsigned)r->Results.n + 1;
     for (int32_t i = 0; i < r->Results.n; i++) {
-        const struct CreateAclsRequest_AclCreation *asked = &q->Creations.items[i];
+        const creation *asked = &q->Creations.items[i];
         struct CreateAclsResponse_AclCreationResult *result = &r->Results.items[i];
         struct acl_change *c = arena_alloc(call->memory, sizeof *c);
         *c = (struct acl_change){.resource = {asked->ResourceType, asked->ResourcePatternType, asked->ResourceName},
                 .added = {(char *)asked->Principal, (char *)asked->Host, asked->Operation, asked->PermissionType},
                 .error = &result->ErrorCode,
                 .message = &result->ErrorMessage};
-        g_autofree char *path = acl_path(&c->resource);
-        bool possible = path && acl_is_operation(acl_operation_name(asked->Operation)) &&
-                        (asked->PermissionType == 2 || asked->PermissionType == 3) && strchr(asked->Principal, ':');
-        if (may && possible) {
+        const char *path = path_of(call, asked);
+        const char *why = !may         ? no_authorizer
+                          : has_filter ? "An ACL of this request has ANY or MATCH, which only filters may have"
+                          : !path      ? "Invalid ACL creation"
+                          : acl_has_wrong_cluster_name(&c->resource)
+                                  ? "The only valid name for the CLUSTER resource is kafka-cluster"
+                          : call_counted(call, path)
+                                  ? "A principal of this resource is not in the format principalType:principalName"
+                                  : NULL;
+        if (!why) {
             operation_run(call, c, plan, /* validate_only= */ false, changed);
             continue;
         }
         result->ErrorCode = may ? KERR_INVALID_REQUEST : KERR_SECURITY_DISABLED;
-        result->ErrorMessage = may ? "Invalid ACL creation" : no_authorizer;
+        result->ErrorMessage = why;
         call_part_done(call);
     }
     call_part_done(call);
@@ -195,6 +236,10 @@ static void delete(struct call *call, void *arg, const struct acl_resource *r, c
             .resource = *r, .taken = d->filter, .error = &d->result->ErrorCode, .message = &d->result->ErrorMessage};
     for (guint i = 0; i < acls->len; i++) {
         const struct acl *a = acls->pdata[i];
+        const char *key = call_format(call, "%d %d %d %d %zu %zu %s%s%s", r->type, r->pattern, a->operation,
+                a->permission, strlen(r->name), strlen(a->principal), r->name, a->principal, a->host);
+        if (!call_first_time(call, key)) /* an earlier filter has it */
+            continue;
         struct DeleteAclsResponse_DeleteAclsMatchingAcl *m = wire_add(call->memory, d->result->MatchingAcls);
         *m = (struct DeleteAclsResponse_DeleteAclsMatchingAcl){.ResourceType = r->type,
                 .ResourceName = r->name,
@@ -214,9 +259,12 @@ void handle_delete_acls(struct call *call)
     struct DeleteAclsResponse *r = call->response;
     bool may = has_authorizer(call);
     if (q->Filters.n > MAX_FILTERS) {
-        call_drop(call);
+        unsupported_drop(call, E2BIG, "it may have at most %d filters", MAX_FILTERS);
         return;
     }
+    WIRE_FOREACH (f, q->Filters)
+        if (drop_unknown(call, f->ResourceTypeFilter, f->PatternTypeFilter, f->Operation, f->PermissionType))
+            return;
     for (int32_t i = 0; i < q->Filters.n; i++)
         wire_add(call->memory, r->FilterResults);
     call->pending = 1;

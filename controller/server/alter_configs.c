@@ -7,7 +7,6 @@
 #include "controller/server/new_topic.h"
 #include "controller/server/resources.h"
 #include "controller/server/operation.h"
-#include "fs/tree/path.h"
 
 struct asked_op {
     enum config_op kind;
@@ -19,7 +18,8 @@ struct alteration {
     struct call *call;
     int8_t type;
     const char *name;
-    bool replace; /* AlterConfigs: what is not named goes */
+    int32_t broker; /* that is asked */
+    bool replace;   /* AlterConfigs: what is not named goes */
     size_t n;
     struct asked_op *ops;
     const char *refusal; /* of the broker that is asked, if it is about brokers; NULL: none */
@@ -53,54 +53,77 @@ static struct fault fault(enum kafka_error error, const char *message)
     return (struct fault){error, message};
 }
 
-static struct fault fault_of_op(const struct alteration *a, const struct asked_op *op)
+static const char *resource_key(const struct alteration *a)
 {
-    const struct config_def *def = find_def(a, op->key);
-    if (op->kind == CONFIG_DELETE)
-        return (struct fault){0};
-    if (!op->value)
-        return fault(KERR_INVALID_REQUEST, call_format(a->call, "Null value not supported for : %s", op->key));
-    if (op->kind != CONFIG_SET)
-        return def && def->type == TYPE_LIST
-                       ? (struct fault){0}
-                       : fault(KERR_INVALID_CONFIG,
-                                 call_format(a->call, "Config value %s is not allowed for config key: %s",
-                                         op->kind == CONFIG_APPEND ? "append" : "subtract", op->key));
-    return a->type == RESOURCE_TOPIC ? fault_of_config(a->call, op->key, op->value) : (struct fault){0};
+    return call_format(a->call, "%d %s", a->type, a->name);
 }
 
-static struct fault fault_of_resource(const struct alteration *a)
+/* ConfigAdminManager.preprocess */
+static struct fault fault_of_request(const struct alteration *a)
 {
-    int32_t me = connection_broker(a->call->connection), id;
-    if (a->type == RESOURCE_BROKER) {
-        if (*a->name && !path_number(a->name, &id))
-            return fault(
-                    KERR_INVALID_REQUEST, call_format(a->call, "Broker id must be an integer, but it is: %s", a->name));
-        if (*a->name && id != me)
-            return fault(KERR_INVALID_REQUEST,
-                    call_format(a->call, "Unexpected broker id, expected %d, but received %s", me, a->name));
-        return a->refusal ? fault(KERR_INVALID_REQUEST, a->refusal) : (struct fault){0};
+    int32_t id;
+    if (call_counted(a->call, resource_key(a)) > 1)
+        return fault(KERR_INVALID_REQUEST, "Each resource must appear at most once.");
+    for (size_t i = 0; i < a->n; i++) {
+        const struct asked_op *op = &a->ops[i];
+        if (!call_first_time(a->call, call_format(a->call, "%p %s", (const void *)a, op->key)))
+            return fault(KERR_INVALID_REQUEST, "Error due to duplicate config keys");
+        if (!op->value && op->kind != CONFIG_DELETE)
+            return fault(KERR_INVALID_REQUEST, call_format(a->call, "Null value not supported for : %s", op->key));
     }
-    if (a->type != RESOURCE_TOPIC)
+    if (a->type == RESOURCE_TOPIC)
+        return *a->name ? (struct fault){0} : fault(KERR_INVALID_REQUEST, "Default topic resources are not allowed.");
+    if (a->type != RESOURCE_BROKER)
         return fault(KERR_INVALID_REQUEST,
                 call_format(a->call, "AlterConfigs is only supported for topics and brokers, but resource type is %d",
                         a->type));
-    if (!*a->name)
-        return fault(KERR_INVALID_REQUEST, "Default topic resources are not allowed.");
-    if (!broker_metadata_find(a->call->metadata, a->name))
-        return fault(KERR_UNKNOWN_TOPIC_OR_PARTITION, call_format(a->call, "The topic '%s' does not exist.", a->name));
+    if (*a->name && !resource_broker_id(a->name, &id))
+        return fault(
+                KERR_INVALID_REQUEST, call_format(a->call, "Broker id must be an integer, but it is: %s", a->name));
+    if (*a->name && id != a->broker)
+        return fault(KERR_INVALID_REQUEST,
+                call_format(a->call, "Unexpected broker id, expected %d, but received %s", a->broker, a->name));
     return (struct fault){0};
 }
 
+/* ConfigAdminManager.prepareIncrementalConfigs */
+static struct fault fault_of_ops(const struct alteration *a)
+{
+    for (size_t i = 0; i < a->n; i++)
+        if ((unsigned)a->ops[i].kind > CONFIG_SUBTRACT)
+            return fault(KERR_INVALID_REQUEST, call_format(a->call, "Unknown operations type %d", (int)a->ops[i].kind));
+    for (size_t i = 0; i < a->n; i++) {
+        const struct asked_op *op = &a->ops[i];
+        const struct config_def *def = find_def(a, op->key);
+        if (op->kind >= CONFIG_APPEND && !(def && def->type == TYPE_LIST))
+            return fault(KERR_INVALID_CONFIG, call_format(a->call, "Config value %s is not allowed for config key: %s",
+                                                      op->kind == CONFIG_APPEND ? "append" : "subtract", op->key));
+    }
+    return (struct fault){0};
+}
+
+static struct fault fault_of_topic(const struct alteration *a)
+{
+    struct fault f = {0};
+    if (!broker_metadata_find(a->call->metadata, a->name))
+        return fault(KERR_UNKNOWN_TOPIC_OR_PARTITION, call_format(a->call, "The topic '%s' does not exist.", a->name));
+    for (size_t i = 0; i < a->n && f.error == KERR_NONE; i++)
+        if (a->ops[i].kind == CONFIG_SET)
+            f = fault_of_config(a->call, a->ops[i].key, a->ops[i].value);
+    return f;
+}
+
+/* In Kafka's order, which decides the error code. */
 static struct fault find_fault(const struct alteration *a)
 {
-    struct fault f = fault_of_resource(a);
-    for (size_t i = 0; i < a->n && f.error == KERR_NONE; i++) {
-        f = fault_of_op(a, &a->ops[i]);
-        if (!call_first_time(a->call, call_format(a->call, "%p %s", (const void *)a, a->ops[i].key)))
-            f = fault(KERR_INVALID_REQUEST, "Error due to duplicate config keys");
-    }
-    return f;
+    struct fault f = fault_of_request(a);
+    if (f.error == KERR_NONE)
+        f = fault_of_ops(a);
+    if (f.error != KERR_NONE)
+        return f;
+    if (a->type == RESOURCE_TOPIC)
+        return fault_of_topic(a);
+    return a->refusal ? fault(KERR_INVALID_REQUEST, a->refusal) : f;
 }
 
 /* ---- each resource ---- */
@@ -108,8 +131,9 @@ static struct fault find_fault(const struct alteration *a)
 /* Its path below /config. */
 static const char *entity_of(const struct alteration *a)
 {
-    return call_format(
-            a->call, "%s/%s", a->type == RESOURCE_TOPIC ? "topics" : "brokers", *a->name ? a->name : "<default>");
+    if (a->type == RESOURCE_TOPIC)
+        return call_format(a->call, "topics/%s", a->name);
+    return *a->name ? call_format(a->call, "brokers/%d", a->broker) : "brokers/" ENTITY_DEFAULT;
 }
 
 static GArray *edits_of(const struct alteration *a)
@@ -124,7 +148,8 @@ static struct alter_config operation_of(const struct alteration *a, const GArray
 {
     return (struct alter_config){.path = call_format(a->call, "/config/%s", entity_of(a)),
             .scope = a->replace ? SCOPE_DOCUMENT : SCOPE_KEYS,
-            .edits = edits};
+            .edits = edits,
+            .broker = &a->broker};
 }
 
 static void plan(const struct admin *admin, void *about, struct plan *ret)
@@ -216,10 +241,12 @@ static struct alteration *set_resource(
 {
     struct alteration *a = &((struct alterations *)call->work)->items[i];
     *a = (struct alteration){.call = call, .type = type, .name = name, .n = (size_t)MAX(n, 0)};
+    a->broker = connection_broker(call->connection);
     a->ops = arena_alloc(call->memory, (a->n + 1) * sizeof *a->ops);
     a->error = error;
     a->message = message;
     call_add_topic(call, name);
+    call_count(call, resource_key(a));
     return a;
 }
 

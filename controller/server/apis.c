@@ -1,4 +1,8 @@
 #include "controller/server/apis.h"
+#include <errno.h>
+#include <string.h>
+
+#define TLS_HANDSHAKE 0x1603 /* its first two bytes */
 
 static void handle_api_versions(struct call *call);
 
@@ -8,6 +12,7 @@ static const struct api {
     void (*handle)(struct call *call);
 } apis[] = {
         {&ListOffsetsRequest_message, 9, handle_list_offsets},
+        {&DeleteRecordsRequest_message, 2, handle_delete_records},
         {&MetadataRequest_message, 12, handle_metadata},
         {&ApiVersionsRequest_message, 4, handle_api_versions},
         {&CreateTopicsRequest_message, 7, handle_create_topics},
@@ -22,11 +27,11 @@ static const struct api {
         {&AlterUserScramCredentialsRequest_message, 0, handle_alter_user_scram_credentials},
         {&OffsetFetchRequest_message, 9, handle_offset_fetch},
         {&FindCoordinatorRequest_message, 6, handle_find_coordinator},
-        {&ListGroupsRequest_message, 5, handle_list_nothing},
+        {&ListGroupsRequest_message, 5, handle_list_groups},
         {&DescribeGroupsRequest_message, 5, handle_describe_groups},
         {&DeleteGroupsRequest_message, 2, handle_delete_groups},
         {&OffsetDeleteRequest_message, 0, handle_delete_offsets},
-        {&ListTransactionsRequest_message, 1, handle_list_nothing},
+        {&ListTransactionsRequest_message, 1, handle_list_transactions},
         {&DescribeTransactionsRequest_message, 0, handle_describe_transactions},
         {&DescribeProducersRequest_message, 0, handle_describe_producers},
         {&DescribeAclsRequest_message, 3, handle_describe_acls},
@@ -40,9 +45,24 @@ static const struct api {
         {&DescribeClusterRequest_message, 1, handle_describe_cluster},
 };
 
+/* ApiVersionsRequest.isValid */
+static bool is_software_name(const char *text)
+{
+    size_t len = strlen(text);
+    return g_ascii_isalnum(*text) && g_ascii_isalnum(text[len - 1]) &&
+           strspn(text, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-.") == len;
+}
+
 static void handle_api_versions(struct call *call)
 {
+    const struct ApiVersionsRequest *q = call->request;
     struct ApiVersionsResponse *r = call->response;
+    if (call->header.version >= 3 &&
+            !(is_software_name(q->ClientSoftwareName) && is_software_name(q->ClientSoftwareVersion))) {
+        r->ErrorCode = KERR_INVALID_REQUEST;
+        call_answer(call);
+        return;
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(apis); i++) {
         struct ApiVersionsResponse_ApiVersion *v = wire_add(call->memory, r->ApiKeys);
         v->ApiKey = apis[i].request->number;
@@ -64,20 +84,49 @@ static void refuse_version(struct call *call)
     handle_api_versions(call);
 }
 
+static void refuse_tls(struct call *call)
+{
+    call->header = (struct request_header){.key = -1};
+    unsupported_drop(call, EPROTO, "it begins a TLS handshake, and hosted brokers speak only plaintext");
+}
+
+static const struct api *find_api(int16_t key)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(apis); i++)
+        if (apis[i].request->number == key)
+            return &apis[i];
+    return NULL;
+}
+
+/* False: `in->why` says what is wrong. */
+static bool read_body(struct call *call, struct wire_reader *in)
+{
+    call->request = wire_decode(call->header.request, call->header.version, in, call->memory);
+    call->response = wire_new(call->memory, call->header.response);
+    return call->request != NULL;
+}
+
 void apis_handle(struct server *s, struct connection *c, const uint8_t *data, size_t len)
 {
-    struct call *call = call_new(s, c, data, len);
-    if (call && !call->request && call->header.key == ApiVersionsRequest_message.number) {
+    struct wire_reader in = wire_reader_of(data, len);
+    struct call *call = call_new(s, c, &in);
+    const struct api *api = find_api(call->header.key);
+    size_t size = connection_oversized(c);
+    if (size >> 16 == TLS_HANDSHAKE)
+        refuse_tls(call);
+    else if (size > 0)
+        unsupported_drop(call, EMSGSIZE, "a request may have at most %zu bytes", MAX_REQUEST);
+    else if (in.why)
+        unsupported_drop(call, EPROTO, "cannot decode the header: %s", in.why);
+    else if (!api)
+        unsupported_drop(call, EOPNOTSUPP, "hosted brokers do not support this request");
+    else if (!call->header.request && api->handle == handle_api_versions)
         refuse_version(call);
-        return;
-    }
-    for (size_t i = 0; call && i < G_N_ELEMENTS(apis); i++)
-        if (apis[i].request == call->header.request && call->header.version <= apis[i].max_version) {
-            apis[i].handle(call);
-            return;
-        }
-    if (call)
-        call_drop(call);
+    else if (!call->header.request || call->header.version > api->max_version)
+        unsupported_drop(call, EOPNOTSUPP, "hosted brokers support versions %d to %d", api->request->versions.first,
+                api->max_version);
+    else if (!read_body(call, &in))
+        unsupported_drop(call, EPROTO, "cannot decode it: %s", in.why);
     else
-        connection_answer(c, NULL);
+        api->handle(call);
 }

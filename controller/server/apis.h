@@ -20,7 +20,8 @@ void handle_create_acls(struct call *call);
 void handle_delete_acls(struct call *call);
 /* groups.c */
 void handle_find_coordinator(struct call *call);
-void handle_list_nothing(struct call *call);
+void handle_list_groups(struct call *call);
+void handle_list_transactions(struct call *call);
 void handle_describe_groups(struct call *call);
 void handle_offset_fetch(struct call *call);
 void handle_delete_groups(struct call *call);
@@ -36,6 +37,7 @@ void handle_describe_log_dirs(struct call *call);
 void handle_alter_replica_log_dirs(struct call *call);
 /* leader_logs.c */
 void handle_list_offsets(struct call *call);
+void handle_delete_records(struct call *call);
 void handle_describe_producers(struct call *call);
 /* create_partitions.c, elect_leaders.c, reassignments.c */
 void handle_create_partitions(struct call *call);

@@ -16,25 +16,17 @@ static void call_free(struct call *call)
     g_free(call);
 }
 
-struct call *call_new(struct server *s, struct connection *c, const uint8_t *data, size_t len)
+struct call *call_new(struct server *s, struct connection *c, struct wire_reader *in)
 {
-    struct wire_reader in = wire_reader_of(data, len);
     struct call *call = g_new0(struct call, 1);
     call->server = s;
     call->connection = connection_ref(c);
     call->memory = arena_new();
     call->topics = g_ptr_array_new();
     call->seen = g_hash_table_new(g_str_hash, g_str_equal);
-    if (request_header_read(&call->header, &in, call->memory)) {
-        if (!call->header.request)
-            return call;
-        call->request = wire_decode(call->header.request, call->header.version, &in, call->memory);
-        call->response = wire_new(call->memory, call->header.response);
-        if (call->request)
-            return call;
-    }
-    call_free(call);
-    return NULL;
+    if (!request_header_read(&call->header, in, call->memory))
+        call->header.key = -1;
+    return call;
 }
 
 void call_answer(struct call *call)
@@ -78,9 +70,35 @@ void call_add_ids(const struct call *call, void *array, const struct broker_ids 
         *(int32_t *)wire_array_add(call->memory, array, sizeof(int32_t)) = ids->id[i];
 }
 
+unsigned call_counted(const struct call *call, const char *key)
+{
+    return GPOINTER_TO_UINT(g_hash_table_lookup(call->seen, key));
+}
+
+static unsigned set_count(struct call *call, const char *key, unsigned n)
+{
+    g_hash_table_insert(call->seen, (void *)call_text(call, key), GUINT_TO_POINTER(n));
+    return n;
+}
+
+unsigned call_count(struct call *call, const char *key)
+{
+    return set_count(call, key, call_counted(call, key) + 1);
+}
+
 bool call_first_time(struct call *call, const char *key)
 {
-    return g_hash_table_add(call->seen, (void *)call_text(call, key));
+    return call_count(call, key) == 1;
+}
+
+bool call_last_time(struct call *call, const char *key)
+{
+    return set_count(call, key, call_counted(call, key) - 1) == 0;
+}
+
+const char *call_partition_key(const struct call *call, const char *topic, int32_t partition)
+{
+    return call_format(call, "%s/%d", topic, partition);
 }
 
 bool call_is_for_controller(const struct call *call)

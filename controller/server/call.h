@@ -18,7 +18,7 @@ struct call {
     GPtrArray *topics;                /* char*, borrowed: see call_metadata() */
     struct broker_metadata *metadata; /* the newest answer; NULL: the broker has died */
     struct broker_configs *configs;   /* likewise */
-    GHashTable *seen;                 /* see call_first_time() */
+    GHashTable *seen;                 /* see call_count() */
     unsigned pending;                 /* parts that are under way */
     void *work;                       /* the handler's own */
     /* of waiting.c */
@@ -28,8 +28,8 @@ struct call {
     void (*then)(struct call *call);
 };
 
-/* Reads the request; NULL: it cannot be read. */
-struct call *call_new(struct server *s, struct connection *c, const uint8_t *data, size_t len);
+/* Reads the header; its key is -1 if there is none. The body stays in `in`. */
+struct call *call_new(struct server *s, struct connection *c, struct wire_reader *in);
 /* Sends the response, and frees the call. */
 void call_answer(struct call *call);
 /* One of the `pending` parts is done. The last one answers. */
@@ -44,8 +44,14 @@ const char *call_format(const struct call *call, const char *fmt, ...) __attribu
 /* Appends them to a WIRE_ARRAY(int32_t) of the answer. `ids` may be NULL. */
 void call_add_ids(const struct call *call, void *array, const struct broker_ids *ids);
 
+/* Counts one more occurrence of a key in the request. Both return how many there are. */
+unsigned call_count(struct call *call, const char *key);
+unsigned call_counted(const struct call *call, const char *key);
 /* Is this key new to the call? What a request repeats is dealt with once: a small one could ask for a lot of work. */
 bool call_first_time(struct call *call, const char *key);
+/* For a second pass over counted keys, where the last occurrence wins: takes one off. */
+bool call_last_time(struct call *call, const char *key);
+const char *call_partition_key(const struct call *call, const char *topic, int32_t partition);
 /* `read` looks at the broker that was called, on the engine thread (NULL: it has died); then `then` goes on, on the
  * network thread. Meanwhile nobody else uses the call. */
 void call_ask(struct call *call, void (*read)(struct call *call, const struct running_broker *b),

@@ -6,7 +6,6 @@
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
 #include "controller/server/waiting.h"
-#include "fs/tree/path.h"
 
 typedef struct CreatePartitionsRequest_CreatePartitionsTopic asked_topic;
 typedef struct CreatePartitionsResponse_CreatePartitionsTopicResult topic_result;
@@ -37,7 +36,7 @@ static void answer(struct call *call)
     for (int32_t i = 0; i < r->Results.n; i++) {
         const asked_topic *asked = &q->Topics.items[i];
         if (r->Results.items[i].ErrorCode == KERR_NONE &&
-                (!call->metadata || !topic_has_leaders(call->metadata, asked->Name, asked->Count)))
+                (!call->metadata || q->TimeoutMs <= 0 || !topic_has_leaders(call->metadata, asked->Name, asked->Count)))
             r->Results.items[i].ErrorCode = KERR_REQUEST_TIMED_OUT;
     }
     call_answer(call);
@@ -78,14 +77,14 @@ static struct fault take_assignments(const struct growth *g, struct topic_assign
         topic_assignment_add(
                 a, first + i, broker_ids_new(p->BrokerIds.items, (size_t)MAX(p->BrokerIds.n, 0)), NULL, NULL);
     }
-    return fault_of_assignment(call, a);
+    return fault_of_assignment(call, a, (guint)first);
 }
 
 static struct fault grow(const struct growth *g, struct topic_assignment *a)
 {
     const struct call *call = g->call;
     const char *topic = g->asked->Name;
-    int32_t n = (int32_t)a->partitions->len, more = g->asked->Count - n;
+    int32_t n = (int32_t)a->partitions->len, more = MAX(g->asked->Count, 0) - n;
     const struct partition_assignment *zero = topic_assignment_find(a, 0);
     for (int32_t i = 0; i < n; i++) {
         const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
@@ -133,12 +132,13 @@ static void grown(struct call *call, void *about, int err, const char *why)
 
 static struct fault find_refusal(const struct call *call, const char *topic)
 {
-    g_autofree char *marker = path_join("/admin/delete_topics", topic);
-    if (g_hash_table_contains(call->seen, call_format(call, "again %s", topic)))
+    if (call_counted(call, topic) > 1)
         return refuse(KERR_INVALID_REQUEST, "Duplicate topic in request.");
-    if (mirror_exists(call->server->config.mirror, marker))
+    if (topic_name_why_bad(topic))
+        return refuse(KERR_UNKNOWN_TOPIC_OR_PARTITION, call_format(call, "The topic '%s' does not exist.", topic));
+    if (lookup_topic_is_marked(call->server->config.mirror, topic))
         return refuse(KERR_INVALID_TOPIC_EXCEPTION, "The topic is queued for deletion.");
-    return fault_of_name(call, topic);
+    return (struct fault){0};
 }
 
 static void create_partitions(struct call *call)
@@ -173,8 +173,7 @@ void handle_create_partitions(struct call *call)
         t->Name = q->Topics.items[i].Name;
         t->ErrorCode = is_controller ? KERR_NONE : KERR_NOT_CONTROLLER;
         call_add_topic(call, t->Name);
-        if (!call_first_time(call, t->Name))
-            call_first_time(call, call_format(call, "again %s", t->Name));
+        call_count(call, t->Name);
     }
     if (is_controller)
         call_metadata(call, /* all= */ false, create_partitions);

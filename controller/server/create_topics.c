@@ -7,9 +7,6 @@
 #include "controller/server/operation.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/waiting.h"
-#include "fs/tree/path.h"
-
-#define TOPICS "/brokers/topics"
 
 typedef struct CreateTopicsRequest_CreatableTopic asked_topic;
 typedef struct CreateTopicsResponse_CreatableTopicResult topic_result;
@@ -22,8 +19,9 @@ static void set_fault(topic_result *t, struct fault fault)
         t->NumPartitions = -1;
         t->ReplicationFactor = -1;
         t->Configs.n = 0;
-        t->TopicId = (struct wire_uuid){0};
     }
+    if (fault.error != KERR_NONE && fault.error != KERR_REQUEST_TIMED_OUT)
+        t->TopicId = (struct wire_uuid){0};
 }
 
 /* ---- the end ---- */
@@ -44,10 +42,11 @@ static bool all_have_leaders(const struct call *call)
 static void answer(struct call *call)
 {
     const struct broker_metadata *m = call->metadata;
+    const struct CreateTopicsRequest *q = call->request;
     struct CreateTopicsResponse *r = call->response;
     for (int32_t i = 0; i < r->Topics.n; i++) {
         topic_result *t = &r->Topics.items[i];
-        if (t->ErrorCode == KERR_NONE && (!m || !topic_has_leaders(m, t->Name, t->NumPartitions)))
+        if (t->ErrorCode == KERR_NONE && (!m || q->timeoutMs <= 0 || !topic_has_leaders(m, t->Name, t->NumPartitions)))
             set_fault(t, (struct fault){KERR_REQUEST_TIMED_OUT, NULL});
     }
     call_answer(call);
@@ -66,41 +65,45 @@ static void part_done(struct call *call)
 
 /* ---- each topic ---- */
 
-/* Topic.hasCollision: the names of all that collide, or NULL. */
-static char *find_colliding(const struct call *call, const char *topic)
+/* Topic.unifyCollisionChars, as a key of the call. */
+static const char *collision_key(const struct call *call, const char *topic)
 {
-    g_autoptr(GPtrArray) names = mirror_children(call->server->config.mirror, TOPICS);
-    g_autofree char *wanted = g_strdelimit(g_strdup(topic), ".", '_');
-    GString *all = g_string_new(NULL);
-    for (guint i = 0; names && i < names->len; i++) {
-        const char *name = g_ptr_array_index(names, i);
-        g_autofree char *other = g_strdelimit(g_strdup(name), ".", '_');
-        if (strcmp(name, topic) != 0 && strcmp(other, wanted) == 0)
-            g_string_append_printf(all, "%s%s", all->len > 0 ? ", " : "", name);
-    }
-    return g_string_free(all, all->len == 0);
+    return g_strdelimit((char *)call_format(call, "created %s", topic), ".", '_');
+}
+
+/* AdminZkClient.validateTopicCreate */
+static struct fault fault_of_existing(const struct call *call, const char *topic)
+{
+    struct mirror *mirror = call->server->config.mirror;
+    if (lookup_topic_is_marked(mirror, topic))
+        return (struct fault){
+                KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' is marked for deletion.", topic)};
+    if (lookup_topic_exists(mirror, topic))
+        return (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
+    g_autofree char *other = topic_index_colliding(call->server->admin.topics, topic);
+    if (other || call_counted(call, collision_key(call, topic)))
+        return (struct fault){
+                KERR_INVALID_TOPIC_EXCEPTION, call_format(call, "Topic '%s' collides with existing topics: %s", topic,
+                                                      other ? other : "an earlier one of this request")};
+    return (struct fault){0};
 }
 
 static struct fault fault_of_errno(const struct call *call, const char *topic, int err, const char *why)
 {
-    g_autofree char *marker = path_join("/admin/delete_topics", topic), *path = path_join(TOPICS, topic);
-    g_autofree char *colliding = NULL;
     if (err != EEXIST)
         return (struct fault){err == EINVAL ? KERR_INVALID_CONFIG : KERR_UNKNOWN_SERVER_ERROR,
                 call_text(call, why ? why : strerror(err))};
-    if (mirror_exists(call->server->config.mirror, marker))
-        return (struct fault){
-                KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' is marked for deletion.", topic)};
-    if (!mirror_exists(call->server->config.mirror, path) && (colliding = find_colliding(call, topic)))
-        return (struct fault){KERR_INVALID_TOPIC_EXCEPTION,
-                call_format(call, "Topic '%s' collides with existing topics: %s", topic, colliding)};
-    return (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
+    struct fault fault = fault_of_existing(call, topic);
+    if (fault.error == KERR_NONE)
+        fault = (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
+    return fault;
 }
 
 struct creation {
     topic_result *result;
     struct bytes *assignment;
     GArray *config;
+    int32_t broker;
 };
 
 static void plan(const struct admin *admin, void *about, struct plan *ret)
@@ -113,7 +116,8 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
                 &(struct create_topic){.name = c->result->Name,
                         .assignment = c->assignment,
                         .config = c->config,
-                        .scope = SCOPE_DOCUMENT},
+                        .scope = SCOPE_DOCUMENT,
+                        .broker = &c->broker},
                 ret);
 }
 
@@ -130,7 +134,7 @@ static void created(struct call *call, void *about, int err, const char *why)
 
 static int compare_partitions(const void *pa, const void *pb)
 {
-    const struct CreateTopicsRequest_CreatableReplicaAssignment *a = pa, *b = pb;
+    const struct CreateTopicsRequest_CreatableReplicaAssignment *a = *(void *const *)pa, *b = *(void *const *)pb;
     return (a->PartitionIndex > b->PartitionIndex) - (a->PartitionIndex < b->PartitionIndex);
 }
 
@@ -142,14 +146,18 @@ static struct fault assign(const struct call *call, const asked_topic *asked, st
             return (struct fault){KERR_INVALID_REQUEST,
                     "Both numPartitions or replicationFactor and replicasAssignments were set. Both cannot be used at "
                     "the same time."};
-        qsort(asked->Assignments.items, (size_t)asked->Assignments.n, sizeof *asked->Assignments.items,
-                compare_partitions);
-        for (int32_t i = 0; i < asked->Assignments.n; i++) {
-            const struct CreateTopicsRequest_CreatableReplicaAssignment *p = &asked->Assignments.items[i];
-            topic_assignment_add(a, p->PartitionIndex,
-                    broker_ids_new(p->BrokerIds.items, (size_t)MAX(p->BrokerIds.n, 0)), NULL, NULL);
+        /* a stable sort: the last entry of a partition counts */
+        g_autoptr(GPtrArray) sorted = g_ptr_array_new();
+        WIRE_FOREACH (p, asked->Assignments)
+            g_ptr_array_add(sorted, p);
+        g_ptr_array_sort(sorted, compare_partitions);
+        for (guint i = 0; i < sorted->len; i++) {
+            const struct CreateTopicsRequest_CreatableReplicaAssignment *p = sorted->pdata[i];
+            if (i + 1 == sorted->len || compare_partitions(&sorted->pdata[i], &sorted->pdata[i + 1]) != 0)
+                topic_assignment_add(a, p->PartitionIndex,
+                        broker_ids_new(p->BrokerIds.items, (size_t)MAX(p->BrokerIds.n, 0)), NULL, NULL);
         }
-        return fault_of_assignment(call, a);
+        return (struct fault){0};
     }
     int64_t n = asked->NumPartitions, factor = asked->ReplicationFactor;
     if (n == -1)
@@ -207,9 +215,11 @@ static void create(struct call *call, topic_result *t, struct topic_assignment *
     t->ReplicationFactor = (int16_t)g_array_index(a->partitions, struct partition_assignment, 0).replicas->n;
     broker_configs_visit_topic(call->configs, configs, add_config, &(struct config_target){call, t});
     struct creation *c = arena_alloc(call->memory, sizeof *c);
-    *c = (struct creation){t, topic_assignment_encode(a), config_edits_new()};
+    *c = (struct creation){t, topic_assignment_encode(a), config_edits_new(), connection_broker(call->connection)};
     g_hash_table_foreach(configs, add_edit, c->config);
     operation_run(call, c, plan, q->validateOnly, created);
+    if (!q->validateOnly && t->ErrorCode == KERR_NONE) /* the tree does not have it yet */
+        call_count(call, collision_key(call, t->Name));
 }
 
 static void handle_topic(struct call *call, const struct broker_metadata *m, const asked_topic *asked, topic_result *t)
@@ -220,10 +230,17 @@ static void handle_topic(struct call *call, const struct broker_metadata *m, con
     a->version = 3;
     if (broker_metadata_find(m, asked->Name))
         fault = fault_of_errno(call, asked->Name, EEXIST, NULL);
+    WIRE_FOREACH (config, asked->Configs)
+        if (fault.error == KERR_NONE && !config->Value)
+            fault = fault_of_config(call, config->Name, NULL);
     if (fault.error == KERR_NONE)
         fault = assign(call, asked, a);
     if (fault.error == KERR_NONE)
         fault = fault_of_name(call, asked->Name);
+    if (fault.error == KERR_NONE)
+        fault = fault_of_existing(call, asked->Name);
+    if (fault.error == KERR_NONE)
+        fault = fault_of_assignment(call, a, 0);
     if (fault.error == KERR_NONE)
         fault = read_configs(call, asked, configs);
     if (fault.error == KERR_NONE) {
@@ -237,40 +254,35 @@ static void handle_topic(struct call *call, const struct broker_metadata *m, con
 
 /* ---- the whole ---- */
 
-static bool is_repeated(const struct CreateTopicsRequest *q, GHashTable *counts, const char *name)
-{
-    return GPOINTER_TO_INT(g_hash_table_lookup(counts, name)) > 1;
-}
-
 static void create_topics(struct call *call)
 {
     const struct broker_metadata *m = call->metadata;
     const struct CreateTopicsRequest *q = call->request;
     struct CreateTopicsResponse *r = call->response;
-    g_autoptr(GHashTable) counts = g_hash_table_new(g_str_hash, g_str_equal);
     if (!m || !call->configs) {
         call_drop(call);
         return;
     }
     /* All results are there before a pointer to one is kept. A name that comes twice has one. */
-    for (int32_t i = 0; i < q->Topics.n; i++) {
-        const char *name = q->Topics.items[i].Name;
-        int n = GPOINTER_TO_INT(g_hash_table_lookup(counts, name));
-        g_hash_table_replace(counts, (void *)name, GINT_TO_POINTER(n + 1));
-        if (n == 0)
-            ((topic_result *)wire_add(call->memory, r->Topics))->Name = name;
-    }
+    WIRE_FOREACH (asked, q->Topics)
+        if (call_first_time(call, call_format(call, "asked %s", asked->Name)))
+            ((topic_result *)wire_add(call->memory, r->Topics))->Name = asked->Name;
     call->pending = (unsigned)r->Topics.n + 1;
     for (int32_t i = 0, k = 0; k < r->Topics.n; i++) {
         topic_result *t = &r->Topics.items[k];
         if (strcmp(q->Topics.items[i].Name, t->Name) != 0)
             continue;
         k++;
-        if (!is_repeated(q, counts, t->Name)) {
+        const char *why = strcmp(t->Name, "__cluster_metadata") == 0
+                                  ? "Creation of internal topic __cluster_metadata is prohibited."
+                          : call_counted(call, call_format(call, "asked %s", t->Name)) > 1
+                                  ? "Found multiple entries for this topic."
+                                  : NULL;
+        if (!why) {
             handle_topic(call, m, &q->Topics.items[i], t);
             continue;
         }
-        set_fault(t, (struct fault){KERR_INVALID_REQUEST, "Found multiple entries for this topic."});
+        set_fault(t, (struct fault){KERR_INVALID_REQUEST, why});
         part_done(call);
     }
     part_done(call);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
+#include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
 #include "controller/server/waiting.h"
 #include "fs/tree/path.h"
@@ -23,10 +24,11 @@ static bool all_forgotten(const struct call *call)
 static void answer(struct call *call)
 {
     const struct broker_metadata *m = call->metadata;
+    const struct DeleteTopicsRequest *q = call->request;
     struct DeleteTopicsResponse *r = call->response;
     for (int32_t i = 0; i < r->Responses.n; i++) {
         topic_result *t = &r->Responses.items[i];
-        if (t->ErrorCode == KERR_NONE && (!m || broker_metadata_find(m, t->Name)))
+        if (t->ErrorCode == KERR_NONE && (!m || q->TimeoutMs <= 0 || broker_metadata_find(m, t->Name)))
             t->ErrorCode = KERR_REQUEST_TIMED_OUT;
     }
     call_answer(call);
@@ -129,6 +131,10 @@ static enum kafka_error find_refusal(const struct call *call)
         return KERR_NOT_CONTROLLER;
     if (enabled && g_ascii_strcasecmp(enabled, "false") == 0)
         return call->header.version < 3 ? KERR_INVALID_REQUEST : KERR_TOPIC_DELETION_DISABLED;
+    const struct DeleteTopicsRequest *q = call->request;
+    WIRE_FOREACH (t, q->Topics)
+        if (t->Name && topic_id_is_set(&t->TopicId))
+            return KERR_INVALID_REQUEST;
     return KERR_NONE;
 }
 

@@ -3,8 +3,8 @@
 #include <string.h>
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
+#include "controller/server/new_topic.h"
 #include "controller/server/resources.h"
-#include "fs/tree/path.h"
 
 typedef struct DescribeConfigsRequest_DescribeConfigsResource asked_resource;
 typedef struct DescribeConfigsResponse_DescribeConfigsResult resource_result;
@@ -90,25 +90,38 @@ static void describe_broker(struct target *t)
 {
     int32_t me = connection_broker(t->call->connection), id;
     const char *name = t->asked->ResourceName;
-    if (!*name)
+    bool is_logger = t->asked->ResourceType == RESOURCE_BROKER_LOGGER; /* a broker here has none */
+    if (!*name && !is_logger)
         add_all(t, t->call->configs->cluster);
-    else if (!path_number(name, &id))
+    else if (!resource_broker_id(name, &id))
         fail(t, KERR_INVALID_REQUEST, call_format(t->call, "Broker id must be an integer, but it is: %s", name));
     else if (id != me)
         fail(t, KERR_INVALID_REQUEST,
                 call_format(t->call, "Unexpected broker id, expected %d or empty string, but received %s", me, name));
-    else
+    else if (!is_logger)
         add_all(t, t->call->configs->broker);
 }
 
 static void describe_topic(struct target *t)
 {
-    if (!broker_metadata_find(t->call->metadata, t->asked->ResourceName)) {
-        fail(t, KERR_UNKNOWN_TOPIC_OR_PARTITION, "");
+    struct fault fault = fault_of_name(t->call, t->asked->ResourceName);
+    if (fault.error == KERR_NONE && !broker_metadata_find(t->call->metadata, t->asked->ResourceName))
+        fault = (struct fault){KERR_UNKNOWN_TOPIC_OR_PARTITION, ""};
+    if (fault.error != KERR_NONE) {
+        fail(t, fault.error, fault.message);
         return;
     }
     g_autoptr(GHashTable) config = resource_config(t->call, call_format(t->call, "topics/%s", t->asked->ResourceName));
     broker_configs_visit_topic(t->call->configs, config, add_entry, t);
+}
+
+static bool is_new_question(struct call *call, const asked_resource *asked)
+{
+    g_autoptr(GString) key = g_string_new(NULL);
+    g_string_printf(key, "%d %s", asked->ResourceType, asked->ResourceName);
+    WIRE_FOREACH (name, asked->ConfigurationKeys)
+        g_string_append_printf(key, "\n%s", *name);
+    return call_first_time(call, key->str);
 }
 
 static void answer(struct call *call)
@@ -119,19 +132,25 @@ static void answer(struct call *call)
         call_drop(call);
         return;
     }
+    const char *refusal = NULL; /* of all resources */
+    WIRE_FOREACH (asked, q->Resources)
+        if (!refusal && !resource_type_is_known(asked->ResourceType))
+            refusal = call_format(call, "Unsupported resource type: %d", asked->ResourceType);
     for (int32_t i = 0; i < q->Resources.n; i++) {
         const asked_resource *asked = &q->Resources.items[i];
-        if (!call_first_time(call, call_format(call, "%d %s", asked->ResourceType, asked->ResourceName)))
+        if (!is_new_question(call, asked))
             continue;
         struct target t = {call, asked, wire_add(call->memory, r->Results)};
         t.result->ResourceType = t.asked->ResourceType;
         t.result->ResourceName = t.asked->ResourceName;
-        if (t.asked->ResourceType == RESOURCE_TOPIC)
+        if (refusal)
+            fail(&t, KERR_INVALID_REQUEST, refusal);
+        else if (asked->ResourceType == RESOURCE_TOPIC)
             describe_topic(&t);
-        else if (t.asked->ResourceType == RESOURCE_BROKER)
+        else if (asked->ResourceType != RESOURCE_CLIENT_METRICS)
             describe_broker(&t);
-        else if (t.asked->ResourceType != RESOURCE_BROKER_LOGGER) /* a broker here has no logger */
-            fail(&t, KERR_INVALID_REQUEST, call_format(call, "Unsupported resource type: %d", t.asked->ResourceType));
+        else if (!*asked->ResourceName)
+            fail(&t, KERR_INVALID_REQUEST, "Client metrics subscription name must not be empty");
     }
     call_answer(call);
 }

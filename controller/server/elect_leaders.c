@@ -2,7 +2,7 @@
  * election, which nothing in the tree can ask for. */
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/admin/lookup.h"
 #include "controller/server/apis.h"
 #include "controller/server/operation.h"
 #include "controller/server/waiting.h"
@@ -29,9 +29,28 @@ static const char *describe_failure(const struct call *call, const char *topic, 
                                : "OfflinePartitionLeaderElectionStrategy(true)");
 }
 
-/* What stands against an election; KERR_NONE: it is held. */
-static enum kafka_error find_refusal(const struct call *call, const struct partition_state *s, const char **ret_message)
+/* Brokers have forgotten such a topic, but the controller has not. */
+static bool is_being_deleted(const struct call *call, const char *topic, int32_t partition)
 {
+    struct mirror *mirror = call->server->config.mirror;
+    return !topic_name_why_bad(topic) && lookup_topic_is_marked(mirror, topic) &&
+           mirror_exists(mirror, call_format(call, "/brokers/topics/%s/partitions/%d", topic, partition));
+}
+
+/* What stands against an election; KERR_NONE: it is held. */
+static enum kafka_error find_refusal(
+        const struct call *call, const char *topic, int32_t partition, const char **ret_message)
+{
+    const struct ElectLeadersResponse *r = call->response;
+    const struct partition_state *s = broker_metadata_partition(call->metadata, topic, partition);
+    if (r->ErrorCode != KERR_NONE)
+        return r->ErrorCode;
+    if (!call_is_for_controller(call))
+        return KERR_NOT_CONTROLLER;
+    if (is_being_deleted(call, topic, partition)) {
+        *ret_message = "The topic is being deleted";
+        return KERR_INVALID_TOPIC_EXCEPTION;
+    }
     if (!s) {
         *ret_message = "The partition does not exist.";
         return KERR_UNKNOWN_TOPIC_OR_PARTITION;
@@ -66,7 +85,7 @@ static partition_result *add_result(const struct call *call, const char *topic, 
 static void answer_partition(const struct call *call, const char *topic, int32_t partition, bool only_needed)
 {
     const char *message = NULL;
-    enum kafka_error error = find_refusal(call, broker_metadata_partition(call->metadata, topic, partition), &message);
+    enum kafka_error error = find_refusal(call, topic, partition, &message);
     if (only_needed && error == KERR_ELECTION_NOT_NEEDED)
         return;
     partition_result *p = add_result(call, topic, partition);
@@ -258,12 +277,9 @@ void handle_elect_leaders(struct call *call)
 {
     const struct ElectLeadersRequest *q = call->request;
     struct ElectLeadersResponse *r = call->response;
-    if (!call_is_for_controller(call) || q->ElectionType < 0 || q->ElectionType > 1) {
-        r->ErrorCode = call_is_for_controller(call) ? KERR_UNKNOWN_SERVER_ERROR : KERR_NOT_CONTROLLER;
-        call_answer(call);
-        return;
-    }
+    if (q->ElectionType < 0 || q->ElectionType > 1)
+        r->ErrorCode = KERR_UNKNOWN_SERVER_ERROR;
     for (int32_t i = 0; i < q->TopicPartitions.n; i++)
         call_add_topic(call, q->TopicPartitions.items[i].Topic);
-    call_metadata(call, q->TopicPartitions.n < 0, elect_leaders);
+    call_metadata(call, q->TopicPartitions.n < 0 && r->ErrorCode == KERR_NONE, elect_leaders);
 }

@@ -2,27 +2,49 @@
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
 
+/* As for topics in metadata.c: Read, Delete and Describe. */
+#define ALL_GROUP_OPERATIONS 0x148
+
+enum { KEY_GROUP, KEY_TRANSACTION, KEY_SHARE };
+
 /* Every broker says of itself that it is the coordinator, so that clients come to ask. */
 void handle_find_coordinator(struct call *call)
 {
     const struct FindCoordinatorRequest *q = call->request;
     struct FindCoordinatorResponse *r = call->response;
     g_autofree char *rack = NULL;
-    int32_t me = connection_broker(call->connection);
-    int32_t port = addresses_port(call->server, me, connection_listener(call->connection), &rack);
-    r->NodeId = me;
-    r->Host = connection_address(call->connection);
-    r->Port = port;
+    bool found = q->KeyType == KEY_GROUP || q->KeyType == KEY_TRANSACTION;
+    r->ErrorCode = found                                                  ? KERR_NONE
+                   : q->KeyType == KEY_SHARE && call->header.version >= 6 ? KERR_COORDINATOR_NOT_AVAILABLE
+                                                                          : KERR_INVALID_REQUEST;
+    r->NodeId = found ? connection_broker(call->connection) : -1;
+    r->Host = found ? connection_address(call->connection) : "";
+    r->Port = found ? addresses_port(call->server, r->NodeId, connection_listener(call->connection), &rack) : -1;
     for (int32_t i = 0; i < q->CoordinatorKeys.n; i++) {
         struct FindCoordinatorResponse_Coordinator *c = wire_add(call->memory, r->Coordinators);
-        *c = (struct FindCoordinatorResponse_Coordinator){
-                .Key = q->CoordinatorKeys.items[i], .NodeId = me, .Host = r->Host, .Port = port};
+        *c = (struct FindCoordinatorResponse_Coordinator){.Key = q->CoordinatorKeys.items[i],
+                .NodeId = r->NodeId,
+                .Host = r->Host,
+                .Port = r->Port,
+                .ErrorCode = r->ErrorCode};
     }
     call_answer(call);
 }
 
-void handle_list_nothing(struct call *call)
+void handle_list_groups(struct call *call)
 {
+    call_answer(call);
+}
+
+void handle_list_transactions(struct call *call)
+{
+    static const char *const states[] = {"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit",
+            "CompleteAbort", "Dead", "PrepareEpochFence", NULL};
+    const struct ListTransactionsRequest *q = call->request;
+    struct ListTransactionsResponse *r = call->response;
+    WIRE_FOREACH (state, q->StateFilters)
+        if (!g_strv_contains(states, *state) && call_first_time(call, *state))
+            *wire_add(call->memory, r->UnknownStateFilters) = *state;
     call_answer(call);
 }
 
@@ -34,6 +56,8 @@ void handle_describe_groups(struct call *call)
         struct DescribeGroupsResponse_DescribedGroup *g = wire_add(call->memory, r->Groups);
         g->GroupId = q->Groups.items[i];
         g->GroupState = "Dead";
+        if (q->IncludeAuthorizedOperations)
+            g->AuthorizedOperations = ALL_GROUP_OPERATIONS;
     }
     call_answer(call);
 }
@@ -83,7 +107,8 @@ void handle_delete_groups(struct call *call)
 void handle_delete_offsets(struct call *call)
 {
     struct OffsetDeleteResponse *r = call->response;
-    r->ErrorCode = KERR_GROUP_ID_NOT_FOUND;
+    r->ErrorCode = *((const struct OffsetDeleteRequest *)call->request)->GroupId ? KERR_GROUP_ID_NOT_FOUND
+                                                                                 : KERR_INVALID_GROUP_ID;
     call_answer(call);
 }
 
@@ -94,7 +119,7 @@ void handle_describe_transactions(struct call *call)
     for (int32_t i = 0; i < q->TransactionalIds.n; i++) {
         struct DescribeTransactionsResponse_TransactionState *t = wire_add(call->memory, r->TransactionStates);
         t->TransactionalId = q->TransactionalIds.items[i];
-        t->ErrorCode = KERR_TRANSACTIONAL_ID_NOT_FOUND;
+        t->ErrorCode = *t->TransactionalId ? KERR_TRANSACTIONAL_ID_NOT_FOUND : KERR_INVALID_REQUEST;
     }
     call_answer(call);
 }

@@ -22,7 +22,8 @@ static bool add_log(void *arg, const struct replica_view *log)
     const struct reader *r = arg;
     const struct call *call = r->call;
     const char *name = log->topic->name;
-    if (log->dir != r->dir)
+    const struct DescribeLogDirsRequest *q = call->request;
+    if (log->dir != r->dir || (q->Topics.n >= 0 && !call_counted(call, call_partition_key(call, name, log->partition))))
         return true;
     int place = GPOINTER_TO_INT(g_hash_table_lookup(r->topics, name));
     if (place == 0) {
@@ -52,31 +53,13 @@ static void read_dirs(struct call *call, const struct running_broker *b)
     }
 }
 
-/* Leaves out what was not asked for. */
-static void answer(struct call *call)
-{
-    const struct DescribeLogDirsRequest *q = call->request;
-    struct DescribeLogDirsResponse *response = call->response;
-    for (int32_t i = 0; i < q->Topics.n; i++)
-        for (int32_t k = 0; k < q->Topics.items[i].Partitions.n; k++)
-            call_first_time(
-                    call, call_format(call, "%s-%d", q->Topics.items[i].Topic, q->Topics.items[i].Partitions.items[k]));
-    for (int32_t i = 0; i < response->Results.n && q->Topics.n >= 0; i++)
-        for (int32_t k = 0; k < response->Results.items[i].Topics.n; k++) {
-            topic_result *t = &response->Results.items[i].Topics.items[k];
-            int32_t n = 0;
-            for (int32_t p = 0; p < t->Partitions.n; p++)
-                if (g_hash_table_contains(
-                            call->seen, call_format(call, "%s-%d", t->Name, t->Partitions.items[p].PartitionIndex)))
-                    t->Partitions.items[n++] = t->Partitions.items[p];
-            t->Partitions.n = n;
-        }
-    call_answer(call);
-}
-
 void handle_describe_log_dirs(struct call *call)
 {
-    call_ask(call, read_dirs, answer);
+    const struct DescribeLogDirsRequest *q = call->request;
+    WIRE_FOREACH (t, q->Topics)
+        WIRE_FOREACH (partition, t->Partitions)
+            call_count(call, call_partition_key(call, t->Topic, *partition));
+    call_ask(call, read_dirs, call_answer);
 }
 
 /* ---- AlterReplicaLogDirs ---- */
@@ -97,10 +80,13 @@ static moved_topic *find_result(const struct call *call, GHashTable *places, con
     return &r->Results.items[place - 1];
 }
 
-static void move_logs(const struct call *call, const struct running_broker *b, const char *path,
-        const asked_topic *asked, moved_topic *t, gen_t gen)
+static void move_logs(struct call *call, const struct running_broker *b, const char *path, const asked_topic *asked,
+        GHashTable *places, gen_t gen)
 {
     for (int32_t i = 0; i < asked->Partitions.n; i++) {
+        if (!call_last_time(call, call_partition_key(call, asked->Name, asked->Partitions.items[i])))
+            continue;
+        moved_topic *t = find_result(call, places, asked->Name);
         struct AlterReplicaLogDirsResponse_AlterReplicaLogDirPartitionResult *p = wire_add(call->memory, t->Partitions);
         int32_t partition = p->PartitionIndex = asked->Partitions.items[i];
         enum kafka_error error = call->server->config.refusal
@@ -123,12 +109,17 @@ static void move_all(struct call *call, const struct running_broker *b)
     for (int32_t i = 0; b && i < q->Dirs.n; i++)
         for (int32_t k = 0; k < q->Dirs.items[i].Topics.n; k++) {
             const asked_topic *asked = &q->Dirs.items[i].Topics.items[k];
-            move_logs(call, b, q->Dirs.items[i].Path, asked, find_result(call, places, asked->Name), gen);
+            move_logs(call, b, q->Dirs.items[i].Path, asked, places, gen);
         }
     settle_release(settle, gen);
 }
 
 void handle_alter_replica_log_dirs(struct call *call)
 {
+    const struct AlterReplicaLogDirsRequest *q = call->request;
+    WIRE_FOREACH (dir, q->Dirs)
+        WIRE_FOREACH (t, dir->Topics)
+            WIRE_FOREACH (partition, t->Partitions)
+                call_count(call, call_partition_key(call, t->Name, *partition));
     call_ask(call, move_all, call_answer);
 }

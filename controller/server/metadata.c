@@ -3,6 +3,7 @@
 #include "controller/kafka/znodes.h"
 #include "controller/server/addresses.h"
 #include "controller/server/apis.h"
+#include "controller/server/new_topic.h"
 
 /* Without an authorizer everybody may do everything: AclEntry.supportedOperations, a bit for each AclOperation. */
 #define ALL_TOPIC_OPERATIONS 0xDF8
@@ -89,8 +90,8 @@ static struct MetadataResponseTopic *add_topic(const struct call *call, const ch
     struct MetadataResponse *r = call->response;
     struct MetadataResponseTopic *t = wire_add(call->memory, r->Topics);
     t->Name = call_text(call, name);
-    t->IsInternal = name && (!strcmp(name, "__consumer_offsets") || !strcmp(name, "__transaction_state"));
-    if (((const struct MetadataRequest *)call->request)->IncludeTopicAuthorizedOperations)
+    t->IsInternal = name && topic_is_internal(name);
+    if (name && ((const struct MetadataRequest *)call->request)->IncludeTopicAuthorizedOperations)
         t->TopicAuthorizedOperations = ALL_TOPIC_OPERATIONS;
     return t;
 }
@@ -116,28 +117,38 @@ static const struct topic_metadata *find_by_id(const struct broker_metadata *m, 
     return NULL;
 }
 
+/* One id makes it a request by ids: Java's client sends an empty name with each. */
+static bool asks_by_id(const struct MetadataRequest *q)
+{
+    WIRE_FOREACH (t, q->Topics)
+        if (!t->Name || topic_id_is_set(&t->TopicId))
+            return true;
+    return false;
+}
+
 /* Each topic is described once, however often it is asked for. */
 static void add_asked_topics(const struct call *call, const struct broker_metadata *m, const GArray *reachable)
 {
     const struct MetadataRequest *q = call->request;
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (int32_t i = 0; i < q->Topics.n; i++) {
-        const struct MetadataRequestTopic *asked = &q->Topics.items[i];
-        const struct topic_metadata *found =
-                asked->Name ? broker_metadata_find(m, asked->Name) : find_by_id(m, &asked->TopicId);
+    bool by_id = asks_by_id(q);
+    WIRE_FOREACH (asked, q->Topics) {
+        const char *name = by_id ? NULL : asked->Name;
         char id[23];
         uuid_to_text(asked->TopicId.bytes, id);
-        if (!g_hash_table_add(seen, g_strdup(found ? found->topic->name : asked->Name ? asked->Name : id)))
+        if ((by_id && asked->Name && !topic_id_is_set(&asked->TopicId)) ||
+                !g_hash_table_add(seen, g_strdup(name ? name : id)))
             continue;
+        const struct topic_metadata *found = name ? broker_metadata_find(m, name) : find_by_id(m, &asked->TopicId);
         if (found) {
             add_known_topic(call, m, reachable, found);
             continue;
         }
-        struct MetadataResponseTopic *t = add_topic(call, asked->Name);
+        struct MetadataResponseTopic *t = add_topic(call, name);
         t->TopicId = asked->TopicId;
-        t->ErrorCode = !asked->Name                      ? KERR_UNKNOWN_TOPIC_ID
-                       : topic_name_why_bad(asked->Name) ? KERR_INVALID_TOPIC_EXCEPTION
-                                                         : KERR_UNKNOWN_TOPIC_OR_PARTITION;
+        t->ErrorCode = !name                      ? KERR_UNKNOWN_TOPIC_ID
+                       : topic_name_why_bad(name) ? KERR_INVALID_TOPIC_EXCEPTION
+                                                  : KERR_UNKNOWN_TOPIC_OR_PARTITION;
     }
 }
 
@@ -173,9 +184,18 @@ static void answer_metadata(struct call *call)
 void handle_metadata(struct call *call)
 {
     const struct MetadataRequest *q = call->request;
-    bool by_id = false;
-    for (int32_t i = 0; i < q->Topics.n; i++)
-        by_id |= !q->Topics.items[i].Name;
+    struct MetadataResponse *r = call->response;
+    bool by_id = asks_by_id(q);
+    if (by_id && call->header.version < 12) {
+        WIRE_FOREACH (asked, q->Topics) {
+            struct MetadataResponseTopic *t = wire_add(call->memory, r->Topics);
+            t->Name = asked->Name;
+            t->TopicId = asked->TopicId;
+            t->ErrorCode = KERR_INVALID_REQUEST;
+        }
+        call_answer(call);
+        return;
+    }
     for (int32_t i = 0; i < q->Topics.n && !by_id; i++)
         call_add_topic(call, q->Topics.items[i].Name);
     call_metadata(call, by_id || wants_all(call), answer_metadata);

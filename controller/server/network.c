@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #define MAX_CONNECTIONS 512
-#define MAX_REQUEST ((size_t)8 << 20)
 #define READ_SIZE ((size_t)64 << 10)
 
 enum source_type { SOURCE_WAKE, SOURCE_LISTENER, SOURCE_CONNECTION };
@@ -30,7 +29,9 @@ struct connection {
     unsigned refs; /* one of the network, until it is closed */
     int fd;        /* -1: closed */
     int32_t broker;
-    char *listener, address[INET6_ADDRSTRLEN + 16];
+    char *listener, address[INET6_ADDRSTRLEN + 16], peer[INET6_ADDRSTRLEN + 16];
+    int32_t peer_port;
+    size_t oversized;
     GByteArray *in, *out;
     size_t sent;
     bool busy;     /* a request has been handed over */
@@ -91,6 +92,17 @@ const char *connection_address(const struct connection *c)
     return c->address;
 }
 
+const char *connection_peer(const struct connection *c, int32_t *ret_port)
+{
+    *ret_port = c->peer_port;
+    return c->peer;
+}
+
+size_t connection_oversized(const struct connection *c)
+{
+    return c->oversized;
+}
+
 bool connection_is_open(const struct connection *c)
 {
     return c->fd >= 0;
@@ -146,6 +158,8 @@ static bool handle_next(struct connection *c)
         return false;
     size_t size = request_size(c->in);
     if (size > MAX_REQUEST) {
+        c->oversized = size;
+        c->network->config.handle(c->network->config.ctx, c, c->in->data + 4, c->in->len - 4);
         close_connection(c);
         return false;
     }
@@ -232,11 +246,19 @@ static void on_connection(struct connection *c, uint32_t events)
     connection_unref(c);
 }
 
+static int32_t port_in(const struct sockaddr_storage *at)
+{
+    return ntohs(at->ss_family == AF_INET6 ? ((const struct sockaddr_in6 *)at)->sin6_port
+                                           : ((const struct sockaddr_in *)at)->sin_port);
+}
+
 static void on_listener(struct network *n, struct listener *l)
 {
+    struct sockaddr_storage at = {0};
+    socklen_t len = sizeof at;
     pthread_mutex_lock(&n->lock);
     errno = 0;
-    int fd = l->fd < 0 ? -1 : accept4(l->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = l->fd < 0 ? -1 : accept4(l->fd, (struct sockaddr *)&at, &len, SOCK_NONBLOCK | SOCK_CLOEXEC);
     pthread_mutex_unlock(&n->lock);
     if (fd < 0 && (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS))
         g_usleep(10000); /* it stays at the door, and would be announced again at once */
@@ -255,8 +277,9 @@ static void on_listener(struct network *n, struct listener *l)
     c->out = g_byte_array_new();
     g_ptr_array_add(n->connections, c);
     n->alive++;
-    struct sockaddr_storage at;
-    socklen_t len = sizeof at;
+    getnameinfo((struct sockaddr *)&at, len, c->peer, sizeof c->peer, NULL, 0, NI_NUMERICHOST);
+    c->peer_port = port_in(&at);
+    len = sizeof at;
     if (getsockname(fd, (struct sockaddr *)&at, &len) == 0)
         getnameinfo((struct sockaddr *)&at, len, c->address, sizeof c->address, NULL, 0, NI_NUMERICHOST);
     struct epoll_event ev = {.events = EPOLLIN, .data.ptr = c};
@@ -342,10 +365,7 @@ static int32_t port_of(int fd)
 {
     struct sockaddr_storage at = {0};
     socklen_t len = sizeof at;
-    if (getsockname(fd, (struct sockaddr *)&at, &len) < 0)
-        return 0;
-    return ntohs(
-            at.ss_family == AF_INET6 ? ((struct sockaddr_in6 *)&at)->sin6_port : ((struct sockaddr_in *)&at)->sin_port);
+    return getsockname(fd, (struct sockaddr *)&at, &len) == 0 ? port_in(&at) : 0;
 }
 
 /* A listening socket, or -errno. */

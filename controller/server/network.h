@@ -8,12 +8,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define MAX_REQUEST ((size_t)8 << 20)
+
 struct network;
 struct connection;
 
 struct network_config {
     void *ctx;
-    /* A whole request, without its length; valid during the call. Answered with connection_answer(), now or later. */
+    /* A whole request, without its length; valid during the call. Answered with connection_answer(), now or later.
+     * With connection_oversized() it is only the beginning, and the connection is closed afterwards. */
     void (*handle)(void *ctx, struct connection *c, const uint8_t *data, size_t len);
     /* Called before the thread sleeps: what waits for a time is looked at. Returns the ms until the next time, -1:
      * none.
@@ -43,6 +46,10 @@ int32_t connection_broker(const struct connection *c);
 const char *connection_listener(const struct connection *c);
 /* The IP address at which the client has reached it. */
 const char *connection_address(const struct connection *c);
+/* The client's IP address and port. */
+const char *connection_peer(const struct connection *c, int32_t *ret_port);
+/* The size that the current request announces, if that is above MAX_REQUEST; else 0. */
+size_t connection_oversized(const struct connection *c);
 bool connection_is_open(const struct connection *c);
 struct connection *connection_ref(struct connection *c);
 void connection_unref(struct connection *c);

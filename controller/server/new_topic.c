@@ -45,9 +45,9 @@ static bool has_duplicate(const struct broker_ids *ids)
     return false;
 }
 
-struct fault fault_of_assignment(const struct call *call, const struct topic_assignment *a)
+struct fault fault_of_assignment(const struct call *call, const struct topic_assignment *a, guint first)
 {
-    for (guint i = 0; i < a->partitions->len; i++) {
+    for (guint i = first; i < a->partitions->len; i++) {
         const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
         if (p->replicas->n != g_array_index(a->partitions, struct partition_assignment, 0).replicas->n)
             return FAULT(call, INVALID_REPLICA_ASSIGNMENT, "All partitions should have the same number of replicas");
@@ -66,6 +66,16 @@ struct fault fault_of_assignment(const struct call *call, const struct topic_ass
             return FAULT(
                     call, INVALID_REPLICA_ASSIGNMENT, "partitions should be a consecutive 0-based integer sequence");
     return NO_FAULT;
+}
+
+bool topic_is_internal(const char *topic)
+{
+    return strcmp(topic, "__consumer_offsets") == 0 || strcmp(topic, "__transaction_state") == 0;
+}
+
+bool topic_id_is_set(const struct wire_uuid *id)
+{
+    return memcmp(id, &(struct wire_uuid){0}, sizeof *id) != 0;
 }
 
 bool topic_has_leaders(const struct broker_metadata *m, const char *topic, int32_t n)

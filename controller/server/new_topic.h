@@ -11,8 +11,11 @@ struct fault {
 struct fault fault_of_name(const struct call *call, const char *topic);
 /* Of a pair of a topic's configuration; the operation validates the value. */
 struct fault fault_of_config(const struct call *call, const char *key, const char *value);
-/* Of a first assignment. */
-struct fault fault_of_assignment(const struct call *call, const struct topic_assignment *a);
+/* Of the partitions from `first` on, which are new. */
+struct fault fault_of_assignment(const struct call *call, const struct topic_assignment *a, guint first);
+/* Topic.isInternal */
+bool topic_is_internal(const char *topic);
+bool topic_id_is_set(const struct wire_uuid *id);
 
 /* DelayedCreatePartitions: does the broker know a leader of each of the topic's `n` partitions? */
 bool topic_has_leaders(const struct broker_metadata *m, const char *topic, int32_t n);

@@ -7,8 +7,11 @@
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
 #include "controller/server/entities.h"
+#include "controller/server/new_topic.h"
 #include "controller/server/resources.h"
 #include "controller/server/operation.h"
+
+#define EPSILON 1e-6
 
 enum match_type { MATCH_EXACT, MATCH_DEFAULT, MATCH_ANY };
 
@@ -70,9 +73,38 @@ static GPtrArray *children(const struct call *call, const char *path)
     return names ? names : g_ptr_array_new();
 }
 
+/* ZkAdminManager.describeClientQuotas */
+static struct fault fault_of_filter(struct call *call)
+{
+    const struct DescribeClientQuotasRequest *q = call->request;
+    WIRE_FOREACH (c, q->Components) {
+        const char *type = c->EntityType;
+        if (c->MatchType < MATCH_EXACT || c->MatchType > MATCH_ANY || (c->MatchType == MATCH_EXACT && !c->Match))
+            return (struct fault){KERR_INVALID_REQUEST, "Invalid match type, or exact match without a name"};
+        if (!g_strv_contains((const char *[]){user_type, client_type, ip_type, NULL}, type))
+            return (struct fault){*type ? KERR_UNSUPPORTED_VERSION : KERR_INVALID_REQUEST,
+                    call_format(call, "Custom entity type '%s' not supported", type)};
+        if (!call_first_time(call, type))
+            return (struct fault){
+                    KERR_INVALID_REQUEST, call_format(call, "Duplicate %s filter component entity type", type)};
+    }
+    if (call_counted(call, ip_type) && q->Components.n > 1)
+        return (struct fault){
+                KERR_INVALID_REQUEST, "IP filter component should not be used with user or clientId filter component."};
+    return (struct fault){0};
+}
+
 void handle_describe_client_quotas(struct call *call)
 {
     struct DescribeClientQuotasResponse *r = call->response;
+    struct fault fault = fault_of_filter(call);
+    if (fault.error != KERR_NONE) {
+        r->ErrorCode = (int16_t)fault.error;
+        r->ErrorMessage = fault.message;
+        r->Entries.n = -1;
+        call_answer(call);
+        return;
+    }
     g_autoptr(GPtrArray) users = children(call, "/config/users"), clients = children(call, "/config/clients"),
                          ips = children(call, "/config/ips");
     r->Entries.n = 0;
@@ -96,103 +128,139 @@ void handle_describe_client_quotas(struct call *call)
 typedef struct AlterClientQuotasRequest_EntryData asked_entry;
 typedef struct AlterClientQuotasResponse_EntryData entry_result;
 
+/* An entity may have several entries. The valid ones are applied in order, and the last one gives the result. */
 struct quota_change {
-    struct call *call;
-    const asked_entry *asked;
-    entry_result *result;
+    int32_t result; /* index */
     const char *path;
+    GArray *edits; /* NULL: no entry is valid */
 };
 
-static void fail(entry_result *r, enum kafka_error error, const char *message)
+static void fail(entry_result *r, const char *message)
 {
-    r->ErrorCode = (int16_t)error;
+    r->ErrorCode = message ? KERR_INVALID_REQUEST : KERR_NONE;
     r->ErrorMessage = message;
 }
 
-static bool read_entity(const struct call *call, const asked_entry *asked, struct quota_entity *ret)
+static entry_result *result_of(const struct call *call, const struct quota_change *c)
 {
-    for (int32_t i = 0; i < asked->Entity.n; i++) {
-        const struct AlterClientQuotasRequest_EntityData *e = &asked->Entity.items[i];
+    return &((struct AlterClientQuotasResponse *)call->response)->Entries.items[c->result];
+}
+
+/* The entity is a map, in which the last name of a type counts. Removes the others from the request. */
+static void keep_last_names(struct call *call, asked_entry *asked)
+{
+    int32_t n = 0;
+    WIRE_FOREACH (e, asked->Entity)
+        call_count(call, e->EntityType);
+    WIRE_FOREACH (e, asked->Entity)
+        if (call_last_time(call, e->EntityType))
+            asked->Entity.items[n++] = *e;
+    asked->Entity.n = n;
+}
+
+/* NULL: there is no such entity. */
+static const char *read_entity(const struct call *call, const asked_entry *asked, struct quota_entity *ret)
+{
+    WIRE_FOREACH (e, asked->Entity) {
         const char **part = strcmp(e->EntityType, user_type) == 0     ? &ret->user
                             : strcmp(e->EntityType, client_type) == 0 ? &ret->client
                             : strcmp(e->EntityType, ip_type) == 0     ? &ret->ip
                                                                       : NULL;
-        if (!part || *part)
-            return false;
+        if (!part || g_strcmp0(e->EntityName, "") == 0)
+            return NULL;
         *part = entity_in_tree(call, e->EntityName);
     }
-    return true;
+    return entity_path(call, ret);
+}
+
+/* The text to store, or NULL. Kafka rounds up by a millionth and then toward zero, so no negative integer passes. */
+static const char *format_value(const struct call *call, const struct config_def *def, double value)
+{
+    char text[G_ASCII_DTOSTR_BUF_SIZE];
+    if (!isfinite(value))
+        return NULL;
+    if (def->type == TYPE_DOUBLE)
+        return call_text(call, g_ascii_formatd(text, sizeof text, "%.17g", value));
+    int64_t max = def->type == TYPE_INT ? INT32_MAX : INT64_MAX;
+    int64_t n = value + EPSILON >= (double)max ? max : (int64_t)MAX(value + EPSILON, 0);
+    return fabs((double)n - value) > EPSILON ? NULL : call_format(call, "%" G_GINT64_FORMAT, n);
+}
+
+/* Adds all operations of the entry to the change, or returns why it adds none. */
+static const char *add_ops(const struct call *call, const asked_entry *asked, bool ip, struct quota_change *c)
+{
+    const struct config_table *table = ip ? &config_table_quota_ip : &config_table_quota_client;
+    WIRE_FOREACH (op, asked->Ops) {
+        const struct config_def *def = config_def_find(table, op->Key);
+        if (!op->Remove && !def)
+            return call_format(call, "Invalid configuration key %s", op->Key);
+        if (!op->Remove && !format_value(call, def, op->Value))
+            return call_format(call,
+                    def->type == TYPE_DOUBLE ? "Configuration %s must be a finite number"
+                                             : "Configuration %s must be a Long value, and not negative",
+                    op->Key);
+    }
+    c->edits = c->edits ? c->edits : config_edits_new();
+    WIRE_FOREACH (op, asked->Ops)
+        config_edits_add(c->edits, op->Remove ? CONFIG_DELETE : CONFIG_SET, op->Key,
+                op->Remove ? NULL : format_value(call, config_def_find(table, op->Key), op->Value));
+    return NULL;
 }
 
 static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct quota_change *c = about;
-    g_autoptr(GArray) edits = config_edits_new();
-    for (int32_t i = 0; i < c->asked->Ops.n; i++) {
-        const struct AlterClientQuotasRequest_OpData *op = &c->asked->Ops.items[i];
-        char text[G_ASCII_DTOSTR_BUF_SIZE];
-        config_edits_add(edits, op->Remove ? CONFIG_DELETE : CONFIG_SET, op->Key,
-                g_ascii_formatd(text, sizeof text, "%.17g", op->Value));
-    }
-    admin_alter_config(admin, &(struct alter_config){.path = c->path, .scope = SCOPE_KEYS, .edits = edits}, ret);
+    admin_alter_config(admin, &(struct alter_config){.path = c->path, .scope = SCOPE_KEYS, .edits = c->edits}, ret);
 }
 
 static void changed(struct call *call, void *about, int err, const char *why)
 {
     const struct quota_change *c = about;
     if (err != 0)
-        fail(c->result, KERR_INVALID_REQUEST, call_text(call, why ? why : strerror(err)));
+        fail(result_of(call, c), call_text(call, why ? why : strerror(err)));
+    g_array_unref(c->edits);
     call_part_done(call);
 }
 
-/* False: an error is in the result. */
-static bool check_ops(const struct quota_change *c, bool ip)
+static struct quota_change *new_change(struct call *call, const asked_entry *asked, const char *path)
 {
-    const struct config_table *table = ip ? &config_table_quota_ip : &config_table_quota_client;
-    for (int32_t i = 0; i < c->asked->Ops.n; i++) {
-        const struct AlterClientQuotasRequest_OpData *op = &c->asked->Ops.items[i];
-        const struct config_def *def = config_def_find(table, op->Key);
-        if (!def)
-            fail(c->result, KERR_INVALID_REQUEST, call_format(c->call, "Invalid configuration key %s", op->Key));
-        else if (!op->Remove && def->type != TYPE_DOUBLE && op->Value != floor(op->Value))
-            fail(c->result, KERR_INVALID_REQUEST,
-                    call_format(c->call, "Configuration %s must be a Long value", op->Key));
+    struct AlterClientQuotasResponse *r = call->response;
+    entry_result *result = wire_add(call->memory, r->Entries);
+    WIRE_FOREACH (part, asked->Entity) {
+        struct AlterClientQuotasResponse_EntityData *e = wire_add(call->memory, result->Entity);
+        e->EntityType = part->EntityType;
+        e->EntityName = part->EntityName;
     }
-    return c->result->ErrorCode == KERR_NONE;
-}
-
-static void change(struct quota_change *c)
-{
-    const struct AlterClientQuotasRequest *q = c->call->request;
-    struct quota_entity e = {0};
-    const char *path = read_entity(c->call, c->asked, &e) ? entity_path(c->call, &e) : NULL;
-    if (!path)
-        fail(c->result, KERR_INVALID_REQUEST, "Invalid client quota entity");
-    if (!path || !check_ops(c, e.ip)) {
-        call_part_done(c->call);
-        return;
-    }
-    c->path = call_format(c->call, "/config/%s", path);
-    operation_run(c->call, c, plan, q->ValidateOnly, changed);
+    struct quota_change *c = arena_alloc(call->memory, sizeof *c);
+    *c = (struct quota_change){r->Entries.n - 1, path ? call_format(call, "/config/%s", path) : NULL, NULL};
+    return c;
 }
 
 void handle_alter_client_quotas(struct call *call)
 {
     const struct AlterClientQuotasRequest *q = call->request;
-    struct AlterClientQuotasResponse *r = call->response;
-    for (int32_t i = 0; i < q->Entries.n; i++)
-        wire_add(call->memory, r->Entries);
-    call->pending = (unsigned)r->Entries.n + 1;
-    for (int32_t i = 0; i < r->Entries.n; i++) {
-        struct quota_change *c = arena_alloc(call->memory, sizeof *c);
-        *c = (struct quota_change){call, &q->Entries.items[i], &r->Entries.items[i], NULL};
-        c->result->ErrorMessage = NULL;
-        for (int32_t k = 0; k < c->asked->Entity.n; k++) {
-            struct AlterClientQuotasResponse_EntityData *e = wire_add(call->memory, c->result->Entity);
-            e->EntityType = c->asked->Entity.items[k].EntityType;
-            e->EntityName = c->asked->Entity.items[k].EntityName;
+    g_autoptr(GHashTable) by_path = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) changes = g_ptr_array_new();
+    WIRE_FOREACH (asked, q->Entries) {
+        struct quota_entity e = {0};
+        keep_last_names(call, asked);
+        const char *path = read_entity(call, asked, &e);
+        struct quota_change *c = path ? g_hash_table_lookup(by_path, path) : NULL;
+        if (!c) {
+            c = new_change(call, asked, path);
+            g_ptr_array_add(changes, c);
         }
-        change(c);
+        if (path)
+            g_hash_table_insert(by_path, (void *)path, c);
+        fail(result_of(call, c), path ? add_ops(call, asked, e.ip != NULL, c) : "Invalid client quota entity");
+    }
+    call->pending = 1;
+    for (guint i = 0; i < changes->len; i++) {
+        struct quota_change *c = changes->pdata[i];
+        if (!c->edits)
+            continue;
+        call->pending++;
+        operation_run(call, c, plan, q->ValidateOnly, changed);
     }
     call_part_done(call);
 }

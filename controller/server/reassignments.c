@@ -30,36 +30,42 @@ static void fail(partition_result *p, enum kafka_error error, const char *messag
     p->ErrorMessage = message;
 }
 
-/* KafkaController.validateReplicas */
-static void validate_replicas(const struct call *call, const struct partition_assignment *now,
-        const struct AlterPartitionReassignmentsRequest_ReassignablePartition *asked, partition_result *p)
+/* KafkaController.validateReplicas. `now` is NULL for a partition that does not exist. */
+static const char *why_invalid(
+        const struct call *call, const struct partition_assignment *now, const struct broker_ids *target)
 {
-    const int32_t *ids = asked->Replicas.items;
-    int32_t n = asked->Replicas.n;
-    if (!now) {
-        fail(p, KERR_UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist.");
-        return;
+    if (target->n == 0)
+        return "Empty replica list specified in partition reassignment.";
+    for (uint32_t i = 0; i < target->n; i++) {
+        int32_t id = target->id[i];
+        for (uint32_t k = 0; k < i; k++)
+            if (id == target->id[k])
+                return call_format(call, "Duplicate replica ids in partition reassignment replica list: %d", id);
+        bool is_original = now && broker_ids_contain(now->replicas, id) && !broker_ids_contain(now->adding, id);
+        if (!is_original && !broker_is_alive(call->metadata, id))
+            return call_format(call, "Replica assignment has brokers that are not alive: %d", id);
     }
-    if (n > 0 && (guint)n > now->replicas->n + call->metadata->brokers->len) {
-        fail(p, KERR_INVALID_REPLICA_ASSIGNMENT, "There are fewer brokers than replicas in the list.");
-        return;
-    }
-    if (n == 0)
-        fail(p, KERR_INVALID_REPLICA_ASSIGNMENT, "Empty replica list specified in partition reassignment.");
-    for (int32_t i = 0; i < n; i++) {
-        for (int32_t k = 0; k < i; k++)
-            if (ids[i] == ids[k]) {
-                fail(p, KERR_INVALID_REPLICA_ASSIGNMENT,
-                        call_format(call, "Duplicate replica ids in partition reassignment replica list: %d", ids[i]));
-                return;
-            }
-        if (!broker_ids_contain(now->replicas, ids[i]) && !broker_is_alive(call->metadata, ids[i]))
-            fail(p, KERR_INVALID_REPLICA_ASSIGNMENT,
-                    call_format(call, "Replica assignment has brokers that are not alive: %d", ids[i]));
-    }
+    return NULL;
 }
 
-/* Each attempt judges anew. A list that is null cancels. */
+/* KafkaController.processApiPartitionReassignment. `target` NULL cancels. */
+static void validate(const struct call *call, const char *topic, const struct partition_assignment *now,
+        const struct broker_ids *target, const GArray *listed, partition_result *p)
+{
+    const char *why = target ? why_invalid(call, now, target) : NULL;
+    if (why)
+        fail(p, KERR_INVALID_REPLICA_ASSIGNMENT, why);
+    else if (!target && !(now && (partition_is_moving(now) || find_entry(listed, topic, now->partition))))
+        fail(p, KERR_NO_REASSIGNMENT_IN_PROGRESS, "No partition reassignment is in progress.");
+    else if (!now)
+        fail(p, KERR_UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist.");
+    else if (lookup_topic_is_marked(call->server->config.mirror, topic))
+        fail(p, KERR_UNKNOWN_TOPIC_OR_PARTITION, "The topic is being deleted.");
+    else
+        fail(p, KERR_NONE, NULL);
+}
+
+/* Each attempt judges anew. */
 static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct call *call = about;
@@ -68,24 +74,41 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
     g_autoptr(Bytes) stored = lookup_data(admin->mirror, REASSIGN_PARTITIONS);
     g_autoptr(GArray) listed = reassignment_entries(stored), entries = reassignment_list_new();
     g_autoptr(GHashTable) topics = topic_cache_new();
-    for (int32_t i = 0; i < q->Topics.n; i++) {
-        const struct AlterPartitionReassignmentsRequest_ReassignableTopic *t = &q->Topics.items[i];
+    struct AlterPartitionReassignmentsResponse_ReassignableTopicResponse *result = r->Responses.items;
+    WIRE_FOREACH (t, q->Topics) {
         for (int32_t k = 0; k < t->Partitions.n; k++) {
             const struct AlterPartitionReassignmentsRequest_ReassignablePartition *asked = &t->Partitions.items[k];
-            partition_result *p = &r->Responses.items[i].Partitions.items[k];
+            partition_result *p = &result->Partitions.items[k];
             const struct partition_assignment *now =
-                    topic_cache_partition(topics, admin->mirror, t->Name, asked->PartitionIndex, NULL);
+                    topic_name_why_bad(t->Name)
+                            ? NULL
+                            : topic_cache_partition(topics, admin->mirror, t->Name, asked->PartitionIndex, NULL);
             g_autoptr(BrokerIds) target =
                     asked->Replicas.n < 0 ? NULL : broker_ids_new(asked->Replicas.items, (size_t)asked->Replicas.n);
-            fail(p, KERR_NONE, NULL);
-            validate_replicas(call, now, asked, p);
-            if (now && !target && !partition_is_moving(now) && !find_entry(listed, t->Name, now->partition))
-                fail(p, KERR_NO_REASSIGNMENT_IN_PROGRESS, "No partition reassignment is in progress.");
+            validate(call, t->Name, now, target, listed, p);
             if (p->ErrorCode == KERR_NONE)
                 reassignment_add(entries, t->Name, asked->PartitionIndex, target);
         }
+        if (t->Partitions.n > 0)
+            result++;
     }
     admin_reassign(admin, entries, ret);
+}
+
+/* Removes all but the last entry of each partition from the request. */
+static void keep_last_entries(struct call *call)
+{
+    const struct AlterPartitionReassignmentsRequest *q = call->request;
+    WIRE_FOREACH (t, q->Topics)
+        WIRE_FOREACH (p, t->Partitions)
+            call_count(call, call_partition_key(call, t->Name, p->PartitionIndex));
+    WIRE_FOREACH (t, q->Topics) {
+        int32_t n = 0;
+        WIRE_FOREACH (p, t->Partitions)
+            if (call_last_time(call, call_partition_key(call, t->Name, p->PartitionIndex)))
+                t->Partitions.items[n++] = *p;
+        t->Partitions.n = n;
+    }
 }
 
 static void altered(struct call *call, void *about, int err, const char *why)
@@ -116,7 +139,10 @@ void handle_alter_partition_reassignments(struct call *call)
         call_answer(call);
         return;
     }
+    keep_last_entries(call);
     for (int32_t i = 0; i < q->Topics.n; i++) {
+        if (q->Topics.items[i].Partitions.n == 0)
+            continue;
         struct AlterPartitionReassignmentsResponse_ReassignableTopicResponse *t = wire_add(call->memory, r->Responses);
         t->Name = q->Topics.items[i].Name;
         for (int32_t k = 0; k < q->Topics.items[i].Partitions.n; k++)
@@ -162,18 +188,14 @@ static void add_asked(const struct call *call, const char *topic, const struct p
     broker_ids_unref(all);
 }
 
-/* `asked`: of the request, NULL: all partitions. */
-static void list_topic(const struct call *call, const char *topic, const GArray *entries,
-        const struct ListPartitionReassignmentsRequest_ListPartitionReassignmentsTopics *asked)
+static void list_topic(const struct call *call, const char *topic, const GArray *entries)
 {
-    struct topic_assignment *a =
-            strchr(topic, '/') ? NULL : topic_assignment_read(call->server->config.mirror, topic, NULL);
+    const struct ListPartitionReassignmentsRequest *q = call->request;
+    struct topic_assignment *a = topic_assignment_read(call->server->config.mirror, topic, NULL);
     for (guint i = 0; a && i < a->partitions->len; i++) {
         const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
         const struct reassignment_entry *e = find_entry(entries, topic, p->partition);
-        bool wanted = !asked;
-        for (int32_t k = 0; asked && k < asked->PartitionIndexes.n && !wanted; k++)
-            wanted = asked->PartitionIndexes.items[k] == p->partition;
+        bool wanted = q->Topics.n < 0 || call_counted(call, call_partition_key(call, topic, p->partition));
         if (wanted && (p->adding->n > 0 || p->removing->n > 0))
             add_partition(call, topic, p->partition, p->replicas, p->adding, p->removing);
         else if (wanted && e && e->replicas)
@@ -198,9 +220,12 @@ void handle_list_partition_reassignments(struct call *call)
     bytes_unref(data);
     g_autoptr(GPtrArray) all = q->Topics.n < 0 ? mirror_children(mirror, "/brokers/topics") : NULL;
     for (guint i = 0; all && i < all->len; i++)
-        list_topic(call, g_ptr_array_index(all, i), entries, NULL);
+        list_topic(call, g_ptr_array_index(all, i), entries);
+    WIRE_FOREACH (t, q->Topics)
+        WIRE_FOREACH (partition, t->PartitionIndexes)
+            call_count(call, call_partition_key(call, t->Name, *partition));
     for (int32_t i = 0; i < q->Topics.n; i++)
-        if (call_first_time(call, q->Topics.items[i].Name))
-            list_topic(call, q->Topics.items[i].Name, entries, &q->Topics.items[i]);
+        if (!topic_name_why_bad(q->Topics.items[i].Name) && call_first_time(call, q->Topics.items[i].Name))
+            list_topic(call, q->Topics.items[i].Name, entries);
     call_answer(call);
 }

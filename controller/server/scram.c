@@ -58,8 +58,20 @@ void handle_describe_user_scram_credentials(struct call *call)
     for (guint i = 0; all && i < all->len; i++)
         if (entity_name(call, g_ptr_array_index(all, i)))
             describe_user(call, g_ptr_array_index(all, i), /* asked_for= */ false);
-    for (int32_t i = 0; i < q->Users.n; i++)
-        describe_user(call, entity_in_tree(call, q->Users.items[i].Name), /* asked_for= */ true);
+    WIRE_FOREACH (user, q->Users)
+        call_count(call, user->Name);
+    WIRE_FOREACH (user, q->Users) {
+        if (!*user->Name || call_counted(call, user->Name) == 1) {
+            describe_user(call, entity_in_tree(call, user->Name), /* asked_for= */ true);
+            continue;
+        }
+        struct DescribeUserScramCredentialsResponse *r = call->response;
+        struct DescribeUserScramCredentialsResponse_DescribeUserScramCredentialsResult *u =
+                wire_add(call->memory, r->Results);
+        u->User = user->Name;
+        u->ErrorCode = KERR_DUPLICATE_RESOURCE;
+        u->ErrorMessage = "Cannot describe SCRAM credentials for the same user twice in a single request";
+    }
     call_answer(call);
 }
 
@@ -144,19 +156,34 @@ static void refuse(user_result *r, enum kafka_error error, const char *message)
     r->ErrorMessage = message;
 }
 
-static void validate_all(const struct call *call)
+static void refuse_repeated(struct call *call, const char *user, int8_t mechanism)
+{
+    user_result *r = result_of(call, user);
+    if (!call_first_time(call, call_format(call, "%d %s", mechanism, user)))
+        refuse(r, KERR_DUPLICATE_RESOURCE, "A user credential cannot be altered twice in the same request");
+}
+
+/* A later refusal replaces an earlier one, which gives Kafka's precedence. */
+static void validate_all(struct call *call)
 {
     const struct AlterUserScramCredentialsRequest *q = call->request;
-    for (int32_t i = 0; i < q->Deletions.n; i++) {
-        const struct mechanism *m = find_mechanism(q->Deletions.items[i].Mechanism);
-        user_result *r = result_of(call, q->Deletions.items[i].Name);
+    WIRE_FOREACH (d, q->Deletions) {
+        const struct mechanism *m = find_mechanism(d->Mechanism);
         g_autoptr(GHashTable) config =
-                resource_config(call, call_format(call, "users/%s", entity_in_tree(call, r->User)));
-        if (!m)
-            refuse(r, KERR_UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
-        else if (!g_hash_table_contains(config, m->key))
-            refuse(r, KERR_RESOURCE_NOT_FOUND, "Attempt to delete a user credential that does not exist");
+                resource_config(call, call_format(call, "users/%s", entity_in_tree(call, d->Name)));
+        if (m && !g_hash_table_contains(config, m->key))
+            refuse(result_of(call, d->Name), KERR_RESOURCE_NOT_FOUND,
+                    "Attempt to delete a user credential that does not exist");
     }
+    WIRE_FOREACH (d, q->Deletions)
+        refuse_repeated(call, d->Name, d->Mechanism);
+    WIRE_FOREACH (u, q->Upsertions)
+        refuse_repeated(call, u->Name, u->Mechanism);
+    WIRE_FOREACH (d, q->Deletions)
+        if (!*d->Name)
+            refuse(result_of(call, d->Name), KERR_UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+        else if (!find_mechanism(d->Mechanism))
+            refuse(result_of(call, d->Name), KERR_UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
     for (int32_t i = 0; i < q->Upsertions.n; i++) {
         const struct AlterUserScramCredentialsRequest_ScramCredentialUpsertion *u = &q->Upsertions.items[i];
         const struct mechanism *m = find_mechanism(u->Mechanism);
@@ -179,10 +206,13 @@ void handle_alter_user_scram_credentials(struct call *call)
     const struct AlterUserScramCredentialsRequest *q = call->request;
     struct AlterUserScramCredentialsResponse *r = call->response;
     if (q->Deletions.n > MAX_CHANGES || q->Upsertions.n > MAX_CHANGES) {
-        call_drop(call);
+        unsupported_drop(call, E2BIG, "it may have at most %d deletions and as many upsertions", MAX_CHANGES);
         return;
     }
     validate_all(call);
+    if (!call_is_for_controller(call))
+        WIRE_FOREACH (result, r->Results)
+            refuse(result, KERR_NOT_CONTROLLER, "This is not the correct controller for this cluster.");
     call->pending = (unsigned)r->Results.n + 1;
     for (int32_t i = 0; i < r->Results.n; i++) {
         if (r->Results.items[i].ErrorCode != KERR_NONE) {

@@ -4,6 +4,7 @@
 #include <stdatomic.h>
 #include "controller/server/network.h"
 #include "controller/server/server.h"
+#include "controller/server/unsupported.h"
 
 struct server {
     struct server_config config;
@@ -11,6 +12,7 @@ struct server {
     struct brokers_port brokers;
     struct controller_port controller;
     struct network *network;
+    struct unsupported_log unsupported;
     char *address;
     GPtrArray *waiting; /* struct call: see waiting.c */
     atomic_uint n_waiting;

@@ -24,6 +24,13 @@ static void skip_tagged(struct wire_reader *in)
     }
 }
 
+static const char *read_client_id(struct wire_reader *in, struct arena *memory)
+{
+    int64_t len = wire_read_int(in, 2);
+    const uint8_t *id = len >= 0 ? wire_read_bytes(in, (size_t)len) : NULL;
+    return id ? arena_text(memory, (const char *)id, (size_t)len) : NULL;
+}
+
 bool request_header_read(struct request_header *ret, struct wire_reader *in, struct arena *memory)
 {
     struct request_header h = {.key = (int16_t)wire_read_int(in, 2)};
@@ -33,11 +40,12 @@ bool request_header_read(struct request_header *ret, struct wire_reader *in, str
     if (request && wire_has(request->versions, h.version)) {
         h.request = request;
         h.response = wire_find(&kafka_responses, h.key);
-        int64_t len = wire_read_int(in, 2);
-        const uint8_t *id = len >= 0 ? wire_read_bytes(in, (size_t)len) : NULL;
-        h.client_id = id ? arena_text(memory, (const char *)id, (size_t)len) : NULL;
+        h.client_id = read_client_id(in, memory);
         if (is_flexible(&h))
             skip_tagged(in);
+    } else {
+        struct wire_reader ahead = *in;
+        h.client_id = read_client_id(&ahead, memory);
     }
     if (!in->why)
         *ret = h;

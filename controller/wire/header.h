@@ -10,7 +10,7 @@ struct request_header {
     const struct wire_message *request, *response;
 };
 
-/* False: `in->why` says what is wrong. Of an unknown request no more is read than the correlation id. */
+/* False: `in->why` says what is wrong. An unknown request need not have a client id. */
 bool request_header_read(struct request_header *ret, struct wire_reader *in, struct arena *memory);
 void request_header_write(const struct request_header *h, GByteArray *out);
 /* The header of the answer to `h`, which must be known. Reading is false with `in->why`, also if it answers another

@@ -137,6 +137,7 @@ static void test_together(void **state)
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autoptr(GHashTable) config = g_hash_table_new(g_str_hash, g_str_equal);
+        g_hash_table_insert(config, (char *)"remote.storage.enable", (char *)"true");
         g_hash_table_insert(config, (char *)cases[i].a, (char *)cases[i].x);
         g_hash_table_insert(config, (char *)cases[i].b, (char *)cases[i].y);
         const char *why = requirements_of_topic(config);

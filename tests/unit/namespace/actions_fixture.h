@@ -28,6 +28,11 @@ static int64_t default_int(void *ctx, const char *key, int64_t fallback)
     return factor;
 }
 
+static char *file_value(void *ctx, int32_t id, const char *key)
+{
+    return NULL;
+}
+
 static GString *commanded;
 
 static void start(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg)
@@ -115,7 +120,7 @@ static int setup(void **state)
                     .topics = topic_index_new(mirror),
                     .random = no_chance,
                     .executor = &znode_executor,
-                    .brokers = {.start = start, .kill = kill_it, .default_int = default_int}},
+                    .brokers = {.start = start, .kill = kill_it, .default_int = default_int, .file_value = file_value}},
             .controller = {.retry_deletion = retry},
     };
     return 0;
