@@ -126,6 +126,9 @@ class Writer:
             text = None if value is None else value.encode()
             self.length('h', -1 if text is None else len(text))
             self.out += text or b''
+        elif f.kind == 'bytes':
+            self.length('i', len(value) // 2)
+            self.out += bytes.fromhex(value)
         elif f.kind == 'uuid':
             self.out += bytes.fromhex(value)
         elif f.kind in INTS:
