@@ -373,7 +373,7 @@ class Generator(random.Random):
     def offset_fetch(self):
         def group():
             return {'GroupId': self.group(), 'Topics': None if self.version > 1 and self.chance(0.3) else self.partitions(indexes='PartitionIndexes')}
-        return group() | {'Groups': self.some(group)}
+        return group() | {'Groups': self.some(group) or [{'GroupId': 'g'}]}  # Kafka never responds if there is no group
 
     @api('ListGroups', 1, 5)
     def list_groups(self):
