@@ -1,5 +1,6 @@
 #include "controller/program/daemon.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glib.h>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 static int ready_fd = -1; /* to the parent */
+static GArray *inherited; /* int: the caller's descriptors above 2 */
 
 /* The parent: it has printed nothing, the child says what is wrong on the same stderr. */
 static void wait_for_child(int fd)
@@ -23,13 +25,28 @@ static void wait_for_child(int fd)
     _exit(n == 1 ? 0 : 1);
 }
 
-int daemon_fill_standard_files(void)
+static void list_inherited(void)
+{
+    inherited = g_array_new(FALSE, FALSE, sizeof(int));
+    DIR *dir = opendir("/proc/self/fd");
+    if (!dir)
+        return;
+    for (const struct dirent *e; (e = readdir(dir));) {
+        int fd = (int)g_ascii_strtoll(e->d_name, NULL, 10);
+        if (fd > 2 && fd != dirfd(dir))
+            g_array_append_val(inherited, fd);
+    }
+    closedir(dir);
+}
+
+int daemon_take_descriptors(void)
 {
     /* In the wrong mode: to use a closed one stays an error. */
     static const int modes[] = {O_WRONLY, O_RDONLY, O_RDONLY};
     for (int fd = 0; fd <= 2; fd++)
         if (fcntl(fd, F_GETFD) < 0 && open("/dev/null", modes[fd]) < 0)
             return -errno;
+    list_inherited();
     return 0;
 }
 
@@ -48,6 +65,8 @@ int daemon_begin(void)
     close(fds[0]);
     ready_fd = fds[1];
     setsid();
+    for (guint i = 0; i < inherited->len; i++) /* with -o auto_unmount, fusermount3 lives as long as the mount */
+        fcntl(g_array_index(inherited, int, i), F_SETFD, FD_CLOEXEC);
     return 0;
 }
 
@@ -58,11 +77,19 @@ void daemon_ready(void)
     int null = open("/dev/null", O_RDWR | O_CLOEXEC);
     for (int fd = 0; null >= 0 && fd <= 2; fd++)
         dup2(null, fd);
+    /* Replaced, not closed: a /dev/fd/N argument that is opened again must not reach a file of ours. */
+    for (guint i = 0; null >= 0 && i < inherited->len; i++)
+        dup3(null, g_array_index(inherited, int, i), O_CLOEXEC);
     if (null > 2)
         close(null);
     if (chdir("/") == 0 && write(ready_fd, "", 1) == 1)
         close(ready_fd);
     ready_fd = -1;
+}
+
+void daemon_warn(const char *what)
+{
+    fprintf(stderr, "kafkafs: warning: %s\n", what);
 }
 
 void daemon_fail(const char *why)

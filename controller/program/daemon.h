@@ -1,14 +1,17 @@
 #pragma once
 /* The process: background, readiness, signals. */
 
-/* Fills those of stdin, stdout and stderr that the caller has closed, so that no file of ours gets their numbers. First
- * of all. 0 or -errno. */
-int daemon_fill_standard_files(void);
+/* Fills those of stdin, stdout and stderr that the caller has closed, so that no file of ours gets their numbers, and
+ * notes which other descriptors are the caller's. First of all. 0 or -errno. */
+int daemon_take_descriptors(void);
 /* Goes to the background: the parent waits until daemon_ready(), or the child's end, and exits with 0 or 1; only the
  * child returns. Before there are threads. 0 or -errno. */
 int daemon_begin(void);
-/* Tells the parent, if there is one, that all is well; gives up stdin, stdout and stderr. */
+/* Tells the parent, if there is one, that all is well; gives up every inherited descriptor, so that no pipe
+ * or lock of the caller stays open. */
 void daemon_ready(void);
+/* Goes to the caller's stderr until daemon_ready(). Any thread. */
+void daemon_warn(const char *what);
 /* One line on stderr, which is the parent's too: "kafkafs: <why>". */
 void daemon_fail(const char *why);
 

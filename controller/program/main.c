@@ -347,7 +347,7 @@ int main(int argc, char **argv)
     struct options o;
     g_autofree char *why = NULL;
     int status = 1;
-    if (daemon_fill_standard_files() < 0)
+    if (daemon_take_descriptors() < 0)
         return 1;
     if (options_parse(argc, argv, &o, &why) < 0) {
         daemon_fail(why);
