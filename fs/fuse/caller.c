@@ -7,11 +7,62 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/pidfd.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 /* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep. */
 #define MAX_YIELDS 20
+
+#ifndef PIDFD_THREAD
+#define PIDFD_THREAD O_EXCL /* Linux 6.9 */
+#endif
+
+/* To be freed; NULL: it cannot be read. */
+static char *read_proc(pid_t pid, const char *file, size_t *ret_len)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/%s", pid, file);
+    char *text = NULL;
+    return pid > 0 && g_file_get_contents(path, &text, ret_len, NULL) ? text : NULL;
+}
+
+/* The number after `key` in a status or fdinfo file; 0: there is none. */
+static pid_t pid_after(const char *text, const char *key)
+{
+    const char *line = text ? strstr(text, key) : NULL;
+    return line ? (pid_t)MAX(strtol(line + strlen(key), NULL, 10), 0) : 0;
+}
+
+/* After `unshare -pf` without `--mount-proc`, /proc belongs to an outer PID namespace. NSpid then has several ids. */
+static void *proc_is_outer(void *unused)
+{
+    g_autofree char *status = NULL;
+    return GINT_TO_POINTER(g_file_get_contents("/proc/self/status", &status, NULL, NULL) &&
+                           g_regex_match_simple("^NSpid:\\t\\d+\\t", status, G_REGEX_MULTILINE, 0));
+}
+
+/* The id that /proc has for a thread that FUSE names; 0: unknown. */
+static pid_t proc_pid(pid_t pid)
+{
+    static GOnce outer = G_ONCE_INIT;
+    if (!g_once(&outer, proc_is_outer, NULL))
+        return pid;
+    int fd = pidfd_open(pid, 0);
+    if (fd < 0)
+        fd = pidfd_open(pid, PIDFD_THREAD);
+    if (fd < 0)
+        return 0;
+    g_autofree char *path = g_strdup_printf("/proc/self/fdinfo/%d", fd);
+    g_autofree char *info = NULL;
+    g_file_get_contents(path, &info, NULL, NULL);
+    close(fd);
+    return pid_after(info, "\nPid:");
+}
+
+static pid_t caller_pid(fuse_req_t req)
+{
+    return proc_pid(fuse_req_ctx(req)->pid);
+}
 
 static enum purpose purpose_of_open(unsigned long flags)
 {
@@ -41,7 +92,7 @@ static enum purpose purpose_of_call(long call, const unsigned long *args)
 
 enum purpose caller_purpose(fuse_req_t req)
 {
-    g_autofree char *path = g_strdup_printf("/proc/%d/syscall", fuse_req_ctx(req)->pid);
+    g_autofree char *path = g_strdup_printf("/proc/%d/syscall", caller_pid(req));
     for (int i = 0; i < MAX_YIELDS; i++) {
         g_autofree char *text = NULL;
         long call;
@@ -53,14 +104,6 @@ enum purpose caller_purpose(fuse_req_t req)
         sched_yield();
     }
     return PURPOSE_UNKNOWN;
-}
-
-/* To be freed; NULL: it cannot be read. */
-static char *read_proc(pid_t pid, const char *file, size_t *ret_len)
-{
-    g_autofree char *path = g_strdup_printf("/proc/%d/%s", pid, file);
-    char *text = NULL;
-    return pid > 0 && g_file_get_contents(path, &text, ret_len, NULL) ? text : NULL;
 }
 
 /* Fields of /proc/PID/stat, counted behind the name (proc(5): 9, 22 and 52). */
@@ -78,7 +121,7 @@ static GStrv stat_fields(pid_t pid)
 
 bool caller_is_killed(fuse_req_t req)
 {
-    g_auto(GStrv) fields = stat_fields(fuse_req_ctx(req)->pid);
+    g_auto(GStrv) fields = stat_fields(caller_pid(req));
     if (!fields)
         return false;
     /* PF_SIGNALED is set in the other threads of a process that exits by itself too; its exit code is no signal. */
@@ -90,7 +133,7 @@ bool caller_is(fuse_req_t req, pid_t thread)
     pid_t pid = fuse_req_ctx(req)->pid;
     if (pid == thread)
         return true;
-    g_autofree char *path = g_strdup_printf("/proc/%d/task/%d", thread, pid);
+    g_autofree char *path = g_strdup_printf("/proc/%d/task/%d", proc_pid(thread), proc_pid(pid));
     return access(path, F_OK) == 0;
 }
 
@@ -115,7 +158,7 @@ static GPtrArray *open_files(pid_t pid, mode_t access)
 
 bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
 {
-    g_autoptr(GPtrArray) files = open_files(fuse_req_ctx(req)->pid, 0);
+    g_autoptr(GPtrArray) files = open_files(caller_pid(req), 0);
     for (guint i = 0; i < files->len; i++)
         if (g_str_has_suffix(files->pdata[i], suffix) && strcmp(files->pdata[i], except) != 0)
             return true;
@@ -124,7 +167,7 @@ bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
 
 bool process_can_write(pid_t pid, const char *file)
 {
-    g_autoptr(GPtrArray) files = open_files(pid, S_IWUSR);
+    g_autoptr(GPtrArray) files = open_files(proc_pid(pid), S_IWUSR);
     g_autofree char *invalidated = g_strconcat(file, " (deleted)", NULL);
     return g_ptr_array_find_with_equal_func(files, file, g_str_equal, NULL) ||
            g_ptr_array_find_with_equal_func(files, invalidated, g_str_equal, NULL);
@@ -138,10 +181,8 @@ static struct process process_of(pid_t pid)
 
 struct process caller_process(fuse_req_t req)
 {
-    static const char key[] = "\nTgid:";
-    g_autofree char *status = read_proc(fuse_req_ctx(req)->pid, "status", NULL);
-    const char *line = status ? strstr(status, key) : NULL;
-    return process_of(line ? (pid_t)strtol(line + strlen(key), NULL, 10) : 0);
+    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    return process_of(pid_after(status, "\nTgid:"));
 }
 
 bool process_has_ended(struct process process)
@@ -151,13 +192,13 @@ bool process_has_ended(struct process process)
 
 char *caller_program(fuse_req_t req)
 {
-    char *name = read_proc(fuse_req_ctx(req)->pid, "comm", NULL);
+    char *name = read_proc(caller_pid(req), "comm", NULL);
     return name ? g_strchomp(name) : NULL;
 }
 
 char *caller_directory(fuse_req_t req)
 {
-    g_autofree char *path = g_strdup_printf("/proc/%d/cwd", fuse_req_ctx(req)->pid);
+    g_autofree char *path = g_strdup_printf("/proc/%d/cwd", caller_pid(req));
     return g_file_read_link(path, NULL);
 }
 
@@ -165,7 +206,7 @@ GHashTable *caller_argument_names(fuse_req_t req)
 {
     GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     size_t len = 0;
-    g_autofree char *text = read_proc(fuse_req_ctx(req)->pid, "cmdline", &len);
+    g_autofree char *text = read_proc(caller_pid(req), "cmdline", &len);
     for (size_t at = 0; text && at < len; at += strlen(text + at) + 1)
         g_hash_table_add(names, g_path_get_basename(text + at));
     return names;

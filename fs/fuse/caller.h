@@ -1,7 +1,8 @@
 #pragma once
 /*
  * What the kernel does not say of the process behind a request, but /proc does. The process sleeps in the system call
- * that wants the answer. Where /proc says nothing (another PID namespace, no permission) nothing is known.
+ * that wants the answer. Where /proc says nothing (a caller outside the daemon's PID namespace, no permission) nothing
+ * is known.
  */
 #include "fs/fuse/fusefs.h"
 

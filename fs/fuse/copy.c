@@ -77,6 +77,26 @@ bool copy_makes(fuse_req_t req, const struct entry *entry)
     return made_all(req, directory) && !(entry->directory && made_by_caller(req, entry->path));
 }
 
+/* mkdir and shells ask for all write bits; a copy has the mode of its source. */
+static bool may_be_copied(mode_t mode)
+{
+    return (mode & 0222) != 0222;
+}
+
+/* The kernel gives the EEXIST itself, after a lookup, so this is the last request that is known to belong to a copy. */
+void copy_warn_if_unseen(fuse_req_t req, const struct entry *directory, mode_t mode)
+{
+    const struct mount *m = mount_of(req);
+    if (fuse_req_ctx(req)->pid != 0 || !may_be_copied(mode) || !is_kept(m, directory->path, true))
+        return;
+    g_autofree char *path = g_strconcat(m->config.mountpoint, directory->path, "/" NAME_DATA, NULL);
+    g_autofree char *quoted = g_shell_quote(path);
+    journal_error(m->errors, 0, directory->path,
+            "made by a process outside the daemon's PID namespace, where a recursive copy fails (\"File exists\") "
+            "on the entries that the cluster creates itself; copy the assignment alone: cp SOURCE/" NAME_DATA " %s",
+            quoted);
+}
+
 /* ---- who replaces a file ---- */
 
 static struct client *client_of(fuse_req_t req)
@@ -179,7 +199,7 @@ static bool is_copied_mode(fuse_req_t req, mode_t mode)
     static const char *const copiers[] = {"cp", "tar", "gtar", "bsdtar", "cpio", "rsync", NULL};
     if (!(mode & S_IWUSR))
         return true;
-    if ((mode & 0222) == 0222)
+    if (!may_be_copied(mode))
         return false;
     g_autofree char *program = caller_program(req);
     return !program || g_strv_contains(copiers, program);

@@ -23,6 +23,8 @@ struct copies *copies_new(void);
 
 /* The caller has made this directory. Any thread; all others are for the FUSE thread. */
 void copy_made(fuse_req_t req, struct inode *directory);
+/* Explains in `.state/errors` that these rules cannot work, if the caller that copies `directory` has no process id. */
+void copy_warn_if_unseen(fuse_req_t req, const struct entry *directory, mode_t mode);
 /* Can the caller make `entry`, whether it is there or not? */
 bool copy_makes(fuse_req_t req, const struct entry *entry);
 /* Does the caller remove the file `entry` to create it again? Then the file stays. */

@@ -43,6 +43,7 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
     } else if (entry.type == ENTRY_DATA) {
         refuse(req, EINVAL, entry.path, ".data is the file with the directory's own data");
     } else if (!copy_refuses_marker(req, &entry, mode)) {
+        copy_warn_if_unseen(req, &entry, mode);
         struct edit *e = edit_new(req, REQ_MKDIR, entry.path, directory_made);
         e->kernel_knows = true;
         e->copy = copy;
