@@ -131,6 +131,9 @@ void broker_log_removed(struct broker *b, int dir, const char *topic, int32_t pa
  * the answer is KERR_REPLICA_NOT_AVAILABLE. A log that holds messages does not move: KERR_POLICY_VIOLATION. */
 enum kafka_error broker_alter_log_dir(
         struct broker *b, const char *topic, int32_t partition, const char *path, gen_t gen);
+/* While paused it sends no fetch, so its replicas join no ISR. Those in an ISR stay there: there is nothing to lag
+ * behind. */
+void broker_pause_replication(struct broker *b, bool paused, gen_t gen);
 /* Orderly stop: asks the controller to move leaderships away (controlled.shutdown.*), then env->shutdown_done(). */
 void broker_shutdown(struct broker *b, gen_t gen);
 

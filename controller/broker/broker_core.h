@@ -88,6 +88,7 @@ struct broker {
     struct request_work *work;
     struct isr_manager isr;
     size_t n_out_of_sync;
+    bool replication_paused;
     GArray *fetches; /* struct outgoing_fetch, to be sent at the end of this input */
     struct {
         GQueue refused; /* struct txn: the store had no room for it; written again by the timer */

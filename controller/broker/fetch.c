@@ -68,6 +68,8 @@ void fetch_add(struct broker *b, struct replica *r)
 
     if (b->shutdown.started) /* it is leaving the in-sync sets, not coming back */
         return;
+    if (b->replication_paused)
+        return;
     f.topic = topic_ref_ref(r->topic);
     g_array_append_val(request_to(b, r->leader)->partitions, f);
 }
@@ -108,4 +110,11 @@ void fetch_again(struct broker *b, int32_t leader)
         if (r->out_of_sync && (leader < 0 || r->leader == leader))
             fetch_add(b, r);
     }
+}
+
+void broker_pause_replication(struct broker *b, bool paused, gen_t gen)
+{
+    b->replication_paused = paused;
+    fetch_again(b, -1);
+    fetch_flush(b, gen);
 }

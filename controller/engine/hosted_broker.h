@@ -15,6 +15,7 @@ struct hosted_broker {
     unsigned old_parts;           /* of former lives: threads and sessions that have not ended */
     unsigned sessions;            /* of those: sessions, so the registration may still be there */
     bool start_again;             /* asked to start while it is stopping */
+    bool replication_paused;      /* `.state/brokers/B/replication`; outlasts a restart of the broker */
     GArray *starters;             /* struct waiter: for the start under way */
     GArray *mourners;             /* struct waiter: a kill that came while it was dying by itself */
     /* protected by engine->lock */

@@ -412,8 +412,12 @@ static void registered(struct start_group *g, const struct txn *txn)
         inc->epoch = txn->ops[i].stat.czxid;
         g_ptr_array_add(all, inc_ref(inc));
     }
-    for (guint i = 0; i < all->len; i++) /* each can take requests before any of them sends one */
-        inc_registered(g_ptr_array_index(all, i), g->gen);
+    for (guint i = 0; i < all->len; i++) { /* each can take requests before any of them sends one */
+        struct incarnation *inc = g_ptr_array_index(all, i);
+        inc_registered(inc, g->gen);
+        if (inc->core)
+            broker_pause_replication(inc->core, inc->broker->replication_paused, g->gen);
+    }
     for (guint i = 0; i < all->len; i++) {
         struct incarnation *inc = g_ptr_array_index(all, i);
         inc_empty_early(inc, /* deliver= */ true);

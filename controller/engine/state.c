@@ -11,6 +11,8 @@
 
 #define TOP "/.state/brokers"
 
+static const char *const writable[] = {"replication", "state", NULL};
+
 static char *with_newline(char *text)
 {
     if (!text)
@@ -118,13 +120,14 @@ static bool answer_broker(const struct hosted_broker *h, char **path, guint n, s
         GPtrArray *names = state_names_new();
         for (size_t i = 0; i < G_N_ELEMENTS(entries); i++)
             g_ptr_array_add(names, g_strdup(entries[i]));
-        a->writable = "state";
+        a->writable = writable;
         return state_directory(a, names, STATE_DIRECTORY);
     }
     const char *what = path[0];
-    if (strcmp(what, "state") == 0) {
+    if (g_strv_contains(writable, what)) {
         a->kind = STATE_WRITABLE_FILE;
-        a->text = state_text(h);
+        a->text =
+                strcmp(what, "state") == 0 ? state_text(h) : g_strdup(h->replication_paused ? "paused\n" : "running\n");
         return n == 1;
     }
     path++;
@@ -176,13 +179,40 @@ static void run_ask(void *arg)
     state_content_answer(q, found, &a);
 }
 
-/* ---- writes of brokers/B/state ---- */
+/* ---- writes of brokers/B/state and brokers/B/replication ---- */
 
 struct write {
     struct engine_msg msg; /* first */
     int32_t broker_id;
     struct state_question *q;
 };
+
+/* Both return NULL, or the words that the file takes. */
+static const char *write_state(struct hosted_broker *h, const char *text, gen_t gen)
+{
+    if (strcmp(text, "stopped") == 0)
+        hosted_stop(h, gen);
+    else if (strcmp(text, "running") == 0)
+        hosted_start(h->engine, h->id, NULL, NULL, gen);
+    else
+        return "stopped nor running";
+    return NULL;
+}
+
+static const char *write_replication(struct hosted_broker *h, const char *text, gen_t gen)
+{
+    bool paused = strcmp(text, "paused") == 0;
+
+    if (!paused && strcmp(text, "running") != 0)
+        return "paused nor running";
+    if (paused == h->replication_paused)
+        return NULL;
+    h->replication_paused = paused;
+    journal_event(h->engine->config.events, "broker %d replication %s", h->id, text);
+    if (h->now && h->now->core)
+        broker_pause_replication(h->now->core, paused, gen);
+    return NULL;
+}
 
 static void handle_write(struct engine *e, struct engine_msg *m)
 {
@@ -192,15 +222,15 @@ static void handle_write(struct engine *e, struct engine_msg *m)
 
     if (!h || e->stopping) {
         state_answer_error(q, h ? ESHUTDOWN : ENOENT);
-    } else if (strcmp(text, "stopped") == 0) {
-        hosted_stop(h, m->item.gen);
-        state_answer_done(q);
-    } else if (strcmp(text, "running") == 0) {
-        hosted_start(e, h->id, NULL, NULL, m->item.gen);
-        state_answer_done(q);
-    } else {
-        journal_error(e->config.errors, EINVAL, q->path, "'%s' is neither stopped nor running", text);
+        return;
+    }
+    const char *words = g_str_has_suffix(q->path, "/state") ? write_state(h, text, m->item.gen)
+                                                            : write_replication(h, text, m->item.gen);
+    if (words) {
+        journal_error(e->config.errors, EINVAL, q->path, "'%s' is neither %s", text, words);
         state_answer_error(q, EINVAL);
+    } else {
+        state_answer_done(q);
     }
 }
 
@@ -209,7 +239,7 @@ static void ask_write(struct engine *e, struct state_question *q)
     g_auto(GStrv) path = split_path(q);
     int32_t id;
 
-    if (g_strv_length(path) != 2 || !path_number(path[0], &id) || strcmp(path[1], "state") != 0) {
+    if (g_strv_length(path) != 2 || !path_number(path[0], &id) || !g_strv_contains(writable, path[1])) {
         state_answer_error(q, EACCES);
         return;
     }

@@ -47,7 +47,7 @@ static void refuse_fenced(struct remote *r, struct state_question *q, int32_t id
 
 static void list_subjects(struct state_question *q, bool running)
 {
-    struct state_content content = {.writable = "state"};
+    struct state_content content = {.writable = (const char *const[]){"state", NULL}};
     GPtrArray *names = state_names_new();
     for (size_t i = 0; running && i < G_N_ELEMENTS(subjects); i++)
         g_ptr_array_add(names, g_strdup(subjects[i]->name));

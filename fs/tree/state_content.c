@@ -25,7 +25,8 @@ bool state_file(struct state_content *c, char *text)
 
 static void list(struct state_question *q, const struct state_content *c)
 {
-    g_autofree struct state_entry *entries = g_new0(struct state_entry, c->names->len + 1);
+    size_t n_writable = c->writable ? g_strv_length((char **)c->writable) : 0;
+    g_autofree struct state_entry *entries = g_new0(struct state_entry, c->names->len + n_writable + 1);
     size_t n = 0;
     for (guint i = 0; i < c->names->len; i++) {
         char *name = g_ptr_array_index(c->names, i);
@@ -35,8 +36,8 @@ static void list(struct state_question *q, const struct state_content *c)
             name[len - 1] = '\0';
         entries[n++] = (struct state_entry){.name = name, .kind = below ? STATE_DIRECTORY : c->entry_kind};
     }
-    if (c->writable)
-        entries[n++] = (struct state_entry){.name = c->writable, .kind = STATE_WRITABLE_FILE};
+    for (size_t i = 0; i < n_writable; i++)
+        entries[n++] = (struct state_entry){.name = c->writable[i], .kind = STATE_WRITABLE_FILE};
     state_answer_list(q, entries, n);
 }
 

@@ -7,8 +7,8 @@ struct state_content {
     enum state_kind kind;
     GPtrArray *names; /* STATE_DIRECTORY: char*, directories end with '/', the others are of `entry_kind`; owned */
     enum state_kind entry_kind;
-    const char *writable; /* one more name, of a file that can be written; NULL: none */
-    char *text;           /* any other kind; owned */
+    const char *const *writable; /* more names, of files that can be written, up to a NULL; NULL: none */
+    char *text;                  /* any other kind; owned */
 };
 
 GPtrArray *state_names_new(void);
