@@ -44,6 +44,7 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
             .settle = config->settle,
             .errors = config->errors,
             .address = config->listen,
+            .warn = config->warn,
             .refusal = refuse_clients(config),
     });
     c->engine = engine_new(&(struct engine_config){

@@ -14,10 +14,11 @@ struct cluster_config {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *events, *errors;
-    const char *cluster_dir; /* brokers from its *.properties; NULL: no engine and no server */
-    GPtrArray *broker_files; /* char*, -b; only with cluster_dir */
-    int brokers;             /* --brokers=N, 0: not given; writes server-N.properties where there is none */
-    const char *listen;      /* the IP address at which brokers listen; NULL: loopback */
+    const char *cluster_dir;        /* brokers from its *.properties; NULL: no engine and no server */
+    GPtrArray *broker_files;        /* char*, -b; only with cluster_dir */
+    int brokers;                    /* --brokers=N, 0: not given; writes server-N.properties where there is none */
+    const char *listen;             /* the IP address at which brokers listen; NULL: loopback */
+    void (*warn)(const char *what); /* server_config.warn */
     int64_t config_change_expiry_ms;
     char *(*source)(void *ctx); /* the line of `.state/source`, to be freed; NULL: `directory` */
     void *source_ctx;

@@ -4,14 +4,14 @@
 
 /* ---- ports ---- */
 
-void clients_open(struct incarnation *inc, const char *listeners, const char *protocol_map)
+static void open_listeners(struct incarnation *inc, const char *listeners, const char *protocol_map)
 {
     const struct clients_port *port = &inc->engine->config.clients;
     const char *list = listeners && *listeners ? listeners : "PLAINTEXT://:9092";
     struct broker_endpoint *endpoints;
     size_t n;
 
-    if (!port->open || g_strcmp0(list, inc->listeners) == 0 ||
+    if (g_strcmp0(list, inc->listeners) == 0 ||
             listeners_parse(list, protocol_map && *protocol_map ? protocol_map : NULL, "", true, &endpoints, &n, NULL) <
                     0)
         return;
@@ -23,12 +23,18 @@ void clients_open(struct incarnation *inc, const char *listeners, const char *pr
     inc->listeners = g_strdup(list);
 }
 
-void clients_set_ports(const struct incarnation *inc, struct broker_endpoint *advertised, size_t n)
+struct broker_endpoint *clients_open(struct incarnation *inc, const char *listeners, const char *protocol_map,
+        const struct broker_endpoint *advertised, size_t n_advertised, size_t *ret_n)
 {
-    for (size_t i = 0; i < n; i++)
-        for (size_t k = 0; k < inc->n_ports && advertised[i].port == 0; k++)
-            if (strcmp(inc->ports[k].listener, advertised[i].listener) == 0)
-                advertised[i].port = inc->ports[k].port;
+    g_autofree struct broker_endpoint *bound = g_new(struct broker_endpoint, n_advertised);
+
+    open_listeners(inc, listeners, protocol_map);
+    *ret_n = 0;
+    for (size_t i = 0; i < n_advertised; i++)
+        for (size_t k = 0; k < inc->n_ports; k++)
+            if (inc->ports[k].port > 0 && strcmp(inc->ports[k].listener, advertised[i].listener) == 0)
+                bound[(*ret_n)++] = inc->ports[k];
+    return listeners_copy(bound, *ret_n);
 }
 
 void clients_close(struct incarnation *inc)

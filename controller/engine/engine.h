@@ -25,7 +25,7 @@ struct engine_config {
     struct full_logs *full_logs;          /* what is found in log dirs is told there; NULL: nobody asks */
     struct known_brokers *known;          /* of the cluster directory, taken over; NULL for a source without one */
     int64_t config_change_expiry_ms;
-    struct clients_port clients; /* without functions: the brokers listen nowhere */
+    struct clients_port clients;
 };
 struct engine *engine_new(const struct engine_config *config);
 /* Hosts a broker: `config` is taken over. Before engine_start(). -EEXIST: that id is there already. */

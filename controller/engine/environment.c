@@ -5,7 +5,6 @@
 #include "controller/engine/jobs.h"
 #include "controller/engine/registration.h"
 #include "controller/engine/shutdown.h"
-#include "controller/kafka/listeners.h"
 
 /* ---- struct broker_env ---- */
 
@@ -40,7 +39,7 @@ static void env_respond(void *ctx, int32_t controller_id, int64_t broker_epoch, 
     struct incarnation *inc = ctx;
     const struct clients_port *clients = &inc->engine->config.clients;
 
-    if (request->api == API_UPDATE_METADATA && clients->updated)
+    if (request->api == API_UPDATE_METADATA)
         clients->updated(clients->ctx);
     controller_thread_response(inc->engine->config.controller, controller_id, inc->broker->id, broker_epoch, request,
             response, inc_gen(inc, gen));
@@ -355,8 +354,6 @@ static void tell_found(struct incarnation *inc, int dir)
 
 void inc_registered(struct incarnation *inc, gen_t gen)
 {
-    inc->endpoints = listeners_copy(inc->config->endpoints, inc->config->n_endpoints);
-    inc->n_endpoints = inc->config->n_endpoints;
     inc->configs = new_configs(inc);
     atomic_store(&inc->unclean_default, inc->config->unclean_leader_election_enable);
     inc->env = broker_env(inc);

@@ -94,33 +94,25 @@ static bool endpoints_clash(const struct broker_endpoint *a, size_t n_a, const s
     return false;
 }
 
-int32_t registration_find_clash(struct engine *e, int32_t id, const struct broker_config *config)
+static bool sets_advertised(const struct broker_config *config)
 {
-    g_autoptr(GPtrArray) ids = mirror_children(e->config.mirror, "/brokers/ids");
-    int32_t clash = -1;
+    const char *value = broker_config_value(config, "advertised.listeners");
 
-    for (guint i = 0; ids && i < ids->len && clash < 0; i++) {
-        const char *name = g_ptr_array_index(ids, i);
-        g_autofree char *path = g_strdup_printf("/brokers/ids/%s", name);
-        struct broker_registration *r = NULL;
-        struct bytes *data = NULL;
-        gint64 other;
-        if (!g_ascii_string_to_signed(name, 10, 0, INT32_MAX, &other, NULL) || other == id)
-            continue;
-        if (mirror_get(e->config.mirror, path, &data, NULL) == ZOK && data &&
-                broker_registration_decode(data, &r, NULL)) {
-            if (endpoints_clash(config->endpoints, config->n_endpoints, r->endpoints, r->n_endpoints))
-                clash = (int32_t)other;
-            broker_registration_free(r);
-        }
-        bytes_unref(data);
-    }
-    return clash;
+    return value && *value;
 }
 
-bool registration_clash(const struct broker_config *a, const struct broker_config *b)
+/* KafkaServer.createBrokerInfo. Equal `listeners` alone are no clash: they may be meant for different hosts. */
+int32_t registration_find_clash(const struct incarnation *inc)
 {
-    return endpoints_clash(a->endpoints, a->n_endpoints, b->endpoints, b->n_endpoints);
+    const struct broker_config *a = inc->config;
+
+    for (guint i = 0; sets_advertised(a) && i < inc->engine->brokers->len; i++) {
+        const struct hosted_broker *h = g_ptr_array_index(inc->engine->brokers, i);
+        const struct broker_config *b = h->now && h->now != inc && h->now->session ? h->now->config : NULL;
+        if (b && sets_advertised(b) && endpoints_clash(a->endpoints, a->n_endpoints, b->endpoints, b->n_endpoints))
+            return h->id;
+    }
+    return -1;
 }
 
 /* ---- producer ids ---- */
@@ -185,15 +177,15 @@ void registration_update_listeners(struct incarnation *inc, gen_t gen)
     g_autofree char *list = config_manager_broker_value(inc->configs, "listeners");
     g_autofree char *path = g_strdup_printf("/brokers/ids/%d", inc->broker->id);
     g_autofree char *why = NULL;
-    struct broker_endpoint *endpoints;
-    size_t n;
+    struct broker_endpoint *configured;
+    size_t n_configured, n;
 
-    if (listeners_advertised(advertised, list, map, &endpoints, &n, &why) < 0) {
+    if (listeners_advertised(advertised, list, map, &configured, &n_configured, &why) < 0) {
         journal_error(inc->engine->config.errors, EINVAL, path, "listeners not changed: %s", why);
         return;
     }
-    clients_open(inc, list, map);
-    clients_set_ports(inc, endpoints, n);
+    struct broker_endpoint *endpoints = clients_open(inc, list, map, configured, n_configured, &n);
+    broker_endpoints_free(configured, n_configured);
     if (listeners_equal(endpoints, n, inc->endpoints, inc->n_endpoints)) {
         broker_endpoints_free(endpoints, n);
         return;

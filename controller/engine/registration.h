@@ -15,7 +15,5 @@ struct bytes *registration_encode(
 void registration_take_producer_ids(struct incarnation *inc, gen_t gen);
 /* Registers the listeners in force, if they are others than those registered. */
 void registration_update_listeners(struct incarnation *inc, gen_t gen);
-/* Another broker that is registered at one of these endpoints: its id, or -1. */
-int32_t registration_find_clash(struct engine *e, int32_t id, const struct broker_config *config);
-/* Do two configurations share an endpoint? */
-bool registration_clash(const struct broker_config *a, const struct broker_config *b);
+/* Another hosted broker whose `advertised.listeners` has one of the same addresses: its id, or -1. */
+int32_t registration_find_clash(const struct incarnation *inc);

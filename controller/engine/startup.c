@@ -373,19 +373,22 @@ static gint compare_ids(gconstpointer pa, gconstpointer pb)
     return (a->broker->id > b->broker->id) - (a->broker->id < b->broker->id);
 }
 
-static bool clashes(struct start_group *g, guint at)
+/* Opens its session and its listeners. False: it is refused, and has left the group. */
+static bool prepare(struct incarnation *inc)
 {
-    struct incarnation *inc = g_ptr_array_index(g->incs, at);
-    int32_t other = registration_find_clash(g->engine, inc->broker->id, inc->config);
+    struct broker_config *config = inc->config;
+    int32_t other = registration_find_clash(inc);
 
-    for (guint i = 0; i < at && other < 0; i++) {
-        struct incarnation *earlier = g_ptr_array_index(g->incs, i);
-        if (registration_clash(earlier->config, inc->config))
-            other = earlier->broker->id;
-    }
-    if (other < 0)
+    if (other >= 0) {
+        refuse(inc, EADDRINUSE, g_strdup_printf("its listeners are already those of broker %d", other));
         return false;
-    refuse(inc, EADDRINUSE, g_strdup_printf("its listeners are already those of broker %d", other));
+    }
+    config->broker_id = inc->broker->id;
+    inc->session = store_session_open(inc->engine->config.store);
+    full_logs_hosted(inc->engine->config.full_logs, inc->broker->id, inc->paths, inc->n_dirs);
+    inc->endpoints = clients_open(inc, broker_config_value(config, "listeners"),
+            broker_config_value(config, "listener.security.protocol.map"), config->endpoints, config->n_endpoints,
+            &inc->n_endpoints);
     return true;
 }
 
@@ -462,9 +465,11 @@ static void register_stage(struct start_group *g)
 
     g->stage = GROUP_REGISTER;
     g_ptr_array_sort(g->incs, compare_ids);
-    for (guint i = 0; i < g->incs->len;)
-        if (!clashes(g, i))
+    for (guint i = 0; i < g->incs->len;) {
+        struct incarnation *inc = g_ptr_array_index(g->incs, i);
+        if (inc->session || prepare(inc)) /* it has a session if another member failed to register */
             i++;
+    }
     if (g->incs->len == 0) {
         group_end(g);
         return;
@@ -475,16 +480,9 @@ static void register_stage(struct start_group *g)
     for (guint i = 0; i < g->incs->len; i++) {
         struct incarnation *inc = g_ptr_array_index(g->incs, i);
         g_autofree char *path = g_strdup_printf("/brokers/ids/%d", inc->broker->id);
-        inc->config->broker_id = inc->broker->id;
-        if (!inc->session)
-            inc->session = store_session_open(g->engine->config.store);
-        full_logs_hosted(g->engine->config.full_logs, inc->broker->id, inc->paths, inc->n_dirs);
-        clients_open(inc, broker_config_value(inc->config, "listeners"),
-                broker_config_value(inc->config, "listener.security.protocol.map"));
-        clients_set_ports(inc, inc->config->endpoints, inc->config->n_endpoints);
         size_t op = txn_create(txn, path, NULL, CREATE_EPHEMERAL);
         txn->ops[op].owner = inc->session;
-        txn_set(txn, path, registration_encode(inc->config, inc->config->endpoints, inc->config->n_endpoints), 0);
+        txn_set(txn, path, registration_encode(inc->config, inc->endpoints, inc->n_endpoints), 0);
     }
     engine_submit(g->engine, txn, 0, g->gen, register_done, g);
 }

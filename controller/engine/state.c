@@ -168,6 +168,45 @@ static char **split_path(const struct state_question *q)
     return g_strsplit(*rest == '/' ? rest + 1 : rest, "/", -1);
 }
 
+/* ---- .state/bootstrap ---- */
+
+static gint compare_ids(gconstpointer pa, gconstpointer pb)
+{
+    const struct hosted_broker *a = *(struct hosted_broker *const *)pa, *b = *(struct hosted_broker *const *)pb;
+
+    return (a->id > b->id) - (a->id < b->id);
+}
+
+/* Engine thread. */
+static void run_bootstrap(void *arg)
+{
+    struct state_question *q = arg;
+    struct engine *e = q->answerer;
+
+    if (!state_wants_content(q, STATE_FILE))
+        return;
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_autoptr(GPtrArray) brokers = g_ptr_array_new();
+    g_ptr_array_extend(brokers, e->brokers, NULL, NULL);
+    g_ptr_array_sort(brokers, compare_ids);
+    for (guint i = 0; i < brokers->len; i++) {
+        const struct hosted_broker *h = g_ptr_array_index(brokers, i);
+        if (h->state != HOSTED_RUNNING || h->now->n_endpoints == 0)
+            continue;
+        const struct broker_endpoint *at = &h->now->endpoints[0];
+        g_string_append_printf(text, strchr(at->host, ':') ? "[%s]:%d," : "%s:%d,", at->host, at->port);
+    }
+    if (text->len == 0) { /* an empty address would send a client to its default, localhost:9092 */
+        journal_error(e->config.errors, ETIMEDOUT, q->path, "no broker is running with an open listener");
+        state_answer_error(q, ETIMEDOUT);
+        return;
+    }
+    text->str[text->len - 1] = '\n';
+    state_answer_bytes(q, text->str, text->len);
+}
+
+/* ---- .state/brokers ---- */
+
 /* Engine thread. */
 static void run_ask(void *arg)
 {
@@ -257,6 +296,6 @@ void engine_state_ask(void *engine, struct state_question *q)
     q->answerer = e;
     if (q->query == STATE_WRITE)
         ask_write(e, q);
-    else if (!queue_ask(e->queue, run_ask, q))
+    else if (!queue_ask(e->queue, path_is_under(q->path, TOP) ? run_ask : run_bootstrap, q))
         state_answer_error(q, ESHUTDOWN);
 }

@@ -1,5 +1,5 @@
 #pragma once
-/* `.state/brokers/...`, writes of brokers/B/state included. */
+/* `.state/bootstrap` and `.state/brokers/...`, writes included. */
 #include "controller/engine/engine_internal.h"
 
 /* For struct brokers_port. */

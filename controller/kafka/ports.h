@@ -29,7 +29,8 @@ struct brokers_port {
     void (*start)(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     /* rm brokers/ids/B: dies, nothing is tidied up; answered when its ephemerals are gone. */
     void (*kill)(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
-    /* `.state/brokers/...`. To write brokers/B/state stops a broker in order, or starts it. */
+    /* `.state/brokers/...`, and `.state/bootstrap` of hosted brokers. To write brokers/B/state stops a broker in order,
+     * or starts it. */
     void (*ask)(void *ctx, struct state_question *q);
     /* The integer that the broker of the lowest id has for a broker-level key (`default.replication.factor`). Hosted
      * only. */
@@ -55,10 +56,10 @@ struct brokers_port {
 /* Where a broker's clients reach it (controller/server/server.h). */
 struct clients_port {
     void *ctx;
-    /* The broker listens there, and nowhere else any more. A port 0 is chosen, and set in `listeners`. What cannot be
-     * had is said in `.state/errors`. */
+    /* The broker opens these listeners and closes its others. Each gets the host and port that were bound; port 0 if
+     * none was. A port other than the configured one is reported in `.state/errors`. */
     void (*open)(void *ctx, int32_t id, const char *rack, struct broker_endpoint *listeners, size_t n);
-    /* Its ports are closed when this returns. */
+    /* Its ports refuse connections when this returns. */
     void (*close)(void *ctx, int32_t id);
     /* The metadata cache of a broker has been updated. */
     void (*updated)(void *ctx);

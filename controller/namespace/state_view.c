@@ -17,10 +17,11 @@ static const char readme[] =
         "topics/T/P/              partition P as the controller sees it\n"
         "topics/T/groups, size    live cluster: the groups that use T; its bytes on disk, all replicas\n"
         "groups/G/                live cluster: state, members, offsets and lag of consumer group G\n"
-        "bootstrap                live cluster: the running brokers, for --bootstrap-server\n"
+        "bootstrap                the addresses of the running brokers, for --bootstrap-server\n"
         "partitions/              which partitions are unavailable, under-replicated, ...\n"
         "controller/              who it is, its epoch, and what it is doing\n"
         "brokers/B/               log dirs, metadata cache, settings in force\n"
+        "brokers/B/replication    hosted broker: write paused to hold reassignments to B, running to finish them\n"
         "check                    what is wrong in the tree, and what helps\n"
         "plans/drain/B            a reassignment plan that moves all replicas off broker B\n"
         "undo                     live cluster or -o guard: a script that reverts this mount's changes\n"
@@ -34,9 +35,13 @@ static bool has_real_brokers(const struct state_view *v)
     return v->brokers.describe && !v->brokers.default_int;
 }
 
-static bool needs_real_brokers(const char *path)
+static bool is_offered(const struct state_view *v, const char *path)
 {
-    return strcmp(path, "/.state/bootstrap") == 0 || path_is_under(path, "/.state/groups");
+    if (path_is_under(path, "/.state/groups"))
+        return has_real_brokers(v);
+    if (strcmp(path, "/.state/bootstrap") == 0)
+        return v->brokers.describe != NULL;
+    return v->undo || strcmp(path, "/.state/undo") != 0;
 }
 
 static void answer_top(const struct state_view *v, struct state_question *q)
@@ -51,7 +56,7 @@ static void answer_top(const struct state_view *v, struct state_question *q)
     size_t n = 0;
     for (size_t i = 0; i < G_N_ELEMENTS(all); i++) {
         g_autofree char *path = path_join("/.state", all[i].name);
-        if ((has_real_brokers(v) || !needs_real_brokers(path)) && (v->undo || strcmp(all[i].name, "undo") != 0))
+        if (is_offered(v, path))
             entries[n++] = all[i];
     }
     state_answer_list(q, entries, n);
@@ -95,21 +100,23 @@ void state_view_ask(struct state_view *v, struct state_question *q)
         v->brokers.ask(v->brokers.ctx, q);
     else if (q->query == STATE_WRITE)
         state_answer_error(q, EACCES);
-    else if (strcmp(path, "/.state/controller/epoch") == 0 && !atomic_load(&v->ready))
+    else if (!is_offered(v, path) || (strcmp(path, "/.state/controller/epoch") == 0 && !atomic_load(&v->ready)))
         state_answer_error(q, ENOENT);
+    else if (strcmp(path, "/.state/bootstrap") == 0 && !has_real_brokers(v))
+        v->brokers.ask(v->brokers.ctx, q);
     else if (strcmp(path, "/.state/README") == 0)
         answer_readme(q);
     else if (strcmp(path, "/.state/source") == 0)
         answer_source(v, q);
     else if (strcmp(path, "/.state/check") == 0)
         answer_check(v->check, q);
-    else if (strcmp(path, "/.state/undo") == 0 && v->undo)
+    else if (strcmp(path, "/.state/undo") == 0)
         answer_undo(v, q);
     else if (path_is_under(path, STATE_PLANS))
         view_thread_ask(v->plans, q);
     else if (path_is_under(path, "/.state/partitions") || path_is_under(path, "/.state/controller") ||
              path_is_under(path, "/.state/topics") || strcmp(path, "/.state/metrics") == 0 ||
-             (has_real_brokers(v) && needs_real_brokers(path)))
+             strcmp(path, "/.state/bootstrap") == 0 || path_is_under(path, "/.state/groups"))
         v->controller.ask(v->controller.ctx, q);
     else
         state_answer_error(q, ENOENT);

@@ -110,6 +110,7 @@ static int open_cluster(struct app *a, char **why)
             .broker_files = o->broker_files,
             .brokers = o->brokers,
             .listen = o->listen,
+            .warn = o->foreground && o->log >= LOG_ERRORS ? NULL : daemon_warn, /* else the log is on stderr */
             .config_change_expiry_ms = o->config_change_expiry_ms,
             .source = source_status,
             .source_ctx = &a->source,

@@ -5,7 +5,7 @@
  * client must be sent there.
  *
  *   network.c   sockets, and requests as bytes
- *   addresses.c where the brokers listen
+ *   addresses.c where the brokers listen, and the ports that are kept for them
  *   call.c      a request with its answer
  *   apis.c      which requests there are
  *   operation.c runs the admin operations that the mount also uses
@@ -27,8 +27,9 @@ struct server_config {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *errors;
-    const char *address; /* an IP address; NULL: 127.0.0.1 */
-    const char *refusal; /* why clients may change nothing, static; NULL: they may */
+    const char *address;            /* an IP address; NULL: 127.0.0.1 */
+    void (*warn)(const char *what); /* also told when a listener does not get its port; may be NULL */
+    const char *refusal;            /* why clients may change nothing, static; NULL: they may */
 };
 
 struct server *server_new(const struct server_config *config);

@@ -1,7 +1,7 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
-ASAN_E2E=(bootstrap kraft_outage ensemble remote guard_tools undo drain brokers create delete delete_waits disks files values writing state raw mount dump saved)
-TSAN_E2E=(bootstrap ensemble remote undo brokers events create delete writing)
+ASAN_E2E=(addresses replication bootstrap kraft_outage ensemble remote guard_tools undo drain brokers create delete delete_waits disks files values writing state raw mount dump saved)
+TSAN_E2E=(addresses bootstrap ensemble remote undo brokers events create delete writing)
 
 # scaled SHORT LONG: the one for this run.
 scaled() {

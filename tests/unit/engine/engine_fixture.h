@@ -168,6 +168,23 @@ static void write_file(struct fixture *f, int id, const char *extra)
     assert_true(g_file_set_contents(file, text, -1, NULL));
 }
 
+/* No socket is opened: each listener gets its configured port. */
+static void bind_listeners(void *ctx, int32_t id, const char *rack, struct broker_endpoint *listeners, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        g_free(listeners[i].host);
+        listeners[i].host = g_strdup("127.0.0.1");
+    }
+}
+
+static void close_listeners(void *ctx, int32_t id)
+{
+}
+
+static void metadata_updated(void *ctx)
+{
+}
+
 static void open_engine(struct fixture *f)
 {
     f->controller = controller_thread_new(&(struct controller_thread_config){
@@ -183,6 +200,7 @@ static void open_engine(struct fixture *f)
             .errors = f->errors,
             .controller = f->controller,
             .known = known,
+            .clients = {.open = bind_listeners, .close = close_listeners, .updated = metadata_updated},
             .config_change_expiry_ms = 900000});
 }
 

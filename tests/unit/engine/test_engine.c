@@ -185,11 +185,11 @@ static void listeners_change(void **state)
     struct zstat before, after;
 
     g_free(data_of(f, "/brokers/ids/2", &before));
-    create(f, "/config/brokers/2", "{\"version\":1,\"config\":{\"advertised.listeners\":\"PLAINTEXT://elsewhere:7\"}}");
+    create(f, "/config/brokers/2", "{\"version\":1,\"config\":{\"listeners\":\"PLAINTEXT://elsewhere:7\"}}");
     create(f, "/config/changes/config_change_0000000000", "{\"version\":2,\"entity_path\":\"brokers/2\"}");
     settle(f);
     g_autofree char *text = data_of(f, "/brokers/ids/2", &after);
-    assert_true(strstr(text, "PLAINTEXT://elsewhere:7") != NULL);
+    assert_true(strstr(text, "PLAINTEXT://127.0.0.1:7") != NULL);
     assert_int_equal(after.czxid, before.czxid); /* the same life */
     assert_int_equal(after.version, before.version + 1);
     g_autofree char *other = data_of(f, "/brokers/ids/1", &after);
@@ -220,7 +220,7 @@ static void listeners_that_were_not_registered(void **state)
     struct fixture *f = cluster(1);
 
     no_room_for = "/brokers/ids/1";
-    create(f, "/config/brokers/1", "{\"version\":1,\"config\":{\"advertised.listeners\":\"PLAINTEXT://elsewhere:7\"}}");
+    create(f, "/config/brokers/1", "{\"version\":1,\"config\":{\"listeners\":\"PLAINTEXT://elsewhere:7\"}}");
     create(f, "/config/changes/config_change_0000000000", "{\"version\":2,\"entity_path\":\"brokers/1\"}");
     settle(f);
     no_room_for = NULL;
@@ -230,7 +230,7 @@ static void listeners_that_were_not_registered(void **state)
     create(f, "/config/changes/config_change_0000000001", "{\"version\":2,\"entity_path\":\"brokers/<default>\"}");
     settle(f);
     g_autofree char *text = data_of(f, "/brokers/ids/1", NULL);
-    assert_non_null(strstr(text, "PLAINTEXT://elsewhere:7"));
+    assert_non_null(strstr(text, "PLAINTEXT://127.0.0.1:7"));
     destroy(f);
 }
 

@@ -86,8 +86,6 @@ static void a_start_that_is_refused(void **state)
              "2/meta.properties");
     assert_int_equal(start_broker(f, 2), EINVAL);
     shell(f, "grep -q AAAAAAAA 2/meta.properties && rm 2/meta.properties");
-    write_file(f, 2, "listeners=PLAINTEXT://localhost:9001\n");
-    assert_int_equal(start_broker(f, 2), EADDRINUSE);
     write_file(f, 2, "num.partitions=x\n");
     assert_int_equal(start_broker(f, 2), EINVAL);
     expect_error_line(f, "num.partitions");
