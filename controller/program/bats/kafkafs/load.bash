@@ -1,0 +1,100 @@
+# shellcheck shell=bash
+# Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See rehearsing.md in kafkafs's documentation.
+
+# kafkafs_start [--brokers=N | --clone=SOURCE] [KEY=VALUE...] [-- OPTION...]
+#
+# Mounts a new cluster and returns when it has settled. Each KEY=VALUE is a setting of every broker, and each OPTION is
+# passed to kafkafs. Exports KAFKAFS_MOUNT, KAFKAFS_CLUSTER (the directory with the log dirs) and KAFKAFS_BOOTSTRAP.
+kafkafs_start() {
+    local brokers=3 source='' settings=() dir id file
+    while [ $# -gt 0 ] && [ "$1" != -- ]; do
+        if [[ $1 =~ ^--brokers=([1-9][0-9]*)$ ]]; then
+            brokers=${BASH_REMATCH[1]}
+        elif [[ $1 == --clone=?* ]]; then
+            source=${1#*=}
+        elif [[ $1 == [!-]*=* ]]; then
+            settings+=("$1")
+        else
+            printf 'kafkafs_start: %q is not --brokers=N, --clone=SOURCE or KEY=VALUE; options for kafkafs follow --\n' "$1" >&2
+            return 2
+        fi
+        shift
+    done
+    [ $# = 0 ] || shift
+
+    dir=$(mktemp -d "${BATS_TEST_TMPDIR:-${BATS_FILE_TMPDIR:?kafkafs_start runs in setup_file, setup or a test}}/kafkafs.XXXXXX") ||
+        return
+    export KAFKAFS_MOUNT=$dir/mnt KAFKAFS_CLUSTER=$dir/cluster KAFKAFS_BOOTSTRAP=
+    mkdir "$KAFKAFS_MOUNT" || return
+    if [ -n "$source" ]; then
+        "${KAFKAFS:-kafkafs}" --clone "$source" "$KAFKAFS_CLUSTER" || return
+        sed -i /^listeners=/d "$KAFKAFS_CLUSTER"/*.properties || return
+    else
+        mkdir "$KAFKAFS_CLUSTER" || return
+        for ((id = 1; id <= brokers; id++)); do
+            printf '%s\n' "broker.id=$id" "log.dirs=broker-$id" >"$KAFKAFS_CLUSTER/server-$id.properties" || return
+        done
+    fi
+    # With port 0, a test takes no port that another program expects.
+    for file in "$KAFKAFS_CLUSTER"/*.properties; do
+        printf '%s\n' listeners=PLAINTEXT://127.0.0.1:0 "${settings[@]}" >>"$file" || return
+    done
+
+    _kafkafs_unmount_at_exit "$KAFKAFS_MOUNT"
+    "${KAFKAFS:-kafkafs}" "$@" "$KAFKAFS_CLUSTER" "$KAFKAFS_MOUNT" || return
+    _KAFKAFS_STARTED+=("$dir")
+    kafkafs_settle || return
+    # The mount succeeds with a broker that cannot start; a test should not.
+    if grep -H ^failed: "$KAFKAFS_MOUNT"/.state/brokers/*/state >&2; then
+        return 1
+    fi
+    KAFKAFS_BOOTSTRAP=$(cat "$KAFKAFS_MOUNT/.state/bootstrap")
+}
+
+# kafkafs_settle [MOUNT]: waits until everything that was asked for so far has happened.
+# shellcheck disable=SC2120 # tests pass the argument
+kafkafs_settle() {
+    cat "${1:-${KAFKAFS_MOUNT:?call kafkafs_start first}}/.state/settled" >/dev/null
+}
+
+# kafkafs_errors [MOUNT]: prints `.state/errors`. bats shows the output of teardown only when the test has failed.
+kafkafs_errors() {
+    local mount=${1:-${KAFKAFS_MOUNT:?call kafkafs_start first}}
+    echo "--- $mount/.state/errors"
+    timeout 10 cat "$mount/.state/errors"
+}
+
+# kafkafs_stop: for teardown. Prints the errors of every cluster that this shell has started, unmounts it, and waits for
+# its daemon. Fails if a daemon has died or hangs.
+kafkafs_stop() {
+    local dir status=0
+    for dir in "${_KAFKAFS_STARTED[@]}"; do
+        _kafkafs_stop "$dir/cluster/metadata/lock" "$dir/mnt" || status=1
+    done
+    _KAFKAFS_STARTED=()
+    return "$status"
+}
+
+# _kafkafs_stop LOCK MOUNT: the daemon holds the lock until it ends, and keeps its pid in it.
+_kafkafs_stop() {
+    local lock=$1 mount=$2 status=0
+    if findmnt --mountpoint "$mount" >/dev/null; then # the test may have unmounted it
+        kafkafs_errors "$mount" || status=1
+        fusermount3 -uz "$mount" || status=1
+    fi
+    # Unlike the unmount, the signal also ends a daemon whose mount is still in use.
+    flock -n "$lock" true || kill "$(<"$lock")" 2>/dev/null || true
+    if ! flock -w 30 "$lock" true; then
+        echo "kafkafs has not ended after 30 seconds, and is killed" >&2
+        kill -9 "$(<"$lock")"
+        status=1
+    fi
+    return "$status"
+}
+
+# A test that is killed runs no teardown. This process reads a pipe, which closes when the test's shell is gone.
+_kafkafs_unmount_at_exit() {
+    local pipe
+    # shellcheck disable=SC2016,SC2034 # the inner shell expands $0; the pipe is only held
+    exec {pipe}> >(exec setsid -f sh -c 'read -r _; fusermount3 -uzq "$0"' "$1" >/dev/null 2>&1)
+}

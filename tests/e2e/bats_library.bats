@@ -1,0 +1,108 @@
+# The bats library, used by test files that run in a bats of their own.
+load ../lib/mount
+
+setup() {
+    new_cluster
+    mkdir -p "$W/tmp" "$W/checkout/build" "$W/checkout/controller/program"
+    cp "$KAFKAFS" "$W/checkout/build/kafkafs"
+    cp -r "$BATS_TEST_DIRNAME/../../mnt-example" "$W/checkout"
+    cp -r "$BATS_TEST_DIRNAME/../../controller/program/bats" "$W/checkout/controller/program"
+    # The outer bats has put its internals into PATH and the environment.
+    BATS=(env -i "PATH=$W/checkout/build:/usr/bin:/bin" "TMPDIR=$W/tmp" "HOME=$W/tmp"
+        "BATS_LIB_PATH=$W/checkout/controller/program/bats" timeout 50 "$BATS_ROOT/bin/bats" --tap)
+}
+
+# run_test STATUS BODY: runs a file with this one test, and checks that nothing of its cluster is left.
+run_test() {
+    printf '%s\n' 'setup() { bats_load_library kafkafs; }' 'teardown() { kafkafs_stop; }' '@test "inner" {' "$2" '}' >"$W/inner.bats"
+    run "-$1" "${BATS[@]}" "$W/inner.bats"
+    nothing_is_left
+}
+nothing_is_left() {
+    is "$(grep -F "$W/tmp" /proc/self/mountinfo)" "" mounts
+    until_says 0 pgrep -cf "$W/tmp/.*/cluster"
+}
+
+@test "the example passes with --jobs 4" {
+    run -0 "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
+    is "$(grep -c ^ok <<<"$output")" 2
+    nothing_is_left
+}
+
+@test "the test that the manual shows passes" {
+    # shellcheck disable=SC2016 # Markdown
+    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/rehearsing.md" >"$W/inner.bats"
+    run -0 "${BATS[@]}" "$W/inner.bats"
+    [[ $output == *"ok 1 "* ]]
+}
+
+@test "the example passes as an ordinary user" {
+    dir=$W
+    while [ "$dir" != / ] && [ ! -k "$dir" ]; do
+        chmod o+x "$dir"
+        dir=$(dirname "$dir")
+    done
+    chown -R nobody "$W"
+    # Without udev /dev/fuse is root's. This mount namespace gets one with Debian's usual mode.
+    mkdir "$W/dev"
+    # shellcheck disable=SC2016 # the inner shell expands it
+    run -0 unshare -m sh -ec 'mount -t tmpfs none "$0"; mknod -m 666 "$0/fuse" c 10 229; mount --bind "$0/fuse" /dev/fuse
+        cd /; exec runuser -u nobody -- "$@"' "$W/dev" "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
+    is "$(grep -c ^ok <<<"$output")" 2
+}
+
+@test "settings, options and the bootstrap address reach the cluster; a passing test prints nothing" {
+    # shellcheck disable=SC2016
+    run_test 0 'kafkafs_start --brokers=2 default.replication.factor=2 log.retention.ms=5 -- -o notify
+        mkdir -p "$KAFKAFS_MOUNT/brokers/topics/t/partitions/0"
+        echo segment.ms=7 >>"$KAFKAFS_MOUNT/config/topics/t"
+        kafkafs_settle
+        cat "$KAFKAFS_MOUNT"/.state/brokers/*/config/topics/t | grep -xE "retention.ms=5|segment.ms=7" | wc -l | grep -x 4
+        kcat -L -b "$KAFKAFS_BOOTSTRAP" | grep "2 brokers"'
+    is "$output" $'1..1\nok 1 inner'
+}
+
+@test "a clone is started, and its source stays as it was" {
+    start_kafkafs
+    topic t '{"0":[1,2]}'
+    stop_kafkafs
+    run_test 0 "kafkafs_start --clone='$C' -- -o guard
+        cd \"\$KAFKAFS_MOUNT\"
+        mkdir admin/delete_topics/t
+        kafkafs_settle
+        [ ! -e brokers/topics/t ]"
+    is "$(replicas_on_disk t)" "1/t-0 2/t-0"
+}
+
+@test "a failing test shows the errors of each cluster, which ends even while it is in use" {
+    # shellcheck disable=SC2016
+    run_test 1 'kafkafs_start
+        mkdir "$KAFKAFS_MOUNT/brokers/topics/first bad name" || true
+        kafkafs_start
+        exec 9<"$KAFKAFS_MOUNT/controller"
+        mkdir "$KAFKAFS_MOUNT/brokers/topics/second bad name"'
+    [[ $output == *"EINVAL /brokers/topics/first bad name"*"EINVAL /brokers/topics/second bad name"* ]]
+}
+
+@test "a broker that cannot start, a wrong argument and a daemon that dies fail the test" {
+    run_test 1 'kafkafs_start log.dirs=/dev/null/logs'
+    [[ $output == *"state:failed: "* ]]
+    run_test 1 'kafkafs_start -o notify'
+    [[ $output == *"options for kafkafs follow --"* ]]
+    # shellcheck disable=SC2016
+    run_test 1 'kafkafs_start; kill -9 "$(cat "$KAFKAFS_CLUSTER/metadata/lock")"'
+    [[ $output == *"kafkafs_stop"*"failed"* ]]
+}
+
+@test "a test that is killed leaves no mount" {
+    # shellcheck disable=SC2016
+    run_test 1 'kafkafs_start; kill -9 $$'
+}
+
+@test "a cluster from setup_file serves all tests of the file" {
+    # shellcheck disable=SC2016
+    printf '%s\n' 'setup_file() { bats_load_library kafkafs; kafkafs_start; }' 'teardown_file() { kafkafs_stop; }' \
+        '@test "write" { echo 1 >"$KAFKAFS_MOUNT/shared"; }' '@test "read" { grep 1 "$KAFKAFS_MOUNT/shared"; }' >"$W/inner.bats"
+    run -0 "${BATS[@]}" "$W/inner.bats"
+    nothing_is_left
+}
