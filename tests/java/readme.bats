@@ -20,10 +20,9 @@ normal() {
     cd "$W" # where `mnt` is
     sed '1,/^Kafka.s own tools work there/d' "$BATS_TEST_DIRNAME/../../README.md" | sed -n '/^```console$/,/^```$/{/^```/!p}' >shown
     sed -n 2p shown >move.json
-    address=$(jq -r .endpoints[0] mnt/brokers/ids/1)
     while read -r command; do
         echo "\$ $command"
-        eval "${command/localhost:19092/${address#*//}}"
+        eval "$command"
     done < <(sed -n 's/^\$ //p' shown) >seen
     cd /
     [ -s "$W/seen" ]
