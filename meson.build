@@ -35,7 +35,7 @@ kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/p
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
 install_data('controller/program/completion.bash', rename: 'kafkafs',
     install_dir: get_option('datadir') / 'bash-completion' / 'completions')
-install_data('controller/program/dashboard.json', 'docs/backups.md', 'docs/bootstrap.md', 'docs/input.md',
+install_data('controller/program/dashboard.json', 'docs/backups.md', 'docs/bootstrap.md', 'docs/differences.md', 'docs/input.md',
     'docs/live-writes.md', 'docs/logins.md', 'docs/rehearsing.md',
     install_dir: get_option('datadir') / 'doc' / 'kafkafs')
 # where bats_load_library looks

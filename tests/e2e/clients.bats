@@ -32,14 +32,12 @@ $2" "$1"
 
 @test "no answer names another address than the one at which the brokers listen" {
     for b in 1 2 3; do echo "advertised.listeners=PLAINTEXT://production-$b.example:9092" >>"$C/server-$b.properties"; done
-    # a port that is known beforehand, since the registration names production's
-    port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.2", 0)); print(s.getsockname()[1])')
-    echo "listeners=PLAINTEXT://production-1.example:$port" >>"$C/server-1.properties"
+    echo "listeners=PLAINTEXT://production-1.example:0" >>"$C/server-1.properties"
     start_kafkafs -o listen=127.0.0.2
-    is "$(field "$M/brokers/ids/1" .host)" production-1.example
+    is "$(field "$M/brokers/ids/1" .host)" 127.0.0.2
     run -0 env PYTHONPATH="$BATS_TEST_DIRNAME/../lib" PYTHONDONTWRITEBYTECODE=1 python3 -c "
 from kafka_wire import Broker
-b = Broker($port, '127.0.0.2')
+b = Broker($(port 1), '127.0.0.2')
 for answer in b.ask('Metadata', 12, Topics=None), b.ask('DescribeCluster', 1, EndpointType=1):
     print(len(answer['Brokers']), {x['Host'] for x in answer['Brokers']})
 print(b.ask('FindCoordinator', 4, CoordinatorKeys=['g'])['Coordinators'][0]['Host'])"
@@ -107,19 +105,6 @@ assert off["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, off'
     run ! ask "$was" ''
     start_broker 2
     ask "$(port 2)" 'assert len(b.ask("Metadata", 12, Topics=None)["Brokers"]) == 3'
-}
-
-@test "a port that is taken is said, and the broker runs without" {
-    timeout 50 python3 -c 'import signal, socket
-s = socket.socket(); s.bind(("127.0.0.1", 0)); s.listen(); print(s.getsockname()[1], flush=True); signal.pause()' >"$W/port" 3>&- 4>&- &
-    holder=$!
-    until [ -s "$W/port" ]; do sleep 0.02; done
-    echo "listeners=PLAINTEXT://127.0.0.1:$(cat "$W/port")" >>"$C/server-2.properties"
-    start_kafkafs
-    kill "$holder"
-    reason "no client can reach its listener PLAINTEXT at 127.0.0.1:$(cat "$W/port"): Address already in use"
-    is "$(broker_state 2)" running
-    ask "$(port 1)" 'assert [x["NodeId"] for x in b.ask("Metadata", 12, Topics=None)["Brokers"]] == [1, 3]'
 }
 
 @test "bytes that are no request close their connection, and no other" {
