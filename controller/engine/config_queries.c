@@ -76,27 +76,17 @@ static void judge_broker(struct query *q, struct config_manager *configs)
     q->refusal = config_manager_refusal(configs, strcmp(q->entity->name, ENTITY_DEFAULT) == 0, q->pairs);
 }
 
-/* The one rule for a topic that depends on the broker (LogConfig.validateRemoteStorageOnlyIfSystemEnabled). */
-static void judge_topic(struct query *q, struct config_manager *configs)
-{
-    const char *wanted = g_hash_table_lookup(q->pairs, "remote.storage.enable");
-    g_autofree char *offered = config_manager_broker_value(configs, "remote.log.storage.system.enable");
-    if (wanted && g_ascii_strcasecmp(wanted, "true") == 0 && g_strcmp0(offered, "true") != 0)
-        q->refusal = g_strdup("remote.storage.enable needs Tiered Storage (remote.log.storage.system.enable)");
-}
-
 int config_queries_validate(
         void *engine, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why)
 {
-    bool is_broker = e->kind == ENTITY_BROKER, asked = false;
-    if (!is_broker &&
-            !g_ptr_array_find_with_equal_func((GPtrArray *)changed, "remote.storage.enable", g_str_equal, NULL))
+    bool asked = false;
+    if (e->kind != ENTITY_BROKER) /* admin/hosted_rules.c has the rules for the others */
         return 0;
     g_autoptr(GPtrArray) ids = mirror_children(((struct engine *)engine)->config.mirror, "/brokers/ids");
     for (guint i = 0; ids && i < ids->len; i++) {
-        struct query q = {.read = is_broker ? judge_broker : judge_topic, .entity = e, .pairs = config};
+        struct query q = {.read = judge_broker, .entity = e, .pairs = config};
         int32_t id;
-        bool affected = !is_broker || strcmp(e->name, ENTITY_DEFAULT) == 0 || strcmp(e->name, ids->pdata[i]) == 0;
+        bool affected = strcmp(e->name, ENTITY_DEFAULT) == 0 || strcmp(e->name, ids->pdata[i]) == 0;
         if (!affected || !path_number(ids->pdata[i], &id))
             continue;
         asked |= run(engine, id, &q);
