@@ -32,12 +32,11 @@ start_other() {
     taken=$(address 2)
     start_other "$taken"
     is_ours "$taken"
-    local M=$W/other
-    [ "$(address 1)" != "$taken" ]
-    is_ours "$(address 1)"
-    is "$(cat "$M/.state/bootstrap")" "$(address 1)"
-    said="broker 1 cannot listen on $taken (PLAINTEXT): Address already in use; it uses port $(field "$M/brokers/ids/1" .port) instead"
-    reason "$said"
+    port=$(field "$W/other/brokers/ids/1" .port)
+    is "$(cat "$W/other/.state/bootstrap")" "127.0.0.1:$port"
+    is "$(cluster_at "127.0.0.1:$port")" "$(field "$W/other/cluster/id" .id)"
+    said="broker 1 cannot listen on $taken (PLAINTEXT): Address already in use; it uses port $port instead"
+    grep -F "$said" "$W/other/.state/errors"
     is "$(cat "$W/other.stderr")" "kafkafs: warning: $said"
 }
 
