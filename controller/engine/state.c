@@ -191,7 +191,7 @@ static void run_bootstrap(void *arg)
     g_ptr_array_sort(brokers, compare_ids);
     for (guint i = 0; i < brokers->len; i++) {
         const struct hosted_broker *h = g_ptr_array_index(brokers, i);
-        if (h->state != HOSTED_RUNNING || h->now->n_endpoints == 0)
+        if (h->state != HOSTED_RUNNING || !h->now || h->now->n_endpoints == 0)
             continue;
         const struct broker_endpoint *at = &h->now->endpoints[0];
         g_string_append_printf(text, strchr(at->host, ':') ? "[%s]:%d," : "%s:%d,", at->host, at->port);
