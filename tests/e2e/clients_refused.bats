@@ -74,9 +74,12 @@ assert [result["ErrorCode"] for result in r["Results"]] == [42, 0], r'
     start_kafkafs -o raw
     echo '{"version":1,"config":{"producer_byte_rate":"-1"}}' >"$M/config/clients/x"
     echo '{"version":1,"config":{"remote.storage.enable":"true"}}' >"$M/config/topics/t"
+    mkdir -p "$M/kafka-acl/Cluster"
+    echo '{"version":1,"acls":[{"principal":"User:a","permissionType":"Allow","operation":"Read","host":"*"}]}' >"$M/kafka-acl/Cluster/other"
     stop_kafkafs
     start_kafkafs
     echo consumer_byte_rate=5 >>"$M/config/clients/x"
     echo segment.ms=70000 >>"$M/config/topics/t"
     is "$(field "$M/config/clients/x" .config.producer_byte_rate)" -1
+    is "$(field "$M/kafka-acl/Cluster/other" '.acls[0].principal')" User:a
 }
