@@ -14,7 +14,7 @@ import re
 
 from mounted import Mounted
 from servers import Kraft, ZooKeeperMode
-from story import PATIENCE, equal
+from story import PATIENCE, equal, eventually
 
 LISTENERS = 'PLAINTEXT', 'SASL_PLAINTEXT'
 SETTINGS = '''\
@@ -111,8 +111,13 @@ class Bootstrap(Real):
         self.servers.start(*{1, 2} - set(self.brokers))
         self.connect(self.brokers)
         self.shows('brokers', '1 2')
+
+        def has_leader(topic):
+            leader = self.ask(f'leaders {topic}')
+            assert leader.isdigit(), leader  # a broker that has just started may know no topic yet
+            equal(leader, self.ask(f'replicas {topic}'))
         for broker in self.brokers:
-            self.shows(f'leaders expiring{broker}', self.ask(f'replicas expiring{broker}'))
+            eventually(lambda: has_leader(f'expiring{broker}'))
 
     def recover(self):
         self.revive()
