@@ -37,6 +37,7 @@ nothing_is_left() {
 }
 
 @test "the example passes as an ordinary user" {
+    [ -e /etc/mtab ] || skip "without /etc/mtab, fusermount3 unmounts nothing for an ordinary user"
     dir=$W
     while [ "$dir" != / ] && [ ! -k "$dir" ]; do
         chmod o+x "$dir"
