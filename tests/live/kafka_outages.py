@@ -102,6 +102,7 @@ def an_offline_partition_gets_no_empty_leader(c):
     c.kill_broker(2)
     c.shows('leaders unclean', '-1')
     c.sh(write_plan('clean', [1]))
+    c.shows('replicas clean', '1,2')  # or this change could arrive during the refusal
     c.sh(printed_command(c.refused(write_plan('unclean', [1]), 'EBUSY', 'unclean election')))
     c.sh(write_plan('unclean', [1]))
     with c.mounted_with('noguard'):
