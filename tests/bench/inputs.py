@@ -30,15 +30,17 @@ def users(n, rate):
 
 
 def command(*arguments, stdin=os.devnull):
+    # GNU time reports the memory, because a direct child would inherit this process's peak
     with open(stdin) as f:
-        p = subprocess.Popen([mounts.kafkafs, *arguments], stdin=f, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+        p = subprocess.Popen(['time', '-f', '%M', mounts.kafkafs, *arguments], stdin=f, stdout=subprocess.DEVNULL,
+                             stderr=subprocess.PIPE)
     with p.stderr:
         said = p.stderr.read().decode()
     _, status, usage = os.wait4(p.pid, 0)
     p.returncode = os.waitstatus_to_exitcode(status)
     if p.returncode != 0:
         raise RuntimeError(f'kafkafs {" ".join(arguments)} ended with {p.returncode}: {said}')
-    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss
+    return usage.ru_utime + usage.ru_stime, int(said.split()[-1])
 
 
 def dump(run, d, n):

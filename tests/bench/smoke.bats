@@ -51,6 +51,13 @@ skip_like() {
     [[ ${lines[-1]} == *", $status of 1 goals missed" ]]
 }
 
+@test "the peak memory of a command does not include the benchmark's own" {
+    cd "$BATS_TEST_DIRNAME"
+    python3 -B -c 'import sys, inputs
+inputs.mounts.kafkafs, ballast = sys.argv[1], b"x" * (256 << 20)
+assert 0 < inputs.command("--version")[1] < len(ballast) >> 10' "$KAFKAFS"
+}
+
 @test "control: a benchmark that cannot run is a failure" {
     run -1 bench run --smoke --kafkafs /bin/false one
     [[ ${lines[-1]} == *'failed: one' ]]
