@@ -165,6 +165,12 @@ def measure(run, n, port, w):
     before = received(port)
     time.sleep(run.seconds(10))
     run.row(f'ensemble: what it is sent in {run.seconds(10)} s in which nothing changes', [received(port) - before], 'pings', 4, 'lower')
+    z, took = zookeeper.Session(port), []
+    for _ in run.rounds(3):
+        z.set('/controller_epoch', b'1')
+        took.append(run.timed(lambda: run.sh('cat', m.m + '/.state/settled')))
+    run.row("ensemble: .state/settled after another client's change", took, 's')
+    z.close()
     m.close()
 
     took = []
