@@ -63,7 +63,7 @@ static bool lacks_field(struct look *l)
     return false;
 }
 
-/* The first entry whose member `key` is bad, with its text as the fact `text`. */
+/* The first entry whose member `key` is bad, with its text as the fact `value`. */
 static bool some_text(struct look *l, const char *key, bool (*bad)(const char *text))
 {
     const cJSON *entry;
@@ -71,7 +71,7 @@ static bool some_text(struct look *l, const char *key, bool (*bad)(const char *t
     {
         const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(entry, key));
         if (bad(text))
-            return fact(l, "text", "%s", text);
+            return fact(l, "value", "%s", text);
     }
     return false;
 }
@@ -126,35 +126,38 @@ static bool hides_others(struct look *l)
     return ((const struct resource *)l->thing)->has_children;
 }
 
-#define ENDS ": brokers with an authorizer end at their next start, and the KRaft controller dies while it migrates"
+#define ENDS "; brokers with an authorizer fail at their next start, and " MIGRATION_CRASHES
 /* What an ACL means is for those to say who answer for access. */
-#define DECIDE(question) .cures = {"# " question " Once it is right it is in force: vi {file}\n"}
+#define DECIDE(step) .cures = {"# " step ". A corrected ACL takes effect: vi {file}\n"}
 
 static const struct rule forms[] = {
-        {"acl-json-list", CHECK_ERROR, COST_HEADLESS, lacks_list, "no list of ACLs" ENDS,
-                DECIDE("Which ACLs belong here?")},
-        {"acl-version", CHECK_ERROR, COST_HEADLESS, version_is_other, "the version is not 1" ENDS,
-                DECIDE("Is it of a later Kafka, or should it say 1?")},
-        {"acl-field-missing", CHECK_ERROR, COST_HEADLESS, lacks_field, "an ACL without {key}" ENDS,
-                DECIDE("Which {key} was meant?")},
+        {"acl-json-list", CHECK_ERROR, COST_HEADLESS, lacks_list, "the node has no list of ACLs" ENDS,
+                DECIDE("write the ACLs that this resource should have")},
+        {"acl-version", CHECK_ERROR, COST_HEADLESS, version_is_other, "the version of the ACL node is not 1" ENDS,
+                DECIDE("set the version to 1, unless a later Kafka release wrote this node")},
+        {"acl-field-missing", CHECK_ERROR, COST_HEADLESS, lacks_field, "an ACL has no {key}" ENDS,
+                DECIDE("add the intended {key}")},
         {"acl-principal-no-type", CHECK_ERROR, COST_HEADLESS, principal_has_no_type,
-                "principal \"{text}\" has no type" ENDS, DECIDE("Who is it? User:{text}?")},
-        {"acl-any", CHECK_ERROR, COST_HEADLESS, means_any, "\"{text}\" is for questions only, not for an ACL" ENDS,
-                DECIDE("Was All meant?")},
+                "principal \"{value}\" has no type" ENDS, DECIDE("add the type of the principal, as in User:{value}")},
+        {"acl-any", CHECK_ERROR, COST_HEADLESS, means_any, "\"{value}\" is valid only in a filter, not in an ACL" ENDS,
+                DECIDE("replace it with the intended value, such as the operation All")},
         {"acl-operation-unknown", CHECK_NOTE, COST_SETTINGS, operation_is_unknown,
-                "there is no operation \"{text}\": this ACL has no effect", DECIDE("Which operation was meant?")},
+                "unknown operation \"{value}\"; this ACL has no effect", DECIDE("set the intended operation")},
         {"acl-permission-unknown", CHECK_NOTE, COST_SETTINGS, permission_is_unknown,
-                "there is no permission \"{text}\": this ACL has no effect", DECIDE("Was Allow meant, or Deny?")},
+                "unknown permission \"{value}\"; this ACL has no effect",
+                DECIDE("set the permission to Allow or Deny")},
 };
 
 static const struct rule names[] = {
         {"acl-name-slash", CHECK_KRAFT, COST_HEADLESS, is_part_of_name,
-                "ACLs of names with a slash are below this entry; they have no effect, and a migration hangs",
-                .cures = {"# note them, to set them again as prefixed ACLs after the migration: grep -r . "
+                "ACLs for resource names with a slash are stored below this node; they have no effect, and a migration "
+                "hangs",
+                .cures = {"# save them, and create them again as prefixed ACLs after the migration: grep -r . "
                           "{node}\n" NEEDS_RAW "# rm -r {node}\n"}},
         {"acl-name-slash-parent", CHECK_NOTE, COST_SETTINGS, hides_others,
-                "ACLs of names with a slash are below this entry; they have no effect, and a migration drops them",
-                .cures = {"# note them, and set them again after the migration: grep -r . {node}\n"}},
+                "ACLs for resource names with a slash are stored below this node; they have no effect, and a migration "
+                "drops them",
+                .cures = {"# save them, and create them again after the migration: grep -r . {node}\n"}},
 };
 
 static void check_resource(struct check *c, const char *parent, const char *name)
@@ -252,18 +255,20 @@ static bool token_has_other_id(struct look *l)
 }
 
 #define REMOVE_TOKEN                                                                                                   \
-    .cures = {"# who uses this token needs a new one (kafka-delegation-tokens.sh); then: {rm} {node}\n"}
-#define DIES ": the KRaft controller dies while it migrates"
+    .cures = {"# give the users of this token a new one with kafka-delegation-tokens.sh, then: {rm} {node}\n"}
+#define DIES "; " MIGRATION_CRASHES
 
 static const struct rule tokens[] = {
-        {"token-version", CHECK_KRAFT, COST_HEADLESS, token_version_is_other, "a token of an unknown version" DIES,
-                REMOVE_TOKEN},
-        {"token-owner", CHECK_KRAFT, COST_HEADLESS, token_has_bad_principal, "{key} is not TYPE:NAME" DIES,
-                REMOVE_TOKEN},
-        {"token-unreadable", CHECK_KRAFT, COST_HEADLESS, token_is_unreadable, "not what Kafka reads" DIES,
-                REMOVE_TOKEN},
+        {"token-version", CHECK_KRAFT, COST_HEADLESS, token_version_is_other,
+                "the delegation token has an unknown version" DIES, REMOVE_TOKEN},
+        {"token-owner", CHECK_KRAFT, COST_HEADLESS, token_has_bad_principal,
+                "{key} of the delegation token does not have the form TYPE:NAME" DIES, REMOVE_TOKEN},
+        {"token-unreadable", CHECK_KRAFT, COST_HEADLESS, token_is_unreadable,
+                "Kafka cannot parse the delegation token" DIES, REMOVE_TOKEN},
         {"token-id-differs", CHECK_NOTE, COST_SETTINGS, token_has_other_id,
-                "the token has another id in its data; a migration copies it under that one", .cures = {NULL}},
+                "the tokenId in the data differs from the name of the node; a migration copies the token under that "
+                "tokenId",
+                .cures = {NULL}},
 };
 
 static bool always(struct look *l)
@@ -273,8 +278,8 @@ static bool always(struct look *l)
 
 static const struct rule secrets[] = {
         {"token-no-secret", CHECK_NOTE, COST_SETTINGS, always,
-                "there are delegation tokens: KRaft controllers and brokers need the same "
-                "delegation.token.secret.key, or every change of metadata logs a fault",
+                "the cluster has delegation tokens; KRaft controllers and brokers need the same "
+                "delegation.token.secret.key, or every metadata update logs an error",
                 .cures = {NULL}},
 };
 

@@ -109,32 +109,34 @@ static bool request_moves_to_gone(struct look *l)
     return some_entry(l, names_gone);
 }
 
-#define IGNORED "Kafka's controller cannot parse the plan, and ignores it and later plans"
-#define NOTE_ENTRIES "# note the entries that have replicas, to write them again afterwards: cat {file}\n"
+#define IGNORED "Kafka's controller cannot parse it, and ignores it and later plans"
+#define NOTE_ENTRIES "# save the entries that have replicas, so that you can submit them again: cat {file}\n"
 /* Outside a raw mount, rm needs a response from the controller, which fails on such a plan and stops watching. */
 #define THEN_ELECT "# if later plans do not start, fix all other errors and then: rm -f controller\n"
 
 static const struct rule reassignment[] = {
         {"reassign-null", CHECK_ERROR, COST_CONTROLLER, request_ends_controllers,
-                "a request without a list of replicas: after the next failover the controller loops in its election",
+                "the reassignment plan lacks a list of partitions or replicas; " ELECTION_LOOP,
                 .cures = {"{certain}" NEEDS_RAW "{rm} {node}\n" THEN_ELECT,
                         NOTE_ENTRIES NEEDS_RAW "# {rm} {node}\n" THEN_ELECT}},
-        {"reassign-unknown-field", CHECK_ERROR, COST_CONTROLLER, has_unknown_field, "unknown field {key}: " IGNORED,
+        {"reassign-unknown-field", CHECK_ERROR, COST_CONTROLLER, has_unknown_field,
+                "the reassignment plan has the unknown field {key}; " IGNORED,
                 .cures = {"# remove the plan, which also cancels any moves of its partitions:\n"
                           "# plan=$(cat {file}) && {rm} {node}\n"
-                          "# if you still want its moves, write it again; a live mount drops unknown fields:\n"
+                          "# if you still want its moves, write it again. A live mount drops unknown fields:\n"
                           "# echo \"$plan\" > {node}\n"}},
         {"reassign-unreadable", CHECK_NOTE, COST_CONTROLLER, is_no_plan,
-                "not a JSON object with a list of partitions: " IGNORED, .cures = {"{rm} {node}\n"}},
+                "the reassignment plan is not a JSON object with a list of partitions; " IGNORED,
+                .cures = {"{rm} {node}\n"}},
         {"reassign-to-nobody", CHECK_ERROR, COST_CONTROLLER, request_moves_to_nobody,
-                "partition {partition} of topic {topic} is to have no replica at all: a controller that takes this up "
-                "loops in its election after the next failover",
+                "the plan assigns no replicas to partition {partition} of topic {topic}; if a controller starts this "
+                "move, then " ELECTION_LOOP,
                 .cures = {"{certain}{rm} {node}\n",
                         NOTE_ENTRIES "# then cancel all moves of this plan: {rm} {node}\n"}},
         {"reassign-to-dead", CHECK_KRAFT, COST_NO_START, request_moves_to_gone,
-                "partition {partition} of topic {topic} is to go to broker {broker}, which is not registered: that "
-                "never ends, and a migration waits for it",
-                .cures = {"# start it, or cancel all moves of this plan: rm admin/reassign_partitions\n"}},
+                "the plan moves partition {partition} of topic {topic} to broker {broker}, which is not registered; "
+                "the move cannot finish, and a migration waits for that broker",
+                .cures = {"# start the broker, or cancel all moves of this plan: rm admin/reassign_partitions\n"}},
 };
 
 /* ---- /admin/preferred_replica_election ---- */
@@ -171,7 +173,7 @@ static bool election_ends_controllers(struct look *l)
 
 static const struct rule election[] = {
         {"preferred-no-list", CHECK_ERROR, COST_CONTROLLER, election_ends_controllers,
-                "a request without a list of partitions: after the next failover the controller loops in its election",
+                "the preferred leader election request has no valid list of partitions; " ELECTION_LOOP,
                 .cures = {"{rm} {node}\n"}},
 };
 
@@ -216,13 +218,14 @@ static bool some_name_is_no_number(struct look *l)
 
 static const struct rule notifications[] = {
         {"config-changes-copied", CHECK_KRAFT, COST_HEADLESS, next_names_are_taken,
-                "{change} is there, but its number is still to come: the configuration change that gets it fails, "
-                "and a migration hangs",
-                .cures = {"# brokers have read them, and read everything at their start\nrm "
-                          "config/changes/config_change_*\n"}},
+                "notification {change} exists, but ZooKeeper has yet to assign its sequence number; the config change "
+                "that gets this number fails, and a migration hangs",
+                .cures = {"# running brokers have read these notifications, and a starting broker reads all configs\n"
+                          "rm config/changes/config_change_*\n"}},
         {"config-changes-bad-name", CHECK_NOTE, COST_NOTHING, some_name_is_no_number,
-                "{change} has no number: brokers stop there and do not see later changes of configuration",
-                .cures = {"# whose is it? Else: rm -r config/changes/{change}\n"}},
+                "notification {change} has no sequence number; brokers stop reading there and miss later config "
+                "changes",
+                .cures = {"# find out which program created it. If it is not needed: rm -r config/changes/{change}\n"}},
 };
 
 static void check_notifications(struct check *c)

@@ -126,9 +126,10 @@ static bool give_id(struct look *l)
     return give_fixed(l, put_id, all ? (void *)id : id_gap);
 }
 
-#define FIND_ID "# the old id stands in the log dirs: grep topic_id LOG_DIR/{name}-*/partition.metadata\n"
+#define FIND_ID "# find the original TOPIC_ID in the log dirs: grep topic_id LOG_DIR/{name}-*/partition.metadata\n"
 /* `echo` into a mount that judges values: it refuses the gap, and keeps an id that is one. */
-#define WRITE_ID .cures = {"# all log dirs say {id}\necho {fixed} > {file}\n", FIND_ID "echo {fixed} > {file}\n"}
+#define WRITE_ID                                                                                                       \
+    .cures = {"# all log dirs have the topic id {id}\necho {fixed} > {file}\n", FIND_ID "echo {fixed} > {file}\n"}
 
 /* ---- names ---- */
 
@@ -149,19 +150,18 @@ static bool name_has_space(struct look *l)
     .kraft = {CHECK_ERROR, (words), {"# copy its messages to a new topic, and switch the clients to that one\n"}}
 
 #define DELETE_IT                                                                                                      \
-    "# nothing repairs a name. If nobody needs the messages, delete the topic while all brokers run:\n"                \
+    "# a topic cannot be renamed. If its messages are not needed, delete it while all brokers are running\n"           \
     "# in a mount with -o raw: mkdir admin/delete_topics/{name}\n"
 
 static const struct rule names[] = {
         {"topic-name-too-long", CHECK_ERROR, COST_BROKERS, name_is_too_long,
-                "the name has {length} bytes, Kafka allows 249: the log dir of each broker that is to hold a "
-                "replica goes offline, and the broker stops",
-                .cures = {DELETE_IT}, INHERITED("the name has {length} bytes, Kafka allows 249")},
+                "the topic name has {length} bytes, but Kafka allows 249; on each broker that is assigned a replica, "
+                "the log dir goes offline and the broker stops",
+                .cures = {DELETE_IT}, INHERITED("the topic name has {length} bytes, but Kafka allows 249")},
         {"topic-name-space", CHECK_ERROR, COST_BROKERS, name_has_space,
-                "a space in the name makes the checkpoint files of log dirs unreadable: brokers end at their next "
-                "start",
+                "a space in the topic name makes the checkpoint files in the log dirs unreadable; " BROKERS_FAIL,
                 .cures = {DELETE_IT "# then remove its lines from the *-checkpoint files in the log dirs\n"},
-                INHERITED("a space in the name makes the checkpoint files of log dirs unreadable")},
+                INHERITED("a space in the topic name makes the checkpoint files in the log dirs unreadable")},
 };
 
 /* ---- assignments that are lost, or that Kafka cannot read ---- */
@@ -184,7 +184,7 @@ static bool is_emptied(struct look *l)
     fact(l, "known", "%s", text->data);
     bytes_unref(text);
     topic_assignment_free(a);
-    return fact(l, "partitions", "%u", t->n_nodes);
+    return fact(l, "count", "%u", t->n_nodes);
 }
 
 static enum document_shape shape_of(const struct look *l)
@@ -258,37 +258,38 @@ static bool map_is_no_object(struct look *l)
     return key && fact(l, "key", "%s", key);
 }
 
-#define NO_CONTROLLER "; no controller can be elected any more, and a migration hangs"
+#define NO_CONTROLLER "; " NO_ELECTION ", and a migration hangs"
 #define NEVER_WAS                                                                                                      \
-    "# was this ever a topic? Then log dirs hold it, and its assignment has to be written: ls -d "                     \
-    "LOG_DIR/{name}-*\n" NEEDS_RAW "# if none does: {rm} {node}\n"
+    "# if any broker has logs of this topic, restore its assignment. On each broker: ls -d "                           \
+    "LOG_DIR/{name}-*\n" NEEDS_RAW "# if no broker has any: {rm} {node}\n"
 
 static const struct rule forms[] = {
         {"topic-good-emptied", CHECK_ERROR, COST_DATA, is_emptied,
-                "the assignment is lost, though {partitions} partitions are there: no leader after the next start "
-                "of a broker, and a migration sets the logs aside as strays",
-                .cures = {FIND_ID
-                        "# this names the brokers that were in sync; add the others that have such a log dir\n"
-                        "echo {known} > {file}\n"}},
-        {"topic-null", CHECK_ERROR, COST_NO_START, is_null, "the topic has no data" NO_CONTROLLER,
+                "the replica assignment is missing, although {count} partitions exist; they have no leader after the "
+                "next broker restart, and a migration renames their log directories to -stray",
+                .cures = {FIND_ID "# this assignment lists only the in-sync replicas. Add the other brokers that have "
+                                  "logs of the topic\n"
+                                  "echo {known} > {file}\n"}},
+        {"topic-null", CHECK_ERROR, COST_NO_START, is_null, "the data of the topic node is null" NO_CONTROLLER,
                 .cures = {NEVER_WAS}},
-        {"topic-empty-data", CHECK_ERROR, COST_NO_START, is_empty, "the data of the topic is empty" NO_CONTROLLER,
+        {"topic-empty-data", CHECK_ERROR, COST_NO_START, is_empty, "the data of the topic node is empty" NO_CONTROLLER,
                 .cures = {NEVER_WAS}},
-        {"topic-json-list", CHECK_ERROR, COST_NO_START, is_no_object, "the data is no JSON object" NO_CONTROLLER,
-                .cures = {NEVER_WAS}},
+        {"topic-json-list", CHECK_ERROR, COST_NO_START, is_no_object,
+                "the data of the topic node is not a JSON object" NO_CONTROLLER, .cures = {NEVER_WAS}},
         {"topic-id-empty", CHECK_ERROR, COST_NO_START, id_is_empty, "topic_id is empty" NO_CONTROLLER, WRITE_ID},
-        {"topic-id-invalid", CHECK_ERROR, COST_NO_START, id_is_invalid, "topic_id is no id" NO_CONTROLLER, WRITE_ID},
+        {"topic-id-invalid", CHECK_ERROR, COST_NO_START, id_is_invalid,
+                "topic_id is not a valid topic id" NO_CONTROLLER, WRITE_ID},
         {"topic-field-type", CHECK_ERROR, COST_NO_START, map_is_no_object,
-                "{key} is no object of partitions" NO_CONTROLLER,
+                "{key} is not a JSON object that maps partitions to replicas" NO_CONTROLLER,
                 .cures = {"{certain}echo {fixed} > {file}\n", FIND_ID "echo {fixed} > {file}\n", NEVER_WAS}},
         {"topic-partition-not-number", CHECK_ERROR, COST_NO_START, partition_is_no_number,
-                "partition \"{partition}\" is no number" NO_CONTROLLER,
-                .cures = {"# which partition is it? On the brokers of its list: ls -d LOG_DIR/{name}-*\n"
+                "partition \"{partition}\" is not a number" NO_CONTROLLER,
+                .cures = {"# find its NUMBER on the brokers in its replica list: ls -d LOG_DIR/{name}-*\n"
                           "echo {fixed} > {file}\n"}},
         {"topic-replicas-strings", CHECK_ERROR, COST_NO_START, replicas_are_no_numbers,
-                "the replicas of partition {partition} are no list of numbers" NO_CONTROLLER,
+                "the replicas of partition {partition} are not a list of numbers" NO_CONTROLLER,
                 .cures = {"{certain}{named}echo {fixed} > {file}\n", "{named}" FIND_ID "echo {fixed} > {file}\n",
-                        "# which brokers have it? On each: ls -d LOG_DIR/{name}-{partition}\n"
+                        "# find the BROKERS that have the partition. On each broker: ls -d LOG_DIR/{name}-{partition}\n"
                         "echo {fixed} > {file}\n"}},
 };
 
@@ -321,39 +322,39 @@ static bool id_differs_from_disk(struct look *l)
            (!all || fact(l, "true_id", "%s", id));
 }
 
-#define STRAYS "after the next start of the brokers the topic cannot be read or written, and a migration empties it"
+#define STRAYS "after the brokers restart, the topic cannot be read or written, and a migration leaves it empty"
 /* The mount keeps an id that is one, so this is for a raw one, which judges nothing: the shell minds the gap. */
 #define CHANGE_ID(id)                                                                                                  \
     "# in a mount with -o raw:\n"                                                                                      \
     "sed -i 's/\\(\"topic_id\" *: *\"\\)[^\"]*/\\1'" id "/ {file}\n"
 
 static const struct rule ids[] = {
-        {"topic-id-zero", CHECK_ERROR, COST_DATA, id_is_zero, "topic_id is zero: a migration empties the topic",
-                WRITE_ID},
+        {"topic-id-zero", CHECK_ERROR, COST_DATA, id_is_zero,
+                "topic_id is the all-zero id; a migration leaves the topic empty", WRITE_ID},
         {"topic-id-missing", CHECK_ERROR, COST_DATA, id_is_missing,
-                "the topic_id is lost (tools older than Kafka 2.8 do that): " STRAYS, WRITE_ID},
+                "topic_id is missing (tools older than Kafka 2.8 drop it); " STRAYS, WRITE_ID},
         {"topic-id-metadata", CHECK_ERROR, COST_DATA, id_is_the_metadata_log,
-                "topic_id is that of __cluster_metadata: " STRAYS,
+                "topic_id is the id reserved for __cluster_metadata; " STRAYS,
                 .cures = {FIND_ID "TOPIC_ID=\n" CHANGE_ID("${TOPIC_ID:?}")}},
         {"topic-id-changed", CHECK_ERROR, COST_DATA, id_differs_from_disk,
-                "log dirs know the topic by the id {id}: " STRAYS,
+                "topic_id differs from the id in the log dirs, {id}; " STRAYS,
                 .cures = {CHANGE_ID("{true_id}"), FIND_ID "TOPIC_ID=\n" CHANGE_ID("${TOPIC_ID:?}")}},
 };
 
 /* Two topics with one id: the younger is named. */
 static bool is_twin(struct look *l)
 {
-    return fact(l, "twin", "%s", path_name(l->thing));
+    return fact(l, "topic", "%s", path_name(l->thing));
 }
 
 static const struct rule twins[] = {
         {"topic-id-duplicate", CHECK_ERROR, COST_DATA, is_twin,
-                "topic {twin}, which is older, has the same topic_id: no controller can be elected any more, and "
-                "one of them vanishes in a migration",
-                .cures =
-                        {"# is this a copy made by hand, without messages of its own? Then it needs an id of its own:\n"
-                         "# kafka-storage.sh random-uuid\n"
-                         "TOPIC_ID=\n" CHANGE_ID("${TOPIC_ID:?}")}},
+                "the older topic {topic} has the same topic_id; " NO_ELECTION
+                ", and a migration loses one of the two topics",
+                .cures = {"# only if this node is a manual copy and the topic has no messages of its own, give it a "
+                          "new TOPIC_ID:\n"
+                          "# kafka-storage.sh random-uuid\n"
+                          "TOPIC_ID=\n" CHANGE_ID("${TOPIC_ID:?}")}},
 };
 
 static void look_for_twin(struct check *c, const char *path, const struct topic *t, GHashTable *owners)
@@ -436,39 +437,37 @@ static bool lacks_first_partition(struct look *l)
            fact(l, "first", "%d", partition_at(t, 0)->partition);
 }
 
+#define KEEPS_RESIGNING "after a migration, the KRaft controller repeatedly resigns its leadership"
 #define WRITE_RAW                                                                                                      \
-    .cures = {"{certain}# in a mount with -o raw:\nprintf %s {fixed} > {file}\n", "# first put its topic_id back\n"}
+    .cures = {"{certain}# in a mount with -o raw:\nprintf %s {fixed} > {file}\n",                                      \
+            "# restore the topic_id of the topic first, then run the check again\n"}
 
 static const struct rule replicas[] = {
         {"topic-removing-all", CHECK_ERROR, COST_CONTROLLER, removes_all_replicas,
-                "removing_replicas names all replicas of partition {partition}: after the next failover the "
-                "controller loops in its election",
-                WRITE_RAW},
+                "removing_replicas lists all replicas of partition {partition}; " ELECTION_LOOP, WRITE_RAW},
         {"topic-replicas-empty", CHECK_KRAFT, COST_HEADLESS, lacks_replicas,
-                "partition {partition} has no replica: the KRaft controller dies while it migrates",
-                .cures = {"# do log dirs hold it? ls -d LOG_DIR/{name}-{partition} on each broker; these are its "
-                          "replicas\n"
-                          "# if none does, and nobody needs the other partitions either: mkdir "
-                          "admin/delete_topics/{name}\n"}},
+                "partition {partition} has no replicas; " MIGRATION_CRASHES,
+                .cures = {"# the brokers that have its log are its replicas. On each broker: ls -d "
+                          "LOG_DIR/{name}-{partition}\n"
+                          "# if no broker has it, and the other partitions are not needed either: "
+                          "mkdir admin/delete_topics/{name}\n"}},
         {"topic-replicas-repeated", CHECK_KRAFT, COST_HEADLESS, repeats_replicas,
-                "partition {partition} has a replica twice: after a migration the KRaft controller gives up its "
-                "leadership again and again",
-                WRITE_RAW, INHERITED("partition {partition} has a replica twice")},
+                "partition {partition} lists a replica twice; " KEEPS_RESIGNING, WRITE_RAW,
+                INHERITED("partition {partition} lists a replica twice")},
         {"topic-partition-negative", CHECK_KRAFT, COST_HEADLESS, has_negative_partition,
-                "there is a partition {partition}: after a migration the KRaft controller gives up its leadership "
-                "again and again, and brokers do not start",
-                .cures = {"# whatever is in LOG_DIR/{name}-{partition} of its brokers is out of reach then; keep it "
-                          "elsewhere first\n"
+                "partition {partition} has a negative number; " KEEPS_RESIGNING ", and brokers do not start",
+                .cures = {"# this removes the partition and makes its messages unreachable. "
+                          "First back up LOG_DIR/{name}-{partition} on its brokers\n"
                           "# in a mount with -o raw:\n# printf %s {fixed} > {file}\n"},
-                INHERITED("there is a partition {partition}")},
+                INHERITED("partition {partition} has a negative number")},
         {"topic-partition-first-missing", CHECK_KRAFT, COST_HEADLESS, lacks_first_partition,
-                "the partitions begin with {first}, there is no 0: after a migration the KRaft controller gives up "
-                "its leadership again and again",
-                .cures = {"# which brokers have a log dir {name}-0? If none has, any, like 1,2,3\n"
+                "partition 0 is missing, and the first partition is {first}; " KEEPS_RESIGNING,
+                .cures = {"# BROKERS: those that have the log directory {name}-0, such as 1,2,3. If none has it, "
+                          "choose any\n"
                           "BROKERS=\n"
                           "# in a mount with -o raw:\n"
                           "sed -i 's/\"partitions\" *: *{/&\"0\":['${BROKERS:?}'],/' {file}\n"},
-                INHERITED("the partitions begin with {first}, not with 0")},
+                INHERITED("partition 0 is missing, and the first partition is {first}")},
 };
 
 void check_assignment(struct check *c, const char *path, const struct topic *t, GHashTable *owners)

@@ -39,23 +39,19 @@ static bool has_no_session(struct look *l)
 
 /* What has no session is nobody's. */
 #define NO_BROKER                                                                                                      \
-    "{certain}# no broker stands behind it\n" NEEDS_RAW "{rm} {node}\n",                                               \
-            "# a session holds it: which program is that?\n"
+    "{certain}# the node is not ephemeral, so no running broker owns it\n" NEEDS_RAW "{rm} {node}\n",                  \
+            "# the node is ephemeral: find the program whose ZooKeeper session owns it\n"
 
 static const struct rule registrations[] = {
         {"brokers-ids-not-number", CHECK_ERROR, COST_BROKERS, is_no_number,
-                "{name} is no broker id: no controller can be elected any more, and brokers end at their next start",
-                .cures = {NO_BROKER}},
+                "{name} is not a broker id; " NO_ELECTION ", and " BROKERS_FAIL, .cures = {NO_BROKER}},
         {"brokers-ids-null", CHECK_ERROR, COST_BROKERS, is_null,
-                "a registration without data: no controller can be elected any more, and brokers end at their next "
-                "start",
-                .cures = {NO_BROKER}},
+                "the broker registration has no data; " NO_ELECTION ", and " BROKERS_FAIL, .cures = {NO_BROKER}},
         {"brokers-ids-unreadable", CHECK_ERROR, COST_BROKERS, is_unreadable,
-                "a registration that Kafka cannot read: no controller can be elected any more, and brokers end at "
-                "their next start",
-                .cures = {NO_BROKER}},
+                "Kafka cannot parse the broker registration; " NO_ELECTION ", and " BROKERS_FAIL, .cures = {NO_BROKER}},
         {"brokers-ids-stale", CHECK_KRAFT, COST_NO_START, has_no_session,
-                "a registration that no session holds: a migration waits for this broker for ever",
+                "the broker registration belongs to no ZooKeeper session; a migration waits for this broker "
+                "indefinitely",
                 .cures = {NO_BROKER}},
 };
 
@@ -169,7 +165,7 @@ static bool has_bad_log_dir(struct look *l)
     for (guint i = 0; has_run(b) && i < b->log_dirs->len; i++) {
         const struct check_log_dir *dir = b->log_dirs->pdata[i];
         if (dir->fault)
-            return fact(l, "dir", "%s", dir->path) && fact(l, "fault", "%s", dir->fault);
+            return fact(l, "dir", "%s", dir->path) && fact(l, "reason", "%s", dir->fault);
     }
     return false;
 }
@@ -192,28 +188,27 @@ static bool is_left_behind(struct look *l)
 
 static const struct rule settings[] = {
         {"broker-id-generated", CHECK_KRAFT, COST_BROKERS, id_is_generated,
-                "{properties} has no broker.id: with the migration enabled the broker does not start",
-                .cures = {"# set broker.id to the one in meta.properties of its log dirs, and "
+                "{properties} has no broker.id; the broker does not start once the migration is enabled",
+                .cures = {"# copy broker.id from meta.properties in its log dirs, and set "
                           "broker.id.generation.enable=false\n"}},
         {"broker-log-dir-offline", CHECK_KRAFT, COST_BROKERS, has_bad_log_dir,
-                "log dir {dir} of {properties}: {fault}; in ZooKeeper mode the broker starts without it, in KRaft "
-                "mode it does not start",
-                .cures = {"# repair it, or take it out of log.dirs\n"}, .admin_api = true,
-                .kraft = {CHECK_ERROR, "log dir {dir} of {properties} cannot be read: {fault}",
+                "log dir {dir} of {properties} cannot be read: {reason}; the broker starts without it in ZooKeeper "
+                "mode, but does not start in KRaft mode",
+                .cures = {"# repair the log dir, or remove it from log.dirs\n"}, .admin_api = true,
+                .kraft = {CHECK_ERROR, "log dir {dir} of {properties} cannot be read: {reason}",
                         {"# check the disk, its mount and its permissions\n"}}},
         {"broker-protocol-3.3", CHECK_KRAFT, COST_BROKERS, protocol_cannot_migrate,
-                "inter.broker.protocol.version is {protocol} in {properties}: with the migration enabled the broker "
-                "does not start",
-                .cures = {"# raise inter.broker.protocol.version to 3.4 or more, on all brokers\n"}, .admin_api = true},
+                "inter.broker.protocol.version is {protocol} in {properties}; below 3.4, the broker does not start "
+                "once the migration is enabled",
+                .cures = {"# raise inter.broker.protocol.version to 3.4 or later on all brokers\n"}, .admin_api = true},
         {"broker-without-migration", CHECK_KRAFT, COST_NO_START, is_left_behind,
-                "{properties} does not set zookeeper.metadata.migration.enable, as others do: a migration waits for "
-                "this broker for ever",
-                .cures = {"# set it, with all else that a migration needs, and restart the broker\n"},
-                .admin_api = true},
+                "{properties} does not set zookeeper.metadata.migration.enable=true, although other brokers do; a "
+                "migration waits for this broker indefinitely",
+                .cures = {"# add this and the other migration settings, and restart the broker\n"}, .admin_api = true},
         {"broker-old-protocol", CHECK_NOTE, COST_NO_START, protocol_is_old,
-                "inter.broker.protocol.version is {protocol} in {properties}: a migration waits for ever if the "
-                "controllers are formatted for a later one",
-                .cures = {"# raise it, or format the controllers with --release-version {protocol}\n"},
+                "inter.broker.protocol.version is {protocol} in {properties}; a migration waits indefinitely if the "
+                "controllers are formatted for a later version",
+                .cures = {"# raise the version, or format the controllers with --release-version {protocol}\n"},
                 .admin_api = true},
 };
 

@@ -127,16 +127,16 @@ static char *say_what_is_not_shown(const struct check *c, const struct check_sou
         g_string_append(out, "settings and log dirs of the brokers (-b server.properties), ");
     else if (!has_log_dirs(c->settings))
         g_string_append_printf(out, "%slog dirs of the brokers (-b server.properties), ",
-                c->settings->len < g_hash_table_size(c->live) ? "settings of some, " : "");
+                c->settings->len < g_hash_table_size(c->live) ? "settings of some brokers, " : "");
     if (g_hash_table_size(c->live) == 0)
-        g_string_append(out, "which brokers are gone (none is registered), ");
+        g_string_append(out, "which brokers are down (none is registered), ");
     append_unreadable(c, out);
     if (c->dialect.admin_api)
         g_string_append(out, "topics that this user may not describe, ");
     if (c->dialect.admin_api && !c->dialect.kraft)
         g_string_append(out, "the znodes (check zk:// before a migration), ");
     if (dialect_has_znodes(&c->dialect))
-        g_string_append(out, "what ZooKeeper itself lets the KRaft controllers read and write, ");
+        g_string_append(out, "whether ZooKeeper's ACLs give the KRaft controllers access, ");
     g_string_truncate(out, out->len >= 2 ? out->len - 2 : 0);
     return g_string_free(out, FALSE);
 }

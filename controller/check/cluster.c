@@ -32,26 +32,30 @@ static bool cluster_id_is_other(struct look *l)
 {
     const struct node *n = l->thing;
     const char *id = log_dirs_cluster_id(l->check), *here = cJSON_GetStringValue(document_get(&n->doc, "id"));
-    return id && strcmp(id, here) != 0 && fact(l, "here", "%s", here) && give_cluster_id(l);
+    return id && strcmp(id, here) != 0 && fact(l, "current", "%s", here) && give_cluster_id(l);
 }
 
 #define WRITE_ID(id)                                                                                                   \
     "# in a mount with -o raw:\nmkdir -p cluster\nprintf '{\"version\":\"1\",\"id\":\"%s\"}' " id " > {file}\n"
 #define WRITE_CLUSTER_ID                                                                                               \
     .cures = {WRITE_ID("{id}"),                                                                                        \
-            "# it stands in every log dir: grep cluster.id LOG_DIR/meta.properties\nID=\n" WRITE_ID("${ID:?}")}
+            "# find the cluster ID in any log dir: grep cluster.id LOG_DIR/meta.properties\nID=\n" WRITE_ID(           \
+                    "${ID:?}")}
 
 static const struct rule cluster_id[] = {
         {"cluster-id-missing", CHECK_ERROR, COST_BROKERS, cluster_id_is_missing,
-                "missing: the next broker that starts invents a new one, and then no old broker starts",
+                "the cluster id is missing; the next broker to start generates a new one, and then the existing "
+                "brokers cannot start",
                 WRITE_CLUSTER_ID},
-        {"cluster-id-null", CHECK_ERROR, COST_BROKERS, cluster_id_is_null, "no id: brokers end at their next start",
-                WRITE_CLUSTER_ID},
+        {"cluster-id-null", CHECK_ERROR, COST_BROKERS, cluster_id_is_null,
+                "the node contains no cluster id; " BROKERS_FAIL, WRITE_CLUSTER_ID},
         {"cluster-id-other", CHECK_ERROR, COST_BROKERS, cluster_id_is_other,
-                "{here} is not the id in the log dirs, {id}: brokers end at their next start", WRITE_CLUSTER_ID,
-                .kraft = {CHECK_ERROR, "{here} is not the id in the log dirs, {id}: they belong to another cluster",
-                        {"# check SOURCE, -b and log.dirs. Do not edit meta.properties: the broker would set all its "
-                         "logs aside\n"}}},
+                "cluster id {current} differs from the id in the log dirs, {id}; " BROKERS_FAIL, WRITE_CLUSTER_ID,
+                .kraft = {CHECK_ERROR,
+                        "cluster id {current} differs from the id in the log dirs, {id}; they belong to another "
+                        "cluster",
+                        {"# check SOURCE, -b and log.dirs. Do not edit meta.properties: the broker would treat all its "
+                         "logs as strays\n"}}},
 };
 
 /* ---- /feature (FeatureZNode) ---- */
@@ -127,24 +131,25 @@ static bool feature_is_unsupported(struct look *l)
 }
 
 #define WRITE_FEATURE                                                                                                  \
-    .cures = {"echo {new} > {file}\n", "# does a later Kafka need these features again? If not, the next controller "  \
-                                       "can recreate the node\n"                                                       \
+    .cures = {"echo {new} > {file}\n", "# unless a later Kafka release needs these features, remove the node. The "    \
+                                       "next controller recreates it:\n"                                               \
                                        "# {rm} {node}\n# fix all other errors, then: rm -f controller\n"}
 
 static const struct rule feature[] = {
         {"feature-missing", CHECK_ERROR, COST_CONTROLLER, feature_is_missing,
-                "missing: the next election fails; after that, or when a broker starts, it is there again",
+                "the feature node is missing; the next controller election fails. Kafka recreates the node after that, "
+                "or when a broker starts",
                 WRITE_FEATURE},
         {"feature-null", CHECK_ERROR, COST_BROKERS, feature_is_null,
-                "no data: no controller can be elected any more, and brokers hang at their next start", WRITE_FEATURE},
+                "the feature node has no data; " NO_ELECTION ", and brokers hang at their next start", WRITE_FEATURE},
         {"feature-version-3", CHECK_ERROR, COST_CONTROLLER, feature_version_is_unknown,
-                "version {version} is of a later Kafka: no controller can be elected any more", WRITE_FEATURE},
-        {"feature-unreadable", CHECK_ERROR, COST_BROKERS, feature_is_unreadable,
-                "not what Kafka reads: no controller can be elected any more, and brokers end at their next start",
+                "the feature node has version {version}, which Kafka 3.9 does not support; " NO_ELECTION,
                 WRITE_FEATURE},
+        {"feature-unreadable", CHECK_ERROR, COST_BROKERS, feature_is_unreadable,
+                "Kafka cannot parse the feature node; " NO_ELECTION ", and " BROKERS_FAIL, WRITE_FEATURE},
         {"feature-unknown", CHECK_ERROR, COST_BROKERS, feature_is_unsupported,
-                "no broker supports the finalized feature {feature}: brokers end at their next start, and when this "
-                "entry changes",
+                "not all brokers support the finalized feature {feature}; brokers without it fail at their next start, "
+                "and exit when this node changes",
                 WRITE_FEATURE},
 };
 
@@ -174,20 +179,21 @@ static bool migration_is_done(struct look *l)
 }
 
 #define REMOVE_MIGRATION                                                                                               \
-    "# is a KRaft controller running? Then this is its migration: leave it alone, or the cluster is lost\n"            \
-    "# if none is, before the next attempt: {rm} {node}\n"                                                             \
-    "# then restart all brokers, one at a time, and format the controllers anew\n"
+    "# if a KRaft controller is running, it is migrating: change nothing, or you lose the cluster\n"                   \
+    "# if none is running, remove the node before the next attempt: {rm} {node}\n"                                     \
+    "# then restart all brokers, one at a time, and format the controllers again\n"
 
 static const struct rule migration[] = {
         {"migration-null", CHECK_KRAFT, COST_NO_START, node_is_null,
-                "no data (zookeeper-security-migration makes it so): a migration hangs", .cures = {"{rm} {node}\n"}},
-        {"migration-version", CHECK_KRAFT, COST_NO_START, migration_is_unknown, "an unknown version: a migration hangs",
-                .cures = {REMOVE_MIGRATION}},
+                "the migration node has no data (zookeeper-security-migration creates it that way); a migration hangs",
+                .cures = {"{rm} {node}\n"}},
+        {"migration-version", CHECK_KRAFT, COST_NO_START, migration_is_unknown,
+                "the migration node has an unknown version; a migration hangs", .cures = {REMOVE_MIGRATION}},
         {"migration-unreadable", CHECK_KRAFT, COST_NO_START, migration_is_unreadable,
-                "not what Kafka reads: a migration hangs", .cures = {REMOVE_MIGRATION}},
+                "Kafka cannot parse the migration node; a migration hangs", .cures = {REMOVE_MIGRATION}},
         {"migration-done", CHECK_KRAFT, COST_DATA, migration_is_done,
-                "KRaft controller {id} has copied the metadata: either it is migrating now, or the attempt was "
-                "given up, and then the next one deletes every topic, configuration and quota",
+                "KRaft controller {id} has already copied the metadata; unless that migration is still running, the "
+                "next attempt deletes every topic, configuration and quota",
                 .cures = {REMOVE_MIGRATION}},
 };
 
@@ -230,22 +236,24 @@ static bool block_is_the_last(struct look *l)
 /* A block that begins low would give out ids that producers still have: their messages would be taken for repeated ones
  * and dropped. The time is above them all, also above a block that was written like this before. */
 #define WRITE_BLOCK                                                                                                    \
-    .cures = {"# above every id in use, or messages are lost; in a mount with -o raw:\n"                               \
+    .cures = {"# the new block must start above every producer id in use, or messages are lost\n"                      \
+              "# in a mount with -o raw:\n"                                                                            \
               "printf '{\"version\":1,\"broker\":0,\"block_start\":\"%s000000\",\"block_end\":\"%s000999\"}' "         \
               "$(date +%s) $(date +%s) > {file}\n"}
-#define NO_IDS "no producer that is idempotent or has transactions can start"
+#define NO_IDS "idempotent and transactional producers cannot start"
 
 static const struct rule producer_ids[] = {
         {"producer-ids-missing", CHECK_ERROR, COST_CONTROLLER, node_is_missing,
-                "missing: " NO_IDS "; a broker that starts makes it, but from 0 on", WRITE_BLOCK},
-        {"producer-ids-not-json", CHECK_ERROR, COST_HEADLESS, block_is_no_json,
-                "not what Kafka reads: " NO_IDS ", and the KRaft controller dies while it migrates", WRITE_BLOCK},
-        {"producer-ids-numbers", CHECK_ERROR, COST_HEADLESS, block_has_bad_member,
-                "{key} is not as Kafka reads it (block_start and block_end are numbers in quotes): " NO_IDS
-                ", and the KRaft controller dies while it migrates",
+                "the producer id block is missing; " NO_IDS ". A starting broker recreates it, but reuses ids from 0",
                 WRITE_BLOCK},
-        {"producer-ids-end", CHECK_ERROR, COST_CONTROLLER, block_is_the_last,
-                "the last ids have been given out: " NO_IDS, WRITE_BLOCK},
+        {"producer-ids-not-json", CHECK_ERROR, COST_HEADLESS, block_is_no_json,
+                "Kafka cannot parse the producer id block; " NO_IDS ", and " MIGRATION_CRASHES, WRITE_BLOCK},
+        {"producer-ids-numbers", CHECK_ERROR, COST_HEADLESS, block_has_bad_member,
+                "{key} of the producer id block is missing or invalid (block_start and block_end must be numbers in "
+                "quotes); " NO_IDS ", and " MIGRATION_CRASHES,
+                WRITE_BLOCK},
+        {"producer-ids-end", CHECK_ERROR, COST_CONTROLLER, block_is_the_last, "the producer ids are exhausted; " NO_IDS,
+                WRITE_BLOCK},
 };
 
 void check_cluster(struct check *c)

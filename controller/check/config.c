@@ -24,9 +24,9 @@ static bool topic_is_gone(struct look *l)
 
 static const struct rule topics[] = {
         {"topic-config-orphan", CHECK_NOTE, COST_SETTINGS, topic_is_gone,
-                "there is no such topic: a migration drops these settings, and a topic that is made later under "
-                "this name starts without them",
-                .cures = {"# note them if they are wanted: cat {file}\n"}},
+                "the topic of this config does not exist; a migration drops the config, and a topic created later with "
+                "this name starts without it",
+                .cures = {"# save the config if you still need it: cat {file}\n"}},
 };
 
 static const struct config_def *topic_def(const struct look *l)
@@ -38,7 +38,7 @@ static bool kafka_refuses(struct look *l)
 {
     const struct setting *s = l->thing;
     g_autofree char *why = NULL;
-    return config_value_parse(topic_def(l), s->value, NULL, &why) < 0 && fact(l, "why", "%s", why) &&
+    return config_value_parse(topic_def(l), s->value, NULL, &why) < 0 && fact(l, "reason", "%s", why) &&
            phrase(l, "release", config_release()->name) && give_setting(l, false);
 }
 
@@ -112,39 +112,43 @@ static bool throttle_is_left(struct look *l)
     return def && def->rule == RULE_THROTTLED_REPLICAS && *s->value && !l->check->reassigning && give_setting(l, false);
 }
 
-#define ENDS "; brokers end at their next start"
+#define ENDS "; " BROKERS_FAIL
 /* A KRaft controller has accepted the value, so its Kafka version may have other limits. */
-#define REFUSED_BY_RELEASE .kraft = {CHECK_NOTE, "Kafka {release} would refuse this: {why}"}
+#define REFUSED_BY_RELEASE .kraft = {CHECK_NOTE, "Kafka {release} would reject this value: {reason}"}
 #define WHICH_VALUE                                                                                                    \
-    "# which value was meant? Without one the default of the cluster counts, and may remove messages\n"                \
+    "# fill in the intended VALUE. If you remove the key instead, the default applies and may delete messages\n"       \
     "echo {key}=VALUE >> {file}\n"
 #define PLAIN_PASSWORD                                                                                                 \
-    password_is_plain, "{key} is a password that is not encrypted: the KRaft controller dies while it migrates",       \
-            .cures = {"# keep the password elsewhere, take it out here, and set it again after the migration:\n"       \
+    password_is_plain, "{key} is an unencrypted password; " MIGRATION_CRASHES,                                         \
+            .cures = {"# save the password elsewhere, remove it here, and set it again after the migration:\n"         \
                       "# echo {key}= >> {file}\n"}
 
 static const struct rule topic_settings[] = {
-        {"topic-config-throttle-bad", CHECK_ERROR, COST_BROKERS, throttle_is_invalid, "{why}" ENDS,
-                .cures = {"echo {key}= >> {file}\n"}, REFUSED_BY_RELEASE},
-        {"topic-config-cleanup", CHECK_ERROR, COST_BROKERS, cleanup_is_invalid, "{why}" ENDS, .cures = {WHICH_VALUE},
+        {"topic-config-throttle-bad", CHECK_ERROR, COST_BROKERS, throttle_is_invalid,
+                "Kafka rejects the list of throttled replicas ({reason})" ENDS, .cures = {"echo {key}= >> {file}\n"},
                 REFUSED_BY_RELEASE},
-        {"topic-config-out-of-range", CHECK_ERROR, COST_BROKERS, number_is_out_of_range, "{why}" ENDS,
-                .cures = {WHICH_VALUE}, REFUSED_BY_RELEASE},
-        {"topic-config-bad-value", CHECK_ERROR, COST_BROKERS, value_is_invalid, "{why}" ENDS, .cures = {WHICH_VALUE},
+        {"topic-config-cleanup", CHECK_ERROR, COST_BROKERS, cleanup_is_invalid,
+                "Kafka rejects the cleanup policy ({reason})" ENDS, .cures = {WHICH_VALUE}, REFUSED_BY_RELEASE},
+        {"topic-config-out-of-range", CHECK_ERROR, COST_BROKERS, number_is_out_of_range,
+                "Kafka rejects a number in the topic config ({reason})" ENDS, .cures = {WHICH_VALUE},
+                REFUSED_BY_RELEASE},
+        {"topic-config-bad-value", CHECK_ERROR, COST_BROKERS, value_is_invalid,
+                "Kafka rejects a value in the topic config ({reason})" ENDS, .cures = {WHICH_VALUE},
                 REFUSED_BY_RELEASE},
         {"topic-config-password", CHECK_KRAFT, COST_HEADLESS, PLAIN_PASSWORD},
         {"topic-config-remote", CHECK_ERROR, COST_BROKERS, is_remote_without_storage,
-                "the topic has remote storage, and {properties} has not" ENDS,
-                .cures = {"# set remote.log.storage.system.enable=true there: what is stored away is out of reach "
-                          "else\n"},
-                .kraft = {CHECK_NOTE, "the topic has remote storage, and {properties} does not show it enabled",
+                "the topic uses remote storage, but {properties} does not enable it" ENDS,
+                .cures = {"# set remote.log.storage.system.enable=true on that broker, or the messages in remote "
+                          "storage are unreachable\n"},
+                .kraft = {CHECK_NOTE, "the topic uses remote storage, but {properties} does not show it as enabled",
                         {"# every broker needs remote.log.storage.system.enable=true\n"}}},
         {"topic-config-remote", CHECK_NOTE, COST_NOTHING, is_remote,
-                NOTE_EVERYWHERE("the topic has remote storage: brokers without remote.log.storage.system.enable=true "
+                NOTE_EVERYWHERE("the topic uses remote storage; brokers without remote.log.storage.system.enable=true "
                                 "do not start"),
                 .cures = {NULL}},
         {"topic-config-throttle-left", CHECK_NOTE, COST_NOTHING, throttle_is_left,
-                NOTE_EVERYWHERE("{key} is still set, though nothing is being moved: the replicas stay throttled"),
+                NOTE_EVERYWHERE(
+                        "{key} is still set, although no reassignment is in progress; the replicas stay throttled"),
                 .cures = {"# echo {key}= >> {file}\n"}},
 };
 
@@ -178,18 +182,16 @@ static bool broker_has_retired(struct look *l)
            !g_hash_table_contains(l->check->hosts, GINT_TO_POINTER(id));
 }
 
-#define NO_BROKER                                                                                                      \
-    "{name} is neither a broker id nor <default>: brokers end at their next start, and the KRaft controller dies "     \
-    "while it migrates"
+#define NO_BROKER "is neither a broker id nor <default>; " BROKERS_FAIL ", and " MIGRATION_CRASHES
 
 static const struct rule brokers[] = {
-        {"broker-config-name", CHECK_ERROR, COST_HEADLESS, is_no_broker, NO_BROKER,
-                .cures = {"# no broker reads it. Keep what is in it elsewhere, then: {rm} {node}\n"}},
-        {"broker-config-name-empty", CHECK_ERROR, COST_HEADLESS, is_no_broker_and_empty, NO_BROKER,
-                .cures = {"{rm} {node}\n"}},
+        {"broker-config-name", CHECK_ERROR, COST_HEADLESS, is_no_broker, "the name of this config, {name}, " NO_BROKER,
+                .cures = {"# no broker uses this config. Save its contents elsewhere, then: {rm} {node}\n"}},
+        {"broker-config-name-empty", CHECK_ERROR, COST_HEADLESS, is_no_broker_and_empty,
+                "the name of this empty config, {name}, " NO_BROKER, .cures = {"{rm} {node}\n"}},
         {"broker-config-retired", CHECK_NOTE, COST_NOTHING, broker_has_retired,
-                NOTE_EVERYWHERE(
-                        "broker {name} is not registered and has no replica: these settings are of one that is gone"),
+                NOTE_EVERYWHERE("broker {name} is not registered and has no replicas; this config is left over from a "
+                                "removed broker"),
                 .cures = {NULL}},
 };
 
@@ -209,7 +211,8 @@ static bool is_ignored(struct look *l)
     if (dynamic_broker_key_allowed(s->key, per_broker, &reason) &&
             (!def || dynamic_broker_parse_value(s->key, def, s->value, NULL, &why) == 0))
         return false;
-    return give_setting(l, false) && (reason ? fact(l, "why", "%s %s", s->key, reason) : fact(l, "why", "%s", why));
+    return give_setting(l, false) &&
+           (reason ? fact(l, "reason", "%s %s", s->key, reason) : fact(l, "reason", "%s", why));
 }
 
 static bool rate_is_left(struct look *l)
@@ -221,13 +224,13 @@ static bool rate_is_left(struct look *l)
 static const struct rule broker_settings[] = {
         {"broker-config-password-plain", CHECK_KRAFT, COST_HEADLESS, PLAIN_PASSWORD},
         {"broker-config-password-no-secret", CHECK_NOTE, COST_SETTINGS, password_is_encoded,
-                "{key} is encrypted: KRaft controllers need the password.encoder.secret of the brokers, or they die "
-                "while they migrate, or take the encrypted text for the password",
+                "{key} is encrypted; without the password.encoder.secret of the brokers, a KRaft controller crashes "
+                "during a migration or uses the encrypted text as the password",
                 .cures = {NULL}},
-        {"broker-config-bad-value", CHECK_NOTE, COST_NOTHING, is_ignored, "brokers ignore this: {why}",
+        {"broker-config-bad-value", CHECK_NOTE, COST_NOTHING, is_ignored, "brokers ignore this setting: {reason}",
                 .cures = {"# echo {key}= >> {file}\n"}},
         {"broker-config-throttle-left", CHECK_NOTE, COST_NOTHING, rate_is_left,
-                NOTE_EVERYWHERE("{key}={value} is still set, though nothing is being moved"),
+                NOTE_EVERYWHERE("the throttle {key}={value} is still set, although no reassignment is in progress"),
                 .cures = {"# echo {key}= >> {file}\n"}},
 };
 

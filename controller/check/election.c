@@ -33,23 +33,23 @@ static bool controller_is_gone(struct look *l)
 }
 
 #define IS_IT_RUNNING                                                                                                  \
-    "# is a KRaft controller running? Then this is its migration: leave it alone, or a second controller appears\n"
-#define START_ANEW "# before the next attempt restart all brokers, one at a time, and format the controllers anew\n"
+    "# if a KRaft controller is running, it is migrating: change nothing, or a second controller becomes active\n"
+#define START_ANEW "# before the next attempt, restart all brokers, one at a time, and format the controllers again\n"
 
 static const struct rule controller[] = {
         {"controller-not-json", CHECK_ERROR, COST_NO_START, controller_is_unreadable,
-                "no broker can read who the controller is: no topic can be made, and a migration hangs",
+                "brokers cannot parse the controller node; topics cannot be created, and a migration hangs",
                 .cures = {"{rm} {node}\n"}},
         {"migration-rollback-left", CHECK_ERROR, COST_NO_START, controller_is_kraft_and_has_migrated,
-                "KRaft controller {id} holds the cluster: either it is migrating now, or it has left this behind, "
-                "and then no topic can be made and the next migration hangs",
-                .cures = {IS_IT_RUNNING "# if none is: rm migration controller\n" START_ANEW}},
+                "KRaft controller {id} is registered as the controller; unless it is migrating now, topics cannot be "
+                "created and the next migration hangs",
+                .cures = {IS_IT_RUNNING "# if none is running: rm migration controller\n" START_ANEW}},
         {"controller-left-by-kraft", CHECK_ERROR, COST_NO_START, controller_is_kraft,
-                "KRaft controller {id} has left this behind: no topic can be made, and the next migration hangs",
-                .cures = {IS_IT_RUNNING "# if none is: rm controller\n"}},
+                "KRaft controller {id} left the controller node behind; topics cannot be created, and the next "
+                "migration hangs",
+                .cures = {IS_IT_RUNNING "# if none is running: rm controller\n"}},
         {"controller-persistent", CHECK_ERROR, COST_CONTROLLER, controller_is_gone,
-                "the controller is broker {id}, which is not there, and the entry does not go by itself: the "
-                "cluster has no controller",
+                "the controller node of broker {id} is stale and does not expire; the cluster has no controller",
                 .cures = {"{rm} {node}\n"}},
 };
 
@@ -111,25 +111,29 @@ static bool epoch_is_set_back(struct look *l)
 }
 
 #define WRITE_EPOCH                                                                                                    \
-    .cures = {"# digits alone, and more than any broker knows; in a mount with -o raw:\nprintf {next} > {file}\n",     \
-            "# write a number above every controller_epoch in the states of the partitions\n"}
+    .cures = {"# the epoch must be higher than any that a broker has seen, and have no trailing newline\n"             \
+              "# in a mount with -o raw:\nprintf {next} > {file}\n",                                                   \
+            "# write a number higher than every controller_epoch in the partition states\n"}
 
 static const struct rule controller_epoch[] = {
         {"controller-epoch-missing", CHECK_ERROR, COST_NO_START, epoch_is_missing,
-                "missing: no topic can be made, and a migration hangs", WRITE_EPOCH},
+                "the controller epoch is missing; topics cannot be created, and a migration hangs", WRITE_EPOCH},
         {"controller-epoch-null", CHECK_ERROR, COST_NO_START, epoch_is_null,
-                "no data: no topic can be made, no controller can be elected any more, and a migration hangs",
+                "the controller epoch node has no data; topics cannot be created, " NO_ELECTION
+                ", and a migration hangs",
                 WRITE_EPOCH},
         {"controller-epoch-not-number", CHECK_ERROR, COST_NO_START, epoch_is_no_number,
-                "not a number and nothing else: no controller can be elected any more, and a migration hangs",
+                "the controller epoch is not a plain number (even a newline is invalid); " NO_ELECTION
+                ", and a migration hangs",
                 WRITE_EPOCH},
         {"controller-epoch-max", CHECK_ERROR, COST_CONTROLLER, epoch_is_at_its_end,
-                "{epoch} overflows at one of the next elections: then brokers refuse every controller",
-                .cures =
-                        {"# in a mount with -o raw; then restart all brokers, one at a time:\nprintf {next} > {file}\n",
-                                "# write a number above every controller_epoch in the states of the partitions\n"}},
+                "controller epoch {epoch} is about to overflow; brokers then reject every controller",
+                .cures = {"# run this in a mount with -o raw, then restart all brokers, one at a time:\nprintf {next} "
+                          "> {file}\n",
+                        "# write a number higher than every controller_epoch in the partition states\n"}},
         {"controller-epoch-back", CHECK_ERROR, COST_CONTROLLER, epoch_is_set_back,
-                "{epoch} has been set back, partitions know {highest}: brokers refuse the next controller",
+                "controller epoch {epoch} is lower than epoch {highest} in the partition states; brokers reject the "
+                "next controller",
                 WRITE_EPOCH},
 };
 
@@ -142,9 +146,9 @@ static bool is_alone_above_epoch(struct look *l)
 
 static const struct rule states[] = {
         {"state-controller-epoch-high", CHECK_ERROR, COST_CONTROLLER, is_alone_above_epoch,
-                "controller_epoch {highest} is above the controller's, {epoch}: the controller does not change this "
-                "state, so the partition gets no new leader when its leader fails",
-                .cures = {"# raise the epoch of the controller and elect a new one; in a mount with -o raw:\n"
+                "controller_epoch {highest} in the partition state is higher than the controller's epoch, {epoch}; the "
+                "controller does not update this state, so the partition gets no new leader when its leader fails",
+                .cures = {"# raise the controller epoch and elect a new controller, in a mount with -o raw:\n"
                           "printf {next} > controller_epoch\nrm -f controller\n",
                         "# write a controller_epoch of at most {epoch} into this state, then: rm controller\n"}},
 };

@@ -54,15 +54,16 @@ static bool has_number(struct look *l)
     return item && fact(l, "key", "%s", item->string) && give_script(l);
 }
 
-#define END_BROKERS "brokers end at their next start, and the KRaft controller dies while it migrates"
-#define BY_HAND "# every value has to stand in quotes\n"
+#define END_BROKERS BROKERS_FAIL ", and " MIGRATION_CRASHES
+#define BY_HAND "# edit the JSON so that every value is a string in quotes\n"
 #define HAS_NULL                                                                                                       \
-    has_null, "{key} is null: " END_BROKERS,                                                                           \
-            .cures = {"# which value was meant? Without one the default counts, and may remove messages\n"             \
+    has_null, "the value of {key} is null; " END_BROKERS,                                                              \
+            .cures = {"# fill in the intended VALUE. If you remove the key instead, the default applies and may "      \
+                      "delete messages\n"                                                                              \
                       "sed -i {script} {file}\n",                                                                      \
                     BY_HAND}
 #define HAS_NUMBER                                                                                                     \
-    has_number, "the value of {key} is no string: " END_BROKERS, .cures = {"sed -i {script} {file}\n", BY_HAND}
+    has_number, "the value of {key} is not a JSON string; " END_BROKERS, .cures = {"sed -i {script} {file}\n", BY_HAND}
 
 static const struct rule of_topics[] = {
         {"topic-config-json-null", CHECK_ERROR, COST_HEADLESS, HAS_NULL},

@@ -22,22 +22,23 @@ static bool is_no_replica(struct look *l)
         return false;
     if (!o->topic)
         return !mirror_exists(l->check->tree, l->path) &&
-               phrase(l, "what",
+               phrase(l, "origin",
                        l->check->dialect.admin_api ? "a deleted topic, unless the topic is hidden from this user"
                                                    : "a deleted topic");
     if (o->log->topic_id[0] && o->topic->topic_id[0] && strcmp(o->log->topic_id, o->topic->topic_id) != 0)
-        return phrase(l, "what", "a deleted topic of the same name");
+        return phrase(l, "origin", "a deleted topic of the same name");
     const struct partition_assignment *p = topic_assignment_find(o->topic, o->log->partition);
-    return p && !broker_ids_contain(p->replicas, o->broker) && phrase(l, "what", "a replica that was moved away");
+    return p && !broker_ids_contain(p->replicas, o->broker) && phrase(l, "origin", "a replica that was moved away");
 }
 
 static const struct rule leftovers[] = {
         {"log-dir-stray", CHECK_NOTE, COST_NOTHING, is_stray,
-                .kraft = {CHECK_NOTE, "broker {broker} has set {dir} aside, and neither serves nor removes it",
-                        {"# it may hold the only copy of its messages. Remove it only if nobody needs them\ndu -sh "
-                         "{dir}\n"}}},
+                .kraft = {CHECK_NOTE, "broker {broker} has marked {dir} as stray, and neither serves nor deletes it",
+                        {"# it may hold the only copy of its messages. Remove it only if they are not needed\n"
+                         "du -sh {dir}\n"}}},
         {"log-dir-leftover", CHECK_NOTE, COST_NOTHING, is_no_replica,
-                .kraft = {CHECK_NOTE, "{dir} of broker {broker} is left from {what}",
+                .kraft = {CHECK_NOTE,
+                        "{dir} on broker {broker} is not a current replica; it is left over from {origin}",
                         {"# leave it to the broker, which renames leftovers to -stray when it starts\n"}}},
 };
 

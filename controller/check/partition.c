@@ -203,7 +203,7 @@ static bool isr_has_stranger(struct look *l)
     const struct partition *p = l->thing;
     for (uint32_t i = 0; i < p->state.isr->n; i++)
         if (!broker_ids_contain(p->assignment->replicas, p->state.isr->id[i]))
-            return fact(l, "stranger", "%d", p->state.isr->id[i]) && give_state(l);
+            return fact(l, "broker", "%d", p->state.isr->id[i]) && give_state(l);
     return false;
 }
 
@@ -211,7 +211,7 @@ static bool epoch_is_at_its_end(struct look *l)
 {
     enum { ELECTIONS_LEFT = 1000 };
     const struct partition *p = l->thing;
-    return p->state.leader_epoch > INT32_MAX - ELECTIONS_LEFT && fact(l, "last", "%d", p->state.leader_epoch) &&
+    return p->state.leader_epoch > INT32_MAX - ELECTIONS_LEFT && fact(l, "current", "%d", p->state.leader_epoch) &&
            fact(l, "leader", "%d", p->state.leader) && give_state(l);
 }
 
@@ -224,12 +224,12 @@ static bool has_no_leader(struct look *l)
     return false;
 }
 
-#define NO_CONTROLLER "no controller can be elected any more, and the KRaft controller dies while it migrates"
+#define NO_CONTROLLER NO_ELECTION ", and " MIGRATION_CRASHES
 #define WHO_LEADS                                                                                                      \
-    "# LEADER: the replica with the longest log of the latest epoch, or messages are lost. Only the brokers know:\n"   \
-    "# compare leader-epoch-checkpoint and the sizes in LOG_DIR/{topic}-{partition}. EPOCH: above the last one "       \
-    "there\n"
-#define LAST_EPOCH "# EPOCH: above the last one in LOG_DIR/{topic}-{partition}/leader-epoch-checkpoint\n"
+    "# LEADER must be the replica with the longest log in the latest leader epoch, or messages are lost\n"             \
+    "# to find it, compare leader-epoch-checkpoint and the sizes in LOG_DIR/{topic}-{partition} on the brokers\n"      \
+    "# EPOCH must be higher than the last epoch in those files\n"
+#define LAST_EPOCH "# EPOCH must be higher than the last epoch in LOG_DIR/{topic}-{partition}/leader-epoch-checkpoint\n"
 #define PRINT_STATE(leader)                                                                                            \
     "printf '{\"controller_epoch\":{epoch},\"leader\":%d,\"version\":1,\"leader_epoch\":%d,\"isr\":[%d]}' " leader     \
     " ${EPOCH:?} " leader " > {file}\n"
@@ -241,20 +241,22 @@ static bool has_no_leader(struct look *l)
 /* Of nodes that are not what Kafka reads. */
 static const struct rule forms[] = {
         {"state-missing", CHECK_KRAFT, COST_SETTINGS, is_missing,
-                "the state is missing: a migration makes the first replica the leader and counts all as in sync",
+                "the partition state is missing; a migration makes the first replica the leader and treats all "
+                "replicas as in sync",
                 .cures = {"# in a mount with -o raw:\nmkdir -p {dir}\nprintf %s {state} > {file}\n", WHO_LEADS
                         "LEADER= EPOCH=\n# in a mount with -o raw:\nmkdir -p {dir}\n" PRINT_STATE("${LEADER:?}")}},
-        {"state-null", CHECK_ERROR, COST_HEADLESS, is_null, "the state has no data: " NO_CONTROLLER, WRITE_STATE},
+        {"state-null", CHECK_ERROR, COST_HEADLESS, is_null, "the partition state has no data; " NO_CONTROLLER,
+                WRITE_STATE},
         {"state-not-json", CHECK_ERROR, COST_CONTROLLER, is_no_json,
-                "the state is no JSON: after the next start of a broker nothing can be written, and a migration "
-                "invents leader and in-sync set",
+                "the partition state is not valid JSON; writes to the partition fail after the next broker restart, "
+                "and a migration guesses the leader and the ISR",
                 WRITE_STATE},
         {"state-field-missing", CHECK_ERROR, COST_HEADLESS, lacks_number,
-                "the state has no number {key}: " NO_CONTROLLER, WRITE_STATE},
-        {"state-isr-strings", CHECK_ERROR, COST_HEADLESS, isr_is_no_list, "isr is no list of numbers: " NO_CONTROLLER,
-                WRITE_STATE},
+                "{key} in the partition state is missing or not a number; " NO_CONTROLLER, WRITE_STATE},
+        {"state-isr-strings", CHECK_ERROR, COST_HEADLESS, isr_is_no_list,
+                "isr in the partition state is not a list of numbers; " NO_CONTROLLER, WRITE_STATE},
         {"state-recovery-unknown", CHECK_ERROR, COST_HEADLESS, recovery_is_unknown,
-                "leader_recovery_state is neither 0 nor 1: " NO_CONTROLLER, WRITE_STATE},
+                "leader_recovery_state is neither 0 nor 1; " NO_CONTROLLER, WRITE_STATE},
 };
 
 /* A KRaft controller writes no such state, but can inherit one from ZooKeeper. */
@@ -265,34 +267,35 @@ static const struct rule forms[] = {
 
 static const struct rule contents[] = {
         {"state-leader-none-isr-empty", CHECK_ERROR, COST_CONTROLLER, has_neither_leader_nor_isr,
-                "neither a leader nor anybody in sync: the partition stays without a leader", WRITE_STATE,
+                "the partition has no leader and its ISR is empty; it stays offline", WRITE_STATE,
                 .kraft = {CHECK_ERROR, "the partition is offline, and recovers when an eligible leader replica returns",
                         {"# start the brokers that are listed under Elr or LastKnownElr. An unclean election would "
                          "lose messages\n"
                          "# kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic={topic}\n"}}},
         {"state-isr-empty", CHECK_ERROR, COST_DATA, has_empty_isr,
-                "nobody is in sync: after the next start of a broker nothing can be written, and after a migration "
-                "the partition has no leader for good",
+                "the ISR is empty; writes to the partition fail after the next broker restart, and a migration leaves "
+                "it permanently without a leader",
                 WRITE_STATE, INHERITED("the partition has a leader, but its ISR is empty")},
         {"state-leader-stranger", CHECK_ERROR, COST_CONTROLLER, leader_is_stranger,
-                "the leader, broker {leader}, has no replica: the partition stays without a leader",
-                .cures = {"# has broker {leader} a log dir {topic}-{partition}? Then its messages count: make it a "
-                          "replica first\n" CHOOSE_LEADER},
-                INHERITED("the leader, broker {leader}, has no replica")},
+                "the leader, broker {leader}, is not a replica of the partition; the partition stays without a leader",
+                .cures = {"# if broker {leader} has the log directory {topic}-{partition}, "
+                          "make it a replica first to keep its messages\n" CHOOSE_LEADER},
+                INHERITED("the leader, broker {leader}, is not a replica of the partition")},
         {"state-leader-not-in-isr", CHECK_KRAFT, COST_DATA, leader_is_not_in_sync,
-                "the leader, broker {leader}, is not in sync: after a migration the partition is offline for good",
+                "the leader, broker {leader}, is not in the ISR; after a migration, the partition is permanently "
+                "offline",
                 WRITE_STATE, INHERITED("the leader, broker {leader}, is not in the ISR")},
         {"state-isr-stranger", CHECK_KRAFT, COST_DATA, isr_has_stranger,
-                "broker {stranger} counts as in sync and has no replica: after a migration the partition is offline "
-                "for good",
-                WRITE_STATE, INHERITED("broker {stranger} is in the ISR and has no replica")},
+                "broker {broker} is in the ISR, but is not a replica; after a migration, the partition is permanently "
+                "offline",
+                WRITE_STATE, INHERITED("broker {broker} is in the ISR, but is not a replica")},
         {"state-leader-epoch-max", CHECK_KRAFT, COST_DATA, epoch_is_at_its_end,
-                "leader_epoch {last} overflows at one of the next elections: KRaft brokers cannot load the topic",
+                "leader_epoch {current} is about to overflow; KRaft brokers then cannot load the topic",
                 .cures = {LAST_EPOCH "EPOCH=\n" NEEDS_RAW
                                      "sed -i 's/\\(\"leader_epoch\" *: *\\)[0-9]*/\\1'${EPOCH:?}/ {file}\n"},
-                INHERITED("leader_epoch {last} overflows at one of the next elections")},
+                INHERITED("leader_epoch {current} is about to overflow")},
         {"state-leader-none", CHECK_NOTE, COST_NOTHING, has_no_leader,
-                NOTE_EVERYWHERE("the partition has no leader, though broker {follower} is in sync and registered"),
+                NOTE_EVERYWHERE("the partition has no leader, although broker {follower} is in sync and registered"),
                 .cures = {NULL}},
 };
 
@@ -308,11 +311,11 @@ static bool are_all_missing(struct look *l)
 
 static const struct rule topics[] = {
         {"state-partitions-missing", CHECK_KRAFT, COST_SETTINGS, are_all_missing,
-                "no partition has a state: a migration makes the first replica of each the leader and counts all as "
-                "in sync",
-                .cures = {"# a new controller creates the states in the same way. If a replica lacks part of the log, "
-                          "that\n"
-                          "# loses messages: let the broker with the longest log start first. Then: rm controller\n"}},
+                "no partition of the topic has a state; a migration makes the first replica of each the leader and "
+                "treats all replicas as in sync",
+                .cures = {"# a new controller creates the states in the same way, which loses messages if a replica is "
+                          "behind\n"
+                          "# start the broker with the longest log first, then: rm controller\n"}},
 };
 
 static void check_partition(struct check *c, const char *parent, struct partition *p)

@@ -58,11 +58,10 @@ static bool is_host_name(struct look *l)
            inet_pton(AF_INET6, e->name, &address) != 1;
 }
 
-#define BAD_PERCENT                                                                                                    \
-    "a % in the name is followed by no two hex digits: brokers end at their next start, and the KRaft controller "     \
-    "dies while it migrates"
+#define BAD_PERCENT "has a % that is not followed by two hex digits; " BROKERS_FAIL ", and " MIGRATION_CRASHES
 #define SET_AGAIN                                                                                                      \
-    "# who is meant? In names a % is written %25. Set the quota again (kafka-configs.sh), then:\n# {rm} {node}\n"
+    "# a % in a node name must be encoded as %25. Set the quota for the intended name with kafka-configs.sh, then:\n"  \
+    "# {rm} {node}\n"
 #define MOVE_QUOTAS "# set the quotas that you still want under the name {encoded}, then remove this node\n"
 #define REMOVE_UNENCODED                                                                                               \
     .cures = {"{has_credentials}# clients may log in with the credentials here: first set the password again "         \
@@ -70,20 +69,21 @@ static bool is_host_name(struct look *l)
             MOVE_QUOTAS "# {rm} {node}\n"}
 
 static const struct rule names[] = {
-        {"quota-name-percent-empty", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded_and_is_empty, BAD_PERCENT,
-                .cures = {"{certain}{rm} {node}\n", SET_AGAIN}},
-        {"quota-name-percent", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded, BAD_PERCENT, .cures = {SET_AGAIN}},
+        {"quota-name-percent-empty", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded_and_is_empty,
+                "the name of this node without quotas " BAD_PERCENT, .cures = {"{certain}{rm} {node}\n", SET_AGAIN}},
+        {"quota-name-percent", CHECK_ERROR, COST_HEADLESS, name_cannot_be_decoded,
+                "the user or client name " BAD_PERCENT, .cures = {SET_AGAIN}},
         {"quota-name-shadows-user", CHECK_ERROR, COST_CONTROLLER, shadows_user,
-                "the name is not percent-encoded: brokers replace the SCRAM credentials of user {encoded} with those "
+                "the name is not percent-encoded; brokers replace the SCRAM credentials of user {encoded} with those "
                 "of this node, even if it has none, so logins can fail",
                 REMOVE_UNENCODED},
         {"quota-name-unencoded", CHECK_NOTE, COST_SETTINGS, name_is_not_encoded,
-                "the name is not percent-encoded: Kafka's tools write to {encoded} instead, and cannot change this "
+                "the name is not percent-encoded; Kafka's tools write to {encoded} instead, and cannot change this "
                 "node",
                 REMOVE_UNENCODED},
         {"quota-ip-name", CHECK_NOTE, COST_BROKERS, is_host_name,
-                "not an address: a broker that cannot resolve this name ends at its next start",
-                .cures = {"# can every broker resolve it? getent hosts {name}\n"}},
+                "the name is not an IP address; a broker that cannot resolve it fails at its next start",
+                .cures = {"# check that every broker can resolve it: getent hosts {name}\n"}},
 };
 
 /* ---- credentials ---- */
@@ -187,10 +187,10 @@ static bool read_whole(const struct setting *s, int64_t *ret)
 
 static const char *unit_of(const char *key)
 {
-    return g_str_has_suffix(key, "byte_rate")             ? "bytes a second"
+    return g_str_has_suffix(key, "byte_rate")             ? "bytes per second"
            : strcmp(key, "request_percentage") == 0       ? "percent of a thread"
-           : strcmp(key, "connection_creation_rate") == 0 ? "connections a second"
-                                                          : "changes a second";
+           : strcmp(key, "connection_creation_rate") == 0 ? "connections per second"
+                                                          : "partition mutations per second";
 }
 
 static bool give_quota(struct look *l)
@@ -267,41 +267,45 @@ static bool is_unknown_text(struct look *l)
     return !quota_def(l->thing) && give_setting(l, false);
 }
 
-#define DIES "the KRaft controller dies while it migrates"
-#define SET_WHOLE .cures = {"echo {key}={whole} >> {file}\n", "# how many {unit}?\necho {key}=NUMBER >> {file}\n"}
+#define SET_WHOLE                                                                                                      \
+    .cures = {"echo {key}={whole} >> {file}\n",                                                                        \
+            "# fill in the intended NUMBER, in {unit}\necho {key}=NUMBER >> {file}\n"}
 #define REMOVE_SECRET                                                                                                  \
-    .cures = {"# nobody can log in with it. Keep it elsewhere if somebody needs it, then:\n# echo {key}= >> {file}\n"}
+    .cures = {"# no client can log in with this credential. Save it elsewhere if you need it, then:\n"                 \
+              "# echo {key}= >> {file}\n"}
 
 static const struct rule settings[] = {
         {"scram-broken", CHECK_ERROR, COST_HEADLESS, credential_is_broken,
-                "{key} is no credential: brokers end at their next start, and " DIES,
-                .cures = {"# set the password of the user again (kafka-configs.sh), or take the credential out:\n"
+                "{key} is not a valid SCRAM credential; " BROKERS_FAIL ", and " MIGRATION_CRASHES,
+                .cures = {"# set the password of the user again with kafka-configs.sh, or remove the credential:\n"
                           "# echo {key}= >> {file}\n"}},
-        {"scram-under-client", CHECK_KRAFT, COST_HEADLESS, credential_is_of_pair, "{key} of a client: " DIES,
-                REMOVE_SECRET},
+        {"scram-under-client", CHECK_KRAFT, COST_HEADLESS, credential_is_of_pair,
+                "the credential {key} is stored under a client id of the user; " MIGRATION_CRASHES, REMOVE_SECRET},
         {"scram-in-clients", CHECK_KRAFT, COST_DATA, credential_is_of_no_user,
-                "{key} here is nobody's; a migration makes it the credential of a user of this name, who can then "
-                "log in",
+                "the credential {key} is stored under a client id or IP address, where it has no effect; a migration "
+                "gives it to a user of this name, who can then log in",
                 REMOVE_SECRET},
-        {"scram-unknown", CHECK_KRAFT, COST_HEADLESS, is_unknown_credential, "{key} is an unknown mechanism: " DIES,
-                REMOVE_SECRET},
+        {"scram-unknown", CHECK_KRAFT, COST_HEADLESS, is_unknown_credential,
+                "{key} is an unknown SCRAM mechanism; " MIGRATION_CRASHES, REMOVE_SECRET},
         {"quota-text", CHECK_ERROR, COST_HEADLESS, is_no_number,
-                "{key} \"{value}\" is not a number; brokers end at their next start, and " DIES,
-                .cures = {"# which number was meant, in {unit}?\necho {key}=NUMBER >> {file}\n"}},
+                "{key} \"{value}\" is not a number; " BROKERS_FAIL ", and " MIGRATION_CRASHES,
+                .cures = {"# fill in the intended NUMBER, in {unit}\necho {key}=NUMBER >> {file}\n"}},
         {"quota-fraction", CHECK_ERROR, COST_HEADLESS, is_fraction,
-                "{key} {value} has a fraction: brokers end at their next start, and a migration hangs", SET_WHOLE},
+                "{key} {value} is not a whole number; " BROKERS_FAIL ", and a migration hangs", SET_WHOLE},
         {"quota-fraction-exp", CHECK_ERROR, COST_BROKERS, is_written_otherwise,
-                "{key} {value} is not written as a whole number: brokers end at their next start", SET_WHOLE},
-        {"quota-negative", CHECK_KRAFT, COST_HEADLESS, is_negative, "{key} {value} is negative: a migration hangs",
-                .cures = {"# how many {unit}? {unlimited} is no limit\necho {key}=NUMBER >> {file}\n"}},
+                "{key} {value} is not written as a plain integer; " BROKERS_FAIL, SET_WHOLE},
+        {"quota-negative", CHECK_KRAFT, COST_HEADLESS, is_negative, "{key} {value} is negative; a migration hangs",
+                .cures = {"# fill in the intended NUMBER, in {unit}. For no limit, use {unlimited}\n"
+                          "echo {key}=NUMBER >> {file}\n"}},
         {"quota-ip-key-in-user", CHECK_KRAFT, COST_HEADLESS, is_key_of_addresses,
-                "{key} ({value}) is a quota of addresses, and means nothing here: a migration hangs",
+                "{key} ({value}) is a quota for IP addresses and has no effect here; a migration hangs",
                 .cures = {"echo {key}= >> {file}\n"}},
         {"quota-unknown-key", CHECK_KRAFT, COST_HEADLESS, is_unknown_number,
-                "Kafka has no quota {key} ({value}): a migration hangs", .cures = {"echo {key}= >> {file}\n"}},
-        {"quota-unknown-key-text", CHECK_KRAFT, COST_HEADLESS, is_unknown_text, "Kafka has no quota {key}: " DIES,
-                .cures = {"# no broker reads it. Keep it elsewhere if somebody needs it, then:\n# echo {key}= >> "
-                          "{file}\n"}},
+                "{key} ({value}) is an unknown quota; a migration hangs", .cures = {"echo {key}= >> {file}\n"}},
+        {"quota-unknown-key-text", CHECK_KRAFT, COST_HEADLESS, is_unknown_text,
+                "{key} is an unknown quota, and its value is not a number; " MIGRATION_CRASHES,
+                .cures = {"# no broker uses this key. Save its value elsewhere if you need it, then:\n"
+                          "# echo {key}= >> {file}\n"}},
 };
 
 static void check_all(struct check *c, enum entity_kind kind, const char *parent)

@@ -42,7 +42,7 @@ static bool has_live_isr(const struct check *c, const struct topic *t, const str
 
 /* ---- facts ---- */
 
-/* The brokers that are gone and hold a replica, as the fact `gone`. False: there is none. */
+/* The brokers that are gone and hold a replica, as the fact `brokers`. False: there is none. */
 static bool give_gone(struct look *l)
 {
     const struct topic *t = l->thing;
@@ -54,7 +54,7 @@ static bool give_gone(struct look *l)
             if (!is_live(l->check, ids->id[r]) && g_hash_table_add(seen, GINT_TO_POINTER(ids->id[r])))
                 g_string_append_printf(gone, "%s%d", gone->len > 0 ? "," : "", ids->id[r]);
     }
-    return gone->len > 0 && fact(l, "gone", "%s", gone->str);
+    return gone->len > 0 && fact(l, "brokers", "%s", gone->str);
 }
 
 /* A request for admin/reassign_partitions, as the fact `request`. `choose` gives the new list, NULL: not this one. */
@@ -184,39 +184,43 @@ static bool is_partly_gone(struct look *l)
     return give_request(l, replace_gone);
 }
 
-#define GONE "brokers that are not registered ({gone})"
-#define FENCED "brokers that are fenced or not registered ({gone})"
-#define WAITS "a migration waits for them for ever"
-#define START "# start them: the messages are there. "
+#define GONE "brokers that are not registered ({brokers})"
+#define FENCED "brokers that are fenced or not registered ({brokers})"
+#define WAITS "a migration waits for them indefinitely"
 
 static const struct rule gone[] = {
         {"topic-all-replicas-retired", CHECK_ERROR, COST_NO_START, is_all_gone,
-                "partition {partition} is out of reach, whoever has all of it is on " GONE "; " WAITS,
-                .cures = {START "If their disks are lost, so is the partition:\n# mkdir admin/delete_topics/{name}\n"},
+                "partition {partition} is unavailable: all of its in-sync replicas are on " GONE "; " WAITS,
+                .cures = {"# start these brokers: they have the messages\n"
+                          "# if their disks are lost, so is the partition. This deletes the whole topic:\n"
+                          "# mkdir admin/delete_topics/{name}\n"},
                 .admin_api = true,
                 .kraft = {CHECK_ERROR,
                         "partition {partition} is offline until one of its last in-sync replicas returns; the topic "
                         "has replicas on " FENCED,
-                        {"# start them with their log dirs. An unclean election would lose messages\n"}}},
+                        {"# start these brokers with their log dirs. An unclean election would lose messages\n"}}},
         {"topic-reassigning-to-dead", CHECK_KRAFT, COST_NO_START, moves_to_gone,
-                "partition {partition} is being moved to " GONE ": that never ends, and " WAITS,
-                .cures = {"# start them, or call the move off:\necho {request} > admin/reassign_partitions\n",
-                        "# start them; if others have the whole log, the move can be called off, too:\n"
+                "partition {partition} is being moved to " GONE "; the move cannot finish, and " WAITS,
+                .cures = {"# start these brokers, or cancel the move:\necho {request} > admin/reassign_partitions\n",
+                        "# start these brokers. Cancel the move only if another replica has the whole log:\n"
                         "# kafka-reassign-partitions.sh --cancel\n"},
                 .admin_api = true, .kraft = {CHECK_NOTE, "the move of partition {partition} waits for " FENCED}},
-        {"topic-replica-retired", CHECK_KRAFT, COST_NO_START, is_partly_gone, "there are replicas on " GONE "; " WAITS,
+        {"topic-replica-retired", CHECK_KRAFT, COST_NO_START, is_partly_gone,
+                "the topic has replicas on " GONE "; " WAITS,
                 .cures = {"{leaving}# moves in progress will remove these replicas: cat "
                           ".state/partitions/reassigning\n",
-                        "# start them. If broker {drain} is gone for good, one plan moves its replicas of all topics:\n"
+                        "# start these brokers. If broker {drain} is permanently lost, "
+                        "this plan moves its replicas of all topics:\n"
                         "# cat .state/plans/drain/{drain} > admin/reassign_partitions\n"
                         "# if that fails, .state/errors names the partition to repair first\n",
-                        "{no_spare}# start them, or add brokers: too few are left to take over\n"
+                        "{no_spare}# start these brokers, or add new ones: too few are left to take over the replicas\n"
                         "# or lower the replication factor, if min.insync.replicas allows it:\n"
                         "# echo {request} > admin/reassign_partitions\n",
-                        "# start them; if they are gone for good, which BROKER takes over?\n"
+                        "# start these brokers. If they are permanently lost, fill in a replacement for each BROKER:\n"
                         "echo {request} > admin/reassign_partitions\n",
-                        "# start them; if they are gone for good, others take over: kafka-reassign-partitions.sh\n"},
-                .admin_api = true, .kraft = {CHECK_NOTE, "there are replicas on " FENCED}},
+                        "# start these brokers. If they are permanently lost, "
+                        "move the replicas with kafka-reassign-partitions.sh\n"},
+                .admin_api = true, .kraft = {CHECK_NOTE, "the topic has replicas on " FENCED}},
 };
 
 /* ---- deletions ---- */
@@ -267,14 +271,14 @@ static bool waits_for_gone(struct look *l)
 
 static const struct rule deletions[] = {
         {"delete-moving", CHECK_ERROR, COST_CONTROLLER, is_moved_and_half_gone,
-                "partition {partition} is half deleted and half moved: after a failover the controller loops in its "
-                "election",
-                .cures = {"# end the move in the assignment; in a mount with -o raw:\n"
+                "partition {partition} is partly deleted, but still being reassigned; " ELECTION_LOOP,
+                .cures = {"# remove the move from the assignment, in a mount with -o raw:\n"
                           "# sed -i -E 's/(\"(adding|removing)_replicas\" *: *)[{][^}]*/\\1{/g' "
                           "brokers/topics/{name}/.data\n"}},
         {"delete-stuck", CHECK_NOTE, COST_NOTHING, waits_for_gone, "the deletion waits for " GONE,
-                .cures = {"# start them, or " CANCEL_AND_DELETE,
-                        "# start them; for one that is gone for good, one with its id and empty log dirs will do\n"}},
+                .cures = {"# start these brokers, or " CANCEL_AND_DELETE,
+                        "# start these brokers. If one is permanently lost, start a broker with its id and empty log "
+                        "dirs\n"}},
         {"delete-reassigning", CHECK_NOTE, COST_NOTHING, is_being_moved,
                 "the deletion waits until partition {partition} has been moved",
                 .cures = {"# wait, or " CANCEL_AND_DELETE, ""}},
@@ -305,7 +309,8 @@ static bool is_on_one_rack(struct look *l)
 
 static const struct rule racks[] = {
         {"topic-one-rack", CHECK_NOTE, COST_NOTHING, is_on_one_rack,
-                NOTE_EVERYWHERE("all replicas of partition {partition} are on rack {rack}, though there are others"),
+                NOTE_EVERYWHERE("all replicas of partition {partition} are on rack {rack}, although the cluster has "
+                                "other racks"),
                 .cures = {NULL}},
 };
 

@@ -82,7 +82,7 @@ int report_accept(struct check_report *r, const char *text, char **ret_why)
         size_t rule_len = strcspn(line, BLANKS);
         const char *path = line + rule_len + strspn(line + rule_len, BLANKS);
         if (*path != '/')
-            return explain(-EINVAL, ret_why, "line %u: RULE PATH is wanted", number);
+            return explain(-EINVAL, ret_why, "line %u: expected RULE PATH", number);
         if (!mark_accepted(found, line, rule_len, path) && r->unmatched++ == 0)
             r->first_unmatched = number;
     }

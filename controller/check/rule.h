@@ -36,6 +36,12 @@ enum { CURES_MAX = 5 };
 #define NEEDS_RAW "# on a live cluster, this needs -o raw:\n"
 #define NEEDS_NOGUARD "# on a live cluster, this needs -o noguard:\n"
 
+/* Consequences that many rules share. */
+#define BROKERS_FAIL "brokers fail at their next start"
+#define MIGRATION_CRASHES "a migration crashes the KRaft controller"
+#define NO_ELECTION "no new controller can be elected"
+#define ELECTION_LOOP "after the next failover, the controller is stuck in an election loop"
+
 struct rule {
     const char *name; /* as in the table of what was tried with real programs */
     enum check_level level;

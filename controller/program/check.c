@@ -66,7 +66,7 @@ static int add_broker(struct findings *f, const char *file,
     if (other) {
         if (!is_same_file(file, other->file))
             g_ptr_array_add(f->unread,
-                    g_strdup_printf("%s: broker.id %d is already that of %s", file, config->broker_id, other->file));
+                    g_strdup_printf("%s: broker.id %d is already used by %s", file, config->broker_id, other->file));
         broker_config_free(config);
         return 0;
     }
@@ -106,7 +106,7 @@ static int ask_brokers(struct findings *f, const struct source *s, char **ret_wh
     }
     g_autofree char *in_vain = rc == 0 ? asked_in_vain(settings) : NULL;
     if (in_vain)
-        fprintf(stderr, "kafkafs: not asked for its settings: %s\n", in_vain);
+        fprintf(stderr, "kafkafs: cannot read the settings of %s\n", in_vain);
     return rc;
 }
 
@@ -151,8 +151,8 @@ static void add_store_faults(struct check_report *report, const GPtrArray *fault
 {
     for (guint i = 0; i < faults->len; i += 2)
         check_report_add(report, "store-damaged", faults->pdata[i], faults->pdata[i + 1],
-                "# restore the directory from a copy; else `kafkafs --dump` prints what can be read, for `kafkafs "
-                "--load`\n");
+                "# restore the cluster directory from a backup\n"
+                "# without a backup, save what is readable with kafkafs --dump, and restore it with kafkafs --load\n");
 }
 
 static int print_report(const struct check_report *report, const struct options *o)

@@ -32,8 +32,8 @@ tree() {
 @test "a finding has level, rule, path, words and a cure; the level decides the status" {
     tree quota-text >"$W/dump"
     run -1 "$KAFKAFS" --check "$W/dump"
-    is "${lines[0]}" 'error quota-text /config/users/anna: consumer_byte_rate "10MB" is not a number; brokers end at their next start, and the KRaft controller dies while it migrates'
-    is "${lines[1]}" '      # which number was meant, in bytes a second?'
+    is "${lines[0]}" 'error quota-text /config/users/anna: consumer_byte_rate "10MB" is not a number; brokers fail at their next start, and a migration crashes the KRaft controller'
+    is "${lines[1]}" '      # fill in the intended NUMBER, in bytes per second'
     is "${lines[2]}" '      echo consumer_byte_rate=NUMBER >> config/users/anna/.data'
     [[ ${lines[-1]} == "1 error in 1 broker, "* ]]
     run -0 "$KAFKAFS" --check --fail-on=kraft "$W/dump"
@@ -54,7 +54,7 @@ tree() {
     [[ $output == *"nothing found (and 1 accepted) in "* ]]
     echo quota-text >"$W/accepted"
     run -2 --separate-stderr "$KAFKAFS" --check --ignore="$W/accepted" "$W/dump"
-    [[ $stderr == *"$W/accepted: line 1: RULE PATH is wanted"* ]]
+    [[ $stderr == *"$W/accepted: line 1: expected RULE PATH"* ]]
     run -2 "$KAFKAFS" --check --ignore="$W/none" "$W/dump"
 }
 

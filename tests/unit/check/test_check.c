@@ -285,7 +285,7 @@ static void test_accepted(void **state)
     assert_int_equal(report_accept(r, "quota-text /config/users/anna", &why), 0);
     assert_int_equal(report_count(r, 1U << CHECK_ERROR), 0);
     assert_int_equal(report_accept(r, "quota-text\n", &why), -EINVAL);
-    assert_string_equal(why, "line 1: RULE PATH is wanted");
+    assert_string_equal(why, "line 1: expected RULE PATH");
     g_autofree char *said = report_text(r, false);
     assert_non_null(strstr(said, "\nnothing found (and 1 accepted) in "));
     check_report_free(r);
@@ -299,9 +299,8 @@ static void test_hostile_names(void **state)
                                "{\"config\":{\"consumer_byte_rate\":\"\\\\u001b[2J\\\\n$(x)`y`'\"}}\n";
     struct check_report *r = check_text(text, NULL);
     const struct finding *f = find(r, "quota-text");
-    assert_string_equal(f->words,
-            "consumer_byte_rate \"\\x1b[2J\\x0a$(x)`y`'\" is not a number; brokers end at their next "
-            "start, and the KRaft controller dies while it migrates");
+    assert_string_equal(f->words, "consumer_byte_rate \"\\x1b[2J\\x0a$(x)`y`'\" is not a number; brokers fail at their "
+                                  "next start, and a migration crashes the KRaft controller");
     assert_non_null(
             strstr(f->cure, "echo consumer_byte_rate=NUMBER >> 'config/users/$(touch x)'\\''; rm -r */.data'\n"));
     check_report_free(r);
