@@ -1,0 +1,250 @@
+/*
+ * Generates docs/check-rules.md from the compiled rule tables, and fails if the file differs. With --write it updates
+ * the file instead.
+ *
+ * The tables are static, so the linker routes look_at() through this file, which records every table that a check uses.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include <string.h>
+#include "controller/check/rule.h"
+#include "fs/saved/text.h"
+#include "tests/unit/check/check_tree.h"
+
+#define PAGE "docs/check-rules.md"
+#define REGENERATE "ninja -C build tests/unit/test_rules_page && build/tests/unit/test_rules_page --write"
+
+static const char introduction[] =
+        "# The rules of `--check`\n"
+        "\n"
+        "<!-- Generated from controller/check. Do not edit; run: " REGENERATE " -->\n"
+        "\n"
+        "[check.md](check.md) explains the levels and how to apply a repair. Each row gives the level of a rule for\n"
+        "three kinds of source, and its message. A dash means that the rule does not apply.\n"
+        "\n"
+        "| column | source |\n"
+        "|---|---|\n"
+        "| znodes | a ZooKeeper tree: `zk://`, a ZooKeeper data directory or snapshot, or a cluster directory |\n"
+        "| `kafka://` | a cluster in ZooKeeper mode, read through its bootstrap servers |\n"
+        "| KRaft | a KRaft cluster, read from its metadata log or through `kafka://` |\n"
+        "\n"
+        "A dump counts as the source that it was taken from. In a finding, actual values replace the placeholders in\n"
+        "capitals. PROPERTIES names a broker's properties file, or the running broker that reported its settings.\n"
+        "\n"
+        "One more error, `store-damaged`, concerns the [store of a cluster directory](check.md#cluster-directories).\n";
+
+static const struct area {
+    const char *title;
+    const char *names; /* a regular expression */
+} areas[] = {
+        {"Topics and replicas", "^topic-(?!config-)"},
+        {"Partition states", "^state-"},
+        {"Reassignments, leader elections and deletions", "^(reassign|preferred|delete)-"},
+        {"Brokers and log dirs", "^(brokers?|log-dir)-(?!config-)"},
+        {"Controller and earlier migrations", "^(controller|migration)-"},
+        {"Cluster id, features and producer ids", "^(cluster|feature|producer)-"},
+        {"Topic and broker configs", "^(topic-|broker-)?config-"},
+        {"Quotas and SCRAM credentials", "^(quota|scram)-"},
+        {"ACLs and delegation tokens", "^(acl|token)-"},
+};
+
+/* ---- collecting the rules ---- */
+
+static GPtrArray *rules; /* const struct rule */
+
+bool __real_look_at(struct look *l, const struct rule *table, size_t n);
+bool __wrap_look_at(struct look *l, const struct rule *table, size_t n);
+
+bool __wrap_look_at(struct look *l, const struct rule *table, size_t n)
+{
+    if (n > 0 && !g_ptr_array_find(rules, table, NULL))
+        for (size_t i = 0; i < n; i++)
+            g_ptr_array_add(rules, (gpointer)&table[i]);
+    return __real_look_at(l, table, n);
+}
+
+static void check_dump(char *dump, const GPtrArray *brokers)
+{
+    struct data_tree *data = data_tree_new();
+    struct mirror *tree = mirror_new(NULL, NULL);
+    g_autofree char *why = NULL;
+    if (saved_text_read(dump, strlen(dump), data, &why) < 0)
+        fail_msg("%s", why);
+    data_tree_walk(data, "/", mirror_load, tree);
+    check_report_free(check_run(&(struct check_source){.tree = tree, .brokers = brokers}));
+    mirror_free(tree);
+    data_tree_free(data);
+}
+
+/* Reaches the tables that need a broker's settings and log dirs. */
+static void check_with_broker(void)
+{
+    static const char properties[] = "broker.id=1\nlog.dirs=/d\n";
+    char dump[] = "/\n", path[] = "/d", name[] = "t-0", topic[] = "t";
+    g_autoptr(GArray) logs = g_array_new(FALSE, FALSE, sizeof(struct check_log));
+    g_autoptr(GPtrArray) dirs = g_ptr_array_new(), brokers = g_ptr_array_new();
+    struct check_log log = {.name = name, .topic = topic};
+    struct check_log_dir dir = {.path = path, .logs = logs};
+    struct check_broker broker = {.log_dirs = dirs};
+    assert_int_equal(broker_config_parse("server.properties", properties, strlen(properties), &broker.config, NULL), 0);
+    g_array_append_val(logs, log);
+    g_ptr_array_add(dirs, &dir);
+    g_ptr_array_add(brokers, &broker);
+    check_dump(dump, brokers);
+    broker_config_free(broker.config);
+}
+
+static gint compare_rules(gconstpointer a, gconstpointer b)
+{
+    return strcmp((*(const struct rule *const *)a)->name, (*(const struct rule *const *)b)->name);
+}
+
+static int collect_rules(void **state)
+{
+    g_autoptr(GPtrArray) names = check_tree_rules();
+    rules = g_ptr_array_new();
+    for (guint i = 0; i < names->len; i++) {
+        g_autofree char *dump = check_tree(names->pdata[i], false);
+        check_dump(dump, NULL);
+    }
+    check_with_broker();
+    g_ptr_array_sort(rules, compare_rules);
+    return 0;
+}
+
+static int free_rules(void **state)
+{
+    g_clear_pointer(&rules, g_ptr_array_unref);
+    return 0;
+}
+
+/* ---- the page ---- */
+
+/* Escapes Markdown, and writes `{key}` as KEY. */
+static void append_message(GString *out, const char *message)
+{
+    bool placeholder = false;
+    for (const char *c = message; *c; c++) {
+        if (strchr("<|*", *c))
+            g_string_append_c(out, '\\');
+        if (*c == '{' || *c == '}')
+            placeholder = *c == '{';
+        else
+            g_string_append_c(out, placeholder ? g_ascii_toupper(*c) : *c);
+    }
+}
+
+static const char *level_if(bool applies, enum check_level level)
+{
+    return applies ? check_level_names[level] : "-";
+}
+
+static void append_rule(GString *out, const struct rule *r)
+{
+    g_string_append_printf(out, "| `%s` | %s | %s | %s | ", r->name, level_if(r->words, r->level),
+            level_if(r->words && r->admin_api, r->level), level_if(r->kraft.words, r->kraft.level));
+    append_message(out, r->words ? r->words : r->kraft.words);
+    if (r->words && r->kraft.words && strcmp(r->words, r->kraft.words) != 0) {
+        g_string_append(out, ". **On KRaft:** ");
+        append_message(out, r->kraft.words);
+    }
+    g_string_append(out, " |\n");
+}
+
+static bool is_in_area(const struct rule *r, const struct area *area)
+{
+    return g_regex_match_simple(area->names, r->name, 0, 0);
+}
+
+static char *render_page(void)
+{
+    GString *out = g_string_new(introduction);
+    for (size_t a = 0; a < G_N_ELEMENTS(areas); a++) {
+        g_string_append_printf(out,
+                "\n## %s\n\n| rule | znodes | `kafka://` | KRaft | message |\n|---|---|---|---|---|\n", areas[a].title);
+        for (guint i = 0; i < rules->len; i++)
+            if (is_in_area(rules->pdata[i], &areas[a]))
+                append_rule(out, rules->pdata[i]);
+    }
+    return g_string_free(out, FALSE);
+}
+
+/* ---- tests ---- */
+
+static char *read_file(const char *dir, const char *name)
+{
+    g_autofree char *path = g_build_filename(dir, name, NULL);
+    char *text = NULL;
+    if (!g_file_get_contents(path, &text, NULL, NULL))
+        fail_msg("cannot read %s", path);
+    return text;
+}
+
+static gboolean has_name(gconstpointer rule, gconstpointer name)
+{
+    return strcmp(((const struct rule *)rule)->name, name) == 0;
+}
+
+/* A table that no test tree reaches would be missing from the page, so compare with the entries in the sources. */
+static void test_every_rule_is_collected(void **state)
+{
+    static const char sources[] = SOURCE_ROOT "/controller/check";
+    g_autoptr(GRegex) entry = g_regex_new("\"([^\"\\s]+)\",\\s*(\\.level = )?CHECK_(ERROR|KRAFT|NOTE)\\b", 0, 0, NULL);
+    g_autoptr(GDir) dir = g_dir_open(sources, 0, NULL);
+    guint entries = 0;
+    assert_non_null(dir);
+    for (const char *file; (file = g_dir_read_name(dir));) {
+        if (!g_str_has_suffix(file, ".c"))
+            continue;
+        g_autofree char *text = read_file(sources, file);
+        g_autoptr(GMatchInfo) match = NULL;
+        for (g_regex_match(entry, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+            g_autofree char *name = g_match_info_fetch(match, 1);
+            if (!g_ptr_array_find_with_equal_func(rules, name, has_name, NULL))
+                fail_msg("no test tree reaches rule %s of %s: add one to check_rules.txt", name, file);
+            entries++;
+        }
+    }
+    assert_int_equal(entries, rules->len);
+}
+
+static void test_every_rule_has_one_area(void **state)
+{
+    for (guint i = 0; i < rules->len; i++) {
+        const struct rule *r = rules->pdata[i];
+        guint n = 0;
+        for (size_t a = 0; a < G_N_ELEMENTS(areas); a++)
+            n += is_in_area(r, &areas[a]);
+        if (n != 1)
+            fail_msg("rule %s matches %u areas: update `areas` in " __FILE__, r->name, n);
+    }
+}
+
+static void test_page_is_current(void **state)
+{
+    g_autofree char *expected = render_page(), *actual = read_file(SOURCE_ROOT, PAGE);
+    if (strcmp(expected, actual) != 0)
+        fail_msg(PAGE " differs from the rule tables. To regenerate it, run: " REGENERATE);
+}
+
+static void write_page(void **state)
+{
+    g_autofree char *page = render_page();
+    assert_true(g_file_set_contents(SOURCE_ROOT "/" PAGE, page, -1, NULL));
+}
+
+int main(int argc, char **argv)
+{
+    struct CMUnitTest tests[] = {
+            cmocka_unit_test(test_page_is_current),
+            cmocka_unit_test(test_every_rule_is_collected),
+            cmocka_unit_test(test_every_rule_has_one_area),
+    };
+    if (argc > 1 && strcmp(argv[1], "--write") == 0)
+        tests[0] = (struct CMUnitTest)cmocka_unit_test(write_page);
+    return cmocka_run_group_tests(tests, collect_rules, free_rules);
+}
