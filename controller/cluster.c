@@ -31,9 +31,9 @@ bool cluster_always_directory(void *unused, const char *path)
  * the real cluster at this very port. They change nothing unless somebody has opened it to them. */
 static const char *refuse_clients(const struct cluster_config *config)
 {
-    return config->adopt && !config->listen
-                   ? "log dirs that hold messages are hosted; only with -o listen=ADDRESS do clients change anything"
-                   : NULL;
+    return config->adopt && !config->listen ? "these brokers use adopted log dirs (-o adopt), so clients may change "
+                                              "nothing unless you mount with -o listen=ADDRESS"
+                                            : NULL;
 }
 
 static void host_brokers(struct cluster *c, const struct cluster_config *config, struct known_brokers *known)

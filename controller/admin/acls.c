@@ -109,7 +109,7 @@ bool admin_refuse_acl_resource(
     g_autoptr(GArray) before = acls_decode(stored);
     bool adds = has_extra(acls, before, ACL_ALLOW) || has_extra(acls, before, ACL_DENY);
     if (adds)
-        plan_refuse(plan, EINVAL, "the cluster resource has one name: use kafka-acl/Cluster/kafka-cluster");
+        plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
     return adds;
 }
 

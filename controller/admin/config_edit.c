@@ -187,7 +187,7 @@ int config_encode(const struct bytes *stored, GHashTable *after, const struct al
     if (!value)
         return explain(EINVAL, ret_why,
                 "cannot change one key, because the stored value is not a version 1 JSON document with string values: "
-                "write it whole");
+                "replace the whole value with >");
     if (value->len > ZNODE_MAX_DATA)
         return explain(EFBIG, ret_why, "the value would have more than %d bytes", ZNODE_MAX_DATA);
     *ret = g_steal_pointer(&value);

@@ -103,7 +103,7 @@ static int check_topic(const struct admin *a, const struct entity_update *u, con
                 remote_key, broker);
     const char *why = why_conflicting(a, broker, u->after);
     if (why && (asked || why != why_conflicting(a, broker, u->before)))
-        return explain(EINVAL, ret_why, "%s (broker %d has the values that the topic does not set)", why, broker);
+        return explain(EINVAL, ret_why, "%s (values that the topic does not set come from broker %d)", why, broker);
     return 0;
 }
 

@@ -42,7 +42,7 @@ static bool batch_begin(struct batch *b, const struct admin *a, struct plan *pla
     g_array_set_clear_func(b->moves, clear_move);
     int err = a->executor->refresh ? a->executor->refresh(a) : 0;
     if (err != 0)
-        plan_refuse(plan, err, "cannot read the present state of the partitions");
+        plan_refuse(plan, err, "cannot read the current state of the partitions");
     if (err != 0 || !admin_reread(a, REASSIGN_PARTITIONS, plan))
         return false;
     char *why = NULL;
@@ -157,7 +157,7 @@ static bool batch_add(struct batch *b, const struct reassignment_entry *e, struc
         return true;
     if (a->live && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
         plan_refuse(b->plan, EBUSY,
-                "topic %s is being deleted, and Kafka starts or cancels no move of it. For the way out: cat "
+                "topic %s is being deleted, so Kafka cannot start or cancel its reassignments. For advice: cat "
                 ".state/check",
                 e->topic);
         return false;

@@ -10,7 +10,7 @@ bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
     g_autofree char *why = NULL;
     int err = a->executor->polled ? a->executor->polled->reread(a, path, &why) : 0;
     if (err != 0)
-        plan_refuse(plan, err, "nothing was sent, because the present state is unknown: %s", why);
+        plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
     return err == 0;
 }
 
@@ -24,6 +24,6 @@ int admin_unreadable(struct mirror *m, const char *path, const char *what, char 
     int err = bytes_error(data);
     const char *cause = err == EACCES       ? "this user may not read"
                         : err == EOPNOTSUPP ? "the cluster does not describe"
-                                            : "no broker answers for";
-    return err == 0 ? 0 : explain(err, ret_why, "%s the present %s", cause, what);
+                                            : "no broker is available to describe";
+    return err == 0 ? 0 : explain(err, ret_why, "%s the current %s", cause, what);
 }

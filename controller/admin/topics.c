@@ -132,7 +132,7 @@ void admin_add_partitions(const struct admin *a, const struct add_partitions *op
         if (old && refuse_busy(a, op->topic, old, ret))
             return;
         completed = for_live_cluster(a, op->assignment, old ? old->partitions->len : 0, ret);
-        undo_comment(ret, NULL, "partitions stay");
+        undo_comment(ret, NULL, "partitions cannot be removed");
     }
     plan_txn(ret, /* plan_again= */ true);
     a->executor->add_partitions(
@@ -177,7 +177,7 @@ void admin_delete_topics(const struct admin *a, const struct delete_topics *op, 
     if (a->live && refuse_deletion(a, op, ret))
         return;
     if (a->live)
-        undo_comment(ret, NULL, "once it has begun");
+        undo_comment(ret, NULL, "a deletion cannot be cancelled once it has started");
     plan_txn(ret, /* plan_again= */ false);
     a->executor->delete_topics(a, op, ret);
 }
@@ -199,7 +199,7 @@ void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitio
             plan_warn(ret, "partition %s-%d does not exist", e->topic, e->partition);
     }
     if (a->live)
-        undo_comment(ret, NULL, "an election cannot be taken back");
+        undo_comment(ret, NULL, "an election cannot be reverted");
     plan_txn(ret, /* plan_again= */ true);
     a->executor->elect_preferred_leaders(a, partitions, ret);
 }

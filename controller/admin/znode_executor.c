@@ -142,7 +142,8 @@ static void cancel_all(
     }
     if (same) {
         plan_clear(plan);
-        plan_refuse(plan, EBUSY, "it is being called off already: the entry goes when the controller has done that");
+        plan_refuse(plan, EBUSY,
+                "the reassignment is already being cancelled: this file disappears when the controller has finished");
     } else if (back->len > 0) {
         put(plan->txn, REASSIGN_PARTITIONS, reassignment_encode(back, NULL), NULL);
     }

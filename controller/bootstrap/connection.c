@@ -42,12 +42,12 @@ int connection_init(
             .controller = -1,
             .offset = -1};
     if (strchr(servers, '@')) /* not quoted: it may hold a password */
-        return explain(EINVAL, ret_why, "a login does not belong in the address: use --command-config=FILE");
+        return explain(EINVAL, ret_why, "credentials do not belong in the address: use --command-config=FILE");
     g_auto(GStrv) names = g_strsplit(servers, ",", -1);
     for (char **name = names; *name; name++)
         if (!add_server(c->servers, g_strstrip(*name)))
             return explain(EINVAL, ret_why, "'%s' is not a bootstrap server: use %s", *name, form);
-    return c->servers->len > 0 ? 0 : explain(EINVAL, ret_why, "no bootstrap server is named: use %s", form);
+    return c->servers->len > 0 ? 0 : explain(EINVAL, ret_why, "no bootstrap server given: use %s", form);
 }
 
 void connection_clear(struct connection *c)
@@ -82,7 +82,7 @@ void connection_send(struct connection *c, int32_t broker, Request *r, int timeo
     if (a)
         send_to(c, a, r, timeout_ms);
     else if (broker < 0)
-        r->err = explain(ETIMEDOUT, &r->why, "the cluster names no broker for %s", r->question.request->name);
+        r->err = explain(ETIMEDOUT, &r->why, "no broker is available for %s", r->question.request->name);
     else
         r->err = explain(ETIMEDOUT, &r->why, "broker %d is down", broker);
 }
@@ -176,7 +176,7 @@ int connection_learn(struct connection *c, const struct MetadataResponse *m, cha
     if (c->cluster_id && g_strcmp0(c->cluster_id, id) != 0)
         return explain(ETIMEDOUT, ret_why, "the cluster id is %s, not %s", id ? id : "unknown", c->cluster_id);
     if (m->Brokers.n <= 0) /* its list of topics is empty too */
-        return explain(ETIMEDOUT, ret_why, "the broker has no metadata yet: it names no live broker");
+        return explain(ETIMEDOUT, ret_why, "the broker has no metadata yet: it lists no live broker");
     if (!c->cluster_id)
         c->cluster_id = g_strdup(id);
     c->controller = m->ControllerId;
@@ -224,8 +224,8 @@ static int choose_broker(struct connection *c, char **ret_why)
     }
     if (best_rank < 0)
         return explain(ETIMEDOUT, ret_why,
-                "the bootstrap server answers, but no broker does at its advertised address (advertised.listeners). "
-                "Broker %d: %s",
+                "the bootstrap server responds, but no broker is reachable at its advertised address "
+                "(advertised.listeners). Broker %d: %s",
                 all[0].id, ((Request *)requests->pdata[0])->why);
     g_clear_pointer(&c->versions, request_free);
     c->versions = g_ptr_array_steal_index(requests, best);

@@ -39,7 +39,7 @@ void read_roots(struct reader *r)
     if (r->connection.kraft)
         update_set(&r->update, "/controller", placeholder_for(ETIMEDOUT));
     else
-        omission_note(r, "/controller_epoch", EOPNOTSUPP, "only KRaft tells it");
+        omission_note(r, "/controller_epoch", EOPNOTSUPP, "only KRaft clusters report it");
     update_set(&r->update, "/controller_epoch", placeholder_for(r->connection.kraft ? ETIMEDOUT : EOPNOTSUPP));
     update_publish(&r->update);
 }

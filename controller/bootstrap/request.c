@@ -38,7 +38,7 @@ static void answered(struct client_question *q, const void *response, int err, c
     Request *r = (Request *)q;
     r->response = response;
     r->err = err == 0 || err == EOPNOTSUPP ? err : ETIMEDOUT;
-    r->why = err == EOPNOTSUPP ? g_strdup_printf("the cluster does not offer %s", q->request->name) : g_strdup(why);
+    r->why = err == EOPNOTSUPP ? g_strdup_printf("the cluster does not support %s", q->request->name) : g_strdup(why);
     r->elapsed_us += g_get_monotonic_time();
     sem_post(&r->answered);
 }

@@ -60,7 +60,8 @@ static int check_drain(const struct admin *a, int32_t broker, char **ret_why)
     int err = r.err;
     *ret_why = r.why;
     if (err == 0 && bytes_error(moves))
-        err = explain(bytes_error(moves), ret_why, "the cluster does not tell this user which partitions are moving");
+        err = explain(bytes_error(moves), ret_why,
+                "the cluster does not report to this user which partitions are being reassigned");
     for (guint i = 0; err == 0 && i < live->len; i++)
         if (g_array_index(live, int32_t, i) == broker || !lookup_is_registered(a->mirror, broker))
             err = check_log_dirs(a, g_array_index(live, int32_t, i), ret_why);

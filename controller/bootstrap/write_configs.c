@@ -28,15 +28,16 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
 {
     const char *value = g_hash_table_lookup(u->after, key);
     if (g_strcmp0(value, HIDDEN_VALUE) == 0) {
-        plan_refuse(plan, EINVAL, "%s: " HIDDEN_VALUE " stands for a secret; write the value itself", text_clip(key));
+        plan_refuse(plan, EINVAL, "%s: " HIDDEN_VALUE " is a placeholder for a secret; write the real value",
+                text_clip(key));
     } else if (value && scram_mechanism(u, key)) {
         g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
         plan_refuse(plan, EPERM,
-                "a credential is made from its password. Use: kafka-configs.sh %s --alter --user NAME --add-config "
-                "\"%s=[password=${PASSWORD:?}]\"",
+                "a SCRAM credential must be derived from its password. Use: kafka-configs.sh %s --alter --user NAME "
+                "--add-config \"%s=[password=${PASSWORD:?}]\"",
                 bootstrap, key);
     } else if (value && u->entity.kind == ENTITY_BROKER && !config_entity_def(&u->entity, key)) {
-        plan_warn(plan, "kafkafs knows no broker key %s, and Kafka accepts any: check its spelling", text_clip(key));
+        plan_warn(plan, "unknown broker key %s (Kafka accepts any key): check its spelling", text_clip(key));
     }
 }
 
@@ -48,7 +49,8 @@ static void alter_configs(
     if (u->entity.kind != ENTITY_BROKER || !path_number(u->entity.name, &broker)) {
         broker = TO_CONTROLLER;
     } else if (!lookup_is_registered(a->mirror, broker)) {
-        plan_refuse(plan, ENOENT, "broker %d is not running, and only a broker itself changes its settings", broker);
+        plan_refuse(
+                plan, ENOENT, "broker %d is not running, and its settings can be changed only while it runs", broker);
         return;
     }
     fill_alter_configs(r->body, r->memory, &(struct proposal){&u->entity, keys, u->after, !u->validate_only});

@@ -124,7 +124,7 @@ static void report_dead_holders(const struct admin *a, const struct deletion *d,
             journal_error(writer_of(a)->errors, 0, path, "broker %d holds replicas of %s and is down: %s",
                     GPOINTER_TO_INT(id), d->name,
                     writer_is_kraft(a) ? "it will keep their data in -stray directories, which you must remove"
-                                       : "the deletion ends when it returns");
+                                       : "the deletion finishes when the broker returns");
 }
 
 /* ---- the operation ---- */

@@ -22,7 +22,8 @@ static void send_moves(const struct admin *a, const GArray *moves, struct plan *
             g_autofree char *name = g_strdup_printf("%s-%d", t->Name, p->PartitionIndex);
             bool ended = p->ErrorCode == KERR_NO_REASSIGNMENT_IN_PROGRESS;
             if (ended)
-                journal_error(writer_of(a)->errors, 0, REASSIGN_PARTITIONS, "%s: the move had ended already", name);
+                journal_error(writer_of(a)->errors, 0, REASSIGN_PARTITIONS, "%s: the reassignment had already finished",
+                        name);
             writer_result(a, r, ended ? KERR_NONE : p->ErrorCode, p->ErrorMessage, name, plan);
             results++;
         }

@@ -88,7 +88,7 @@ void write_create_topic(const struct admin *a, const char *topic, struct bytes *
     }
     /* Kafka has no topic without partitions, so only the mount gets the directory. */
     if (count_partitions(a->mirror, topic) > 0)
-        plan_refuse(plan, EEXIST, "topic %s exists", topic);
+        plan_refuse(plan, EEXIST, "topic %s already exists", topic);
     else
         plan->result_op = txn_create(plan->txn, path, NULL, 0);
     g_clear_pointer(&plan->undo, g_free);

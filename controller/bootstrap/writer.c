@@ -78,7 +78,7 @@ const void *writer_send(const struct admin *a, int32_t broker, Request *r, struc
 {
     if (writer_timeout_ms(a) < MIN_WRITE_MS) {
         writer_refuse(
-                a, plan, ETIMEDOUT, "%s was not sent: earlier requests used up its time", r->question.request->name);
+                a, plan, ETIMEDOUT, "%s was not sent: earlier requests used up the timeout", r->question.request->name);
         return NULL;
     }
     r->question.writes = true;

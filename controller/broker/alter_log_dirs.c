@@ -59,7 +59,7 @@ enum kafka_error broker_alter_log_dir(
     /* it may be on its way to another one, so this one waits for its turn even if the log is there */
     if (r->dir >= 0 && r->dir != dir && full_logs_possible(b->env->full_logs, topic, partition, r->replicas)) {
         g_autofree char *log = replica_path(b, r->dir, topic, partition);
-        b->env->error(b->env->ctx, EPERM, log, "is not moved to another log dir: it holds messages, or may");
+        b->env->error(b->env->ctx, EPERM, log, "cannot be moved to another log dir: it may hold messages");
         return KERR_POLICY_VIOLATION;
     }
     struct log_move *m = g_new0(struct log_move, 1);

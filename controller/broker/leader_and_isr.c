@@ -131,8 +131,8 @@ static bool is_elsewhere(struct broker *b, const struct partition_state *s)
     if (broker_ids_contain(s->isr, b->id) && full_logs_missing(b->env->full_logs, b->id, topic, s->partition)) {
         g_autofree char *path = g_strdup_printf("/brokers/ids/%d", b->id);
         b->env->error(b->env->ctx, ENOENT, path,
-                "the broker is in sync for %s-%d, and none of its log dirs has it: is a disk not mounted? Such "
-                "partitions count as ones that hold messages",
+                "the broker is in the ISR of %s-%d, but none of its log dirs has the replica: is a disk not mounted? "
+                "kafkafs assumes that such partitions hold messages",
                 topic, s->partition);
     }
     return true;
@@ -209,7 +209,7 @@ static void task_done(struct broker *b, struct request_work *w, struct work_item
     request_work_refuse(w, item->index, KERR_KAFKA_STORAGE_ERROR);
     g_autofree char *path = replica_path(b, batch->dir, r->topic->name, r->partition);
     if (!batch->failed)
-        b->env->error(b->env->ctx, -task->err, path, "the replica's directory could not be made");
+        b->env->error(b->env->ctx, -task->err, path, "the replica's directory could not be created");
 }
 
 static void apply(

@@ -70,14 +70,15 @@ static void loading_done(struct broker *b, struct request_work *w, struct work_i
 
     if (item->action == CLEAR_UP) {
         if (task->err)
-            b->env->error(b->env->ctx, -task->err, path, "is a torn directory and could not be removed");
+            b->env->error(b->env->ctx, -task->err, path, "is an incomplete replica directory and could not be removed");
         return;
     }
     if (task->err)
-        b->env->error(
-                b->env->ctx, -task->err, path, "belongs to another topic of that name and could not be set aside");
+        b->env->error(b->env->ctx, -task->err, path,
+                "belongs to another topic of the same name, and could not be renamed with the suffix -stray");
     else
-        b->env->error(b->env->ctx, 0, path, "belongs to another topic of that name: set aside with the suffix -stray");
+        b->env->error(
+                b->env->ctx, 0, path, "belongs to another topic of the same name; renamed with the suffix -stray");
     if (!batch->failed)
         replica_remove(b, item->replica);
 }
@@ -98,7 +99,8 @@ void loading_start(struct broker *b, struct request_work *w)
             continue;
         if (full_logs_adopt(b->env->full_logs)) {
             g_autofree char *path = replica_path(b, r->dir, r->topic->name, r->partition);
-            b->env->error(b->env->ctx, 0, path, "belongs to another topic of that name: it stays, and is not used");
+            b->env->error(
+                    b->env->ctx, 0, path, "belongs to another topic of the same name; left in place and not used");
             continue;
         }
         request_work_add(w, 0, r, SET_ASIDE);
@@ -167,5 +169,5 @@ void broker_log_removed(struct broker *b, int dir, const char *topic, int32_t pa
     replica_manager_find(&b->rm, topic, partition)->removed = true;
     g_autofree char *path = replica_path(b, dir, topic, partition);
     b->env->error(b->env->ctx, ENOENT, path,
-            "somebody removed this directory of a replica; it is made again when broker %d starts next", b->id);
+            "this replica directory was removed by another program; broker %d recreates it at its next start", b->id);
 }

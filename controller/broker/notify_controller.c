@@ -19,7 +19,8 @@ static void keep(struct broker *b, struct txn *txn)
 {
     if (b->notifications.wait_ms == 0)
         b->env->error(b->env->ctx, zerr_errno(txn->rc), txn->ops[0].path,
-                "broker %d could not write it: %s; it tries again until there is room", b->id, zerr_name(txn->rc));
+                "broker %d could not write this notification: %s; retrying until there is space", b->id,
+                zerr_name(txn->rc));
     if (g_queue_is_empty(&b->notifications.refused)) {
         b->notifications.wait_ms = broker_backoff_ms(b->notifications.wait_ms);
         b->env->timer(b->env->ctx, BROKER_TIMER_NOTIFICATION, b->notifications.wait_ms);
@@ -37,8 +38,8 @@ void notification_written(struct broker *b, struct txn *txn)
     if (txn->rc == ZOK)
         b->notifications.wait_ms = 0;
     else
-        b->env->error(b->env->ctx, zerr_errno(txn->rc), txn->ops[0].path, "broker %d could not write it: %s", b->id,
-                zerr_name(txn->rc));
+        b->env->error(b->env->ctx, zerr_errno(txn->rc), txn->ops[0].path,
+                "broker %d could not write this notification: %s", b->id, zerr_name(txn->rc));
     txn_free(txn);
 }
 

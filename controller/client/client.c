@@ -105,7 +105,7 @@ void client_ask(struct client *c, struct client_question *q)
     pthread_mutex_unlock(&c->lock);
     if (stopping) {
         q->err = ESHUTDOWN;
-        q->answer(q, NULL, ESHUTDOWN, "the mount is ending");
+        q->answer(q, NULL, ESHUTDOWN, "kafkafs is shutting down");
         return;
     }
     ssize_t ignored = write(c->wake, &one, sizeof one);
@@ -168,7 +168,7 @@ const struct broker_endpoint *client_endpoint(
             return e;
         g_string_append_printf(all, "%s%s (%s)", i > 0 ? ", " : "", e->listener, e->security_protocol);
     }
-    *ret_why = g_strdup_printf("it has no listener%s%s for %s, only %s: see --command-config and -o listener",
+    *ret_why = g_strdup_printf("the broker has no listener%s%s for %s, only %s: see --command-config and -o listener",
             c->listener ? " " : "", c->listener ? c->listener : "", c->security.protocol, all->str);
     return NULL;
 }

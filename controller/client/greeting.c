@@ -95,7 +95,7 @@ static int refuse_login(const struct greeting *g, const char *reason, char **ret
                           : sasl_login_is_token(g->security->login)       ? "the delegation token's id, HMAC and expiry"
                                                                           : "the user name and password";
     token_expire(g->security->tokens, g->token, 0);
-    return explain(EACCES, ret_why, "the login is refused: %s; check %s", line, suspect);
+    return explain(EACCES, ret_why, "the broker rejected the login: %s; check %s", line, suspect);
 }
 
 static void logged_in(struct greeting *g, int64_t lifetime_ms)
@@ -130,7 +130,8 @@ static int take_challenge(struct greeting *g, const struct SaslAuthenticateRespo
 static int ask_handshake(struct greeting *g, char **ret_why)
 {
     if (greeting_version(g, &SaslAuthenticateRequest_message, 0) < 0)
-        return explain(EOPNOTSUPP, ret_why, "the broker does not offer SASL logins as Kafka 1.0 and later do");
+        return explain(
+                EOPNOTSUPP, ret_why, "the broker does not support SaslAuthenticate, which needs Kafka 1.0 or later");
     struct SaslHandshakeRequest *body = wire_new(g->memory, &SaslHandshakeRequest_message);
     body->Mechanism = g->security->mechanism;
     ask(g, &SaslHandshakeRequest_message, 1, body);
@@ -180,7 +181,7 @@ int greeting_take(struct greeting *g, struct wire_reader *in, const void **ret, 
     if (type == &ApiVersionsResponse_message)
         return take_versions(g, response, ret_why);
     if (!response)
-        return explain(EPROTO, ret_why, "its %s cannot be read: %s", type->name, in->why);
+        return explain(EPROTO, ret_why, "malformed %s: %s", type->name, in->why);
     if (type == &SaslHandshakeResponse_message)
         return take_handshake(g, response, ret_why);
     if (type == &SaslAuthenticateResponse_message)
@@ -202,7 +203,7 @@ const char *greeting_why_closed(const struct greeting *g)
                       : "the connection was closed at once; if the listener uses TLS, set security.protocol=SSL or "
                         "SASL_SSL in --command-config=FILE";
     if (s->mechanism)
-        return "the connection was closed during the login";
+        return "the connection was closed during authentication";
     return s->tls ? "the connection was closed; the listener probably requires a SASL login: set "
                     "security.protocol=SASL_SSL"
                   : "the connection was closed; the listener probably requires a SASL login: set "

@@ -214,11 +214,11 @@ static void send_question(struct peer *p, struct client_question *q)
     g_autofree char *why = NULL;
     if (q->cluster && cluster && strcmp(q->cluster, cluster) != 0) {
         why = g_strdup_printf(
-                "%s:%s: another cluster answers there (%s, not %s)", p->host, p->port, cluster, q->cluster);
+                "%s:%s: the broker belongs to another cluster (%s, not %s)", p->host, p->port, cluster, q->cluster);
         fail(q, ETIMEDOUT, why);
     } else if (version < 0) {
         why = g_strdup_printf(
-                "%s:%s: it does not know %s in a version that is known here", p->host, p->port, q->request->name);
+                "%s:%s: the broker supports no version of %s that kafkafs can use", p->host, p->port, q->request->name);
         fail(q, EOPNOTSUPP, why);
     } else {
         if (q->timeout_ms > 0 && !q->writes)
@@ -291,7 +291,7 @@ static void take_answer(struct peer *p, const struct sent *s, struct wire_reader
         return;
     }
     g_autofree char *why =
-            g_strdup_printf("%s:%s: its %s cannot be read: %s", p->host, p->port, s->header.response->name, in->why);
+            g_strdup_printf("%s:%s: malformed %s: %s", p->host, p->port, s->header.response->name, in->why);
     fail(q, EPROTO, why);
 }
 
@@ -376,7 +376,7 @@ static void transfer(struct peer *p)
     const char *why = read_why ? read_why : write_why;
     if (!why)
         why = p->phase == PHASE_GREETING && !p->used ? greeting_why_closed(&p->greeting)
-                                                     : "it has closed the connection";
+                                                     : "the broker closed the connection";
     if (got < 0 || put < 0)
         give_up(p, ECONNRESET, "%s", why);
 }
@@ -412,11 +412,11 @@ static void continue_connecting(struct peer *p)
 static const char *why_silent(const struct peer *p)
 {
     if (p->phase != PHASE_CONNECTING)
-        return "it does not answer";
+        return "the broker does not respond";
     if (stream_fd(p->stream) < 0)
         return "cannot connect: the host name lookup timed out";
     return stream_events(p->stream, false) == POLLIN
-                   ? "it does not answer the TLS handshake"
+                   ? "the broker does not respond to the TLS handshake"
                    : "cannot connect: timed out; the host is down or unreachable, or a firewall blocks the port";
 }
 
@@ -560,7 +560,7 @@ struct peer *peer_new(const struct security *security, const char *host, int32_t
 void peer_free(struct peer *p)
 {
     close_connection(p);
-    fail_all(p, ESHUTDOWN, "the mount is ending");
+    fail_all(p, ESHUTDOWN, "kafkafs is shutting down");
     g_byte_array_unref(p->in);
     g_byte_array_unref(p->out);
     arena_free(p->greeting.memory);

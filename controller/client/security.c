@@ -124,7 +124,7 @@ int security_read(struct security *ret, const char *file, const char *token_comm
     *ret = (struct security){.protocol = g_ascii_strup(protocol ? protocol : "PLAINTEXT", -1)};
     if (rc == 0 && !is_one_of(protocols, ret->protocol))
         return refuse(
-                ret_why, file, "security.protocol", protocol, "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL is wanted");
+                ret_why, file, "security.protocol", protocol, "expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
     warn_of_unused(file, settings, ret->protocol);
     if (rc == 0 && g_str_has_suffix(ret->protocol, "SSL"))
         rc = tls_new(settings, "ssl.", &ret->tls, ret_why);

@@ -179,7 +179,7 @@ static void assume(struct clone *c, const char *what, const GString *brokers)
     if (brokers->len == 0)
         return;
     bool many = strchr(brokers->str + 1, ' ');
-    g_ptr_array_add(c->assumed, g_strdup_printf("of broker%s%s: %s", many ? "s" : "", brokers->str, what));
+    g_ptr_array_add(c->assumed, g_strdup_printf("for broker%s%s: %s", many ? "s" : "", brokers->str, what));
 }
 
 void clone_find_brokers(struct clone *c, const GPtrArray *files)
@@ -205,5 +205,5 @@ void clone_find_brokers(struct clone *c, const GPtrArray *files)
     assume(c, "Kafka's defaults for static settings, and one log dir", no_file);
     if (c->assumes_tiering)
         assume(c, "Tiered Storage, because a topic uses it", no_file);
-    assume(c, "no rack (the tree knows those of live brokers)", no_rack);
+    assume(c, "no rack (the metadata has only the racks of live brokers)", no_rack);
 }

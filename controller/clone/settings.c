@@ -20,8 +20,8 @@ const char *clone_why_not(const char *key, const char *value)
         if (g_str_has_prefix(key, connections[i]))
             return "settings of listeners, SASL, TLS and ZooKeeper";
     if (!def)
-        return "settings of brokers and users that Kafka does not know";
-    return strchr(value, '/') ? "settings of brokers that name files" : NULL;
+        return "broker and user settings that are unknown to Kafka";
+    return strchr(value, '/') ? "broker settings that name files" : NULL;
 }
 
 static const char *why_not(const struct config_entity *e, const char *key, const char *value)
@@ -32,7 +32,7 @@ static const char *why_not(const struct config_entity *e, const char *key, const
         return NULL;
     const struct config_def *def = config_entity_def(e, key);
     if (!def)
-        return "settings of brokers and users that Kafka does not know";
+        return "broker and user settings that are unknown to Kafka";
     return config_def_is_secret(def) ? SECRETS : NULL;
 }
 
@@ -60,7 +60,7 @@ static struct bytes *without_secrets(
 {
     g_autoptr(GHashTable) config = NULL;
     if (!config_entity_decode(data, &config, NULL)) {
-        clone_leave_out(c, "configurations that cannot be read, and may have secrets", path);
+        clone_leave_out(c, "configurations that cannot be parsed and may contain secrets", path);
         config = g_hash_table_new(g_str_hash, g_str_equal);
         return config_entity_encode(config);
     }
@@ -81,7 +81,7 @@ struct bytes *clone_entity(struct clone *c, const char *path, struct bytes *data
     bool inert = c->dialect.canonical &&
                  (path_child_of(path, "/config/groups") || path_child_of(path, "/config/client-metrics"));
     if (!inert && config_entity_parse(path + strlen("/config/"), &e, NULL) < 0)
-        clone_leave_out(c, "configurations of what ZooKeeper mode does not know", path);
+        clone_leave_out(c, "configurations of entity types that ZooKeeper mode does not support", path);
     else if (c->dialect.admin_api || e.kind == ENTITY_USER || e.kind == ENTITY_PAIR || e.kind == ENTITY_BROKER)
         ret = without_secrets(c, &e, path, data);
     else

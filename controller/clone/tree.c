@@ -67,13 +67,13 @@ static const char *why_left_out(const struct clone *c, struct znode *n, const ch
     if (strcmp(path, DIALECT_ORIGIN) == 0 || is_replaced(c, n, path))
         return "";
     if (is_unread(c, n) && !znode_next_child(n, 0))
-        return "what could not be read";
+        return "nodes that could not be read";
     if (path_depth(path) == 1) {
         if (strcmp(path, "/zookeeper") == 0 || strcmp(path, "/controller") == 0) /* a mount makes them */
             return "";
         if (c->dialect.kraft && strcmp(path, DIALECT_KRAFT) == 0)
-            return "what only KRaft mode has";
-        return is_kafkas(path) ? NULL : "what is not Kafka's";
+            return "KRaft-only metadata";
+        return is_kafkas(path) ? NULL : "nodes that do not belong to Kafka";
     }
     if (path_child_of(path, "/brokers/ids")) /* ephemeral or not: the clone's brokers register by themselves */
         return "";

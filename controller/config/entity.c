@@ -44,22 +44,20 @@ static int check_name(const struct config_entity *e, char **ret_why)
     switch (e->kind) {
     case ENTITY_PAIR:
         if (!decodable(e->client))
-            return refuse(ret_why, "a client's name has a % that is followed by no two hex digits", e->client);
-        return decodable(e->name)
-                       ? 0
-                       : refuse(ret_why, "a user's name has a % that is followed by no two hex digits", e->name);
+            return refuse(ret_why, "a % in a client name must be followed by two hex digits", e->client);
+        return decodable(e->name) ? 0
+                                  : refuse(ret_why, "a % in a user name must be followed by two hex digits", e->name);
     case ENTITY_USER:
     case ENTITY_CLIENT:
-        return decodable(e->name) ? 0
-                                  : refuse(ret_why, "a name has a % that is followed by no two hex digits", e->name);
+        return decodable(e->name) ? 0 : refuse(ret_why, "a % in a name must be followed by two hex digits", e->name);
     case ENTITY_BROKER:
         return is_default || (java_parse_long(e->name, &id) && id >= 0 && id <= INT32_MAX)
                        ? 0
-                       : refuse(ret_why, "a broker entity is <default> or a broker id", e->name);
+                       : refuse(ret_why, "a broker entity must be <default> or a broker id", e->name);
     case ENTITY_IP:
         return is_default || host_valid(e->name)
                        ? 0
-                       : refuse(ret_why, "an ip entity is <default>, an address or a host name", e->name);
+                       : refuse(ret_why, "an ip entity must be <default>, an address or a host name", e->name);
     default:
         return 0;
     }
@@ -75,7 +73,7 @@ static int split_user(struct config_entity *e, const char *rest, char **ret_why)
         return 0;
     }
     if (n != 3 || strcmp(parts[1], "clients") != 0)
-        return refuse(ret_why, "a user entity is users/<user> or users/<user>/clients/<client>", e->path);
+        return refuse(ret_why, "a user entity must be users/<user> or users/<user>/clients/<client>", e->path);
     e->kind = ENTITY_PAIR;
     e->name = g_strdup(parts[0]);
     e->client = g_strdup(parts[2]);
@@ -87,20 +85,20 @@ static int parse(const char *path, struct config_entity *e, char **ret_why)
     const char *slash = strchr(path, '/');
     g_autofree char *znode = g_strconcat("/config/", path, NULL), *type = NULL;
     if (!slash || !path_valid(znode))
-        return refuse(ret_why, "an entity path is <type>/<name>", path);
+        return refuse(ret_why, "an entity path must be <type>/<name>", path);
     type = g_strndup(path, (size_t)(slash - path));
     for (e->kind = 0; e->kind < N_ENTITY_KINDS; e->kind++)
         if (type_names[e->kind] && strcmp(type_names[e->kind], type) == 0)
             break;
     if (e->kind == N_ENTITY_KINDS)
-        return refuse(ret_why, "an entity type is topics, clients, users, brokers or ips", type);
+        return refuse(ret_why, "the entity type must be topics, clients, users, brokers or ips", type);
     e->path = g_strdup(path);
     if (e->kind == ENTITY_USER) {
         int r = split_user(e, slash + 1, ret_why);
         return r < 0 ? r : check_name(e, ret_why);
     }
     if (strchr(slash + 1, '/'))
-        return refuse(ret_why, "a name has no slash", path);
+        return refuse(ret_why, "an entity name must not contain a slash", path);
     e->name = g_strdup(slash + 1);
     return check_name(e, ret_why);
 }
@@ -150,7 +148,7 @@ const struct config_def *config_entity_def(const struct config_entity *e, const 
 static int refuse_key(char **ret_why, const char *key, const char *what, const char *meant)
 {
     if (meant)
-        return explain(-EINVAL, ret_why, "%s: %s; is %s meant?", text_clip(key), what, meant);
+        return explain(-EINVAL, ret_why, "%s: %s; did you mean %s?", text_clip(key), what, meant);
     return explain(-EINVAL, ret_why, "%s: %s", text_clip(key), what);
 }
 
@@ -163,10 +161,10 @@ int config_entity_check_key(const struct config_entity *e, const char *key, char
     const struct config_table *table = config_entity_table(e->kind);
     const struct config_def *def = config_def_find(table, key);
     if (!def)
-        return refuse_key(
-                ret_why, key, "Kafka knows no such key here", ret_why ? config_nearest_key(table, key) : NULL);
+        return refuse_key(ret_why, key, "unknown config key for this entity type",
+                ret_why ? config_nearest_key(table, key) : NULL);
     if (def->rule == RULE_SCRAM && (e->kind != ENTITY_USER || is_default))
-        return refuse_key(ret_why, key, "only a user has SCRAM credentials", NULL);
+        return refuse_key(ret_why, key, "SCRAM credentials can be set only for a named user", NULL);
     return 0;
 }
 
@@ -191,7 +189,7 @@ int config_entity_parse_value(
         return 0;
     }
     if (quota_has_blanks(e, def, value))
-        return refuse_key(ret_why, key, "a blank before or after the number ends the brokers", NULL);
+        return refuse_key(ret_why, key, "whitespace before or after the number would make the brokers exit", NULL);
     return e->kind == ENTITY_BROKER ? dynamic_broker_parse_value(key, def, value, ret, ret_why)
                                     : config_value_parse(def, value, ret, ret_why);
 }

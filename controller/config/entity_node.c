@@ -57,7 +57,7 @@ static bool is_object(const struct bytes *data, char **ret_why)
     cJSON *root = json_parse(data->data, data->len, ret_why);
     bool object = cJSON_IsObject(root);
     if (root && !object)
-        *ret_why = g_strdup("it is no JSON object");
+        *ret_why = g_strdup("it is not a JSON object");
     cJSON_Delete(root);
     return object;
 }
@@ -71,7 +71,7 @@ bool manager_read(struct config_manager *m, const char *path, GHashTable **ret)
     if (rc != ZOK || !data || data->len == 0) {
         *ret = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     } else if (!is_object(data, &why)) {
-        g_autofree char *what = g_strconcat("read as no configuration: ", why, NULL);
+        g_autofree char *what = g_strconcat("treated as an empty configuration: ", why, NULL);
         manager_complain(m, EINVAL, path, what);
         *ret = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     } else if (!config_entity_decode(data, ret, &why)) {

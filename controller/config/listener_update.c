@@ -76,7 +76,7 @@ char *listener_set_why_refused(const struct listener_set *old, const struct list
     for (size_t i = 0; i < now->advertised.n; i++)
         if (!find(&now->listeners, now->advertised.endpoints[i].listener))
             return g_strdup_printf(
-                    "%s is advertised, and there is no such listener", now->advertised.endpoints[i].listener);
+                    "%s is in advertised.listeners, but not in listeners", now->advertised.endpoints[i].listener);
     if (!find(&now->advertised, now->inter_broker))
         return g_strdup_printf("the inter-broker listener %s must stay advertised", now->inter_broker);
     for (size_t i = 0; old && i < now->listeners.n; i++) {

@@ -141,8 +141,8 @@ static void complain_of_number(const struct notification_listener *l, const char
     g_autofree char *last = g_strconcat(parent, "/", l->last_name, NULL);
     g_autofree char *first = exists(l, last) ? g_strdup_printf("remove %s, then ", last) : g_strdup("");
     l->env.error(l->env.ctx, 0, path,
-            "broker %d: notification ignored, as number %" G_GINT64_FORMAT
-            " was handled before; %smount again or restart the broker, which reads everything",
+            "broker %d: notification ignored, because number %" G_GINT64_FORMAT
+            " was already processed; %smount again or restart the broker to reload all configs",
             l->broker_id, l->last_executed, first);
 }
 

@@ -26,7 +26,7 @@ bool dynamic_broker_key_allowed(const char *key, bool per_broker, const char **r
     else if (per_broker)
         return true;
     else if ((def && def->update == UPDATE_PER_BROKER) || (base && !cluster_wide_listener_key(base)))
-        why = "is set per broker, not for the whole cluster";
+        why = "can be set only per broker, not for the whole cluster";
     if (why && ret_why)
         *ret_why = why;
     return !why;
@@ -95,7 +95,7 @@ static bool accept_value(
         if (!dynamic_broker_text(b, "password.encoder.secret"))
             why = "is a password, and this broker has no password.encoder.secret";
         else if (!dynamic_broker_password_encoded(value))
-            why = "is no encoded password";
+            why = "is not an encoded password";
     } else if (def && config_value_parse(def, value, NULL, &reason) < 0) {
         why = reason;
     }
@@ -154,9 +154,9 @@ static void check_threads(struct update *u, const struct listener_set *running)
         if (now == was || (now >= 1 && now >= was / 2 && now <= 2 * (int64_t)was))
             continue;
         g_autofree char *own = dynamic_broker_value(u->after, key);
-        g_autofree char *why = g_strdup_printf(
-                "%d threads, where %d run: a change is to at least half and at most double the current value", now,
-                was);
+        g_autofree char *why = g_strdup_printf("cannot change to %d threads from %d: the new value must be at least "
+                                               "half and at most double the current value",
+                now, was);
         refuse(u, own ? key : listener_threads, why);
     }
 }
@@ -229,7 +229,7 @@ static void check_listener_keys(struct update *u, const struct listener_set *bef
         const struct config_def *def = base ? config_def_find(&config_table_broker, base) : NULL;
         if (base && !(def && def->listener_only) && !cluster_wide_listener_key(base) &&
                 listener_set_has_prefix(before, key) && listener_set_has_prefix(now, key))
-            refuse(u, key, "is a key of an existing listener, which reads it when the broker starts");
+            refuse(u, key, "cannot be changed for an existing listener while the broker is running");
     }
     listener_set_free(now);
 }

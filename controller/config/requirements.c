@@ -29,7 +29,7 @@ static const char *check_not_negative(const char *value)
 static const char *check_codec(const char *value)
 {
     int64_t n;
-    return java_parse_long(value, &n) && (n < 0 || n >= CODECS) ? "is no compression type" : NULL;
+    return java_parse_long(value, &n) && (n < 0 || n >= CODECS) ? "is not a valid compression type" : NULL;
 }
 
 static const char *check_protocols(const char *value)

@@ -19,7 +19,7 @@ struct broker_registration *broker_read(struct controller *c, const char *id, in
     if (broker_registration_decode(data, &registration, &why)) {
         *ret_epoch = stat.czxid;
     } else {
-        complain(c, EINVAL, path, "the broker is left out: %s", why);
+        complain(c, EINVAL, path, "the broker's registration is invalid and was ignored: %s", why);
     }
     bytes_unref(data);
     return registration;

@@ -85,8 +85,8 @@ static void give_back(struct controller *c)
     txn_delete(txn, "/controller", stat.version);
     c->env.run(c->env.ctx, &txn, 1);
     if (txn->rc == ZSTORENOSPACE || txn->rc == ZCONNECTIONLOSS) {
-        complain(c, zerr_errno(txn->rc), "/controller", "broker %d cannot give it back: %s", c->broker_id,
-                zerr_name(txn->rc));
+        complain(c, zerr_errno(txn->rc), "/controller", "broker %d cannot remove this node to resign as controller: %s",
+                c->broker_id, zerr_name(txn->rc));
         c->retry = true;
     } else {
         c->controller_czxid = 0;
@@ -162,7 +162,8 @@ void election_elect(struct controller *c)
         }
         node = read_epoch(c);
         if (node.epoch == INT32_MAX) {
-            complain(c, ERANGE, "/controller_epoch", "there is no epoch above %d", node.epoch);
+            complain(c, ERANGE, "/controller_epoch", "cannot elect a controller: the epoch is at its maximum, %d",
+                    node.epoch);
             return;
         }
         rc = try_to_win(c, &node);

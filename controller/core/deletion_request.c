@@ -106,8 +106,8 @@ void topic_deletion(struct controller *c, GHashTable *names)
         g_ptr_array_add(err ? refused : good, requests->pdata[i]);
         if (err) {
             g_autofree char *path = g_strconcat("/admin/delete_topics/", name, NULL);
-            complain(c, err, path, "%s; the request was removed",
-                    err == ENOENT ? "there is no topic of this name" : "delete.topic.enable is false");
+            complain(c, err, path, "%s; the deletion request was removed",
+                    err == ENOENT ? "the topic does not exist" : "delete.topic.enable is false");
         }
     }
     deletion_client_delete_markers(c, refused);
@@ -137,7 +137,7 @@ void deletion_load(struct controller *c)
     }
     deletion_enqueue(c, queued);
     if (refused->len) {
-        complain(c, EPERM, "/admin/delete_topics", "delete.topic.enable is false; %u requests were removed",
+        complain(c, EPERM, "/admin/delete_topics", "delete.topic.enable is false; %u deletion requests were removed",
                 refused->len);
     }
     deletion_client_delete_markers(c, refused);

@@ -53,7 +53,7 @@ static void control_response(struct controller *c, const struct controller_event
             c->moved = true;
         } else {
             complain(c, ERANGE, "/controller_epoch",
-                    "broker %d has seen epoch %d, and obeys no lower one until it starts again (rm and touch "
+                    "broker %d has seen controller epoch %d, and rejects lower epochs until it restarts (rm and touch "
                     "brokers/ids/%d)",
                     e->broker_id, e->response->controller_epoch, e->broker_id);
         }

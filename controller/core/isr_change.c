@@ -73,7 +73,8 @@ static void say_new_members(struct controller *c, const struct partition *p, con
     for (uint32_t i = 0; p->has_leadership && i < isr->n; i++) {
         if (!broker_ids_contain(p->leadership.isr, isr->id[i]) && partition_has_messages(c, p)) {
             g_autofree char *path = partition_state_path(p);
-            complain(c, 0, path, "broker %d is in sync by hand: messages that it lacks are lost if it leads",
+            complain(c, 0, path,
+                    "broker %d was added to the ISR by hand: if it becomes the leader, messages that it lacks are lost",
                     isr->id[i]);
         }
     }

@@ -11,7 +11,7 @@ static bool raise_epoch(struct controller *c, struct partition *p, int rc, struc
     if (rc != ZOK) {
         g_autofree char *path = partition_state_path(p);
         complain(c, zerr_errno(rc), path, "the leader epoch could not be raised%s",
-                rc == ZNONODE ? "; the next controller makes the state again (remove /controller)" : "");
+                rc == ZNONODE ? "; to recreate the missing state, elect a new controller (rm controller)" : "");
         return false;
     }
     l->leader_epoch = next_leader_epoch(p, l->leader_epoch);
@@ -59,7 +59,8 @@ void leader_epoch_shown(struct controller *c, struct partition *p, int32_t broke
     p->shown_epoch = MAX(p->shown_epoch, epoch);
     if (p->leadership.leader_epoch == INT32_MAX) {
         g_autofree char *path = partition_state_path(p);
-        complain(c, ERANGE, path, "there is no leader epoch above that of broker %d", broker);
+        complain(
+                c, ERANGE, path, "cannot raise the leader epoch above that of broker %d: it is at its maximum", broker);
     } else if (is_behind(p)) {
         g_ptr_array_add(behind, p);
     }

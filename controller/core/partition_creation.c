@@ -196,8 +196,8 @@ static bool is_unknown(struct controller *c, const struct partition *p)
     }
     g_autofree char *path = partition_state_path(p);
     complain(c, EEXIST, path,
-            "the partition does not begin: log dirs hold messages of one of that name, and no state says who leads "
-            "them");
+            "the partition was not created: log dirs already hold messages for a partition of this name, and there is "
+            "no partition state to identify its leader");
     return true;
 }
 

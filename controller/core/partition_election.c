@@ -39,7 +39,7 @@ static bool elect_now(struct controller *c, struct partition *p, int rc, struct 
     }
     if (unclean && partition_has_messages(c, p)) {
         g_autofree char *path = partition_state_path(p);
-        complain(c, EPERM, path, "no unclean election of broker %d: messages would be lost", next.leader);
+        complain(c, EPERM, path, "unclean election of broker %d refused: messages would be lost", next.leader);
         leader_and_isr_clear(&next);
         return false;
     }

@@ -38,15 +38,15 @@ void say_what_is_held(struct controller *c)
     }
     if (leaderless.n) {
         complain(c, 0, "/brokers/topics",
-                "%zu partitions that hold messages (%s-%d first) wait for leaders that have not run since the mount "
-                "(broker %d); no other is elected",
+                "%zu partitions that hold messages (first: %s-%d) wait for leaders that have not started since the "
+                "mount (broker %d); no other leader is elected, because messages could be lost",
                 leaderless.n, leaderless.first->topic->ref->name, leaderless.first->id,
                 leaderless.first->leadership.leader);
     }
     if (moving.n) {
         complain(c, 0, "/brokers/topics",
-                "%zu reassignments (%s-%d first) are held: kafkafs copies no messages; the real cluster goes on with "
-                "them",
+                "%zu reassignments (first: %s-%d) are paused, because kafkafs cannot copy messages; the real cluster "
+                "will resume them",
                 moving.n, moving.first->topic->ref->name, moving.first->id);
     }
 }

@@ -22,7 +22,7 @@ static const char *why_refused(const struct controller *c, const struct reassign
     if (!p) {
         return "UNKNOWN_TOPIC_OR_PARTITION: there is no such partition";
     }
-    return partition_has_messages(c, p) ? "its logs hold messages, and kafkafs copies none" : NULL;
+    return partition_has_messages(c, p) ? "its logs hold messages, which kafkafs cannot copy" : NULL;
 }
 
 /* Is this request being carried out already? */
@@ -59,8 +59,8 @@ static void leave_out_without_state(struct controller *c, GArray *entries, GHash
         if (p && p->reassigning && p->has_leadership && !g_hash_table_contains(refused, e) &&
                 partition_state_is_missing(c, p)) {
             complain(c, ENOENT, REASSIGN_PARTITIONS,
-                    "%s-%d is left out: its state was removed; the next controller moves it "
-                    "(remove /controller)",
+                    "%s-%d was skipped: its partition state was removed; to move it, elect a new controller (rm "
+                    "controller)",
                     e->topic, e->partition);
             g_hash_table_add(refused, e);
         }
@@ -80,9 +80,10 @@ static GPtrArray *process_file(struct controller *c, bool is_new)
         struct partition *p = context_partition(&c->ctx, e->topic, e->partition);
         const char *why = why_refused(c, e);
         if (is_new && p && !p->topic->deletion && partition_has_messages(c, p)) {
-            complain(c, 0, REASSIGN_PARTITIONS, "%s-%d is left to the real cluster: %s", e->topic, e->partition, why);
+            complain(c, 0, REASSIGN_PARTITIONS, "%s-%d is left for the real cluster to move: %s", e->topic,
+                    e->partition, why);
         } else if (why) {
-            complain(c, EINVAL, REASSIGN_PARTITIONS, "%s-%d is left out: %s", e->topic, e->partition, why);
+            complain(c, EINVAL, REASSIGN_PARTITIONS, "%s-%d was skipped: %s", e->topic, e->partition, why);
             g_hash_table_add(refused, e);
         } else if (is_new || !is_running(c, p, e)) {
             g_ptr_array_add(partitions, p);

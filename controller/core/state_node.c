@@ -57,7 +57,8 @@ bool is_of_later_controller(const struct controller *c, const struct leader_and_
 void give_way(struct controller *c, const struct partition *p, const struct leader_and_isr *l)
 {
     g_autofree char *path = partition_state_path(p);
-    complain(c, ESTALE, path, "its controller_epoch %d is above this controller's, %d", l->controller_epoch, c->epoch);
+    complain(c, ESTALE, path, "the state's controller_epoch %d is above the current controller's epoch %d",
+            l->controller_epoch, c->epoch);
     c->moved = controller_epoch_seen(c, l->controller_epoch) || c->moved;
 }
 

@@ -37,7 +37,7 @@ static void say_missing_brokers(struct controller *c, GPtrArray *partitions)
         if (missing->len > 0 && (!next || next->topic != p->topic)) {
             struct broker_ids *ids = broker_ids_new((const int32_t *)missing->data, missing->len);
             g_autofree char *text = broker_ids_text(ids), *path = topic_path(p->topic->ref->name);
-            complain(c, 0, path, "it has replicas on brokers that are not running: %s%s", text,
+            complain(c, 0, path, "the topic has replicas on brokers that are not running: %s%s", text,
                     missing->len == MISSING_SHOWN ? "..." : "");
             broker_ids_unref(ids);
             g_array_set_size(missing, 0);
@@ -80,8 +80,8 @@ static void say_what_stays(struct controller *c, const struct topic *t)
     if (t->partitions->len) {
         g_autofree char *path = topic_path(t->ref->name);
         complain(c, 0, path,
-                "only this entry was removed: the logs stay in the log dirs (%s-0, ...) and the topic in the brokers' "
-                "caches; `mkdir admin/delete_topics/%s` is what deletes a topic with all it has",
+                "only the topic's znode was removed: its logs (%s-0, ...) remain in the log dirs, and brokers still "
+                "cache it; to delete a topic completely, use `mkdir admin/delete_topics/%s`",
                 t->ref->name, t->ref->name);
     }
 }
@@ -163,8 +163,9 @@ static void say_ignored(struct controller *c, const struct topic *t, const struc
         g_autofree char *path = topic_path(t->ref->name);
         g_autofree char *ids = broker_ids_text(first->replicas);
         complain(c, EINVAL, path,
-                "ignored for %u partitions (%d stays on %s): admin/reassign_partitions moves replicas", wrong,
-                first->id, ids);
+                "the replica change was ignored for %u partitions (partition %d stays on %s): use "
+                "admin/reassign_partitions to move replicas",
+                wrong, first->id, ids);
     }
 }
 
@@ -194,7 +195,7 @@ static void revert_additions(struct controller *c, struct topic *t, const struct
     if (!grown) {
         return;
     }
-    complain(c, EBUSY, path, "the topic is being deleted: the partitions added to it were taken out again");
+    complain(c, EBUSY, path, "the topic is being deleted, so the added partitions were removed");
     struct topic_assignment *out = topic_encode(t);
     out->unknown = g_strdup(a->unknown);
     struct txn *txn = fenced_txn(c);

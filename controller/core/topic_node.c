@@ -21,7 +21,7 @@ static struct topic_assignment *decode(struct controller *c, const char *path, c
     if (bad_name) {
         complain(c, EINVAL, path, "%s", bad_name);
     } else if (data && data->len && !topic_assignment_decode(data, &a, &why)) {
-        complain(c, EINVAL, path, "taken as a topic without partitions: %s", why);
+        complain(c, EINVAL, path, "treated as a topic without partitions: %s", why);
     }
     return a;
 }
@@ -76,7 +76,7 @@ struct partition *topic_load_partition(struct controller *c, struct topic *t, co
     if (!is_possible(a->replicas)) {
         g_autofree char *path = topic_path(t->ref->name);
         g_autofree char *ids = broker_ids_text(a->replicas);
-        complain(c, EINVAL, path, "partition %d is left out: its replicas are [%s]", a->partition, ids);
+        complain(c, EINVAL, path, "partition %d was ignored: invalid replica list [%s]", a->partition, ids);
         return NULL;
     }
     /* A topic that is being deleted ends its reassignment: all its replicas go (LinkedIn PR 596). */

@@ -91,8 +91,8 @@ static int check_messages(const struct log_dir *d, char **ret_why)
     if (!d->full_log || d->keep)
         return 0;
     return explain(-EPERM, ret_why,
-            "%s holds messages (%s), which kafkafs does not copy: "
-            "it is hosted with -o adopt alone, to finish deletions",
+            "%s holds messages (%s), which kafkafs cannot replicate: to finish topic deletions in this log dir, mount "
+            "with -o adopt",
             d->path, d->full_log);
 }
 
@@ -123,7 +123,7 @@ static void do_open(struct disk_worker *w, struct disk_job *job)
         return;
     w->watch = watcher_add(w->config.watcher, w->dir->fd, w->config.watch_key, job->dir);
     if (w->watch < 0)
-        warn(w, ".", "cannot be watched: what others do to it is noticed late");
+        warn(w, ".", "cannot be watched, so changes by other programs are noticed late");
 }
 
 static void do_take(struct disk_worker *w, struct disk_job *job)
@@ -140,8 +140,8 @@ static void say_aside(struct disk_worker *w, const struct log_task *t)
 
     if (t->aside && log_name_current(t->topic->name, t->partition, name) == 0)
         warn(w, name,
-                w->dir->keep ? "is not this topic's: it stays"
-                             : "was not this topic's: set aside with the suffix -stray");
+                w->dir->keep ? "belongs to another topic of the same name; left in place"
+                             : "belonged to another topic of the same name; renamed with the suffix -stray");
 }
 
 static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *t, bool *ret_fatal)
@@ -223,7 +223,7 @@ static void do_look(struct disk_worker *w, struct disk_job *job)
         return;
     DIR *dir = listing_open(w->dir->fd);
     if (!dir && log_dir_error_is_fatal(-errno)) {
-        set_errno(w, job, -errno, "cannot be read any more");
+        set_errno(w, job, -errno, "can no longer be read");
         return;
     }
     if (dir)
@@ -239,9 +239,9 @@ static void do_look(struct disk_worker *w, struct disk_job *job)
 static void do_job(struct disk_worker *w, struct disk_job *job)
 {
     if (atomic_load(&w->abrupt) || (!w->dir && job->type != JOB_OPEN)) {
-        has_failed(job, -ECANCELED, -ECANCELED, g_strdup_printf("%s: not done", w->config.path));
+        has_failed(job, -ECANCELED, -ECANCELED, g_strdup_printf("%s: cancelled", w->config.path));
         if (job->batch)
-            disk_batch_fail(job->batch, 0, -ECANCELED, g_strdup("not done"));
+            disk_batch_fail(job->batch, 0, -ECANCELED, g_strdup("cancelled"));
         return;
     }
     switch (job->type) {

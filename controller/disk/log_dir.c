@@ -91,12 +91,12 @@ int log_dir_open(const char *path, bool use_topic_ids, struct log_dir **ret, cha
     int r = directory_make(path, 0755);
 
     if (r < 0)
-        return fail(-r, ret_why, path, "cannot be made");
+        return fail(-r, ret_why, path, "cannot be created");
     int fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (fd < 0)
         return fail(errno, ret_why, path, "cannot be opened");
     if (fstat(fd, &st) < 0) {
-        r = fail(errno, ret_why, path, "cannot be looked at");
+        r = fail(errno, ret_why, path, "stat failed");
         close(fd);
         return r;
     }
@@ -150,8 +150,8 @@ int log_dir_lock(struct log_dir *d, char **ret_why)
     if (fd >= 0)
         close(fd);
     if (r != -EAGAIN)
-        return fail(-r, ret_why, d->path, "the lock file .lock cannot be locked");
-    return explain(-EBUSY, ret_why, "%s: its lock is held: a running broker uses this log dir", d->path);
+        return fail(-r, ret_why, d->path, "cannot lock the file .lock");
+    return explain(-EBUSY, ret_why, "%s: locked: a running broker uses this log dir", d->path);
 }
 
 int log_dir_check(const struct log_dir *d, char **ret_why)
@@ -162,8 +162,7 @@ int log_dir_check(const struct log_dir *d, char **ret_why)
         return errno == ENOMEM ? 0 : fail(errno, ret_why, d->path, "is gone");
     if (st.st_dev == d->dev && st.st_ino == d->ino)
         return 0;
-    return explain(
-            -ESTALE, ret_why, "%s: is another directory now than at the start (unmounted, or replaced)", d->path);
+    return explain(-ESTALE, ret_why, "%s: was unmounted or replaced after the broker started", d->path);
 }
 
 int log_dir_check_names(const struct log_dir *d, char **ret_why)
@@ -180,9 +179,9 @@ int log_dir_check_names(const struct log_dir *d, char **ret_why)
     while (!what && (e = listing_next(dir))) {
         bool directory = listing_is_directory(d->fd, e);
         if (directory && log_name_parse(e->d_name, topic, &partition) == LOG_UNKNOWN)
-            what = "is no directory of Kafka's (<topic>-<partition>); it does not belong into a log dir";
+            what = "is not a partition directory (<topic>-<partition>); move it out of the log dir";
         else if (!directory && fstatat(d->fd, e->d_name, &st, 0) == 0 && S_ISDIR(st.st_mode))
-            what = "is a symbolic link to a directory; a replica must be a directory itself"; /* a log to Kafka */
+            what = "is a symbolic link to a directory; a replica must be a real directory"; /* a log to Kafka */
         if (what && ret_why)
             *ret_why = g_strdup_printf("%s/%s %s", d->path, e->d_name, what);
     }

@@ -63,15 +63,16 @@ static int check_set(GHashTable *set, const char *path, const char *cluster_id, 
     gint64 stored = -1;
 
     if (version && strcmp(version, "0") != 0)
-        return explain(-EINVAL, ret_why, "%s/meta.properties: version %s is not 0", path, version);
+        return explain(-EINVAL, ret_why, "%s/meta.properties: version %s is not supported; expected 0 (ZooKeeper mode)",
+                path, version);
     if (cluster && strcmp(cluster, cluster_id) != 0)
-        return explain(
-                -EINVAL, ret_why, "%s/meta.properties: belongs to cluster %s, this is %s", path, cluster, cluster_id);
+        return explain(-EINVAL, ret_why, "%s/meta.properties: belongs to cluster %s, but this is cluster %s", path,
+                cluster, cluster_id);
     if (id && (!g_ascii_string_to_signed(id, 10, 0, INT32_MAX, &stored, NULL)))
-        return explain(-EINVAL, ret_why, "%s/meta.properties: broker.id '%s' is no broker id", path, id);
+        return explain(-EINVAL, ret_why, "%s/meta.properties: invalid broker.id '%s'", path, id);
     if (id && *broker_id >= 0 && stored != *broker_id)
-        return explain(
-                -EINVAL, ret_why, "%s/meta.properties: belongs to broker %s, configured is %d", path, id, *broker_id);
+        return explain(-EINVAL, ret_why, "%s/meta.properties: belongs to broker %s, but the configured broker.id is %d",
+                path, id, *broker_id);
     if (id)
         *broker_id = (int32_t)stored;
     return 0;

@@ -17,7 +17,7 @@ static int load_if_it_is(const char *file, int32_t id, struct broker_config **re
     if (r < 0)
         return r;
     if (config->broker_id != id && config->broker_id >= 0) {
-        *ret_why = g_strdup_printf("%s: is for broker %d, not %d", file, config->broker_id, id);
+        *ret_why = g_strdup_printf("%s: configures broker %d, not broker %d", file, config->broker_id, id);
         broker_config_free(config);
         return -EINVAL;
     }
@@ -34,8 +34,9 @@ static int find(
             return load_if_it_is(known_file, id, ret, ret_why);
     }
     if (!known) {
-        *ret_why = known_file ? g_strdup_printf("%s: is gone", known_file)
-                              : g_strdup_printf("broker %d is none of this daemon's (option -b)", id);
+        *ret_why = known_file ? g_strdup_printf("%s: the file no longer exists", known_file)
+                              : g_strdup_printf(
+                                        "broker %d has no properties file in this mount; add one with -b FILE", id);
         return -ENOENT;
     }
     const char *dir = known_brokers_dir(known);
@@ -119,7 +120,7 @@ int engine_add_broker(struct engine *e, struct broker_config *config, char **ret
         hosted_set_config(hosted_new(e, config->broker_id, config->file), config);
         return 0;
     }
-    *ret_why = g_strdup_printf("%s: broker.id %d is already that of %s", config->file, config->broker_id, other->file);
+    *ret_why = g_strdup_printf("%s: broker.id %d is already used by %s", config->file, config->broker_id, other->file);
     broker_config_free(config);
     return -EEXIST;
 }
@@ -136,7 +137,7 @@ static void add_broker(struct engine *e, struct taken *t, struct broker_config *
 {
     const char *owner, *dir = dir_taken(t, config, &owner);
     if (dir) {
-        g_autofree char *why = g_strdup_printf("log dir %s is already that of %s", dir, owner);
+        g_autofree char *why = g_strdup_printf("log dir %s is already used by %s", dir, owner);
         engine_add_failed_broker(e, config->broker_id, config->file, why);
         broker_config_free(config);
         return;

@@ -10,7 +10,7 @@
 #define LOG_DIR "a Kafka log dir"
 #define PARTITION "the log of one partition, inside a Kafka log dir"
 #define ZOOKEEPER "a ZooKeeper data directory"
-#define STORE "the store of the cluster directory above it"
+#define STORE "the metadata store of the parent cluster directory"
 
 static const struct {
     const char *name, *what;
@@ -80,8 +80,8 @@ static int refuse_foreign(const char *dir, char **ret_why)
         return 0;
     bool kraft = g_file_test(log, G_FILE_TEST_IS_DIR);
     return explain(-ENOTDIR, ret_why,
-            "%s: this is %s (it has %s); a cluster needs a directory of its own, new or empty%s%s", dir, what, name,
-            kraft ? "; to look at the one that is here, mount " : "", kraft ? log : "");
+            "%s: this is %s (it contains %s); a cluster needs its own directory, new or empty%s%s", dir, what, name,
+            kraft ? "; to inspect the existing cluster, mount " : "", kraft ? log : "");
 }
 
 bool cluster_dir_has_store(const char *dir)

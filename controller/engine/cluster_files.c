@@ -34,7 +34,7 @@ int cluster_files_make(const char *dir, int32_t id, struct broker_config **ret, 
             g_strdup_printf("broker.id=%d\nlisteners=PLAINTEXT://localhost:%d\nlog.dirs=" DEFAULT_LOG_DIR "\n", id,
                     FIRST_PORT + (id > 0 ? (id - 1) % PORTS : PORTS), id);
     if (g_file_test(file, G_FILE_TEST_EXISTS))
-        return explain(-EINVAL, ret_why, "%s: does not say broker.id=%d", file, id);
+        return explain(-EINVAL, ret_why, "%s: the file exists, but does not set broker.id=%d", file, id);
     int rc = broker_config_parse(file, text, strlen(text), ret, ret_why);
     if (rc != 0)
         return rc;
@@ -51,13 +51,13 @@ int cluster_files_missing(int n, const GPtrArray *files, GArray **ret, char **re
 {
     g_autofree bool *there = g_new0(bool, n + 1);
     if (files->len > (guint)n)
-        return explain(
-                -EINVAL, ret_why, "--brokers=%d: there are properties files of %u brokers already", n, files->len);
+        return explain(-EINVAL, ret_why, "--brokers=%d: the directory already has properties files for %u brokers", n,
+                files->len);
     for (guint i = 0; files->len < (guint)n && i < files->len; i++) {
         int32_t id = cluster_files_guess_id(files->pdata[i]);
         if (id < 1 || id > n || there[id])
             return explain(-EINVAL, ret_why,
-                    "--brokers=%d: %s is there already, and not that of one of the brokers 1 to %d", n,
+                    "--brokers=%d: %s already exists, and does not set a unique broker.id from 1 to %d", n,
                     (char *)files->pdata[i], n);
         there[id] = true;
     }

@@ -62,7 +62,7 @@ int config_queries_describe(
         void *engine, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
 {
     if (!run(engine, id, &(struct query){.read = read_values, .keys = keys, .pairs = effective}))
-        return explain(ETIMEDOUT, ret_why, "it is not running");
+        return explain(ETIMEDOUT, ret_why, "the broker is not running");
     for (; *keys; keys++) {
         char *value = hosted_file_value(engine, id, *keys);
         if (value)

@@ -307,8 +307,8 @@ int engine_start(struct engine *e, gen_t gen)
     int r = watcher_new(&watch, &watcher);
 
     if (r < 0)
-        journal_error(
-                e->config.errors, -r, "/.state/brokers", "changes in the log dirs made by others are not noticed");
+        journal_error(e->config.errors, -r, "/.state/brokers",
+                "cannot watch the log dirs, so changes by other programs may go unnoticed");
     set_watcher(e, watcher);
     r = -pthread_create(&e->thread, NULL, run, e);
     e->thread_runs = r == 0;

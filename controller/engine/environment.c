@@ -253,7 +253,7 @@ static void removed(struct engine_txn *t)
     g_hash_table_remove(t->engine->removing, path);
     if (rc != ZOK && rc != ZNONODE)
         journal_error(t->engine->config.errors, zerr_errno(rc), path,
-                "the expired notification could not be removed: %s; a later notification tries again", zerr_name(rc));
+                "cannot remove the expired notification: %s; retrying at a later notification", zerr_name(rc));
 }
 
 /* Each in a transaction of its own: another process may be faster, and the store commits them together anyway. All

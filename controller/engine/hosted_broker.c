@@ -88,7 +88,7 @@ void hosted_fail(struct hosted_broker *h, int err, char *why)
     if (!h->fault) /* a log dir that failed before is the cause */
         hosted_set_fault(h, why);
     journal_event(h->engine->config.events, "%s failed: %s", name, why);
-    journal_error(h->engine->config.errors, err, path, "%s does not run: %s", name, why);
+    journal_error(h->engine->config.errors, err, path, "%s is not running: %s", name, why);
 }
 
 static GHashTable *copy_values(GHashTable *values)

@@ -37,7 +37,7 @@ static void handle_done(struct engine *e, struct engine_msg *m)
     d->last_answer_ms = engine_now_ms();
     if (d->silent) {
         d->silent = false;
-        journal_error(e->config.errors, 0, d->path, "broker %d: the disk answers again", inc->broker->id);
+        journal_error(e->config.errors, 0, d->path, "broker %d: the disk is responding again", inc->broker->id);
     }
     if (!inc->dead)
         s->done(inc, s->job, m->item.gen);
@@ -225,7 +225,7 @@ static void fall_silent(struct incarnation *inc, struct inc_dir *d)
 
     d->silent = true;
     journal_error(e->config.errors, ETIMEDOUT, d->path,
-            "broker %d: the disk has not answered for %d s and is not waited for any longer", inc->broker->id,
+            "broker %d: the disk has not responded for %d s, so .state/settled no longer waits for it", inc->broker->id,
             DISK_SILENCE_MS / 1000);
     for (GList *l = d->outstanding.head; l; l = l->next)
         give_up(e, l->data);

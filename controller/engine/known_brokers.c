@@ -94,7 +94,9 @@ int known_brokers_open(
     if (rc == 0) {
         k->doc = cJSON_Parse(k->saved);
         if (!is_document(k->doc))
-            *ret_why = g_strdup_printf("%s: is damaged; rm it if %s is no copy of another directory", k->file, dir);
+            *ret_why = g_strdup_printf(
+                    "%s: the file is damaged; remove it, unless %s is a copy of another cluster directory", k->file,
+                    dir);
     } else if (rc == -ENOENT) {
         make_document(k, tree);
     } else {
@@ -142,7 +144,7 @@ void known_brokers_save(struct known_brokers *k)
         g_free(k->saved);
         k->saved = g_strdup(text);
     } else {
-        journal_error(k->errors, EIO, k->file, "it is not remembered where log dirs are: %s", error->message);
+        journal_error(k->errors, EIO, k->file, "cannot save the locations of the log dirs: %s", error->message);
     }
     cJSON_free(text);
 }
@@ -215,15 +217,13 @@ static int check_outside(
     const char *was = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(k->doc, DIRECTORY));
     g_autofree char *beside = twin(k, config->broker_id, log_dir);
     if (beside)
-        *ret_why =
-                g_strdup_printf("%s: log.dirs has %s, but %s is there, too, and also broker %d's: correct log.dirs, or "
-                                "rename the one that is not used",
-                        config->file, log_dir, beside, config->broker_id);
+        *ret_why = g_strdup_printf("%s: log.dirs names %s, but %s also exists and belongs to broker %d: correct "
+                                   "log.dirs, or rename the unused directory",
+                config->file, log_dir, beside, config->broker_id);
     else if (strcmp(was, k->dir) != 0)
-        *ret_why =
-                g_strdup_printf("%s: log dir %s lies outside %s, which is %s copied or moved: if the original uses it, "
-                                "change log.dirs; if not, rm %s",
-                        config->file, log_dir, k->dir, was, k->file);
+        *ret_why = g_strdup_printf("%s: log dir %s is outside %s, which was copied or moved from %s: if the original "
+                                   "still uses the log dir, change log.dirs; if not, rm %s",
+                config->file, log_dir, k->dir, was, k->file);
     return *ret_why ? -EPERM : 0;
 }
 
@@ -256,8 +256,8 @@ int known_brokers_may_make(const struct known_brokers *k, int32_t id, bool told,
     if (!list || (!first && told) || (g_strcmp0(first, own) == 0 && cJSON_GetArraySize(list) == 1))
         return 0;
     g_autofree char *what =
-            first ? g_strdup_printf("broker %d has its log dirs elsewhere (%s)", id, first)
-                  : g_strdup_printf("topics have replicas on broker %d, in log dirs not known here", id);
+            first ? g_strdup_printf("broker %d has log dirs outside the cluster directory (%s)", id, first)
+                  : g_strdup_printf("topics have replicas on broker %d, whose log dirs are unknown", id);
     return explain(-EPERM, ret_why,
             "%s, and its properties file is missing: write %s/server-%d.properties, or mount with -b FILE%s", what,
             k->dir, id, first ? "" : " or --brokers=N");

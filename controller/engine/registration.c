@@ -142,8 +142,8 @@ void registration_take_producer_ids(struct incarnation *inc, gen_t gen)
     bool good = producer_id_block_next(data, PRODUCER_ID_BLOCK, &start, &why);
     bytes_unref(data);
     if (!good) {
-        journal_error(
-                inc->engine->config.errors, EINVAL, path, "broker %d takes no producer ids: %s", inc->broker->id, why);
+        journal_error(inc->engine->config.errors, EINVAL, path, "broker %d cannot allocate producer ids: %s",
+                inc->broker->id, why);
         return;
     }
     struct txn *txn = txn_new(TXN_INTERNAL);
@@ -160,7 +160,7 @@ static void update_done(struct engine_txn *t)
 
     if (txn->rc != ZOK) {
         journal_error(t->engine->config.errors, zerr_errno(txn->rc), txn->ops[0].path,
-                "the new listeners could not be registered: %s; the broker's next change of configuration tries again",
+                "cannot register the new listeners: %s; retrying at the broker's next configuration change",
                 zerr_name(txn->rc));
         broker_endpoints_free(inc->endpoints, inc->n_endpoints);
         inc->endpoints = NULL; /* differs from every list, so the next change registers */

@@ -77,7 +77,7 @@ static void roots_done(struct engine_txn *t)
         roots_stage(g);
         return;
     }
-    g_autofree char *why = g_strdup_printf("the persistent roots could not be made: %s", zerr_name(rc));
+    g_autofree char *why = g_strdup_printf("cannot create Kafka's top-level znodes: %s", zerr_name(rc));
     refuse_all(g, zerr_errno(rc), why);
     group_end(g);
 }
@@ -110,7 +110,7 @@ static char *find_twice(const struct incarnation *inc)
             char *name = g_strdup_printf("%s-%d", log->topic, log->partition);
             const char *other = g_hash_table_lookup(seen, name);
             if (other) {
-                char *why = g_strdup_printf("%s is in two log dirs, %s and %s; one of the two must be moved away", name,
+                char *why = g_strdup_printf("%s exists in two log dirs, %s and %s; move one of the two away", name,
                         other, inc->dirs[i].path);
                 g_free(name);
                 return why;
@@ -140,7 +140,8 @@ static void check_dirs(struct incarnation *inc)
     } else if (meta_properties_check(sets, inc->paths, inc->engine->cluster_id, &id, &why) < 0) {
         refuse(inc, EINVAL, why);
     } else if (id >= 0 && id != inc->broker->id && hosted_find(inc->engine, id)) {
-        refuse(inc, EEXIST, g_strdup_printf("its log dirs belong to broker %d, which is another one here", id));
+        refuse(inc, EEXIST,
+                g_strdup_printf("its log dirs belong to broker %d, which is another broker of this mount", id));
     } else if ((why = find_twice(inc))) {
         refuse(inc, EEXIST, why);
     } else {
@@ -207,7 +208,8 @@ static void open_dirs(struct incarnation *inc)
     for (size_t i = 0; i < inc->n_dirs && !inc->dead; i++) {
         int r = inc_start_worker(inc, (int)i);
         if (r < 0) {
-            refuse(inc, -r, g_strdup_printf("no thread for log dir %s: %s", inc->dirs[i].path, g_strerror(-r)));
+            refuse(inc, -r,
+                    g_strdup_printf("cannot start a thread for log dir %s: %s", inc->dirs[i].path, g_strerror(-r)));
             return;
         }
         struct disk_job *job = disk_job_new(JOB_OPEN);
@@ -239,7 +241,7 @@ static void open_stage(struct start_group *g)
     g_free(e->cluster_id);
     e->cluster_id = registration_cluster_id(e);
     if (!e->cluster_id) {
-        refuse_all(g, EINVAL, "/cluster/id holds no cluster id");
+        refuse_all(g, EINVAL, "/cluster/id does not contain a valid cluster id");
         group_end(g);
         return;
     }
@@ -283,7 +285,7 @@ int64_t startup_tick(struct engine *e, int64_t now)
         for (guint k = 0; k < all->len; k++) {
             struct incarnation *inc = g_ptr_array_index(all, k);
             if (!inc->ready)
-                refuse(inc, ETIMEDOUT, g_strdup_printf("a log dir does not answer (%s ...)", inc->dirs[0].path));
+                refuse(inc, ETIMEDOUT, g_strdup_printf("a log dir is not responding (%s ...)", inc->dirs[0].path));
         }
         check_group(g);
         return now; /* check_group() may have changed the list of groups */
@@ -300,7 +302,7 @@ static void ids_done(struct engine_txn *t)
     size_t op = 0;
 
     if (txn->rc != ZOK) {
-        g_autofree char *why = g_strdup_printf("no broker id could be made: %s", zerr_name(txn->rc));
+        g_autofree char *why = g_strdup_printf("cannot generate a broker id: %s", zerr_name(txn->rc));
         refuse_all(g, zerr_errno(txn->rc), why);
         group_end(g);
         return;
@@ -380,7 +382,7 @@ static bool prepare(struct incarnation *inc)
     int32_t other = registration_find_clash(inc);
 
     if (other >= 0) {
-        refuse(inc, EADDRINUSE, g_strdup_printf("its listeners are already those of broker %d", other));
+        refuse(inc, EADDRINUSE, g_strdup_printf("its listeners are already used by broker %d", other));
         return false;
     }
     config->broker_id = inc->broker->id;
@@ -452,7 +454,7 @@ static void register_done(struct engine_txn *t)
     if (inc && txn->rc == ZNODEEXISTS) {
         refuse(inc, EEXIST, g_strdup_printf("id %d is already registered", inc->broker->id));
     } else if (!failed || inc) {
-        g_autofree char *why = g_strdup_printf("it could not be registered: %s", zerr_name(txn->rc));
+        g_autofree char *why = g_strdup_printf("cannot register the broker: %s", zerr_name(txn->rc));
         refuse_all(g, zerr_errno(txn->rc), why);
     }
     register_stage(g);

@@ -36,7 +36,7 @@ static char *why_impossible(const struct reassignment_entry *e, bool with_replic
             return g_strdup_printf("%d is not a broker id", id);
         for (uint32_t j = 0; j < i; j++)
             if (e->replicas->id[j] == id)
-                return g_strdup_printf("broker %d is there twice", id);
+                return g_strdup_printf("broker %d is listed twice", id);
     }
     return NULL;
 }

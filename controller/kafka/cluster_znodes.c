@@ -92,7 +92,7 @@ bool producer_id_block_next(const struct bytes *data, int64_t len, int64_t *ret_
     if (data && data->len && !producer_id_block_decode(data, &start, &end, ret_why))
         return false;
     if (end > INT64_MAX - 1 - len)
-        return json_fail(ret_why, "all producer ids have been given out");
+        return json_fail(ret_why, "the producer ids are exhausted");
     *ret_start = end + 1;
     return true;
 }

@@ -59,7 +59,8 @@ static bool decode_change(const cJSON *root, char **ret_path, char **ret_why)
                 !json_field_string(root, "entity_name", &name, ret_why))
             return false;
         if (strcmp(type, "topics") != 0 && strcmp(type, "clients") != 0)
-            return json_fail(ret_why, "\"entity_type\" of version 1 is topics or clients, not \"%s\"", text_clip(type));
+            return json_fail(
+                    ret_why, "\"entity_type\" must be topics or clients in version 1, not \"%s\"", text_clip(type));
         *ret_path = g_strdup_printf("%s/%s", type, name);
         return true;
     }

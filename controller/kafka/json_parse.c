@@ -59,11 +59,11 @@ static void skip_space(struct parser *ps)
 static bool unexpected(struct parser *ps, const char *wanted)
 {
     if (ps->p == ps->end)
-        return fault(ps, ps->p, "the text ends where %s is expected", wanted);
+        return fault(ps, ps->p, "unexpected end of input: expected %s", wanted);
     unsigned char c = (unsigned char)*ps->p;
     if (c <= 0x20 || c >= 0x7F)
-        return fault(ps, ps->p, "%s is expected, not byte 0x%02X", wanted, c);
-    return fault(ps, ps->p, "%s is expected, not '%c'", wanted, c);
+        return fault(ps, ps->p, "expected %s, not byte 0x%02X", wanted, c);
+    return fault(ps, ps->p, "expected %s, not '%c'", wanted, c);
 }
 
 /* ---- strings ---- */
@@ -96,18 +96,18 @@ static bool parse_unicode_escape(struct parser *ps, char **out)
         c = 0xFFFD;
     } else if (unit >= 0xD800 && unit <= 0xDBFF) {
         if (ps->end - ps->p < 2 || ps->p[0] != '\\' || ps->p[1] != 'u')
-            return fault(ps, at, "half a surrogate pair");
+            return fault(ps, at, "unpaired UTF-16 surrogate");
         ps->p += 2;
         int32_t low = parse_hex4(ps);
         if (low < 0)
             return false;
         if (low < 0xDC00 || low > 0xDFFF)
-            return fault(ps, at, "half a surrogate pair");
+            return fault(ps, at, "unpaired UTF-16 surrogate");
         c = 0x10000 + (gunichar)((unit - 0xD800) << 10 | (low - 0xDC00));
     } else if (unit >= 0xDC00 && unit <= 0xDFFF) {
-        return fault(ps, at, "half a surrogate pair");
+        return fault(ps, at, "unpaired UTF-16 surrogate");
     } else if (unit == 0) {
-        return fault(ps, at, "the character U+0000");
+        return fault(ps, at, "the character U+0000 is not allowed");
     }
     *out += g_unichar_to_utf8(c, *out);
     return true;
@@ -327,7 +327,7 @@ static bool parse_container(struct parser *ps, int depth, cJSON **ret)
     bool object = *ps->p == '{';
     int max = ps->lenient ? MAX_DEPTH_LENIENT : MAX_DEPTH;
     if (depth == max)
-        return fault(ps, ps->p, "nested deeper than %d", max);
+        return fault(ps, ps->p, "nested deeper than %d levels", max);
     ps->p++;
     cJSON *container = object ? cJSON_CreateObject() : cJSON_CreateArray();
     if (!parse_members(ps, depth + 1, container, object)) {
@@ -385,7 +385,7 @@ static bool parse_document(struct parser *ps, cJSON **ret)
     skip_space(ps);
     if (ps->p != ps->end && !ps->lenient) {
         cJSON_Delete(*ret);
-        return fault(ps, ps->p, "something follows the value");
+        return fault(ps, ps->p, "unexpected text after the value");
     }
     return true;
 }

@@ -109,7 +109,7 @@ static int parse_one(
     int64_t port;
 
     if (!split_endpoint(item, &name, &host, &port))
-        return explain(-EINVAL, ret_why, "'%s' is no NAME://host:port", item);
+        return explain(-EINVAL, ret_why, "invalid listener '%s': expected NAME://host:port", item);
     if (port < 0 || port > 65535)
         return explain(-EINVAL, ret_why, "'%s': the port must be from 0 to 65535", item);
     const char *protocol = g_hash_table_lookup(map, name);
@@ -178,7 +178,7 @@ int listeners_parse(const char *list, const char *protocol_map, const char *defa
             r = explain(-EINVAL, ret_why, "'%s': each listener must have a different %s", *p, what);
     }
     if (r == 0 && all->len == 0)
-        r = explain(-EINVAL, ret_why, "no listener");
+        r = explain(-EINVAL, ret_why, "no listener is defined");
     size_t n = all->len;
     struct broker_endpoint *endpoints = (struct broker_endpoint *)(void *)g_array_free(all, FALSE);
     if (r < 0) {

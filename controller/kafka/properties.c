@@ -38,11 +38,11 @@ static int64_t get_int(struct parse *p, const char *key, int64_t fallback, int64
     errno = 0;
     int64_t v = g_ascii_strtoll(text, &end, 10);
     if (*text == '\0' || *end != '\0' || errno) {
-        refuse(p, key, "'%s' is no number", text);
+        refuse(p, key, "'%s' is not a number", text);
         return fallback;
     }
     if (v < min || v > max) {
-        refuse(p, key, "%s is not from %" G_GINT64_FORMAT " to %" G_GINT64_FORMAT, text, min, max);
+        refuse(p, key, "%s is out of range: expected %" G_GINT64_FORMAT " to %" G_GINT64_FORMAT, text, min, max);
         return fallback;
     }
     return v;
@@ -91,7 +91,7 @@ static void get_log_dirs(struct parse *p)
         g_ptr_array_add(p->c->log_dirs, g_steal_pointer(&dir));
     }
     if (p->c->log_dirs->len == 0)
-        refuse(p, "log.dirs", "no log dir");
+        refuse(p, "log.dirs", "no log dir is given");
 }
 
 /* Without a map, KRaft's controller listeners are PLAINTEXT (KafkaConfig.effectiveListenerSecurityProtocolMap). */
@@ -137,7 +137,7 @@ static void check_inter_broker_listener(struct parse *p)
     const char *name = broker_config_value(p->c, by_name), *protocol = broker_config_value(p->c, by_protocol);
 
     if (name && protocol) {
-        refuse(p, by_name, "only one of this and %s can be set", by_protocol);
+        refuse(p, by_name, "cannot be set together with %s", by_protocol);
         return;
     }
     const char *wanted = name ? name : protocol ? protocol : "PLAINTEXT";
@@ -145,7 +145,7 @@ static void check_inter_broker_listener(struct parse *p)
         if (g_ascii_strcasecmp(p->c->endpoints[i].listener, wanted) == 0)
             return;
     if (p->c->n_endpoints > 0)
-        refuse(p, by_name, "%s is none of the advertised listeners", wanted);
+        refuse(p, by_name, "%s is not an advertised listener", wanted);
 }
 
 /* "2.6", "2.6-IV0", "0.10.2-IV0": see properties.h for how a release before 1.0 is kept. Like Kafka's MetadataVersion,
@@ -198,7 +198,7 @@ static void get_ibp(struct parse *p, bool kraft)
     p->c->ibp_minor = 9;
     p->c->ibp_iv = INT_MAX;
     if (text && !parse_ibp(text, &p->c->ibp_major, &p->c->ibp_minor, &p->c->ibp_iv) && !kraft)
-        refuse(p, key, "'%s' is no version of a Kafka with ZooKeeper", text);
+        refuse(p, key, "'%s' is not a valid version for ZooKeeper mode", text);
 }
 
 /* Two names of one setting: each is taken for the other (KafkaConfig.populateSynonyms). */
@@ -213,7 +213,7 @@ static void join_ids(struct parse *p)
     else if (node && !broker)
         g_hash_table_insert(p->c->values, g_strdup(broker_id), g_strdup(node));
     else if (broker && get_int(p, node_id, -1, INT32_MIN, INT32_MAX) != get_int(p, broker_id, -1, INT32_MIN, INT32_MAX))
-        refuse(p, node_id, "%s is not broker.id (%s)", node, broker);
+        refuse(p, node_id, "%s differs from broker.id (%s)", node, broker);
 }
 
 static void get_settings(struct parse *p)
@@ -227,7 +227,7 @@ static void get_settings(struct parse *p)
     c->broker_id_generation_enable = get_bool(p, "broker.id.generation.enable", true) && !kraft;
     c->broker_id = (int32_t)get_int(p, "broker.id", -1, INT32_MIN, INT32_MAX);
     if (c->broker_id < (c->broker_id_generation_enable ? -1 : 0))
-        refuse(p, "broker.id", "must be 0 or more%s", c->broker_id_generation_enable ? ", or -1 to have one made" : "");
+        refuse(p, "broker.id", "must be 0 or more%s", c->broker_id_generation_enable ? ", or -1 to generate one" : "");
     if (c->broker_id_generation_enable && c->broker_id > c->reserved_broker_max_id)
         refuse(p, "broker.id", "%d is above reserved.broker.max.id (%d)", c->broker_id, c->reserved_broker_max_id);
     const char *rack = broker_config_value(c, "broker.rack");

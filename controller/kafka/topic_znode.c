@@ -376,6 +376,6 @@ const char *topic_name_why_bad(const char *name)
         return "a topic name must not be longer than 249 characters";
     for (const char *c = name; *c != '\0'; c++)
         if (!g_ascii_isalnum(*c) && *c != '.' && *c != '_' && *c != '-')
-            return "a topic name holds only letters, digits, '.', '_' and '-'";
+            return "a topic name may contain only letters, digits, '.', '_' and '-'";
     return NULL;
 }

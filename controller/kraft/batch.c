@@ -25,7 +25,7 @@ const char *batch_read(const uint8_t *bytes, size_t size, struct batch *ret)
     wire_read_int(&in, 4);
     ret->leader_epoch = (int32_t)wire_read_int(&in, 4);
     if (wire_read_int(&in, 1) != 2)
-        return "it is no batch of records (magic 2)";
+        return "it is not a record batch (magic 2)";
     uint32_t crc = (uint32_t)wire_read_int(&in, 4);
     if (crc != crc32c(0, bytes + CRC_END, size - CRC_END))
         return "its checksum is wrong";
@@ -36,7 +36,7 @@ const char *batch_read(const uint8_t *bytes, size_t size, struct batch *ret)
     wire_read_bytes(&in, 8 + 8 + 2 + 4 + 4); /* the latest time, the producer, the count */
     ret->records = in;
     if (attributes & COMPRESSION)
-        return "it is compressed, which no controller does";
+        return "it is compressed, which is not supported in a metadata log";
     return in.why;
 }
 

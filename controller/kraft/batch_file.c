@@ -45,10 +45,9 @@ int batch_file_open(const char *path, struct batch_file **ret, char **ret_why)
     if (fd < 0) {
         int err = errno;
         return explain(-err, ret_why,
-                err == EACCES
-                        ? "%s: %s; it belongs to the user who runs Kafka: be that user, or have `setfacl -m u:%s:r` "
-                          "done for it"
-                        : "%s: %s",
+                err == EACCES ? "%s: %s; run kafkafs as the user who runs Kafka, or grant read access with `setfacl -m "
+                                "u:%s:r`"
+                              : "%s: %s",
                 path, strerror(err), g_get_user_name());
     }
     struct batch_file *f = g_new0(struct batch_file, 1);
@@ -112,9 +111,9 @@ int batch_file_next(struct batch_file *f, struct batch *ret, char **ret_why)
         struct stat st;
         size = batch_size(f->buffer + f->used);
         if (size < 0)
-            return fail(f, EUCLEAN, "its length cannot be", ret_why);
+            return fail(f, EUCLEAN, "its length is invalid", ret_why);
         if (size > MAX_BATCH_MIB << 20)
-            return fail(f, EUCLEAN, "its length cannot be: the limit is " G_STRINGIFY(MAX_BATCH_MIB) " MiB", ret_why);
+            return fail(f, EUCLEAN, "its length is invalid: the limit is " G_STRINGIFY(MAX_BATCH_MIB) " MiB", ret_why);
         if (fstat(f->fd, &st) == 0 && st.st_size - f->at >= size) /* no memory for what is not there */
             have = fill(f, (size_t)size);
     }

@@ -30,7 +30,7 @@ const char *apply_config(struct image *i, const void *record, struct stamp at)
     const struct ConfigRecord *r = record;
     g_autofree char *path = config_resource_path(r->ResourceType, r->ResourceName);
     if (!path)
-        return "it is about something that this version does not know";
+        return "its resource type is unknown to this version of kafkafs";
     document_set_part(&i->documents, path, config_entity_encode, r->Name, r->Value, at);
     return NULL;
 }
@@ -77,7 +77,7 @@ const char *apply_client_quota(struct image *i, const void *record, struct stamp
     const struct ClientQuotaRecord *r = record;
     g_autofree char *path = quota_path(r), *text = r->Remove ? NULL : quota_text(r->Key, r->Value);
     if (!path)
-        return "it is about something that this version does not know";
+        return "its entity type is unknown to this version of kafkafs";
     document_set_part(&i->documents, path, config_entity_encode, r->Key, text, at);
     return NULL;
 }
@@ -87,7 +87,7 @@ const char *apply_client_quota(struct image *i, const void *record, struct stamp
 static const char *set_scram(struct image *i, const char *user, int8_t mechanism, const char *value, struct stamp at)
 {
     if (mechanism != 1 && mechanism != 2)
-        return "its mechanism is one that this version does not know";
+        return "its SCRAM mechanism is unknown to this version of kafkafs";
     g_autofree char *name = sanitizer_sanitize(user, strlen(user)), *path = node_path("/config/users", name);
     document_set_part(
             &i->documents, path, config_entity_encode, mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512", value, at);
@@ -138,7 +138,7 @@ const char *apply_producer_ids(struct image *i, const void *record, struct stamp
     enum { BLOCK = 1000 }; /* ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE */
     const struct ProducerIdsRecord *r = record;
     if (r->NextProducerId < BLOCK)
-        return "it does not end a block of producer ids";
+        return "NextProducerId is below the size of one block";
     document_set(&i->documents, "/latest_producer_id_block",
             producer_id_block_encode(r->BrokerId, r->NextProducerId - BLOCK, r->NextProducerId - 1), at);
     return NULL;

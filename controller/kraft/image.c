@@ -66,7 +66,7 @@ static const char *apply_no_op(struct image *i, const void *record, struct stamp
 static const char *apply_begin_transaction(struct image *i, const void *record, struct stamp at)
 {
     if (i->transaction)
-        return "another transaction has not ended";
+        return "another transaction is still open";
     i->transaction = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     return NULL;
 }
@@ -75,7 +75,7 @@ static const char *apply_end_transaction(struct image *i, const void *record, st
 {
     g_autoptr(GPtrArray) records = g_steal_pointer(&i->transaction);
     if (!records)
-        return "no transaction has begun";
+        return "no transaction is open";
     for (guint n = 0; n < records->len; n++) {
         gsize len;
         const void *value = g_bytes_get_data(records->pdata[n], &len);
@@ -87,7 +87,7 @@ static const char *apply_end_transaction(struct image *i, const void *record, st
 static const char *apply_abort_transaction(struct image *i, const void *record, struct stamp at)
 {
     if (!i->transaction)
-        return "no transaction has begun";
+        return "no transaction is open";
     g_clear_pointer(&i->transaction, g_ptr_array_unref);
     return NULL;
 }
@@ -130,7 +130,7 @@ static void warn(struct image *i, uint32_t type, struct stamp at, const char *wh
         return;
     const struct wire_message *message = wire_find(&metadata_records, type);
     g_autofree char *name = message ? g_strdup(message->name) : g_strdup_printf("a record of type %u", type);
-    g_autofree char *text = g_strdup_printf("offset %" G_GINT64_FORMAT ": %s is left out: %s", at.offset, name, why);
+    g_autofree char *text = g_strdup_printf("offset %" G_GINT64_FORMAT ": %s was skipped: %s", at.offset, name, why);
     i->warn(i->ctx, text);
 }
 
@@ -138,12 +138,12 @@ static const char *apply(struct image *i, uint32_t type, uint32_t version, struc
 {
     const struct wire_message *message = wire_find(&metadata_records, type);
     if (!message || type >= G_N_ELEMENTS(appliers) || !appliers[type] || !wire_has(message->versions, (int)version))
-        return "it comes from a Kafka that is newer than this kafkafs";
+        return "it was written by a Kafka version that is newer than this kafkafs";
     const void *record = wire_decode(message, (int)version, in, i->memory);
     if (!record)
         return in->why;
     if (wire_left(in) > 0)
-        return "there is something behind its end";
+        return "it has trailing bytes";
     return appliers[type](i, record, at);
 }
 
@@ -157,7 +157,7 @@ void image_apply(struct image *i, struct wire_reader in, struct stamp at)
         g_ptr_array_add(i->transaction, g_bytes_new(whole.at, wire_left(&whole)));
         return;
     }
-    const char *why = in.why ? in.why : frame != 1 ? "its frame is unknown" : apply(i, type, version, &in, at);
+    const char *why = in.why ? in.why : frame != 1 ? "its frame version is unknown" : apply(i, type, version, &in, at);
     if (why)
         warn(i, type, at, why);
     arena_clear(i->memory);

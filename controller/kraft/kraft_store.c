@@ -400,7 +400,7 @@ int store_open_kraft(
     pthread_mutex_init(&s->lock, NULL);
     int rc = s->wake < 0 ? -errno : open_replay(s, &s->replay, ret_why);
     if (s->wake < 0)
-        *ret_why = g_strdup_printf("%s cannot be followed: %s", s->source, strerror(-rc));
+        *ret_why = g_strdup_printf("cannot watch %s for changes: %s", s->source, strerror(-rc));
     for (int i = 0; rc == -EAGAIN && i < 10; i++) {
         g_clear_pointer(ret_why, g_free);
         rc = open_replay(s, &s->replay, ret_why);

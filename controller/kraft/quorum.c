@@ -101,7 +101,7 @@ static void answered(struct client_question *question, const void *response, int
     }
     if (error != 0 || err == EACCES) {
         g_free(q->refusal);
-        q->refusal = g_strdup_printf("broker %s does not say what the quorum has confirmed: %s", q->broker,
+        q->refusal = g_strdup_printf("cannot get the quorum's committed offset from broker %s: %s", q->broker,
                 err == EACCES ? why : kafka_error_name(error));
     }
     ask_next(q);

@@ -108,7 +108,7 @@ static int read_snapshot(struct replay *r, struct snapshot_id id, char **ret_why
     }
     batch_file_close(file);
     if (rc == 0 && !r->complete) {
-        *ret_why = g_strdup_printf("%s: it has no end", path);
+        *ret_why = g_strdup_printf("%s: the snapshot is incomplete: its footer is missing", path);
         rc = -EUCLEAN;
     }
     r->known = id.offset;
@@ -350,10 +350,11 @@ static int open_directory(struct replay *r, char **ret_why)
     if (rc == 0 && segment >= 0)
         rc = open_segment(r, segment, ret_why);
     else if (rc == 0 && files.segments->len > 0)
-        r->config.warn(r->config.ctx, "the log begins behind the newest snapshot: this is the snapshot alone");
+        r->config.warn(
+                r->config.ctx, "the log starts after the end of the newest snapshot, so only the snapshot is shown");
     log_files_clear(&files);
     if (rc == -ENOENT && !*ret_why)
-        return explain(rc, ret_why, "%s: there is neither a snapshot nor the beginning of a log", r->dir);
+        return explain(rc, ret_why, "%s: found neither a snapshot nor the first segment of the log", r->dir);
     return rc;
 }
 

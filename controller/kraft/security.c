@@ -37,7 +37,7 @@ const char *apply_remove_access_control_entry(struct image *i, const void *recor
     const struct RemoveAccessControlEntryRecord *r = record;
     const char *path = g_hash_table_lookup(i->acls, &r->Id);
     if (!path)
-        return "there is no such entry";
+        return "there is no such ACL";
     set_acl(i, path, &r->Id, NULL, at);
     g_hash_table_remove(i->acls, &r->Id);
     return NULL;
@@ -49,7 +49,7 @@ const char *apply_access_control_entry(struct image *i, const void *record, stru
     const char *type = NAME_OF(resource_types, r->ResourceType), *top = NAME_OF(pattern_types, r->PatternType),
                *permission = NAME_OF(permissions, r->PermissionType), *operation = NAME_OF(operations, r->Operation);
     if (!type || !top || !permission || !operation)
-        return "it has a number that this version does not know";
+        return "its resource type, pattern type, permission or operation is unknown to this version of kafkafs";
     GString *entry = g_string_new("{\"principal\":");
     json_append_string(entry, r->Principal);
     g_string_append_printf(entry, ",\"permissionType\":\"%s\",\"operation\":\"%s\",\"host\":", permission, operation);

@@ -188,7 +188,7 @@ const char *topics_set_partition(struct topics *t, const struct PartitionRecord 
     if (!topic)
         return "there is no such topic";
     if (r->PartitionId < 0)
-        return "the partition has no number";
+        return "the partition number is negative";
     GArray *partitions = topic_partitions(t, topic);
     struct partition_image *p = partition_find(partitions, r->PartitionId);
     if (!p) {

@@ -85,10 +85,11 @@ static bool plan_registration(const struct actions *a, const struct request *r, 
         if (r->value->len == 0)
             plan_command(a, start_broker, ret);
         else
-            plan_refuse(ret, EPERM, "a broker registers itself: `touch` starts it");
+            plan_refuse(
+                    ret, EPERM, "only the broker can write its registration; to start the broker, `touch` this path");
         return true;
     case REQ_MKDIR:
-        plan_refuse(ret, EPERM, "a broker registers itself: `touch` starts it");
+        plan_refuse(ret, EPERM, "only the broker can write its registration; to start the broker, `touch` this path");
         return true;
     case REQ_TOUCH: /* starts a broker that is dying, and changes nothing for one that runs */
         if (has_session(a, r->path))
@@ -114,11 +115,12 @@ static bool refuse_planting(const struct request *r, struct plan *ret)
     bool makes = r->type == REQ_CREATE || r->type == REQ_MKDIR || r->type == REQ_RENAME;
     int32_t id;
     if (makes && strcmp(target, CONTROLLER) == 0) {
-        plan_refuse(ret, EPERM, "the controller is elected: `rm` of this entry starts an election");
+        plan_refuse(
+                ret, EPERM, "the controller is elected and cannot be set by hand. To start an election: rm controller");
         return true;
     }
     if (r->type == REQ_RENAME && (is_broker(target, &id) || (r->path && is_broker(r->path, &id)))) {
-        plan_refuse(ret, EPERM, "a broker registers itself: its entry cannot be moved");
+        plan_refuse(ret, EPERM, "a broker's registration cannot be renamed or replaced");
         return true;
     }
     return false;
@@ -164,15 +166,16 @@ static bool refuse_protected(const struct request *r, struct plan *ret)
 {
     bool is_request = r->type == REQ_SET && r->value && is_marks_document(r->path);
     if (schema_protected(r->path) && !(r->type == REQ_MKDIR && schema_is_root(r->path)) && !is_request) {
-        plan_refuse(ret, EPERM, "the cluster needs this entry as it is; `-o raw` allows it");
+        plan_refuse(ret, EPERM, "the cluster depends on this node; mount with `-o raw` to change or remove it");
         return true;
     }
     if (strcmp(r->path, CONTROLLER) == 0 && !is_removal(r)) {
-        plan_refuse(ret, EPERM, "the controller is elected: `rm` of this entry starts an election");
+        plan_refuse(
+                ret, EPERM, "the controller is elected and cannot be set by hand. To start an election: rm controller");
         return true;
     }
     if ((r->type == REQ_CREATE || r->type == REQ_MKDIR) && path_matches(r->path, PARTITION_STATE)) {
-        plan_refuse(ret, EPERM, "the controller makes the state of a partition");
+        plan_refuse(ret, EPERM, "only the controller can create a partition's state");
         return true;
     }
     if (r->type == REQ_CREATE && kafka_format(NULL, r->path) == FORMAT_OPAQUE &&
@@ -199,7 +202,7 @@ int actions_may_write(const char *path, bool creates, char **ret_why)
     struct plan plan = {0};
     int32_t id;
     if (creates && is_broker(path, &id))
-        plan_refuse(&plan, EPERM, "a broker registers itself: `touch` starts it");
+        plan_refuse(&plan, EPERM, "only the broker can write its registration; to start the broker, `touch` this path");
     else if (!is_marks_document(path) && !refuse_protected(&r, &plan) && creates)
         refuse_name(path, &plan);
     *ret_why = g_steal_pointer(&plan.reason);
@@ -328,16 +331,16 @@ static bool take_source(
     mirror_unlock(a->admin.mirror);
 
     if (!n)
-        plan_refuse(ret, ENOENT, "there is no such entry");
+        plan_refuse(ret, ENOENT, "the node does not exist");
     else if (directory)
         plan_refuse(ret, EPERM, "a directory cannot be moved");
     else if (schema_protected(path))
-        plan_refuse(ret, EPERM, "the cluster needs this entry as it is; `-o raw` allows it");
+        plan_refuse(ret, EPERM, "the cluster depends on this node; mount with `-o raw` to change or remove it");
     else if (ret_stat->ephemeral_owner != 0)
         plan_refuse(ret, EPERM, "an ephemeral entry cannot be moved%s",
                 strcmp(path, CONTROLLER) == 0 ? ". To start an election: rm controller" : "");
     else if (strcmp(path, REASSIGN_PARTITIONS) == 0)
-        plan_refuse(ret, EPERM, "a request cannot be moved away: `rm` calls it off");
+        plan_refuse(ret, EPERM, "a reassignment plan cannot be renamed; to cancel it, remove it with `rm`");
     else
         return true;
     ret->of_source = true;
@@ -375,7 +378,7 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
     write.new_path = NULL;
     write.value = r->path ? data : r->value;
     if (exists && !r->replace)
-        plan_refuse(ret, EEXIST, "%s is there already", r->new_path);
+        plan_refuse(ret, EEXIST, "%s already exists", r->new_path);
     else
         plan_judged(a, &write, ret);
     review_plain(a, /* raw= */ false, ret);
@@ -385,7 +388,7 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
     else if (ret->type == PLAN_NOTHING && ret->reason)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (ret->type == PLAN_NOTHING)
-        plan_refuse(ret, EINVAL, "an empty value is no value for %s", r->new_path);
+        plan_refuse(ret, EINVAL, "%s cannot be empty", r->new_path);
 }
 
 /* ---- the whole ---- */
@@ -450,7 +453,9 @@ void actions_plan(const struct actions *a, const struct request *request, struct
     if (polled && polled_rules_begin(&a->admin, request, ret))
         return;
     if (a->external && lookup_is_migrating(a->admin.mirror)) {
-        plan_refuse(ret, EROFS, "the cluster is migrating to KRaft: nobody acts on this tree any more");
+        plan_refuse(ret, EROFS,
+                "the cluster is migrating to KRaft, so ZooKeeper is read-only: the KRaft controller ignores changes to "
+                "it");
         return;
     }
     if (a->external && !polled && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
@@ -460,10 +465,10 @@ void actions_plan(const struct actions *a, const struct request *request, struct
     plan_request(a, request, ret);
     if (a->external && ret->type == PLAN_COMMAND)
         plan_refuse(ret, EPERM, "%s",
-                marked_topic(request->path)
-                        ? "the topic is marked already. To make a real controller try again: rm controller"
-                        : "a live cluster's brokers are not ours to start or stop: use kafka-server-start.sh or "
-                          "kafka-server-stop.sh");
+                marked_topic(request->path) ? "the topic is already marked for deletion. To make the cluster's "
+                                              "controller retry: rm controller"
+                                            : "kafkafs cannot start or stop the brokers of a live cluster: use "
+                                              "kafka-server-start.sh or kafka-server-stop.sh");
     review_plain(a, request->raw, ret);
     if (ret->undo)
         record_finish(request, ret);

@@ -17,7 +17,7 @@ static int check_misplaced_keys(const struct bytes *document, char **ret_why)
     for (const cJSON *item = doc->child; item; item = item->next)
         if (config_def_find(&config_table_topic, item->string) || config_def_broker(item->string) ||
                 config_def_find(&config_table_quota_user, item->string))
-            return explain(EINVAL, ret_why, "%s has no effect there: move it into \"config\"", item->string);
+            return explain(EINVAL, ret_why, "%s has no effect at the top level: move it into \"config\"", item->string);
     return 0;
 }
 
@@ -89,8 +89,8 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
     if (names_log_dir(doc)) {
         g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
         plan_warn(ret,
-                "log_dirs other than \"any\" are not carried out. Use: kafka-reassign-partitions.sh %s --execute "
-                "--reassignment-json-file FILE",
+                "log_dirs other than \"any\" are ignored. To apply them, use: kafka-reassign-partitions.sh %s "
+                "--execute --reassignment-json-file FILE",
                 bootstrap);
         if (a->live)
             plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));

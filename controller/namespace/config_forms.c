@@ -57,7 +57,7 @@ int config_forms_read(const struct config_entity *e, const char *key, char *valu
     const char *separator = find_second_setting(e, key, value);
     size_t len = strlen(value);
     if (separator)
-        return explain(EINVAL, ret_why, "%s: another setting follows a %s; write one setting a line", text_clip(key),
+        return explain(EINVAL, ret_why, "%s: another setting follows a %s; write one setting per line", text_clip(key),
                 separator);
     if (is_continued(value, len))
         return explain(EINVAL, ret_why, "%s: a backslash does not continue a line here; write the value on one line",
@@ -65,8 +65,8 @@ int config_forms_read(const struct config_entity *e, const char *key, char *valu
     if (len < 2 || value[0] != '[' || value[len - 1] != ']' || (!def && is_json(value, len)))
         return 0;
     if (def && def->rule == RULE_SCRAM)
-        return explain(
-                EINVAL, ret_why, "%s: [password=...] is a form of kafka-configs.sh; set passwords with that tool", key);
+        return explain(EINVAL, ret_why,
+                "%s: only kafka-configs.sh understands [password=...]; set passwords with that tool", key);
     g_autofree char *inner = g_strstrip(g_strndup(value + 1, len - 2));
     if (!def || config_def_is_secret(def) || !*inner)
         return explain(EINVAL, ret_why,

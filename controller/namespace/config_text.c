@@ -67,7 +67,7 @@ static int check_spelling(const struct target *t, const char *key, char **ret_wh
         return 0;
     gunichar c = g_utf8_get_char(bad);
     return explain(
-            EINVAL, ret_why, "a key cannot hold the character U+%04X (%c)", c, c < 0x7f && c > ' ' ? (char)c : '?');
+            EINVAL, ret_why, "a key cannot contain the character U+%04X (%c)", c, c < 0x7f && c > ' ' ? (char)c : '?');
 }
 
 /* May shorten `value`. */
@@ -148,7 +148,7 @@ static int split_line(const char *text, size_t len, bool ended, bool quote, stru
     if (!equals && (ended || !is_key(key)))
         return explain(EINVAL, ret_why, "\"%s\" is neither JSON nor key=value", quoted(key, quote));
     if (!is_key(key))
-        return explain(EINVAL, ret_why, "\"%s\" is not a key", quoted(key, quote));
+        return explain(EINVAL, ret_why, "\"%s\" is not a valid key", quoted(key, quote));
     ret->key = g_steal_pointer(&key);
     ret->value = equals ? trimmed(equals + 1, end) : NULL;
     return 0;
@@ -176,7 +176,7 @@ static bool sets_key(const char *before, size_t len, const char *key)
 
 static int refuse_twice(char **ret_why, const char *key)
 {
-    return explain(EINVAL, ret_why, "the key %s is there twice", text_clip(key));
+    return explain(EINVAL, ret_why, "duplicate key %s", text_clip(key));
 }
 
 static int check_pair(struct target *t, const struct line *l, char **ret_why)
@@ -202,11 +202,11 @@ static int check_begun(struct target *t, const struct line *l, char **ret_why)
     if (config_entity_may_begin(&t->entity, l->key, value) || t->cluster_judges)
         return 0;
     if (!l->value)
-        return begins_old_key(t, l->key) ? 0
-                                         : explain(EINVAL, ret_why,
-                                                   "\"%s\" begins neither JSON nor a key that "
-                                                   "Kafka knows here",
-                                                   quoted(l->key, t->quote));
+        return begins_old_key(t, l->key)
+                       ? 0
+                       : explain(EINVAL, ret_why,
+                                 "\"%s\" is not the start of JSON or of a key that is valid for this entity",
+                                 quoted(l->key, t->quote));
     const char *old = g_hash_table_lookup(old_pairs(t), l->key);
     return old && g_str_has_prefix(old, l->value) ? 0 : check_pair(t, l, ret_why);
 }
@@ -285,7 +285,7 @@ static int parse_document(struct target *t, const char *text, size_t len, GArray
     if (!doc || !check_config(doc, t->quote, ret_why))
         return EINVAL;
     if (!cJSON_GetObjectItemCaseSensitive(doc, "config"))
-        return explain(EINVAL, ret_why, "config is missing: {\"version\":1,\"config\":{\"key\":\"value\"}}");
+        return explain(EINVAL, ret_why, "config is missing; expected {\"version\":1,\"config\":{\"key\":\"value\"}}");
     config_text_object(doc, edits);
     return 0;
 }

@@ -29,9 +29,9 @@ static void leave_out(const struct bytes *copied, const struct bytes *present, s
 {
     ret->type = PLAN_NOTHING;
     if (!present)
-        ret->reason = g_strdup("not copied: only a broker that runs makes this entry");
+        ret->reason = g_strdup("not copied: only a running broker creates this node");
     else if (!same_bytes(copied, present) && !same_leadership(copied, present))
-        ret->reason = g_strdup("not copied, and left as it is: the cluster keeps this entry by itself");
+        ret->reason = g_strdup("not copied: the cluster maintains this node, so its current value was kept");
 }
 
 /* The state of a partition that nobody has led yet. The controller begins it with the replicas that are there, above

@@ -27,7 +27,8 @@ static void plan_removal(const struct actions *a, const struct request *r, struc
     if (stat.version > 0) {
         txn_create(txn, r->path, bytes_ref(data), 0);
         txn_set(txn, r->path, bytes_ref(data), 0);
-        ret->reason = g_strdup("the deletion has begun and goes on; the mark was put back");
+        ret->reason =
+                g_strdup("the deletion has already started and cannot be cancelled; the delete marker was restored");
     }
     bytes_unref(data);
 }
@@ -36,12 +37,12 @@ static bool refuse_rename(const struct actions *a, const struct request *r, stru
 {
     struct zstat stat;
     if (marked_topic(r->path) && mirror_get(a->admin.mirror, r->path, NULL, &stat) == ZOK && stat.version > 0) {
-        plan_refuse(ret, EBUSY, "the deletion has begun, and its mark stays");
+        plan_refuse(ret, EBUSY, "the deletion has already started, so its marker cannot be removed");
         ret->of_source = true;
         return true;
     }
     if (marked_topic(r->new_path) && mirror_exists(a->admin.mirror, r->new_path)) {
-        plan_refuse(ret, EEXIST, "the topic is marked already");
+        plan_refuse(ret, EEXIST, "the topic is already marked for deletion");
         return true;
     }
     return false;

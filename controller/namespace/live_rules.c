@@ -34,8 +34,9 @@ static const struct row {
     const char *instead; /* {} stands for the topic or user in the path */
 } rows[] = {
         {"/admin/delete_topics/*", YES, YES, YES, NULL}, /* see refuse_marker_removal() */
-        {"/admin/preferred_replica_election", GUARDED, GUARDED, YES, "write a whole request to it"},
-        {"/brokers/ids/", RAW, RAW, RAW, "a broker registers itself, and its entry goes when it stops"},
+        {"/admin/preferred_replica_election", GUARDED, GUARDED, YES, "write a complete election request to this file"},
+        {"/brokers/ids/", RAW, RAW, RAW,
+                "only the broker writes its registration, which is removed when the broker stops"},
         {"/brokers/topics/*/partitions", MKDIR, GUARDED, RAW, "Kafka reads no data here. " DELETE_TOPIC},
         {"/brokers/topics/*/partitions/*", MKDIR, GUARDED, RAW, "Kafka reads no data here. " DELETE_TOPIC},
         {"/brokers/topics/*/partitions/*/state", RAW, RAW, RAW,
@@ -46,10 +47,12 @@ static const struct row {
         {"/config/changes/*", PREFIX, GUARDED, YES,
                 "brokers skip notifications that are rewritten or out of sequence: write to "
                 "config/changes/config_change_"},
-        {"/config/users/*", MKDIR, GUARDED, RAW, "users stay in the tree. " USER_KEYS},
-        {"/config/users/*/clients", MKDIR, GUARDED, RAW, "users stay in the tree. " USER_KEYS},
-        {"/config/users/", GUARDED, GUARDED, RAW, "a user has only .data and clients/CLIENT, which stay. " USER_KEYS},
-        {"/controller", RAW, RAW, YES, "the controller is elected. To start an election: rm controller"},
+        {"/config/users/*", MKDIR, GUARDED, RAW, "users are not removed from the tree. " USER_KEYS},
+        {"/config/users/*/clients", MKDIR, GUARDED, RAW, "users are not removed from the tree. " USER_KEYS},
+        {"/config/users/", GUARDED, GUARDED, RAW,
+                "a user has only .data and clients/CLIENT, which are not removed. " USER_KEYS},
+        {"/controller", RAW, RAW, YES,
+                "the controller is elected and cannot be set by hand. To start an election: rm controller"},
         {"/delegation_token", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/delegation_token/token_changes", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/delegation_token/tokens", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
@@ -125,8 +128,8 @@ static bool refuse_marker_removal(const struct admin *a, const char *path, struc
         return false;
     g_autofree char *name = text_shell_word(topic);
     plan_refuse(plan, EBUSY,
-            "the deletion would go on without its marker (-o noguard removes it anyway). To see what it waits for: cat "
-            ".state/topics/%s/deletion",
+            "the deletion would continue without its marker (-o noguard removes it anyway). To see what it waits for: "
+            "cat .state/topics/%s/deletion",
             name);
     return true;
 }

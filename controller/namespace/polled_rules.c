@@ -12,8 +12,8 @@ bool polled_rules_begin(const struct admin *a, const struct request *r, struct p
     const char *path = r->new_path ? r->new_path : r->path;
     if (r->path && r->new_path) {
         plan_refuse(ret, EPERM,
-                "no request moves an entry. Copy configs with cp, move replicas with admin/reassign_partitions, cancel "
-                "moves with rm, and remove ACLs with kafka-acls.sh");
+                "kafka:// does not support renaming. Copy configs with cp, move replicas with "
+                "admin/reassign_partitions, cancel moves with rm, and remove ACLs with kafka-acls.sh");
         ret->of_source = true;
         return true;
     }
@@ -55,8 +55,8 @@ static void refuse(const char *path, struct plan *plan)
     g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
     if (path_is_under(path, "/brokers/topics"))
         plan_refuse(plan, EPERM,
-                "no request changes this entry. To move replicas, write admin/reassign_partitions. To delete the topic "
-                "with its data: mkdir admin/delete_topics/%s",
+                "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions. To delete the "
+                "topic with its data: mkdir admin/delete_topics/%s",
                 word);
     else
         plan_refuse(plan, EPERM,

@@ -51,7 +51,7 @@ static char *unchanged(const char *path, const char *name, struct side old, stru
 static const char *why_impossible(const struct op *op, const struct bytes *old, bool ephemeral, bool raw)
 {
     if (ephemeral)
-        return "the node belonged to a session";
+        return "the node was ephemeral";
     if (op->flags & CREATE_SEQUENTIAL || marked_topic(op->path) || (!raw && !live_rules_is_foreign(op->path)))
         return "Kafka may have acted on it";
     if (old && (old == &bytes_denied || kafka_sensitive(NULL, op->path)))

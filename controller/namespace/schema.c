@@ -227,14 +227,15 @@ static const char *why_bad_name(enum name_rule rule, const char *path, const cha
     case NAME_TOPIC:
         return topic_name_why_bad(name);
     case NAME_PARTITION:
-        return path_number(name, &id) ? NULL : "it is not a partition number";
+        return path_number(name, &id) ? NULL : "expected a partition number";
     case NAME_BROKER:
-        return path_number(name, &id) ? NULL : "it is not a broker id";
+        return path_number(name, &id) ? NULL : "expected a broker id";
     case NAME_BROKER_OR_DEFAULT:
-        return path_number(name, &id) || strcmp(name, "<default>") == 0 ? NULL
-                                                                        : "it is neither a broker id nor <default>";
+        return path_number(name, &id) || strcmp(name, "<default>") == 0 ? NULL : "expected a broker id or <default>";
     case NAME_SEQUENTIAL:
-        return is_sequential_name(path, name) ? NULL : "it is not the prefix of this directory and a number";
+        return is_sequential_name(path, name)
+                       ? NULL
+                       : "expected this directory's notification prefix, followed by a sequence number";
     }
     return NULL;
 }
@@ -245,7 +246,7 @@ int schema_check_name(const char *path, char **ret_why)
     const char *name = path_name(path), *why = rule ? why_bad_name(rule->name, path, name) : NULL;
     if (!why)
         return 0;
-    return explain(EINVAL, ret_why, "the name \"%s\" is not possible here: %s", text_clip(name), why);
+    return explain(EINVAL, ret_why, "invalid name \"%s\": %s", text_clip(name), why);
 }
 
 /* ---- values ---- */
@@ -255,8 +256,8 @@ char *schema_why_needed(const char *path, bool data)
     const struct rule *rule = find_rule(path);
     const char *example = rule->format == FORMAT_CONFIG ? "key=value" : rule->example;
     if (!example)
-        return g_strdup("it begins with its first value, and is not there without one");
-    return g_strdup_printf("it begins with its first value: echo '%s' > %s%s", example, text_clip(path + 1),
+        return g_strdup("this node cannot be empty: create it by writing a value");
+    return g_strdup_printf("this node cannot be empty. Write a value: echo '%s' > %s%s", example, text_clip(path + 1),
             data                      ? "/.data"
             : rule->flags & DIRECTORY ? "; or mkdir"
                                       : "");
@@ -303,7 +304,7 @@ int schema_check_value(
     if (format != FORMAT_OPAQUE && len > 0 && value->data[len - 1] == '\n')
         len--;
     if (len > ZNODE_MAX_DATA)
-        return explain(EFBIG, ret_why, "%zu bytes are more than a znode can hold (%d)", len, ZNODE_MAX_DATA);
+        return explain(EFBIG, ret_why, "the value has %zu bytes; the limit for a znode is %d", len, ZNODE_MAX_DATA);
     switch (format) {
     case FORMAT_JSON:
         return check_json(rule, value->data, len, ret_stored, ret_doc, ret_why);

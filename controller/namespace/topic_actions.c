@@ -79,7 +79,8 @@ static void plan_moves(const struct actions *a, const GArray *moves, struct plan
     struct plan more = {0};
     by_znode.executor = &znode_executor;
     if (a->admin.live && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
-        plan_refuse(&more, EBUSY, "the copy changes replicas while a plan runs: use admin/reassign_partitions");
+        plan_refuse(&more, EBUSY,
+                "the copy would change replicas while a reassignment is in progress: use admin/reassign_partitions");
     else
         admin_reassign(&by_znode, moves, &more);
     undo_merge_plans(ret, &more);
@@ -94,11 +95,11 @@ static void plan_next_value(
     g_autoptr(TopicAssignment) old = topic_assignment_read(a->admin.mirror, topic, &stat); /* NULL: none to keep */
     g_autoptr(Bytes) unparsed = NULL, value = NULL;
     if (!old && mirror_get(a->admin.mirror, r->path, &unparsed, &stat) != ZOK) {
-        plan_refuse(ret, ENOENT, "there is no topic %s", topic);
+        plan_refuse(ret, ENOENT, "topic %s does not exist", topic);
         return;
     }
     if (unparsed == &bytes_denied) {
-        plan_refuse(ret, EACCES, "this user may not read the present assignment");
+        plan_refuse(ret, EACCES, "this user may not read the current assignment");
         return;
     }
     /* A program that copies a topic may make the directories of its partitions first. They have been placed by then,
@@ -123,8 +124,8 @@ void plan_topic_value(
                                                      cJSON_GetObjectItemCaseSensitive(doc, "replication_factor"));
     if (ignored)
         plan_warn(ret,
-                "config and replication_factor have no effect beside an assignment: give a partition count, or write "
-                "to config/topics/%s",
+                "config and replication_factor are ignored with an explicit assignment: give a partition count, or "
+                "write to config/topics/%s",
                 path_name(r->path));
     if (ignored && a->admin.live)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
@@ -158,12 +159,13 @@ static int place_partition(const struct actions *a, const char *topic, const str
 static bool refuse_number(const struct topic_assignment *old, const char *topic, int32_t number, struct plan *ret)
 {
     if (topic_assignment_find(old, number)) {
-        plan_refuse(ret, EEXIST, "topic %s has partition %" PRId32 " already", topic, number);
+        plan_refuse(ret, EEXIST, "topic %s already has partition %" PRId32, topic, number);
         return true;
     }
     guint next = old->partitions->len;
     if ((guint)number != next) {
-        plan_refuse(ret, EINVAL, "partition %" PRId32 " is out of turn: the next one of topic %s is %u", number, topic,
+        plan_refuse(ret, EINVAL,
+                "cannot create partition %" PRId32 " out of order: the next partition of topic %s is %u", number, topic,
                 next);
         return true;
     }
@@ -221,7 +223,8 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     plan_clear(ret);
     plan_default(a->admin.mirror, r, ret);
     if (!waiting && r->mode == 0777 && !topic_assignment_find(old, number))
-        ret->reason = g_strdup("it is out of turn, and waits for an assignment in the .data of its topic");
+        ret->reason = g_strdup("this partition number is out of order, so the partition is not created until the "
+                               "topic's .data assigns it");
     return true;
 }
 
@@ -234,9 +237,9 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
     int32_t number;
     g_autofree char *why = NULL;
     if (mirror_get(a->admin.mirror, topic_path, &stored, &stat) != ZOK)
-        plan_refuse(ret, ENOENT, "there is no topic %s", topic);
+        plan_refuse(ret, ENOENT, "topic %s does not exist", topic);
     else if (stored == &bytes_denied)
-        plan_refuse(ret, EACCES, "this user may not read the present assignment");
+        plan_refuse(ret, EACCES, "this user may not read the current assignment");
     else if (!stored || stored->len == 0)
         old = topic_assignment_new();
     else if (!topic_assignment_decode(stored, &old, &why))

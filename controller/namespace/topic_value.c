@@ -29,7 +29,7 @@ static int check_numbers(const cJSON *doc, int32_t from, const struct topic_assi
     }
     if (added > 0 && highest - from >= added)
         return explain(EINVAL, ret_why,
-                "partitions: the numbers have a hole (%" PRId32 " of them, from %" PRId32
+                "partitions: the numbers have a gap (%" PRId32 " partitions starting at %" PRId32
                 ", but the highest is %" PRId32 ")",
                 added, from, highest);
     return 0;
@@ -117,10 +117,10 @@ static int check_kept(const struct topic_assignment *old, const cJSON *doc, char
         const cJSON *list = g_hash_table_lookup(lists, name);
         if (!list)
             return explain(EINVAL, ret_why,
-                    "partitions: partition %s is missing; the number of partitions cannot go down", name);
+                    "partitions: partition %s is missing; the number of partitions cannot be reduced", name);
         if (!same_ids(list, p->replicas))
             return explain(EINVAL, ret_why,
-                    "partitions[\"%s\"]: the replicas of a partition that exists are changed through "
+                    "partitions[\"%s\"]: to change the replicas of an existing partition, use "
                     "admin/reassign_partitions",
                     name);
     }

@@ -50,8 +50,8 @@ bool check_version(const cJSON *doc, int max, bool required, char **ret_why)
         return true;
     g_autofree char *shown = shown_item(version);
     if (max == 1)
-        return bad_value(ret_why, "version: %s is not 1", shown);
-    return bad_value(ret_why, "version: %s is not one of 1 to %d", shown, max);
+        return bad_value(ret_why, "version: expected 1, not %s", shown);
+    return bad_value(ret_why, "version: %s is not supported; expected 1 to %d", shown, max);
 }
 
 bool check_int(const cJSON *object, const char *where, const char *key, int64_t min, int64_t max, char **ret_why)
@@ -90,7 +90,7 @@ bool check_broker_ids(const cJSON *list, const char *where, bool may_be_empty, G
         int64_t id;
         if (!json_integer(item, 0, INT32_MAX, &id)) {
             g_autofree char *shown = shown_item(item);
-            return bad_value(ret_why, "%s[%u]: %s is not a broker id (an integer from 0)", where, ids->len, shown);
+            return bad_value(ret_why, "%s[%u]: %s is not a broker id (a non-negative integer)", where, ids->len, shown);
         }
         int32_t id32 = (int32_t)id;
         g_array_append_val(ids, id32);
@@ -146,7 +146,7 @@ static bool check_moving(const cJSON *doc, const char *key, GHashTable *by_name,
         const cJSON *replicas = g_hash_table_lookup(by_name, list->string);
         g_autoptr(GArray) ids = NULL;
         if (!replicas)
-            return bad_value(ret_why, "%s: there is no such partition in this value", where);
+            return bad_value(ret_why, "%s: this partition is not listed in \"partitions\"", where);
         if (!check_broker_ids(list, where, /* may_be_empty= */ true, &ids, ret_why) ||
                 !check_part_of(ids, replicas, where, ret_why))
             return false;
@@ -253,7 +253,7 @@ static bool check_entry(const cJSON *entry, int i, GHashTable *seen, char **ret_
         return bad_value(ret_why, "%stopic: \"%s\": %s", where, text_clip(topic), bad_name);
     int partition = (int)cJSON_GetObjectItemCaseSensitive(entry, "partition")->valuedouble;
     if (!g_hash_table_add(seen, g_strdup_printf("%s-%d", topic, partition)))
-        return bad_value(ret_why, "partitions[%d]: partition %d of topic %s is there twice", i, partition, topic);
+        return bad_value(ret_why, "partitions[%d]: partition %d of topic %s is listed twice", i, partition, topic);
     return true;
 }
 
@@ -297,19 +297,20 @@ bool check_deletions(const cJSON *doc, char **ret_why)
         return bad_value(ret_why, "topics is missing");
     if (!cJSON_IsArray(topics) || cJSON_GetArraySize(topics) == 0) {
         g_autofree char *shown = shown_item(topics);
-        return bad_value(ret_why, "topics: %s is not a list with a topic in it", shown);
+        return bad_value(ret_why, "topics: expected a non-empty list of topic names, not %s", shown);
     }
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     int i = 0;
     cJSON_ArrayForEach(topic, topics)
     {
-        const char *name = cJSON_GetStringValue(topic), *bad_name = name ? topic_name_why_bad(name) : "it is no string";
+        const char *name = cJSON_GetStringValue(topic),
+                   *bad_name = name ? topic_name_why_bad(name) : "expected a string";
         if (bad_name) {
             g_autofree char *shown = shown_item(topic);
             return bad_value(ret_why, "topics[%d]: %s: %s", i, shown, bad_name);
         }
         if (!g_hash_table_add(seen, (gpointer)name))
-            return bad_value(ret_why, "topics[%d]: topic %s is there twice", i, name);
+            return bad_value(ret_why, "topics[%d]: topic %s is listed twice", i, name);
         i++;
     }
     return true;

@@ -41,7 +41,7 @@ static bool check_endpoints(const cJSON *doc, char **ret_why)
 {
     const cJSON *endpoints = cJSON_GetObjectItemCaseSensitive(doc, "endpoints"), *item;
     if (!cJSON_IsArray(endpoints) || cJSON_GetArraySize(endpoints) == 0)
-        return bad_value(ret_why, "endpoints is not a list with an endpoint in it");
+        return bad_value(ret_why, "endpoints must be a non-empty list");
     int i = 0;
     cJSON_ArrayForEach(item, endpoints)
     {
@@ -114,7 +114,7 @@ bool check_config(const cJSON *doc, bool quote, char **ret_why)
     }
     if (version && !json_integer(version, 1, 1, &one)) {
         g_autofree char *shown = quoted(version, quote);
-        return bad_value(ret_why, "version: %s is not 1", shown);
+        return bad_value(ret_why, "version: expected 1, not %s", shown);
     }
     if (!config)
         return true;
@@ -129,7 +129,7 @@ bool check_config(const cJSON *doc, bool quote, char **ret_why)
             return bad_value(ret_why, "config: a key is empty");
         if (!cJSON_IsString(item)) {
             g_autofree char *shown = quoted(item, quote);
-            return bad_value(ret_why, "config.%s: %s is not a string (Kafka wants \"%s\")", key, shown, shown);
+            return bad_value(ret_why, "config.%s: %s is not a string (write \"%s\")", key, shown, shown);
         }
     }
     return true;
@@ -157,7 +157,7 @@ bool check_config_change(const cJSON *doc, char **ret_why)
     const char *type = cJSON_GetObjectItemCaseSensitive(doc, "entity_type")->valuestring;
     if (strcmp(type, "topics") != 0 && strcmp(type, "clients") != 0)
         return bad_value(
-                ret_why, "entity_type: \"%s\" is not topics or clients (all that version 1 has)", text_clip(type));
+                ret_why, "entity_type: \"%s\" is invalid; version 1 supports only topics and clients", text_clip(type));
     if (*cJSON_GetObjectItemCaseSensitive(doc, "entity_name")->valuestring == '\0')
         return bad_value(ret_why, "entity_name is empty");
     return true;
@@ -179,7 +179,8 @@ bool check_feature(const cJSON *doc, char **ret_why)
         /* left by a migration, and harmless */
         if (strcmp(feature->string, "metadata.version") != 0)
             return bad_value(ret_why,
-                    "features.%s: no broker of a cluster with ZooKeeper supports it, and each ends when it reads this",
+                    "features.%s: brokers in ZooKeeper mode do not support this feature, and would exit when they read "
+                    "it",
                     name);
         if (!check_int(feature, where, "max_version_level", 1, INT16_MAX, ret_why))
             return false;
@@ -236,7 +237,7 @@ static bool check_access(const cJSON *acl, const char *where, char **ret_why)
     } words[] = {
             {"principal", acl_is_principal, "TYPE:NAME, as in User:anna"},
             {"permissionType", acl_is_permission, "Allow or Deny"},
-            {"operation", acl_is_operation, "an operation, as All, Read, Write or Describe"},
+            {"operation", acl_is_operation, "an operation such as All, Read, Write or Describe"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
         if (!check_string(acl, where, words[i].key, ret_why))

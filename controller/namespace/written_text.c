@@ -49,7 +49,8 @@ char *written_text_why_refused(const char *text, size_t len)
     if (holds(text, len, "Current partition replica assignment") ||
             holds(text, len, "Proposed partition reassignment configuration") ||
             (holds(text, len, "\"replicas\"") && holds_two_documents(text, len)))
-        return g_strdup("the output of kafka-reassign-partitions.sh --generate holds two plans, the current assignment "
-                        "and the proposed one. Write only the JSON of one; `tail -n 1` gives the proposed plan");
+        return g_strdup(
+                "the output of kafka-reassign-partitions.sh --generate contains two plans, the current assignment and "
+                "the proposed one. Write only the JSON of one; `tail -n 1` gives the proposed plan");
     return NULL;
 }

@@ -58,8 +58,9 @@ static int read_original(const struct source *s, struct mirror *tree, char **ret
     if (rc == 0 && !fault)
         return 0;
     if (rc == 0 || rc == -EUCLEAN)
-        return explain(-EUCLEAN, ret_why, "%s (a text of what can be read can be cloned: kafkafs --dump %s > FILE)",
-                fault ? fault : why, source);
+        return explain(-EUCLEAN, ret_why,
+                "%s (to clone the readable part, run kafkafs --dump %s > FILE, then clone FILE)", fault ? fault : why,
+                source);
     *ret_why = g_steal_pointer(&why);
     return rc;
 }
@@ -107,7 +108,7 @@ static int check_target(struct work *w, char **ret_why)
         if (!S_ISDIR(st.st_mode))
             return fail(ENOTDIR, ret_why, w->target);
         if (!d || g_dir_read_name(d))
-            return explain(-ENOTEMPTY, ret_why, "%s: a clone needs a directory that is new or empty", w->target);
+            return explain(-ENOTEMPTY, ret_why, "%s: a clone needs a new or empty directory", w->target);
         w->mode = st.st_mode & 07777;
     }
     return cluster_dir_check(parent, ret_why);
@@ -169,7 +170,7 @@ static int publish(const struct work *w, char **ret_why)
         return 0;
     if (errno != EBUSY)
         return fail(errno, ret_why, w->target);
-    return explain(-EBUSY, ret_why, "%s: is a mount point; name a new directory in it", w->target);
+    return explain(-EBUSY, ret_why, "%s: cannot clone into a mount point; name a new directory inside it", w->target);
 }
 
 static int make_directory(struct work *w, char **ret_why)
@@ -209,7 +210,7 @@ static void report(const struct work *w, const char *original)
     if (dead->len > 0)
         printf("brokers that stay dead until `touch brokers/ids/B`:%s\n", dead->str);
     if (w->not_asked)
-        printf("not asked for its settings: %s\n", w->not_asked);
+        printf("could not read the settings of: %s\n", w->not_asked);
     printf("%smount it: kafkafs -o guard %s MOUNTPOINT\n", text, quoted);
 }
 

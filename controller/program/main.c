@@ -76,7 +76,7 @@ static void store_state(void *ctx, enum store_state state, const char *why)
 static void store_failed(void *ctx, const char *why)
 {
     struct app *a = ctx;
-    journal_error(a->errors, EROFS, "/", "the store can only be read from now on: %s", why);
+    journal_error(a->errors, EROFS, "/", "the store is now read-only: %s", why);
 }
 
 /* ---- arguments ---- */
@@ -86,8 +86,8 @@ static int find_mountpoint(struct app *a, const char *mountpoint, char **why)
     a->mountpoint = mountpoint_resolve(mountpoint);
     if (!a->mountpoint) {
         int err = errno;
-        return explain(
-                -err, why, "mount point %s: %s%s", mountpoint, strerror(err), err == ENOENT ? " (mkdir makes it)" : "");
+        return explain(-err, why, "mount point %s: %s%s", mountpoint, strerror(err),
+                err == ENOENT ? " (create it with mkdir)" : "");
     }
     if (path_is_under(a->source.name, a->mountpoint))
         return explain(-EINVAL, why, "%s: the mount would hide its own source %s", a->mountpoint, a->source.name);
@@ -264,7 +264,7 @@ static int run(struct app *a, char **why)
         signals_end();
     }
     if (rc == 0) {
-        log_notice("%s is not mounted at %s any more", a->source.name, a->mountpoint);
+        log_notice("%s was unmounted from %s", a->source.name, a->mountpoint);
         return a->served;
     }
     return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
@@ -290,7 +290,9 @@ static int mount_source(const struct options *o)
     if (rc == 0) {
         int unguarded = guardian_watch(a.mountpoint);
         if (unguarded < 0)
-            log_warning("without its guardian, a kill -9 may leave callers waiting: %s", strerror(-unguarded));
+            log_warning("cannot start the guardian process, so a kill -9 of kafkafs may leave programs that use the "
+                        "mount hanging: %s",
+                    strerror(-unguarded));
         rc = run(&a, &why);
     }
     if (rc != 0)

@@ -38,7 +38,7 @@ static int read_response(const struct AlterPartitionReassignmentsResponse *r, ch
             const struct AlterPartitionReassignmentsResponse_ReassignablePartitionResponse *p =
                     &r->Responses.items[i].Partitions.items[k];
             if (p->ErrorCode != KERR_NONE && p->ErrorCode != KERR_NO_REASSIGNMENT_IN_PROGRESS)
-                return explain(EINVAL, ret_why, "the controller refuses %s-%d (%s); other partitions may have changed",
+                return explain(EINVAL, ret_why, "the controller rejected %s-%d (%s); other partitions may have changed",
                         r->Responses.items[i].Name, p->PartitionIndex,
                         p->ErrorMessage ? p->ErrorMessage : kafka_error_name(p->ErrorCode));
         }

@@ -48,7 +48,7 @@ static void read_broker(
     const struct DescribeLogDirsResponse *r = i->response;
     if (log_dirs_error(r) != KERR_NONE) {
         journal_error(x->remote->config.errors, log_dirs_error(r) == KERR_CLUSTER_AUTHORIZATION_FAILED ? EACCES : EIO,
-                x->asker->path, "the answer omits the log dirs of broker %d, which says %s", i->broker,
+                x->asker->path, "the log dirs of broker %d are not included: it returned %s", i->broker,
                 kafka_error_name(log_dirs_error(r)));
         return;
     }

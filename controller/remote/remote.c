@@ -57,7 +57,7 @@ static void list_subjects(struct state_question *q, bool running)
 static void answer_state(struct remote *r, struct state_question *q, const char *line)
 {
     if (q->query == STATE_WRITE) {
-        journal_error(r->config.errors, EPERM, q->path, "this broker runs elsewhere, and is not ours to start or end");
+        journal_error(r->config.errors, EPERM, q->path, "kafkafs cannot start or stop a broker of a live cluster");
         state_answer_error(q, EPERM);
     } else if (state_wants_content(q, STATE_WRITABLE_FILE)) {
         state_answer_bytes(q, line, strlen(line));
@@ -77,7 +77,7 @@ static void note_fault(const struct inquiry *i, int err, const char *why)
         g_hash_table_replace(r->faults, id, g_strdup(why));
     pthread_mutex_unlock(&r->lock);
     if (!known && why)
-        journal_error(r->config.errors, err, i->asker->path, "broker %d cannot be asked: %s", i->broker, why);
+        journal_error(r->config.errors, err, i->asker->path, "cannot query broker %d: %s", i->broker, why);
 }
 
 static void inquiry_free(struct inquiry *i)
@@ -102,7 +102,7 @@ static void answered(struct client_question *question, const void *response, int
         note_fault(i, err, why);
     int error = response ? i->subject->read(i, response, &content) : 0;
     if (error != 0 && errno_of(error) != ENOENT)
-        journal_error(i->remote->config.errors, errno_of(error), i->asker->path, "broker %d says %s", i->broker,
+        journal_error(i->remote->config.errors, errno_of(error), i->asker->path, "broker %d returned %s", i->broker,
                 kafka_error_name(error));
     if (err != 0 || error != 0)
         state_answer_error(i->asker, err != 0 ? err : errno_of(error));

@@ -57,9 +57,10 @@ static void read_answer(const struct survey_item *i, struct remote_settings *ret
 {
     const struct DescribeConfigsResponse *r = i->response;
     if (!r || r->Results.n != 1 || r->Results.items[0].ErrorCode != KERR_NONE) {
-        ret->why = r ? g_strdup_printf("it says %s", kafka_error_name(r->Results.n == 1 ? r->Results.items[0].ErrorCode
-                                                                                        : KERR_UNKNOWN_SERVER_ERROR))
-                     : g_strdup(i->why);
+        ret->why =
+                r ? g_strdup_printf("it returned %s", kafka_error_name(r->Results.n == 1 ? r->Results.items[0].ErrorCode
+                                                                                         : KERR_UNKNOWN_SERVER_ERROR))
+                  : g_strdup(i->why);
         return;
     }
     g_autofree char *name = g_strdup_printf("broker %d", i->broker);

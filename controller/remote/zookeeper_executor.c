@@ -237,7 +237,8 @@ static void change_plan(const struct admin *a, const GArray *moves, const char *
     if (err != 0)
         plan_refuse(plan, err, "%s. To see what is moving: cat .state/partitions/reassigning", why);
     else if (unlisted != 0)
-        plan_warn(plan, "the controller has the request, but this file may be out of date (%s)", g_strerror(unlisted));
+        plan_warn(plan, "the controller accepted the request, but this file may be out of date (%s)",
+                g_strerror(unlisted));
 }
 
 static void reassign(const struct admin *a, const GArray *moves, struct plan *plan)

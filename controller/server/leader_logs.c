@@ -188,7 +188,7 @@ static void answer_producers(const struct running_broker *b, const char *topic, 
                                                        : find_refusal(b, topic, partition, ANY_EPOCH, true, &view));
     if (p->ErrorCode == KERR_NONE && log_of(b, &view).size > 0) {
         p->ErrorCode = KERR_UNKNOWN_SERVER_ERROR;
-        p->ErrorMessage = "The log holds messages, and kafkafs does not look for who has written them.";
+        p->ErrorMessage = "The log holds messages, and kafkafs does not read their producer state.";
     }
 }
 

@@ -10,7 +10,8 @@
 #include "fs/base/log.h"
 
 /* The file has this line until it has been said, and is empty then. */
-static const char hint[] = "log dirs were adopted with this tree: the two go back to their cluster together\n";
+static const char hint[] = "log dirs were adopted with this metadata (-o adopt): do not write this dump back to "
+                           "ZooKeeper; a topic deleted here must also be marked for deletion there\n";
 
 void adopted_note(const char *metadata)
 {

@@ -28,7 +28,8 @@ static int check(const struct source *s, char **ret_why)
     if (o->listener)
         return explain(-EINVAL, ret_why, "-o listener does not apply to kafka://: the port selects the listener");
     if (o->zk_tls_file || o->zk_auth_file)
-        return explain(-EINVAL, ret_why, "kafka:// does not use ZooKeeper: give the login with --command-config=FILE");
+        return explain(-EINVAL, ret_why,
+                "kafka:// does not use ZooKeeper: pass credentials and TLS settings with --command-config=FILE");
     return ensemble_check(s, ret_why);
 }
 

@@ -118,8 +118,8 @@ static enum chroot_result explain_missing(struct chroot_filter *f, const char *c
                 "the chroot %s does not exist%s%s", f->root, *clusters ? "; Kafka's nodes are below " : "", clusters);
         return CHROOT_ABSENT;
     }
-    *ret_text = g_strdup_printf("it holds no Kafka cluster%s%s: there is no /brokers, %s%s%s%s",
-            f->root[1] ? " at " : "", f->root[1] ? f->root : "", *top ? "only " : "and no other data", top,
+    *ret_text = g_strdup_printf("found no Kafka cluster%s%s: there is no /brokers, %s%s%s%s", f->root[1] ? " at " : "",
+            f->root[1] ? f->root : "", *top ? "only " : "and no other data", top,
             *clusters ? "; Kafka's nodes are below " : "", clusters);
     return *clusters ? CHROOT_OTHER : *top ? CHROOT_FOREIGN : CHROOT_EMPTY;
 }
@@ -132,14 +132,14 @@ enum chroot_result chroot_filter_finish(struct chroot_filter *f, char **ret_text
     bool several = !f->asked && f->clusters->len > 1;
     *ret_text = NULL;
     if (several && !f->in_use) {
-        *ret_text = g_strdup_printf("it holds several Kafka clusters (%s): select one with --chroot=PATH", clusters);
+        *ret_text = g_strdup_printf("found several Kafka clusters (%s): select one with --chroot=PATH", clusters);
         return CHROOT_OTHER;
     }
     if (!f->has_brokers)
         return explain_missing(f, clusters, ret_text);
     if (several)
         *ret_text = g_strdup_printf(
-                "it holds several Kafka clusters (%s): the one at / is used; --chroot=PATH selects another", clusters);
+                "found several Kafka clusters (%s): using the one at /; --chroot=PATH selects another", clusters);
     else if (!f->asked && f->root[1])
         *ret_text = g_strdup_printf("Kafka's nodes are below %s, which is shown as the root", f->root);
     return f->in_use ? CHROOT_CLUSTER : CHROOT_UNUSED;

@@ -14,7 +14,7 @@
 #include "fs/saved/saved_file.h"
 #include "fs/store/local/local.h"
 
-#define EXTRACT "`kafkafs --dump --chroot=PATH SOURCE | kafkafs --load NEW` makes one of a single cluster"
+#define EXTRACT "to extract one cluster, run `kafkafs --dump --chroot=PATH SOURCE | kafkafs --load NEW`"
 
 char *source_path(const char *source)
 {
@@ -33,9 +33,9 @@ static char *not_found(const struct source_options *o, int err)
 {
     const char *hint = "";
     if (err == ENOENT && g_regex_match_simple("^([A-Za-z_]+://)?[^/]+:[0-9]+(,|/|$)", o->source, 0, 0))
-        hint = " (a running cluster is zk://HOST:PORT[,HOST:PORT...][/CHROOT], or kafka://HOST:PORT for a broker)";
+        hint = " (for a live cluster, use zk://HOST:PORT[,HOST:PORT...][/CHROOT], or kafka://HOST:PORT for a broker)";
     else if (err == ENOENT && o->use == SOURCE_MOUNT)
-        hint = " (--brokers=N makes a new cluster there)";
+        hint = " (--brokers=N creates a new cluster there)";
     return g_strdup_printf("%s: %s%s", o->source, strerror(err), hint);
 }
 
@@ -53,8 +53,8 @@ static int check(const struct source *s, char **ret_why)
     if (err == 0 && !S_ISDIR(st.st_mode))
         return explain(-ENOTDIR, ret_why, "%s: not a directory", o->source);
     if (o->chroot && o->use != SOURCE_READ)
-        return explain(-EINVAL, ret_why, "%s: a cluster directory takes no --chroot for a mount or --load; " EXTRACT,
-                o->source);
+        return explain(-EINVAL, ret_why,
+                "%s: --chroot is not supported for a mount or --load of a cluster directory; " EXTRACT, o->source);
     return new_store_check(s->name, o->broker_paths, ret_why);
 }
 
@@ -76,7 +76,7 @@ static bool is_free_now(const struct source *s, int rc, char **why)
     if (ended || mountpoint)
         g_clear_pointer(why, g_free);
     if (mountpoint)
-        *why = g_strdup_printf("%s is mounted at %s, by process %d: `umount %s` ends that", s->name, mountpoint,
+        *why = g_strdup_printf("%s is already mounted at %s, by process %d: run `umount %s` first", s->name, mountpoint,
                 (int)holder, mountpoint);
     return ended;
 }
@@ -106,8 +106,8 @@ static enum chroot_result judge(const struct source *s, enum chroot_result resul
     if (!layout_exists(s->name))
         return CHROOT_UNUSED; /* an empty store is one whose first start has not finished */
     g_free(*text);            /* release 690d6de created a store when it mounted the directory above a backup */
-    *text = g_strdup("its store has no broker and no topic, and hides ZooKeeper's data: move the directory `metadata` "
-                     "out of it to read that data");
+    *text = g_strdup("its kafkafs store has no brokers or topics, and hides the ZooKeeper data in the same directory: "
+                     "move the subdirectory `metadata` away to read that data");
     return CHROOT_FOREIGN;
 }
 

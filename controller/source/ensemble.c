@@ -26,21 +26,21 @@ static char *probe(const struct source_options *o)
 int ensemble_check(const struct source *s, char **ret_why)
 {
     const struct source_options *o = &s->options;
-    const char *what = o->use == SOURCE_LOAD    ? "--load makes a new cluster"
+    const char *what = o->use == SOURCE_LOAD    ? "--load"
                        : o->use != SOURCE_MOUNT ? NULL
-                       : o->broker_files        ? "-b hosts a broker"
-                       : o->brokers             ? "--brokers hosts brokers"
-                       : o->adopt               ? "-o adopt is about log dirs"
+                       : o->broker_files        ? "-b"
+                       : o->brokers             ? "--brokers"
+                       : o->adopt               ? "-o adopt"
                                                 : NULL;
     if (!what)
         return 0;
-    return explain(-EPERM, ret_why, "%s, and %s is a running cluster that has its own", what, o->source);
+    return explain(-EPERM, ret_why, "%s needs a cluster directory, but %s is a live cluster", what, o->source);
 }
 
 /* Of a change whose caller got ETIMEDOUT. */
 static void note_outcome(void *errors, const char *path, const char *what)
 {
-    journal_error(errors, ETIMEDOUT, path, "the connection broke while this was changed: %s", what);
+    journal_error(errors, ETIMEDOUT, path, "the connection was lost during this change; outcome: %s", what);
 }
 
 static int open_store(const struct source *s, const struct source_mount *mount, const struct store_config *config,
@@ -93,7 +93,7 @@ static int read_once(const struct source *s, const struct source_reader *reader,
     if (rc == 0)
         rc = store_load(store, visit_and_count, &v, ret_why);
     if (rc == 0 && v.denied > 0) {
-        *ret_why = g_strdup_printf("%s: %u entries may not be read by this user", s->name, v.denied);
+        *ret_why = g_strdup_printf("%s: this user may not read %u znodes", s->name, v.denied);
         rc = -EUCLEAN;
     } else if (rc == 0 && v.stale) {
         rc = explain(-EUCLEAN, ret_why, "%s: " STALE, s->name);

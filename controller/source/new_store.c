@@ -13,7 +13,7 @@
 #include "fs/saved/layout.h"
 #include "fs/tree/path.h"
 
-#define OWN_DIRECTORY "a cluster needs a directory of its own, new or empty"
+#define OWN_DIRECTORY "a cluster needs its own directory, new or empty"
 
 struct search {
     const char *top;
@@ -59,8 +59,8 @@ static bool is_own(struct search *s, const char *dir)
 static enum folders_step refuse(struct search *s, const char *what, const char *dir, const char *source)
 {
     g_autofree char *word = source ? text_shell_word(source) : NULL;
-    s->rc = explain(-ENOTDIR, s->why, "%s: it holds %s (%s); " OWN_DIRECTORY "%s%s", s->top, what, dir,
-            word ? "; to look at the one that is here, mount " : "", word ? word : "");
+    s->rc = explain(-ENOTDIR, s->why, "%s: it contains %s (%s); " OWN_DIRECTORY "%s%s", s->top, what, dir,
+            word ? "; to inspect the existing cluster, mount " : "", word ? word : "");
     return FOLDERS_STOP;
 }
 

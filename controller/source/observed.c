@@ -20,7 +20,7 @@ static int check_read_only(const struct source_options *o, const char *what, cha
     if (o->use != SOURCE_MOUNT || (!o->broker_files && !o->brokers && !o->adopt && !o->write))
         return 0;
     return explain(-EINVAL, ret_why,
-            "%s: this is %s, which can only be looked at: it takes no -b, --brokers, -o adopt or -o write", o->source,
+            "%s: this is %s, which is read-only: -b, --brokers, -o adopt and -o write are not supported", o->source,
             what);
 }
 
@@ -129,7 +129,7 @@ static char *probe_saved(const struct source_options *o)
 static int check_saved(const struct source *s, char **ret_why)
 {
     bool directory = g_file_test(s->name, G_FILE_TEST_IS_DIR);
-    return check_read_only(&s->options, directory ? "a ZooKeeper data directory" : "a tree that was saved", ret_why);
+    return check_read_only(&s->options, directory ? "a ZooKeeper data directory" : "a dump or snapshot file", ret_why);
 }
 
 static int open_saved(

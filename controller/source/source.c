@@ -66,7 +66,7 @@ static int load_cluster(struct source *s, const struct source_mount *mount, char
         return explain(-ENOENT, ret_why, "%s: %s", s->name, text);
     if (rc == 0 && text)
         journal_error(
-                mount->errors, 0, "/", "%s: %s%s", s->name, text, is_cluster(result) ? "" : "; all of it is shown");
+                mount->errors, 0, "/", "%s: %s%s", s->name, text, is_cluster(result) ? "" : "; showing the whole tree");
     return rc;
 }
 
@@ -150,7 +150,7 @@ static int read_tree(const struct source *s, const struct source_reader *reader,
     if (result == CHROOT_ABSENT || (needs_cluster && !is_cluster(result)))
         return refuse_tree(s, text, ret_why);
     if (rc == 0 || is_cluster(result))
-        fprintf(stderr, "kafkafs: %s: %s%s\n", s->name, text, is_cluster(result) ? "" : "; all of it is shown");
+        fprintf(stderr, "kafkafs: %s: %s%s\n", s->name, text, is_cluster(result) ? "" : "; showing the whole tree");
     return rc;
 }
 
@@ -168,7 +168,7 @@ int source_dump(const struct source *s, char **ret_why)
     int written = rc == 0 || rc == -EUCLEAN ? tree_text_print(text, stdout) : 0;
     if (written < 0) {
         g_free(*ret_why);
-        *ret_why = g_strdup("the text cannot be written");
+        *ret_why = g_strdup("cannot write the dump");
         rc = written;
     }
     tree_text_free(text);

@@ -69,9 +69,9 @@ static int32_t read_length(struct decoder *d, unsigned size, bool nullable)
 {
     int64_t len = d->flexible ? (int64_t)wire_read_uvarint(d->in) - 1 : wire_read_int(d->in, size);
     if (len < (nullable ? -1 : 0))
-        wire_fail(d->in, "there is no value where one must be");
+        wire_fail(d->in, "a required field is null");
     else if (len > (int64_t)wire_left(d->in))
-        wire_fail(d->in, "it ends too early");
+        wire_fail(d->in, "it is truncated");
     return d->in->why ? 0 : (int32_t)len;
 }
 
@@ -82,7 +82,7 @@ static const char *read_string(struct decoder *d, bool nullable)
         return NULL;
     const char *text = (const char *)wire_read_bytes(d->in, (size_t)len);
     if (text && !g_utf8_validate(text, len, NULL)) {
-        wire_fail(d->in, "a text is no UTF-8");
+        wire_fail(d->in, "a string is not valid UTF-8");
         len = 0;
     }
     return arena_text(d->memory, text, (size_t)len);

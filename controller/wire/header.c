@@ -67,7 +67,7 @@ void request_header_write(const struct request_header *h, GByteArray *out)
 bool response_header_read(const struct request_header *h, struct wire_reader *in)
 {
     if (wire_read_int(in, 4) != h->correlation_id)
-        wire_fail(in, "it answers another request");
+        wire_fail(in, "the correlation id does not match the request");
     if (is_response_flexible(h))
         skip_tagged(in);
     return !in->why;

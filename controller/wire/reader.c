@@ -10,7 +10,7 @@ void wire_fail(struct wire_reader *r, const char *why)
 const uint8_t *wire_read_bytes(struct wire_reader *r, size_t len)
 {
     if (len > wire_left(r)) {
-        wire_fail(r, "it ends too early");
+        wire_fail(r, "it is truncated");
         return NULL;
     }
     const uint8_t *bytes = r->at;

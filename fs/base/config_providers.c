@@ -32,7 +32,7 @@ static int from_env(struct resolver *r, const struct variable *v, char **ret, ch
 {
     const char *allowed = provider_setting(r, v, "param.allowlist.pattern");
     if (*v->path)
-        return explain(-EINVAL, ret_why, "an environment variable has no path");
+        return explain(-EINVAL, ret_why, "the env provider takes no path");
     g_autofree char *pattern = allowed ? g_strconcat("\\A(?:", allowed, ")\\z", NULL) : NULL;
     g_autoptr(GRegex) regex = pattern ? g_regex_new(pattern, G_REGEX_RAW, 0, NULL) : NULL;
     if (pattern && (!regex || !g_regex_match(regex, v->key, 0, NULL)))
@@ -107,7 +107,8 @@ static const struct {
 static int look_up(struct resolver *r, const struct variable *v, char **ret, char **ret_why)
 {
     if (!g_hash_table_contains(r->listed, v->provider))
-        return explain(-ENOENT, ret_why, PROVIDERS " does not list this provider (a blank there is part of the name)");
+        return explain(-ENOENT, ret_why,
+                PROVIDERS " does not list this provider (spaces in that list count as part of a name)");
     g_autofree char *class = g_strdup(provider_setting(r, v, "class"));
     if (!class)
         return explain(-ENOENT, ret_why, PROVIDERS ".%s.class is not set", text_clip(v->provider));
@@ -177,8 +178,8 @@ int config_providers_resolve(
             g_hash_table_replace(unresolved, g_strdup(key), why);
     }
     if (r.bytes > INPUT_MAX_SETTINGS)
-        return explain(
-                -EFBIG, ret_why, "the config providers give more than the limit of %zu MiB", INPUT_MAX_SETTINGS >> 20);
+        return explain(-EFBIG, ret_why, "the values from config providers exceed the limit of %zu MiB",
+                INPUT_MAX_SETTINGS >> 20);
     g_hash_table_iter_init(&it, resolved);
     while (g_hash_table_iter_next(&it, &key, &value)) {
         g_hash_table_iter_steal(&it);

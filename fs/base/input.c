@@ -52,7 +52,7 @@ int input_text(FILE *in, size_t limit, char **ret, char **ret_why)
         append_as_utf8(text, &line);
     line_reader_free(lines);
     if (rc > 0)
-        return explain(-EINVAL, ret_why, "line %zu holds a NUL byte: the file is binary, not text", line.number);
+        return explain(-EINVAL, ret_why, "line %zu contains a NUL byte: the file is binary, not text", line.number);
     if (rc == 0)
         *ret = g_string_free(g_steal_pointer(&text), FALSE);
     return rc;

@@ -89,7 +89,9 @@ static int fill(struct line_reader *r, char **ret_why)
         r->encoding = encoding_wide(r->raw->str, n);
     g_string_erase(r->text, 0, (gssize)r->start);
     r->start = 0;
-    return convert(r) ? 0 : explain(-EINVAL, ret_why, "starts as %s text, but is not valid as such", r->encoding);
+    return convert(r) ? 0
+                      : explain(-EINVAL, ret_why, "the text looks like %s, but is not valid in that encoding",
+                                r->encoding);
 }
 
 int line_reader_next(struct line_reader *r, struct text_line *ret, char **ret_why)

@@ -95,7 +95,7 @@ static void write_counts(bool at_end)
         }
         pthread_mutex_unlock(&lock);
         if (left_out > 0) {
-            g_autofree char *text = g_strdup_printf("%u more lines like these are left out", left_out);
+            g_autofree char *text = g_strdup_printf("%u similar messages were suppressed", left_out);
             write_line((enum log_level)i, text);
         }
     }

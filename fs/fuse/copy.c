@@ -92,8 +92,8 @@ void copy_warn_if_unseen(fuse_req_t req, const struct entry *directory, mode_t m
     g_autofree char *path = g_strconcat(m->config.mountpoint, directory->path, "/" NAME_DATA, NULL);
     g_autofree char *quoted = g_shell_quote(path);
     journal_error(m->errors, 0, directory->path,
-            "made by a process outside the daemon's PID namespace, where a recursive copy fails (\"File exists\") "
-            "on the entries that the cluster creates itself; copy the assignment alone: cp SOURCE/" NAME_DATA " %s",
+            "created by a process outside the daemon's PID namespace, where a recursive copy fails (\"File exists\") "
+            "on the entries that the cluster creates itself; copy only the assignment: cp SOURCE/" NAME_DATA " %s",
             quoted);
 }
 

@@ -108,9 +108,9 @@ static const char *failure_words(int rc)
     case ZSTOREIO:
         return "the store cannot be written";
     case ZOPERATIONTIMEOUT:
-        return "the ensemble is out of reach";
+        return "ZooKeeper is unreachable";
     case ZNOAUTH:
-        return "an ACL forbids it to this user";
+        return "a ZooKeeper ACL denies this user access";
     case ZTOOLARGE:
         return TOO_LARGE;
     default:

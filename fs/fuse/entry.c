@@ -31,11 +31,11 @@ static int find_in_node(
     }
     const char *znode_name = name_decode(name, buf);
     if (!znode_name) {
-        *ret_why = ".state has a meaning of its own: the znode of that name is %2Estate";
+        *ret_why = "the name .state is reserved: use %2Estate for a znode of that name";
         return EINVAL;
     }
     if (!path_valid_name(znode_name)) {
-        *ret_why = "no znode can have that name";
+        *ret_why = "invalid znode name";
         return EINVAL;
     }
     struct znode *n = znode_child(m->mirror, dir->node, znode_name);

@@ -148,7 +148,7 @@ static bool is_space(unsigned char c)
 static char *parser_error(struct json_pieces *j, const unsigned char *data, size_t len)
 {
     unsigned char *text = yajl_get_error(j->parser, 0, data, len);
-    const char *words = text ? (const char *)text : "no JSON";
+    const char *words = text ? (const char *)text : "invalid JSON";
     const char *colon = strstr(words, ": ");
     char *why = g_strchomp(g_strdup(colon ? colon + 2 : words));
     if (text)

@@ -161,7 +161,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->session = fuse_session_new(&args, &operations, sizeof operations, m);
     fuse_opt_free_args(&args);
     if (!m->session) {
-        *ret_why = take_fuse_says("FUSE cannot be set up");
+        *ret_why = take_fuse_says("cannot set up FUSE");
         mount_free(m);
         return -EINVAL;
     }
@@ -205,9 +205,9 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
     if (rc < 0)
         return rc;
     if (fuse_session_mount(m->session, config->mountpoint) != 0) {
-        g_autofree char *said = take_fuse_says("it cannot be mounted");
-        *ret_why = g_strdup_printf("%s (a container needs --device /dev/fuse --cap-add SYS_ADMIN, and who is not root "
-                                   "fusermount3, from the package fuse3)",
+        g_autofree char *said = take_fuse_says("cannot mount");
+        *ret_why = g_strdup_printf("%s (a container needs --device /dev/fuse --cap-add SYS_ADMIN; a user other than "
+                                   "root needs fusermount3, from the package fuse3)",
                 said);
         fuse_session_destroy(m->session);
         mount_free(m);

@@ -147,8 +147,8 @@ static int detach_dead(const char *mountpoint, char **ret_why)
         int err = probe(mountpoint);
         if (err != ENOTCONN && err != ECONNABORTED)
             return explain(-EBUSY, ret_why,
-                    err == ETIMEDOUT ? "%s: a kafkafs that does not answer is mounted there"
-                                     : "%s: a kafkafs is mounted there already",
+                    err == ETIMEDOUT ? "%s: kafkafs is already mounted there, and is not responding"
+                                     : "%s: kafkafs is already mounted there",
                     mountpoint);
         int rc = detach(mountpoint);
         if (rc < 0)
@@ -170,7 +170,7 @@ static int check_directory(const char *mountpoint, char **ret_why)
     closedir(dir);
     if (empty)
         return 0;
-    return explain(-ENOTEMPTY, ret_why, "mount point %s is not empty; an empty directory is wanted", mountpoint);
+    return explain(-ENOTEMPTY, ret_why, "mount point %s is not empty; use an empty directory", mountpoint);
 }
 
 char *mountpoint_resolve(const char *path)

@@ -85,7 +85,8 @@ static void truncate_by_path(fuse_req_t req, struct inode *i, size_t len)
     } else if (len == 0 || len == size || len + 1 == size) {
         reply_attr(req, i); /* an empty value is none, and the newline does not count */
     } else {
-        refuse(req, EINVAL, path, "a value of %zu bytes cut to %zu is none", size, len);
+        refuse(req, EINVAL, path, "cannot truncate a value of %zu bytes to %zu: write the whole new value instead",
+                size, len);
     }
     znode_unref(n);
 }
@@ -142,7 +143,9 @@ static void say_kept(fuse_req_t req, struct inode *i, const struct stat *attr, i
     if (!mode && !owner)
         return;
     g_autofree char *path = inode_path(m->inodes, i);
-    journal_error(m->errors, 0, path, "%s is left as it is: the whole mount has one", mode ? "the mode" : "the owner");
+    journal_error(m->errors, 0, path, "%s",
+            mode ? "chmod ignored: set the permissions of the whole mount with -o umask"
+                 : "chown ignored: set the owner of the whole mount with -o uid and -o gid");
 }
 
 void op_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to_set, struct fuse_file_info *fi)

@@ -41,7 +41,7 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
     } else if (entry.type == ENTRY_VIRTUAL) {
         fuse_reply_err(req, EPERM);
     } else if (entry.type == ENTRY_DATA) {
-        refuse(req, EINVAL, entry.path, ".data is the file with the directory's own data");
+        refuse(req, EINVAL, entry.path, "the name .data is reserved for the file that holds a directory's own value");
     } else if (!copy_refuses_marker(req, &entry, mode)) {
         copy_warn_if_unseen(req, &entry, mode);
         struct edit *e = edit_new(req, REQ_MKDIR, entry.path, directory_made);
@@ -221,7 +221,7 @@ static void rename_found(fuse_req_t req, const struct entry *from, const struct 
     } else if (editor_rename(req, from, to, new_parent, new_name)) {
         return;
     } else if (from->type == ENTRY_DATA || (from->type == ENTRY_NODE && to->type == ENTRY_DATA)) {
-        refuse(req, EPERM, from->path, "a directory's own data does not move: copy it");
+        refuse(req, EPERM, from->path, "a directory's .data cannot be renamed or replaced with mv: copy it with cp");
     } else if (from->temp ? !copy_refuses_marker(req, to, from->temp->temp->mode) : !removal_refused(req, from)) {
         struct edit *e = from->type == ENTRY_TEMP ? rename_temp(req, from, to) : rename_node(req, from, to);
         e->replace = replace;

@@ -91,8 +91,8 @@ bool removal_refused(fuse_req_t req, const struct entry *entry)
         return false;
     if (ban->everything) {
         refuse(req, EPERM, entry->path,
-                "process %d looks like a recursive removal of the mount, so it may remove nothing: "
-                "unmount with fusermount3 -u first, or remove this entry with a separate rm",
+                "process %d appears to be removing the mount recursively, so its removals are refused: unmount with "
+                "fusermount3 -u first, or remove this entry with a separate rm",
                 ban->process.pid);
         return true;
     }

@@ -94,5 +94,6 @@ void refuse(fuse_req_t req, int err, const char *path, const char *fmt, ...)
 void refuse_size(fuse_req_t req, struct inode *i, int err)
 {
     g_autofree char *path = inode_path(mount_of(req)->inodes, i);
-    refuse(req, err, path, "%s", err == EFBIG ? TOO_LARGE : "too much is being written at the same time");
+    refuse(req, err, path, "%s",
+            err == EFBIG ? TOO_LARGE : "too much data is being written to the mount at once; try again later");
 }

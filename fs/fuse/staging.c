@@ -181,7 +181,7 @@ enum verdict staging_check_json(struct staging *s, char **ret_why)
     size_t fed = s->json_start + json_pieces_len(s->json);
     enum verdict v = json_pieces_add(s->json, staging_data(s) + fed, s->content->len - fed);
     if (v == VERDICT_PREFIX && !staging_begins_object(s)) {
-        *ret_why = g_strdup("a JSON object is wanted: {...}");
+        *ret_why = g_strdup("expected a JSON object: {...}");
         return VERDICT_IMPOSSIBLE;
     }
     if (v != VERDICT_IMPOSSIBLE)
@@ -218,7 +218,7 @@ enum verdict staging_check_number(const struct staging *s, char **ret_why)
     errno = 0;
     g_ascii_strtoll(number, NULL, 10);
     if (errno == ERANGE) {
-        *ret_why = g_strdup("the number has more than 64 bits");
+        *ret_why = g_strdup("the number does not fit in 64 bits");
         return VERDICT_IMPOSSIBLE;
     }
     p += p > digits && p < end && *p == '\r';
@@ -226,6 +226,6 @@ enum verdict staging_check_number(const struct staging *s, char **ret_why)
         return VERDICT_PREFIX;
     if (p > digits && *p == '\n' && p + 1 == end)
         return VERDICT_COMPLETE;
-    *ret_why = g_strdup("a number is wanted: digits, and a newline at most");
+    *ret_why = g_strdup("expected a number: digits and an optional newline");
     return VERDICT_IMPOSSIBLE;
 }

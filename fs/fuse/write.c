@@ -149,10 +149,11 @@ static void say_dropped(struct mount *m, struct handle *h)
     if (why)
         journal_error(m->errors, EINVAL, path, "%s", why);
     else if (staging_uncut(h->staging))
-        journal_error(
-                m->errors, EINVAL, path, "a document is dropped, since the end of a longer one was left behind it");
+        journal_error(m->errors, EINVAL, path,
+                "the write was discarded: the end of the longer old value remained after the new document; truncate "
+                "the file when you write it");
     else
-        journal_error(m->errors, EINVAL, path, "a value that was not completed is dropped (%zu bytes%s)",
+        journal_error(m->errors, EINVAL, path, "an incomplete value was discarded (%zu bytes%s)",
                 staging_len(h->staging), abandoned ? ", the writer was killed" : "");
 }
 

@@ -285,7 +285,7 @@ static struct jaas *parse(const char *text, enum jaas_form form, const char *sec
         p.token == TOKEN_TEXT ? take_text(&p, first) : take_punctuation(&p);
     end_entry(&p, false);
     if (p.inside && p.keeps) {
-        g_autofree char *why = g_strdup_printf("the section %s has no end: } is missing", section);
+        g_autofree char *why = g_strdup_printf("the section %s is not closed: } is missing", section);
         give_up(&p, why);
     }
     return p.result;

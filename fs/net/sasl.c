@@ -99,7 +99,7 @@ static struct sasl_talk *begin_scram(const struct sasl_login *l, struct bytes **
 {
     guchar random[24];
     if (RAND_bytes(random, sizeof random) != 1) {
-        *ret_why = g_strdup("OpenSSL has no random numbers for the SCRAM nonce");
+        *ret_why = g_strdup("OpenSSL cannot generate random bytes for the SCRAM nonce");
         return NULL;
     }
     g_autofree char *nonce = g_base64_encode(random, sizeof random), *first = NULL;
@@ -142,7 +142,7 @@ struct sasl_talk *sasl_talk_begin(
         rc = sasl_client_start(t->conn, l->mechanism, NULL, &out, &len, &chosen);
     if (rc != SASL_OK && rc != SASL_CONTINUE) {
         *ret_why = rc == SASL_NOMECH
-                           ? g_strdup_printf("SASL's mechanism %s is not installed (Debian: %s)", l->mechanism,
+                           ? g_strdup_printf("the SASL mechanism %s is not installed (Debian: %s)", l->mechanism,
                                      password ? "libsasl2-modules" : "libsasl2-modules-gssapi-mit")
                            : g_strdup_printf("SASL %s: %s", l->mechanism,
                                      t->conn ? sasl_errdetail(t->conn) : sasl_errstring(rc, NULL, NULL));

@@ -85,7 +85,7 @@ static int take_challenge(struct scram *s, const char *message, char **ret_messa
     if (!nonce || !salt || !count || !g_ascii_string_to_unsigned(count, 10, 1, G_MAXUINT64, &iterations, NULL))
         return explain(-EACCES, ret_why, "the server's SCRAM challenge is malformed");
     if (!g_str_has_prefix(nonce, s->nonce))
-        return explain(-EACCES, ret_why, "the server's SCRAM challenge has another login's nonce");
+        return explain(-EACCES, ret_why, "the server's SCRAM challenge has the wrong nonce");
     if (iterations > SCRAM_MAX_ITERATIONS)
         return explain(-EACCES, ret_why, "the server asks for %s SCRAM iterations; the limit is %d", count,
                 SCRAM_MAX_ITERATIONS);
@@ -105,7 +105,8 @@ int scram_next(struct scram *s, const char *message, char **ret_message, char **
         return take_challenge(s, message, ret_message, ret_why);
     g_autofree char *signature = take_field(&message, 'v');
     if (g_strcmp0(signature, s->signature) != 0)
-        return explain(-EACCES, ret_why, "the server has not proved that it knows the password");
+        return explain(-EACCES, ret_why,
+                "the server's SCRAM signature is invalid: it has not proved that it knows the password");
     return 0;
 }
 

@@ -68,9 +68,9 @@ static char *refuse_certificate(long error, const char *prefix)
     switch (error) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-        return g_strdup_printf(
-                "%s; use a name that it has, or set %sendpoint.identification.algorithm to an empty value", line,
-                prefix);
+        return g_strdup_printf("%s; use a host name that is in the certificate, or set "
+                               "%sendpoint.identification.algorithm to an empty value",
+                line, prefix);
     case X509_V_ERR_CERT_HAS_EXPIRED:
     case X509_V_ERR_CERT_NOT_YET_VALID:
     case X509_V_ERR_CERT_REVOKED:

@@ -10,7 +10,8 @@
 #include "fs/saved/transaction_log.h"
 
 #define LINK_BOTH                                                                                                      \
-    "if dataLogDir is apart from dataDir, name the directory above both, or link the files of both into one directory"
+    "if dataLogDir is separate from dataDir, name a directory that contains both, or link the files of both into one " \
+    "directory"
 
 struct data_dir {
     struct layout files;
@@ -67,7 +68,7 @@ static int read_newest(struct data_dir *d, char **ret_why)
         d->snapshot = file_at(d->files.snapshots, i)->zxid;
         int rc = read_snapshot(file_at(d->files.snapshots, i)->path, &d->tree, &why);
         if (rc == 0 && first) {
-            g_autofree char *text = g_strdup_printf("%s; the snapshot before it was taken", first);
+            g_autofree char *text = g_strdup_printf("%s; using an earlier snapshot", first);
             d->saved->note(d->saved->ctx, text);
         }
         if (rc == 0)
@@ -79,8 +80,9 @@ static int read_newest(struct data_dir *d, char **ret_why)
         if (!first)
             first = g_steal_pointer(&why);
     }
-    return explain(-EUCLEAN, ret_why, "%s: this is a ZooKeeper data directory, but none of its snapshots is whole (%s)",
-            d->saved->source, first);
+    return explain(-EUCLEAN, ret_why,
+            "%s: this is a ZooKeeper data directory, but none of its snapshots is intact (%s)", d->saved->source,
+            first);
 }
 
 /* ZooKeeper 3.4 writes no snapshot at its first start. The first transaction is 0x1, or 0x100000001 in an ensemble. */
@@ -121,7 +123,7 @@ static void report_gaps(struct data_dir *d, const struct layout_file *file, cons
 {
     int64_t missing = end->in_log ? end->missing : transaction_log_gap(d->zxid, file->zxid);
     if (missing)
-        warn(d, "%s: transactions are missing %s it, from zxid 0x%" PRIx64 " on", file->path,
+        warn(d, "%s: transactions are missing %s this file, starting at zxid 0x%" PRIx64, file->path,
                 end->missing_inside ? "in" : "before", missing);
     /* Zxids do not show that the end of an epoch is missing, but later transactions may. */
     else if (!d->incomplete && zxid_epoch(end->misfit) > d->fuzzy_epoch)
@@ -138,7 +140,7 @@ static bool replay(struct data_dir *d, const struct layout_file *file)
         g_autofree char *why = NULL;
         g_autoptr(GBytes) bytes = read_log(file->path, &why);
         if (!bytes) {
-            warn(d, "%s: %s; its transactions are missing, and all later ones", file->path, why);
+            warn(d, "%s: %s; its transactions and all later ones are missing", file->path, why);
             return false;
         }
         damaged_at = end.at;
@@ -148,7 +150,7 @@ static bool replay(struct data_dir *d, const struct layout_file *file)
     } while (end.why && end.at != damaged_at);
     d->in_log = MAX(d->in_log, end.in_log);
     if (end.why)
-        warn(d, "%s: the transaction at byte %zu: %s; it is missing, and all later ones", file->path, end.at, end.why);
+        warn(d, "%s: the transaction at byte %zu: %s; it and all later ones are missing", file->path, end.at, end.why);
     return !end.why;
 }
 
@@ -167,7 +169,7 @@ static void replay_all(struct data_dir *d)
         return;
     const struct layout_file *newest = snapshots->len > 0 ? file_at(snapshots, snapshots->len - 1) : NULL;
     if (logs->len == 0)
-        warn(d, "there is no log of transactions, only what the snapshot has; " LINK_BOTH);
+        warn(d, "there is no transaction log, so changes after the snapshot are missing; " LINK_BOTH);
     else if (!newest && d->in_log == 0)
         warn(d, "there is no snapshot, and the logs hold no transaction; " LINK_BOTH);
     else if (newest && newest->zxid > d->zxid && (uint32_t)newest->zxid != 0) /* an epoch has no transaction 0 */

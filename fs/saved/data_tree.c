@@ -112,12 +112,12 @@ void data_tree_free(struct data_tree *t)
 const char *data_tree_add(struct data_tree *t, const char *path, struct bytes *data, const struct zstat *stat)
 {
     if (!path_valid(path))
-        return "not a valid path";
+        return "invalid path";
     struct data_node *there = find(t, path), *parent = find_parent(t, path);
     if (there && there->parent)
-        return "a path that was there before";
+        return "duplicate path";
     if (!parent)
-        return "its parent is not before it";
+        return "its parent is missing, or comes after it";
     if (there) {
         bytes_unref(there->data);
         there->data = bytes_ref(data);

@@ -210,7 +210,8 @@ int layout_find(const struct saved_config *saved, struct layout *ret, char **ret
     }
     g_autofree char *paths = join_paths(folders, chosen ? " and " : ", ");
     if (!chosen)
-        return explain(-EINVAL, ret_why, "%s: it holds the data of several ZooKeeper servers or backups (%s): name one",
+        return explain(-EINVAL, ret_why,
+                "%s: it contains the data of several ZooKeeper servers or backups (%s): name one of them",
                 saved->source, paths);
     struct folder *data = folder_at(folders, 0), *logs = folder_at(folders, folders->len - 1);
     if (MAX(data->depth, logs->depth) > USUAL_DEPTH) {

@@ -109,7 +109,8 @@ static int read_content(struct unpack *in, struct data_tree *t, char **ret_why)
     const uint8_t *head = unpack_head(in, &len);
     if (transaction_log_begins(head, len))
         return explain(-EINVAL, ret_why,
-                "a log of ZooKeeper's transactions needs the snapshot before it: name the directory that has both");
+                "a ZooKeeper transaction log cannot be read without its snapshot: name the directory that contains "
+                "both");
     if (snapshot_begins(head, len))
         return saved_file_read_snapshot(in, t, ret_why) < 0 ? -EINVAL : 0;
     g_autofree char *why = NULL;
@@ -119,7 +120,7 @@ static int read_content(struct unpack *in, struct data_tree *t, char **ret_why)
         fclose(text);
     if (unpack_error(in, ret_why) < 0)
         return -EINVAL;
-    return rc < 0 ? explain(rc, ret_why, "%s%s", rc == -EINVAL ? "not a directory, no snapshot, and " : "", why) : 0;
+    return rc < 0 ? explain(rc, ret_why, "%s%s", rc == -EINVAL ? "not a directory, not a snapshot, and " : "", why) : 0;
 }
 
 static int read_file(const struct saved_config *saved, struct data_tree **ret, char **ret_why)

@@ -14,7 +14,7 @@ enum {
 };
 #define MAX_RECORD_MIB 128
 
-static const char cut[] = "it ends too early";
+static const char cut[] = "it is truncated";
 
 bool snapshot_begins(const uint8_t *bytes, size_t size)
 {
@@ -80,7 +80,7 @@ static const char *read_node(struct reading *r, struct jute_reader *in)
     jute_long(in); /* its list of rights */
     struct zstat stat = read_stat(in);
     const char *why = in->bad                 ? cut
-                      : !*path && r->has_root ? "a path that was there before" /* zeros read as roots without end */
+                      : !*path && r->has_root ? "duplicate path" /* zeros read as roots without end */
                                               : data_tree_add(r->tree, *path ? path : "/", data, &stat);
     r->has_root |= !why;
     bytes_unref(data);
@@ -90,9 +90,9 @@ static const char *read_node(struct reading *r, struct jute_reader *in)
 static const char *read_header(struct reading *r, struct jute_reader *in)
 {
     if (jute_int(in) != MAGIC && !in->bad)
-        return "it is no snapshot of ZooKeeper";
+        return "it is not a ZooKeeper snapshot";
     if (jute_int(in) != VERSION && !in->bad)
-        return "its format is unknown to this version";
+        return "its format version is not supported";
     jute_long(in); /* dbid */
     skip_preface(in);
     if (!in->bad)

@@ -82,7 +82,7 @@ static const char *apply_one(const struct txn_header *h, struct jute_reader *in,
 {
     g_autofree char *path = jute_string(in);
     if (!path || !path_valid(path))
-        return "it has no valid path";
+        return "its path is invalid";
     switch (h->type) {
     case CREATE:
     case CREATE2:
@@ -102,9 +102,9 @@ static const char *apply_one(const struct txn_header *h, struct jute_reader *in,
     case CHECK:
         break;
     default:
-        return "what it does is unknown to this version";
+        return "its transaction type is not supported";
     }
-    return in->bad ? "it ends too early" : NULL;
+    return in->bad ? "it is truncated" : NULL;
 }
 
 static struct jute_reader read_part(struct jute_reader *in, int32_t *ret_type)
@@ -126,7 +126,7 @@ static const char *apply_multi(const struct txn_header *h, struct jute_reader *i
     for (int32_t i = 0; i < n; i++) {
         struct jute_reader one = read_part(&all, &part.type);
         if (part.type == FAILED || one.bad)
-            return one.bad ? "it ends too early" : NULL;
+            return one.bad ? "it is truncated" : NULL;
     }
     for (int32_t i = 0; i < n && !why; i++) {
         struct jute_reader one = read_part(in, &part.type);
@@ -228,7 +228,7 @@ struct transaction_log_end transaction_log_read(const uint8_t *bytes, size_t siz
     if (size < HEADER) /* it has just been made */
         return end;
     if (jute_int(&in) != MAGIC || jute_int(&in) != VERSION) {
-        end.why = "it is no log of ZooKeeper's, or unknown to this version";
+        end.why = "it is not a ZooKeeper transaction log, or its format version is not supported";
         return end;
     }
     jute_long(&in); /* dbid */
@@ -242,7 +242,7 @@ struct transaction_log_end transaction_log_read(const uint8_t *bytes, size_t siz
             end.missing_inside = at != bytes + HEADER;
         }
         h.misfit = &end.misfit;
-        end.why = txn.bad ? "it ends too early" : apply(&h, &txn, t);
+        end.why = txn.bad ? "it is truncated" : apply(&h, &txn, t);
         end.at = (size_t)(at - bytes);
         if (end.why)
             return end;

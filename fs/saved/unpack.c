@@ -22,7 +22,7 @@ struct unpack {
     const char *why;
 };
 
-static const char cut[] = "it ends too early", damaged[] = "its compressed data is damaged";
+static const char cut[] = "it is truncated", damaged[] = "its compressed data is damaged";
 
 static void fail(struct unpack *u, int err, const char *why)
 {

@@ -180,13 +180,13 @@ static const char *parse_field(char *field, struct zstat *stat)
             *fields[i].number = number;
         return NULL;
     }
-    return "an unknown field";
+    return "unknown field";
 }
 
 static const char *parse_data(char *text, size_t len, struct bytes **ret)
 {
     if (!unescape(text, &len))
-        return "a backslash that begins no escape";
+        return "invalid backslash escape";
     *ret = bytes_new(text, len);
     return NULL;
 }
@@ -195,10 +195,10 @@ static const char *parse_path(char *text, char **ret)
 {
     size_t len = strlen(text);
     if (!unescape(text, &len))
-        return "a backslash that begins no escape";
+        return "invalid backslash escape";
     text[len] = '\0';
     if (strlen(text) != len || !path_valid(text))
-        return "not a valid path";
+        return "invalid path";
     *ret = g_strdup(text);
     return NULL;
 }
@@ -217,7 +217,7 @@ static char *cut_word(char *text)
 static const char *parse_line(char *text, size_t len, struct line *ret)
 {
     if (strlen(text) != len)
-        return "a zero byte";
+        return "unexpected NUL byte";
     char *path = text + strspn(text, BLANKS), *rest = cut_word(path);
     const char *wrong = parse_path(path, &ret->path);
     while (!wrong && *rest) {
@@ -234,7 +234,7 @@ static const char *read_line(const struct text_line *text, node_taker *add, void
 {
     struct line line = {0};
     if (!text->ended)
-        return "it does not end with a newline: the text has been cut";
+        return "no final newline: the dump is truncated";
     const char *wrong = parse_line(text->text, text->len, &line);
     if (!wrong)
         wrong = add(arg, line.path, line.data, &line.stat);
@@ -262,7 +262,7 @@ static int read_lines(FILE *in, size_t max_bad, node_taker *add, void *arg, stru
         const char *wrong = read_line(&text, add, arg);
         t->lines++;
         if (!wrong && foreign) { /* --dump escapes such bytes, so an editor has changed the encoding */
-            log_warning("line %zu of the dump is not UTF-8; its bytes are taken unchanged", text.number);
+            log_warning("line %zu of the dump is not UTF-8; its bytes are used unchanged", text.number);
             warned = true;
         }
         if (wrong && t->bad++ == 0) {
@@ -274,7 +274,7 @@ static int read_lines(FILE *in, size_t max_bad, node_taker *add, void *arg, stru
     }
     line_reader_free(reader);
     if (rc == 0 && t->lines == 0) /* a dump has a line for the root at least: what wrote this has failed */
-        return explain(-EINVAL, ret_why, "there is no text");
+        return explain(-EINVAL, ret_why, "the input is empty");
     return MIN(rc, 0);
 }
 
@@ -293,6 +293,6 @@ int tree_text_salvage(FILE *in, node_taker *add, void *arg, char **ret_why)
     if (rc < 0 || t.bad == 0)
         return rc;
     if (t.bad >= t.lines - t.lines / 2) /* any file has a line that looks like a path */
-        return explain(-EINVAL, ret_why, "no text that --dump made: line %zu: %s", t.first_bad, t.wrong);
+        return explain(-EINVAL, ret_why, "not a dump written by --dump: line %zu: %s", t.first_bad, t.wrong);
     return explain(-EUCLEAN, ret_why, "line %zu: %s; left out %zu of %zu lines", t.first_bad, t.wrong, t.bad, t.lines);
 }

@@ -53,7 +53,7 @@ start_other() {
 @test "a broker that advertises another broker's address fails, as in Kafka" {
     echo advertised.listeners=PLAINTEXT://production.example:9092 | tee -a "$C"/server-[12].properties
     start_kafkafs
-    is "$(broker_state 2)" "failed: its listeners are already those of broker 1"
+    is "$(broker_state 2)" "failed: its listeners are already used by broker 1"
     is "$(cat "$M/.state/bootstrap")" "$(address 1),$(address 3)"
 }
 

@@ -67,8 +67,8 @@ capped() (
     is "$(cd "$M/brokers/topics" && echo *) $(cat "$M/.state/errors")" "late orders "
     stop_kafkafs
     refused "does not exist" "$KAFKAFS" --chroot=/other two "$M"
-    refused "takes no --chroot" "$KAFKAFS" --chroot=/prod loaded "$M"
-    refused "takes no --chroot" "$KAFKAFS" --chroot=/prod --load new <two
+    refused "--chroot is not supported" "$KAFKAFS" --chroot=/prod loaded "$M"
+    refused "--chroot is not supported" "$KAFKAFS" --chroot=/prod --load new <two
     refused "zk://HOST:PORT/CHROOT" "$KAFKAFS" --chroot=/prod --dump "$SAVED/../kraft/4.4"
     refused "expected a znode path" "$KAFKAFS" --chroot=/a//b --dump two
 }
@@ -76,7 +76,7 @@ capped() (
 @test "a cluster at the root is used unless it is empty, and the others are named" {
     { cat "$TREE"; below /prod; } >both
     run -1 "$KAFKAFS" --ch both
-    [[ $output == *"several Kafka clusters (/ /prod): the one at / is used"* ]]
+    [[ $output == *"several Kafka clusters (/ /prod): using the one at /"* ]]
     { printf '%s\n' / /brokers /brokers/ids; below /prod; } >leftover
     no_cluster "several Kafka clusters (/ /prod)" leftover
     { echo /; below /prod; } | "$KAFKAFS" --load loaded
@@ -90,9 +90,9 @@ capped() (
     zookeeper_files data snapshot.0 log.1=/hbase
     "$KAFKAFS" --load loaded <foreign
     for source in foreign empty data loaded; do
-        no_cluster "it holds no Kafka cluster" $source
+        no_cluster "found no Kafka cluster" $source
         "$KAFKAFS" --dump $source
-        logged "it holds no Kafka cluster" $source
+        logged "found no Kafka cluster" $source
     done
     "$KAFKAFS" --load "$C" <empty # its brokers have not started yet
     "$KAFKAFS" --check "$C"
@@ -105,11 +105,11 @@ capped() (
 
 @test "missing transactions are found across leader changes" {
     zookeeper_files start snapshot.0 log.100000001=$KAFKA log.2000000af=/brokers/topics/t
-    incomplete "log.2000000af: transactions are missing before it, from zxid 0x200000001 on" start
+    incomplete "log.2000000af: transactions are missing before this file, starting at zxid 0x200000001" start
     zookeeper_files inside snapshot.0 log.100000001=$KAFKA,200000005,/brokers/topics/t
-    incomplete "log.100000001: transactions are missing in it" inside
+    incomplete "log.100000001: transactions are missing in this file" inside
     zookeeper_files blank snapshot.0 log.100000001=$KAFKA log.200000009
-    incomplete "log.200000009: transactions are missing before it" blank
+    incomplete "log.200000009: transactions are missing before this file" blank
     zookeeper_files parent snapshot.0 log.100000001=$KAFKA log.200000001=/brokers/topics/t/partitions
     incomplete "transactions of an earlier epoch are missing" parent
     zookeeper_files version snapshot.0 log.100000001=$KAFKA log.200000001=/brokers@3
@@ -146,8 +146,8 @@ capped() (
         C=backup start_kafkafs
         is "$(cd "$M/brokers/topics" && echo *)" "late orders"
         stop_kafkafs
-        refused "can only be looked at" "$KAFKAFS" --brokers=1 backup "$M"
-        refused "a cluster needs a directory of its own" "$KAFKAFS" --load backup <"$TREE"
+        refused "which is read-only" "$KAFKAFS" --brokers=1 backup "$M"
+        refused "a cluster needs its own directory" "$KAFKAFS" --load backup <"$TREE"
         refused "new or empty" "$KAFKAFS" --clone "$TREE" backup
         is "$(find backup)" "$before"
     done <<END
@@ -174,8 +174,8 @@ END
 @test "an empty store that an earlier release left in a backup does not hide it" {
     printf '%s\n' / /brokers /brokers/ids | "$KAFKAFS" --load backup
     split backup/data backup/log
-    no_cluster "hides ZooKeeper's data" backup
-    logged "hides ZooKeeper's data" backup
+    no_cluster "hides the ZooKeeper data" backup
+    logged "hides the ZooKeeper data" backup
 }
 
 @test "no store is made above or inside Kafka's data, except above the cluster's own log dirs" {
@@ -184,8 +184,8 @@ END
     touch broker/disks/1/t-0/00000000000000000000.log
     cp -r "$SAVED/../kraft/4.4" kraft/data/__cluster_metadata-0
     for dir in broker kraft broker/disks/1/new/cluster; do
-        refused "a cluster needs a directory of its own" "$KAFKAFS" --brokers=1 $dir "$M"
-        refused "a cluster needs a directory of its own" "$KAFKAFS" --load $dir <"$TREE"
+        refused "a cluster needs its own directory" "$KAFKAFS" --brokers=1 $dir "$M"
+        refused "a cluster needs its own directory" "$KAFKAFS" --load $dir <"$TREE"
     done
     refused "a Kafka log dir ($W/broker/disks/1)" "$KAFKAFS" broker "$M"
     refused "mount $W/kraft/data/__cluster_metadata-0" "$KAFKAFS" kraft "$M"
@@ -242,8 +242,8 @@ END
     "$KAFKAFS" --dump dump.gz | diff - "$TREE"
     "$KAFKAFS" --load loaded <dump.gz
     head -c -4 dump.gz >cut.gz
-    no_cluster "it ends too early" cut.gz
-    refused "it ends too early" "$KAFKAFS" --load new <cut.gz
+    no_cluster "it is truncated" cut.gz
+    refused "it is truncated" "$KAFKAFS" --load new <cut.gz
     [ ! -e new ]
 }
 
@@ -260,7 +260,7 @@ END
     [[ $output == *"huge: larger than the limit of 2 GiB" ]]
     refused "limit of 2 GiB" capped --check - <huge
     refused "longer than the limit" capped --check - </dev/zero
-    refused "a path that was there before" capped --check <(printf %b "$header"; cat /dev/zero)
+    refused "duplicate path" capped --check <(printf %b "$header"; cat /dev/zero)
     refused "limit of 128 MiB" capped --check <(printf %b "$header\x7f\xff\xff\xff"; cat /dev/zero)
     for name in snapshot.30 log.32; do
         split $name $name

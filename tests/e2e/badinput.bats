@@ -17,7 +17,7 @@ fails() {
     sed -i s/broker.id=3/broker.id=2/ "$C/server-3.properties"
     start_kafkafs
     is "$(ls "$M/brokers/ids" | grep -c '^1$')" 1
-    grep -q 'broker.id 2 is already that of' "$M/.state/errors"
+    grep -q 'broker.id 2 is already used by' "$M/.state/errors"
 }
 
 @test "a half-written file, an impossible id, a key with a bad value" {

@@ -67,7 +67,7 @@ assert [result["ErrorCode"] for result in r["Results"]] == [42, 0], r'
     cd /
     grep -q 'must not be negative' "$M/.state/errors"
     grep -q 'needs Tiered Storage' "$M/.state/errors"
-    grep -q 'the cluster resource has one name' "$M/.state/errors"
+    grep -q 'invalid name for the cluster resource' "$M/.state/errors"
 }
 
 @test "-o raw stores such values, and they block no other change" {

@@ -114,7 +114,7 @@ used_cluster() {
     mkdir "$W/disk"
     cp -r "$BATS_TEST_DIRNAME/../kraft/4.4" "$W/disk/__cluster_metadata-0"
     clone "$W/disk/__cluster_metadata-0"
-    [[ $output == *"what only KRaft mode has"* ]]
+    [[ $output == *"KRaft-only metadata"* ]]
     mount_clone
     is "$(field "$W/there/brokers/topics/orders/partitions/3/state" .leader) $(field "$W/there/brokers/ids/2" .rack)" "2 r2"
     mkdir "$W/there/admin/delete_topics/orders"
@@ -125,7 +125,7 @@ used_cluster() {
 
 @test "all or nothing" {
     start_kafkafs
-    refused "$C is mounted at $M, by process" "$KAFKAFS" --clone "$C" "$W/clone"
+    refused "$C is already mounted at $M, by process" "$KAFKAFS" --clone "$C" "$W/clone"
     stop_kafkafs
     refused "$ENOENT" "$KAFKAFS" --clone "$W/none" "$W/clone"
     echo "/a data=\\x" >"$W/bad"
@@ -134,7 +134,7 @@ used_cluster() {
     refused "new or empty" "$KAFKAFS" --clone "$C" "$C"
     refused "$W/none: $ENOENT" "$KAFKAFS" --clone "$C" "$W/none/clone"
     printf '/\n/brokers\n/admin\n/admin/%0600d\n' 0 >"$W/long"
-    refused "not a valid path" "$KAFKAFS" --clone "$W/long" "$W/clone"
+    refused "invalid path" "$KAFKAFS" --clone "$W/long" "$W/clone"
     mkdir "$W/small"
     mount -t tmpfs -o size=100k none "$W/small" || skip "no mounts here"
     refused "No space" "$KAFKAFS" --clone "$C" "$W/small/clone"

@@ -47,7 +47,7 @@ $W/bare a Kafka log dir
 $D/1/t-0 the log of one partition
 $W/zookeeper a ZooKeeper data directory
 $W/saved a ZooKeeper data directory
-$C/metadata the store
+$C/metadata the metadata store
 $W/kraft/metadata a Kafka log dir
 EOF
     start_refused "$W/kraft/metadata: this is a Kafka log dir" "$W/kraft" "$M"
@@ -96,7 +96,7 @@ EOF
     rm "$M/brokers/ids/3"
     cp "$C/server-3.properties" "$W/trial"
     refused "$EPERM" touch "$M/brokers/ids/3"
-    reason "$W/trial/server-3.properties: log dir $D/3 lies outside"
+    reason "$W/trial/server-3.properties: log dir $D/3 is outside"
     echo log.dirs=logs-3 >>"$W/trial/server-3.properties"
     touch "$M/brokers/ids/3"
     delete_topic t
@@ -110,7 +110,7 @@ EOF
     mv "$C" "$W/moved"
     start_refused "if not, rm $W/moved/metadata/brokers" "$W/moved" "$M"
     truncate -s 20 "$W/moved/metadata/brokers"
-    start_refused "$W/moved/metadata/brokers: is damaged" "$W/moved" "$M"
+    start_refused "$W/moved/metadata/brokers: the file is damaged" "$W/moved" "$M"
     rm "$W/moved/metadata/brokers"
     mounted "$W/moved"
     is "$(in_sync t 0)" 1,2,3
@@ -126,7 +126,7 @@ EOF
     mounted "$W/prod"
     unmounted "$W/prod"
     cp -a "$W/prod" "$W/trial"
-    start_refused "log dir $W/disk lies outside" "$W/trial" "$M"
+    start_refused "log dir $W/disk is outside" "$W/trial" "$M"
 }
 
 @test "absolute log dirs inside, as earlier versions wrote them: a copy, or a moved one, says which to correct" {
@@ -158,7 +158,7 @@ EOF
     unmounted
     mounted "$C"
     refused "$EPERM" touch "$M/brokers/ids/3"
-    reason "EPERM /brokers/ids/3: broker 3 has its log dirs elsewhere ($D/3)"
+    reason "EPERM /brokers/ids/3: broker 3 has log dirs outside the cluster directory ($D/3)"
     reason "write $C/server-3.properties, or mount with -b FILE"
     [ ! -e "$C/server-3.properties" ]
     delete_topic t
@@ -173,9 +173,9 @@ EOF
     # a file that is lost while the broker is known is no other case
     rm "$C/server-3.properties" "$M/brokers/ids/3"
     refused "$EPERM" touch "$M/brokers/ids/3"
-    [[ $(broker_state 3) == "failed: broker 3 has its log dirs elsewhere"* ]]
+    [[ $(broker_state 3) == "failed: broker 3 has log dirs outside"* ]]
     unmounted
-    start_refused "broker 3 has its log dirs elsewhere" --brokers=3 "$C" "$M"
+    start_refused "broker 3 has log dirs outside" --brokers=3 "$C" "$M"
 }
 
 @test "a broker that the directory made itself gets its file again; so does one that topics name before it comes" {
@@ -200,14 +200,14 @@ EOF
     "$KAFKAFS" --load "$W/new/deep" <"$W/dump"
     mounted "$W/new/deep"
     refused "$EPERM" touch "$M/brokers/ids/1"
-    reason "topics have replicas on broker 1, in log dirs not known here"
+    reason "topics have replicas on broker 1, whose log dirs are unknown"
     touch "$M/brokers/ids/3" # nothing is on it
     unmounted "$W/new/deep"
     rm "$W/new/deep/server-3.properties"
     mounted --brokers=2 "$W/new/deep"
     is "$(in_sync t 0)" 1,2
     unmounted "$W/new/deep"
-    start_refused "no text" --load "$W/other/deep"
+    start_refused "the input is empty" --load "$W/other/deep"
     [ ! -e "$W/other" ]
 }
 
@@ -224,7 +224,7 @@ EOF
         is "$(ls "$M/brokers/ids" | wc -l)" $n
         unmounted "$W/new/one"
     done
-    start_refused "--brokers=3: there are properties files of 4 brokers" --brokers=3 "$W/new/one" "$M"
+    start_refused "--brokers=3: the directory already has properties files for 4 brokers" --brokers=3 "$W/new/one" "$M"
     mv "$W/new/one/server-4.properties" "$W/new/one/x.properties"
     sed -i s/^broker.id=4/broker.id=7/ "$W/new/one/x.properties"
     start_refused "$W/new/one/x.properties" --brokers=5 "$W/new/one" "$M"

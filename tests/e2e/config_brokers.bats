@@ -57,7 +57,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
     refused "$EINVAL" bash -c "echo log.dirs=/x >'$M/config/brokers/1'"
     reason 'log.dirs: is read-only'
     refused "$EINVAL" config '<default>' '{"listeners":"PLAINTEXT://:1"}'
-    reason 'listeners: is set per broker'
+    reason 'listeners: can be set only per broker'
     refused "$EINVAL" config 1 '{"ssl.keystore.location":"/x"}'
     reason 'listener prefix'
     # a key that Kafka does not know may be a plugin's
@@ -105,7 +105,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
     config 1 '{"num.io.threads":"64"}'
     notify brokers/1
     is "$(broker 1 num.io.threads | cut -d' ' -f1)" 2
-    grep -q 'num.io.threads: 64 threads, where 2 run' "$M/.state/errors"
+    grep -q 'num.io.threads: cannot change to 64 threads from 2' "$M/.state/errors"
 }
 
 @test "a change that cannot be is refused as a whole, and keeps others out until it is mended" {
@@ -142,7 +142,7 @@ topic_key() { echo "$(sed -n "s/^$2=//p" "$M/.state/brokers/$1/config/topics/t")
     is "$(broker 1 num.network.threads)" "64 DYNAMIC_BROKER_CONFIG"
     config 1 '{"listener.name.plaintext.num.network.threads":"13"}'
     notify brokers/1
-    grep -q 'listener.name.plaintext.num.network.threads: 13 threads, where 6 run' "$M/.state/errors"
+    grep -q 'listener.name.plaintext.num.network.threads: cannot change to 13 threads from 6' "$M/.state/errors"
 }
 
 @test "a file that Kafka would not start with: that broker fails and says why" {

@@ -50,7 +50,7 @@ LEVELS=('users/u/clients/c' 'users/u/clients/<default>' users/u 'users/<default>
     refused "$EINVAL" put_line "$F" '{"version":1,"config":{"no.such.quota":"1"}}'
     reason no.such.quota
     refused "$EINVAL" bash -c "echo producer.byte.rate=5 >'$F'"
-    reason 'is producer_byte_rate meant?'
+    reason 'did you mean producer_byte_rate?'
     refused "$EINVAL" put_line "$F" '{"version":1,"config":{"producer_byte_rate":"fast"}}'
     refused "$EINVAL" put_line "$M/config/ips/10.0.0.1" '{"version":1,"config":{"connection_creation_rate":"-1"}}'
     refused "$EINVAL" put_line "$M/config/ips/10.0.0.1" '{"version":1,"config":{"producer_byte_rate":"1"}}'

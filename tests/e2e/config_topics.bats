@@ -77,10 +77,10 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     refused "$EINVAL" put_line "$F" '{"retention.ms":"5"}'
     reason 'config is missing'
     refused "$EINVAL" bash -c "echo retention.msec=5 >>'$F'"
-    reason 'retention.msec: Kafka knows no such key here; is retention.ms meant?'
+    reason 'retention.msec: unknown config key for this entity type; did you mean retention.ms?'
     refused "$EINVAL" bash -c "echo retention.msec= >>'$F'"
     refused "$EINVAL" bash -c "echo log.retention.hours=5 >'$F'"
-    reason 'is retention.ms meant?'
+    reason 'did you mean retention.ms?'
     refused "$EINVAL" put_line "$F" '{"version":1,"config":{"retention.msec":"5"}}'
     is "$(cat "$F")" "$before"
 }

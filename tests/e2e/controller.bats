@@ -87,7 +87,7 @@ elected() { field "$M/controller" .brokerid; }
     put "$M/controller_epoch" 7
     rm "$M/controller"
     settle
-    grep -q 'ERANGE /controller_epoch: broker 3 has seen epoch 2147483641' "$M/.state/errors"
+    grep -q 'ERANGE /controller_epoch: broker 3 has seen controller epoch 2147483641' "$M/.state/errors"
     for b in 1 2 3; do kill_broker $b; done
     for b in 1 2 3; do start_broker $b; done
     mkdir "$M/brokers/topics/t"

@@ -30,7 +30,7 @@ nothing_marked() { is "$(ls -A "$M/admin/delete_topics" 2>&1)" ""; }
     settle
     gone a
     nothing_marked
-    grep -q '/admin/delete_topics/ghost: there is no topic of this name' "$M/.state/errors"
+    grep -q '/admin/delete_topics/ghost: the topic does not exist' "$M/.state/errors"
 }
 
 @test "what is wrong is refused as a whole, with the reason" {
@@ -41,13 +41,13 @@ nothing_marked() { is "$(ls -A "$M/admin/delete_topics" 2>&1)" ""; }
         reason "EINVAL /admin/delete_topics: $why"
         nothing_marked
     done <<'EOF'
-{"version":1,"topics":["a","a"]}|topics[1]: topic a is there twice
+{"version":1,"topics":["a","a"]}|topics[1]: topic a is listed twice
 {"version":1,"topics":["a","b c"]}|topics[1]: "b c"
-{"version":1,"topics":["a",7]}|topics[1]: 7: it is no string
-{"version":1,"topics":[]}|topics: [] is not a list
-{"version":1,"topics":"a"}|topics: "a" is not a list
+{"version":1,"topics":["a",7]}|topics[1]: 7: expected a string
+{"version":1,"topics":[]}|topics: expected a non-empty list of topic names, not []
+{"version":1,"topics":"a"}|topics: expected a non-empty list of topic names, not "a"
 {"version":1,"partitions":[]}|topics is missing
-{"version":2,"topics":["a"]}|version: 2 is not 1
+{"version":2,"topics":["a"]}|version: expected 1, not 2
 ["a"]|["a"] is not a JSON object
 EOF
     refused "$EPERM" rmdir "$M/admin/delete_topics"

@@ -194,5 +194,5 @@ broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (repli
     settle
     [ ! -e "$M/admin/delete_topics/v" ]
     [ -d "$D"/2/v-0.*-stray ]
-    reason "$D/2/v-0: was not this topic's: set aside with the suffix -stray"
+    reason "$D/2/v-0: belonged to another topic of the same name; renamed with the suffix -stray"
 }

@@ -91,7 +91,7 @@ events() {
     refused "$EROFS" rm "$M/brokers/ids/1"
     refused "$EROFS" put_line "$M/config/topics/orders" a=b
     stop_kafkafs
-    refused "running cluster that has its own" "$KAFKAFS" -f --brokers=1 "zk://$Z" "$M"
+    refused "--brokers needs a cluster directory" "$KAFKAFS" -f --brokers=1 "zk://$Z" "$M"
 }
 
 @test "-o write: a change is bound to what was seen, told to the brokers, and recorded" {
@@ -139,7 +139,7 @@ events() {
     mount_ensemble -o write
     refused "$EPERM" rm "$M/brokers/ids/1"
     refused "$EPERM" touch "$M/brokers/ids/5"
-    reason "not ours to start"
+    reason "cannot start or stop"
     refused "$EPERM" put_line "$M/brokers/topics/orders/partitions/0/state" "$(state 2 2)"
     reason admin/preferred_replica_election
     mkdir "$M/brokers/topics/new"
@@ -177,7 +177,7 @@ events() {
     "$KAFKAFS" --check "$W/dump" >"$W/check.dump" || [ $? = 1 ]
     diff "$W/check" "$W/check.dump"
     zk deny /config/users
-    refused "1 entries may not be read" "$KAFKAFS" --dump "zk://$Z"
+    refused "this user may not read 1 znodes" "$KAFKAFS" --dump "zk://$Z"
 }
 
 @test "the ensemble goes away: as before for the session's timeout, then errors, then all is back" {
@@ -237,7 +237,7 @@ events() {
 @test "a server in read-only mode is mounted with a warning, and passes no check" {
     local stale="read-only mode, so its data may be stale"
     zk read-only
-    refused "it can only be mounted without -o write" "$KAFKAFS" -o write "zk://$Z" "$M"
+    refused "mount it without -o write" "$KAFKAFS" -o write "zk://$Z" "$M"
     run -2 "$KAFKAFS" --check "zk://$Z"
     [[ $output == *"$stale"* ]]
     run -1 "$KAFKAFS" --dump "zk://$Z"
@@ -253,14 +253,14 @@ events() {
 
 @test "a start that fails says why in one line" {
     refused "Connection refused" "$KAFKAFS" zk://127.0.0.1:1 "$M"
-    refused "there is no /kafka" "$KAFKAFS" "zk://$Z/kafka" "$M"
-    refused "no HOST:PORT" "$KAFKAFS" zk://a:b "$M"
+    refused "/kafka does not exist" "$KAFKAFS" "zk://$Z/kafka" "$M"
+    refused "invalid server 'a:b'" "$KAFKAFS" zk://a:b "$M"
     echo 'KafkaClient { x required username="a" password="b"; }; Client {' >"$W/jaas"
-    refused "the section Client has no end" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
+    refused "the section Client is not closed" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
     echo 'KafkaClient { x required username="a" password="b"; };' >"$W/jaas"
     refused "there is no section Client" "$KAFKAFS" --zk-auth-file="$W/jaas" "zk://$Z" "$M"
     echo digest anna >"$W/who"
-    refused "line 1: neither \`digest USER:PASSWORD\`" "$KAFKAFS" --zk-auth-file="$W/who" "zk://$Z" "$M"
+    refused "line 1: expected \`digest USER:PASSWORD\`" "$KAFKAFS" --zk-auth-file="$W/who" "zk://$Z" "$M"
     zk silent
     refused "is it a Kafka listener?" "$KAFKAFS" "zk://$Z" "$M"
     is "$(findmnt -n "$M")" ""

@@ -148,8 +148,8 @@ within() {
 }
 
 @test "what it is not" {
-    refused "can only be looked at" "$KAFKAFS" --brokers=1 "$C" "$M"
-    refused "a cluster needs a directory of its own" "$KAFKAFS" --load "$C" </dev/null
+    refused "which is read-only" "$KAFKAFS" --brokers=1 "$C" "$M"
+    refused "a cluster needs its own directory" "$KAFKAFS" --load "$C" </dev/null
     printf 'version: 0\ntopic_id: On5p5gupT0K4xUHgktEyzA' >"$C/partition.metadata"
     refused "the log of one partition" "$KAFKAFS" "$C" "$M"
     log_of 4.4

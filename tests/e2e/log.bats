@@ -39,13 +39,13 @@ P
         cp "$M/.state/events" "$W/events"
         umount "$M"
         # the daemon writes the count last, after it has released the store
-        timeout 30 grep -q "^<30>.* left out$" < <(tail -n +1 -s 0.1 --pid=$$ -f "$W/syslog")'
+        timeout 30 grep -q "^<30>.* suppressed$" < <(tail -n +1 -s 0.1 --pid=$$ -f "$W/syslog")'
     grep -Eq "^<29>.* kafkafs\[[0-9]+\]: $C is mounted at $M\$" "$W/syslog"
     grep -q '^<28>.*: EINVAL /config/topics/t: "x" is neither JSON nor key=value$' "$W/syslog"
     grep -q '^<30>.*: broker 1 registered' "$W/syslog"
     # each event is there or counted
-    written=$(grep '^<30>' "$W/syslog" | grep -vc 'left out$')
-    left_out=$(awk '/^<30>.* left out$/ { sum += $(NF - 7) } END { print sum }' "$W/syslog")
+    written=$(grep '^<30>' "$W/syslog" | grep -vc 'suppressed$')
+    left_out=$(awk '/^<30>.* suppressed$/ { sum += $(NF - 4) } END { print sum }' "$W/syslog")
     [ "$left_out" -gt 0 ]
     [ $((written + left_out)) -ge "$(wc -l <"$W/events")" ]
 }

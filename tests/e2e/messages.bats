@@ -46,7 +46,7 @@ reassign() { # reassign T P REPLICAS
     rm "$M/controller"
     settle
     is "$(leader t 0) $(isr t 0)" "2 2,1"
-    grep -q '1 partitions that hold messages (t-0 first) wait for leaders' "$M/.state/errors"
+    grep -q '1 partitions that hold messages (first: t-0) wait for leaders' "$M/.state/errors"
     is "$(leader t 1)" 1
     stop_kafkafs
     is "$(everything 2)" "$before"
@@ -172,13 +172,13 @@ reassign() { # reassign T P REPLICAS
     start_kafkafs -o adopt
     is "$(assigned t 0) $(leader t 0) $(isr t 0)" "2,1 1 1"
     is "$(cat "$M/.state/topics/t/0/adding")" 2
-    grep -q '1 reassignments (t-0 first) are held' "$M/.state/errors"
+    grep -q '1 reassignments (first: t-0) are paused' "$M/.state/errors"
     is "$(jq -c '.partitions[0].replicas' "$M/admin/reassign_partitions")" "[2]" # the real cluster's
     rm "$M/admin/reassign_partitions"
     reassign u 0 2
     settle
     [ ! -e "$M/admin/reassign_partitions" ]
-    reason "u-0 is left out: its logs hold messages"
+    reason "u-0 was skipped: its logs hold messages"
     is "$(replicas_on_disk u)" 1/u-0
     reassign v 0 2 # there are none
     settle
@@ -204,7 +204,7 @@ reassign() { # reassign T P REPLICAS
     grep -q 'ENOENT /brokers/ids/1: .* is a disk not mounted' "$M/.state/errors"
     reassign u 0 3
     settle
-    reason "u-0 is left out: its logs hold messages"
+    reason "u-0 was skipped: its logs hold messages"
     kill_broker 2
     start_broker 2
     is "$(leader t 0) $(isr t 0) $(leader u 0) $(isr u 0)" "1 1,2 1 1"
@@ -244,14 +244,14 @@ reassign() { # reassign T P REPLICAS
     topic t '{"0":[1,2]}'
     settle
     [ ! -e "$M/brokers/topics/t/partitions/0/state" ]
-    reason "log dirs hold messages of one of that name"
+    reason "log dirs already hold messages for a partition of this name"
     delete_topic t
     settle
     [ ! -e "$M/brokers/topics/t" ]
     is "$(everything 1 2)" "$before"
 }
 
-@test "dump says once that an adopted cluster's tree and log dirs belong together" {
+@test "dump warns once that a cluster has adopted log dirs" {
     stopped_with t '{"0":[1]}'
     run -0 --separate-stderr "$KAFKAFS" --dump "$C"
     is "$stderr" ""

@@ -13,7 +13,7 @@ mkdir -p "$3"/brokers/topics/t/partitions/{0..9}
 cat "$3/.state/settled"
 for copy in 1 2 3 4 5; do cp -r "$3/brokers/topics/t" "$3/brokers/topics/copy$copy"; done
 if rm -rf "$3"; then exit 1; fi
-grep 'looks like a recursive removal' "$3/.state/errors"
+grep 'appears to be removing the mount recursively' "$3/.state/errors"
 END
 }
 
@@ -25,7 +25,7 @@ END
     settle
     run -1 grep namespace "$M/.state/errors"
     cp -r "$M/brokers/topics/t" "$M/brokers/topics/copy" || true # it races with the controller
-    line=$(grep "/brokers/topics/copy: made by a process outside the daemon's PID namespace" "$M/.state/errors")
+    line=$(grep "/brokers/topics/copy: created by a process outside the daemon's PID namespace" "$M/.state/errors")
     command=${line##*: }
     eval "${command/SOURCE/$M/brokers/topics/t}"
     is "$(field "$M/brokers/topics/copy/.data" .partitions)" "$(field "$M/brokers/topics/t/.data" .partitions)"

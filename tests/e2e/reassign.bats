@@ -111,8 +111,8 @@ put_state() {
     settle
     reassign "t 0 1,3"
     settle
-    grep -q 't/partitions/0/state: .*the next controller makes the state again' "$M/.state/errors"
-    grep -q 't-0 is left out: its state was removed' "$M/.state/errors"
+    grep -q 't/partitions/0/state: .*to recreate the missing state, elect a new controller' "$M/.state/errors"
+    grep -q 't-0 was skipped: its partition state was removed' "$M/.state/errors"
     [ ! -e "$(R)" ]
     reassign "t 0 1,3"
     settle

@@ -95,11 +95,11 @@ HB() { echo "$H/.state/brokers/$1"; }
     start_kafkafs -o write
     rm "$H/brokers/ids/2"
     refused "timed out" ls "$(B 2/metadata)"
-    reason "broker 2 cannot be asked: 127.0.0.1:"
+    reason "cannot query broker 2: 127.0.0.1:"
     touch "$H/brokers/ids/2"
     is "$(ls "$(B 2/metadata)")" orders
     refused "$EPERM" put_line "$(B 2/state)" stopped
-    reason "not ours to start or end"
+    reason "cannot start or stop a broker"
     local begun
     # shellcheck disable=SC2046
     pause $(pgrep -f "$H\$")
@@ -133,24 +133,24 @@ HB() { echo "$H/.state/brokers/$1"; }
     grep -q "^not checked: log dirs of the brokers" "$W/check"
     rm "$H/brokers/ids/1"
     run -0 "$KAFKAFS" --clone "$C" "$W/clone2"
-    [[ $output == *"not asked for its settings: broker 1 (127.0.0.1:"*")"*"assumed of broker 1: "* ]]
+    [[ $output == *"could not read the settings of: broker 1 (127.0.0.1:"*")"*"assumed for broker 1: "* ]]
 }
 
 @test "another cluster at the address of a broker is no answer" {
     zk set /cluster/id '{"version":"1","id":"AAAAAAAAAAAAAAAAAAAAAA"}'
     start_kafkafs
     refused "timed out" ls "$(B 1/metadata)"
-    reason "another cluster answers there"
+    reason "the broker belongs to another cluster"
 }
 
 @test "--command-config and -o listener choose where, and say what is wrong" {
     echo security.protocol=SSL >"$W/client.properties"
     start_kafkafs --command-config="$W/client.properties"
     refused "not supported" ls "$(B 1/metadata)"
-    reason "it has no listener for SSL, only PLAINTEXT (PLAINTEXT)"
+    reason "the broker has no listener for SSL, only PLAINTEXT (PLAINTEXT)"
     stop_kafkafs
     echo security.protocol=TLS >"$W/client.properties"
-    refused "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL is wanted" "$KAFKAFS" --command-config="$W/client.properties" "$C" "$M"
+    refused "expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL" "$KAFKAFS" --command-config="$W/client.properties" "$C" "$M"
     start_kafkafs -o listener=plaintext
     is "$(ls "$(B 1/metadata)")" orders
 }

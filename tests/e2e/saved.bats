@@ -89,7 +89,7 @@ setup() {
     "$KAFKAFS" --dump "$C" >"$W/out"
     start_kafkafs
     is "$(ls "$M/brokers/topics" | xargs)" "late orders"
-    reason "snapshot.47: it ends too early; the snapshot before it was taken"
+    reason "snapshot.47: it is truncated; using an earlier snapshot"
 }
 
 @test "a log that is damaged: the tree up to there, and a line that names the place" {
@@ -98,7 +98,7 @@ setup() {
     is "$(cat "$M/controller_epoch")" 25 # the last was 30
     reason "log.32: the transaction at byte"
     run -1 "$KAFKAFS" --dump "$C"
-    [[ $output == *"its checksum is wrong; it is missing, and all later ones"* ]]
+    [[ $output == *"its checksum is wrong; it and all later ones are missing"* ]]
     run -2 "$KAFKAFS" --check "$C"
 }
 
@@ -129,12 +129,12 @@ setup() {
 }
 
 @test "what it is not" {
-    refused "can only be looked at" "$KAFKAFS" --brokers=1 "$C" "$M"
-    refused "a cluster needs a directory of its own" "$KAFKAFS" --load "$C" </dev/null
-    refused "needs the snapshot before it" "$KAFKAFS" "$C/version-2/log.1" "$M"
-    refused "no text that --dump made" "$KAFKAFS" "$KAFKAFS" "$M"
+    refused "which is read-only" "$KAFKAFS" --brokers=1 "$C" "$M"
+    refused "a cluster needs its own directory" "$KAFKAFS" --load "$C" </dev/null
+    refused "cannot be read without its snapshot" "$KAFKAFS" "$C/version-2/log.1" "$M"
+    refused "not a dump written by --dump" "$KAFKAFS" "$KAFKAFS" "$M"
     refused "$ENOENT" "$KAFKAFS" "$W/absent" "$M"
-    refused "there is no text" "$KAFKAFS" - "$M" </dev/null
+    refused "the input is empty" "$KAFKAFS" - "$M" </dev/null
 }
 
 @test "only a source that hosts brokers has broker and network threads" {

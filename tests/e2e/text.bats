@@ -135,7 +135,7 @@ append() {
     grep version "$W/generated" >"$W/both"
     for file in generated both; do
         refused "$EINVAL" copy "$M/admin/reassign_partitions" <"$W/$file"
-        reason 'holds two plans'
+        reason 'contains two plans'
     done
     { head -n 3 "$W/generated" && echo 'Save this to use as the --reassignment-json-file option during rollback'; } >"$W/executed"
     refused "$EINVAL" copy "$M/admin/reassign_partitions" <"$W/executed"
@@ -192,7 +192,7 @@ LINES
     echo log.retension.ms=5 >>"$M/config/brokers/1"
     reason 'did you mean log.retention.ms?'
     echo '{"version":1,"config":{},"retention.ms":"5"}' >"$M/config/topics/t"
-    reason 'retention.ms has no effect there'
+    reason 'retention.ms has no effect at the top level'
     echo "${PLAN/\"replicas\"/\"log_dir\":\"a\",\"replicas\"}" >"$M/admin/reassign_partitions"
     grep -q 'the field "log_dir" is not part of a plan' "$M/.state/errors"
     settle

@@ -154,7 +154,7 @@ class Client:
     def said(self, name):
         """The last new word of .state/errors about a change that the connection broke; None: there is none."""
         with open(f'{self.m}/.state/errors') as f:
-            words = [line.rpartition(': ')[2].strip() for line in f if f' /{name}: the connection broke' in line]
+            words = [line.rpartition(': ')[2].strip() for line in f if f' /{name}: the connection was lost' in line]
         new = words[self.heard[name]:]
         if new and new[-1] != 'unknown':
             self.heard[name] = len(words)

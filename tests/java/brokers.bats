@@ -82,7 +82,7 @@ SASL_SSL SCRAM-SHA-512"
     sed -i 's/secret/wrong/' "$W/client.properties"
     start_kafkafs --command-config="$W/client.properties"
     refused "$EACCES" ls "$(B 1/log_dirs)"
-    reason "the login is refused: Authentication failed"
+    reason "the broker rejected the login: Authentication failed"
 }
 
 @test "static settings come with a clone" {

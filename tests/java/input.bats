@@ -78,7 +78,7 @@ address() {
     "$JVM" run org.apache.kafka.tools.reassign.ReassignPartitionsCommand --bootstrap-server "$(address PLAINTEXT)" \
         --generate --topics-to-move-json-file "$W/topics.json" --broker-list 2 >"$W/generated"
     refused "$EINVAL" cp "$W/generated" "$M/admin/reassign_partitions"
-    reason 'holds two plans'
+    reason 'contains two plans'
     tail -n 1 "$W/generated" | sed 's/^/\xef\xbb\xbf/; s/$/\r/' >"$M/admin/reassign_partitions"
     until_says 2 assigned moved 0
 }

@@ -35,7 +35,7 @@ reads_secret() {
     shell "create /brokers"
     printf 'zookeeper.ssl.%s\n' client.enable=true "truststore.location=$W/cert.pem" "keystore.location=$W/both.pem" >"$W/tls"
     refused "is it the clientPort instead of the secureClientPort?" "$KAFKAFS" --zk-tls-config-file="$W/tls" "zk://$Z" "$M"
-    refused "a port for TLS (--zk-tls-config-file=FILE)" "$KAFKAFS" "zk://127.0.0.1:$port" "$M"
+    refused "the port uses TLS (--zk-tls-config-file=FILE)" "$KAFKAFS" "zk://127.0.0.1:$port" "$M"
     C=zk://127.0.0.1:$port
     start_kafkafs --zk-tls-config-file="$W/tls"
     is "$(ls "$M/brokers" 2>&1)" ""
@@ -51,7 +51,7 @@ reads_secret() {
     C=zk://$Z
     secret_of "sasl:anna:r"
     echo 'Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="anna" password="wrong"; };' >"$W/jaas"
-    refused "the login is refused; --zk-auth-file says who one is" "$KAFKAFS" --zk-auth-file="$W/jaas" "$C" "$M"
+    refused "authentication failed; check the credentials in --zk-auth-file" "$KAFKAFS" --zk-auth-file="$W/jaas" "$C" "$M"
     sed -i s/wrong/right/ "$W/jaas"
     reads_secret --zk-auth-file="$W/jaas"
     stop_kafkafs

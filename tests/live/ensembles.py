@@ -48,7 +48,7 @@ def read_only_mode(run):
     early.mount()
     servers.kill(1)
     eventually(lambda: find(f'^connected .*{STALE}', early.read('.state/source')), 2 * PATIENCE)
-    says(1, 'can only be mounted without -o write', run.kafkafs, '-o', 'write', servers.source, late.root)
+    says(1, 'mount it without -o write', run.kafkafs, '-o', 'write', servers.source, late.root)
     says(2, STALE, run.kafkafs, '--check', servers.source)
     late.mount()
     for mount in early, late:
@@ -75,8 +75,8 @@ def several_addresses(run):
     hosts = run.scratch / 'hosts'
     hosts.write_text('127.0.0.1 several.test\n127.0.0.2 several.test\n')
     eventually(lambda: says(1, 'no quorum', run.kafkafs, '--dump', f'zk://127.0.0.1:{port}'))
-    eventually(lambda: says(1, 'no cluster is kept', run.kafkafs, '--dump', f'zk://127.0.0.2:{port}'))
-    says(1, 'no cluster is kept', 'unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hosts,
+    eventually(lambda: says(1, 'found no cluster', run.kafkafs, '--dump', f'zk://127.0.0.2:{port}'))
+    says(1, 'found no cluster', 'unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hosts,
          run.kafkafs, '--dump', f'zk://several.test:{port}')
 
 
@@ -89,8 +89,8 @@ def required_login(run):
     for _ in range(20):  # the server closes the connection right after its answer
         says(1, 'requires a SASL login: pass --zk-auth-file', run.kafkafs, '--dump', servers.source)
     for text, message in (('digest anna:secret', 'requires a SASL login'),
-                          (f'Client {{ {DIGEST} username=anna password=wrong; }};', 'the login is refused'),
-                          (f'Client {{ {DIGEST} username=anna\n// password="old"\npassword="a}}b;//c"; }};', 'no cluster is kept')):
+                          (f'Client {{ {DIGEST} username=anna password=wrong; }};', 'authentication failed'),
+                          (f'Client {{ {DIGEST} username=anna\n// password="old"\npassword="a}}b;//c"; }};', 'found no cluster')):
         client.write_text(text)
         says(1, message, run.kafkafs, '--dump', f'--zk-auth-file={client}', servers.source)
 

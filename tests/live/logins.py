@@ -202,13 +202,13 @@ def good_logins(site):
 def mistakes(site, closed_port):
     without_tls = 'security.protocol=SASL_PLAINTEXT'
     return {
-        **{f'a wrong {name} password': ('login is refused.*check the user name and password', 'SASL_SSL', password(name, 'wrong'))
+        **{f'a wrong {name} password': ('the broker rejected the login.*check the user name and password', 'SASL_SSL', password(name, 'wrong'))
            for name in ('PLAIN', 'SCRAM-SHA-512')},
-        'a wrong delegation token': ("login is refused.*check the delegation token's id", 'SASL_SSL',
+        'a wrong delegation token': ("the broker rejected the login.*check the delegation token's id", 'SASL_SSL',
                                      scram(f'username="{site.token_id}" password="wrong" tokenauth=true')),
         'a wrong store password': ('anna.jks: ssl.keystore.password is wrong', 'SSL', [*JKS, 'ssl.keystore.password=wrong']),
         'a wrong key password': ('anna.jks: ssl.key.password is wrong', 'SSL', [*JKS, 'ssl.key.password=wrong']),
-        'an expired token': ('login is refused.*invalid_token', 'SASL_SSL', OAUTH, 'sh ./token -300'),
+        'an expired token': ('the broker rejected the login.*invalid_token', 'SASL_SSL', OAUTH, 'sh ./token -300'),
         'a failing token command': ('exit status 3: log in first', 'SASL_SSL', OAUTH, 'echo log in first >&2; exit 3'),
         'plaintext to a TLS port': ('the listener uses TLS', 'SSL', []),
         'TLS to a plaintext port': ('does not use TLS, set security.protocol=PLAINTEXT', 'PLAINTEXT', JKS),

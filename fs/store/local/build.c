@@ -42,13 +42,13 @@ static const char *add_node(void *arg, const char *path, struct bytes *data, con
 {
     struct load_text *t = arg;
     if (strlen(path) > STORE_PATH_MAX || strlen(path_name(path)) > RECORD_NAME_MAX)
-        return "not a valid path";
+        return "invalid path";
     if (data && data->len > STORE_DATA_MAX)
         return "data over the limit of " G_STRINGIFY(STORE_DATA_MAX_MIB) " MiB for one znode";
     if (strcmp(path, "/") == 0) {
         struct node *root = &((struct loaded *)g_ptr_array_index(t->all, 0))->node;
         if (t->all->len > 1)
-            return "the root after other nodes";
+            return "the root must come first";
         if (stat->ephemeral_owner)
             return "the root cannot be ephemeral";
         node_clear(root);
@@ -56,11 +56,11 @@ static const char *add_node(void *arg, const char *path, struct bytes *data, con
         return NULL;
     }
     if (g_hash_table_contains(t->by_path, path))
-        return "a path that was there before";
+        return "duplicate path";
     g_autofree char *parent_path = path_parent(path);
     struct loaded *parent = g_hash_table_lookup(t->by_path, parent_path);
     if (!parent)
-        return "its parent is not before it";
+        return "its parent is missing, or comes after it";
     if (stat->ephemeral_owner) { /* its session has ended: one child deleted */
         parent->node.stat.cversion = (int32_t)((uint32_t)parent->node.stat.cversion + 1);
         return NULL;

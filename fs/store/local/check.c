@@ -73,9 +73,9 @@ static void check_stat(struct check *c, const struct record_view *view)
         return;
     int64_t newest = MAX(node->stat.pzxid, MAX(node->stat.czxid, node->stat.mzxid));
     if (newest > c->meta.zxid)
-        report(c, view, "zxid %" PRId64 " is beyond the store's last, %" PRId64, newest, c->meta.zxid);
+        report(c, view, "zxid %" PRId64 " is above the store's last zxid, %" PRId64, newest, c->meta.zxid);
     if (node->id >= c->meta.next_id)
-        report(c, view, "id %" PRIu64 " has not been given out yet", node->id);
+        report(c, view, "id %" PRIu64 " has not been allocated yet", node->id);
     if (node->id <= view->parent_id)
         report(c, view, "id %" PRIu64 " is not above its parent's, %" PRIu64, node->id, view->parent_id);
 }
@@ -84,7 +84,7 @@ static void add_known(struct check *c, const struct record_view *view, const cha
 {
     const struct node *node = &view->node;
     if (g_hash_table_contains(c->known, &node->id)) {
-        report(c, view, "id %" PRIu64 " is another node's, too", node->id);
+        report(c, view, "id %" PRIu64 " is also used by another node", node->id);
         return;
     }
     struct known *known = g_new(struct known, 1);
@@ -142,14 +142,14 @@ static void check_counts(struct check *c)
     for (GList *l = all; l; l = l->next) {
         struct known *known = l->data;
         if (known->expected != known->found)
-            report_where(c, known->path, "has %u children, but %u are stored", known->expected, known->found);
+            report_where(c, known->path, "should have %u children, but %u are stored", known->expected, known->found);
     }
     if (!c->root_found)
         report_where(c, "/", "missing");
     if (!c->meta_found)
         report_where(c, META, "missing");
     if (c->meta_known && c->ephemerals != c->meta.ephemerals)
-        report_where(c, META, "%u ephemeral nodes are stored, not %u", c->ephemerals, c->meta.ephemerals);
+        report_where(c, META, "%u ephemeral nodes are stored; expected %u", c->ephemerals, c->meta.ephemerals);
 }
 
 int store_check(

@@ -42,8 +42,8 @@ static int salvage_file(struct salvage *s, int fd, const char *dir, char **ret_w
         *ret_why = g_strdup_printf("%s: %s", dir, g_strerror(-err));
     } else if (s->damaged > 0 || s->orphans > 0) {
         err = -EUCLEAN;
-        *ret_why = g_strdup_printf(
-                "%s: damaged: left out %zu damaged places, and %zu records below them", dir, s->damaged, s->orphans);
+        *ret_why = g_strdup_printf("%s: damaged: left out %zu damaged parts of the store, and %zu records below them",
+                dir, s->damaged, s->orphans);
     }
     g_hash_table_unref(s->paths);
     return err;
@@ -73,7 +73,7 @@ int store_dump(const char *dir, FILE *out, char **ret_why)
     if ((err == 0 || err == -EUCLEAN) && tree_text_print(text, out) < 0) {
         err = -EIO;
         g_free(why);
-        why = g_strdup("the text cannot be written");
+        why = g_strdup("cannot write the dump");
     }
     if (err < 0)
         *ret_why = g_steal_pointer(&why);

@@ -35,8 +35,8 @@ struct lmdb_backend {
 /* A failed read of the mapped file: an I/O error, or somebody truncated it. Nothing that was acknowledged is lost. */
 static void on_bus_error(int sig)
 {
-    static const char text[] = "kafkafs: error: the embedded store's file cannot be read (SIGBUS): disk error, or "
-                               "truncated while in use; giving up\n";
+    static const char text[] = "kafkafs: error: cannot read the embedded store's file (SIGBUS): disk error, or "
+                               "truncated while in use; exiting\n";
     (void)!write(STDERR_FILENO, text, sizeof text - 1);
     _exit(1);
 }
@@ -338,7 +338,7 @@ static int make_empty_tree(struct lmdb_backend *l)
 static int refuse(struct lmdb_backend *l, int err, char **ret_why)
 {
     const char *what = err == -EUCLEAN  ? "damaged: the meta record"
-                       : err == -EPROTO ? "made by a newer version"
+                       : err == -EPROTO ? "written by a newer version of kafkafs"
                                         : g_strerror(-err);
     if (!*ret_why)
         *ret_why = g_strdup_printf("%s: %s", l->path, what);
@@ -388,7 +388,7 @@ int backend_build_lmdb(const char *dir, struct backend **ret, char **ret_why)
         return err;
     *ret_why = NULL;
     if (faccessat(l->dir.fd, STORE_FILE, F_OK, AT_SYMLINK_NOFOLLOW) == 0) {
-        *ret_why = g_strdup_printf("%s: there is a store already", dir);
+        *ret_why = g_strdup_printf("%s: a store already exists", dir);
         err = -EEXIST;
     } else {
         err = build(l);

@@ -27,14 +27,14 @@ static int check_private(int fd, const char *dir, const char *what, mode_t type,
     if (fstat(fd, &st) < 0)
         return fail(-errno, dir, what, ret_why);
     if ((st.st_mode & S_IFMT) != type)
-        return explain(-EACCES, ret_why, "%s: %s is not what it should be", dir, what);
+        return explain(-EACCES, ret_why, "%s: %s has the wrong file type", dir, what);
     if (st.st_uid != geteuid()) {
-        return explain(-EACCES, ret_why, "%s: %s belongs to user %u, not to user %u, who runs this", dir, what,
-                st.st_uid, geteuid());
+        return explain(-EACCES, ret_why, "%s: %s belongs to user %u, but kafkafs runs as user %u", dir, what, st.st_uid,
+                geteuid());
     }
     if (st.st_mode & 077)
-        return explain(-EACCES, ret_why, "%s: %s is open to other users (mode %o); make it private (chmod go=)", dir,
-                what, st.st_mode & 07777);
+        return explain(-EACCES, ret_why, "%s: %s is accessible to other users (mode %o); make it private (chmod go=)",
+                dir, what, st.st_mode & 07777);
     return 0;
 }
 
@@ -43,7 +43,7 @@ static int open_directory(const char *dir, bool create, char **ret_why)
     if (create) {
         int err = directory_make(dir, 0700);
         if (err < 0)
-            return fail(err, dir, "cannot be made", ret_why);
+            return fail(err, dir, "cannot be created", ret_why);
     }
     int fd = open(dir, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0)
@@ -77,7 +77,7 @@ static int take_lock(int dir_fd, const char *dir, bool read_only, int *ret_fd, c
         }
     }
     if (fd < 0)
-        return fail(-errno, dir, "lock cannot be opened", ret_why);
+        return fail(-errno, dir, "cannot open the lock file", ret_why);
     int err = check_private(fd, dir, "lock", S_IFREG, ret_why);
     if (err == 0 && flock(fd, (read_only ? LOCK_SH : LOCK_EX) | LOCK_NB) < 0)
         err = errno == EWOULDBLOCK ? refuse_busy(dir, ret_why) : fail(-errno, dir, "lock", ret_why);

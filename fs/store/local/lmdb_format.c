@@ -49,11 +49,11 @@ static const char *read_headers(int fd, uint64_t size, struct header *ret)
         return "the file has no valid header";
     uint32_t page = h[0].free_list.pad;
     if (page < 512 || page > 65536 || (page & (page - 1)) != 0)
-        return "the file has an impossible page size";
+        return "the file has an invalid page size";
     if (!read_header(fd, page, &h[1]) || h[1].free_list.pad != page)
         return "the file has no valid second header";
     if (h[0].txn_id % 2 != 0 || (h[0].txn_id + 1 != h[1].txn_id && h[1].txn_id + 1 != h[0].txn_id))
-        return "the file has headers that do not fit together";
+        return "the file has inconsistent headers";
     *ret = h[h[1].txn_id > h[0].txn_id];
     return ret->last_page >= size / page ? "the file is shorter than its header says: it has been truncated" : NULL;
 }
@@ -169,16 +169,16 @@ static const char *page_fault(const struct walk *w, const uint8_t *page, uint64_
 {
     uint16_t lower = load16(page + 12), upper = load16(page + 14);
     if (load64(page) != number || load16(page + 10) != (leaf ? LEAF : BRANCH))
-        return "is not the page that should be there";
+        return "has the wrong page number or type";
     if (lower < HEADER || lower % 2 != 0 || lower > upper || upper > w->page_size)
-        return "has impossible bounds";
+        return "has invalid bounds";
     size_t n = node_count(page), used = 0;
     if (n < (leaf ? 1 : 2))
         return "has too few records";
     for (size_t i = 0; i < n; i++) {
         size_t at = load16(page + HEADER + 2 * i);
         if (at < upper || at + NODE > w->page_size)
-            return "has a record outside of it";
+            return "has a record out of bounds";
         const uint8_t *node = page + at;
         size_t size = node_size(node, leaf);
         if (size > w->page_size - at)
@@ -199,7 +199,7 @@ static const char *order_fault(const struct walk *w, const uint8_t *page, bool l
     for (size_t i = leaf ? 0 : 1; i < n; i++) {
         struct key key = node_key(node_at(page, i));
         if (key.len == 0 || (w->is_free_list && key.len != 8))
-            return "has a key of an impossible length";
+            return "has a key of invalid length";
         int order = previous.bytes ? compare(w, previous, key) : -1;
         if (order > 0 || (order == 0 && !may_equal) || (high.bytes && compare(w, key, high) >= 0))
             return "has keys that are out of order";
@@ -216,7 +216,7 @@ static const uint8_t *find_value(struct walk *w, const uint8_t *node, const char
     if (!(load16(node + 4) & BIG_DATA))
         return inside;
     uint64_t number = load64(inside);
-    *ret_fault = "refers to an impossible overflow page";
+    *ret_fault = "refers to an invalid overflow page";
     if (number < 2 || number > w->last_page)
         return NULL;
     const uint8_t *page = w->map + number * w->page_size;
@@ -232,7 +232,7 @@ static const uint8_t *find_value(struct walk *w, const uint8_t *node, const char
 static const char *free_pages_fault(struct walk *w, struct key key, const uint8_t *value, uint32_t len)
 {
     if (load64(key.bytes) >= w->txn_id + 1 || len < 8 || load64(value) > len / 8 - 1)
-        return "has an impossible list of free pages";
+        return "has an invalid list of free pages";
     for (uint64_t i = 1; i <= load64(value); i++)
         if (!claim(w, load64(value + 8 * i), 1))
             return "lists a page as free that is in use";
@@ -263,7 +263,7 @@ static int walk_page(struct walk *w, uint64_t number, int depth, struct key low,
 {
     bool leaf = depth == 1;
     if (!claim(w, number, 1))
-        return report(w, low, number, "does not exist or has two uses");
+        return report(w, low, number, "does not exist or is referenced twice");
     const uint8_t *page = w->map + number * w->page_size;
     const char *fault = page_fault(w, page, number, leaf);
     if (!fault)
@@ -294,13 +294,13 @@ static int walk_database(struct walk *w, const struct database *db, bool is_free
     w->faulty = false;
     int rc = 0;
     if (db->root == NO_PAGE ? db->depth != 0 : db->depth < 1 || db->depth > MAX_DEPTH)
-        rc = report(w, none, 0, "(the header) has an impossible depth");
+        rc = report(w, none, 0, "(the header) has an invalid tree depth");
     else if (db->root != NO_PAGE)
         rc = walk_page(w, db->root, db->depth, none, none);
     if (rc == 0 && !w->faulty &&
             (found->entries != db->entries || found->leaf_pages != db->leaf_pages ||
                     found->branch_pages != db->branch_pages || found->overflow_pages != db->overflow_pages))
-        rc = report(w, none, 0, "(the header) counts wrong");
+        rc = report(w, none, 0, "(the header) has wrong record or page counts");
     return rc;
 }
 

@@ -33,7 +33,7 @@ static int visit_record(void *arg, const void *key, size_t key_len, const void *
     } else if (view.err == 0) {
         view.err = record_decode(key, key_len, value, len, &view.node);
     }
-    view.what = view.err == -EPROTO ? "written by a newer version" : "record damaged (checksum)";
+    view.what = view.err == -EPROTO ? "written by a newer version of kafkafs" : "record damaged (checksum)";
     int result = w->visit(w->arg, &view);
     if (view.err == 0)
         node_clear(&view.node);

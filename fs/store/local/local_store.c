@@ -119,8 +119,8 @@ static void publish(struct local_store *s, struct work *w, GArray *changes)
 
 static void fail_for_good(struct local_store *s, int err)
 {
-    g_autofree char *why =
-            g_strdup_printf("%s: %s; nothing is written until the next mount", s->backend->ops->name, g_strerror(-err));
+    g_autofree char *why = g_strdup_printf(
+            "%s: %s; writes are disabled until the next mount", s->backend->ops->name, g_strerror(-err));
     s->read_only = true;
     s->config.failed(s->config.ctx, why);
 }

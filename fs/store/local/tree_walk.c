@@ -95,8 +95,8 @@ static int end_group(struct load *load)
     struct parent *parent = load->parent;
     uint32_t expected = load->group == 0 ? 1 : parent ? parent->expected : 0;
     if (load->children->len != expected) {
-        load->why = g_strdup_printf("%s: has %u children, but %u are stored", parent ? parent->path : "the root",
-                expected, load->children->len);
+        load->why = g_strdup_printf("%s: should have %u children, but %u are stored",
+                parent ? parent->path : "the root", expected, load->children->len);
         return -EUCLEAN;
     }
     g_array_sort(load->children, compare_ids);
@@ -127,7 +127,7 @@ static int visit_record(void *arg, const struct record_view *view)
     if (!parent && load->group != 0)
         return damaged(load, view, NULL, "has no parent");
     if (view->node.id <= view->parent_id || view->node.id >= load->meta->next_id)
-        return damaged(load, view, parent_path, "impossible id");
+        return damaged(load, view, parent_path, "invalid node id");
     struct child child = {.name = load->names->len, .node = view->node};
     g_string_append_len(load->names, view->name, (gssize)strlen(view->name) + 1);
     bytes_ref(child.node.data);
@@ -143,11 +143,12 @@ static int check_rest(struct load *load)
     g_hash_table_iter_init(&iter, load->parents);
     if (g_hash_table_iter_next(&iter, NULL, &value)) {
         struct parent *parent = value;
-        load->why = g_strdup_printf("%s: has %u children, but none is stored", parent->path, parent->expected);
+        load->why = g_strdup_printf("%s: should have %u children, but none is stored", parent->path, parent->expected);
         return -EUCLEAN;
     }
     if (load->ephemerals != load->meta->ephemerals) {
-        load->why = g_strdup_printf("%u ephemeral nodes are stored, not %u", load->ephemerals, load->meta->ephemerals);
+        load->why =
+                g_strdup_printf("%u ephemeral nodes are stored; expected %u", load->ephemerals, load->meta->ephemerals);
         return -EUCLEAN;
     }
     return 0;

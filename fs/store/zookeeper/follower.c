@@ -273,7 +273,7 @@ static void load(struct follower *f, const struct found *node)
     if (node->revoked)
         f->load_refused = "an ACL changed while the tree was read; try again";
     else if (node->rc == ZNOAUTH && strcmp(node->path, "/") == 0)
-        f->load_refused = "an ACL forbids reading it; log in with --zk-auth-file=FILE";
+        f->load_refused = "an ACL denies read access; authenticate with --zk-auth-file=FILE";
     else if (node->rc != ZNONODE)
         f->visit(f->visit_arg, node->path, node->rc == ZOK ? node->data : &bytes_denied, &node->stat);
 }

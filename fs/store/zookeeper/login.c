@@ -37,13 +37,13 @@ static int read_lines(struct login *l, const char *file, const char *text, char 
         bool digest = len == strlen("digest") && g_str_has_prefix(line, "digest");
         if (len == 0 || *credentials == '\0' || (digest && !strchr(credentials, ':')))
             return explain(-EINVAL, ret_why,
-                    "%s, line %d: neither `digest USER:PASSWORD` nor a JAAS section `Client { ... };`", file, i + 1);
+                    "%s, line %d: expected `digest USER:PASSWORD` or a JAAS section `Client { ... };`", file, i + 1);
         struct scheme s = {g_strndup(line, len), g_strdup(credentials)};
         g_array_append_val(l->schemes, s);
     }
     if (l->schemes->len > 0)
         return 0;
-    return explain(-EINVAL, ret_why, "%s: it names nobody", file);
+    return explain(-EINVAL, ret_why, "%s: the file contains no credentials", file);
 }
 
 static int read_jaas(struct login *l, const char *file, const struct jaas *jaas, char **ret_why)
@@ -53,8 +53,8 @@ static int read_jaas(struct login *l, const char *file, const struct jaas *jaas,
         return explain(-EINVAL, ret_why, "%s: %s", file, jaas->mistake);
     if (!entry)
         return explain(-EINVAL, ret_why, "%s: %s%s%s", file,
-                jaas->found ? "the section Client has neither username and password nor Kerberos"
-                            : "there is no section Client, which is the one for ZooKeeper",
+                jaas->found ? "the section Client has no username and password, and no Kerberos login"
+                            : "there is no section Client, which ZooKeeper authentication needs",
                 jaas->mistake ? "; " : "", jaas->mistake ? jaas->mistake : "");
     l->sasl = sasl_login_new(entry, "DIGEST-MD5");
     return 0;

@@ -186,7 +186,7 @@ static void take_batch(void *arg, struct reply *reply)
         w->listing ? take_names(r, w, &reply->body) : take_data(r, w, &reply->body);
     }
     if (rc != ZCONNECTIONLOSS && (rc != ZOK || reply->body.bad)) {
-        session_give_up(r->config.session, "its answer to multiRead cannot be read");
+        session_give_up(r->config.session, "malformed response to multiRead");
         rc = ZCONNECTIONLOSS;
     }
     batch_done(b, rc);
@@ -219,7 +219,7 @@ static void take_plain_names(void *arg, struct reply *reply)
     if (rc == ZOK)
         r->config.found(r->config.ctx, &f);
     else if (reply->rc != ZCONNECTIONLOSS)
-        session_give_up(r->config.session, "its answer cannot be read");
+        session_give_up(r->config.session, "malformed response");
     if (rc == ZOK && names)
         r->config.listed(r->config.ctx, w->path, names, w->reach);
     batch_done(b, rc);

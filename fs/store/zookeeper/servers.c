@@ -48,17 +48,18 @@ int servers_parse(const char *text, struct servers *ret, char **ret_why)
         chroot[strlen(chroot) - 1] = '\0';
     *ret = (struct servers){.list = g_ptr_array_new_with_free_func(server_free), .chroot = g_strdup(chroot)};
     if (*chroot && !path_valid(chroot))
-        return explain(-EINVAL, ret_why, "%s is no path in ZooKeeper", chroot);
+        return explain(-EINVAL, ret_why, "%s is not a valid ZooKeeper path", chroot);
     g_auto(GStrv) names = g_strsplit(list, ",", -1);
     for (char **name = names; *name; name++) {
         struct server *s = parse_server(g_strstrip(*name));
         if (!s)
-            return explain(-EINVAL, ret_why, "'%s' is no HOST:PORT (zk://HOST:PORT[,HOST:PORT...][/CHROOT])", *name);
+            return explain(
+                    -EINVAL, ret_why, "invalid server '%s': expected zk://HOST:PORT[,HOST:PORT...][/CHROOT]", *name);
         g_ptr_array_add(ret->list, s);
     }
     if (ret->list->len > 0)
         return 0;
-    return explain(-EINVAL, ret_why, "no server is named (zk://HOST:PORT[,HOST:PORT...][/CHROOT])");
+    return explain(-EINVAL, ret_why, "no server given: expected zk://HOST:PORT[,HOST:PORT...][/CHROOT]");
 }
 
 void servers_clear(struct servers *s)

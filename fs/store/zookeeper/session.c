@@ -18,7 +18,7 @@
 /* A server in read-only mode is left after so many timeouts, to see whether another has a quorum by now. */
 #define STALE_TIMEOUTS 5
 
-#define LOGIN_REFUSED "the login is refused; --zk-auth-file says who one is"
+#define LOGIN_REFUSED "authentication failed; check the credentials in --zk-auth-file"
 
 /* Xids that are no request's. */
 enum { XID_EVENT = -1, XID_PING = -2, XID_AUTH = -4 };
@@ -286,7 +286,7 @@ static bool lacks_local_sessions(struct jute_reader r)
 static void take_greeting(struct session *s, struct jute_reader *r)
 {
     if (lacks_local_sessions(*r)) {
-        session_give_up(s, "the server has no quorum, and its read-only mode takes no clients without "
+        session_give_up(s, "the server has no quorum, and accepts read-only clients only with "
                            "localSessionsEnabled=true in zoo.cfg");
         return;
     }
@@ -296,15 +296,14 @@ static void take_greeting(struct session *s, struct jute_reader *r)
     struct bytes *password = jute_bytes(r);
     s->stale = timeout > 0 && r->at < r->end && jute_bool(r);
     if (r->bad || (timeout > 0 && (!password || password->len != sizeof s->password))) {
-        session_give_up(s, "what answers there is no ZooKeeper");
+        session_give_up(s, "the server is not a ZooKeeper server");
     } else if (timeout <= 0) {
         forget_session(s);
         session_give_up(s, "the session has expired");
         session_same_again(s);
         s->config.expired(s->config.ctx);
     } else if (s->stale && !s->config.read_only) {
-        session_give_up(
-                s, "the server has no quorum and is in read-only mode: it can only be mounted without -o write");
+        session_give_up(s, "the server has no quorum and is in read-only mode: mount it without -o write");
     } else if (s->stale && !s->takes_stale) {
         s->stale_server = (int)s->server;
         session_give_up(s, "the server has no quorum and is in read-only mode");
@@ -325,7 +324,7 @@ static void take_event(struct session *s, struct jute_reader *r, int64_t zxid)
     jute_int(r); /* state */
     g_autofree char *path = jute_string(r);
     if (r->bad || !path)
-        session_give_up(s, "an event cannot be read");
+        session_give_up(s, "malformed watch event");
     else if (type >= ZEVENT_CREATED && type <= ZEVENT_CHILD)
         s->config.event(s->config.ctx, (enum zookeeper_event)type, path, MAX(zxid, 0));
 }
@@ -342,7 +341,7 @@ static void take_message(struct session *s, struct jute_reader *r)
     reply.body = *r;
     const struct call *first = g_queue_peek_head(&s->calls);
     if (r->bad)
-        session_give_up(s, "a message is too short");
+        session_give_up(s, "a response is too short");
     else if (xid == XID_EVENT)
         take_event(s, r, reply.zxid);
     else if (reply.rc == ZLOGINREQUIRED && s->phase == PHASE_CONNECTED)
@@ -355,7 +354,7 @@ static void take_message(struct session *s, struct jute_reader *r)
     else if (xid == XID_PING)
         s->ping_zxid = reply.zxid;
     else if (!first || first->xid != xid)
-        session_give_up(s, "an answer comes out of turn");
+        session_give_up(s, "a response arrived out of order");
     else {
         g_autofree struct call *c = g_queue_pop_head(&s->calls);
         s->zxid = MAX(s->zxid, reply.zxid);
@@ -372,13 +371,14 @@ static bool next_message(struct session *s, struct jute_reader *ret)
     bool tls_alert = s->phase == PHASE_GREETING && *r.at == 0x15;
     uint32_t len = (uint32_t)jute_int(&r);
     if (len > MAX_MESSAGE && s->phase != PHASE_GREETING) {
-        g_autofree char *why = g_strdup_printf("its answer has %u bytes; the limit is %u MiB", len, MAX_MESSAGE >> 20);
+        g_autofree char *why =
+                g_strdup_printf("its response has %u bytes; the limit is %u MiB", len, MAX_MESSAGE >> 20);
         session_give_up(s, why);
         return false;
     }
     if (len > MAX_MESSAGE || tls_alert) {
-        session_give_up(s, tls_alert ? "TLS is spoken there: --zk-tls-config-file=FILE says how"
-                                     : "what answers there is no ZooKeeper");
+        session_give_up(s, tls_alert ? "the port uses TLS: pass --zk-tls-config-file=FILE"
+                                     : "the server is not a ZooKeeper server");
         return false;
     }
     if ((size_t)(r.end - r.at) < len)
@@ -423,10 +423,10 @@ static int64_t ping_at(const struct session *s)
 static const char *guess_why(const struct session *s)
 {
     if (s->phase == PHASE_CONNECTING)
-        return "no TLS is spoken there; is it the clientPort instead of the secureClientPort?";
+        return "the port does not use TLS; is it the clientPort instead of the secureClientPort?";
     if (s->phase == PHASE_GREETING)
-        return "it closes the connection without an answer: no quorum, a port for TLS "
-               "(--zk-tls-config-file=FILE), or a Kafka listener";
+        return "the server closed the connection without a response: it has no quorum, or the port uses TLS "
+               "(--zk-tls-config-file=FILE) or is a Kafka listener";
     return "the connection was closed";
 }
 
@@ -484,8 +484,8 @@ void session_work(struct session *s)
     } else if (rc < 0) {
         disconnect(s, why ? why : guess_why(s));
     } else if (monotonic_ms() >= silent_at(s)) {
-        disconnect(
-                s, s->phase == PHASE_GREETING ? "it does not answer; is it a Kafka listener?" : "it does not answer");
+        disconnect(s, s->phase == PHASE_GREETING ? "the server does not respond; is it a Kafka listener?"
+                                                 : "the server does not respond");
     } else if (should_seek_quorum(s)) {
         disconnect(s, "the server is in read-only mode; looking for one that has a quorum");
     } else if (monotonic_ms() >= ping_at(s)) {

@@ -402,7 +402,7 @@ static bool take_results(struct call *c, struct reply *reply)
     struct txn *txn = c->txn;
     for (size_t i = 0; i < txn->n_ops; i++) {
         if (!take_result(c, &txn->ops[i], &reply->body)) {
-            session_give_up(c->all->config.session, "its answer to multi cannot be read");
+            session_give_up(c->all->config.session, "malformed response to multi");
             return false;
         }
         if (txn->rc == ZOK)

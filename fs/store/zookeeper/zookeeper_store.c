@@ -218,15 +218,14 @@ static int check_loaded(const struct zookeeper_store *s, char **ret_why)
     if (names && (!s->needed || g_ptr_array_find_with_equal_func(names, s->needed, g_str_equal, NULL)))
         return 0;
     if (!names) {
-        *ret_why = g_strdup_printf("there is no %s in that ensemble; zookeeper.connect in a broker's server.properties "
-                                   "ends with the right one",
+        *ret_why = g_strdup_printf("%s does not exist in that ensemble; use the chroot at the end of zookeeper.connect "
+                                   "in a broker's server.properties",
                 *chroot ? chroot : "/");
     } else {
         g_autofree char *list = list_names(names);
-        *ret_why =
-                g_strdup_printf("no cluster is kept in %s of that ensemble, which holds %s; a chroot goes at the end: "
-                                "zk://%s/CHROOT",
-                        *chroot ? chroot : "/", names->len > 0 ? list : "nothing", session_server(s->session));
+        *ret_why = g_strdup_printf(
+                "found no cluster in %s of that ensemble, which contains %s; append the chroot: zk://%s/CHROOT",
+                *chroot ? chroot : "/", names->len > 0 ? list : "nothing", session_server(s->session));
     }
     return -ENOENT;
 }
@@ -243,8 +242,8 @@ static int zookeeper_load(struct store *base, node_visitor *visit, void *arg, ch
         if (broken || session_rounds(s->session) > 0) {
             bool nobody = session_heard_ms(s->session) == 0 && !s->tls;
             if (nobody)
-                g_ptr_array_add(
-                        causes, g_strdup("zookeeper.connect in a broker's server.properties names the servers"));
+                g_ptr_array_add(causes,
+                        g_strdup("check the servers against zookeeper.connect in a broker's server.properties"));
             g_ptr_array_add(causes, NULL);
             *ret_why = g_strjoinv("; ", (char **)causes->pdata);
             s->causes = NULL;

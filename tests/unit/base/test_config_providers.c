@@ -33,7 +33,7 @@ static void examples(void **state)
             {"", "${env:NESTED}", "${env:HOME}", NULL},
             {"", "${HOME} $ {env:HOME} ${pass:word} ${} ${env:HOME", NULL, NULL},
             {"", "${env:NONE}${env:HOME}", "${env:NONE}/home/anna", "${env:NONE}: the environment variable is not set"},
-            {"", "${env:/a:HOME}", NULL, "has no path"},
+            {"", "${env:/a:HOME}", NULL, "takes no path"},
             {"", "${file:/secrets/all:none}", NULL, "the file has no such key"},
             {"", "${file:/none:a}", NULL, "/none: missing"},
             {"", "${file:password}", NULL, "expected ${PROVIDER:PATH:KEY}"},

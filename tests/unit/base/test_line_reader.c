@@ -34,11 +34,11 @@ static void examples(void **state)
     EXPECT(MARK "a\r\n" MARK "b\rc\n\r\nd", 0, "a\nb\nc\n\nd");
     EXPECT("a" MARK "\n", 0, "a" MARK "\n");
     EXPECT("Z\xFCrich\nZ\xC3\xBCrich\n", 0, "Zürich\nZürich\n");
-    EXPECT("a\nb\0\n", -EINVAL, "line 2 holds a NUL byte: the file is binary, not text");
+    EXPECT("a\nb\0\n", -EINVAL, "line 2 contains a NUL byte: the file is binary, not text");
     EXPECT("\xFF\xFE"
            "a\0b",
-            -EINVAL, "starts as UTF-16LE text, but is not valid as such");
-    EXPECT("\xFE\xFF\xD8\x00\0a", -EINVAL, "starts as UTF-16BE text, but is not valid as such");
+            -EINVAL, "the text looks like UTF-16LE, but is not valid in that encoding");
+    EXPECT("\xFE\xFF\xD8\x00\0a", -EINVAL, "the text looks like UTF-16BE, but is not valid in that encoding");
 }
 
 /* Long enough for characters and CRLF pairs to lie across the reader's chunks. */

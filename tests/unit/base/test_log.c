@@ -50,7 +50,7 @@ static void test_flood_is_counted(void **state)
     for (char **line = lines; **line; line++)
         if (sscanf(*line, "kafkafs: notice: line\\x0a%d", &n) == 1)
             assert_int_equal(n, notices++); /* in order, and every one */
-        else if (sscanf(*line, "kafkafs: info: %d more lines like these are left out", &n) == 1)
+        else if (sscanf(*line, "kafkafs: info: %d similar messages were suppressed", &n) == 1)
             left_out += n;
         else
             infos += g_str_has_prefix(*line, "kafkafs: info: line\\x0a");

@@ -136,7 +136,7 @@ static void messages_stay(void **state)
     full_logs_found(f->env.full_logs, "/d/0", logs);
     assert_int_equal(move(f, 0, "/d/1"), KERR_POLICY_VIOLATION);
     assert_int_equal(view(f, "t", 0).dir, 0);
-    assert_non_null(strstr(f->errors->str, "holds messages"));
+    assert_non_null(strstr(f->errors->str, "may hold messages"));
     /* its leader is dead, and the others are not known */
     assert_int_equal(leader_and_isr(f, (struct want){.leader = 2, .partition = 3, .is_new = true}), KERR_NONE);
     assert_int_equal(move(f, 3, "/d/0"), KERR_POLICY_VIOLATION);

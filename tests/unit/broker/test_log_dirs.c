@@ -122,8 +122,9 @@ static void a_note_without_room_is_written_again(void **state)
     broker_timer(f->b, BROKER_TIMER_NOTIFICATION, 1);
     assert_true(g_queue_is_empty(&f->txns)); /* once */
     assert_string_equal(f->errors->str,      /* said once, too */
-            "/log_dir_event_notification/log_dir_event_: broker 1 could not write it: ZSTORENOSPACE; it tries again "
-            "until there is room\n");
+            "/log_dir_event_notification/log_dir_event_: broker 1 could not write this notification: ZSTORENOSPACE; "
+            "retrying "
+            "until there is space\n");
     destroy(f);
 }
 
@@ -135,8 +136,8 @@ static void other_refusals_are_final(void **state)
         struct fixture *f = ready();
         broker_dir_failed(f->b, 0, "gone", 1);
         answer_txn(f, codes[i]);
-        assert_non_null(strstr(f->errors->str, "broker 1 could not write it: "));
-        assert_null(strstr(f->errors->str, "tries again"));
+        assert_non_null(strstr(f->errors->str, "broker 1 could not write this notification: "));
+        assert_null(strstr(f->errors->str, "retrying"));
         assert_int_equal(f->timers[BROKER_TIMER_NOTIFICATION], 0);
         broker_timer(f->b, BROKER_TIMER_NOTIFICATION, 1);
         assert_true(g_queue_is_empty(&f->txns));

@@ -69,7 +69,7 @@ static void what_answers_there(void **state)
     } cases[] = {
             {GOOD, NULL, "7"},
             {GOOD, "here", "7"},
-            {GOOD, "there", "another cluster answers there (here, not there)"},
+            {GOOD, "there", "the broker belongs to another cluster (here, not there)"},
             {OLD, "here", "7"},
             {CLOSES_WHEN_IDLE, "here", "7"},
             {SPEAKS_TLS, NULL, "the listener uses TLS: set security.protocol=SSL or SASL_SSL in --command-config=FILE"},
@@ -97,10 +97,10 @@ static void silence_is_waited_for_once(void **state)
     assert_says(c, &b, NULL, "7");
     atomic_store(&b.deaf, true);
     int64_t begun = g_get_monotonic_time();
-    assert_says(c, &b, NULL, "it does not answer");
+    assert_says(c, &b, NULL, "the broker does not respond");
     int64_t first = g_get_monotonic_time() - begun;
     for (int i = 0; i < 100; i++)
-        assert_says(c, &b, NULL, "it does not answer");
+        assert_says(c, &b, NULL, "the broker does not respond");
     int64_t others = g_get_monotonic_time() - begun - first;
     assert_true(first >= CLIENT_SILENCE_MS * 1000 && others < first / 2);
     atomic_store(&b.deaf, false);
@@ -123,7 +123,7 @@ static void logins(void **state)
     } cases[] = {
             {jaas, NULL, "PLAIN", "anna|anna|a \"b\"", "7"},
             {"\xEF\xBB\xBF" PLAIN, NULL, "PLAIN", "anna|anna|x", "7"},
-            {PLAIN, NULL, "PLAIN", "", "the login is refused: who are you?; check the user name and password"},
+            {PLAIN, NULL, "PLAIN", "", "the broker rejected the login: who are you?; check the user name and password"},
             {PLAIN, NULL, "SCRAM-SHA-512", "", "the listener does not offer sasl.mechanism=PLAIN, only SCRAM-SHA-512"},
             {NULL, NULL, "PLAIN", "",
                     "the connection was closed; the listener probably requires a SASL login: set "
@@ -133,7 +133,7 @@ static void logins(void **state)
                     "OAUTHBEARER", "n,,|auth=Bearer t|a=1|b=2|c=3||", "7"},
             {OAUTH "sasl.oauthbearer.extensions=a=1, b=2", "echo t", "OAUTHBEARER", "n,,|auth=Bearer t|a=1|b=2||", "7"},
             {OAUTH, "echo you", "OAUTHBEARER", "",
-                    "the login is refused: who are [hidden]?; check the token that --token-command prints"},
+                    "the broker rejected the login: who are [hidden]?; check the token that --token-command prints"},
             {OAUTH, "false", "OAUTHBEARER", "", "--token-command failed with exit status 1"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
@@ -179,7 +179,7 @@ static void files_that_cannot_be_used(void **state)
 static void note(struct client_question *q, const void *response, int err, const char *why)
 {
     assert_null(response);
-    assert_string_equal(why, "the mount is ending");
+    assert_string_equal(why, "kafkafs is shutting down");
     q->life = err;
 }
 

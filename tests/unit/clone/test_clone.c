@@ -87,14 +87,14 @@ static void test_tree(void **state)
             "/cluster\n/cluster/id {\"version\":\"1\",\"id\":\"" ID "\"}\n", NULL);
     expect_tree("/zookeeper\n/zookeeper/config data=server.1=host\n/hbase\n/hbase/key data=hush\n/controller_epoch "
                 "data=1\n",
-            "/controller_epoch 1\n", "what is not Kafka's (/hbase)");
+            "/controller_epoch 1\n", "nodes that do not belong to Kafka (/hbase)");
     expect_tree(
             "/brokers\n/brokers/ids\n/brokers/ids/1 data={}\n/controller data={}\n", "/brokers\n/brokers/ids\n", NULL);
     expect_tree("/kraft\n/kraft/topics\n/feature data={}\n/admin\n",
             "/admin\n/cluster\n/cluster/id {\"version\":\"1\",\"id\":\"" ID "\"}\n"
             "/cluster/clone {\"version\":1,\"metadata.version\":0,\"parsed_values\":false}\n/controller_epoch 1\n"
             "/feature {\"features\":{},\"version\":2,\"status\":1}\n/latest_producer_id_block\n",
-            "KRaft mode has (/kraft)");
+            "KRaft-only metadata (/kraft)");
 }
 
 static void test_settings(void **state)
@@ -173,8 +173,8 @@ static void test_brokers(void **state)
     assert_string_equal(config->endpoints[0].host, "localhost");
     assert_string_equal(config->log_dirs->pdata[0], "/clone/broker-2000");
     broker_config_free(config);
-    assert_non_null(strstr(c.report, "assumed of brokers 7 2000: "));
-    assert_non_null(strstr(c.report, "assumed of broker 7: no rack"));
+    assert_non_null(strstr(c.report, "assumed for brokers 7 2000: "));
+    assert_non_null(strstr(c.report, "assumed for broker 7: no rack"));
     clear(&c);
 }
 

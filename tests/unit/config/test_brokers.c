@@ -165,12 +165,12 @@ static void test_listeners(void **state)
             {"\"advertised.listeners\":\"PLAINTEXT://x:5\",", "PLAINTEXT://h:1,SSL://h:2", NULL},
             {"\"advertised.listeners\":\"PLAINTEXT://lb:5,SSL://lb:5\",", "PLAINTEXT://h:1,SSL://h:2", NULL},
             {"\"listeners\":\"PLAINTEXT://h:5,SSL://i:5\",", "PLAINTEXT://h:1,SSL://h:2", "a different port"},
-            {"\"listeners\":\"rubbish\",", "PLAINTEXT://h:1,SSL://h:2", "no NAME://host:port"},
+            {"\"listeners\":\"rubbish\",", "PLAINTEXT://h:1,SSL://h:2", "expected NAME://host:port"},
             {"\"listeners\":\"PLAINTEXT://h:1,OTHER://h:4\",", "PLAINTEXT://h:1,SSL://h:2", "no security protocol"},
             {MAP "\"\",", "PLAINTEXT://h:1,SSL://h:2", "no security protocol"},
             {"\"listeners\":\"SSL://h:2\",", "PLAINTEXT://h:1,SSL://h:2", "inter-broker listener PLAINTEXT"},
             {"\"advertised.listeners\":\"PLAINTEXT://x:1,SASL_SSL://x:2\",", "PLAINTEXT://h:1,SSL://h:2",
-                    "SASL_SSL is advertised"},
+                    "SASL_SSL is in advertised.listeners"},
             {MAP "\"PLAINTEXT:PLAINTEXT,SSL:SASL_SSL\",", "PLAINTEXT://h:1,SSL://h:2",
                     "protocol of the existing listener SSL"},
     };
@@ -196,7 +196,7 @@ static void test_thread_counts(void **state)
     alter(&f, "brokers/1", "num.io.threads=64", "log.retention.ms=7000", NULL);
     assert_broker(&f, "num.io.threads", "2", DYNAMIC_BROKER);  /* declared, and not in force: DescribeConfigs says so */
     assert_broker(&f, "log.retention.ms", "", DYNAMIC_BROKER); /* nothing of it is */
-    assert_true(fake_said(f.tree->errors, "num.io.threads: 64 threads, where 2 run"));
+    assert_true(fake_said(f.tree->errors, "num.io.threads: cannot change to 64 threads from 2"));
     static const char *const steps[][2] = {{"5", "2"}, {"4", "4"}, {"8", "8"}, {"3", "8"}, {"4", "4"}, {"8", "8"}};
     for (size_t i = 0; i < G_N_ELEMENTS(steps); i++) {
         g_autofree char *pair = g_strconcat("num.io.threads=", steps[i][0], NULL);
@@ -270,7 +270,7 @@ static void test_threads_of_a_listener(void **state)
             fail_msg("step %zu: %s and %s", i, has, common);
     }
     assert_true(fake_said(f.tree->errors, own));
-    assert_true(fake_said(f.tree->errors, "broker 1: num.network.threads: 7 threads, where 3 run"));
+    assert_true(fake_said(f.tree->errors, "broker 1: num.network.threads: cannot change to 7 threads from 3"));
     stop(&f);
 }
 
@@ -322,7 +322,7 @@ static void test_keys_of_a_listener(void **state)
         assert_broker(&f, "max.connections", cases[i].good ? "9" : "2147483647", DYNAMIC_BROKER);
         assert_int_equal(f.tree->errors->len, cases[i].good ? 0 : 1);
         if (!cases[i].good)
-            assert_true(fake_said(f.tree->errors, "is a key of an existing listener"));
+            assert_true(fake_said(f.tree->errors, "cannot be changed for an existing listener"));
     }
     alter(&f, "brokers/1", NULL);
     alter(&f, "brokers/1", "listener.name.plaintext.sasl.enabled.mechanisms=PLAIN", NULL);

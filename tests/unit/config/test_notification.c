@@ -132,7 +132,8 @@ static void test_order_and_progress(void **state)
     put(f, "config_change_0000000010", "{\"version\":2,\"entity_path\":\"topics/late\"}");
     assert_seen(f, "");
     assert_int_equal(f->tree->errors->len, 1);
-    assert_true(fake_said(f->tree->errors, "number 12 was handled before; remove /config/changes/config_change_012"));
+    assert_true(
+            fake_said(f->tree->errors, "number 12 was already processed; remove /config/changes/config_change_012"));
     put(f, "config_change_0000000012", "{\"version\":2,\"entity_path\":\"topics/again\"}"); /* the same number */
     put(f, "config_change_0000000014", NULL); /* empty, and counted as done */
     put(f, "config_change_0000000013", "{\"version\":2,\"entity_path\":\"topics/late\"}");

@@ -204,7 +204,7 @@ static void not_given_back(void **state)
         world_topic(w, "c", "{\"0\":[1]}");
         world_arm(w, FAULT_FAIL, 2, errors[i]); /* the first is the topic's, and fenced off */
         world_settle(w);
-        expect_said(w->error_log, "cannot give it back");
+        expect_said(w->error_log, "cannot remove this node to resign");
         world_kill(w, 3);
         assert_non_null(world_active(w));
         expect_data(w, "/controller_epoch", "^21$");

@@ -159,7 +159,7 @@ static void leaders_that_have_not_run(void **state)
     expect_state(w, "a", 2, "leader 1 epoch 1 isr 1"); /* without messages */
     next_controller(w);
     expect_state(w, "a", 0, "leader 3 epoch 0 isr 3,1");
-    expect_said(w->error_log, "1 partitions that hold messages (a-0 first) wait");
+    expect_said(w->error_log, "1 partitions that hold messages (first: a-0) wait");
 }
 
 /* Those that no replica is told to follow any more are not removed, nor do they leave the in-sync set. */
@@ -170,7 +170,7 @@ static void strangers_stay(void **state)
     full(w, 2, true, "a-0");
     full(w, 3, true, "a-0");
     world_set(w, STATE_OF_A0, "{\"controller_epoch\":1,\"leader\":3,\"version\":1,\"leader_epoch\":4,\"isr\":[3,1]}");
-    expect_said(w->error_log, "broker 3 is in sync by hand");
+    expect_said(w->error_log, "broker 3 was added to the ISR by hand");
     next_controller(w);
     expect_state(w, "a", 0, "leader 3 epoch 4 isr 3,1");
 }

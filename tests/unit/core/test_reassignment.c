@@ -70,12 +70,12 @@ static void reassign_verdicts(void **state)
     static const struct {
         const char *entry, *why;
     } table[] = {
-            {"ghost 0 1", "ghost-0 is left out"},
-            {"a 7 1", "a-7 is left out"},
-            {"a 1 ", "a-1 is left out"},
-            {"a 1 1,1", "a-1 is left out"},
-            {"a 1 -5", "a-1 is left out"},
-            {"dying 0 1", "dying-0 is left out: UNKNOWN_TOPIC_OR_PARTITION: the topic is being deleted"},
+            {"ghost 0 1", "ghost-0 was skipped"},
+            {"a 7 1", "a-7 was skipped"},
+            {"a 1 ", "a-1 was skipped"},
+            {"a 1 1,1", "a-1 was skipped"},
+            {"a 1 -5", "a-1 was skipped"},
+            {"dying 0 1", "dying-0 was skipped: UNKNOWN_TOPIC_OR_PARTITION: the topic is being deleted"},
     };
     g_autoptr(world) w = world_with("a", "{\"0\":[1],\"1\":[1]}");
     world_topic(w, "dying", "{\"0\":[3]}");
@@ -136,8 +136,8 @@ static void reassign_where_the_state_was_removed(void **state)
     for (int i = 0; i < 2; i++) { /* the second time it has been begun already */
         world_reassign(w, "a 0 1,3; a 1 2");
         assert_false(world_exists(w, REASSIGN));
-        expect_said(w->error_log, "a-0 is left out: its state was removed");
-        expect_not_said(w->error_log, "a-1 is left out");
+        expect_said(w->error_log, "a-0 was skipped: its partition state was removed");
+        expect_not_said(w->error_log, "a-1 was skipped");
         g_string_truncate(w->error_log, 0);
     }
     expect_state(w, "a", 1, "leader 2 epoch 4 isr 2");

@@ -208,7 +208,7 @@ static void the_last_epoch(void **state)
     g_autoptr(world) w = world_of_some_age();
     set_state(w, 1, INT32_MAX, "1,2");
     set_state(w, 2, INT32_MAX, "1,2");
-    expect_said(w->error_log, "there is no leader epoch above that of broker 1");
+    expect_said(w->error_log, "cannot raise the leader epoch above that of broker 1");
     expect_state(w, "a", 0, "leader 2 epoch 2147483647 isr 1,2");
     world_mark(w, "a");
     expect_gone(w, "a");

@@ -61,9 +61,9 @@ static void impossible_assignments(void **state)
     g_autoptr(world) w = world_with("a", "{\"0\":[1,1],\"1\":[],\"2\":[-4],\"3\":[2]}");
     expect_asked(w, "/.state/topics/a", "deletion 3/");
     expect_state(w, "a", 3, "leader 2 epoch 0 isr 2");
-    expect_said(w->error_log, "partition 0 is left out: its replicas are [1,1]");
-    expect_said(w->error_log, "partition 1 is left out");
-    expect_said(w->error_log, "partition 2 is left out");
+    expect_said(w->error_log, "partition 0 was ignored: invalid replica list [1,1]");
+    expect_said(w->error_log, "partition 1 was ignored");
+    expect_said(w->error_log, "partition 2 was ignored");
     world_delete(w, "/controller");
     expect_state(w, "a", 3, "leader 2 epoch 0 isr 2");
     world_mark(w, "a");

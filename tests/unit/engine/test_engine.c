@@ -225,7 +225,7 @@ static void listeners_that_were_not_registered(void **state)
     settle(f);
     no_room_for = NULL;
     g_autofree char *errors = read_journal(f->errors);
-    assert_non_null(strstr(errors, "/brokers/ids/1: the new listeners could not be registered: ZSTORENOSPACE"));
+    assert_non_null(strstr(errors, "/brokers/ids/1: cannot register the new listeners: ZSTORENOSPACE"));
     create(f, "/config/brokers/<default>", "{\"version\":1,\"config\":{\"log.segment.delete.delay.ms\":\"5\"}}");
     create(f, "/config/changes/config_change_0000000001", "{\"version\":2,\"entity_path\":\"brokers/<default>\"}");
     settle(f);
@@ -288,7 +288,7 @@ static void the_old_protocol(void **state)
     g_autofree char *kept = data_of(f, "/latest_producer_id_block", &stat);
     assert_string_equal(kept, "damaged");
     g_autofree char *errors = read_journal(f->errors);
-    assert_non_null(strstr(errors, "/latest_producer_id_block: broker 1 takes no producer ids: "));
+    assert_non_null(strstr(errors, "/latest_producer_id_block: broker 1 cannot allocate producer ids: "));
     destroy(f);
 }
 

@@ -188,7 +188,7 @@ static void removed_by_hand(void **state)
     topic(f, "t", "{\"0\":[2,1],\"1\":[2,1]}");
     settle(f);
     shell(f, "rm -r 2/t-0");
-    AWAIT(has_error_line(f, "/2/t-0: somebody removed"));
+    AWAIT(has_error_line(f, "/2/t-0: this replica directory was removed"));
     g_autofree char *errors = read_journal(f->errors);
     assert_null(strstr(errors, "/2/t-1"));
     delete_topic(f, "t");
@@ -208,7 +208,7 @@ static void a_silent_disk_is_not_waited_for(void **state)
     atomic_store(&clock_offset, 40000);
     topic(f, "u", "{\"0\":[2,3]}"); /* wakes the engine up; queued behind the hang */
     assert_true(settles(f, PATIENCE_S));
-    expect_error_line(f, "/logs/2: broker 2: the disk has not answered for 30 s");
+    expect_error_line(f, "/logs/2: broker 2: the disk has not responded for 30 s");
     /* the others go on */
     topic(f, "v", "{\"0\":[3,1]}");
     settle(f);
@@ -265,7 +265,7 @@ static void a_watch_that_hangs(void **state)
     start_later(f, 2, &l);
     assert_int_equal(latch_wait(&hanging, PATIENCE_S), 0);
     shell(f, "rm -r 1/t-0");
-    AWAIT(has_error_line(f, "/1/t-0: somebody removed"));
+    AWAIT(has_error_line(f, "/1/t-0: this replica directory was removed"));
     go_on();
     assert_int_equal(latch_wait(&l, PATIENCE_S), 0);
     latch_clear(&l);

@@ -485,7 +485,7 @@ static void test_too_much(void **state)
     /* all that is being written, together */
     atomic_store(&k->mount->budget.used, k->mount->budget.max - 10);
     assert_int_equal(sh_write(k, "/g.json", "{\"a\":\"0123456789\"}"), ENOSPC);
-    assert_last_error(k, "ENOSPC /g.json: too much is being written at the same time");
+    assert_last_error(k, "ENOSPC /g.json: too much data is being written to the mount at once; try again later");
     atomic_store(&k->mount->budget.used, 0);
     assert_int_equal(sh_write(k, "/g.json", "{\"a\":\"0123456789\"}"), 0);
     /* private files that nobody removes are in nobody's way but their own */

@@ -172,7 +172,7 @@ static void test_json_never_completed(void **state)
     uint64_t fh;
     other_create(k, "/f.json", "{}");
     assert_int_equal(sh_write(k, "/f.json", "{\"a\":"), 0);
-    assert_last_error(k, "EINVAL /f.json: a value that was not completed is dropped (5 bytes)");
+    assert_last_error(k, "EINVAL /f.json: an incomplete value was discarded (5 bytes)");
     assert_stored(k, "/f.json", "{}");
     assert_int_equal(sh_write(k, "/g.json", "{"), 0);
     assert_false(mirror_exists(k->mirror, "/g.json"));

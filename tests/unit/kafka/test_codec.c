@@ -189,7 +189,7 @@ static void test_feature_and_producer_ids(void **state)
     assert_true(start == INT64_MAX - 1000);
     assert_reason(producer_id_block_next(
                           data("{\"block_start\":\"0\",\"block_end\":\"9223372036854774807\"}"), 1000, &start, &why),
-            &why, "all producer ids have been given out");
+            &why, "the producer ids are exhausted");
 }
 
 /* ---- configuration ---- */
@@ -224,14 +224,14 @@ static void test_config(void **state)
     static const struct {
         const char *text, *why;
     } bad[] = {
-            {"x", "line 1, column 1: a value is expected, not 'x'"},
+            {"x", "line 1, column 1: expected a value, not 'x'"},
             {"{\"entity_path\":\"topics/x\"}", "\"version\" is missing"},
             {"{\"version\":3,\"entity_path\":\"topics/x\"}", "\"version\" 3 is neither 1 nor 2"},
             {"{\"version\":2,\"entity_path\":\"topics\"}", "\"entity_path\" is not <type>/<name>"},
             {"{\"version\":2}", "\"entity_path\" is missing"},
             {"{\"version\":1,\"entity_type\":\"topics\"}", "\"entity_name\" is missing"},
             {"{\"version\":1,\"entity_type\":\"users\",\"entity_name\":\"u\"}",
-                    "\"entity_type\" of version 1 is topics or clients, not \"users\""},
+                    "\"entity_type\" must be topics or clients in version 1, not \"users\""},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++)
         assert_reason(config_change_decode(data(bad[i].text), &path, &why), &why, bad[i].why);
@@ -280,7 +280,7 @@ static void test_reassignment_verdicts(void **state)
         const char *entry, *why;
     } cases[] = {
             {"{\"topic\":\"a\",\"partition\":0,\"replicas\":[]}", "the list of replicas is empty"},
-            {"{\"topic\":\"a\",\"partition\":0,\"replicas\":[1,2,1]}", "broker 1 is there twice"},
+            {"{\"topic\":\"a\",\"partition\":0,\"replicas\":[1,2,1]}", "broker 1 is listed twice"},
             {"{\"topic\":\"a\",\"partition\":0,\"replicas\":[1,-2]}", "-2 is not a broker id"},
             {"{\"topic\":\"a\",\"partition\":-1,\"replicas\":[1]}", "a partition number must not be negative"},
             {"{\"topic\":\"\",\"partition\":0,\"replicas\":[1]}", "a topic name must not be empty"},
@@ -299,7 +299,7 @@ static void test_reassignment_verdicts(void **state)
     static const struct {
         const char *text, *why;
     } bad[] = {
-            {"not json", "line 1, column 1: a value is expected, not 'n'"},
+            {"not json", "line 1, column 1: expected a value, not 'n'"},
             {"{\"version\":1}", "\"partitions\" is missing"},
             {"{\"partitions\":{}}", "\"partitions\" is not a list"},
             {"{\"partitions\":[7]}", "\"partitions\": entry 1: it is not an object"},

@@ -80,7 +80,7 @@ static void test_partition_state_refused(void **state)
                     "\"isr\": entry 2 is not a broker id"},
             {"{\"leader\":2,\"leader\":2,\"leader_epoch\":7,\"controller_epoch\":3,\"isr\":[]}",
                     "line 1, column 13: duplicate key \"leader\""},
-            {STATE "x", "line 1, column 75: something follows the value"},
+            {STATE "x", "line 1, column 75: unexpected text after the value"},
             {"{\"leader\":02,\"leader_epoch\":7,\"controller_epoch\":3,\"isr\":[]}",
                     "line 1, column 11: a number with a leading zero"},
             {"{\"leader\":2,\"leader_epoch\":7,\"controller_epoch\":3,\"isr\":[],\"leader_recovery_state\":2}",

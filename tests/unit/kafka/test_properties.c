@@ -186,7 +186,8 @@ static void listeners(void **state)
     expect_bad("log.dirs=/a\nlisteners=PLAINTEXT://h:1,SSL://i:1", "a different port");
     expect_bad("log.dirs=/a\nlisteners=PLAINTEXT://127.0.0.1:1,SSL://127.0.0.2:1", "a different port");
     expect_bad("log.dirs=/a\nlisteners=PLAINTEXT://h:1,SSL://[::1]:1", "a different port");
-    expect_bad("log.dirs=/a\nlisteners=rubbish\nadvertised.listeners=PLAINTEXT://h:1", ": listeners: 'rubbish'");
+    expect_bad("log.dirs=/a\nlisteners=rubbish\nadvertised.listeners=PLAINTEXT://h:1",
+            ": listeners: invalid listener 'rubbish'");
     expect_bad("log.dirs=/a\nlisteners=PLAINTEXT://h:1,SSL://h:2\n"
                "advertised.listeners=PLAINTEXT://h:1,PLAINTEXT://h:2",
             "advertised.listeners: 'PLAINTEXT://h:2': each listener must have a different name");
@@ -198,10 +199,10 @@ static void listeners(void **state)
     expect_bad("log.dirs=/a\nadvertised.listeners=PLAINTEXT://0.0.0.0:1", "0.0.0.0");
     expect_bad("log.dirs=/a\nlisteners=,", "no listener");
     /* brokers have to reach each other */
-    expect_bad("log.dirs=/a\nlisteners=SSL://h:1", "PLAINTEXT is none of the advertised listeners");
-    expect_bad("log.dirs=/a\nlisteners=PLAINTEXT://h:1\ninter.broker.listener.name=Y", "Y is none of");
+    expect_bad("log.dirs=/a\nlisteners=SSL://h:1", "PLAINTEXT is not an advertised listener");
+    expect_bad("log.dirs=/a\nlisteners=PLAINTEXT://h:1\ninter.broker.listener.name=Y", "Y is not an advertised");
     expect_bad("log.dirs=/a\nlisteners=SSL://h:1\nsecurity.inter.broker.protocol=SSL\ninter.broker.listener.name=SSL",
-            "only one of");
+            "cannot be set together");
     broker_config_free(good("log.dirs=/a\nlisteners=SSL://h:1\nsecurity.inter.broker.protocol=ssl"));
 }
 
@@ -228,15 +229,15 @@ static void ids(void **state)
     c = good("log.dirs=/a\nbroker.id=7\nnode.id=+7");
     assert_int_equal(c->broker_id, 7);
     broker_config_free(c);
-    expect_bad("log.dirs=/a\nbroker.id=7\nnode.id=8", "node.id: 8 is not broker.id (7)");
-    expect_bad("log.dirs=/a\nnode.id=x", "'x' is no number");
+    expect_bad("log.dirs=/a\nbroker.id=7\nnode.id=8", "node.id: 8 differs from broker.id (7)");
+    expect_bad("log.dirs=/a\nnode.id=x", "'x' is not a number");
     expect_bad("log.dirs=/a\nbroker.id=-2", "broker.id");
     expect_bad("log.dirs=/a\nbroker.id=-1\nbroker.id.generation.enable=false", "broker.id");
     expect_bad("log.dirs=/a\nbroker.id=1001", "reserved.broker.max.id");
-    expect_bad("log.dirs=/a\nbroker.id=one", "'one' is no number");
-    expect_bad("log.dirs=/a\nbroker.id=1.0", "no number");
-    expect_bad("log.dirs=/a\nbroker.id=99999999999", "not from");
-    expect_bad("log.dirs=/a\nbroker.id=", "no number");
+    expect_bad("log.dirs=/a\nbroker.id=one", "'one' is not a number");
+    expect_bad("log.dirs=/a\nbroker.id=1.0", "not a number");
+    expect_bad("log.dirs=/a\nbroker.id=99999999999", "out of range");
+    expect_bad("log.dirs=/a\nbroker.id=", "not a number");
 }
 
 static void bad_values(void **state)
@@ -246,7 +247,7 @@ static void bad_values(void **state)
     expect_bad("log.dirs=/a\nlog.segment.delete.delay.ms=-1", "log.segment.delete.delay.ms");
     expect_bad("log.dirs=/a\nbroker.rack=\\uXY", "line 2");
     /* half-written: the last line has no end, and is a key alone */
-    expect_bad("log.dirs=/a\ncontrolled.shutdown.max.retries", "no number");
+    expect_bad("log.dirs=/a\ncontrolled.shutdown.max.retries", "not a number");
 }
 
 static void last_of_equals_wins(void **state)
@@ -278,10 +279,10 @@ static void protocol_versions(void **state)
         assert_int_equal(c->ibp_iv, good_ones[i].iv);
         broker_config_free(c);
     }
-    expect_bad("log.dirs=/a\ninter.broker.protocol.version=4.0", "no version");
-    expect_bad("log.dirs=/a\ninter.broker.protocol.version=2", "no version");
-    expect_bad("log.dirs=/a\ninter.broker.protocol.version=2.6-IV", "no version");
-    expect_bad("log.dirs=/a\ninter.broker.protocol.version=2.x", "no version");
+    expect_bad("log.dirs=/a\ninter.broker.protocol.version=4.0", "not a valid version");
+    expect_bad("log.dirs=/a\ninter.broker.protocol.version=2", "not a valid version");
+    expect_bad("log.dirs=/a\ninter.broker.protocol.version=2.6-IV", "not a valid version");
+    expect_bad("log.dirs=/a\ninter.broker.protocol.version=2.x", "not a valid version");
     struct broker_config *c = good("log.dirs=/a\ninter.broker.protocol.version=2.7-IV1");
     assert_true(broker_config_ibp_at_least(c, 2, 6, 9));
     assert_true(broker_config_ibp_at_least(c, 2, 7, 1));

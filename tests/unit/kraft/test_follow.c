@@ -286,7 +286,7 @@ static void test_a_damaged_snapshot(void **state)
     log_writer_free(bad);
     follow(f);
     assert_true(has(f, "a") && has(f, "b") && !has(f, "wrong"));
-    assert_said(f->errors, "0000000002-0000000001.checkpoint: it has no end");
+    assert_said(f->errors, "0000000002-0000000001.checkpoint: the snapshot is incomplete");
     log_writer_free(w);
     follower_free(f);
 }
@@ -302,7 +302,7 @@ static void test_what_is_no_log(void **state)
     assert_true(kraft_is_source(f->dir));
     char *why = NULL;
     assert_null(tree_of_source(f->dir, &why)); /* its beginning is missing */
-    assert_non_null(strstr(why, "neither a snapshot nor the beginning of a log"));
+    assert_non_null(strstr(why, "neither a snapshot nor the first segment of the log"));
     g_free(why);
     g_autofree char *partition = follower_file(f, "partition.metadata");
     assert_true(g_file_set_contents(partition, "version: 0\ntopic_id: On5p5gupT0K4xUHgktEyzA", -1, NULL));

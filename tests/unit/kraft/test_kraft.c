@@ -391,9 +391,11 @@ static void test_what_cannot_be_used_is_said_once(void **state)
     g_autofree char *errors = journal_text(f->errors);
     g_auto(GStrv) lines = g_strsplit(errors, "\n", 0);
     assert_int_equal(g_strv_length(lines), 5); /* four, and what is behind the last newline */
-    assert_non_null(strstr(lines[0], "offset 1: a record of type 99 is left out: it comes from a Kafka that is newer"));
-    assert_non_null(strstr(lines[1], "offset 2: TopicRecord is left out: it comes from a Kafka that is newer"));
-    assert_non_null(strstr(lines[2], "offset 3: RemoveTopicRecord is left out: there is no such topic"));
+    assert_non_null(strstr(
+            lines[0], "offset 1: a record of type 99 was skipped: it was written by a Kafka version that is newer"));
+    assert_non_null(
+            strstr(lines[1], "offset 2: TopicRecord was skipped: it was written by a Kafka version that is newer"));
+    assert_non_null(strstr(lines[2], "offset 3: RemoveTopicRecord was skipped: there is no such topic"));
     end(f, w);
 }
 

@@ -284,7 +284,8 @@ static void test_a_broker_that_refuses(void **state)
     store_step(w->f->store);
     assert_source_ends(w, "unconfirmed");
     g_autofree char *errors = journal_text(w->f->errors);
-    assert_non_null(strstr(errors, "does not say what the quorum has confirmed: CLUSTER_AUTHORIZATION_FAILED\n"));
+    assert_non_null(strstr(errors, ": CLUSTER_AUTHORIZATION_FAILED\n"));
+    assert_non_null(strstr(errors, "cannot get the quorum's committed offset from broker"));
 }
 
 static void note_done(struct txn *txn, void *done)

@@ -172,7 +172,7 @@ static void test_secrets(void **state)
     check(REQ_APPEND, "/config/brokers/1", "listener.name.x.ssl.key.password=sesame\n", "EPERM: *kafka-configs.sh*");
     check(REQ_APPEND, "/config/brokers/1", "plugin.token=sesame\n", "create *");
     check(REQ_APPEND, "/config/brokers/1", "num.io.threads=8,listener.name.x.ssl.key.password=sesame\n",
-            "EINVAL: *one setting a line");
+            "EINVAL: *one setting per line");
 }
 
 static void test_names(void **state)
@@ -281,7 +281,7 @@ static void test_plain_writes(void **state)
     guarded(REQ_MKDIR, "/admin/delete_topic", NULL, "EPERM: *no effect");
     guarded(REQ_RMDIR, "/kafka-acl-changes", NULL, "EPERM: *");
     check(REQ_SET, T "full", NULL, "EPERM: *mkdir admin/delete_topics*");
-    check(REQ_UNLINK, "/brokers/ids/1", NULL, "EPERM: *not ours*");
+    check(REQ_UNLINK, "/brokers/ids/1", NULL, "EPERM: *cannot start or stop*");
     check(REQ_UNLINK, "/controller", NULL, "delete /controller@0 *");
     check_request(
             (struct request){.type = REQ_SET, FULL, .raw = true}, "x", "set " FULL "@5 x (again) |*# not undone*");
@@ -300,13 +300,13 @@ static void test_missing_value_is_no_removal(void **state)
 
 static void test_writes_without_effect(void **state)
 {
-    check(REQ_CREATE, T "u", "{\"partitions\":{\"0\":[1]},\"config\":{}}", "EINVAL: *no effect*");
+    check(REQ_CREATE, T "u", "{\"partitions\":{\"0\":[1]},\"config\":{}}", "EINVAL: *are ignored*");
     check(REQ_SET, FULL, "{\"config\":{},\"retention.ms\":\"-1\"}", "EINVAL: *no effect*");
     check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "create * | Kafka has no broker key *");
     check(REQ_CREATE, "/kafka-acl/Cluster/mine", ACLS(ACL("a", "Deny")), "EINVAL: *kafka-cluster");
     check(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "create *");
     check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .copy = true, .mode = 0777}, NULL,
-            "EINVAL: *out of turn*");
+            "EINVAL: *out of order*");
 }
 
 static void test_undo_widens_no_access(void **state)

@@ -142,8 +142,8 @@ static void test_bad_values(void **state)
     static const char *const bad[][3] = {
             {TOPIC, "[]", "[] is not a JSON object"},
             {TOPIC, "{\"version\":1}", "partitions is missing"},
-            {TOPIC, "{\"version\":4,\"partitions\":{}}", "version: 4 is not one of 1 to 3"},
-            {TOPIC, "{\"version\":\"1\",\"partitions\":{}}", "version: \"1\" is not one of 1 to 3"},
+            {TOPIC, "{\"version\":4,\"partitions\":{}}", "version: 4 is not supported; expected 1 to 3"},
+            {TOPIC, "{\"version\":\"1\",\"partitions\":{}}", "version: \"1\" is not supported; expected 1 to 3"},
             {TOPIC, "{\"version\":1.5,\"partitions\":{}}", "version: 1.5 is not"},
             {TOPIC, "{\"partitions\":[]}", "partitions: [] is not an object of partitions"},
             {TOPIC, "{\"partitions\":{\"x\":[1]}}", "partitions[\"x\"]: \"x\" is not a partition number"},
@@ -159,7 +159,7 @@ static void test_bad_values(void **state)
             {TOPIC, "{\"partitions\":{\"0\":[1,2,1]}}", "partitions[\"0\"]: broker 1 is repeated"},
             {TOPIC, "{\"partitions\":{\"0\":[1]},\"topic_id\":\"x\"}", "topic_id: \"x\" is not a topic id"},
             {TOPIC, "{\"partitions\":{\"0\":[1]},\"adding_replicas\":{\"0\":[2]}}", "broker 2 is not among"},
-            {TOPIC, "{\"partitions\":{\"0\":[1]},\"adding_replicas\":{\"1\":[1]}}", "no such partition"},
+            {TOPIC, "{\"partitions\":{\"0\":[1]},\"adding_replicas\":{\"1\":[1]}}", "this partition is not listed"},
             {STATE, "{\"leader\":1,\"leader_epoch\":0,\"controller_epoch\":1}", "isr is missing"},
             {STATE, "{\"leader\":1,\"leader_epoch\":0,\"controller_epoch\":1,\"isr\":[]}", "isr: the list is empty"},
             {STATE, "{\"leader\":1,\"leader_epoch\":0,\"controller_epoch\":1,\"isr\":[2]}",
@@ -178,27 +178,27 @@ static void test_bad_values(void **state)
             {REASSIGN,
                     "{\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[1]},"
                     "{\"topic\":\"t\",\"partition\":0,\"replicas\":[2]}]}",
-                    "partitions[1]: partition 0 of topic t is there twice"},
+                    "partitions[1]: partition 0 of topic t is listed twice"},
             {CHANGE, "\"t1\"", "\"t1\" is not a JSON object"},
-            {CHANGE, "{\"version\":9}", "version: 9 is not one of 1 to 2"},
+            {CHANGE, "{\"version\":9}", "version: 9 is not supported; expected 1 to 2"},
             {CHANGE, "{\"entity_path\":\"topics/t\"}", "version is missing"},
             {CHANGE, "{\"version\":2}", "entity_path is missing"},
-            {CHANGE, "{\"version\":2,\"entity_path\":\"t1\"}", "entity_path: an entity path is <type>/<name>: t1"},
+            {CHANGE, "{\"version\":2,\"entity_path\":\"t1\"}", "entity_path: an entity path must be <type>/<name>: t1"},
             {CHANGE, "{\"version\":2,\"entity_path\":\"nosuch/x\"}", "ips: nosuch"},
-            {CHANGE, "{\"version\":2,\"entity_path\":\"topics/a/b\"}", "a name has no slash"},
+            {CHANGE, "{\"version\":2,\"entity_path\":\"topics/a/b\"}", "must not contain a slash"},
             {CHANGE, "{\"version\":2,\"entity_path\":\"brokers/one\"}", "<default> or a broker id: one"},
             {CHANGE, "{\"version\":1,\"entity_type\":\"users\",\"entity_name\":\"u\"}",
-                    "\"users\" is not topics or clients"},
+                    "\"users\" is invalid; version 1 supports only topics and clients"},
             {"/log_dir_event_notification/log_dir_event_1", "{\"version\":1,\"broker\":1,\"event\":2}",
                     "event: 2 is not"},
-            {REASSIGN, "{\"version\":1.0,\"partitions\":[]}", "version: 1.0 is not 1"},
+            {REASSIGN, "{\"version\":1.0,\"partitions\":[]}", "version: expected 1, not 1.0"},
             {STATE, "{\"leader\":1,\"leader_epoch\":2147483647,\"controller_epoch\":1,\"isr\":[1]}",
                     "leader_epoch: 2147483647 is not"},
             {ACL, ACLS("a", "Allow", "Read"), "acls[0].principal: \"a\" is not TYPE:NAME"},
             {ACL, ACLS("User:a", "Maybe", "Read"), "acls[0].permissionType: \"Maybe\" is not Allow or Deny"},
             {ACL, ACLS("User:a", "Allow", "Any"), "acls[0].operation: \"Any\" is not an operation"},
             {"/feature", "{\"version\":2,\"status\":1,\"features\":{\"x.y\":{\"max_version_level\":1}}}",
-                    "features.x.y: no broker"},
+                    "features.x.y: brokers in ZooKeeper mode do not support"},
             {"/delegation_token/tokens/x",
                     "{\"version\":1,\"owner\":\"a\",\"renewers\":[],\"tokenId\":\"x\","
                     "\"issueTimestamp\":1,\"maxTimestamp\":2,\"expiryTimestamp\":2}",
@@ -207,16 +207,16 @@ static void test_bad_values(void **state)
             {"/consumers/g/offsets/t/0", " 4", "\" 4\" is not a number"},
             {"/consumers/g/offsets/t/0", "99999999999999999999", "is not a number"},
             {CONFIG, "{\"version\":1,\"config\":[]}", "config: [] is not an object"},
-            {CONFIG, "{\"version\":2,\"config\":{}}", "version: 2 is not 1"},
-            {CONFIG, "{\"config\":{\"retention.ms\":5}}", "config.retention.ms: 5 is not a string (Kafka wants \"5\")"},
+            {CONFIG, "{\"version\":2,\"config\":{}}", "version: expected 1, not 2"},
+            {CONFIG, "{\"config\":{\"retention.ms\":5}}", "config.retention.ms: 5 is not a string (write \"5\")"},
             {CONFIG, "not json", "line 1: \"not json\" is neither JSON nor key=value"},
             {CONFIG, "[1]", "is not a JSON object"},
             {CONFIG, "{}", "config is missing"},
             {CONFIG, "{\"retention.ms\":\"5\"}", "config is missing"},
-            {CONFIG, "{\"config\":{\"retention.msec\":\"5\"}}", "is retention.ms meant?"},
-            {CONFIG, "retention.msec=", "is retention.ms meant?"},
-            {CONFIG, "retention.ms=1\nsegment.ms=2\nretention.ms=3\n", "line 3: the key retention.ms is there twice"},
-            {CONFIG, "=1", "\"\" is not a key"},
+            {CONFIG, "{\"config\":{\"retention.msec\":\"5\"}}", "did you mean retention.ms?"},
+            {CONFIG, "retention.msec=", "did you mean retention.ms?"},
+            {CONFIG, "retention.ms=1\nsegment.ms=2\nretention.ms=3\n", "line 3: duplicate key retention.ms"},
+            {CONFIG, "=1", "\"\" is not a valid key"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++) {
         struct bytes *value = bytes_from_string(bad[i][1]), *stored = NULL;
@@ -323,7 +323,7 @@ static void test_names(void **state)
     }
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++) {
         char *why = NULL;
-        if (schema_check_name(bad[i], &why) != EINVAL || !strstr(why, "is not possible here: "))
+        if (schema_check_name(bad[i], &why) != EINVAL || !strstr(why, "invalid name \""))
             fail_msg("%s", bad[i]);
         g_free(why);
     }
@@ -442,7 +442,7 @@ static void test_apply_line(void **state)
     struct bytes *old = bytes_from_string("rubbish"), *line = bytes_from_string("flush.ms=1\n"), *result;
     char *why = NULL;
     assert_int_equal(config_write(REQ_APPEND, CONFIG, old, line, &result, &why), EINVAL);
-    assert_non_null(strstr(why, "write it whole"));
+    assert_non_null(strstr(why, "replace the whole value"));
     g_free(why);
     bytes_unref(old);
     bytes_unref(line);

@@ -5,7 +5,7 @@ static void test_topics(void **state)
 {
     static const struct expectation table[] = {
             {.type = REQ_MKDIR, T "t", NULL, "create " T "t null"},
-            {.type = REQ_MKDIR, T "a b", NULL, "EINVAL: the name \"a b\" is not possible here..."},
+            {.type = REQ_MKDIR, T "a b", NULL, "EINVAL: invalid name \"a b\"..."},
             {.type = REQ_MKDIR, T "a_b", NULL, "EEXIST: the name collides with topic a.b..."},
             {.type = REQ_MKDIR, T "dying", NULL, "EEXIST: a topic of this name is being deleted..."},
             {.type = REQ_CREATE,
@@ -23,12 +23,12 @@ static void test_topics(void **state)
             {.type = REQ_CREATE,
                     T "t",
                     "{\"partitions\":{\"0\":[1],\"2\":[1]}}",
-                    "EINVAL: partitions: the numbers have a hole..."},
+                    "EINVAL: partitions: the numbers have a gap..."},
             {.type = REQ_CREATE,
                     T "t",
                     "{\"partitions\":{\"1\":[1]}}",
-                    "EINVAL: partitions: the numbers have a hole..."},
-            {.type = REQ_CREATE, T "t", "", "EINVAL: it begins with its first value: echo..."},
+                    "EINVAL: partitions: the numbers have a gap..."},
+            {.type = REQ_CREATE, T "t", "", "EINVAL: this node cannot be empty. Write a value: echo..."},
             /* an id that another topic has is replaced */
             {.type = REQ_CREATE,
                     T "t",
@@ -42,7 +42,7 @@ static void test_topics(void **state)
             {.type = REQ_RMDIR, T "full", NULL, "delete " T "full"},
             {.type = REQ_SET, T "full", NULL, "set " T "full null"},
             {.type = REQ_CREATE, T "full/partitions", "", "EISDIR: ..."},
-            {.type = REQ_CREATE, T "full/partitions/0/state", STATE_VALUE, "EPERM: the controller makes the state..."},
+            {.type = REQ_CREATE, T "full/partitions/0/state", STATE_VALUE, "EPERM: only the controller can create..."},
             {.type = REQ_SET,
                     T "full/partitions/0/state",
                     STATE_VALUE "\n",
@@ -82,7 +82,7 @@ static void test_assignments(void **state)
             {.type = REQ_SET,
                     T "empty",
                     "{\"partitions\":{\"1\":[2]}}",
-                    "EINVAL: partitions: the numbers have a hole..."},
+                    "EINVAL: partitions: the numbers have a gap..."},
             /* made from an older version: it must not undo the newer one */
             {.type = REQ_SET,
                     T "empty",
@@ -93,13 +93,13 @@ static void test_assignments(void **state)
             {.type = REQ_SET,
                     T "full",
                     "{\"partitions\":{\"0\":[2,1]}}",
-                    "EINVAL: partitions[\"0\"]: the replicas of a partition that exists are changed through "
+                    "EINVAL: partitions[\"0\"]: to change the replicas of an existing partition, use "
                     "admin/reassign_partitions"},
             {.type = REQ_SET, T "full", "{\"partitions\":{}}", "EINVAL: partitions: partition 0 is missing..."},
             {.type = REQ_SET,
                     T "full",
                     "{\"partitions\":{\"0\":[1,2],\"2\":[1]}}",
-                    "EINVAL: partitions: the numbers have a hole..."},
+                    "EINVAL: partitions: the numbers have a gap..."},
             /* partitions are added; the id comes back */
             {.type = REQ_SET,
                     T "full",
@@ -123,7 +123,7 @@ static void test_assignments(void **state)
                     "set " T
                     "moving@6 {\"version\":3,\"partitions\":{\"0\":[3,1],\"1\":[2]},\"adding_replicas\":{\"0\":[3]},"
                     "\"removing_replicas\":{\"0\":[1]},\"topic_id\":\"" ID_B "\"} (again)"},
-            {.type = REQ_SET, T "none", "{\"partitions\":{\"0\":[1]}}", "ENOENT: there is no topic none"},
+            {.type = REQ_SET, T "none", "{\"partitions\":{\"0\":[1]}}", "ENOENT: topic none does not exist"},
     };
     EXPECT_ALL(table, false);
 }
@@ -138,20 +138,20 @@ static void test_partitions(void **state)
                     "set " T "full@4 {\"version\":3,\"partitions\":{\"0\":[1,2],\"1\":[2,3]},\"adding_replicas\":{},"
                     "\"removing_replicas\":{},\"topic_id\":\"" ID_A "\",\"mine\":7}; create " T
                     "full/partitions/1 null (again)"},
-            {.type = REQ_MKDIR, T "full/partitions/0", NULL, "EEXIST: topic full has partition 0 already"},
+            {.type = REQ_MKDIR, T "full/partitions/0", NULL, "EEXIST: topic full already has partition 0"},
             {.type = REQ_MKDIR,
                     T "full/partitions/2",
                     NULL,
-                    "EINVAL: partition 2 is out of turn: the next one of topic full is 1"},
-            {.type = REQ_MKDIR, T "full/partitions/x", NULL, "EINVAL: the name \"x\" is not possible here..."},
-            {.type = REQ_MKDIR, T "full/partitions/01", NULL, "EINVAL: the name \"01\" is not possible here..."},
+                    "EINVAL: cannot create partition 2 out of order: the next partition of topic full is 1"},
+            {.type = REQ_MKDIR, T "full/partitions/x", NULL, "EINVAL: invalid name \"x\"..."},
+            {.type = REQ_MKDIR, T "full/partitions/01", NULL, "EINVAL: invalid name \"01\"..."},
             {.type = REQ_MKDIR,
                     T "empty/partitions/0",
                     NULL,
                     "set " T "empty@3 {\"removing_replicas\":{},\"partitions\":{\"0\":[2,3]},..."},
             {.type = REQ_MKDIR, T "bad/partitions/0", NULL, "EINVAL: the assignment of topic bad cannot be read..."},
             {.type = REQ_MKDIR, T "dying/partitions/0", NULL, "EBUSY: topic dying is being deleted"},
-            {.type = REQ_MKDIR, T "none/partitions/0", NULL, "ENOENT: there is no topic none"},
+            {.type = REQ_MKDIR, T "none/partitions/0", NULL, "ENOENT: topic none does not exist"},
     };
     EXPECT_ALL(table, false);
 
@@ -226,7 +226,9 @@ static void test_copied_assignment(void **state)
     node("/admin/reassign_partitions",
             "{\"version\":1,\"partitions\":[{\"topic\":\"a.b\",\"partition\":0,\"replicas\":[2]}]}", 2, 0);
     expect(&(struct expectation){.type = REQ_SET, T "full", value, added, .copy = true}, false);
-    expect(&(struct expectation){.type = REQ_SET, T "full", value, "EINVAL: partitions[\"0\"]: the replicas..."},
+    expect(
+            &(struct expectation){
+                    .type = REQ_SET, T "full", value, "EINVAL: partitions[\"0\"]: to change the replicas..."},
             false);
 }
 

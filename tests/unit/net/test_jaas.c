@@ -69,7 +69,7 @@ static void files(void **state)
             /* mistakes */
             {"Client {\n M required\n username=a\n password \"b\";\n};",
                     "line 4: expected KEY=VALUE; quote a value that has spaces or punctuation"},
-            {"Client { M required username=a password=b;", "the section Client has no end: } is missing"},
+            {"Client { M required username=a password=b;", "the section Client is not closed: } is missing"},
             {"Client { M required username=a password=\"b; };", "a closing quote is missing"},
     };
     expect(cases, G_N_ELEMENTS(cases), JAAS_FILE);

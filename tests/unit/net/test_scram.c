@@ -38,7 +38,7 @@ static void conversations(void **state)
             {"", SIGNATURE, "malformed"},
             {"m=x," CHALLENGE, SIGNATURE, "malformed"},
             {"r=" NONCE ",s=AA==,i=0", SIGNATURE, "malformed"},
-            {"r=other,s=AA==,i=1", SIGNATURE, "another login's nonce"},
+            {"r=other,s=AA==,i=1", SIGNATURE, "the wrong nonce"},
             {"r=" NONCE ",s=AA==,i=4000000000", SIGNATURE, "the limit is 1000000"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {

@@ -121,7 +121,8 @@ static void files_of_every_kind(void **state)
     } cases[] = {
             {"truststore.location=ca.pem", "localhost", "nobody"},
             {"truststore.location=ca.pem", "127.0.0.1",
-                    "the server's certificate is not accepted: IP address mismatch; use a name that it has, or set "
+                    "the server's certificate is not accepted: IP address mismatch; use a host name that is in the "
+                    "certificate, or set "
                     "ssl.endpoint.identification.algorithm to an empty value"},
             {"truststore.location=ca.pem endpoint.identification.algorithm=", "127.0.0.1", "nobody"},
             {"truststore.certificates=@ca.pem", "localhost", "nobody"},

@@ -131,7 +131,7 @@ static void test_cut_snapshot_is_passed_over(void **state)
         assert_int_equal(truncate(newest, 1000), 0);
         expect_tree(c.dir, *sample, reports);
         assert_non_null(strstr(reports->str, newest));
-        assert_non_null(strstr(reports->str, "the snapshot before it was taken\n"));
+        assert_non_null(strstr(reports->str, "using an earlier snapshot\n"));
         copy_clear(&c);
     }
 }
@@ -190,8 +190,8 @@ static void test_missing_log_is_said(void **state)
     struct data_tree *t;
     assert_int_equal(g_unlink(log), 0);
     assert_int_equal(data_dir_read(&saved, &t, &why), 0);
-    assert_non_null(
-            strstr(((GString *)saved.ctx)->str, "log.32: transactions are missing before it, from zxid 0x31 on"));
+    assert_non_null(strstr(
+            ((GString *)saved.ctx)->str, "log.32: transactions are missing before this file, starting at zxid 0x31"));
     data_tree_free(t);
     for (guint i = 0; i < c.snapshots->len; i++) {
         g_autofree char *path = in(&c, c.snapshots->pdata[i]);

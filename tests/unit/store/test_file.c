@@ -75,17 +75,17 @@ static void test_modes_and_links(void **state)
     assert_int_equal(stat(file, &st), 0);
     assert_int_equal(st.st_mode & 07777, 0600);
     assert_int_equal(chmod(file, 0644), 0);
-    expect_refused(dir, -EACCES, "open to other users");
+    expect_refused(dir, -EACCES, "accessible to other users");
     assert_int_equal(chmod(file, 0600), 0);
     assert_int_equal(chmod(dir, 0755), 0);
-    expect_refused(dir, -EACCES, "open to other users");
+    expect_refused(dir, -EACCES, "accessible to other users");
     assert_int_equal(chmod(dir, 0700), 0);
     assert_int_equal(rename(file, moved), 0);
     assert_int_equal(symlink("elsewhere", file), 0);
     expect_refused(dir, -ELOOP, "cannot be opened");
     assert_int_equal(unlink(file), 0);
     assert_int_equal(mkdir(file, 0700), 0);
-    expect_refused(dir, -EACCES, "is not what it should be");
+    expect_refused(dir, -EACCES, "has the wrong file type");
     assert_int_equal(rmdir(file), 0);
     expect_refused(dir, -ENOENT, "data.mdb");
     assert_int_equal(rename(moved, file), 0);
@@ -531,7 +531,7 @@ static void test_newer_layout(void **state)
     assert_int_equal(mdb_put(txn, dbi, &key, &value, 0), 0);
     assert_int_equal(mdb_txn_commit(txn), 0);
     mdb_env_close(env);
-    expect_refused(dir, -EPROTO, "made by a newer version");
+    expect_refused(dir, -EPROTO, "written by a newer version");
     fixture_remove(dir);
 }
 

@@ -142,23 +142,23 @@ static void test_bad_lines(void **state)
     static const struct {
         const char *text, *why;
     } cases[] = {
-            {"/a\n/b/c\n", "line 2: its parent is not before it"},
-            {"/a\n/a data=x\n", "line 2: a path that was there before"},
-            {"/a\n\nb\n", "line 3: not a valid path"},
-            {" \r\n\n", "there is no text"},
+            {"/a\n/b/c\n", "line 2: its parent is missing, or comes after it"},
+            {"/a\n/a data=x\n", "line 2: duplicate path"},
+            {"/a\n\nb\n", "line 3: invalid path"},
+            {" \r\n\n", "the input is empty"},
             {"/a czxid=x\n", "line 1: not a number"},
             {"/a czxid=9223372036854775808\n", "line 1: not a number"},
             {"/a mzxid=9223372036854775807\n", "line 1: not a number"},
             {"/a pzxid=-1\n", "line 1: not a number"},
             {"/a version=2147483648\n", "line 1: not a number"},
-            {"/a colour=1\n", "line 1: an unknown field"},
+            {"/a colour=1\n", "line 1: unknown field"},
             {"/a czxid\n", "line 1: a field without `=`"},
-            {"/a data=\\q\n", "line 1: a backslash that begins no escape"},
-            {"/a data=\\x0\n", "line 1: a backslash that begins no escape"},
-            {"/a\\x00b\n", "line 1: not a valid path"},
-            {"/a/../b\n", "line 1: not a valid path"},
-            {"relative\n", "line 1: not a valid path"},
-            {"/a\n/\n", "line 2: the root after other nodes"},
+            {"/a data=\\q\n", "line 1: invalid backslash escape"},
+            {"/a data=\\x0\n", "line 1: invalid backslash escape"},
+            {"/a\\x00b\n", "line 1: invalid path"},
+            {"/a/../b\n", "line 1: invalid path"},
+            {"relative\n", "line 1: invalid path"},
+            {"/a\n/\n", "line 2: the root must come first"},
             {"/ ephemeralOwner=3\n", "line 1: the root cannot be ephemeral"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
@@ -285,7 +285,7 @@ static void test_damaged_record(void **state)
     assert_int_equal(t.rc, -EUCLEAN);
     assert_non_null(strstr(t.text, "/other "));
     assert_null(strstr(t.text, "/top/child "));
-    assert_non_null(strstr(t.why, "left out 1 damaged places, and 1 records"));
+    assert_non_null(strstr(t.why, "left out 1 damaged parts of the store, and 1 records"));
     clear(&t);
 
     struct store_config config = {0};

@@ -521,9 +521,9 @@ static void test_wrong_addresses(void **state)
     must_fail(&(struct zookeeper_config){.servers = "nobody.invalid:2181"}, EHOSTUNREACH, "nobody.invalid:2181: ");
     store_close(f.store);
     f.store = NULL;
-    must_fail(&(struct zookeeper_config){.servers = "h:port"}, EINVAL, "'h:port' is no HOST:PORT");
-    must_fail(&(struct zookeeper_config){.servers = ""}, EINVAL, "no server is named");
-    must_fail(&(struct zookeeper_config){.servers = "h//x"}, EINVAL, "no path in ZooKeeper");
+    must_fail(&(struct zookeeper_config){.servers = "h:port"}, EINVAL, "invalid server 'h:port'");
+    must_fail(&(struct zookeeper_config){.servers = ""}, EINVAL, "no server given");
+    must_fail(&(struct zookeeper_config){.servers = "h//x"}, EINVAL, "not a valid ZooKeeper path");
 }
 
 static void test_no_zookeeper(void **state)
@@ -533,21 +533,21 @@ static void test_no_zookeeper(void **state)
     store_close(f.store);
     f.store = NULL;
     ensemble_misbehave(e, ENSEMBLE_TALKS);
-    must_fail(&(struct zookeeper_config){0}, EHOSTUNREACH, "no ZooKeeper");
+    must_fail(&(struct zookeeper_config){0}, EHOSTUNREACH, "not a ZooKeeper server");
     store_close(f.store);
     f.store = NULL;
     ensemble_misbehave(e, ENSEMBLE_SILENT);
-    must_fail(&(struct zookeeper_config){0}, EHOSTUNREACH, "does not answer");
+    must_fail(&(struct zookeeper_config){0}, EHOSTUNREACH, "does not respond");
 }
 
 static void test_no_cluster(void **state)
 {
     create("/prod", NULL);
     g_autofree char *servers = g_strconcat(ensemble_address(e), "/kafka", NULL);
-    must_fail(&(struct zookeeper_config){.servers = servers}, ENOENT, "no /kafka");
+    must_fail(&(struct zookeeper_config){.servers = servers}, ENOENT, "/kafka does not exist");
     store_close(f.store);
     f.store = NULL;
-    must_fail(&(struct zookeeper_config){.needed = "brokers"}, ENOENT, "holds /prod; a chroot goes at the end");
+    must_fail(&(struct zookeeper_config){.needed = "brokers"}, ENOENT, "contains /prod; append the chroot");
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

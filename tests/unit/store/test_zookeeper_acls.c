@@ -204,7 +204,7 @@ static void test_unreadable_root(void **state)
     g_autofree char *why = NULL;
     ensemble_deny(e, "/", true);
     assert_int_equal(open_store(NO_AUDIT_MS, &why), -EACCES);
-    assert_non_null(strstr(why, "an ACL forbids reading it"));
+    assert_non_null(strstr(why, "an ACL denies read access"));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

@@ -119,9 +119,9 @@ static void test_causes(void **state)
         unsigned mischief;
         const char *cause;
     } cases[] = {
-            {ENSEMBLE_READ_ONLY, "read-only mode: it can only be mounted without -o write"},
+            {ENSEMBLE_READ_ONLY, "read-only mode: mount it without -o write"},
             {ENSEMBLE_WANTS_LOGIN, "the server requires a SASL login: pass --zk-auth-file"},
-            {ENSEMBLE_BOASTS, "its answer has 1073741824 bytes; the limit is 512 MiB"},
+            {ENSEMBLE_BOASTS, "its response has 1073741824 bytes; the limit is 512 MiB"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autofree char *why = load(cases[i].mischief, ENSEMBLE_AWAY, false);

@@ -197,14 +197,14 @@ static void test_what_is_no_message(void **state)
     assert_string_equal(why_not(topic, 0, "0261" UUID "00"), "");
     /* a tagged field of a later version is skipped */
     assert_string_equal(why_not(topic, 0, "0261" UUID "01630361626300"), "");
-    assert_string_equal(why_not(topic, 0, "00" UUID "00"), "there is no value where one must be");
-    assert_string_equal(why_not(topic, 0, "02ff" UUID "00"), "a text is no UTF-8");
-    assert_string_equal(why_not(topic, 0, "0200" UUID "00"), "a text is no UTF-8");
-    assert_string_equal(why_not(topic, 0, "ffffffff0f61" UUID "00"), "it ends too early");
+    assert_string_equal(why_not(topic, 0, "00" UUID "00"), "a required field is null");
+    assert_string_equal(why_not(topic, 0, "02ff" UUID "00"), "a string is not valid UTF-8");
+    assert_string_equal(why_not(topic, 0, "0200" UUID "00"), "a string is not valid UTF-8");
+    assert_string_equal(why_not(topic, 0, "ffffffff0f61" UUID "00"), "it is truncated");
     assert_string_equal(why_not(topic, 0, "ffffffff1f" UUID "00"), "a number is too large");
     assert_string_equal(why_not(topic, 0, "ffffffffffff" UUID "00"), "a number is too long");
     /* two billion topics, in eight bytes */
-    assert_string_equal(why_not(&MetadataRequest_message, 1, "7fffffff00016100"), "it ends too early");
+    assert_string_equal(why_not(&MetadataRequest_message, 1, "7fffffff00016100"), "it is truncated");
     /* the leader of a partition takes four bytes, not five */
     assert_string_equal(why_not(&PartitionChangeRecord_message, 0, "00000000" UUID "0101050000000100"),
             "a field is longer than its value");
