@@ -70,7 +70,7 @@ tree() {
     head -c -20 "$W/dump" >"$W/cut"
     run -2 --separate-stderr "$KAFKAFS" --check "$W/cut"
     [[ $output == *"error quota-text /config/users/anna: "* ]]
-    [[ $stderr == *"the text has been cut"* ]]
+    [[ $stderr == *"the dump is truncated"* ]]
     for source in "$W/none" "$W" zk://localhost:2181 /dev/null; do
         run -2 --separate-stderr "$KAFKAFS" --check "$source"
         is "$output${#stderr_lines[@]}" 1 "$source"

@@ -348,7 +348,7 @@ static void test_incomplete_tree(void **state)
     static const char text[] = "/ data=\n/controller_epoch data=1\n/brok";
     g_autofree char *why = NULL;
     assert_int_equal(load_text(text, tree, &why), -EUCLEAN);
-    assert_string_equal(why, "line 3: it does not end with a newline: the text has been cut; left out 1 of 3 lines");
+    assert_string_equal(why, "line 3: no final newline: the dump is truncated; left out 1 of 3 lines");
     struct check_report *r = check_run(&(struct check_source){.tree = tree, .incomplete = true});
     assert_int_equal(r->findings->len, 0);
     check_report_free(r);
