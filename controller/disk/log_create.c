@@ -21,13 +21,13 @@ int log_set_aside(struct log_dir *d, const char *name, const char *topic, int32_
 }
 
 /* A file that is there already stays as it is, whatever it is. */
-static int make_file(int fd, const char *name, const char *text)
+static int make_file(const struct log_dir *d, int fd, const char *name, const char *text)
 {
-    int file = TEMP_FAILURE_RETRY(openat(fd, name, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
+    int file = log_dir_create_file(d, fd, name, O_WRONLY);
     int r;
 
     if (file < 0)
-        return errno == EEXIST ? 0 : -errno;
+        return file == -EEXIST ? 0 : file;
     r = log_dir_write_all(file, text, strlen(text));
     if (close(file) < 0 && errno != EINTR && r == 0)
         r = -errno;
@@ -47,17 +47,17 @@ const char *const log_file_names[] = {"00000000000000000000.log", "0000000000000
         "00000000000000000000.timeindex", "leader-epoch-checkpoint", "partition.metadata", NULL};
 
 /* The topic id comes last of all, so that a directory without it is known as torn. */
-static int fill(int fd, const char *topic_id)
+static int fill(const struct log_dir *d, int fd, const char *topic_id)
 {
     char metadata[64];
     int r = 0;
 
     for (size_t i = 0; i < G_N_ELEMENTS(files) && r == 0; i++)
-        r = make_file(fd, files[i].name, files[i].text);
+        r = make_file(d, fd, files[i].name, files[i].text);
     if (r < 0 || *topic_id == '\0')
         return r;
     g_snprintf(metadata, sizeof metadata, "version: 0\ntopic_id: %s", topic_id);
-    return make_file(fd, "partition.metadata", metadata);
+    return make_file(d, fd, "partition.metadata", metadata);
 }
 
 /* An empty one, or what is no file, holds no topic id. */
@@ -91,7 +91,7 @@ static int complete(struct log_dir *d, struct log_task *task, const char *name, 
     if (r == 0 && !d->keep && *topic_id != '\0')
         r = remove_torn_metadata(fd);
     if (r == 0 && !d->keep)
-        r = fill(fd, topic_id);
+        r = fill(d, fd, topic_id);
     close(fd);
     return r;
 }
@@ -112,7 +112,9 @@ static int create(struct log_dir *d, const char *name, const char *topic_id)
     if (mkdirat(d->fd, name, 0755) < 0)
         return -errno;
     fd = log_dir_open_child(d->fd, name);
-    r = fd < 0 ? fd : fill(fd, topic_id);
+    if (fd >= 0)
+        log_dir_set_owner(d, fd);
+    r = fd < 0 ? fd : fill(d, fd, topic_id);
     if (r < 0)
         take_back(d, name, fd);
     if (fd >= 0)

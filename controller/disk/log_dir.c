@@ -106,11 +106,29 @@ int log_dir_open(const char *path, bool use_topic_ids, struct log_dir **ret, cha
     d->lock_fd = -1;
     d->dev = st.st_dev;
     d->ino = st.st_ino;
+    d->uid = st.st_uid;
+    d->gid = st.st_gid;
     d->use_topic_ids = use_topic_ids;
     d->futures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     d->doomed = g_array_new(FALSE, FALSE, sizeof(struct doomed_log));
     *ret = d;
     return 0;
+}
+
+void log_dir_set_owner(const struct log_dir *d, int fd)
+{
+    if (d->uid != 0 && geteuid() == 0)
+        (void)!fchown(fd, d->uid, d->gid); /* some filesystems have no owners, or forbid the change */
+}
+
+int log_dir_create_file(const struct log_dir *d, int dir_fd, const char *name, int flags)
+{
+    int fd = TEMP_FAILURE_RETRY(openat(dir_fd, name, flags | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
+
+    if (fd < 0)
+        return -errno;
+    log_dir_set_owner(d, fd);
+    return fd;
 }
 
 /* Java's FileLock is fcntl(F_SETLK) for writing. A lock for reading excludes it just as well, and needs no
@@ -128,8 +146,11 @@ static int lock_file(int fd, short type, bool with_flock)
 
 static int open_lock_file(const struct log_dir *d, int access)
 {
-    int fd = TEMP_FAILURE_RETRY(openat(d->fd, ".lock", access | O_CREAT | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK, 0644));
+    int fd = log_dir_create_file(d, d->fd, ".lock", access);
 
+    if (fd != -EEXIST)
+        return fd;
+    fd = TEMP_FAILURE_RETRY(openat(d->fd, ".lock", access | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK));
     return fd < 0 ? -errno : fd;
 }
 
@@ -236,9 +257,9 @@ int log_dir_write_file(struct log_dir *d, const char *name, const char *text, si
 
     if (unlinkat(d->fd, tmp, 0) < 0 && errno != ENOENT) /* whatever it is, it is not written through */
         return -errno;
-    fd = TEMP_FAILURE_RETRY(openat(d->fd, tmp, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
+    fd = log_dir_create_file(d, d->fd, tmp, O_WRONLY);
     if (fd < 0)
-        return -errno;
+        return fd;
     r = log_dir_write_all(fd, text, len);
     if (r == 0 && TEMP_FAILURE_RETRY(fsync(fd)) < 0)
         r = -errno;

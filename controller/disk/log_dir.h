@@ -17,6 +17,8 @@ struct log_dir {
     int fd, lock_fd;
     dev_t dev;
     ino_t ino;
+    uid_t uid;
+    gid_t gid;
     bool use_topic_ids;        /* IBP >= 2.8 */
     bool keep;                 /* -o adopt: nothing here is changed but the logs of deleted topics */
     char *full_log;            /* the directory of a log that holds messages, NULL: none does */
@@ -45,6 +47,10 @@ void log_dir_close(struct log_dir *d);
 /* A child directory, opened without following links or crossing mounts: -ELOOP, -EXDEV (a mount point), -EAGAIN (moved
  * away each time), -ENOTDIR, -ENOENT, ... */
 int log_dir_open_child(int fd, const char *name);
+/* Gives a new entry to the log dir's owner if root has created it: Kafka could not write to it otherwise. */
+void log_dir_set_owner(const struct log_dir *d, int fd);
+/* Creates a file in the log dir or in a child, with that owner. A descriptor, -EEXIST, ... */
+int log_dir_create_file(const struct log_dir *d, int dir_fd, const char *name, int flags);
 /* Does this error mean that the disk is bad, or only that one entry could not be treated? */
 bool log_dir_error_is_fatal(int err);
 /* The disk has answered. */

@@ -110,6 +110,27 @@ reassign() { # reassign T P REPLICAS
         <(everything 1 2 | grep -v -e 're.*-offset-checkpoint' -e ' d ')
 }
 
+@test "root leaves no file in another user's log dir that Kafka could not write, and takes none over" {
+    [ "$(id -u)" = 0 ] || skip "needs root"
+    stopped_with t '{"0":[1,2]}'
+    messages {1,2}/t-0
+    printf '0\n1\nt 0 17\n' >"$D/1/replication-offset-checkpoint"
+    rm "$D/1/.lock"
+    chown -R 1234:2345 "$D/1" "$D/2"
+    : >"$W/secret"
+    ln -f "$W/secret" "$D/2/.lock"
+    start_kafkafs # it locks the log dir before it refuses it
+    stop_kafkafs
+    is "$(find "$D/1" ! -uid 1234 -o ! -gid 2345)" ""
+    start_kafkafs -o adopt
+    topic new '{"0":[1]}'
+    delete_topic t
+    settle
+    is "$(replicas_on_disk new) $(xargs <"$D/1/replication-offset-checkpoint")" "1/new-0 0 0"
+    is "$(find "$D/1" ! -uid 1234 -o ! -gid 2345)" ""
+    is "$(stat -c %u "$W/secret")" 0
+}
+
 @test "adopt: the in-sync set never grows, whatever the brokers' protocol" {
     for ibp in 3.9 2.6; do
         for b in 1 2 3; do echo "inter.broker.protocol.version=$ibp" >>"$C/server-$b.properties"; done
