@@ -278,7 +278,9 @@ static const struct rule deletions[] = {
         {"delete-stuck", CHECK_NOTE, COST_NOTHING, waits_for_gone, "the deletion waits for " GONE,
                 .cures = {"# start these brokers, or " CANCEL_AND_DELETE,
                         "# start these brokers. If one is permanently lost, start a broker with its id and empty log "
-                        "dirs\n"}},
+                        "dirs\n"
+                        "# first check .state/partitions/unavailable: an empty broker that leads one of those "
+                        "partitions loses its messages\n"}},
         {"delete-reassigning", CHECK_NOTE, COST_NOTHING, is_being_moved,
                 "the deletion waits until partition {partition} has been moved",
                 .cures = {"# wait, or " CANCEL_AND_DELETE, ""}},
