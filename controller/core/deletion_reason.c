@@ -57,7 +57,7 @@ static void add_broker(const struct controller *c, const struct topic *t, int32_
                 : b->shutting_down ? "is shutting down"
                                    : "has a failed log dir",
                 fault ? ": " : "", fault ? fault : "", names.n == 1 ? "" : "s", names.text->str,
-                fault ? ", mend that and start the broker again" : "");
+                fault ? ", fix that and restart the broker" : "");
         add_reason(out, text);
     }
     g_string_free(names.text, TRUE);

@@ -218,7 +218,7 @@ enum replay_state replay_read(struct replay *r, char **ret_why)
             rc = go_on(r, ret_why);
     } while (rc == 1);
     if ((rc == 0 || rc == -EAGAIN) && batch_file_is_gone(r->segment))
-        return changed(ret_why, "the metadata log was made anew");
+        return changed(ret_why, "the metadata log was recreated");
     if (rc == 0 && has_later_segment(r))
         rc = explain(-EUCLEAN, ret_why,
                 "%s: a segment is missing: no file begins at offset %" PRId64 ", but later ones exist", r->dir,

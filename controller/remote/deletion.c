@@ -73,9 +73,9 @@ static void read_broker(
         add(found, "; ", text);
     }
     if (dirs->len > 0 && missing->len > 0) {
-        g_autofree char *text = g_strdup_printf(
-                "broker %d has a failed log dir: %s (it may hold %s), mend that and start the broker again", i->broker,
-                dirs->str, missing->str);
+        g_autofree char *text =
+                g_strdup_printf("broker %d has a failed log dir: %s (it may hold %s), fix that and restart the broker",
+                        i->broker, dirs->str, missing->str);
         add(failed, "; ", text);
     }
 }

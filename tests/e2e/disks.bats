@@ -68,8 +68,8 @@ setup() {
     delete_topic t
     settle
     is "$(cat "$M/.state/topics/t/deletion")" "ineligible: \
-broker 1 is not running: $D/1: is gone: No such file or directory (replica t-2), mend that and start the broker again; \
-broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (replica $lost), mend that and start the broker again"
+broker 1 is not running: $D/1: is gone: No such file or directory (replica t-2), fix that and restart the broker; \
+broker 2 has a failed log dir: $D/2/b: is gone: No such file or directory (replica $lost), fix that and restart the broker"
     mv "$D/2/lost" "$D/2/b"
     mv "$D/away" "$D/1"
     start_broker 1

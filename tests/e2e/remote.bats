@@ -122,7 +122,7 @@ HB() { echo "$H/.state/brokers/$1"; }
     is "$(readlink "$(HB 3/logs/orders-1)")" "$D/3/orders-1"
     mv "$D/3" "$W/away"
     cat "$H/.state/settled"
-    is "$(deletion)" "ineligible: broker 3 has a failed log dir: $D/3 (it may hold orders-1), mend that and start the broker again"
+    is "$(deletion)" "ineligible: broker 3 has a failed log dir: $D/3 (it may hold orders-1), fix that and restart the broker"
 }
 
 @test "--clone and --check ask for what no tree holds" {
