@@ -8,26 +8,26 @@
 #include "fs/tree/path.h"
 
 static const char readme[] =
-        "What the cluster knows and waits for, beside the tree. `man 5 kafkafs` explains all of it.\n"
+        "The state of the controller and the brokers. See `man 5 kafkafs`.\n"
         "\n"
-        "settled                  a read returns when nothing more will happen by itself\n"
-        "errors                   what was refused, and why; newest last\n"
-        "events                   every change of state, a line each; for tail -f\n"
-        "topics/T/deletion        what the deletion of topic T waits for\n"
-        "topics/T/P/              partition P as the controller sees it\n"
+        "settled                  read it to wait until earlier changes have taken effect\n"
+        "errors                   reasons for failed operations, and warnings; newest last\n"
+        "events                   state changes, one on each line; works with tail -f\n"
+        "topics/T/deletion        whether topic T is being deleted, and what that waits for\n"
+        "topics/T/P/              the state of partition P and its replicas\n"
         "topics/T/groups, size    live cluster: the groups that use T; its bytes on disk, all replicas\n"
         "groups/G/                live cluster: state, members, offsets and lag of consumer group G\n"
         "bootstrap                the addresses of the running brokers, for --bootstrap-server\n"
-        "partitions/              which partitions are unavailable, under-replicated, ...\n"
-        "controller/              who it is, its epoch, and what it is doing\n"
-        "brokers/B/               log dirs, metadata cache, settings in force\n"
+        "partitions/              lists of unavailable, under-replicated and moving partitions\n"
+        "controller/              the controller's broker id, epoch and event queue\n"
+        "brokers/B/               log dirs, metadata cache and effective configs\n"
         "brokers/B/replication    hosted broker: write paused to hold reassignments to B, running to finish them\n"
-        "check                    what is wrong in the tree, and what helps\n"
+        "check                    problems in the metadata, and how to fix them\n"
         "plans/drain/B            a reassignment plan that moves all replicas off broker B\n"
         "undo                     live cluster or -o guard: a script that reverts this mount's changes\n"
-        "source                   what is mounted, and whether it is in reach\n"
-        "last                     only of a running cluster: the tree as it was last known\n"
-        "metrics                  for Prometheus\n";
+        "source                   what is mounted, and whether it is reachable\n"
+        "last                     live cluster: the last known tree, as a dump\n"
+        "metrics                  Prometheus metrics\n";
 
 /* Only hosted brokers have `default_int`, and a source without brokers has no `describe`. */
 static bool has_real_brokers(const struct state_view *v)

@@ -17,70 +17,65 @@
 #define MAX_ID (UINT32_MAX - 1LL) /* the last number means nobody */
 
 const char options_help[] =
-        "  kafkafs --brokers=3 ~/cluster /mnt/kafka      a new cluster of three brokers, to try things\n"
-        "  kafkafs kafka://broker:9092 /mnt/prod         a running one, through a broker\n"
-        "  kafkafs zk://zk1:2181/kafka /mnt/prod         a running one, through ZooKeeper\n"
-        "  cat /mnt/prod/.state/topics/T/deletion        what does the deletion of T wait for?\n"
-        "  ls /mnt/prod/.state                           what else the controller and the brokers know\n"
-        "  kafkafs --check zk://zk1:2181/kafka           is it sound, and fit for the migration to KRaft?\n"
+        "  kafkafs --brokers=3 ~/cluster /mnt/kafka      host a new cluster of three brokers\n"
+        "  kafkafs kafka://broker:9092 /mnt/prod         mount a live cluster, read-only\n"
+        "  ls /mnt/prod/.state                           health, consumer lag, errors and more\n"
+        "  kafkafs --check zk://zk1:2181/kafka           find problems in the metadata\n"
         "  umount /mnt/prod\n"
         "\n"
-        "usage: kafkafs [options] SOURCE MOUNTPOINT\n"
+        "usage: kafkafs [OPTION...] SOURCE MOUNTPOINT\n"
         "\n"
-        "Mounts a Kafka cluster's metadata. SOURCE is a cluster directory: the tree is kept in\n"
-        "SOURCE/metadata, and a broker is hosted for each SOURCE/*.properties.\n"
-        "Or it is a running cluster: kafka://HOST:PORT[,HOST:PORT...] for its bootstrap servers, or\n"
-        "zk://HOST:PORT[,HOST:PORT...][/CHROOT] for its ZooKeeper.\n"
-        "These can be looked at: the metadata log of a cluster in KRaft mode (__cluster_metadata-0, or one\n"
-        ".checkpoint file); a ZooKeeper data directory, or one snapshot; a text of --dump (a file, or -).\n"
+        "Mount a Kafka cluster's metadata as a filesystem. SOURCE is one of:\n"
+        "    kafka://HOST[:PORT][,...]       a live cluster, through its bootstrap servers\n"
+        "    zk://HOST:PORT[,...][/CHROOT]   a live cluster, through ZooKeeper\n"
+        "    a cluster directory             kafkafs hosts the controller and brokers\n"
+        "    a KRaft metadata log, a ZooKeeper backup or a dump file (read-only)\n"
         "\n"
-        "  -b FILE, --broker=FILE   host the broker of this server.properties too; may be given again\n"
-        "  --brokers=N              N brokers: those without a *.properties in SOURCE get one; makes a new SOURCE too\n"
-        "  -f                       stay in the foreground, log to stderr\n"
-        "  -o OPT[,OPT...]          options of mount(8) and FUSE, and\n"
-        "                             ro              no changes\n"
-        "                             raw             bytes and nodes exactly as ZooKeeper has them\n"
-        "                             write           a running cluster may be changed\n"
-        "                             adopt           host log dirs that hold messages: they stay as they are, but "
-        "for\n"
-        "                                             topics that are deleted\n"
-        "                             notify          a changed configuration is in force at once\n"
-        "                             guard           refuse accidents, as on a live cluster; implies notify\n"
-        "                             noguard         turn off the guards of a live cluster\n"
-        "                             allow_other     other users are let in\n"
-        "                             uid=USER        whose the files are (the caller's)\n"
-        "                             gid=GROUP       and which group's\n"
-        "                             umask=MASK      what is allowed to nobody (022); secrets are the owner's alone\n"
-        "                             log=WHAT        of .state/errors and events to syslog: all, errors, none (all)\n"
-        "                             listen=ADDRESS  where Kafka's own tools reach the brokers (127.0.0.1)\n"
-        "                             listener=NAME   which listener of real brokers is asked\n"
-        "                             config_change_expiry=SECONDS  for notifications in config/changes (900)\n"
-        "                             refresh=SECONDS  how often kafka:// is polled\n"
+        "Other commands:\n"
+        "  --check SOURCE           report problems, including obstacles to a KRaft migration\n"
+        "  --dump SOURCE            print the tree, one line for each znode\n"
+        "  --load DIR               create a cluster directory from a dump on stdin\n"
+        "  --clone SOURCE DIR       create a cluster directory with the metadata of SOURCE\n"
+        "\n"
+        "Options:\n"
+        "  -b FILE, --broker=FILE   host or check the broker of this server.properties; repeatable\n"
+        "  --brokers=N              host brokers 1 to N, and create the files that are missing\n"
+        "  --chroot=PATH            cluster to use, if a backup or dump holds several\n"
+        "  --command-config=FILE    Kafka client properties (TLS, SASL)\n"
+        "  --token-command=CMD      shell command that prints an OAUTHBEARER token\n"
+        "  --zk-auth-file=FILE      ZooKeeper credentials (digest lines or JAAS)\n"
+        "  --zk-tls-config-file=FILE  ZooKeeper TLS properties\n"
+        "  -f                       stay in the foreground and log to stderr\n"
+        "  -h, --help               show this help\n"
+        "  -V, --version            show the version\n"
+        "  -o OPT[,OPT...]          mount options:\n"
+        "                             ro              read-only\n"
+        "                             write           allow changes to a live cluster\n"
+        "                             guard           apply the rules of a live mount to a hosted cluster\n"
+        "                             noguard         turn off the guards against accidents\n"
+        "                             notify          notify hosted brokers of each config change\n"
+        "                             raw             exact znode bytes, without validation\n"
+        "                             adopt           host log dirs that hold messages\n"
+        "                             allow_other     allow access by other users\n"
+        "                             uid=USER        file owner (default: the mounting user)\n"
+        "                             gid=GROUP       file group (default: that user's group)\n"
+        "                             umask=MASK      permission bits to clear (default: 022)\n"
+        "                             log=WHAT        what to log: all (default), errors or none\n"
+        "                             listen=ADDRESS  address of hosted brokers (default: 127.0.0.1)\n"
+        "                             listener=NAME   advertised listener of real brokers to use\n"
+        "                             refresh=SECONDS  polling interval of kafka:// (default: 5)\n"
         "                             cluster_id=ID   refuse a kafka:// cluster with another id\n"
+        "                             config_change_expiry=SECONDS  notification lifetime (default: 900)\n"
         "                             chroot=PATH     --chroot, for fstab\n"
         "                             command_config=FILE  --command-config, for fstab\n"
         "                             token_command=CMD  --token-command, for fstab\n"
-        "  --chroot=PATH            the cluster to take from saved ZooKeeper data or a dump that holds several\n"
-        "  --command-config=FILE    how to reach real brokers (TLS, SASL), as Kafka's own tools take it\n"
-        "  --token-command=CMD      shell command that prints a token for sasl.mechanism=OAUTHBEARER\n"
-        "  --zk-tls-config-file=FILE  TLS to ZooKeeper, as zookeeper-shell takes it (PEM, PKCS12, JKS)\n"
-        "  --zk-auth-file=FILE      who one is to ZooKeeper: lines `digest USER:PASSWORD`, or a JAAS file\n"
-        "  -h, --help               this text\n"
-        "  -V, --version            the version\n"
         "\n"
-        "  --check SOURCE           what is wrong in a cluster's metadata, as it is and for a migration to KRaft, with "
-        "cures;\n"
-        "                           SOURCE: as above; a cluster directory must not be mounted\n"
-        "  -b FILE                  look at the log dirs of this broker, too\n"
-        "  --fail-on=LEVEL[,...]    levels that make the status 1 (error,kraft); there is also note\n"
-        "  --ignore=FILE            accepted findings: RULE PATH a line\n"
-        "  --json                   for programs\n"
+        "Options of --check:\n"
+        "  --fail-on=LEVEL[,...]    levels that give status 1: error, kraft, note (default: error,kraft)\n"
+        "  --ignore=FILE            findings to ignore, one RULE PATH on each line\n"
+        "  --json                   print JSON\n"
         "\n"
-        "  --dump SOURCE            the tree as text, a line for each znode\n"
-        "  --clone SOURCE C         a new cluster with the topics, states and settings of SOURCE, to rehearse on\n"
-        "  --load C                 a new store from such text on stdin; C is made if it is not there\n"
-        "\n"
-        "man kafkafs says more of this, and man 5 kafkafs of the files in a mount.\n";
+        "See `man kafkafs` for the options, and `man 5 kafkafs` for the files in a mount.\n";
 
 enum {
     OPT_BROKERS = 256,
@@ -312,13 +307,13 @@ static int parse_fuse_option(struct options *o, const char *option, char **ret_w
         if (g_str_has_prefix(option, values[i].name)) {
             if (values[i].set(o, option + strlen(values[i].name)))
                 return 0;
-            return explain(-EINVAL, ret_why, "-o %s: %s is wanted", option, values[i].wanted);
+            return explain(-EINVAL, ret_why, "-o %s: expected %s", option, values[i].wanted);
         }
     if (in_list(passed, option) || has_prefix_of(passed_with_value, option)) {
         g_ptr_array_add(o->fuse_options, g_strdup(option));
     } else if (*option && !in_list(ignored, option) && !g_str_has_prefix(option, "x-") &&
                !g_str_has_prefix(option, "X-") && !g_str_has_prefix(option, "comment="))
-        return explain(-EINVAL, ret_why, "unknown option -o %s (kafkafs -h shows them)", option);
+        return explain(-EINVAL, ret_why, "unknown option -o %s (see kafkafs -h)", option);
     return 0;
 }
 
@@ -342,7 +337,7 @@ static int parse_levels(struct options *o, const char *list, char **ret_why)
         while (i < CHECK_LEVELS && strcmp(*level, check_level_names[i]) != 0)
             i++;
         if (i == CHECK_LEVELS)
-            return explain(-EINVAL, ret_why, "--fail-on=%s: a list of error, kraft and note is wanted", list);
+            return explain(-EINVAL, ret_why, "--fail-on=%s: expected a list of error, kraft and note", list);
         o->fail_on |= 1U << i;
     }
     return 0;
@@ -371,7 +366,7 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
             o->brokers = (int)n;
             return 0;
         }
-        return explain(-EINVAL, ret_why, "--brokers=%s: a number from 1 to %d is wanted", argument, MAX_BROKERS);
+        return explain(-EINVAL, ret_why, "--brokers=%s: expected a number from 1 to %d", argument, MAX_BROKERS);
     case OPT_CHROOT:
         if (set_chroot(o, argument))
             return 0;
@@ -392,7 +387,7 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_LOAD:
     case OPT_CLONE:
         if (o->command != COMMAND_MOUNT && o->command != COMMAND_CHECK + (enum command)(c - OPT_CHECK))
-            return explain(-EINVAL, ret_why, "%s: one command at a time", word);
+            return explain(-EINVAL, ret_why, "%s: give only one command at a time", word);
         o->command = COMMAND_CHECK + (enum command)(c - OPT_CHECK);
         return 0;
     case OPT_FAIL_ON:
@@ -406,7 +401,7 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case ':':
         return explain(-EINVAL, ret_why, "option %s needs an argument", word);
     default:
-        return explain(-EINVAL, ret_why, "unknown or ambiguous option %s (kafkafs -h shows them)", word);
+        return explain(-EINVAL, ret_why, "unknown or ambiguous option %s (see kafkafs -h)", word);
     }
 }
 
@@ -418,14 +413,14 @@ static int take_arguments(struct options *o, int n, char **arguments, char **ret
     if (n == 1 && o->command == COMMAND_MOUNT)
         return explain(-EINVAL, ret_why,
                 "SOURCE or MOUNTPOINT is missing beside %s, as in `kafkafs ~/cluster /mnt/kafka` "
-                "(kafkafs -h shows more)",
+                "(see kafkafs -h)",
                 arguments[0]);
     if (n < wanted) {
         *ret_why = g_strdup(
                 o->command == COMMAND_MOUNT
                         ? "usage: kafkafs SOURCE MOUNTPOINT, such as `kafkafs --brokers=3 ~/cluster /mnt/kafka` "
-                          "or `kafkafs zk://zk1:2181/kafka /mnt/prod` (kafkafs -h shows more)"
-                        : "usage: kafkafs --check SOURCE | --dump SOURCE | --clone SOURCE C | --load C");
+                          "or `kafkafs zk://zk1:2181/kafka /mnt/prod` (see kafkafs -h)"
+                        : "usage: kafkafs --check SOURCE | --dump SOURCE | --clone SOURCE DIR | --load DIR");
         return -EINVAL;
     }
     if (n > wanted)

@@ -116,11 +116,11 @@ kafkafs zk://zk1:2181,zk2:2181/kafka"
 }
 
 @test "wrong source or mount point" {
-    wrong "$W/none: .*--brokers=N makes a new cluster" "$W/none" "$M"
-    wrong 'zk1:2181/kafka: .*a running cluster is zk://HOST' zk1:2181/kafka "$M"
+    wrong "$W/none: .*--brokers=N creates a new cluster" "$W/none" "$M"
+    wrong 'zk1:2181/kafka: .*for a live cluster, use zk://HOST' zk1:2181/kafka "$M"
     wrong 'localhost:1: Connection refused' zk://localhost:1 "$M"
     wrong "$W/none: No such file" --check "$W/none"
-    wrong "$W/none: .*mkdir makes it" "$C" "$W/none"
+    wrong "$W/none: .*create it with mkdir" "$C" "$W/none"
     : >"$W/file"
     wrong "$W/file" "$C" "$W/file"
     wrong . "$W/file" "$M"
@@ -132,7 +132,7 @@ kafkafs zk://zk1:2181,zk2:2181/kafka"
 
 @test "a mount point that is taken: nothing is made for a cluster that cannot be mounted there" {
     start_kafkafs
-    refused "$M: a kafkafs is mounted there already" "$KAFKAFS" --brokers=1 "$W/new" "$M"
+    refused "$M: kafkafs is already mounted there" "$KAFKAFS" --brokers=1 "$W/new" "$M"
     [ ! -e "$W/new" ]
 }
 

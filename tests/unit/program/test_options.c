@@ -160,7 +160,7 @@ static void test_wrong(void **state)
     WRONG("config_change_expiry", "c", "m", "-o", "config_change_expiry=-1", );
     WRONG("listen", "c", "m", "-o", "listen=localhost", );
     WRONG("config_change_expiry", "c", "m", "-o", "config_change_expiry=", );
-    WRONG("log=few: all, errors or none is wanted", "c", "m", "-o", "log=few", );
+    WRONG("log=few: expected all, errors or none", "c", "m", "-o", "log=few", );
     WRONG("brokers", "c", "m", "--brokers=0", );
     WRONG("brokers", "c", "m", "--brokers=x", );
     WRONG("brokers", "c", "m", "--brokers=1001", );
