@@ -55,3 +55,17 @@ says_after_settled() {
 @test "the mount notices a security migration by itself" {
     there_and_back until_says
 }
+
+@test "a new znode is as private as its parent" {
+    migrate secure
+    stop_kafkafs
+    C=zk://$Z start_kafkafs -o write,raw --zk-auth-file="$R/client.jaas"
+    printf secret >"$M/config/users/bob"
+    printf public >"$M/config/open"
+    stop_kafkafs
+    C=zk://$Z start_kafkafs
+    refused "$EACCES" cat "$M/config/users/bob/.data"
+    is "$(cat "$M/config/open")" public
+    as_kafka shell "getAcl /config/users/bob"
+    is "$(grep "^'" "$W/shell")" "'sasl,'kafka"
+}
