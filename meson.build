@@ -35,9 +35,9 @@ kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/p
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
 install_data('controller/program/completion.bash', rename: 'kafkafs',
     install_dir: get_option('datadir') / 'bash-completion' / 'completions')
-install_data('controller/program/dashboard.json', 'docs/backups.md', 'docs/bootstrap.md', 'docs/differences.md', 'docs/input.md',
-    'docs/live-writes.md', 'docs/logins.md', 'docs/rehearsing.md',
-    install_dir: get_option('datadir') / 'doc' / 'kafkafs')
+docdir = get_option('datadir') / 'doc' / 'kafkafs'
+install_subdir('docs', strip_directory: true, install_dir: docdir)
+install_data('controller/program/dashboard.json', install_dir: docdir)
 # where bats_load_library looks
 install_data('controller/program/bats/kafkafs/load.bash', install_dir: 'lib/bats/kafkafs')
 install_data('controller/program/completion.zsh', rename: '_kafkafs', install_dir: get_option('datadir') / 'zsh' / 'site-functions')

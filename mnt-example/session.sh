@@ -1,18 +1,22 @@
-# My topic is stuck: it was deleted, and is still there. `settled` waits until nothing more will happen by itself.
+# Delete a topic. Reading .state/settled waits until the controller and the brokers have finished.
 kafkafs cluster mnt
-mkdir -p mnt/brokers/topics/{orders,payments}/partitions/{0..2}
-rm mnt/brokers/ids/3
+mkdir -p mnt/brokers/topics/{orders,payments}/partitions/0
+cat mnt/.state/settled >/dev/null; (cd cluster; echo broker-*/*-0)
 mkdir mnt/admin/delete_topics/payments
-cat mnt/.state/settled
-ls mnt/brokers/topics
-cat mnt/.state/topics/payments/deletion
-# Is my cluster fit for the migration to KRaft?
+cat mnt/.state/settled >/dev/null; (cd cluster; echo broker-*/*-0)
+# Store a config, then tell the brokers to apply it.
+echo retention.ms=60000 >> mnt/config/topics/orders
+echo '{"version":2,"entity_path":"topics/orders"}' > mnt/config/changes/config_change_
+cat mnt/.state/settled >/dev/null; grep ^retention.ms mnt/.state/brokers/1/config/topics/orders
+# Kill broker 3. A deletion now waits for it, and says so.
+rm mnt/brokers/ids/3
+mkdir mnt/admin/delete_topics/orders
+cat mnt/.state/settled >/dev/null; cat mnt/.state/topics/orders/deletion
+# Check the metadata for problems.
 umount mnt
 kafkafs --check cluster
-# Rehearse it first: what happens when broker 3 comes back?
+# Rehearse on a clone: what happens when broker 3 returns?
 kafkafs --clone cluster rehearsal
 kafkafs -o guard rehearsal mnt
-cat mnt/.state/topics/payments/deletion
 touch mnt/brokers/ids/3
-cat mnt/.state/settled
-ls mnt/brokers/topics
+cat mnt/.state/settled >/dev/null; grep -o "topic orders deletion.*" mnt/.state/events

@@ -31,7 +31,7 @@ nothing_is_left() {
 
 @test "the test that the manual shows passes" {
     # shellcheck disable=SC2016 # Markdown
-    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/rehearsing.md" >"$W/inner.bats"
+    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/bats.md" >"$W/inner.bats"
     run -0 "${BATS[@]}" "$W/inner.bats"
     [[ $output == *"ok 1 "* ]]
 }

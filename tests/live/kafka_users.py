@@ -1,5 +1,5 @@
 """A kafka:// mount of a user who is no superuser."""
-from story import equal, eventually, find, story_on, write_json
+from story import equal, eventually, find, story_on, write_acls, write_json, write_plan
 
 
 def mount_as(c, user, visible, *rights, source=None):
@@ -44,6 +44,27 @@ def a_user_changes_only_what_the_acls_allow(c):
         c.shows('config topics/app_own', 'retention.ms=-1 segment.ms=900010')
         m.sh('mkdir admin/delete_topics/app_own')
         c.shows('topics app_own', 'none')
+
+
+@story_on('kafka', 'slow')
+def each_write_works_with_the_acls_that_the_manual_lists(c):
+    """docs/live-writes.md. Each user has only the ACLs of one row."""
+    cluster = 'CLUSTER kafka-cluster'
+    c.topic('least')
+    writes = [
+        (['ALTER TOPIC least'], 'mkdir brokers/topics/least/partitions/1', 'replica-counts least', '1/1'),
+        (['DESCRIBE_CONFIGS TOPIC least', 'ALTER_CONFIGS TOPIC least'],
+         'echo retention.ms=-1 >> config/topics/least', 'config topics/least', 'retention.ms=-1'),
+        ([f'DESCRIBE_CONFIGS {cluster}', f'ALTER_CONFIGS {cluster}'],
+         'echo producer_byte_rate=7 >> config/clients/least', 'quotas client-id=least', 'producer_byte_rate=7'),
+        ([f'ALTER {cluster}'], write_acls('least_acl', kim='Allow'), 'acls least_acl', 'kim=ALLOW'),
+        ([f'ALTER {cluster}'], write_plan('least', [2]), 'leaders least', '2'),
+        (['DELETE TOPIC least'], 'mkdir admin/delete_topics/least', 'topics least', 'none'),
+        (['CREATE TOPIC least'], write_json({'partitions': 1}, 'brokers/topics/least'), 'topics least', 'least')]
+    for n, (rights, command, request, expected) in enumerate(writes):
+        with mount_as(c, f'least{n}', c.ask('topics least'), 'DESCRIBE TOPIC least', *rights) as m:
+            m.sh(command)
+            c.shows(request, expected)
 
 
 @story_on('kafka', 'slow')

@@ -11,6 +11,7 @@ from servers import Kraft
 from story import PATIENCE, equal, eventually, find
 from suite import suite
 
+TESTS = Path(__file__).resolve().parents[1]
 MODULES = 'org.apache.kafka.common.security'
 PLAIN = f'{MODULES}.plain.PlainLoginModule required'
 SCRAM = f'{MODULES}.scram.ScramLoginModule required'
@@ -75,7 +76,8 @@ class Site:
         self.kafka = run.enter_context(Kraft(self.dir / 'kafka', '4.4.0', self.settings(), LISTENERS,
                                              [f'-Djava.security.krb5.conf={self.dir}/krb5.conf'], controller=1, format_options=users))
         self.kafka.start(1)
-        self.token_id, self.token_hmac = self.add_logins(run.judge('4.4.0'))
+        self.judge = run.judge('4.4.0')
+        self.token_id, self.token_hmac = self.add_logins(self.judge)
 
     def add_logins(self, judge):
         """Returns the id and the HMAC of a delegation token."""
@@ -162,6 +164,19 @@ class Site:
             done''')
             equal(self.sh('sed /SECURITY_DISABLED/d mnt/.state/errors'), '')  # there is no authorizer
 
+    def runs_the_manual(self):
+        equal(self.judge.ask('site create orders 1'), 'none')
+        eventually(lambda: equal(self.judge.ask('site config topics/orders'), 'none'))
+        shutil.copy(self.dir / 'ca.jks', self.dir / 'truststore.jks')
+        shown = find(r'(?s)```properties\n(.*?)```', (TESTS.parent / 'docs/logins.md').read_text())
+        (self.dir / 'client.properties').write_text(shown.replace('changeit', 'secret'))
+        try:
+            self.sh(f'KAFKAFS={self.kafkafs} {TESTS}/lib/manual.py live-writes.md tests/live/logins.py '
+                    f'broker:9093={self.kafka.address(1, "SASL_SSL")}')
+        finally:
+            self.attempt('fusermount3', '-uzq', 'mnt')
+        equal(self.judge.ask('site config topics/orders'), 'none')
+
     def renews_tokens(self):
         self.sh(': >tokens')
         self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 3')
@@ -232,5 +247,6 @@ def logins(run):
         run.test(f'logins: {name}', site.works, *login)
     for name, mistake in mistakes(site, closed.getsockname()[1]).items():
         run.test(f'logins: the message for {name}', site.refused, *mistake)
+    run.test('logins: the manual changes a retention and undoes it', site.runs_the_manual)
     run.test('logins: sessions expire under writes', site.outlives_sessions, 'EXPIRING', password('SCRAM-SHA-256'))
     run.test('logins: tokens expire under writes', site.renews_tokens)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See rehearsing.md in kafkafs's documentation.
+# Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See bats.md in kafkafs's documentation.
 
 # kafkafs_start [--brokers=N | --clone=SOURCE] [KEY=VALUE...] [-- OPTION...]
 #

@@ -1,0 +1,116 @@
+# The examples and tables in docs/ are true. tests/lib/manual.py runs the examples.
+load ../lib/mount
+
+setup() {
+    new_cluster
+    DOCS=$BATS_TEST_DIRNAME/../../docs
+    export KAFKAFS
+    mkdir "$W/user"
+    cd "$W/user" || return
+}
+
+# examples PAGE [OLD=NEW...]
+examples() {
+    "$BATS_TEST_DIRNAME/../lib/manual.py" "$1" tests/e2e/manual.bats "${@:2}" 3>&- 4>&-
+}
+
+# A hosted cluster of four brokers stands in for the live one. Each broker has two replicas of `orders`.
+start_live_cluster() {
+    broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 >"$C/server-4.properties"
+    start_kafkafs
+    topic orders '{"0":[1,2],"1":[2,3],"2":[3,4],"3":[4,1]}'
+    settle
+    LIVE=kafka://$(cat "$M/.state/bootstrap")
+}
+
+@test "install.md: the first mount" {
+    examples install.md
+}
+
+@test "deletion.md: a stuck deletion" {
+    examples deletion.md
+}
+
+@test "configuration.md: a config and its notification" {
+    examples configuration.md
+}
+
+@test "check.md: a report" {
+    start_kafkafs
+    topic good '{"0":[1],"1":[1]}'
+    topic orders '{"0":[1,3]}'
+    kill_broker 3
+    settle
+    stop_kafkafs
+    "$KAFKAFS" --dump "$C" >tree.txt
+    cat >>tree.txt <<'END'
+/config/users/anna data={"version":1,"config":{"consumer_byte_rate":"10MB"}}
+/config/topics/old data={"version":1,"config":{"retention.ms":"1000"}}
+/migration data={"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":4,"kraft_metadata_offset":100,"kraft_metadata_epoch":4}
+END
+    examples check.md
+}
+
+@test "errors.md and commands.md: a refusal, and an ACL" {
+    start_kafkafs -o guard
+    topic orders '{"0":[1]}'
+    cd "$M"
+    examples errors.md
+    examples commands.md
+}
+
+@test "rehearsing.md: a broker is drained on a clone, and not in the original" {
+    start_live_cluster
+    examples rehearsing.md "kafka://broker:9092=$LIVE"
+    settle
+    is "$(assigned orders 1)" 2,3
+}
+
+@test "configs-in-git.md: a file from the repository reaches the brokers" {
+    start_live_cluster
+    mkdir mnt
+    "$KAFKAFS" -o write "$LIVE" mnt 3>&- 4>&-
+    examples configs-in-git.md
+    fusermount3 -u mnt
+    settle
+    grep -x retention.ms=1209600000 "$M/.state/brokers/1/config/topics/orders"
+}
+
+@test "control: an example with other output, or with a failing command, fails" {
+    run -1 examples install.md 'mnt/brokers/ids=mnt/brokers' 'mkdir mnt=mkdir mnt; false'
+    [[ $output == *$'\n+exit status 1'*$'\n+topics'* ]]
+}
+
+@test "commands.md: each command of the tables has an effect" {
+    start_kafkafs -o guard
+    topic other '{"0":[1]}'
+    echo '{"version":1,"partitions":[{"topic":"T","partition":0,"replicas":[3,2]}]}' >"$W/F"
+    cd "$M"
+    # shellcheck disable=SC2016 # Markdown
+    commands=$(sed -nE 's/^\|.*\| `([^`]+)` \|$/\1/p' "$DOCS/commands.md")
+    is "$(wc -l <<<"$commands")" "$(grep -c '^|.*`' "$DOCS/commands.md")" "commands in the tables"
+    while read -r command; do
+        before=$(cat .state/settled)
+        output=$(eval "${command/ F / $W/F }") || fail "$command: $(tail -n 1 .state/errors)"
+        # a read prints something, and a write changes the tree
+        [[ -n $output || $command == *under_replicated || $(cat .state/settled) -gt $before ]] || fail "no effect: $command"
+    done <<<"$commands"
+}
+
+@test "metrics.md lists exactly the metrics of a mount" {
+    start_kafkafs
+    topic orders '{"0":[1]}'
+    settle
+    diff <(grep -o 'kafka_[a-z_]*' "$DOCS/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
+}
+
+@test "errors.md: writes that fail with status 0, and a failed command that changed something" {
+    start_kafkafs
+    topic t '{"0":[1]}'
+    echo '{"version":1,"config":{"retention.ms":"1"}' >"$M/config/topics/t"
+    settle
+    [ ! -e "$M/config/topics/t" ]
+    grep -q 'EINVAL /config/topics/t' "$M/.state/errors"
+    run ! tee -a "$M/config/topics/t" <<<$'retention.ms=2\nretention.bytes=x'
+    is "$(jq -c .config "$M/config/topics/t")" '{"retention.ms":"2"}'
+}

@@ -1,0 +1,11 @@
+# The example in docs/ that uses one of Kafka's own tools.
+load ../lib/mount
+load ../lib/jvm
+
+@test "rehearsing.md: a reassignment with Kafka's tool" {
+    topic orders '{"0":[1,2,3]}'
+    settle
+    cd "$W" # where `mnt` is
+    "$BATS_TEST_DIRNAME/../lib/manual.py" rehearsing.md tests/java/manual.bats \
+        "kafka-reassign-partitions.sh=$JVM run org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
+}

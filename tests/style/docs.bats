@@ -1,0 +1,24 @@
+# tests/style/docs accepts the docs, and finds each kind of mistake that is planted in a copy.
+bats_require_minimum_version 1.5.0
+
+setup() {
+    local root=$BATS_TEST_DIRNAME/../..
+    cp -r "$root"/{README.md,docs,fs,controller,tests} "$BATS_TEST_TMPDIR"
+    cd "$BATS_TEST_TMPDIR" || return
+}
+
+@test "the docs refer only to what exists" {
+    tests/style/docs
+}
+
+@test "control: planted mistakes are found" {
+    # shellcheck disable=SC2016 # Markdown
+    printf '%s\n' '[a](gone.md) [b](install.md#gone) `core/gone.c`' '```console' '$ true' '```' >docs/new.md
+    printf '%s\n' '\fIgone.md\fR' >>controller/program/man/kafkafs.1
+    sed -i '/^| .server/s/.broker\/., //' controller/README.md
+    run -1 tests/style/docs
+    for expected in 'link to gone.md' 'link to install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
+        'no docs/gone.md' 'row of controller/server'; do
+        grep -F "$expected" <<<"$output"
+    done
+}
