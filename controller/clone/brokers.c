@@ -182,14 +182,18 @@ static void assume(struct clone *c, const char *what, const GString *brokers)
     g_ptr_array_add(c->assumed, g_strdup_printf("for broker%s%s: %s", many ? "s" : "", brokers->str, what));
 }
 
-void clone_find_brokers(struct clone *c, const GPtrArray *files)
+void clone_find_brokers(struct clone *c, const GPtrArray *files, const GArray *starting)
 {
-    g_autoptr(GHashTable) ids = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) ids = g_hash_table_new(NULL, NULL), alive = g_hash_table_new(NULL, NULL);
     g_autoptr(GString) no_file = g_string_new(NULL), no_rack = g_string_new(NULL);
     c->assumes_tiering = !dialect_has_znodes(&c->dialect) && has_tiered_topic(c->original);
     add_registered(ids, c->original, "/brokers/ids");
     add_registered(ids, c->original, "/kraft/brokers");
     add_assigned(ids, c->original);
+    for (guint i = 0; starting && i < starting->len; i++) {
+        g_hash_table_add(ids, GINT_TO_POINTER(g_array_index(starting, int32_t, i)));
+        g_hash_table_add(alive, GINT_TO_POINTER(g_array_index(starting, int32_t, i)));
+    }
     g_autoptr(GArray) sorted = ids_sorted_keys(ids);
     g_array_set_size(c->brokers, sorted->len);
     for (guint i = 0; i < sorted->len; i++) {
@@ -198,6 +202,7 @@ void clone_find_brokers(struct clone *c, const GPtrArray *files)
         const struct broker_config *file = find_file(files, b->id);
         if (!look_up(c->original, b, file))
             g_string_append_printf(no_rack, " %d", b->id);
+        b->dead &= !g_hash_table_contains(alive, GINT_TO_POINTER(b->id));
         if (!file)
             g_string_append_printf(no_file, " %d", b->id);
         b->properties = make_properties(c, b, FIRST_PORT + (int)i, file);

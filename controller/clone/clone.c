@@ -12,7 +12,7 @@ static void clear_left_out(void *p)
     g_free(((struct left_out *)p)->first);
 }
 
-struct clone *clone_new(struct mirror *original, const char *cluster_id, const GPtrArray *files)
+struct clone *clone_new(struct mirror *original, const char *cluster_id, const GPtrArray *files, const GArray *starting)
 {
     struct clone *c = g_new0(struct clone, 1);
     c->original = original;
@@ -23,7 +23,7 @@ struct clone *clone_new(struct mirror *original, const char *cluster_id, const G
     c->assumed = g_ptr_array_new_with_free_func(g_free);
     c->left_out = g_array_new(FALSE, TRUE, sizeof(struct left_out));
     g_array_set_clear_func(c->left_out, clear_left_out);
-    clone_find_brokers(c, files);
+    clone_find_brokers(c, files, starting);
     return c;
 }
 

@@ -15,8 +15,10 @@ struct clone_broker {
     char *properties; /* the text of its file */
 };
 
-/* `files`: what is known of static settings (struct broker_config, borrowed), since a tree has none; may be empty. */
-struct clone *clone_new(struct mirror *original, const char *cluster_id, const GPtrArray *files);
+/* `files`: what is known of static settings (struct broker_config, borrowed), since a tree has none; may be empty.
+ * `starting` (int32_t; may be NULL): brokers that count as alive although they are not registered yet. */
+struct clone *clone_new(
+        struct mirror *original, const char *cluster_id, const GPtrArray *files, const GArray *starting);
 void clone_free(struct clone *c);
 /* Of struct clone_broker, in the order of their ids. */
 const GArray *clone_brokers(const struct clone *c);

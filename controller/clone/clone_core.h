@@ -22,7 +22,7 @@ struct left_out {
 void clone_leave_out(struct clone *c, const char *what, const char *where);
 
 /* brokers.c: fills in `brokers`. */
-void clone_find_brokers(struct clone *c, const GPtrArray *files);
+void clone_find_brokers(struct clone *c, const GPtrArray *files, const GArray *starting);
 
 /* offline.c: the data of a partition's state, a reference. Needs the mirror's read lock. */
 struct bytes *clone_partition_state(struct clone *c, const char *path, struct bytes *data);

@@ -176,6 +176,11 @@ static int index_stopped(const cJSON *stopped, int32_t id)
     return -1;
 }
 
+bool known_brokers_is_new_clone(const struct known_brokers *k)
+{
+    return cJSON_HasObjectItem(k->doc, STOPPED) && !cJSON_GetObjectItemCaseSensitive(k->doc, LOG_DIRS)->child;
+}
+
 bool known_brokers_is_stopped(const struct known_brokers *k, int32_t id)
 {
     return index_stopped(cJSON_GetObjectItemCaseSensitive(k->doc, STOPPED), id) >= 0;

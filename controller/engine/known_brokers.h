@@ -32,6 +32,8 @@ void known_brokers_save(struct known_brokers *k);
 /* Writes the first such file of a new cluster directory: `metadata` is where its store is now, `dir` where the
  * directory will be, `stopped` has the brokers (int32_t) that no mount starts. 0, or -errno with one line. */
 int known_brokers_make(const char *metadata, const char *dir, const GArray *stopped, char **ret_why);
+/* Is this a clone whose brokers have never started? */
+bool known_brokers_is_new_clone(const struct known_brokers *k);
 bool known_brokers_is_stopped(const struct known_brokers *k, int32_t id);
 /* The user starts it: from now on mounts do, too. */
 void known_brokers_started(struct known_brokers *k, int32_t id);

@@ -59,8 +59,8 @@ static int read_original(const struct source *s, struct mirror *tree, char **ret
         return 0;
     if (rc == 0 || rc == -EUCLEAN)
         return explain(-EUCLEAN, ret_why,
-                "%s (to clone the readable part, run kafkafs --dump %s > FILE, then clone FILE)", fault ? fault : why,
-                source);
+                "%s (to clone the readable part, run kafkafs --dump %s > FILE with the same options, then clone FILE)",
+                fault ? fault : why, source);
     *ret_why = g_steal_pointer(&why);
     return rc;
 }
@@ -82,6 +82,25 @@ static int read_files(const char *dir, GPtrArray *configs, char **ret_why)
             g_ptr_array_add(configs, config);
     }
     return rc;
+}
+
+/* A clone has no registrations until its first mount. Adds the brokers that this mount would start. */
+static int find_starting(const char *dir, struct mirror *tree, const GPtrArray *configs, GArray *ids, char **ret_why)
+{
+    g_autoptr(GPtrArray) registered = mirror_children(tree, "/brokers/ids");
+    struct known_brokers *known;
+    if (registered && registered->len > 0)
+        return 0;
+    int rc = known_brokers_open(dir, tree, NULL, &known, ret_why);
+    if (rc < 0)
+        return rc;
+    for (guint i = 0; known_brokers_is_new_clone(known) && i < configs->len; i++) {
+        const struct broker_config *config = configs->pdata[i];
+        if (config->broker_id >= 0 && !known_brokers_is_stopped(known, config->broker_id))
+            g_array_append_val(ids, config->broker_id);
+    }
+    known_brokers_free(known);
+    return 0;
 }
 
 /* ---- the new directory ---- */
@@ -244,14 +263,17 @@ static int clone_tree_of(const struct source *s, struct mirror *tree, struct wor
 {
     dialect_select(tree);
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(free_config);
+    g_autoptr(GArray) starting = g_array_new(FALSE, FALSE, sizeof(int32_t));
     char id[23];
     int rc = read_files(s->cluster_dir, files, ret_why);
+    if (rc == 0 && s->cluster_dir)
+        rc = find_starting(s->cluster_dir, tree, files, starting, ret_why);
     if (rc == 0)
         rc = ask_brokers(s, tree, files, w, ret_why);
     if (rc < 0)
         return rc;
     uuid_generate(random_bits, NULL, id);
-    w->clone = clone_new(tree, id, files);
+    w->clone = clone_new(tree, id, files, starting);
     w->all = mirror_count(tree);
     signals_block(); /* so that nothing half made is left */
     rc = make_directory(w, ret_why);

@@ -75,6 +75,20 @@ used_cluster() {
     sums | diff "$W/before" -
 }
 
+@test "a clone that was never mounted passes on its live, dead and unused brokers" {
+    broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 >"$C/server-4.properties"
+    used_cluster
+    stop_kafkafs
+    "$KAFKAFS" --clone "$C" "$W/first"
+    clone "$W/first"
+    [[ $output == *"start with a mount: 1 2 4"*"stay dead"*": 3"* ]]
+    mount_clone
+    is "$(ls "$W/there/brokers/ids" | xargs)" "1 2 4"
+    is "$(field "$W/there/brokers/topics/orders/partitions/0/state" .leader)" 1
+    [[ $(there .state/topics/stuck/deletion) == "ineligible: broker 3 "* ]]
+    umount_clone
+}
+
 @test "clone and original refuse each other's log dirs" {
     start_kafkafs
     stop_kafkafs
