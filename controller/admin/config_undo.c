@@ -150,7 +150,7 @@ void config_undo(const struct admin *a, const struct entity_update *u, struct pl
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     g_autoptr(GHashTable) state = config_pairs(u->value);
     if (keys->len == 0)
-        undo_comment(plan, NULL, "no value changed");
+        undo_nothing(plan, "no value changed");
     else if (undo_as_document(u, keys, plan))
         return;
     while (keys->len > 0) {

@@ -184,7 +184,7 @@ static void batch_end(struct batch *b)
         g_autofree char *command = undo_write_command(line, strlen(line), ">", "admin/reassign_partitions");
         undo_add(b->plan, command, g_string_append(b->script, "reassign\n")->str);
     } else if (b->admin->live) {
-        undo_comment(b->plan, NULL, "no assignment changed");
+        undo_nothing(b->plan, "no assignment changed");
     }
 }
 

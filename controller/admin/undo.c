@@ -93,10 +93,16 @@ void undo_comment(struct plan *plan, const char *command, const char *fmt, ...)
     va_start(args, fmt);
     g_autofree char *why = g_strdup_vprintf(fmt, args);
     va_end(args);
-    g_autofree char *reason = g_strconcat("not undone: ", why, NULL), *nothing = g_strconcat(NOTHING, why, NULL);
+    g_autofree char *reason = g_strconcat(UNDO_LEFT_OUT, why, NULL), *nothing = g_strconcat(NOTHING, why, NULL);
     g_autofree char *first = undo_comment_line(reason), *second = command ? undo_comment_line(command) : NULL;
     g_autofree char *lines = g_strconcat(first, second, NULL);
     undo_add(plan, command ? command : nothing, lines);
+}
+
+void undo_nothing(struct plan *plan, const char *why)
+{
+    g_autofree char *nothing = g_strconcat(NOTHING, why, NULL), *line = undo_comment_line(why);
+    undo_add(plan, nothing, line);
 }
 
 void undo_merge_plans(struct plan *plan, struct plan *more)

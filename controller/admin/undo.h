@@ -6,6 +6,9 @@
  */
 #include "fs/tree/policy.h"
 
+/* Begins the comment of a step that the script leaves out. */
+#define UNDO_LEFT_OUT "not undone: "
+
 /* The shell functions that steps use. */
 extern const char undo_functions[];
 
@@ -20,6 +23,8 @@ void undo_require_same_topic(GString *condition, struct mirror *m, const char *t
 void undo_step(struct plan *plan, const char *condition, const char *command);
 /* The script gets a comment with the reason. `command` is NULL if there is no way back. */
 void undo_comment(struct plan *plan, const char *command, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* The change had no effect, so there is nothing to undo. */
+void undo_nothing(struct plan *plan, const char *why);
 /* Adds a command for the log and lines for the script, as they are. */
 void undo_add(struct plan *plan, const char *command, const char *lines);
 /* The same text as a comment line that nothing in it can end. */

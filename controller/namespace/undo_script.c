@@ -72,6 +72,8 @@ char *undo_script_text(struct undo_script *s, struct mirror *m)
         g_string_append_printf(
                 out, "\necho 'not undone: %zu older changes; see the system log' >&2\nstatus=1\n", s->dropped);
     pthread_mutex_unlock(&s->lock);
+    if (strstr(out->str, "\n# " UNDO_LEFT_OUT))
+        g_string_append(out, "\necho 'some changes were not undone: read the comments in this script' >&2\n");
     g_string_append(out, "\nexit $status\n");
     return g_string_free(out, FALSE);
 }

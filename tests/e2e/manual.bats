@@ -70,7 +70,8 @@ END
     start_live_cluster
     mkdir mnt
     "$KAFKAFS" -o write "$LIVE" mnt 3>&- 4>&-
-    examples configs-in-git.md
+    printf '[user]\nname = test\nemail = test@test.invalid\n' >"$W/gitconfig"
+    GIT_CONFIG_GLOBAL=$W/gitconfig examples configs-in-git.md
     fusermount3 -u mnt
     settle
     grep -x retention.ms=1209600000 "$M/.state/brokers/1/config/topics/orders"
@@ -102,6 +103,21 @@ END
     topic orders '{"0":[1]}'
     settle
     diff <(grep -o 'kafka_[a-z_]*' "$DOCS/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
+}
+
+@test "live-writes.md: the undo script warns if, and only if, it leaves a change in place" {
+    start_kafkafs -o guard
+    topic t '{"0":[1]}'
+    stop_kafkafs
+    start_kafkafs -o guard
+    cd "$M"
+    for _ in 1 2; do echo retention.ms=1000 >>config/topics/t; done
+    run -0 sh -c "$(cat .state/undo)"
+    is "$output$(jq -c .config config/topics/t)" '{}'
+    echo retention.ms=-1 >>config/topics/t
+    run -0 sh -c "$(cat .state/undo)"
+    [[ $output == *"some changes were not undone"* ]]
+    grep -F '"-1"' config/topics/t
 }
 
 @test "errors.md: writes that fail with status 0, and a failed command that changed something" {

@@ -4,6 +4,8 @@ import json
 from moves import hold, move_to_2, moving
 from story import equal, eventually, find, story, story_on, write_acls, write_json, write_plan
 
+WARNING = 'some changes were not undone: read the comments in this script'
+
 
 def run_undo(c):
     c.sh('cat .state/undo > "$W/undo"; dash -e "$W/undo"')
@@ -116,7 +118,7 @@ def harmful_steps_are_comments(c):
     c.produce('extended')
     script = c.sh('tee "$W/undo" < .state/undo')
     # no step is even tried, and then stopped by a guard
-    equal(c.logged('errors', lambda: equal(c.changes_nothing('dash -e "$W/undo"')[0], 0)), '')
+    equal(c.logged('errors', lambda: equal(c.changes_nothing('dash -e "$W/undo"'), (0, WARNING))), '')
     for name in 'created', 'extended', 'deleted', 'narrowed', 'barred', 'only_entry':
         find(rf'^\s*#.*/{name}\b|^\s*#.* {name}\b', script)
     c.intact('extended')
