@@ -106,7 +106,8 @@ static const struct {
     int code, err;
     const char *text;
 } causes[] = {
-        {KERR_UNKNOWN_TOPIC_OR_PARTITION, EBUSY, "the topic is being created or deleted; try again"},
+        {KERR_UNKNOWN_TOPIC_OR_PARTITION, EBUSY,
+                "the topic is being created or deleted; see its deletion file in .state/topics"},
         {KERR_LEADER_NOT_AVAILABLE, EBUSY, "a leader is being elected; try again"},
         {KERR_NOT_LEADER_OR_FOLLOWER, EBUSY, "the leader has changed; try again"},
         {/* COORDINATOR_LOAD_IN_PROGRESS */ 14, EBUSY, "the coordinator is still loading; try again"},

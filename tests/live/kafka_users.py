@@ -68,6 +68,17 @@ def each_write_works_with_the_acls_that_the_manual_lists(c):
 
 
 @story_on('kafka', 'slow')
+def undo_works_with_the_acls_that_the_manual_lists(c):
+    c.topic('least_undone')
+    rights = [f'{operation} TOPIC least_undone' for operation in ('DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS')]
+    with mount_as(c, 'undoer', 'least_undone', *rights, 'DESCRIBE_CONFIGS CLUSTER kafka-cluster') as m:
+        m.sh('echo retention.ms=259200000 >> config/topics/least_undone')
+        c.shows('config topics/least_undone', 'retention.ms=259200000')
+        equal(m.sh('dash -c "$(cat .state/undo)"'), '')
+        c.shows('config topics/least_undone', 'none')
+
+
+@story_on('kafka', 'slow')
 def a_throttled_write_is_carried_out_or_refused_with_the_reason(c):
     c.given('set-quota user=hasty controller_mutation_rate=1')
     with mount_as(c, 'hasty', 'none', 'ALL TOPIC placed_burst', 'ALL TOPIC placed_next') as m:
