@@ -111,7 +111,7 @@ static void test_owner_and_modes(void **state)
     assert_int_equal(o.uid, 4294967294);
     assert_int_equal(o.gid, 0);
     assert_int_equal(o.umask, 0);
-    WRONG("uid=no-such-user: a user", "c", "m", "-o", "uid=no-such-user", );
+    WRONG("uid=no-such-user: expected a user", "c", "m", "-o", "uid=no-such-user", );
     WRONG("uid=4294967295", "c", "m", "-o", "uid=4294967295", );
     WRONG("gid=", "c", "m", "-o", "gid=", );
     WRONG("umask=", "c", "m", "-o", "umask=", );
