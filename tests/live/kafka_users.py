@@ -52,13 +52,13 @@ def each_write_works_with_the_acls_that_the_manual_lists(c):
     cluster = 'CLUSTER kafka-cluster'
     c.topic('least')
     writes = [
+        ([f'ALTER {cluster}'], write_plan('least', [2]), 'replicas least', '2'),
         (['ALTER TOPIC least'], 'mkdir brokers/topics/least/partitions/1', 'replica-counts least', '1/1'),
         (['DESCRIBE_CONFIGS TOPIC least', 'ALTER_CONFIGS TOPIC least'],
          'echo retention.ms=-1 >> config/topics/least', 'config topics/least', 'retention.ms=-1'),
         ([f'DESCRIBE_CONFIGS {cluster}', f'ALTER_CONFIGS {cluster}'],
          'echo producer_byte_rate=7 >> config/clients/least', 'quotas client-id=least', 'producer_byte_rate=7'),
         ([f'ALTER {cluster}'], write_acls('least_acl', kim='Allow'), 'acls least_acl', 'kim=ALLOW'),
-        ([f'ALTER {cluster}'], write_plan('least', [2]), 'leaders least', '2'),
         (['DELETE TOPIC least'], 'mkdir admin/delete_topics/least', 'topics least', 'none'),
         (['CREATE TOPIC least'], write_json({'partitions': 1}, 'brokers/topics/least'), 'topics least', 'least')]
     for n, (rights, command, request, expected) in enumerate(writes):
