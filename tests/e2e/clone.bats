@@ -51,6 +51,7 @@ used_cluster() {
     sums >"$W/before"
     clone
     [[ $output == *"brokers that start with a mount: 1 2"*"stay dead"*": 3"*"SCRAM"*"kafkafs"*"/clone' MOUNTPOINT" ]]
+    use_free_ports "$W/clone"
     mount_clone
     # the same but for registrations and secrets: in-sync sets and leader epochs, too
     diff -r "$W/tree/brokers/topics" "$W/there/brokers/topics"
@@ -58,8 +59,7 @@ used_cluster() {
     diff -r "$W/tree/admin" "$W/there/admin"
     is "$(ls "$W/there/brokers/ids" | xargs)" "1 2"
     is "$(there config/users/anna/.data)" '{"version":1,"config":{"producer_byte_rate":"1000"}}'
-    # other tests may have the clone's ports at this moment
-    is "$(there .state/brokers/3/state) $(there .state/errors 2>&1 | grep -v 'Address already in use')" "stopped "
+    is "$(there .state/brokers/3/state) $(there .state/errors 2>&1)" "stopped "
     # dead at every mount, until it is started
     umount_clone
     mount_clone

@@ -42,6 +42,7 @@ events() {
     [[ $output == *"start with a mount: 1"*"stay dead"*": 2"* ]]
     is "$("$KAFKAFS" --dump "zk://$Z")" "$before"
     C=$W/clone
+    use_free_ports "$C"
     start_kafkafs
     is "$(leader orders 0) $(assigned orders 0) $(ls "$M/brokers/ids")" "1 1,2 1"
     is "$(cat "$M/config/users/anna/.data" "$(S errors)" 2>&1)" '{"version":1,"config":{}}'

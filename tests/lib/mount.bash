@@ -36,13 +36,18 @@ log_sanitizers() {
     export TSAN_OPTIONS=log_path=$W/sanitizer:halt_on_error=0
 }
 
-# broker_file ID [KEY=VALUE...]: a server.properties on stdout. Tests that run at the same time have ports of their own.
+# broker_file ID [KEY=VALUE...]: a server.properties on stdout. The broker takes a free port, so tests can run at once.
 broker_file() {
     local b=$1
     shift
-    printf '%s\n' "broker.id=$b" "log.dirs=$D/$b" "listeners=PLAINTEXT://127.0.0.1:$((10000 + $$ % 2000 * 4 + b))" \
+    printf '%s\n' "broker.id=$b" "log.dirs=$D/$b" listeners=PLAINTEXT://127.0.0.1:0 \
         auto.leader.rebalance.enable=false unclean.leader.election.enable=false \
         controlled.shutdown.retry.backoff.ms=100 "$@"
+}
+
+# use_free_ports DIR: the brokers of this clone take free ports. Their own are the same in every clone.
+use_free_ports() {
+    sed -i 's,^listeners=.*,listeners=PLAINTEXT://127.0.0.1:0,' "$1"/server-*.properties
 }
 
 # start_kafkafs [OPTION...]: mounts $C at $M in the foreground and returns when the controller is ready.
