@@ -186,11 +186,15 @@ static bool is_left_behind(struct look *l)
     return false;
 }
 
-static const struct rule settings[] = {
+static const struct rule identity[] = {
         {"broker-id-generated", CHECK_KRAFT, COST_BROKERS, id_is_generated,
                 "{properties} has no broker.id; the broker does not start once the migration is enabled",
                 .cures = {"# copy broker.id from meta.properties in its log dirs, and set "
-                          "broker.id.generation.enable=false\n"}},
+                          "broker.id.generation.enable=false\n"},
+                .admin_api = true},
+};
+
+static const struct rule settings[] = {
         {"broker-log-dir-offline", CHECK_KRAFT, COST_BROKERS, has_bad_log_dir,
                 "log dir {dir} of {properties} cannot be read: {reason}; the broker starts without it in ZooKeeper "
                 "mode, but does not start in KRaft mode",
@@ -218,6 +222,7 @@ static void check_settings(struct check *c, const struct check_broker *b)
     struct look l;
     look_init(&l, c, b->config->broker_id < 0 ? IDS : path, b);
     fact(&l, "properties", "%s", b->config->file);
+    LOOK_AT(&l, identity);
     LOOK_AT(&l, settings);
     look_clear(&l);
 }

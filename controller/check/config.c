@@ -140,6 +140,7 @@ static const struct rule topic_settings[] = {
                 "the topic uses remote storage, but {properties} does not enable it" ENDS,
                 .cures = {"# set remote.log.storage.system.enable=true on that broker, or the messages in remote "
                           "storage are unreachable\n"},
+                .admin_api = true,
                 .kraft = {CHECK_NOTE, "the topic uses remote storage, but {properties} does not show it as enabled",
                         {"# every broker needs remote.log.storage.system.enable=true\n"}}},
         {"topic-config-remote", CHECK_NOTE, COST_NOTHING, is_remote,

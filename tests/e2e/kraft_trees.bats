@@ -68,6 +68,32 @@ acl() {
     run -1 "$KAFKAFS" --check znodes
 }
 
+@test "a topic with remote storage is reported in either mode, whether or not a broker enables it" {
+    admin_tree | sed -E '\,^/config/topics/left ,d' >kraft
+    echo '/config/topics/left data={"version":1,"config":{"remote.storage.enable":"true"}}' >>kraft
+    grep -Ev '^/(kraft|feature)' kraft >zookeeper
+    # level TREE ENABLED
+    level() {
+        broker_file 1 "remote.log.storage.system.enable=$2" >broker
+        "$KAFKAFS" --check --json -b broker "$1" | jq -r '.findings[] | select(.rule == "topic-config-remote") | .level'
+    }
+    is "$(level zookeeper false) $(level zookeeper true)" "error note"
+    is "$(level kraft false) $(level kraft true)" "note note"
+}
+
+@test "a missing broker.id does not hide an unreadable log dir" {
+    admin_tree >kraft
+    grep -Ev '^/(kraft|feature)' kraft >zookeeper
+    sed -nE 's,^/cluster/id .*"id":"(.*)".*,cluster.id=\1,p' "$TREE" >"$D/3/meta.properties"
+    touch no-directory
+    echo "log.dirs=$D/3,$W/no-directory" >broker
+    rules() {
+        "$KAFKAFS" --check --json -b broker "$1" | jq -r '.findings[].rule | select(startswith("broker-"))' | sort | xargs
+    }
+    is "$(rules zookeeper)" "broker-id-generated broker-log-dir-offline"
+    is "$(rules kraft)" broker-log-dir-offline
+}
+
 @test "-b reports stray directories and leftovers, but not those of another cluster" {
     replica() {
         mkdir "$D/3/$1"
