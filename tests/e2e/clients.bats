@@ -229,7 +229,7 @@ assert moved["Results"][0]["Partitions"][0]["ErrorCode"] == 31, "clients change 
 
 # the one of Debian 12, or a newer one
 @test "kafka-python creates, changes, lists and deletes" {
-    for python in python3 /usr/bin/python3; do "$python" -c 'import kafka' && break; done || skip "no kafka-python here"
+    for python in python3 /usr/bin/python3; do "$python" -c 'import kafka' 2>/dev/null && break; done || skip "no kafka-python here"
     start_kafkafs
     timeout 50 "$python" -c '
 import sys
@@ -241,7 +241,8 @@ assert a.describe_topics(["t"])[0]["partitions"][0]["error_code"] == 0
 assert len(a.describe_cluster()["brokers"]) == 3
 a.alter_configs([ConfigResource(ConfigResourceType.TOPIC, "t", {"segment.ms": "70000"})])
 a.delete_topics(["t"])' "127.0.0.1:$(port 1)"
-    is "$(ls "$M/brokers/topics" 2>&1)" ""
+    settle # as in Kafka, the response comes before the deletion is complete
+    gone t
 }
 
 @test "a request makes one notification under -o notify, and meets no guard" {

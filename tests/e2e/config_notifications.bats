@@ -96,6 +96,7 @@ P
     stop_kafkafs
     start_kafkafs
     put_line "$N/config_change_9999999999" '{"version":2,"entity_path":"topics/t"}'
+    settle
     echo retention.ms=17 >"$M/config/topics/t"
     notify topics/t
     is "$(effective 1 retention.ms)" 604800000

@@ -19,12 +19,6 @@ setup() {
 append() { # BYTES OF FROM: as a controller writes
     tail -c "+$(($2 + 1))" "$3" | head -c "$1" >>"$C/00000000000000000000.log"
 }
-# within MS COMMAND...: the command succeeds so soon
-within() {
-    local end=$(($(date +%s%3N) + $1))
-    shift
-    until "$@"; do [ "$(date +%s%3N)" -lt $end ] || fail "not in time: $*"; done
-}
 
 @test "it is shown as the tree of ZooKeeper mode" {
     start_kafkafs
@@ -56,7 +50,7 @@ within() {
     start_kafkafs
     is "$(ls "$M/brokers/topics" 2>&1)" ""
     append 100000 2000 "$whole"
-    within 1000 test -e "$M/brokers/topics/orders/partitions/3/state"
+    until_says '*"leader"*' cat "$M/brokers/topics/orders/partitions/3/state"
     settle
     [ ! -e "$M/brokers/topics/gone" ]
     is "$(replica_state orders 0 1)" OnlineReplica
@@ -75,12 +69,12 @@ within() {
     done
     # an election: what the quorum had not confirmed goes again
     truncate -s 2000 "$C/00000000000000000000.log"
-    within 2000 test ! -e "$M/brokers/topics/orders"
-    grep -q "what had not been confirmed was withdrawn" "$M/.state/events"
+    until_says "*$ENOENT" ls "$M/brokers/topics/orders"
+    until_says "*what had not been confirmed was withdrawn*" cat "$M/.state/events"
     # the controller is formatted anew
     rm -r "$W/disk"
     log_of 3.9
-    within 3000 test -e "$M/brokers/topics/moved/partitions/1/state"
+    until_says '*"leader"*' cat "$M/brokers/topics/moved/partitions/1/state"
 }
 
 @test "one snapshot; its text is that of the log up to there" {
