@@ -93,10 +93,10 @@ HB() { echo "$H/.state/brokers/$1"; }
 
 @test "a broker that is gone, one that hangs, and one that comes back" {
     start_kafkafs -o write
-    rm "$H/brokers/ids/2"
+    M=$H kill_broker 2
     refused "timed out" ls "$(B 2/metadata)"
     reason "cannot query broker 2: 127.0.0.1:"
-    touch "$H/brokers/ids/2"
+    M=$H start_broker 2
     is "$(ls "$(B 2/metadata)")" orders
     refused "$EPERM" put_line "$(B 2/state)" stopped
     reason "cannot start or stop a broker"
@@ -131,7 +131,7 @@ HB() { echo "$H/.state/brokers/$1"; }
     grep -qx log.dirs=broker-3,broker-3-2 "$W/clone/server-3.properties"
     "$KAFKAFS" --check "$C" >"$W/check" || [ $? = 1 ]
     grep -q "^not checked: log dirs of the brokers" "$W/check"
-    rm "$H/brokers/ids/1"
+    M=$H kill_broker 1
     run -0 "$KAFKAFS" --clone "$C" "$W/clone2"
     [[ $output == *"could not read the settings of: broker 1 (127.0.0.1:"*")"*"assumed for broker 1: "* ]]
 }
@@ -157,7 +157,7 @@ HB() { echo "$H/.state/brokers/$1"; }
 
 @test "-o write: a new partition has as many replicas as the brokers say" {
     sed -i 's/^broker.id=.*/&\ndefault.replication.factor=2/' "$W"/cluster/*.properties
-    for b in 1 2 3; do rm "$H/brokers/ids/$b"; done
+    for b in 1 2 3; do M=$H kill_broker $b; done
     start_kafkafs -o write
     refused "temporarily unavailable" mkdir -p "$M/brokers/topics/new/partitions/0"
     reason "default.replication.factor is not known yet"
