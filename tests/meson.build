@@ -4,11 +4,12 @@ subdir('unit')
 subdir('simulation')
 subdir('bench')
 
-# tests/fault: preloaded into kafkafs, the second to leak; the checker of recorded histories
+# libraries that tests preload into kafkafs, and the checker of recorded histories
 if get_option('b_sanitize') == 'none'
     shared_module('shim', 'fault/shim.c', name_prefix: '', dependencies: cc.find_library('dl', required: false))
     shared_module('leak', 'fault/leak.c', name_prefix: '', dependencies: cc.find_library('dl', required: false))
     executable('linearizable', 'fault/linearizable.c')
+    shared_module('lag', 'lag/lag.c', name_prefix: '', dependencies: cc.find_library('dl', required: false))
 endif
 
 if get_option('fuzz')

@@ -165,6 +165,13 @@ e2e_of() {
     e2e "${args[@]}"
 }
 
+# The tests mostly sleep here, so more of them run at once. Some run as other users, who must be able to load the library.
+stage_lag() {
+    chmod o+x "$SCRATCH"
+    install -m 644 build/tests/lag.so "$SCRATCH"
+    LD_PRELOAD=$SCRATCH/lag.so JOBS=$((JOBS * 3)) e2e lag "$ROOT/build/kafkafs" "$ROOT"/tests/{lag,e2e,compat}/*.bats
+}
+
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
 # live_suites STAGE: the suites of tests/live that belong to this stage.
