@@ -18,7 +18,7 @@ sys.path[:0] = [os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', n
 import jvm  # noqa: E402
 import kafka_wire  # noqa: E402
 import servers  # noqa: E402
-import zookeeper  # noqa: E402
+from ports import reserve_ports  # noqa: E402
 
 PARTITIONS = 3
 KAFKA = '4.4.0'
@@ -178,7 +178,7 @@ def measure(tools, kind, port, topics):
 def hosted(tools):
     costs = []
     for topics in 2000, 20000:
-        port, = zookeeper.free_ports(1)
+        port, = reserve_ports(1)
         disk = mounts.Disk()  # a write costs a broker one fsync
         cluster = mounts.Cluster(1, disk.m, f'listeners=PLAINTEXT://127.0.0.1:{port}\n')
         costs.append(measure(tools, 'hosted', port, topics))

@@ -15,6 +15,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '../lib'))
 import jvm  # noqa: E402
 import zookeeper  # noqa: E402
+from ports import reserve_ports  # noqa: E402
 
 PARTITIONS = 10
 
@@ -107,7 +108,7 @@ def bench(run):
     n, w = 20000 // run.SCALE, tempfile.mkdtemp(prefix='z.', dir=run.SHM)
     os.environ['JVM_OPTIONS'] = '-Xmx2g'
     jvm.START_FAST = []
-    servers = jvm.Ensemble(w, zookeeper.free_ports(1))
+    servers = jvm.Ensemble(w, reserve_ports(1))
     try:
         servers.start_all()
         measure(run, n, servers.ports[0], w)

@@ -155,8 +155,7 @@ check_metrics() {
 }
 
 @test "--brokers makes a cluster, and without -f the command returns when it is ready" {
-    # These brokers get fixed ports, so they listen on an address of their own.
-    exits 0 --brokers=2 -o "listen=127.77.$(($$ / 250 % 250)).$(($$ % 250 + 1))" new "$M"
+    exits 0 --brokers=2 new "$M"
     is "$(cd "$M/brokers/ids" && echo *) $(findmnt -no FSTYPE "$M")" "1 2 fuse.kafkafs"
     ls -d new/{metadata,server-{1,2}.properties,broker-{1,2}/meta.properties}
     fusermount3 -u "$M"

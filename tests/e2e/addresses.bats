@@ -4,10 +4,10 @@ load ../lib/mount
 setup() {
     new_cluster
     mkdir "$W/other"
-    # These tests need configured ports. No other file uses this range, and the kernel hands out none of it.
-    local b
-    for b in 1 2 3; do
-        sed -i "/^listeners=/s/:0\$/:$((10000 + $$ % 2000 * 4 + b))/" "$C/server-$b.properties"
+    local b=0 port
+    for port in $(reserve_ports 3); do
+        b=$((b + 1))
+        sed -i "/^listeners=/s/:0\$/:$port/" "$C/server-$b.properties"
     done
 }
 

@@ -28,6 +28,7 @@ import lib
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '../lib'))
 import jvm  # noqa: E402
 import zookeeper  # noqa: E402
+from ports import reserve_ports  # noqa: E402
 
 CLIENTS, TIMEOUT = 4, 6  # TIMEOUT: seconds, of a session
 SLACK = 3  # seconds that a busy machine may add to a call
@@ -39,7 +40,7 @@ class Mount(lib.Cluster):
 
     def __init__(self, kafkafs):
         super().__init__(kafkafs, brokers=0)
-        self.ports = zookeeper.free_ports(3)
+        self.ports = reserve_ports(3)
         self.servers = jvm.Ensemble(self.w + '/zk', self.ports, [f'maxSessionTimeout={TIMEOUT * 1000}'])
         self.c = 'zk://' + ','.join(f'127.0.0.1:{p}' for p in self.ports)
         self.options = ['-o', 'write']

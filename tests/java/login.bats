@@ -29,7 +29,7 @@ reads_secret() {
     openssl req -x509 -newkey rsa:2048 -nodes -keyout "$W/key.pem" -out "$W/cert.pem" -days 2 -subj /CN=localhost \
         -addext subjectAltName=IP:127.0.0.1
     cat "$W/key.pem" "$W/cert.pem" >"$W/both.pem"
-    port=$((20000 + RANDOM % 10000))
+    port=$(reserve_ports 1)
     start_zookeeper 1 secureClientPort=$port serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory \
         ssl.keyStore.location="$W/both.pem" ssl.trustStore.location="$W/cert.pem"
     shell "create /brokers"
@@ -71,7 +71,7 @@ reads_secret() {
         command -v $word >/dev/null || skip "no $word (Debian: krb5-kdc krb5-admin-server)"
     done
     [ -n "$(find /usr/lib -path '*sasl2/libgssapiv2.so')" ] || skip "no libsasl2-modules-gssapi-mit"
-    local port=$((20000 + RANDOM % 10000))
+    port=$(reserve_ports 1)
     export KRB5_CONFIG=$W/krb5.conf KRB5_KDC_PROFILE=$W/kdc.conf
     printf '%s\n' '[libdefaults]' default_realm=TEST dns_canonicalize_hostname=false udp_preference_limit=1 \
         '[realms]' 'TEST = {' "kdc = 127.0.0.1:$port" '}' '[domain_realm]' localhost=TEST >"$KRB5_CONFIG"

@@ -4,8 +4,10 @@ load ../lib/mount
 load ../lib/jvm
 
 setup_file() {
-    export R=$BATS_FILE_TMPDIR JVMS=$BATS_FILE_TMPDIR/jvms P=$((20000 + $$ % 2000 * 6))
-    local n id status=0 nodes=()
+    export R=$BATS_FILE_TMPDIR JVMS=$BATS_FILE_TMPDIR/jvms
+    local n id status=0 nodes=() ports
+    read -ra ports < <(reserve_ports 6) # three controllers, then three brokers
+    export BOOTSTRAP=127.0.0.1:${ports[3]}
     id=$("$JVM" run kafka.tools.StorageTool random-uuid) || status=$?
     [ "$status" != 77 ] || skip "${id#skipped: }"
     is "$status" 0 "exit status of StorageTool"
@@ -13,8 +15,8 @@ setup_file() {
         mkdir "$R/$n"
         printf '%s\n' version=1 "cluster.id=$id" "node.id=$n" >"$R/$n/meta.properties"
         printf '%s\n' process.roles=broker,controller "node.id=$n" "log.dirs=$R/$n" \
-            "controller.quorum.voters=1@127.0.0.1:$((P + 1)),2@127.0.0.1:$((P + 2)),3@127.0.0.1:$((P + 3))" \
-            "listeners=PLAINTEXT://127.0.0.1:$((P + 3 + n)),CONTROLLER://127.0.0.1:$((P + n))" \
+            "controller.quorum.voters=1@127.0.0.1:${ports[0]},2@127.0.0.1:${ports[1]},3@127.0.0.1:${ports[2]}" \
+            "listeners=PLAINTEXT://127.0.0.1:${ports[n + 2]},CONTROLLER://127.0.0.1:${ports[n - 1]}" \
             controller.listener.names=CONTROLLER listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT \
             >"$R/$n.properties"
         (start_jvm kafka "$R/$n.properties"; echo "$SAID" >"$R/$n.pid") &
@@ -41,7 +43,7 @@ signal() { # SIGNAL NODE...
 }
 
 @test "the mount says what Kafka's own tool says" {
-    local tool=("$JVM" run org.apache.kafka.tools.TopicCommand --bootstrap-server "127.0.0.1:$((P + 4))")
+    local tool=("$JVM" run org.apache.kafka.tools.TopicCommand --bootstrap-server "$BOOTSTRAP")
     mount_log 1
     "${tool[@]}" --create --topic orders --partitions 3 --replication-factor 3 --config retention.ms=60000
     until_says '[123]' leader orders 2

@@ -22,6 +22,7 @@ import tempfile
 import time
 
 import zookeeper
+from ports import hold_until_end_of, reserve_ports
 
 LIMIT = 120  # seconds for a server to answer
 KAFKA = '3.9.1'  # the default; the file `jars` has the other versions
@@ -134,7 +135,7 @@ class Ensemble:
 
     def __init__(self, where, ports, settings=()):
         self.dir, self.ports, self.processes = where, ports, [None] * len(ports)
-        peers = zookeeper.free_ports(2 * len(ports))
+        peers = reserve_ports(2 * len(ports))
         for i, port in enumerate(ports):
             os.makedirs(f'{where}/{i + 1}/data', exist_ok=True)
             with open(f'{where}/{i + 1}/data/myid', 'w') as f:
@@ -172,12 +173,13 @@ class Ensemble:
 def main():
     what, args = sys.argv[1], sys.argv[2:]
     if what == 'zookeeper':
-        e = Ensemble(os.path.abspath(args[0]), zookeeper.free_ports(int(args[1])), args[2:])
+        e = Ensemble(os.path.abspath(args[0]), reserve_ports(int(args[1])), args[2:])
         try:
             e.start_all()
         except BaseException:
             e.close()
             raise
+        hold_until_end_of(e.processes[0].pid)  # a follower does not bind its quorum port yet
         print(','.join(f'127.0.0.1:{p}' for p in e.ports), *[p.pid for p in e.processes])
     elif what == 'kafka':
         log, word = args[0] + '.log', KAFKA_STARTED

@@ -45,6 +45,11 @@ broker_file() {
         controlled.shutdown.retry.backoff.ms=100 "$@"
 }
 
+# reserve_ports COUNT: prints unused ports that no other test gets until this test, or this file in setup_file, has ended.
+reserve_ports() {
+    "$BATS_TEST_DIRNAME/../lib/ports.py" reserve $$ "$1"
+}
+
 # use_free_ports DIR: the brokers of this clone take free ports. Their own are the same in every clone.
 use_free_ports() {
     sed -i 's,^listeners=.*,listeners=PLAINTEXT://127.0.0.1:0,' "$1"/server-*.properties

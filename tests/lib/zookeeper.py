@@ -7,15 +7,6 @@ NO_NODE = -101
 ANYBODY = struct.pack('>ii', 1, 31) + b'\0\0\0\5world\0\0\0\6anyone'
 
 
-def free_ports(n):
-    """Of the loopback, different ones."""
-    sockets = [socket.create_server(('127.0.0.1', 0)) for _ in range(n)]
-    ports = [s.getsockname()[1] for s in sockets]
-    for s in sockets:
-        s.close()
-    return ports
-
-
 def answers(port):
     """Is there a server that serves? One that is still starting, or has no quorum, refuses, ends or forgets a session."""
     try:

@@ -4,6 +4,7 @@ import subprocess
 import jvm
 import zookeeper
 from mounted import Mounted
+from ports import reserve_ports
 from story import PATIENCE, equal, eventually, find
 from suite import suite
 
@@ -39,7 +40,7 @@ def says(status, pattern, *command):
 
 
 def read_only_mode(run):
-    servers = Ensemble(run, 'read-only', zookeeper.free_ports(2), ['localSessionsEnabled=true'], [READ_ONLY])
+    servers = Ensemble(run, 'read-only', reserve_ports(2), ['localSessionsEnabled=true'], [READ_ONLY])
     servers.start_cluster()
     early, late = (Mounted(run.kafkafs, run.scratch, None, name) for name in ('early', 'late'))
     for mount in early, late:
@@ -62,14 +63,14 @@ def read_only_mode(run):
 
 
 def read_only_mode_without_sessions(run):
-    servers = Ensemble(run, 'no-sessions', zookeeper.free_ports(2), java_options=[READ_ONLY])
+    servers = Ensemble(run, 'no-sessions', reserve_ports(2), java_options=[READ_ONLY])
     servers.start(0)
     eventually(lambda: says(1, 'no quorum.*localSessionsEnabled=true', run.kafkafs, '--dump', servers.source))
 
 
 def several_addresses(run):
     """The name is in a copy of /etc/hosts, which only this command sees."""
-    port, other = zookeeper.free_ports(2)
+    port, other = reserve_ports(2)
     Ensemble(run, 'alone', [port, other]).start(0)
     Ensemble(run, 'serving', [port], ['clientPortAddress=127.0.0.2']).start(0)
     hosts = run.scratch / 'hosts'
@@ -83,7 +84,7 @@ def several_addresses(run):
 def required_login(run):
     server, client = run.scratch / 'server.jaas', run.scratch / 'client.jaas'
     server.write_text(f'Server {{ {DIGEST} user_anna="a}}b;//c"; }};')
-    servers = Ensemble(run, 'sasl', zookeeper.free_ports(1), ['authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider'],
+    servers = Ensemble(run, 'sasl', reserve_ports(1), ['authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider'],
                        [f'-Djava.security.auth.login.config={server}', '-Dzookeeper.sessionRequireClientSASLAuth=true'])
     servers.start_all()
     for _ in range(20):  # the server closes the connection right after its answer

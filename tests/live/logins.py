@@ -6,7 +6,7 @@ import socket
 import subprocess
 from pathlib import Path
 
-import zookeeper
+from ports import reserve_ports
 from servers import Kraft
 from story import PATIENCE, equal, eventually, find
 from suite import suite
@@ -88,7 +88,7 @@ class Site:
     def start_kdc(self, run):
         assert shutil.which('krb5kdc') and shutil.which('kadmin.local') and any(Path('/usr/lib').glob('*/sasl2/libgssapiv2.so')), \
             'run: apt-get install krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit'
-        address = f'127.0.0.1:{zookeeper.free_ports(1)[0]}'
+        address = f'127.0.0.1:{reserve_ports(1)[0]}'
         (self.dir / 'krb5.conf').write_text('\n'.join([
             '[libdefaults]', 'default_realm=TEST', 'dns_canonicalize_hostname=false', 'dns_lookup_kdc=false', 'udp_preference_limit=1',
             '[kdcdefaults]', f'kdc_listen={address}', f'kdc_tcp_listen={address}',

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import jvm
 import zookeeper
+from ports import reserve_ports
 
 START_FASTER = ['-Xmn128m', '-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote']
 SMALL = '''\
@@ -41,10 +42,8 @@ class Servers(contextlib.AbstractContextManager):
 
     def port(self, node, listener):
         """A node keeps its ports when it restarts."""
-        while (node, listener) not in self.ports:
-            port, = zookeeper.free_ports(1)
-            if port not in self.ports.values():
-                self.ports[node, listener] = port
+        if (node, listener) not in self.ports:
+            self.ports[node, listener], = reserve_ports(1)
         return self.ports[node, listener]
 
     def address(self, node, listener='PLAINTEXT'):
@@ -160,7 +159,7 @@ class ZooKeeperMode(Servers):
 
     def __init__(self, *args, **kwargs):
         super().__init__(*args, **kwargs)
-        self.ensemble = jvm.Ensemble(str(self.dir / 'zookeeper'), zookeeper.free_ports(1),
+        self.ensemble = jvm.Ensemble(str(self.dir / 'zookeeper'), reserve_ports(1),
                                      ['forceSync=no', 'preAllocSize=1024', 'maxSessionTimeout=60000'])
         self.zookeeper = f'127.0.0.1:{self.ensemble.ports[0]}'
 
