@@ -161,12 +161,12 @@ events() {
 }
 
 @test "-o write: while the ensemble is away a change waits, then fails" {
+    short_sessions
     mount_ensemble -o write
     zk away
     zk disconnect
-    sleep 2 # of the 3 seconds of a session: the call has what is left, no three more
-    refused "timed out" timeout 2.5 mkdir "$M/admin/delete_topics/orders"
-    zk back
+    refused "timed out" mkdir "$M/admin/delete_topics/orders" # test_out_of_reach checks how long it waits
+    ensemble_returns
     until_says "connected *" cat "$(S source)"
     mkdir "$M/admin/delete_topics/orders"
 }
@@ -181,15 +181,24 @@ events() {
     refused "this user may not read 1 znodes" "$KAFKAFS" --dump "zk://$Z"
 }
 
-@test "the ensemble goes away: as before for the session's timeout, then errors, then all is back" {
+@test "the ensemble goes away: the tree is still shown while the session lasts" {
+    zk timeout 600000
+    mount_ensemble
+    zk away
+    zk disconnect
+    until_says "disconnected *" cat "$(S source)"
+    is "$(cat "$M/controller_epoch")" 7
+}
+
+@test "the ensemble stays away: errors after the session's timeout, then all is back" {
+    short_sessions
     mount_ensemble
     cat "$M/controller"
     zk away
     zk disconnect
-    is "$(cat "$M/controller_epoch")" 7
     until_says "*timed out" cat "$M/controller_epoch"
     for path in "$M/brokers" "$M/brokers/topics/orders/.data" "$(S topics/orders/deletion)" "$(S settled)"; do
-        refused "timed out" timeout 5 cat "$path"
+        refused "timed out" timeout 30 cat "$path"
     done
     refused "timed out" ls "$M/brokers/topics"
     refused "timed out" ls "$M"
@@ -200,7 +209,7 @@ events() {
     grep -q " disconnected: " "$(S events)"
     zk set /controller_epoch 8
     zk delete /controller
-    zk back
+    ensemble_returns
     until_says 8 cat "$M/controller_epoch"
     refused "$ENOENT" cat "$M/controller"
     [[ $(cat "$(S source)") == "connected "* ]]

@@ -11,6 +11,17 @@ start_ensemble() {
     done
 }
 
+# short_sessions: for a test that waits until a session is over. Call it before the mount. Other tests get the 18 seconds
+# that kafkafs asks for, so that a busy machine does not break their connection.
+short_sessions() {
+    zk timeout 3000
+}
+# ensemble_returns: ends an outage, with sessions of the usual length.
+ensemble_returns() {
+    zk timeout 0
+    zk back
+}
+
 # zk WORD...: another client of the ensemble, or its misbehaviour.
 zk() {
     local answer

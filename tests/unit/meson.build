@@ -57,7 +57,9 @@ rooms = {
 wrapped = {
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/addresses': ['getaddrinfo'],
-    'store/zookeeper_servers': ['getaddrinfo'],
+    'store/zookeeper': ['clock_gettime', 'poll'],
+    'store/zookeeper_acls': ['clock_gettime', 'poll'],
+    'store/zookeeper_servers': ['clock_gettime', 'getaddrinfo', 'poll'],
     'client/token': ['g_get_monotonic_time'],
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
@@ -82,7 +84,7 @@ threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines',
     'write', 'intake', 'journal', 'queue', 'settle', 'store', 'zookeeper']
 threaded_programs = []
 # these start first, so that no core is idle at the end
-slow = ['store/file', 'core/faults', 'saved/saved', 'store/zookeeper', 'fuse/stream']
+slow = ['store/file', 'core/faults', 'saved/saved', 'fuse/stream']
 foreach room, tests : rooms
     foreach name : tests[1]
         link_args = []

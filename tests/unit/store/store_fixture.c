@@ -95,7 +95,7 @@ static int open_remote(const struct store_config *config, unsigned mischief, str
     f->ensemble = ensemble_start(now_ms, f);
     ensemble_misbehave(f->ensemble, mischief);
     const struct zookeeper_config zookeeper = {
-            .servers = ensemble_address(f->ensemble), .session_timeout_ms = 10000, .mirror = f->mirror};
+            .servers = ensemble_address(f->ensemble), .session_timeout_ms = 60000, .mirror = f->mirror};
     return store_open_zookeeper(&zookeeper, config, ret, ret_why);
 }
 

@@ -4,11 +4,12 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include "fs/store/zookeeper/zookeeper.h"
 #include "tests/fixture/seed.h"
+#include "tests/fixture/virtual_clock.h"
 
-#define TIMEOUT_MS 300 /* as the ensemble in the fixture grants it */
+#define TIMEOUT_MS 300
+#define STEP_MS 1 /* the virtual time that a store_step() takes if it does not wait */
 
 static struct fixture f;
 static struct ensemble *e;
@@ -262,29 +263,27 @@ static void test_second_server(void **state)
     ensemble_stop(other);
 }
 
-static int64_t elapsed_ms(int64_t since_us)
-{
-    return (g_get_monotonic_time() - since_us) / 1000;
-}
-
-/* As before for the length of the session's timeout, then nobody waits any more; and it comes back by itself. */
+/* A call waits for what is left of the session's timeout. After that no call waits, and the store reconnects by
+ * itself. */
 static void test_out_of_reach(void **state)
 {
     static const unsigned kinds[] = {ENSEMBLE_AWAY, ENSEMBLE_SILENT};
     must_open(&(struct zookeeper_config){0});
-    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(kinds); i++) {
         assert_int_equal(sync_store(), ZOK);
         assert_true(store_in_reach(f.store));
-        ensemble_misbehave(e, kinds[i]);
-        int64_t start = g_get_monotonic_time();
+        ensemble_misbehave(e, kinds[i / 2]);
+        int64_t heard_ms = virtual_ms;
+        while (i % 2 && virtual_ms < heard_ms + TIMEOUT_MS / 2)
+            store_step(f.store);
         assert_int_equal(sync_store(), ZOPERATIONTIMEOUT);
-        assert_in_range(elapsed_ms(start), TIMEOUT_MS / 3, TIMEOUT_MS + 700);
+        assert_in_range(virtual_ms - heard_ms, TIMEOUT_MS - STEP_MS, TIMEOUT_MS + STEP_MS);
         assert_int_equal(last_state, STORE_DISCONNECTED);
         while (store_in_reach(f.store))
-            usleep(1000);
-        start = g_get_monotonic_time();
+            store_step(f.store);
+        int64_t start_ms = virtual_ms;
         assert_int_equal(sync_store(), ZOPERATIONTIMEOUT);
-        assert_in_range(elapsed_ms(start), 0, 200);
+        assert_in_range(virtual_ms - start_ms, 0, STEP_MS);
         ensemble_misbehave(e, 0);
         while (last_state != STORE_CONNECTED)
             store_step(f.store);

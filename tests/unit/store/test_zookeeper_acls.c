@@ -4,10 +4,11 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/store/zookeeper/zookeeper.h"
+#include "tests/fixture/virtual_clock.h"
 
 /* The audit's pace follows from the timeout that the client asks for. */
 #define QUICK_AUDIT_MS 90
-#define PINGED_SOON_MS 3000
+#define PINGED_SOON_MS 300
 #define NO_AUDIT_MS (3600 * 1000)
 
 static struct fixture f;
@@ -156,7 +157,7 @@ static void test_idle_ensemble_is_not_read(void **state)
     must_open(QUICK_AUDIT_MS);
     refresh();
     unsigned reads = ensemble_reads(e);
-    for (int64_t end = g_get_monotonic_time() + QUICK_AUDIT_MS * G_GINT64_CONSTANT(1000); g_get_monotonic_time() < end;)
+    for (int64_t end_ms = virtual_ms + PINGED_SOON_MS; virtual_ms < end_ms;)
         store_step(f.store);
     assert_int_equal(ensemble_reads(e), reads);
 }

@@ -5,6 +5,7 @@
 #include "fs/store/zookeeper/zookeeper.h"
 #include "tests/fixture/addresses.h"
 #include "tests/fixture/ensemble.h"
+#include "tests/fixture/virtual_clock.h"
 
 static const char *const marks[] = {"/first", "/second"};
 static struct ensemble *servers[2];
@@ -63,7 +64,7 @@ static char *load(unsigned first, unsigned second, bool read_only)
     ensemble_misbehave(servers[1], second);
     const struct store_config config = {.now_ms = now_ms, .feed = feed, .state = on_state};
     const struct zookeeper_config zookeeper = {
-            .servers = SEVERAL ":1", .session_timeout_ms = 2000, .read_only = read_only, .mirror = mirror};
+            .servers = SEVERAL ":1", .session_timeout_ms = 300, .read_only = read_only, .mirror = mirror};
     assert_int_equal(store_open_zookeeper(&zookeeper, &config, &store, &why), 0);
     store_load(store, mirror_load, mirror, &why);
     return why;
