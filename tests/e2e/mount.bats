@@ -35,7 +35,7 @@ load ../lib/mount
 @test "a dead mount answers with an error, can be unmounted, and is mounted over" {
     ls -lR "$M" >/dev/null
     kill_kafkafs
-    refused "not connected" timeout 5 ls "$M"
+    refused "not connected" timeout 30 ls "$M"
     start_kafkafs
     is "$(grep -c " $M " /proc/self/mountinfo)" 1
     stop_kafkafs

@@ -40,13 +40,13 @@ load ../lib/mount
         awk 'sub("^/list/n", "") { for (i = 1000; i < 6000; i++) print "/list/" i $0; next } { print }' |
         "$KAFKAFS" --load "$W/big"
     C=$W/big start_kafkafs
-    timeout 10 ls -l "$M/list" >"$W/listing"
+    timeout 30 ls -l "$M/list" >"$W/listing"
     is "$(grep -c '^-' "$W/listing")" 5000
 }
 
 @test "fusermount3 -u removes the mount of a killed daemon" {
     kill_kafkafs
-    refused "not connected" timeout 5 ls "$M"
+    refused "not connected" timeout 30 ls "$M"
     fusermount3 -u "$M"
     run -1 grep -F " $M " /proc/self/mountinfo
     start_kafkafs

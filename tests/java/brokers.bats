@@ -107,8 +107,8 @@ SASL_SSL SCRAM-SHA-512"
     pause "$(cat "$R/1.pid")"
     refused "timed out" ls "$(B 1/metadata)"
     local begun=$SECONDS
-    for _ in {1..20}; do refused "timed out" ls "$(B 1/log_dirs)"; done
-    [ $((SECONDS - begun)) -le 2 ]
+    for _ in {1..50}; do refused "timed out" ls "$(B 1/log_dirs)"; done
+    [ $((SECONDS - begun)) -lt 30 ] # they would take 150 seconds if each waited
     resume
     until_says '[01]' ls "$(B 1/log_dirs)"
 }

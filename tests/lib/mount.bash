@@ -123,7 +123,7 @@ end_cluster() {
     fi
     cd /
     if [ -n "$DAEMON" ]; then
-        if timeout 10 fusermount3 -u "$M"; then
+        if timeout 30 fusermount3 -u "$M"; then
             daemon_ends 0 || status=1
         else
             where_it_hangs

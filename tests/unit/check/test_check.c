@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <time.h>
 #include "controller/check/report.h"
 #include "controller/kafka/znodes.h"
 #include "fs/saved/text.h"
@@ -335,9 +336,9 @@ static void test_large_values_are_quick(void **state)
         for (int n = SIZE; text->len < SIZE; n--)
             g_string_append_printf(text, i == 0 ? "%d," : i == 1 ? ",\"%d\":[]" : ",\"k%d\":5", n);
         g_string_append(text, i == 0 ? "1]}}\n" : "}}\n");
-        gint64 start = g_get_monotonic_time();
+        clock_t start = clock();
         check_report_free(check_text(text->str, NULL));
-        assert_true(g_get_monotonic_time() - start < 5 * G_USEC_PER_SEC);
+        assert_true(clock() - start < 5 * CLOCKS_PER_SEC); /* CPU time, which other processes do not add to */
     }
 }
 

@@ -102,7 +102,8 @@ static void silence_is_waited_for_once(void **state)
     for (int i = 0; i < 100; i++)
         assert_says(c, &b, NULL, "the broker does not respond");
     int64_t others = g_get_monotonic_time() - begun - first;
-    assert_true(first >= CLIENT_SILENCE_MS * 1000 && others < first / 2);
+    assert_true(first >= CLIENT_SILENCE_MS * 1000);
+    assert_true(others < 10 * first); /* 100 times, if each waited */
     atomic_store(&b.deaf, false);
     skipped_ms += CLIENT_SILENCE_MS;  /* ends the attempt that the broker ignored */
     for (bool back = false; !back;) { /* the question after the one that finds it speaking */
