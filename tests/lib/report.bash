@@ -1,6 +1,17 @@
 # Counting and showing results; sourced by tests/run. Every stage adds what it ran to three totals.
 PASSED=0 FAILED=0 SKIPPED=0
 SKIPS=()
+NOT_RUN= # the summary's note on stages that were left out
+HANG_SECONDS=1800
+
+# limited COMMAND...: a program that hangs is ended, and fails. A shell function has to limit its own waits.
+limited() {
+    local status=0
+    [ "$(type -t "$1")" != function ] || { "$@"; return; }
+    timeout --foreground -k 10 "$HANG_SECONDS" "$@" || status=$?
+    [ $status != 124 ] || echo "# $1 has not ended after $HANG_SECONDS seconds"
+    return $status
+}
 
 # count PASSED FAILED SKIPPED: adds to the totals and remembers the stage's own sums.
 count() {
@@ -13,7 +24,7 @@ check() {
     local label=$1 log status
     shift
     log=$LOGS/${label//[^A-Za-z0-9._-]/_}.log
-    "$@" >"$log" 2>&1 </dev/null && { count 1 0 0; return 0; }
+    limited "$@" >"$log" 2>&1 </dev/null && { count 1 0 0; return 0; }
     status=$?
     count 0 1 0
     echo "FAILED $label (exit $status, $log)"
@@ -83,7 +94,7 @@ tap_skips() {
 tap() {
     local log=$LOGS/$1.tap status=0
     shift
-    "$@" >"$log" 2>&1 </dev/null || status=$?
+    limited "$@" >"$log" 2>&1 </dev/null || status=$?
     count_tap "$log" "$status"
 }
 
@@ -93,6 +104,7 @@ summary() {
         echo "== skipped"
         printf '%s\n' "${SKIPS[@]}" | sort | uniq -c
     fi
+    [ -z "$NOT_RUN" ] || echo "== $NOT_RUN"
     echo "== total ($SECONDS s)"
     echo "$PASSED passed, $FAILED failed, $SKIPPED skipped"
     [ "$FAILED" = 0 ] && [ "$PASSED" != 0 ]

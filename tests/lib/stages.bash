@@ -1,4 +1,15 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
+DEFAULT_STAGES=(style unit simulation e2e compat golden example)
+# The first ones mostly wait for Kafka, which leaves CPU time for the builds of the last ones.
+REMAINING_STAGES=(live clusters java bench faults asan tsan fuzz package)
+MANUAL_STAGES=(fresh lag)
+QUICK_STAGES=(style unit e2e compat)
+ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
+   live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
+   faults                 kill -9, failing system calls and disks, power cuts, corruption
+   asan, tsan, fuzz       sanitizers and fuzzers
+   bench, package         each benchmark at a tiny size; the Debian package'
+
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
 ASAN_E2E=(addresses replication bootstrap kraft_outage ensemble remote guard_tools undo drain brokers create delete delete_waits disks files values writing state raw mount dump saved)
 TSAN_E2E=(addresses bootstrap ensemble remote undo brokers events create delete writing)
@@ -6,6 +17,15 @@ TSAN_E2E=(addresses bootstrap ensemble remote undo brokers events create delete 
 # scaled SHORT LONG: the one for this run.
 scaled() {
     if [ "$LONG" = 0 ]; then echo "$1"; else echo "$2"; fi
+}
+
+# selected STAGE...: is one of them part of this run?
+selected() {
+    local name
+    for name; do
+        [[ " ${STAGES[*]} " != *" $name "* ]] || return 0
+    done
+    return 1
 }
 
 mounts_below() {
@@ -92,6 +112,7 @@ stage_build() {
     built plain || { summary; exit 1; }
     check rooms-linked tests/lib/rooms build
     build_ahead
+    ! selected package || start_package
 }
 
 # ---- unit tests ------------------------------------------------------------------------------------------------------
@@ -177,7 +198,7 @@ stage_lag() {
 # live_suites STAGE: the suites of tests/live that belong to this stage.
 live_suites() {
     can_mount "$1" || return
-    tap "$1" timeout --foreground -k 10 1800 tests/live/run --stage "$1" --logs "$LOGS/$1" build/kafkafs
+    tap "$1" tests/live/run --stage "$1" --logs "$LOGS/$1" build/kafkafs
 }
 stage_live() {
     live_suites live
@@ -186,6 +207,7 @@ stage_clusters() {
     live_suites clusters
 }
 stage_java() {
+    tap lint-java tests/style/lint --java build
     # each file starts several JVMs
     JOBS=$((JOBS < 2 ? JOBS : 2)) e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
     campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
@@ -220,12 +242,11 @@ stage_example() {
 
 # ---- the Debian package ----------------------------------------------------------------------------------------------
 
-# start_package: runs the package test in the background, once. An earlier stage that leaves a core idle may call it.
+# start_package: runs the package test in the background, with the CPU time that earlier stages leave.
 start_package() {
-    [ -z "${PACKAGE_PID-}" ] || return 0
     # the optimized package is slow to compile; --long and the fresh stage build it
     # shellcheck disable=SC2016
-    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout 0 nice -n 19 \
+    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout "$((HANG_SECONDS * 2))" nice -n 19 \
         sh -c 'tests/package/run && : >"$0"' "$SCRATCH/package-passed" >"$LOGS/package.out" 2>&1 </dev/null &
     PACKAGE_PID=$!
     disown
@@ -237,14 +258,13 @@ package_passed() {
 }
 stage_package() {
     can_mount package || return
-    start_package
     check package package_passed
 }
 stage_fresh() {
     local release
     can_mount fresh || return
     for release in ${RELEASES:-bookworm trixie}; do
-        tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
+        HANG_SECONDS=$((HANG_SECONDS * 4)) tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
         sed -nE "/^== (skipped|total)/,\$s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
     done
 }
@@ -259,7 +279,6 @@ stage_compat() {
     e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
 }
 stage_bench() {
-    [[ " ${STAGES[*]} " != *" package "* ]] || start_package
     # no time is judged, so the JVMs need not optimize
     JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
 }
@@ -271,7 +290,7 @@ stage_bench() {
 campaigns() {
     local label=$1 sums line
     shift
-    tests/fault/run build/kafkafs "$@" >"$LOGS/$label.log" 2>&1 </dev/null
+    limited tests/fault/run build/kafkafs "$@" >"$LOGS/$label.log" 2>&1 </dev/null
     if sums=$(tail -n 1 "$LOGS/$label.log" | grep -oE '^[0-9]+ passed, [0-9]+ failed'); then
         count "${sums%% *}" "$(cut -d' ' -f3 <<<"$sums")" 0
     else

@@ -1,38 +1,6 @@
-# Controls for tests/style/lint: mistakes planted in a scratch repository, whose first commit is the release.
+# Controls for tests/style/lint: planted mistakes. tests/java/lint.bats has those in Java.
 bats_require_minimum_version 1.5.0
-
-setup() {
-    ROOT=$(realpath "$BATS_TEST_DIRNAME/../..")
-    export GIT_CONFIG_GLOBAL=/dev/null
-    git init -q "$BATS_TEST_TMPDIR/repository"
-    cd "$BATS_TEST_TMPDIR/repository" || return
-    cp "$ROOT"/.clang-{format,tidy} .
-    mkdir tests
-    echo 'import os' >old.py
-    echo 'int  old(int a) { return a == a; }' >old.c
-    printf '%s\n' '#!/bin/sh' 'cd somewhere' 'ls' >old
-    commit
-    git tag release
-}
-
-commit() {
-    git add --all
-    git -c user.name=test -c user.email=test@kafkafs.invalid commit -qm step
-}
-
-lint() {
-    "$ROOT/tests/style/lint" --release release "$ROOT/build"
-}
-
-# fails LINTER TEXT: that linter alone fails, and its finding contains the text.
-fails() {
-    local report status=0
-    report=$(lint) || status=$?
-    echo "$report"
-    [ "$status" = 1 ]
-    [ "$(awk '/^not ok/ { print $4 }' <<<"$report")" = "$1" ]
-    [[ $report == *"$2"* ]]
-}
+load scratch_repository
 
 # c_function STATEMENT
 c_function() {
@@ -43,9 +11,8 @@ c_function() {
     c_function 'return a;' >new.c
     printf '%s\n' 'def f(a: int) -> int:' '    return a' >new.py
     echo '! false || exit' >tests/new.bats
-    echo 'class New {}' >New.java
     run -0 lint
-    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 7 ]
+    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 6 ]
 }
 
 @test "clang-format fails on a new file, and on an old file that was edited" {
@@ -90,11 +57,6 @@ c_function() {
     fails mypy '[no-untyped-def]'
     mv new.py tests
     lint
-}
-
-@test "javac fails on a warning" {
-    echo 'class New { java.util.List list; }' >New.java
-    fails javac '[rawtypes]'
 }
 
 @test "a negated command in a bats file fails" {

@@ -21,3 +21,11 @@ summary_of() {
     run -1 summary_of 0 1..0
     [ "${lines[-1]}" = '0 passed, 1 failed, 0 skipped' ]
 }
+
+@test "a program that hangs fails, whether or not it prints TAP" {
+    # shellcheck disable=SC2016 # the inner shell expands it
+    LOGS=$BATS_TEST_TMPDIR run -1 bash -c '. "$0"; HANG_SECONDS=0.1; check a sleep 600; tap b sleep 600; summary' \
+        "$BATS_TEST_DIRNAME/../lib/report.bash"
+    [ "$(grep -c 'sleep has not ended after' <<<"$output")" = 2 ]
+    [ "${lines[-1]}" = '0 passed, 2 failed, 0 skipped' ]
+}
