@@ -3,142 +3,7 @@
 load ../lib/mount
 load ../lib/ensemble
 load tree
-
-TIME='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:]{8}(\.[0-9]+)?Z'
-
-setup() {
-    new_cluster listeners=PLAINTEXT://127.0.0.1:0
-    cd "$W" || return
-}
-
-teardown() {
-    local result=0
-    end_cluster || result=1
-    if [ -n "${HOSTED-}" ]; then DAEMON=$HOSTED daemon_ends 0 || result=1; fi
-    if [ -n "${ENSEMBLE_PID-}" ]; then kill "$ENSEMBLE_PID"; fi
-    return $result
-}
-
-# exits STATUS ARGUMENT...: runs kafkafs, with its output in the files out and err.
-exits() {
-    local result=0
-    "$KAFKAFS" "${@:2}" >out 2>err 3>&- 4>&- || result=$?
-    is "$result" "$1" "exit status of kafkafs ${*:2} ($(<err))"
-}
-
-# has_line FILE PATTERN
-has_line() {
-    grep -Eqx -- "$2" "$1" || fail "$1 has no line '$2': $(head -n 20 "$1")"
-}
-
-# matches TEXT PATTERN
-matches() {
-    [[ $1 =~ ^($2)$ ]] || fail "got '$1', want '$2'"
-}
-
-# has_json FILE FILTER
-has_json() {
-    is "$(jq "$2" "$1")" true "$2 of $(<"$1")"
-}
-
-# has_keys FILE OBJECT KEY...
-has_keys() {
-    is "$(jq -c --arg want "${*:3}" "(\$want / \" \") - ($2 | keys)" "$1")" '[]' "missing keys of $1"
-}
-
-# dump_with [RULE]: a dump that triggers the rule, or a healthy one.
-dump_with() {
-    awk -v rule="${1-}" '
-        /^#/ || !NF { next }
-        $1 == "=" { skip = $2 != rule; next }
-        skip { next }
-        $1 == "-" { delete nodes[$2]; next }
-        { nodes[$1] = $0 }
-        END { for (path in nodes) print nodes[path] }' "$BATS_TEST_DIRNAME/rules.txt" | sort
-}
-
-# reports RULE ARGUMENT...
-reports() {
-    run "$KAFKAFS" --check "${@:2}"
-    [[ $output =~ (^|$'\n')(error|kraft|note)" $1 /" ]] || fail "rule $1 is not reported: $output"
-}
-
-# A mounted cluster with something to show in every part of .state.
-busy_cluster() {
-    echo "log.dirs=$D/2,$D/2b" >>"$C/server-2.properties"
-    start_kafkafs -o notify
-    mv "$D/2b" failed-disk
-    settle
-    topic orders '{"0":[1,2],"1":[1,3],"2":[3]}'
-    topic payments '{"0":[1,3]}'
-    topic moving '{"0":[1,2]}'
-    settle
-    printf '%s\n' min.insync.replicas=2 leader.replication.throttled.replicas=0:1,1:1 \
-        follower.replication.throttled.replicas=1:1 >>"$M/config/topics/orders"
-    echo log.cleaner.threads=2 >>"$M/config/brokers/1"
-    echo message.max.bytes=2000000 >>"$M/config/brokers/<default>"
-    echo producer_byte_rate=1000 >>"$M/config/users/anna"
-    echo consumer_byte_rate=2000 >>"$M/config/clients/app"
-    echo connection_creation_rate=10 >>"$M/config/ips/127.0.0.9"
-    kill_broker 3
-    delete_topic payments
-    put_line "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"moving","partition":0,"replicas":[3]}]}'
-    settle
-}
-
-# Copies the mounted tree to the mock ZooKeeper. The brokers keep running; C and M are then for a zk:// mount.
-publish_cluster() {
-    local path file
-    start_ensemble
-    while read -r path; do
-        # start_ensemble has made these.
-        if [[ $path =~ ^(admin(/delete_topics)?|brokers(/ids|/topics)?|config(/changes|/topics|/users)?)$ ]]; then continue; fi
-        file=$M/$path
-        if [ -d "$file" ]; then file+=/.data; fi
-        if [ -f "$file" ]; then zk create "/$path" "$(<"$file")"; else zk create "/$path"; fi
-    done < <(find "$M" -mindepth 1 \( -name '.*' -o -name zookeeper \) -prune -o -printf '%P\n')
-    HOSTED=$DAEMON DAEMON='' C=zk://$Z M=$W/live
-    mkdir "$M"
-}
-
-# rows TABLE d|z: the table's rows for this source, into the file rows. Fails if there are none.
-rows() {
-    grep -E "^[a-z]*$2[a-z]* " "$BATS_TEST_DIRNAME/$1" >rows
-}
-
-# check_state TABLE d|z
-check_state() {
-    local path form want file text wrong=()
-    rows "$@"
-    while read -r _ path form want; do
-        file=$M/.state/$path want=${want//@TIME@/"$TIME"}
-        want=${want//@LOGS@/"$D"}
-        case $form in
-        text) text=$(tr '\n' ';' <"$file") && matches "$text" "$want" ;;
-        line) has_line "$file" "$want" ;;
-        event) has_line "$file" "$TIME $want" ;;
-        json) is "$(wc -l <"$file")" 1 && has_json "$file" "$want" ;;
-        link) matches "$(readlink "$file")" "$want" ;;
-        *) false ;;
-        esac || wrong+=("$path")
-        [[ $'\n'$(ls "${file%/*}")$'\n' == *$'\n'"${file##*/}"$'\n'* ]] || wrong+=("$path (not listed)")
-    done <rows
-    is "${wrong[*]}" "" "paths that differ from $1"
-}
-
-# check_metrics d|z
-check_metrics() {
-    local name type label suffix suffixes
-    cat "$M/.state/metrics" >metrics
-    rows metrics.txt "$1"
-    while read -r _ name type label; do
-        has_line metrics "# TYPE $name $type"
-        suffixes=('')
-        if [ "$type" = summary ]; then suffixes=(_sum _count); fi
-        if [ -n "$label" ]; then label="\\{(.*,)?$label(,.*)?\\}"; else label='(\{.*\})?'; fi
-        for suffix in "${suffixes[@]}"; do has_line metrics "$name$suffix$label [0-9.e+-]+"; done
-    done <rows
-}
+load released
 
 # ---- flags and exit statuses ----
 
@@ -248,6 +113,22 @@ END
     has_json out '.findings[0] | [.words, .cure, .cure[0] | type] == ["string", "array", "string"]'
 }
 
+@test "--json keys for a source that cannot be read whole" {
+    start_ensemble
+    zk deny /config/users
+    exits 2 --check --json "zk://$Z"
+    has_json out '[.unreadable, .incomplete] == [1, true]'
+}
+
+@test "--chroot and -o chroot; --ch still means --check" {
+    dump_with >tree
+    { echo /; sed -E 's,^/ ,/a ,; t; s,^,/a,' tree; sed -E 's,^/ ,/b ,; t; s,^,/b,' tree; } >two
+    exits 2 --check two
+    exits 0 --ch --chroot=/a two
+    C=two start_kafkafs -o chroot=/b
+    is "$(ls "$M/brokers/ids")" 1
+}
+
 @test "--zk-tls-config-file and --zk-auth-file" {
     local port proxy
     start_ensemble
@@ -310,6 +191,19 @@ END
     has_line "$M/.state/topics/t/deletion" 'queued(: .+)?'
     exits 0 --dump "$C"
     has_line out '/admin/delete_topics/t .*'
+}
+
+@test "-o guard and -o noguard; the last one counts" {
+    local options
+    for options in guard noguard,guard; do
+        start_kafkafs -o $options
+        topic "t-${#options}" '{"0":[1]}'
+        put_line "$M/config/topics/t-${#options}" retention.ms=-1
+        refused "$EPERM" rm "$M/config/topics/t-${#options}"
+        stop_kafkafs
+    done
+    start_kafkafs -o guard,noguard
+    rm "$M/config/topics/t-5"
 }
 
 @test "-o adopt" {
@@ -403,6 +297,34 @@ END
     is "$(getfattr --absolute-names --only-values -n user.zk.path "$M/app/%2Edata")" /app/.data
 }
 
+@test "a topic by its counts, a deletion list, a drain plan, paused replication and undo" {
+    start_kafkafs -o guard
+    cd "$M"
+    put_line brokers/topics/a '{"partitions":2,"replication_factor":2,"config":{"retention.ms":"-1"}}'
+    topic b '{"0":[1,2]}'
+    settle
+    has_json brokers/topics/a/.data '[.partitions[] | length] == [2, 2]'
+    has_json config/topics/a '.config == {"retention.ms": "-1"}'
+    put_line admin/delete_topics/.data '{"version":1,"topics":["a"]}'
+    settle
+    is "$(ls brokers/topics)" b
+
+    echo paused >.state/brokers/3/replication
+    cat .state/plans/drain/2 >"$W/plan"
+    has_json "$W/plan" '[.version, (.partitions[] | .topic, .partition, .replicas)] == [1, "b", 0, [1, 3]]'
+    cat "$W/plan" >admin/reassign_partitions
+    settle
+    is "$(cat .state/brokers/3/replication .state/partitions/reassigning | xargs)" "paused b-0"
+    echo running >.state/brokers/3/replication
+    settle
+    is "$(assigned b 0)" 1,3
+
+    echo segment.ms=900000 >>config/topics/b
+    cat .state/undo >"$W/undo"
+    sh "$W/undo"
+    has_json config/topics/b '.config == {}'
+}
+
 @test ".state, metrics and events of a cluster directory" {
     busy_cluster
     refused "$EINVAL" put_line "$M/config/topics/orders" invalid
@@ -420,6 +342,7 @@ END
     local registration
     busy_cluster
     publish_cluster
+    short_sessions
     start_kafkafs -o write
     refused "$EINVAL" put_line "$M/config/topics/orders" invalid
     check_state state.txt z
@@ -447,7 +370,7 @@ END
     zk disconnect
     until_says '*disconnected*' cat "$M/.state/source"
     has_line "$M/.state/source" "migrating, disconnected since $TIME: .+"
-    zk back
+    ensemble_returns
     until_says 'migrating, connected*' cat "$M/.state/source"
     check_state events.txt z
 }
@@ -491,7 +414,17 @@ END
         reports "$rule" tree
         count=$((count + 1))
     done < <(grep '^= ' "$BATS_TEST_DIRNAME/rules.txt")
-    [ $count -ge 124 ]
+    [ $count -ge 125 ]
+}
+
+@test "rules about the log dirs of a KRaft broker" {
+    cp -r "$BATS_TEST_DIRNAME/../kraft/4.4-outage" __cluster_metadata-0
+    printf '%s\n' version=1 node.id=3 cluster.id=AAAAAAAAQACAAAAAAAAAAA | tee meta.properties >"$D/3/meta.properties"
+    mkdir "$D"/3/{gone-0,old-0.0123456789abcdef0123456789abcdef-stray}
+    printf 'version: 0\ntopic_id: Rk3Jd7gWSxKJ1mR0yv0q9A' >"$D/3/gone-0/partition.metadata"
+    printf '%s\n' process.roles=broker node.id=3 "log.dirs=$D/3" >broker
+    reports log-dir-leftover -b broker __cluster_metadata-0
+    reports log-dir-stray -b broker __cluster_metadata-0
 }
 
 @test "rules about broker files, log dirs and the store" {

@@ -7,7 +7,7 @@ setup() {
     new_cluster
 }
 
-# unpack RELEASE cluster|clone: C is the directory; $OLD.{dump,tree,loaded} are what the release showed of it.
+# unpack RELEASE NAME: C is the directory, if NAME has one; $OLD.{dump,tree,loaded} are what the release showed of it.
 unpack() {
     rm -rf "$W/old"
     mkdir "$W/old"
@@ -15,28 +15,36 @@ unpack() {
     OLD=$W/old/$2
     C=$OLD
     # The directory has moved (4596372 wrote absolute log dirs), and fixed ports would collide with other tests.
-    sed -i -E "s|^log.dirs=/srv/|log.dirs=$W/old/|; /^listeners=/s/[0-9]+\$/0/" "$C"/*.properties
-    grep -q '^/admin/delete_topics/payments ' "$OLD.dump"
-    grep -q '^./admin/delete_topics/payments user.zk.czxid=' "$OLD.tree"
+    sed -i -E "s|^log.dirs=/srv/|log.dirs=$W/old/|; /^listeners=/s/[0-9]+\$/0/" "$W"/old/*/*.properties
+    grep -q '^/brokers/topics/orders ' "$OLD.dump"
+    grep -q '^./brokers/topics/orders user.zk.czxid=' "$OLD.tree"
 }
 
-# for_each FUNCTION: calls it for each directory of each release.
+# for_each FUNCTION [NAME...]: calls it for these items (default: cluster and clone) of each release that has them.
 for_each() {
-    local archive release kind
-    for archive in "$BATS_TEST_DIRNAME"/data/*.tar.gz; do
-        release=$(basename "$archive" .tar.gz)
-        for kind in cluster clone; do
-            if [ "$release $kind" = "4596372 clone" ]; then continue; fi
-            echo "--- $kind of $release"
-            unpack "$release" "$kind"
+    local archive release name names=("${@:2}") missing
+    [ $# -gt 1 ] || names=(cluster clone)
+    for name in "${names[@]}"; do
+        missing=$name
+        for archive in "$BATS_TEST_DIRNAME"/data/*.tar.gz; do
+            release=$(basename "$archive" .tar.gz)
+            [[ $(tar -tf "$archive") =~ (^|$'\n')"$name.dump" ]] || continue
+            echo "--- $name of $release"
+            unpack "$release" "$name"
             "$1"
+            missing=
         done
+        is "$missing" '' 'items that no release has'
     done
 }
 
 # The stored notifications must not expire, however old the archive is.
 mount_writable() {
-    start_kafkafs -o config_change_expiry=3000000000
+    start_kafkafs -o config_change_expiry=3000000000 "$@"
+}
+
+append() {
+    echo "$2" >>"$1"
 }
 
 # dumps_as SOURCE FILE
@@ -63,12 +71,22 @@ opens_whole() {
     "$KAFKAFS" --check --fail-on= "$C"
 }
 
-dump_opens_whole() {
-    local path
+# Leaves the tree of the mounted dump in $W/tree.
+dump_is_read() {
     dumps_as "$OLD.dump" "$OLD.dump"
     "$KAFKAFS" --load "$W/old/loaded" <"$OLD.dump"
     dumps_as "$W/old/loaded" "$OLD.loaded"
     read_tree "$OLD.dump"
+}
+
+kafka_dump_opens_whole() {
+    dump_is_read
+    same_tree
+}
+
+dump_opens_whole() {
+    local path
+    dump_is_read
     # A mounted dump keeps its ephemeral nodes; the recorded mount of the directory had none.
     same_tree '^\./(controller|brokers/ids/[12]) |^(\.|\./brokers/ids) user.zk.numChildren='
     while read -r path _; do
@@ -129,12 +147,59 @@ restored_dump_works() {
     configs_are_effective
 }
 
+# The clone of a Kafka 4 cluster, whose broker 9 was dead while a move waited for it.
+kraft_clone_works() {
+    local ratio=0.5
+    mount_writable -o guard
+    is "$(cd "$M/brokers/ids" && echo *)" "1 2"
+    grep -Fx retention.ms=60000 "$M/.state/brokers/2/config/topics/orders"
+    grep -Fx num.io.threads=9 "$M/.state/brokers/1/config/brokers/1"
+    is "$(xargs <"$M/.state/brokers/1/quotas/anna/cloned")" "consumer_byte_rate=7000 producer_byte_rate=1000"
+    is "$(cat "$M/.state/partitions/reassigning")" moving-0
+    start_broker 9
+    is "$(in_sync moving 0) $(cat "$M/.state/partitions/reassigning")" "1,9 "
+    # /cluster/clone: Kafka 4 has a higher minimum than 3.9, and DescribeConfigs prints values in its own way.
+    refused "$EINVAL" append "$M/config/topics/orders" segment.bytes=1000
+    append "$M/config/topics/orders" min.cleanable.dirty.ratio=.50
+    [[ $C != */kraft-clone ]] || ratio=.50
+    is "$(field "$M/config/topics/orders" '.config["min.cleanable.dirty.ratio"]')" "$ratio"
+    stop_kafkafs
+}
+
+# /cluster/origin tells a new clone to print values as the original did.
+kafka_dump_is_cloned() {
+    C=$W/old/new-clone
+    "$KAFKAFS" --clone "$OLD.dump" "$C"
+    use_free_ports "$C"
+    kraft_clone_works
+}
+
 @test "directories and clones have every node, with its data and stat fields" {
-    for_each opens_whole
+    for_each opens_whole cluster clone kraft-clone kafka-clone
 }
 
 @test "dumps load and mount with every node" {
-    for_each dump_opens_whole
+    for_each dump_opens_whole cluster clone kraft-clone kafka-clone
+}
+
+@test "a dump of kafka:// loads and mounts with every node, and can be cloned" {
+    for_each kafka_dump_opens_whole kafka
+    for_each kafka_dump_is_cloned kafka
+}
+
+@test "clones of a KRaft cluster keep its dead broker, its move, its configs and its rules" {
+    for_each kraft_clone_works kraft-clone kafka-clone
+}
+
+@test "control: without /cluster/clone or /cluster/origin, the original's rules are lost" {
+    unpack 4f8e332 kafka-clone
+    rm -r "$C/metadata"
+    grep -v '^/cluster/clone ' "$OLD.dump" | "$KAFKAFS" --load "$C"
+    mount_writable -o guard
+    append "$M/config/topics/orders" segment.bytes=1000
+    stop_kafkafs
+    grep -v '^/cluster/origin ' "$W/old/kafka.dump" | "$KAFKAFS" --clone - "$W/new-clone"
+    "$KAFKAFS" --dump "$W/new-clone" | grep '^/cluster/clone .*"parsed_values":false'
 }
 
 @test "stored configs and quotas are effective, and sequence numbers continue" {

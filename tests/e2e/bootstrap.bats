@@ -1,22 +1,18 @@
 # kafka:// without a JVM. H is a hosted cluster, which also plays the other clients. M mounts it through a proxy that
 # injects the faults named by files in P (tests/lib/kafka_proxy.py). tests/live has the same source on real Kafka.
 load ../lib/mount
+load ../lib/proxy
 
 ENOTSUP='Operation not supported' ETIMEDOUT='Connection timed out'
 
 setup() {
-    local port
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
     H=$W/hosted P=$W/proxy
-    mkdir "$H" "$P"
+    mkdir "$H"
     "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
     M=$H topic orders '{"0":[1,2],"1":[3,1]}'
     other 'echo retention.ms=1000 >config/topics/orders'
-    mkfifo "$P/port"
-    python3 -B "$BATS_TEST_DIRNAME/../lib/kafka_proxy.py" "$P" "$(field "$H/brokers/ids/1" .port)" >"$P/port" 3>&- 4>&- &
-    PROXY=$!
-    read -r port <"$P/port"
-    C=kafka://127.0.0.1:$port
+    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
 }
 teardown() {
     local status=0

@@ -13,6 +13,7 @@ DIR/requests logs the name of each request. A file DIR/FAULT.REQUEST turns a fau
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
     set.REQUEST        a JSON object of values for the fields of these names
     garble.REQUEST     holds a seed: values in the response change at random
+    expect.SaslAuthenticate   the proxy offers SASL, and accepts a login that contains this text
 """
 import contextlib
 import json
@@ -59,6 +60,8 @@ def distort(name, request, response):
     response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
     if offered := fault('only', name):
         response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES[api['ApiKey']] in offered.split()]
+    if name == 'ApiVersions' and fault('expect', 'SaslAuthenticate'):
+        response['ApiKeys'] += [{'ApiKey': key, 'MaxVersion': 1} for key, api in wire.NAMES.items() if api.startswith('Sasl')]
     if fault('applying', name):
         for entry in (entry for result in response['Results'] for entry in result['Configs'] if entry['Synonyms']):
             entry['Value'] = '0'
@@ -85,6 +88,9 @@ def answer(broker, request):
     if fault('throttle', name):
         (DIR / f'throttle.{name}').unlink()
         response = {'ThrottleTimeMs': 100, 'Topics': [{'ErrorCode': 89}], 'Responses': [{'ErrorCode': 89}]}
+    elif name.startswith('Sasl') and (login := fault('expect', 'SaslAuthenticate')):
+        accepted = name == 'SaslHandshake' or login.strip().encode() in request
+        response = {'ErrorCode': 0 if accepted else 58}
     else:
         response = distort(name, request, wire.decode_response(key, version, broker.exchange(request))[1])
     message = wire.MESSAGES[name + 'Response']

@@ -147,7 +147,7 @@ class Writer:
 def default(f):
     if f.array:
         return None if f.default == 'null' else []
-    if f.kind in ('string', 'uuid'):
+    if f.kind in ('string', 'bytes', 'uuid'):
         return None if f.default == 'null' else '0' * 32 if f.kind == 'uuid' else f.default or ''
     return f.default == 'true' if f.kind == 'bool' else int(f.default or 0)
 
