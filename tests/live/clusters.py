@@ -8,7 +8,6 @@ kafka     a kafka:// mount
 kraft     a kafka:// mount of a cluster in KRaft mode
 kafka4    the same with Kafka 4
 broker9   replicas can be assigned to broker 9, which does not run
-slow      a story may take long: all clusters except the kafka:// mount of the default run
 """
 import re
 
@@ -87,10 +86,10 @@ class Real(Mounted):
 class Bootstrap(Real):
     kind = 'kafka'
 
-    def start(self, version, settings='', slow=True):
+    def start(self, version, settings=''):
         """Kafka 2 runs in ZooKeeper mode, later versions in KRaft mode. Brokers create unknown topics on request."""
         major = int(version.split('.')[0])
-        traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3, 'slow': slow}
+        traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3}
         self.traits = {trait for trait, present in traits.items() if present}
         mode = Kraft if major > 2 else ZooKeeperMode
         self.servers = mode(self.dir, version, f'{SETTINGS}{mode.AUTHORIZER}{settings}', LISTENERS)
@@ -126,7 +125,7 @@ class Bootstrap(Real):
 
 
 class Zk(Real):
-    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9', 'slow'}
+    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9'}
 
     def start(self):
         settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n'
@@ -161,7 +160,7 @@ class Zk(Real):
 
 
 class Clone(Mounted):
-    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9', 'slow'}
+    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9'}
     ready_file = '.state/controller/epoch'  # waits for the hosted brokers
 
     def start(self, real):

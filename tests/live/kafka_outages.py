@@ -47,7 +47,7 @@ def the_mount_agrees_with_the_mount_of_the_metadata_log(c):
     agrees_with_the_log(c)
 
 
-@story_on('kraft', 'slow')
+@story_on('kraft')
 def a_dead_broker_is_shown_and_keeps_the_data_of_a_deleted_topic(c):
     c.full_topic('held', '1,2')
     c.full_topic('alone', '2')
@@ -72,7 +72,7 @@ def a_dead_broker_is_shown_and_keeps_the_data_of_a_deleted_topic(c):
     equal(c.warning('mkdir admin/delete_topics/alone'), '')
 
 
-@story_on('kraft', 'slow')
+@story_on('kraft')
 def an_offline_partition_keeps_the_added_replica_that_led_it_last(c):
     """Kafka 4 empties the ISR. If unclean elections are allowed, it accepts a cancel that drops the only full copy."""
     c.servers.start(3)
@@ -94,7 +94,7 @@ def an_offline_partition_keeps_the_added_replica_that_led_it_last(c):
     c.given('delete offline')
 
 
-@story_on('kafka', 'slow')
+@story_on('kafka')
 def an_offline_partition_gets_no_empty_leader(c):
     for topic, unclean in ('unclean', 'true'), ('given_up', 'true'), ('clean', 'false'):
         c.full_topic(topic, '2', f'retention.ms=-1 unclean.leader.election.enable={unclean}')
@@ -116,7 +116,7 @@ def an_offline_partition_gets_no_empty_leader(c):
         c.has_messages('given_up', 0)
 
 
-@story_on('kraft', 'slow')
+@story_on('kraft')
 def without_a_controller_a_write_times_out_and_never_hits_a_later_topic(c):
     c.topic('undecided')
     c.servers.kill(c.servers.controller)
@@ -133,7 +133,7 @@ def without_a_controller_a_write_times_out_and_never_hits_a_later_topic(c):
     c.intact('undecided', 'retention.ms=-1 segment.ms=800000')
 
 
-@story_on('kafka', 'slow')
+@story_on('kafka')
 def writes_go_on_after_the_controller_has_changed(c):
     c.mount('refresh=0')
     c.kill_broker(c.servers.controller)
@@ -144,7 +144,7 @@ def writes_go_on_after_the_controller_has_changed(c):
     c.mount()
 
 
-@story_on('kafka', 'slow')
+@story_on('kafka')
 def without_brokers_reads_fail_until_they_are_back(c):
     c.mount('refresh=1')
     for broker in c.brokers:

@@ -46,9 +46,8 @@ def the_mount_follows_other_clients_by_itself(c):
     with c.mounted_with('refresh=1'):
         c.shows('create followed 1 segment.ms=800000', 'none')
         eventually(lambda: c.sh('grep 800000 config/topics/followed; grep followed .state/events'))
-        if 'slow' in c.traits:
-            c.shows('set-config topics/followed segment.ms=700000', 'none')
-            eventually(lambda: c.sh('grep 700000 config/topics/followed'))
+        c.shows('set-config topics/followed segment.ms=700000', 'none')
+        eventually(lambda: c.sh('grep 700000 config/topics/followed'))
         c.shows('delete followed', 'none')
         eventually(lambda: c.sh('test ! -e brokers/topics/followed; test ! -e config/topics/followed'))
 

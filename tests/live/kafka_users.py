@@ -46,7 +46,7 @@ def a_user_changes_only_what_the_acls_allow(c):
         c.shows('topics app_own', 'none')
 
 
-@story_on('kafka', 'slow')
+@story_on('kafka')
 def each_write_works_with_the_acls_that_the_manual_lists(c):
     """docs/live-writes.md. Each user has only the ACLs of one row."""
     cluster = 'CLUSTER kafka-cluster'
@@ -67,7 +67,7 @@ def each_write_works_with_the_acls_that_the_manual_lists(c):
             c.shows(request, expected)
 
 
-@story_on('kafka', 'slow')
+@story_on('kafka')
 def undo_works_with_the_acls_that_the_manual_lists(c):
     c.topic('least_undone')
     rights = [f'{operation} TOPIC least_undone' for operation in ('DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS')]
@@ -78,7 +78,7 @@ def undo_works_with_the_acls_that_the_manual_lists(c):
         c.shows('config topics/least_undone', 'none')
 
 
-@story_on('kafka', 'slow')
+@story_on('kafka')
 def a_throttled_write_is_carried_out_or_refused_with_the_reason(c):
     c.given('set-quota user=hasty controller_mutation_rate=1')
     with mount_as(c, 'hasty', 'none', 'ALL TOPIC placed_burst', 'ALL TOPIC placed_next') as m:

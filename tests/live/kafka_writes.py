@@ -1,5 +1,5 @@
 """Writes whose rules are special to kafka://, where the mount's copy of the metadata can be stale."""
-from story import equal, find, story_on, write_acls, write_json, write_plan
+from story import equal, find, scaled, story_on, write_acls, write_json, write_plan
 
 
 def unseen(c, *requests):
@@ -12,7 +12,7 @@ def unseen(c, *requests):
 @story_on('kafka')
 def a_change_is_visible_when_its_call_returns(c):
     with c.mounted_with('refresh=1'):
-        for n in range(900000, 900020 if 'slow' in c.traits else 900004):
+        for n in range(900000, 900000 + scaled(5, 20)):
             c.sh(f'''set -x; {write_json({'partitions': 1}, 'brokers/topics/own')}; test -d brokers/topics/own/partitions/0
                      mkdir brokers/topics/own/partitions/1; grep '"1":' brokers/topics/own/.data
                      echo segment.ms={n} >> config/topics/own; grep {n} config/topics/own

@@ -3,13 +3,12 @@
 Each change has its own name, so that a later one cannot hide its loss.
 """
 import itertools
-import os
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from clusters import Bootstrap
 from kafka_outages import WRITE_LIMIT
-from story import equal, eventually, write_acls, write_json
+from story import equal, eventually, scaled, write_acls, write_json
 from suite import suite
 
 PAUSE = 0.1  # between a writer's steps; it limits the number of topics
@@ -79,7 +78,7 @@ def kill_nodes(c, writers):
     with ThreadPoolExecutor() as pool:
         running = [pool.submit(writers.run, step) for step in writers.acknowledged]
         try:
-            for nodes in [[1], [controller], [2], [controller, 1]] * (5 if os.environ.get('LONG') == '1' else 1):
+            for nodes in [[1], [controller], [2], [controller, 1]] * scaled(1, 5):
                 writers.await_progress()
                 for node in nodes:
                     c.servers.kill(node)

@@ -155,10 +155,10 @@ class Site:
             find(message, done.stdout)
             assert 'eyJ' not in done.stdout, 'the token is in the message'
 
-    def outlives_sessions(self, *login):
+    def outlives_sessions(self, *login, goes_on='((SECONDS < 5))'):
         with self.new_topic(*login) as config:
-            self.sh(f'''for ((ms = 700000000; SECONDS < 8; ms++)); do
-                echo retention.ms=$ms >>{config}
+            self.sh(f'''ms=700000000; while {goes_on}; do
+                echo retention.ms=$((++ms)) >>{config}
                 cat mnt/.state/settled >/dev/null
                 grep -q $ms {config}
             done''')
@@ -179,8 +179,7 @@ class Site:
 
     def renews_tokens(self):
         self.sh(': >tokens')
-        self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 3')
-        assert len(set(self.sh('cat tokens').split())) >= 3
+        self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 3', goes_on='[ $(sort -u tokens | wc -l) -lt 3 ]')
 
 
 def good_logins(site):

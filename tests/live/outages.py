@@ -16,7 +16,7 @@ def brokers_can_be_killed_stopped_and_started(c):
         c.shows('brokers', brokers)
 
 
-@story_on('broker9', 'slow')
+@story_on('broker9')
 def the_only_live_in_sync_replica_is_not_dropped(c):
     c.full_topic('rescued', '2')
     c.sh(write_plan('rescued', [1, 9]))

@@ -25,6 +25,11 @@ def story_on(*needs):
     return lambda function: story(function, *needs)
 
 
+def scaled(short, long):
+    """The second with tests/run --long."""
+    return long if os.environ.get('LONG') == '1' else short
+
+
 def equal(actual, expected):
     assert actual == expected, f'expected {expected!r}, got {actual!r}'
 

@@ -1,13 +1,8 @@
 """The suites that run the stories."""
-import re
-
 import paths
 from clusters import Bootstrap, Clone, Zk
 from story import eventually
 from suite import all_stories, suite
-
-# The default run has these on zk:// only.
-NOT_IN_SHORT_RUN = r'(access|configs|moves|paths|topics|undo): (?!rm cancels|the script reverts configs)'
 
 
 def metadata(cluster):
@@ -39,19 +34,13 @@ def zookeeper_and_clone(run):
     run.stories(clusters, all_stories(outages=True))
 
 
-def through_bootstrap_servers(run, version, clients, slow=True):
+def through_bootstrap_servers(run, version, clients):
     cluster = run.cluster(Bootstrap, run.judge(clients), f'kafka-{version}')
-    cluster.start(version, slow=slow)
-    stories = all_stories() + all_stories(outages=True)
-    run.stories([cluster], [story for story in stories if slow or not re.match(NOT_IN_SHORT_RUN, story.name)])
+    cluster.start(version)
+    run.stories([cluster], all_stories() + all_stories(outages=True))
 
 
-@suite('kafka-short', stage='live')
-def kafka_4_short(run):
-    through_bootstrap_servers(run, '4.4.0', '4.4.0', slow=False)
-
-
-@suite('kafka-4.4')
+@suite('kafka-4.4', stage='live')
 def kafka_4(run):
     through_bootstrap_servers(run, '4.4.0', '4.4.0')
 

@@ -26,7 +26,7 @@ OUTAGES = 100
 class Suite:
     name: str
     run: Callable
-    stage: str  # of tests/run; only `live` is part of the default run
+    stage: str  # of tests/run
 
 
 def suite(name, stage='clusters'):
