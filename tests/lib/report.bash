@@ -98,6 +98,27 @@ tap() {
     count_tap "$log" "$status"
 }
 
+# taps LABEL FUNCTION ITEM...: the same for FUNCTION ITEM with each item, JOBS at a time. Having no item is a failure.
+taps() {
+    local label=$1 function=$2 item name running=0
+    shift 2
+    [ $# != 0 ] || { check "$label has tests" false; return; }
+    for item; do
+        name=$LOGS/$label-$(basename "$item" .bats)
+        [ "$running" -lt "$JOBS" ] || { wait -n; running=$((running - 1)); }
+        {
+            "$function" "$item" >"$name.tap" 2>&1 </dev/null
+            echo $? >"$name.status"
+        } &
+        running=$((running + 1))
+    done
+    wait
+    for item; do
+        name=$LOGS/$label-$(basename "$item" .bats)
+        count_tap "$name.tap" "$(cat "$name.status")"
+    done
+}
+
 # summary: what was skipped, how often and why; then the totals. Fails if a test failed or none passed.
 summary() {
     if [ "$SKIPPED" != 0 ]; then

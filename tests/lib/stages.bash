@@ -148,24 +148,12 @@ stage_simulation() {
 
 # bats_files LABEL FILE...: runs the files, JOBS at a time.
 bats_files() {
+    taps "$1" bats_file "${@:2}"
+}
+bats_file() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
-    local label=$1 seconds=300 file name running=0
-    shift
-    for file; do
-        name=$LOGS/$label-$(basename "$file" .bats)
-        [ "$running" -lt "$JOBS" ] || { wait -n; running=$((running - 1)); }
-        {
-            BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) bats --tap --timing "$file" \
-                >"$name.tap" 2>&1 </dev/null
-            echo $? >"$name.status"
-        } &
-        running=$((running + 1))
-    done
-    wait
-    for file; do
-        name=$LOGS/$label-$(basename "$file" .bats)
-        count_tap "$name.tap" "$(cat "$name.status")"
-    done
+    local seconds=300
+    BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) bats --tap --timing "$1"
 }
 # e2e LABEL KAFKAFS FILE...: the same for files that mount with this program.
 e2e() {
@@ -196,9 +184,15 @@ stage_lag() {
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
 # live_suites STAGE: the suites of tests/live that belong to this stage.
+# They mostly wait for Kafka, so two run at once.
 live_suites() {
+    local suites
     can_mount "$1" || return
-    tap "$1" tests/live/run --stage "$1" --logs "$LOGS/$1" build/kafkafs
+    mapfile -t suites < <(tests/live/run --list --stage "$1" build/kafkafs)
+    JOBS=$((JOBS < 2 ? JOBS : 2)) taps "$1" live_suite "${suites[@]}"
+}
+live_suite() {
+    limited tests/live/run --suite "$1" --logs "$LOGS/suites" build/kafkafs
 }
 stage_live() {
     live_suites live
@@ -265,7 +259,7 @@ stage_fresh() {
     can_mount fresh || return
     for release in ${RELEASES:-bookworm trixie}; do
         HANG_SECONDS=$((HANG_SECONDS * 4)) tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
-        sed -nE "/^== (skipped|total)/,\$s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
+        sed -nE "/^== (skipped|total)/,/^[0-9]+ passed/s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
     done
 }
 

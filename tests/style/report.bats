@@ -29,3 +29,10 @@ summary_of() {
     [ "$(grep -c 'sleep has not ended after' <<<"$output")" = 2 ]
     [ "${lines[-1]}" = '0 passed, 2 failed, 0 skipped' ]
 }
+
+@test "programs that run at the same time are all counted, and an empty list fails" {
+    # shellcheck disable=SC2016 # the inner shell expands it
+    LOGS=$BATS_TEST_TMPDIR JOBS=2 run -1 bash -c '. "$0"; one() { echo 1..1; echo ok 1; [ "$1" != bad ]; }
+        taps some one a bad c; taps none one; summary' "$BATS_TEST_DIRNAME/../lib/report.bash"
+    [ "${lines[-1]}" = '3 passed, 2 failed, 0 skipped' ]
+}
