@@ -6,9 +6,13 @@ setup() {
 }
 
 @test "reservations made at the same time differ, although no server has bound them" {
-    local all
-    all=$(for _ in {1..8}; do "$PORTS" reserve $$ 5 & done | tr ' ' '\n')
-    [ "$(sort -u <<<"$all" | wc -l)" = 40 ]
+    local n jobs=()
+    for n in {1..8}; do
+        "$PORTS" reserve $$ 5 >"$BATS_TEST_TMPDIR/ports-$n" &
+        jobs+=($!)
+    done
+    wait "${jobs[@]}"
+    [ "$(cat "$BATS_TEST_TMPDIR"/ports-* | tr ' ' '\n' | sort -u | wc -l)" = 40 ]
 }
 
 @test "a port that another program uses is passed over, and a free one is not" {
