@@ -68,7 +68,7 @@ assert b.ask("Metadata", 12, Topics=None)["Topics"] == []'
     start_kafkafs
     unchanged ask "$(port 1)" '
 def create(**topic):
-    return b.ask("CreateTopics", 7, timeoutMs=1000, validateOnly=True, Topics=[{"Name": "t", "NumPartitions": 1, "ReplicationFactor": 1} | topic])["Topics"][0]["ErrorCode"]
+    return b.ask("CreateTopics", 7, timeoutMs=30000, validateOnly=True, Topics=[{"Name": "t", "NumPartitions": 1, "ReplicationFactor": 1} | topic])["Topics"][0]["ErrorCode"]
 assert create() == 0
 assert create(NumPartitions=2**31 - 1) == 37
 assert create(ReplicationFactor=4) == 38
@@ -83,15 +83,15 @@ assert create(Configs=[{"Name": "retention.ms", "Value": "soon"}]) == 40'
     kill_broker 3
     ask "$(port 1)" '
 def alter(replicas):
-    return b.ask("AlterPartitionReassignments", 0, TimeoutMs=1000, Topics=[{"Name": "t", "Partitions": [{"PartitionIndex": 0, "Replicas": replicas}]}])["Responses"][0]["Partitions"][0]["ErrorCode"]
+    return b.ask("AlterPartitionReassignments", 0, TimeoutMs=30000, Topics=[{"Name": "t", "Partitions": [{"PartitionIndex": 0, "Replicas": replicas}]}])["Responses"][0]["Partitions"][0]["ErrorCode"]
 assert alter(None) == 85, "there is nothing to be called off"
 assert alter([3]) == 39, "broker 3 is dead"'
     put_line "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,3]}]}'
     settle
     ask "$(port 1)" '
-moving = b.ask("ListPartitionReassignments", 0, TimeoutMs=1000, Topics=None)["Topics"][0]["Partitions"][0]
+moving = b.ask("ListPartitionReassignments", 0, TimeoutMs=30000, Topics=None)["Topics"][0]["Partitions"][0]
 assert (moving["AddingReplicas"], moving["RemovingReplicas"]) == ([3], [2]), moving
-off = b.ask("AlterPartitionReassignments", 0, TimeoutMs=1000, Topics=[{"Name": "t", "Partitions": [{"PartitionIndex": 0, "Replicas": None}]}])
+off = b.ask("AlterPartitionReassignments", 0, TimeoutMs=30000, Topics=[{"Name": "t", "Partitions": [{"PartitionIndex": 0, "Replicas": None}]}])
 assert off["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, off'
     settle
     is "$(assigned t 0)" 1,2

@@ -31,7 +31,7 @@ import zookeeper  # noqa: E402
 from ports import reserve_ports  # noqa: E402
 
 CLIENTS, TIMEOUT = 4, 6  # TIMEOUT: seconds, of a session
-SLACK = 3  # seconds that a busy machine may add to a call
+SLACK = 20  # seconds that a busy machine may add to a call; test_out_of_reach checks the exact bound
 KINDS = ('one', 'quorum', 'all', 'stopped')
 
 

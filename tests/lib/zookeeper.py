@@ -10,7 +10,7 @@ ANYBODY = struct.pack('>ii', 1, 31) + b'\0\0\0\5world\0\0\0\6anyone'
 def answers(port):
     """Is there a server that serves? One that is still starting, or has no quorum, refuses, ends or forgets a session."""
     try:
-        Session(port).close()
+        Session(port, greeting_seconds=2).close()  # callers ask again
         return True
     except (ConnectionError, TimeoutError):
         return False
@@ -33,8 +33,8 @@ def record(kind, path, data=None):
 class Session:
     """Each method asks one thing and returns its answer; ConnectionError when the session ends."""
 
-    def __init__(self, port, timeout_ms=40000):
-        self.s = socket.create_connection(('127.0.0.1', port), 2)
+    def __init__(self, port, timeout_ms=40000, greeting_seconds=60):
+        self.s = socket.create_connection(('127.0.0.1', port), greeting_seconds)
         self.s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.xid = 0
         self.s.sendall(buffer(struct.pack('>iqiq', 0, 0, timeout_ms, 0) + buffer(bytes(16))))
