@@ -179,7 +179,7 @@ class Site:
 
     def renews_tokens(self):
         self.sh(': >tokens')
-        self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 3', goes_on='[ $(sort -u tokens | wc -l) -lt 3 ]')
+        self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 8', goes_on='[ $(sort -u tokens | wc -l) -lt 3 ]')
 
 
 def good_logins(site):
