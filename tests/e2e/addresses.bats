@@ -4,9 +4,9 @@ load ../lib/mount
 setup() {
     new_cluster
     mkdir "$W/other"
-    local b=0 port
-    for port in $(reserve_ports 3); do
-        b=$((b + 1))
+    local b port
+    for b in 1 2 3; do
+        port=$(reserve_ports 1)
         sed -i "/^listeners=/s/:0\$/:$port/" "$C/server-$b.properties"
     done
 }
