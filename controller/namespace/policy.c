@@ -9,7 +9,6 @@
 #include "controller/namespace/shell_tools.h"
 #include "controller/namespace/state_view.h"
 #include "controller/namespace/undo_script.h"
-#include "controller/namespace/view_thread.h"
 #include "controller/namespace/written_text.h"
 
 #define UNDO_BYTES (16u << 20)
@@ -120,8 +119,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->state.admin = &p->actions.admin;
     p->state.mirror = config->mirror;
     p->state.errors = config->errors;
-    p->state.check = view_thread_new("check", reports_answer_check, &p->state);
-    p->state.plans = view_thread_new("plans", reports_answer_plans, &p->state);
+    p->state.check = worker_new("check", reports_answer_check, &p->state);
+    p->state.plans = worker_new("plans", reports_answer_plans, &p->state);
     p->state.undo = config->live ? undo_script_new(UNDO_BYTES) : NULL;
     p->state.source = config->source;
     p->state.source_ctx = config->source_ctx;
@@ -138,8 +137,8 @@ void kafka_policy_free(struct policy *table)
     if (table) {
         struct kafka_policy *p = (struct kafka_policy *)table;
         topic_index_free(p->actions.admin.topics);
-        view_thread_free(p->state.check);
-        view_thread_free(p->state.plans);
+        worker_free(p->state.check);
+        worker_free(p->state.plans);
         undo_script_free(p->state.undo);
         g_free(p);
     }

@@ -1,5 +1,5 @@
 #pragma once
-/* The views that are computed from the whole tree, for view_thread_new(). `view` is the struct state_view. */
+/* The views that are computed from the whole tree, for worker_new(). `view` is the struct state_view. */
 #include <glib.h>
 
 #define STATE_PLANS "/.state/plans"

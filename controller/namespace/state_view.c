@@ -4,7 +4,6 @@
 #include <string.h>
 #include "controller/namespace/reports.h"
 #include "controller/namespace/undo_script.h"
-#include "controller/namespace/view_thread.h"
 #include "fs/tree/path.h"
 
 static const char readme[] =
@@ -77,10 +76,10 @@ static void answer_source(const struct state_view *v, struct state_question *q)
     state_answer_bytes(q, text, strlen(text));
 }
 
-static void answer_check(struct view_thread *check, struct state_question *q)
+static void answer_check(struct worker *check, struct state_question *q)
 {
     if (state_wants_content(q, STATE_FILE))
-        view_thread_ask(check, q);
+        state_ask_worker(check, q);
 }
 
 static void answer_undo(const struct state_view *v, struct state_question *q)
@@ -113,7 +112,7 @@ void state_view_ask(struct state_view *v, struct state_question *q)
     else if (strcmp(path, "/.state/undo") == 0)
         answer_undo(v, q);
     else if (path_is_under(path, STATE_PLANS))
-        view_thread_ask(v->plans, q);
+        state_ask_worker(v->plans, q);
     else if (path_is_under(path, "/.state/partitions") || path_is_under(path, "/.state/controller") ||
              path_is_under(path, "/.state/topics") || strcmp(path, "/.state/metrics") == 0 ||
              strcmp(path, "/.state/bootstrap") == 0 || path_is_under(path, "/.state/groups"))

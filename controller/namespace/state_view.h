@@ -8,15 +8,13 @@
 #include "fs/base/journal.h"
 #include "fs/tree/mirror.h"
 
-struct view_thread;
-
 struct state_view {
     struct controller_port controller;
     struct brokers_port brokers;
     struct mirror *mirror;
     const struct admin *admin;
     struct journal *errors;
-    struct view_thread *check, *plans;
+    struct worker *check, *plans;
     struct undo_script *undo;   /* NULL: changes are not recorded */
     char *(*source)(void *ctx); /* what is mounted, in one line, to be freed; NULL: a cluster directory */
     void *source_ctx;

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <string.h>
-#include "fs/fuse/planner.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -281,10 +280,16 @@ static bool plan_once(struct edit *e)
     return again;
 }
 
-static void plan_here(void *edit)
+static void plan_here(struct edit *e)
 {
-    while (plan_once(edit))
+    while (plan_once(e))
         ;
+}
+
+void edits_plan(void *unused, GPtrArray *edits)
+{
+    for (guint i = 0; i < edits->len; i++)
+        plan_here(edits->pdata[i]);
 }
 
 bool edit_plan_blocks(const struct mount *m, const char *path)
@@ -296,10 +301,16 @@ bool edit_plan_blocks(const struct mount *m, const char *path)
 static void plan_edit(struct edit *e)
 {
     struct mount *m = e->mount;
-    if (edit_plan_blocks(m, e->path) || edit_plan_blocks(m, e->new_path))
-        planner_run(m->planner, plan_here, e);
-    else
+    if (!edit_plan_blocks(m, e->path) && !edit_plan_blocks(m, e->new_path)) {
         plan_here(e);
+        return;
+    }
+    int err = worker_add(m->planner, e);
+    if (err == 0)
+        return;
+    journal_error(m->errors, err, subject(e, false), "cannot start a thread");
+    while (conclude(e, err))
+        ;
 }
 
 void edit_submit(struct edit *e)

@@ -61,6 +61,8 @@ struct edit *edit_new(
         fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err));
 void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
+/* The planner's work, for worker_new(). */
+void edits_plan(void *unused, GPtrArray *edits);
 /* policy.plan_blocks; `path` may be NULL. */
 bool edit_plan_blocks(const struct mount *m, const char *path);
 

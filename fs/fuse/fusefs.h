@@ -9,13 +9,13 @@
  * under one.
  */
 #include <fuse_lowlevel.h>
+#include "fs/base/worker.h"
 #include "fs/fuse/handle.h"
 #include "fs/fuse/inode.h"
 #include "fs/fuse/mount.h"
 #include "fs/tree/mirror.h"
 
 struct copies;
-struct printer;
 struct notifier;
 struct pending_list;
 
@@ -39,9 +39,9 @@ struct mount {
     struct settle *settle;
     struct journal *events, *errors;
     bool raw;
-    struct printer *last; /* of `.state/last`; NULL: there is none */
-    double longest;       /* that the kernel may keep anything, in seconds */
-    double longest_name;  /* the same for a name, or its absence */
+    struct worker *last; /* of `.state/last`; NULL: there is none */
+    double longest;      /* that the kernel may keep anything, in seconds */
+    double longest_name; /* the same for a name, or its absence */
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
@@ -52,7 +52,7 @@ struct mount {
     struct copies *copies;
     GHashTable *bans; /* removal.h */
     struct notifier *notifier;
-    struct planner *planner; /* NULL: no plan blocks */
+    struct worker *planner; /* for plans that wait for a server; NULL: none does */
     struct pending_list *pending;
     pthread_mutex_t feeding; /* held by mount_feed(); protects the end of `serving` */
     pthread_t loop;          /* in mount_serve() */

@@ -10,7 +10,6 @@
 #include "fs/fuse/gate.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
-#include "fs/fuse/planner.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/virtual.h"
 
@@ -99,8 +98,8 @@ static char *take_fuse_says(const char *otherwise)
 
 static void mount_free(struct mount *m)
 {
-    planner_stop(m->planner);
-    printer_free(m->last);
+    worker_free(m->planner);
+    worker_free(m->last);
     notifier_free(m->notifier);
     g_free(m->copies);
     g_hash_table_unref(m->bans);
@@ -133,7 +132,9 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     /* A writer must see its change at once. Of a polled commit, only the attributes can be told in time (notify.h). */
     m->longest_name = store_is_polled(m->config.store) && !m->config.read_only ? 0 : m->longest;
     if (store_is_remote(m->config.store))
-        m->last = printer_new(m->mirror);
+        m->last = worker_new("last", last_answer, m->mirror);
+    if (m->policy->plan_blocks)
+        m->planner = worker_new("planner", edits_plan, NULL);
     clock_gettime(CLOCK_REALTIME, &m->started);
     m->budget.max = MAX_ALL_STAGED;
     m->temps_budget.max = MAX_ALL_TEMPS;
@@ -164,13 +165,6 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
         *ret_why = take_fuse_says("cannot set up FUSE");
         mount_free(m);
         return -EINVAL;
-    }
-    int rc = m->policy->plan_blocks ? planner_start(&m->planner) : 0;
-    if (rc < 0) {
-        *ret_why = g_strdup_printf("cannot start a thread: %s", g_strerror(-rc));
-        fuse_session_destroy(m->session);
-        mount_free(m);
-        return rc;
     }
     *ret = m;
     return 0;

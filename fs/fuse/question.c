@@ -147,7 +147,7 @@ void question_ask(fuse_req_t req, const struct question *question)
     };
     pending_wait(&q->pending);
     if (question->h && question->h->inode->virtual_file->kind == VIRTUAL_LAST)
-        printer_ask(m->last, &q->question);
+        state_ask_worker(m->last, &q->question);
     else
         m->policy->ask(m->policy->ctx, &q->question);
 }

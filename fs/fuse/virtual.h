@@ -25,10 +25,8 @@ void virtual_readlink(fuse_req_t req, struct inode *i);
 bool virtual_has_news(struct handle *h);
 
 /* ---- last.c ---- */
-/* A thread that answers questions with the whole mirror as text. NULL: there are no more threads. */
-struct printer *printer_new(struct mirror *mirror);
-void printer_free(struct printer *p); /* accepts NULL */
-void printer_ask(struct printer *p, struct state_question *q);
+/* Answers the questions with the whole mirror as text. */
+void last_answer(void *mirror, GPtrArray *questions); /* for worker_new() */
 
 /* ---- question.c ---- */
 /* Puts a question to the policy. What the answer is used for follows from the query: an entry, a listing of `dir`

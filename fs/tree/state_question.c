@@ -43,3 +43,10 @@ void state_answer_done(struct state_question *q)
 {
     q->answer(q, &(struct state_answer){0});
 }
+
+void state_ask_worker(struct worker *w, struct state_question *q)
+{
+    int err = worker_add(w, q);
+    if (err != 0)
+        state_answer_error(q, err);
+}

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include "fs/base/settle.h"
+#include "fs/base/worker.h"
 #include "fs/tree/bytes.h"
 
 enum state_query {
@@ -47,3 +48,5 @@ void state_answer_kind(struct state_question *q, enum state_kind kind);
 void state_answer_bytes(struct state_question *q, const char *data, size_t len);
 void state_answer_list(struct state_question *q, const struct state_entry *entries, size_t n);
 void state_answer_done(struct state_question *q); /* a write was accepted */
+/* Leaves the answer to a worker whose items are questions. */
+void state_ask_worker(struct worker *w, struct state_question *q);

@@ -9,7 +9,6 @@
 #include <glib.h>
 #include <string.h>
 #include "controller/namespace/reports.h"
-#include "controller/namespace/view_thread.h"
 #include "controller/namespace/state_view.h"
 #include "tests/fixture/state_text.h"
 
@@ -75,10 +74,10 @@ static void test_check(void **state)
     struct mirror *mirror = view.mirror = mirror_new(NULL, NULL);
     mirror_load(mirror, "/brokers", NULL, &(struct zstat){0});
     for (int i = 0; i < 3; i++) {
-        view.check = view_thread_new("check", reports_answer_check, &view);
+        view.check = worker_new("check", reports_answer_check, &view);
         struct state_question q = {.query = STATE_READ, .path = "/.state/check", .answer = answer};
         state_view_ask(&view, &q);
-        view.check = view_thread_free(view.check);
+        worker_free(view.check);
         assert_non_null(strstr(answered, "\nnothing found in 0 brokers, 0 topics"));
         g_clear_pointer(&answered, g_free);
     }
