@@ -10,6 +10,7 @@
 #include "controller/server/server.h"
 
 struct cluster {
+    struct dialect dialect;
     struct settle *settle;
     struct full_logs *full_logs;
     struct controller_thread *controller;
@@ -50,6 +51,7 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
     c->engine = engine_new(&(struct engine_config){
             .store = config->store,
             .mirror = config->mirror,
+            .dialect = c->dialect,
             .settle = config->settle,
             .events = config->events,
             .errors = config->errors,
@@ -67,11 +69,13 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     struct cluster *c = g_new0(struct cluster, 1);
     pthread_mutex_init(&c->lock, NULL);
     pthread_cond_init(&c->changed, NULL);
+    c->dialect = dialect_of(config->mirror);
     c->settle = config->settle;
     c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
     c->controller = controller_thread_new(&(struct controller_thread_config){
             .store = config->store,
             .mirror = config->mirror,
+            .dialect = c->dialect,
             .settle = config->settle,
             .events = config->events,
             .errors = config->errors,
@@ -83,8 +87,8 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
         controller_thread_connect(c->controller, &no_brokers_link);
     struct controller_port controller = controller_thread_port(c->controller);
     if (config->client)
-        c->remote = remote_new(
-                &(struct remote_config){.client = config->client, .mirror = config->mirror, .errors = config->errors});
+        c->remote = remote_new(&(struct remote_config){
+                .client = config->client, .mirror = config->mirror, .dialect = c->dialect, .errors = config->errors});
     c->policy = kafka_policy_new(&(struct kafka_policy_config){
             .mirror = config->mirror,
             .controller = c->remote ? remote_controller_port(c->remote, controller) : controller,

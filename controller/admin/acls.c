@@ -88,7 +88,7 @@ static void record_undo(const struct admin *a, const struct acl_update *u, struc
         undo_comment(plan, commands, "it would %s", widens);
         return;
     }
-    g_autoptr(Bytes) old = acls_encode(u->before), now = acls_encode(u->after);
+    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
     g_autofree char *line = g_strconcat(old->data, "\n", NULL);
     g_autofree char *command = undo_write_command(line, strlen(line), ">", u->path + 1);
     g_autoptr(GString) condition = g_string_new(NULL);

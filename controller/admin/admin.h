@@ -9,12 +9,14 @@
 #include "controller/admin/config_edit.h"
 #include "controller/admin/topic_index.h"
 #include "controller/kafka/acl.h"
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/znodes.h"
 #include "fs/tree/policy.h"
 
 struct admin {
     struct mirror *mirror;
+    struct dialect dialect; /* of `mirror` at the start */
     struct topic_index *topics;
     struct brokers_port brokers;
     const struct executor *executor; /* executor.h */

@@ -6,7 +6,6 @@
 #include "controller/admin/lookup.h"
 #include "controller/config/requirements.h"
 #include "controller/config/sanitizer.h"
-#include "controller/kafka/dialect.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -176,10 +175,10 @@ static struct bytes *patch(const struct bytes *stored, GHashTable *after, const 
     return config ? document_print(doc) : NULL;
 }
 
-int config_encode(const struct bytes *stored, GHashTable *after, const struct alter_config *op, struct bytes **ret,
-        char **ret_why)
+int config_encode(const struct dialect *d, const struct bytes *stored, GHashTable *after, const struct alter_config *op,
+        struct bytes **ret, char **ret_why)
 {
-    bool keeps_form = !dialect_selected()->canonical;
+    bool keeps_form = !d->canonical;
     bool patches = keeps_form && op->scope == SCOPE_KEYS && stored && stored->len > 0;
     g_autoptr(Bytes) value = keeps_form && op->document ? bytes_ref(op->document)
                              : patches                  ? patch(stored, after, op->edits)

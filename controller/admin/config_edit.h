@@ -52,8 +52,8 @@ static inline bool config_cluster_judges(const struct config_entity *e)
     return e->kind == ENTITY_TOPIC || e->kind == ENTITY_BROKER;
 }
 /* The node's new data. With SCOPE_KEYS, the rest of `stored` stays as it is. */
-int config_encode(const struct bytes *stored, GHashTable *after, const struct alter_config *op, struct bytes **ret,
-        char **ret_why);
+int config_encode(const struct dialect *d, const struct bytes *stored, GHashTable *after, const struct alter_config *op,
+        struct bytes **ret, char **ret_why);
 
 /* The path with user and client names percent-encoded as Kafka does it; NULL: they are so already. */
 char *config_encoded_path(const char *path);

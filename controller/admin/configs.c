@@ -111,7 +111,7 @@ static void warn_of_unknown_keys(const struct entity_update *u, struct plan *pla
         const char *key = keys->pdata[i];
         if (config_entity_def(&u->entity, key) || !g_hash_table_contains(u->after, key))
             continue;
-        const char *meant = config_meant_broker_key(key);
+        const char *meant = config_meant_broker_key(&u->entity.dialect, key);
         plan_warn(plan, "Kafka has no broker key %s, so only a plugin can use it%s%s%s", text_clip(key),
                 meant ? "; did you mean " : "", meant ? meant : "", meant ? "?" : "");
         n++;
@@ -123,7 +123,7 @@ static int prepare(const struct admin *a, const struct alter_config *op, struct 
 {
     g_autoptr(Bytes) stored = NULL;
     int err = check_name(a, op, plan, ret_why);
-    if (err != 0 || config_entity_parse(op->path + strlen("/config/"), &u->entity, ret_why) < 0)
+    if (err != 0 || config_entity_parse(&a->dialect, op->path + strlen("/config/"), &u->entity, ret_why) < 0)
         return EINVAL;
     u->exists = mirror_get(a->mirror, op->path, &stored, &u->seen) == ZOK;
     u->conditional = a->live || op->scope == SCOPE_KEYS || op->seen;
@@ -141,7 +141,7 @@ static int prepare(const struct admin *a, const struct alter_config *op, struct 
     if (err == 0 && !(a->executor->polled && config_cluster_judges(&u->entity)))
         err = config_check(&u->entity, u->before, u->after, ret_why);
     if (err == 0 && op->scope != SCOPE_NODE)
-        err = config_encode(stored, u->after, op, &u->value, ret_why);
+        err = config_encode(&a->dialect, stored, u->after, op, &u->value, ret_why);
     if (err == 0 && u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
     if (err == 0 && a->live && !a->executor->polled)

@@ -78,7 +78,8 @@ static const char *why_conflicting(const struct admin *a, int32_t broker, GHashT
     for (size_t i = 0; i < (remote ? G_N_ELEMENTS(keys) : WITHOUT_REMOTE); i++) {
         const char *own = g_hash_table_lookup(config, keys[i]);
         g_hash_table_insert(effective, (char *)keys[i],
-                own ? g_strdup(own) : broker_value(a, broker, config_def_find(&config_table_topic, keys[i])));
+                own ? g_strdup(own)
+                    : broker_value(a, broker, config_def_find(config_release(&a->dialect)->topic, keys[i])));
     }
     return requirements_of_topic(effective);
 }
@@ -91,7 +92,7 @@ static bool turns_on(const struct entity_update *u, bool whole, const char *key)
 static int check_topic(const struct admin *a, const struct entity_update *u, const int32_t *asked, char **ret_why)
 {
     static const char *const kraft_keys[] = {"remote.log.copy.disable", "remote.log.delete.on.disable"};
-    for (size_t i = 0; !dialect_selected()->canonical && i < G_N_ELEMENTS(kraft_keys); i++)
+    for (size_t i = 0; !a->dialect.canonical && i < G_N_ELEMENTS(kraft_keys); i++)
         if (turns_on(u, asked != NULL, kraft_keys[i]))
             return explain(EINVAL, ret_why, "%s must not be true in ZooKeeper mode", kraft_keys[i]);
     int32_t broker = asked ? *asked : lookup_controller(a->mirror);

@@ -51,15 +51,15 @@ static const struct protected_key {
         {"unclean.leader.election.enable", turns_on},
 };
 
-static const struct config_def *definition(const struct protected_key *k)
+static const struct config_def *definition(const struct config_entity *e, const struct protected_key *k)
 {
-    return config_def_find(&config_table_topic, k->name);
+    return config_def_find(config_release(&e->dialect)->topic, k->name);
 }
 
 /* Only the first synonym can be set dynamically. */
-static const char *broker_key(const struct protected_key *k)
+static const char *broker_key(const struct config_entity *e, const struct protected_key *k)
 {
-    const struct config_def *def = definition(k);
+    const struct config_def *def = definition(e, k);
     return def->synonyms ? def->synonyms[0].key : NULL;
 }
 
@@ -67,28 +67,28 @@ static const struct protected_key *find_key(const struct config_entity *e, const
 {
     for (size_t i = 0; i < G_N_ELEMENTS(keys); i++)
         if ((e->kind == ENTITY_TOPIC && strcmp(keys[i].name, key) == 0) ||
-                (e->kind == ENTITY_BROKER && g_strcmp0(broker_key(&keys[i]), key) == 0))
+                (e->kind == ENTITY_BROKER && g_strcmp0(broker_key(e, &keys[i]), key) == 0))
             return &keys[i];
     return NULL;
 }
 
-static bool is_worse(const struct protected_key *k, const char *now, const char *then)
+static bool is_worse(const struct config_entity *e, const struct protected_key *k, const char *now, const char *then)
 {
     g_autofree char *a = NULL, *b = NULL;
-    return config_value_parse(definition(k), now, &a, NULL) < 0 ||
-           config_value_parse(definition(k), then, &b, NULL) < 0 || k->is_worse(a, b);
+    return config_value_parse(definition(e, k), now, &a, NULL) < 0 ||
+           config_value_parse(definition(e, k), then, &b, NULL) < 0 || k->is_worse(a, b);
 }
 
 bool protected_value_is_worse(const struct config_entity *e, const char *key, const char *now, const char *then)
 {
     const struct protected_key *k = find_key(e, key);
-    return k && is_worse(k, now, then);
+    return k && is_worse(e, k, now, then);
 }
 
 const char *protected_fallback_key(const struct config_entity *e, const char *key)
 {
     const struct protected_key *k = find_key(e, key);
-    return k ? broker_key(k) : NULL;
+    return k ? broker_key(e, k) : NULL;
 }
 
 bool protected_is_secret(const struct config_entity *e, const char *key)
@@ -134,13 +134,13 @@ static char *dynamic_fallback(struct mirror *m, const struct config_entity *e, c
 static char *add_fallbacks(const struct admin *a, const struct config_entity *e, const struct protected_key *k,
         int32_t broker, GPtrArray *values)
 {
-    const struct config_def *def = definition(k);
+    const struct config_def *def = definition(e, k);
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (const struct config_synonym *s = def->synonyms; s->key; s++)
         g_ptr_array_add(names, (char *)s->key);
     g_ptr_array_add(names, NULL);
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-    g_autofree char *why = NULL, *fallback = dynamic_fallback(a->mirror, e, broker_key(k), broker);
+    g_autofree char *why = NULL, *fallback = dynamic_fallback(a->mirror, e, broker_key(e, k), broker);
     int err = a->brokers.describe(a->brokers.ctx, broker, (const char *const *)names->pdata, effective, in_file, &why);
     if (err != 0 && (!fallback || a->executor->polled)) /* a polled tree lacks this broker's own settings then */
         return g_strdup_printf("its fallback value on broker %d is unknown (%s)", broker, why);
@@ -183,8 +183,8 @@ static char *find_fallbacks(
 {
     if (e->kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, e->name))
         return NULL;
-    if (!broker_key(k)) {
-        g_ptr_array_add(values, g_strdup(definition(k)->value));
+    if (!broker_key(e, k)) {
+        g_ptr_array_add(values, g_strdup(definition(e, k)->value));
         return NULL;
     }
     g_autofree char *unread = NULL;
@@ -211,7 +211,7 @@ char *protected_reason(const struct admin *a, const struct config_entity *e, con
     g_autoptr(GPtrArray) fallbacks = g_ptr_array_new_with_free_func(g_free);
     char *why = find_fallbacks(a, e, k, fallbacks);
     for (guint i = 0; !why && i < fallbacks->len; i++)
-        if (is_worse(k, value, fallbacks->pdata[i]))
+        if (is_worse(e, k, value, fallbacks->pdata[i]))
             why = g_strdup_printf("it would fall back to %s", (char *)fallbacks->pdata[i]);
     return why;
 }
@@ -226,6 +226,6 @@ bool protected_override_is_worse(
     g_autofree char *unknown = find_fallbacks(a, e, k, fallbacks);
     bool worse = unknown != NULL;
     for (guint i = 0; !worse && i < fallbacks->len; i++)
-        worse = is_worse(k, fallbacks->pdata[i], value);
+        worse = is_worse(e, k, fallbacks->pdata[i], value);
     return worse;
 }

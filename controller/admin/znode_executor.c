@@ -48,7 +48,7 @@ static void alter_acls(const struct admin *a, const struct acl_update *u, struct
     struct bytes *notification = acl_notification(u->resource, &prefix);
     create_parents(a->mirror, u->path, plan);
     if (u->after->len > 0)
-        plan->result_op = put(plan->txn, u->path, acls_encode(u->after), u->seen);
+        plan->result_op = put(plan->txn, u->path, acls_encode(&a->dialect, u->after), u->seen);
     else
         txn_expect(plan->txn, txn_delete(plan->txn, u->path, -1), u->seen);
     if (create_parents(a->mirror, prefix, plan))

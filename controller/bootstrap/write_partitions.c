@@ -51,13 +51,12 @@ static bool shows_moves(struct mirror *tree, const void *arg)
 
 /* KRaft keeps a move's lists of added and removed replicas unless the new target gives it other ones. It would then
  * remove a replica that the target keeps. Kafka 4 would also wait forever for an added one that the target drops. */
-static bool needs_cancel(const struct move *m, const struct partition_assignment *p)
+static bool needs_cancel(const struct dialect *d, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
     g_autoptr(BrokerIds) removing = broker_ids_without(p->replicas, m->target);
     g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
-    return (removing->n == 0 && p->removing->n > 0) ||
-           (adding->n == 0 && dropped->n > 0 && dialect_is_kafka4(dialect_selected()));
+    return (removing->n == 0 && p->removing->n > 0) || (adding->n == 0 && dropped->n > 0 && dialect_is_kafka4(d));
 }
 
 enum cancel_cost { COSTS_NOTHING, COSTS_COPY, COSTS_MESSAGES };
@@ -81,7 +80,7 @@ static bool cancels_first(
         const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
 {
     enum cancel_cost cost = cancel_cost(a->mirror, m, p);
-    if (cost == COSTS_NOTHING || !needs_cancel(m, p))
+    if (cost == COSTS_NOTHING || !needs_cancel(&a->dialect, m, p))
         return cost == COSTS_NOTHING;
     if (cost == COSTS_COPY)
         plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
@@ -100,7 +99,7 @@ static bool cancels_first(
 static bool refuse_unknown_broker(
         const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
 {
-    if (!m->unregistered || (writer_is_kraft(a) && !dialect_is_kafka4(dialect_selected()) && !m->in_progress))
+    if (!m->unregistered || (writer_is_kraft(a) && !dialect_is_kafka4(&a->dialect) && !m->in_progress))
         return false;
     for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];

@@ -64,34 +64,34 @@ static bool lacks_field(struct look *l)
 }
 
 /* The first entry whose member `key` is bad, with its text as the fact `value`. */
-static bool some_text(struct look *l, const char *key, bool (*bad)(const char *text))
+static bool some_text(struct look *l, const char *key, bool (*bad)(const struct dialect *d, const char *text))
 {
     const cJSON *entry;
     cJSON_ArrayForEach(entry, entries(l))
     {
         const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(entry, key));
-        if (bad(text))
+        if (bad(&l->check->at_start, text))
             return fact(l, "value", "%s", text);
     }
     return false;
 }
 
-static bool is_no_principal(const char *text)
+static bool is_no_principal(const struct dialect *d, const char *text)
 {
     return !acl_is_principal(text);
 }
 
-static bool is_any(const char *text)
+static bool is_any(const struct dialect *d, const char *text)
 {
     return g_ascii_strcasecmp(text, "Any") == 0;
 }
 
-static bool is_no_operation(const char *text)
+static bool is_no_operation(const struct dialect *d, const char *text)
 {
-    return !acl_is_operation(text);
+    return !acl_is_operation(d, text);
 }
 
-static bool is_no_permission(const char *text)
+static bool is_no_permission(const struct dialect *d, const char *text)
 {
     return !acl_is_permission(text);
 }

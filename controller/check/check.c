@@ -149,6 +149,7 @@ struct check_report *check_run(const struct check_source *source)
     c.hosts = g_hash_table_new(NULL, NULL);
     c.features = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c.dialect = dialect_of(c.tree);
+    c.at_start = source->at_start;
     c.unreadable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c.deleted = read_deleted(&c);
     c.has_run = has_run(&c);

@@ -7,6 +7,7 @@
  * Pure. Any thread: the tree is read in short steps and may change meanwhile.
  */
 #include <glib.h>
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/properties.h"
 #include "fs/tree/mirror.h"
 
@@ -49,6 +50,7 @@ struct check_log {
 };
 
 struct check_source {
+    struct dialect at_start; /* decides which config keys and ACL operations exist, also if the tree changes */
     struct mirror *tree;
     bool incomplete;          /* a part of it could not be read: what is missing says nothing */
     const GPtrArray *brokers; /* struct check_broker; empty: none is known */

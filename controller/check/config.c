@@ -31,7 +31,7 @@ static const struct rule topics[] = {
 
 static const struct config_def *topic_def(const struct look *l)
 {
-    return config_def_find(&config_table_topic, ((const struct setting *)l->thing)->key);
+    return config_def_find(config_release(&l->check->at_start)->topic, ((const struct setting *)l->thing)->key);
 }
 
 static bool kafka_refuses(struct look *l)
@@ -39,7 +39,7 @@ static bool kafka_refuses(struct look *l)
     const struct setting *s = l->thing;
     g_autofree char *why = NULL;
     return config_value_parse(topic_def(l), s->value, NULL, &why) < 0 && fact(l, "reason", "%s", why) &&
-           phrase(l, "release", config_release()->name) && give_setting(l, false);
+           phrase(l, "release", config_release(&l->check->at_start)->name) && give_setting(l, false);
 }
 
 static bool throttle_is_invalid(struct look *l)
@@ -67,10 +67,11 @@ static bool number_is_out_of_range(struct look *l)
 }
 
 /* KRaft controllers decrypt what has the name of a password, wherever it stands. */
-static bool is_password_key(const char *key)
+static bool is_password_key(const struct dialect *d, const char *key)
 {
-    for (size_t i = 0; i < config_table_broker.n; i++) {
-        const struct config_def *def = &config_table_broker.defs[i];
+    const struct config_table *table = config_release(d)->broker;
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         if (def->type == TYPE_PASSWORD && def->update != UPDATE_READ_ONLY && g_str_has_suffix(key, def->name))
             return true;
     }
@@ -80,7 +81,8 @@ static bool is_password_key(const char *key)
 static bool password_is_plain(struct look *l)
 {
     const struct setting *s = l->thing;
-    return is_password_key(s->key) && !dynamic_broker_password_encoded(s->value) && give_setting(l, false);
+    return is_password_key(&l->check->at_start, s->key) && !dynamic_broker_password_encoded(s->value) &&
+           give_setting(l, false);
 }
 
 static bool is_true(const char *value)
@@ -199,17 +201,17 @@ static const struct rule brokers[] = {
 static bool password_is_encoded(struct look *l)
 {
     const struct setting *s = l->thing;
-    return is_password_key(s->key) && give_setting(l, false);
+    return is_password_key(&l->check->at_start, s->key) && give_setting(l, false);
 }
 
 static bool is_ignored(struct look *l)
 {
     const struct setting *s = l->thing;
-    const struct config_def *def = config_def_broker(s->key);
+    const struct config_def *def = config_def_broker(&l->check->at_start, s->key);
     bool per_broker = strcmp(s->entity->name, ENTITY_DEFAULT) != 0;
     const char *reason = NULL;
     g_autofree char *why = NULL;
-    if (dynamic_broker_key_allowed(s->key, per_broker, &reason) &&
+    if (dynamic_broker_key_allowed(&l->check->at_start, s->key, per_broker, &reason) &&
             (!def || dynamic_broker_parse_value(s->key, def, s->value, NULL, &why) == 0))
         return false;
     return give_setting(l, false) &&

@@ -112,7 +112,7 @@ void check_entity(struct check *c, enum entity_kind kind, const char *parent, co
         struct rule_table settings)
 {
     g_autofree char *path = path_join(parent, name);
-    struct entity e = {.kind = kind, .name = name};
+    struct entity e = {.dialect = &c->at_start, .kind = kind, .name = name};
     struct bytes *data = NULL;
     struct look l;
     if (!check_get(c, path, &data, NULL))

@@ -4,6 +4,7 @@
 #include "controller/config/entity.h"
 
 struct entity {
+    const struct dialect *dialect;
     enum entity_kind kind;
     const char *name; /* the last component */
     struct document doc;

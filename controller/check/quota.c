@@ -170,7 +170,7 @@ static bool read_double(const char *text, double *ret)
 
 static const struct config_def *quota_def(const struct setting *s)
 {
-    return config_def_find(config_entity_table(s->entity->kind), s->key);
+    return config_def_find(config_entity_table(s->entity->dialect, s->entity->kind), s->key);
 }
 
 static bool is_whole_type(const struct config_def *def)

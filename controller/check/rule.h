@@ -65,6 +65,7 @@ struct check {
     struct mirror *tree;
     bool incomplete;
     struct dialect dialect;
+    struct dialect at_start;   /* as in struct check_source */
     GHashTable *unreadable;    /* path -> errno, of the placeholders that rules have met */
     const GPtrArray *settings; /* struct check_broker */
     GPtrArray *findings;

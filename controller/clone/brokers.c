@@ -76,8 +76,8 @@ static void append_settings(struct clone *c, GString *out, const struct broker_c
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(file->values, key);
         if (is_own(key) || (c->dialect.kraft && strcmp(key, "inter.broker.protocol.version") == 0)) /* unused there */
             continue;
-        const char *why = clone_why_not(key, value);
-        if (!why && config_value_parse(config_def_broker(key), value, NULL, NULL) < 0)
+        const char *why = clone_why_not(&c->dialect, key, value);
+        if (!why && config_value_parse(config_def_broker(&c->dialect, key), value, NULL, NULL) < 0)
             why = "static settings that only another Kafka version accepts";
         if (why)
             clone_leave_out(c, why, file->file);

@@ -28,6 +28,6 @@ void clone_find_brokers(struct clone *c, const GPtrArray *files, const GArray *s
 struct bytes *clone_partition_state(struct clone *c, const char *path, struct bytes *data);
 
 /* settings.c: why a broker's setting cannot come along: a secret, a connection, a place outside; NULL: it can. */
-const char *clone_why_not(const char *key, const char *value);
+const char *clone_why_not(const struct dialect *d, const char *key, const char *value);
 /* The data of `/config/<entity>` without such. The caller owns a reference. */
 struct bytes *clone_entity(struct clone *c, const char *path, struct bytes *data);

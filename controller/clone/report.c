@@ -23,8 +23,8 @@ char *clone_report(const struct clone *c)
         g_string_append(text, "the original runs KRaft, but the clone's controller follows ZooKeeper-mode rules: a "
                               "deletion waits for dead brokers and for moves\n");
     if (c->dialect.canonical)
-        g_string_append_printf(
-                text, "configurations are validated by the definitions of Kafka %s\n", config_release()->name);
+        g_string_append_printf(text, "configurations are validated by the definitions of Kafka %s\n",
+                config_release(&c->dialect)->name);
     for (guint i = 0; i < c->assumed->len; i++)
         g_string_append_printf(text, "assumed %s\n", (char *)c->assumed->pdata[i]);
     g_string_append(text, "left out: all messages, so that replicas on live brokers are in sync at once\n");

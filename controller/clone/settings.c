@@ -11,9 +11,9 @@ static const char *const connections[] = {"advertised.", "control.plane.listener
         "controller.quorum.", "early.start.listeners", "host.name", "inter.broker.listener.", "listener", "port",
         "sasl.", "security.", "ssl.", "zookeeper."};
 
-const char *clone_why_not(const char *key, const char *value)
+const char *clone_why_not(const struct dialect *d, const char *key, const char *value)
 {
-    const struct config_def *def = config_def_broker(key);
+    const struct config_def *def = config_def_broker(d, key);
     if (def && config_def_is_secret(def))
         return SECRETS;
     for (size_t i = 0; i < G_N_ELEMENTS(connections); i++)
@@ -27,7 +27,7 @@ const char *clone_why_not(const char *key, const char *value)
 static const char *why_not(const struct config_entity *e, const char *key, const char *value)
 {
     if (e->kind == ENTITY_BROKER)
-        return clone_why_not(key, value);
+        return clone_why_not(&e->dialect, key, value);
     if (e->kind != ENTITY_USER && e->kind != ENTITY_PAIR)
         return NULL;
     const struct config_def *def = config_entity_def(e, key);
@@ -80,7 +80,7 @@ struct bytes *clone_entity(struct clone *c, const char *path, struct bytes *data
     /* Hosted brokers ignore these. They are copied like a topic's, so that diff does not report them. */
     bool inert = c->dialect.canonical &&
                  (path_child_of(path, "/config/groups") || path_child_of(path, "/config/client-metrics"));
-    if (!inert && config_entity_parse(path + strlen("/config/"), &e, NULL) < 0)
+    if (!inert && config_entity_parse(&c->dialect, path + strlen("/config/"), &e, NULL) < 0)
         clone_leave_out(c, "configurations of entity types that ZooKeeper mode does not support", path);
     else if (c->dialect.admin_api || e.kind == ENTITY_USER || e.kind == ENTITY_PAIR || e.kind == ENTITY_BROKER)
         ret = without_secrets(c, &e, path, data);

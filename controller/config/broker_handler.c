@@ -32,7 +32,7 @@ static bool note_changes(struct config_manager *m, const char *path, const GPtrA
 {
     bool changed = false;
     for (guint i = 0; i < keys->len; i++) {
-        const struct config_def *def = config_def_broker(keys->pdata[i]);
+        const struct config_def *def = config_def_broker(&m->env.dialect, keys->pdata[i]);
         g_autofree char *now = dynamic_broker_value(m->broker, keys->pdata[i]);
         changed |= g_strcmp0(before->pdata[i], now) != 0;
         if (def)

@@ -1,15 +1,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include "controller/config/definition.h"
-#include "controller/kafka/dialect.h"
 
 extern const struct config_table config_table_topic3, config_table_broker3, config_table_topic4, config_table_broker4;
 
-const struct config_release *config_release(void)
+const struct config_release *config_release(const struct dialect *d)
 {
     static const struct config_release kafka3 = {"3.9", &config_table_topic3, &config_table_broker3};
     static const struct config_release kafka4 = {"4.4", &config_table_topic4, &config_table_broker4};
-    return dialect_is_kafka4(dialect_selected()) ? &kafka4 : &kafka3;
+    return dialect_is_kafka4(d) ? &kafka4 : &kafka3;
 }
 
 static int compare_name(const void *key, const void *def)
@@ -38,11 +37,12 @@ const char *config_listener_key(const char *key)
 
 /* `<mechanism>.<key>`: the mechanism has no fixed form, so the key is recognized by its end (ListenerMechanismConfigs).
  */
-static const struct config_def *find_mechanism(const char *key)
+static const struct config_def *find_mechanism(const struct dialect *d, const char *key)
 {
+    const struct config_table *table = config_release(d)->broker;
     size_t len = strlen(key);
-    for (size_t i = 0; i < config_table_broker.n; i++) {
-        const struct config_def *def = &config_table_broker.defs[i];
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         size_t n = strlen(def->name);
         if (def->mechanism && len > n && strcmp(key + len - n, def->name) == 0 && key[len - n - 1] == '.')
             return def;
@@ -50,16 +50,16 @@ static const struct config_def *find_mechanism(const char *key)
     return NULL;
 }
 
-const struct config_def *config_def_broker(const char *key)
+const struct config_def *config_def_broker(const struct dialect *d, const char *key)
 {
-    const struct config_def *def = config_def_find(&config_table_broker, key);
+    const struct config_def *def = config_def_find(config_release(d)->broker, key);
     if (!def)
         def = config_def_find(&config_table_quota_broker, key);
     const char *base = def ? NULL : config_listener_key(key);
     if (!base)
         return def;
-    def = config_def_find(&config_table_broker, base);
-    return def ? def : find_mechanism(base);
+    def = config_def_find(config_release(d)->broker, base);
+    return def ? def : find_mechanism(d, base);
 }
 
 bool config_def_is_secret(const struct config_def *def)

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "controller/kafka/dialect.h"
 
 enum config_type {
     TYPE_BOOLEAN,
@@ -63,10 +64,7 @@ struct config_release {
     const char *name; /* "3.9" */
     const struct config_table *topic, *broker;
 };
-/* The definitions of the selected dialect (kafka/dialect.h). */
-const struct config_release *config_release(void);
-#define config_table_topic (*config_release()->topic)
-#define config_table_broker (*config_release()->broker)
+const struct config_release *config_release(const struct dialect *d);
 
 extern const struct config_table config_table_quota_client, config_table_quota_user, config_table_quota_ip;
 extern const struct config_table config_table_quota_broker; /* the replication throttle rates, dynamic only */
@@ -77,7 +75,7 @@ extern const int config_finished_versions; /* of these; later ones are of a rele
 const struct config_def *config_def_find(const struct config_table *table, const char *key);
 /* A broker key: its own definition, a throttle rate's, or that of the key behind a listener prefix
  * (`listener.name.<listener>.[<mechanism>.]<key>`). NULL: a custom key. */
-const struct config_def *config_def_broker(const char *key);
+const struct config_def *config_def_broker(const struct dialect *d, const char *key);
 bool config_is_broker_key_of_any_release(const char *key);
 /* What follows `listener.name.<listener>.`, inside `key`; NULL without such a prefix. */
 const char *config_listener_key(const char *key);

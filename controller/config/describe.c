@@ -26,14 +26,15 @@ static GArray *new_list(size_t size, void (*clear)(void *item))
 
 /* DynamicBrokerConfig.brokerConfigSynonyms: the names under which the setting counts, the strongest first. `ret` has
  * room for 4 and ends with NULL. */
-static void find_names(const char *key, const char *ret[4])
+static void find_names(const struct dialect *d, const char *key, const char *ret[4])
 {
+    const struct config_table *table = config_release(d)->topic;
     const char *base = config_listener_key(key);
     ret[0] = key;
     ret[1] = base;
     ret[base ? 2 : 1] = NULL;
-    for (size_t i = 0; i < config_table_topic.n; i++) {
-        const struct config_synonym *s = config_table_topic.defs[i].synonyms;
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_synonym *s = table->defs[i].synonyms;
         size_t n = 0;
         bool found = false;
         for (; s && s[n].key && n < 3; n++)
@@ -51,7 +52,7 @@ static GArray *find_origins(const struct dynamic_broker *b, const char *key, boo
 {
     GArray *all = new_list(sizeof(struct config_origin), clear_origin);
     const char *names[4];
-    find_names(key, names);
+    find_names(dynamic_broker_dialect(b), key, names);
     for (enum config_source source = SOURCE_DYNAMIC_BROKER; source <= SOURCE_DEFAULT; source++)
         for (size_t i = 0; names[i]; i++) {
             g_autofree char *value = dynamic_broker_set_by(b, source, names[i]);
@@ -72,9 +73,10 @@ enum config_source config_entry_source(const struct config_entry *e)
 
 static GArray *describe_topics(const struct dynamic_broker *b)
 {
+    const struct config_table *table = config_release(dynamic_broker_dialect(b))->topic;
     GArray *entries = new_list(sizeof(struct config_entry), clear_entry);
-    for (size_t i = 0; i < config_table_topic.n; i++) {
-        const struct config_def *def = &config_table_topic.defs[i];
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         struct config_entry e = {.def = def, .name = g_strdup(def->name)};
         e.value = topic_config_value(b, NULL, def->name);
         e.origins = def->synonyms ? find_origins(b, def->synonyms[0].key, false)
@@ -86,7 +88,7 @@ static GArray *describe_topics(const struct dynamic_broker *b)
 
 static struct config_entry describe_key(const struct dynamic_broker *b, const char *key)
 {
-    const struct config_def *def = config_def_broker(key);
+    const struct config_def *def = config_def_broker(dynamic_broker_dialect(b), key);
     struct config_entry e = {.def = def, .name = g_strdup(key), .is_sensitive = !def || config_def_is_secret(def)};
     e.value = e.is_sensitive ? NULL : dynamic_broker_value(b, key);
     e.is_read_only = !def || def->update == UPDATE_READ_ONLY || config_listener_key(key);
@@ -131,6 +133,7 @@ static GArray *describe_cluster(const struct dynamic_broker *b)
 struct broker_configs *broker_configs_new(const struct dynamic_broker *b)
 {
     struct broker_configs *c = g_new0(struct broker_configs, 1);
+    c->dialect = *dynamic_broker_dialect(b);
     c->topic = describe_topics(b);
     c->broker = describe_broker(b);
     c->cluster = describe_cluster(b);
@@ -141,7 +144,7 @@ void broker_configs_visit_topic(const struct broker_configs *c, GHashTable *conf
         void (*visit)(void *arg, const struct config_entry *e, const char *own), void *arg)
 {
     GHashTable *parsed;
-    g_autoptr(GPtrArray) bad = topic_config_parse_lenient(config, &parsed);
+    g_autoptr(GPtrArray) bad = topic_config_parse_lenient(&c->dialect, config, &parsed);
     GHashTableIter it;
     gpointer key, value;
     for (guint i = 0; i < c->topic->len; i++) {
@@ -152,7 +155,7 @@ void broker_configs_visit_topic(const struct broker_configs *c, GHashTable *conf
     }
     g_hash_table_iter_init(&it, parsed);
     while (g_hash_table_iter_next(&it, &key, &value)) {
-        if (config_def_find(&config_table_topic, key))
+        if (config_def_find(config_release(&c->dialect)->topic, key))
             continue;
         struct config_entry custom = {.name = key, .is_sensitive = true};
         custom.origins = new_list(sizeof(struct config_origin), clear_origin);

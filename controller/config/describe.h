@@ -15,6 +15,7 @@ struct config_entry {
 };
 /* Each list of struct config_entry. */
 struct broker_configs {
+    struct dialect dialect;
     GArray *topic;   /* what a topic has without a configuration of its own */
     GArray *broker;  /* of this broker */
     GArray *cluster; /* what is set for all brokers */

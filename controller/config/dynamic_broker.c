@@ -12,13 +12,15 @@ struct level {
 };
 
 struct dynamic_broker {
+    struct dialect dialect;
     const struct broker_config *config;
     struct level levels[N_BROKER_LEVELS];
 };
 
-struct dynamic_broker *dynamic_broker_new(const struct broker_config *config)
+struct dynamic_broker *dynamic_broker_new(const struct dialect *d, const struct broker_config *config)
 {
     struct dynamic_broker *b = g_new0(struct dynamic_broker, 1);
+    b->dialect = *d;
     b->config = config;
     for (size_t i = 0; i < N_BROKER_LEVELS; i++) {
         b->levels[i].declared = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
@@ -36,6 +38,11 @@ void dynamic_broker_free(struct dynamic_broker *b)
         g_hash_table_unref(b->levels[i].in_force);
     }
     g_free(b);
+}
+
+const struct dialect *dynamic_broker_dialect(const struct dynamic_broker *b)
+{
+    return &b->dialect;
 }
 
 GHashTable *dynamic_broker_level(const struct dynamic_broker *b, enum broker_level level)
@@ -92,7 +99,7 @@ static const char *winning_text(const struct dynamic_broker *b, const char *key,
 
 const char *dynamic_broker_text(const struct dynamic_broker *b, const char *key)
 {
-    return winning_text(b, key, config_def_broker(key));
+    return winning_text(b, key, config_def_broker(&b->dialect, key));
 }
 
 static char *default_value(const struct dynamic_broker *b, const struct config_def *def)
@@ -104,14 +111,14 @@ static char *default_value(const struct dynamic_broker *b, const struct config_d
 
 char *dynamic_broker_value(const struct dynamic_broker *b, const char *key)
 {
-    const struct config_def *def = config_def_broker(key);
+    const struct config_def *def = config_def_broker(&b->dialect, key);
     const char *text = winning_text(b, key, def);
     char *value = NULL;
     if (!def)
         return g_strdup(text);
     if (text && config_value_parse(def, text, &value, NULL) == 0)
         return value;
-    if (config_listener_key(key) && !config_def_find(&config_table_broker, key))
+    if (config_listener_key(key) && !config_def_find(config_release(&b->dialect)->broker, key))
         return NULL; /* without the prefix it is another key */
     return default_value(b, def);
 }
@@ -134,7 +141,7 @@ const char *dynamic_broker_source(const struct dynamic_broker *b, const char *ke
 
 char *dynamic_broker_set_by(const struct dynamic_broker *b, enum config_source source, const char *key)
 {
-    const struct config_def *def = config_def_find(&config_table_broker, key);
+    const struct config_def *def = config_def_find(config_release(&b->dialect)->broker, key);
     switch (source) {
     case SOURCE_DYNAMIC_BROKER:
         return g_strdup(g_hash_table_lookup(b->levels[LEVEL_BROKER].declared, key));
@@ -151,8 +158,8 @@ char *dynamic_broker_set_by(const struct dynamic_broker *b, enum config_source s
 
 bool dynamic_broker_has_key(const struct dynamic_broker *b, const char *key)
 {
-    return config_def_find(&config_table_broker, key) || config_def_find(&config_table_quota_broker, key) ||
-           winning_text(b, key, NULL);
+    return config_def_find(config_release(&b->dialect)->broker, key) ||
+           config_def_find(&config_table_quota_broker, key) || winning_text(b, key, NULL);
 }
 
 static void add_keys(GHashTable *set, GHashTable *from)
@@ -174,10 +181,11 @@ void dynamic_broker_add_keys(const struct dynamic_broker *b, GHashTable *set)
 
 GPtrArray *dynamic_broker_keys(const struct dynamic_broker *b)
 {
+    const struct config_table *table = config_release(&b->dialect)->broker;
     g_autoptr(GHashTable) set = g_hash_table_new(g_str_hash, g_str_equal);
-    for (size_t i = 0; i < config_table_broker.n; i++)
-        if (!config_table_broker.defs[i].internal)
-            g_hash_table_add(set, (gpointer)config_table_broker.defs[i].name);
+    for (size_t i = 0; i < table->n; i++)
+        if (!table->defs[i].internal)
+            g_hash_table_add(set, (gpointer)table->defs[i].name);
     for (size_t i = 0; i < config_table_quota_broker.n; i++)
         g_hash_table_add(set, (gpointer)config_table_quota_broker.defs[i].name);
     add_keys(set, b->config->values);

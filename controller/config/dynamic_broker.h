@@ -20,8 +20,9 @@ enum config_source {
 enum broker_level { LEVEL_DEFAULT, LEVEL_BROKER, N_BROKER_LEVELS };
 
 /* `config` is borrowed. */
-struct dynamic_broker *dynamic_broker_new(const struct broker_config *config);
+struct dynamic_broker *dynamic_broker_new(const struct dialect *d, const struct broker_config *config);
 void dynamic_broker_free(struct dynamic_broker *b);
+const struct dialect *dynamic_broker_dialect(const struct dynamic_broker *b);
 
 /* The value in force as Kafka prints it, newly allocated; NULL: null, or an unknown key. Secrets in clear. */
 char *dynamic_broker_value(const struct dynamic_broker *b, const char *key);
@@ -60,7 +61,7 @@ GPtrArray *dynamic_broker_set(struct dynamic_broker *b, enum broker_level level,
  * NULL: it would be taken. Newly allocated. Nothing is changed. */
 char *dynamic_broker_refusal(const struct dynamic_broker *b, enum broker_level level, GHashTable *config);
 /* May a level carry this key? If not, why, in a static string (may be NULL if not wanted). */
-bool dynamic_broker_key_allowed(const char *key, bool per_broker, const char **ret_why);
+bool dynamic_broker_key_allowed(const struct dialect *d, const char *key, bool per_broker, const char **ret_why);
 /* Does it have the fields of an encoded password (PasswordEncoder)? What is in them is never looked at. */
 bool dynamic_broker_password_encoded(const char *text);
 /* One value of a dynamic key, with what KafkaConfig.validateValues() requires of it alone. As config_value_parse(). */

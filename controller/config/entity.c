@@ -7,7 +7,6 @@
 #include "controller/config/sanitizer.h"
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
-#include "controller/kafka/dialect.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -103,9 +102,9 @@ static int parse(const char *path, struct config_entity *e, char **ret_why)
     return check_name(e, ret_why);
 }
 
-int config_entity_parse(const char *path, struct config_entity *ret, char **ret_why)
+int config_entity_parse(const struct dialect *d, const char *path, struct config_entity *ret, char **ret_why)
 {
-    struct config_entity e = {0};
+    struct config_entity e = {.dialect = *d};
     int r = parse(path, &e, ret_why);
     if (r < 0)
         config_entity_clear(&e);
@@ -122,11 +121,11 @@ void config_entity_clear(struct config_entity *e)
     *e = (struct config_entity){0};
 }
 
-const struct config_table *config_entity_table(enum entity_kind kind)
+const struct config_table *config_entity_table(const struct dialect *d, enum entity_kind kind)
 {
     switch (kind) {
     case ENTITY_TOPIC:
-        return &config_table_topic;
+        return config_release(d)->topic;
     case ENTITY_CLIENT:
         return &config_table_quota_client;
     case ENTITY_USER:
@@ -141,8 +140,8 @@ const struct config_table *config_entity_table(enum entity_kind kind)
 
 const struct config_def *config_entity_def(const struct config_entity *e, const char *key)
 {
-    const struct config_table *table = config_entity_table(e->kind);
-    return table ? config_def_find(table, key) : config_def_broker(key);
+    const struct config_table *table = config_entity_table(&e->dialect, e->kind);
+    return table ? config_def_find(table, key) : config_def_broker(&e->dialect, key);
 }
 
 static int refuse_key(char **ret_why, const char *key, const char *what, const char *meant)
@@ -157,8 +156,9 @@ int config_entity_check_key(const struct config_entity *e, const char *key, char
     bool is_default = strcmp(e->name, ENTITY_DEFAULT) == 0;
     const char *why = NULL;
     if (e->kind == ENTITY_BROKER) /* a key that Kafka does not know may be a plugin's */
-        return dynamic_broker_key_allowed(key, !is_default, &why) ? 0 : refuse_key(ret_why, key, why, NULL);
-    const struct config_table *table = config_entity_table(e->kind);
+        return dynamic_broker_key_allowed(&e->dialect, key, !is_default, &why) ? 0
+                                                                               : refuse_key(ret_why, key, why, NULL);
+    const struct config_table *table = config_entity_table(&e->dialect, e->kind);
     const struct config_def *def = config_def_find(table, key);
     if (!def)
         return refuse_key(ret_why, key, "unknown config key for this entity type",
@@ -196,7 +196,7 @@ int config_entity_parse_value(
 
 char *config_entity_stored_value(const struct config_entity *e, const char *key, const char *value)
 {
-    const struct dialect *d = dialect_selected();
+    const struct dialect *d = &e->dialect;
     const struct config_def *def = config_entity_def(e, key);
     /* Quotas are numbers in records and in requests. DescribeConfigs prints cluster defaults as they were written. */
     bool parses = e->kind == ENTITY_TOPIC    ? d->parsed_values
@@ -210,7 +210,7 @@ char *config_entity_stored_value(const struct config_entity *e, const char *key,
 
 bool config_entity_may_begin(const struct config_entity *e, const char *key, const char *value)
 {
-    const struct config_table *table = config_entity_table(e->kind);
+    const struct config_table *table = config_entity_table(&e->dialect, e->kind);
     if (value) {
         const struct config_def *def = config_entity_def(e, key);
         return config_entity_check_key(e, key, NULL) == 0 && (!def || config_value_may_begin(def, value));

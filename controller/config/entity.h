@@ -9,6 +9,7 @@
 enum entity_kind { ENTITY_TOPIC, ENTITY_CLIENT, ENTITY_USER, ENTITY_PAIR, ENTITY_BROKER, ENTITY_IP, N_ENTITY_KINDS };
 
 struct config_entity {
+    struct dialect dialect;
     enum entity_kind kind;
     char *path;   /* below /config: topics/t, users/u/clients/c */
     char *name;   /* the topic, client, user, broker or ip */
@@ -16,10 +17,10 @@ struct config_entity {
 };
 
 /* Takes `<type>/<name...>` apart. 0, or -EINVAL with the reason: unknown type, or a name that none of its kind has. */
-int config_entity_parse(const char *path, struct config_entity *ret, char **ret_why);
+int config_entity_parse(const struct dialect *d, const char *path, struct config_entity *ret, char **ret_why);
 void config_entity_clear(struct config_entity *e);
 /* The keys it can have; NULL for a broker (config_def_broker()). */
-const struct config_table *config_entity_table(enum entity_kind kind);
+const struct config_table *config_entity_table(const struct dialect *d, enum entity_kind kind);
 /* The definition of a key of that entity; NULL: Kafka knows no such key there. */
 const struct config_def *config_entity_def(const struct config_entity *e, const char *key);
 /* May the key be set there? 0, or -EINVAL where Kafka's own tools refuse it; the reason (may be NULL if not wanted)
@@ -29,7 +30,7 @@ int config_entity_check_key(const struct config_entity *e, const char *key, char
  * reason. Outputs may be NULL. */
 int config_entity_parse_value(
         const struct config_entity *e, const char *key, const char *value, char **ret, char **ret_why);
-/* The value as a tree of the selected dialect shows it after a write, newly allocated. An invalid one is unchanged. */
+/* The value as a tree of its dialect shows it after a write, newly allocated. An invalid one is unchanged. */
 char *config_entity_stored_value(const struct config_entity *e, const char *key, const char *value);
 /* Can a pair that may be set begin so? `value` NULL: the key itself has not ended yet. True also where only the end
  * shows that it is wrong. */

@@ -32,7 +32,7 @@ struct config_manager *config_manager_new(
     struct config_manager *m = g_new0(struct config_manager, 1);
     m->config = config;
     m->env = *env;
-    m->broker = dynamic_broker_new(config);
+    m->broker = dynamic_broker_new(&env->dialect, config);
     m->topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, topic_state_free);
     m->throttles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, topic_throttle_free);
     m->entities = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_map);
@@ -60,7 +60,7 @@ static void start_entity(struct config_manager *m, const char *path)
 {
     struct config_entity e = {0};
     g_autofree char *why = NULL;
-    if (config_entity_parse(path, &e, &why) < 0) {
+    if (config_entity_parse(&m->env.dialect, path, &e, &why) < 0) {
         manager_complain(m, EINVAL, path, why);
         return;
     }

@@ -13,6 +13,7 @@ struct config_manager;
 
 struct config_manager_env {
     void *ctx;
+    struct dialect dialect;
     int (*get)(void *ctx, const char *path, struct bytes **ret_data, struct zstat *ret_stat); /* ZOK, ZNONODE */
     GPtrArray *(*children)(void *ctx, const char *path);
     int64_t (*now_ms)(void *ctx);
@@ -64,4 +65,4 @@ char *config_manager_broker_value(struct config_manager *m, const char *key);
 
 /* Validates the values of a properties file, of all keys that Kafka knows: type, range, and what they must be
  * together. 0, or -EINVAL with the first reason; such a broker does not start. */
-int config_static_validate(const struct broker_config *config, char **ret_why);
+int config_static_validate(const struct dialect *d, const struct broker_config *config, char **ret_why);

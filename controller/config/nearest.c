@@ -51,23 +51,24 @@ const char *config_nearest_key(const struct config_table *table, const char *key
     return nearest;
 }
 
-const char *config_meant_broker_key(const char *key)
+const char *config_meant_broker_key(const struct dialect *d, const char *key)
 {
+    const struct config_table *table = config_release(d)->broker;
     enum { MAX_TYPOS = 2 };
-    const struct config_def *topic = config_def_find(&config_table_topic, key);
+    const struct config_def *topic = config_def_find(config_release(d)->topic, key);
     size_t len = strlen(key), best = MAX_TYPOS + 1;
     const char *nearest = NULL;
-    if (len > MAX_KEY || len <= 4 * (size_t)MAX_TYPOS || config_def_broker(key) ||
+    if (len > MAX_KEY || len <= 4 * (size_t)MAX_TYPOS || config_def_broker(d, key) ||
             config_is_broker_key_of_any_release(key))
         return NULL;
     if (topic && topic->synonyms)
         return topic->synonyms[0].key;
-    for (size_t i = 0; i < config_table_broker.n; i++) {
-        const char *name = config_table_broker.defs[i].name;
+    for (size_t i = 0; i < table->n; i++) {
+        const char *name = table->defs[i].name;
         size_t n = strlen(name);
-        size_t d = n <= MAX_KEY && MAX(n, len) - MIN(n, len) < best ? distance(key, name, best) : best;
-        if (d < best) {
-            best = d;
+        size_t typos = n <= MAX_KEY && MAX(n, len) - MIN(n, len) < best ? distance(key, name, best) : best;
+        if (typos < best) {
+            best = typos;
             nearest = name;
         }
     }

@@ -7,4 +7,4 @@
 const char *config_nearest_key(const struct config_table *table, const char *key);
 /* For a key that no supported Kafka knows of a broker: the broker's name of that topic setting, or the key that it
  * misspells. NULL if there is none: plugins have keys of their own. */
-const char *config_meant_broker_key(const char *key);
+const char *config_meant_broker_key(const struct dialect *d, const char *key);

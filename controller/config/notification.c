@@ -153,7 +153,7 @@ static void execute(struct notification_listener *l, const char *path, const str
     g_autofree char *entity = NULL, *why = NULL;
     if (!data || data->len == 0)
         complain(l, path, "it has no data");
-    else if (!config_change_decode(data, &entity, &why) || config_entity_parse(entity, &e, &why) < 0)
+    else if (!config_change_decode(data, &entity, &why) || config_entity_parse(&l->env.dialect, entity, &e, &why) < 0)
         complain(l, path, why);
     else if (!start)
         l->changed(l->arg, &e);

@@ -39,7 +39,7 @@ void quota_handler_apply(struct config_manager *m, const struct config_entity *e
     if (!values)
         return;
     GHashTable *old = g_hash_table_lookup(m->entities, e->path);
-    const struct config_table *table = config_entity_table(e->kind);
+    const struct config_table *table = config_entity_table(&e->dialect, e->kind);
     for (size_t i = 0; i < table->n; i++) {
         const struct config_def *def = &table->defs[i];
         manager_changed(m, e->path, def->name, def, value_of(old, def->name), value_of(values, def->name));

@@ -15,9 +15,9 @@ static bool cluster_wide_listener_key(const char *base)
            strcmp(base, "num.network.threads") == 0;
 }
 
-bool dynamic_broker_key_allowed(const char *key, bool per_broker, const char **ret_why)
+bool dynamic_broker_key_allowed(const struct dialect *d, const char *key, bool per_broker, const char **ret_why)
 {
-    const struct config_def *def = config_def_find(&config_table_broker, key);
+    const struct config_def *def = config_def_find(config_release(d)->broker, key);
     const char *base = config_listener_key(key), *why = NULL;
     if (def && def->listener_only)
         why = "is dynamic only with a listener prefix (listener.name.<listener>.)";
@@ -68,13 +68,14 @@ static void complain(GPtrArray *complaints, const char *key, const char *why)
 }
 
 /* DynamicBrokerConfig.isPasswordConfig(): a custom key counts too if it ends like a dynamic password. */
-static bool is_password(const char *key, const struct config_def *def)
+static bool is_password(const struct dialect *d, const char *key, const struct config_def *def)
 {
+    const struct config_table *table = config_release(d)->broker;
     if (def)
         return def->type == TYPE_PASSWORD;
-    for (size_t i = 0; i < config_table_broker.n; i++) {
-        const struct config_def *d = &config_table_broker.defs[i];
-        if (d->type == TYPE_PASSWORD && d->update != UPDATE_READ_ONLY && g_str_has_suffix(key, d->name))
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *known = &table->defs[i];
+        if (known->type == TYPE_PASSWORD && known->update != UPDATE_READ_ONLY && g_str_has_suffix(key, known->name))
             return true;
     }
     return false;
@@ -84,14 +85,14 @@ static bool is_password(const char *key, const struct config_def *def)
 static bool accept_value(
         const struct dynamic_broker *b, const char *key, const char *value, bool per_broker, GPtrArray *complaints)
 {
-    const struct config_def *def = config_def_broker(key);
+    const struct config_def *def = config_def_broker(dynamic_broker_dialect(b), key);
     const char *why = NULL;
     g_autofree char *reason = NULL;
-    if (!dynamic_broker_key_allowed(key, per_broker, &why)) {
+    if (!dynamic_broker_key_allowed(dynamic_broker_dialect(b), key, per_broker, &why)) {
         complain(complaints, key, why);
         return false;
     }
-    if (is_password(key, def)) {
+    if (is_password(dynamic_broker_dialect(b), key, def)) {
         if (!dynamic_broker_text(b, "password.encoder.secret"))
             why = "is a password, and this broker has no password.encoder.secret";
         else if (!dynamic_broker_password_encoded(value))
@@ -162,11 +163,12 @@ static void check_threads(struct update *u, const struct listener_set *running)
 }
 
 /* A default of the logs, DynamicLogConfig.ReconfigurableConfigs: what a topic's key falls back to first. */
-static bool concerns_logs(const char *key)
+static bool concerns_logs(const struct dialect *d, const char *key)
 {
-    const struct config_def *def = config_def_find(&config_table_broker, key);
-    for (size_t i = 0; def && def->update == UPDATE_CLUSTER_WIDE && i < config_table_topic.n; i++) {
-        const struct config_synonym *first = config_table_topic.defs[i].synonyms;
+    const struct config_table *topic = config_release(d)->topic;
+    const struct config_def *def = config_def_find(config_release(d)->broker, key);
+    for (size_t i = 0; def && def->update == UPDATE_CLUSTER_WIDE && i < topic->n; i++) {
+        const struct config_synonym *first = topic->defs[i].synonyms;
         if (first && strcmp(first->key, key) == 0)
             return true;
     }
@@ -180,7 +182,7 @@ static void check_logs(struct update *u)
     bool concerned = false;
     g_hash_table_iter_init(&it, u->changed);
     while (!concerned && g_hash_table_iter_next(&it, &key, NULL))
-        concerned = concerns_logs(key);
+        concerned = concerns_logs(dynamic_broker_dialect(u->after), key);
     if (concerned)
         requirements_of_logs(u->after, refuse, u);
 }
@@ -206,9 +208,9 @@ static void check_listeners(struct update *u, const struct listener_set *before)
 }
 
 /* Does a change of this key make the broker look at its listeners? (DynamicListenerConfig.ReconfigurableConfigs) */
-static bool concerns_listeners(const char *key)
+static bool concerns_listeners(const struct dialect *d, const char *key)
 {
-    const struct config_def *def = config_def_find(&config_table_broker, key);
+    const struct config_def *def = config_def_find(config_release(d)->broker, key);
     return def && (def->update == UPDATE_PER_BROKER || cluster_wide_listener_key(key));
 }
 
@@ -219,14 +221,15 @@ static void check_listener_keys(struct update *u, const struct listener_set *bef
     GHashTableIter it;
     gpointer key;
     bool looks = false;
+    const struct dialect *d = dynamic_broker_dialect(u->after);
     g_hash_table_iter_init(&it, u->changed);
     while (!looks && g_hash_table_iter_next(&it, &key, NULL))
-        looks = concerns_listeners(key);
+        looks = concerns_listeners(d, key);
     struct listener_set *now = looks ? listener_set_new(u->after, NULL) : NULL;
     g_hash_table_iter_init(&it, u->changed);
     while (now && g_hash_table_iter_next(&it, &key, NULL)) {
         const char *base = config_listener_key(key);
-        const struct config_def *def = base ? config_def_find(&config_table_broker, base) : NULL;
+        const struct config_def *def = base ? config_def_find(config_release(d)->broker, base) : NULL;
         if (base && !(def && def->listener_only) && !cluster_wide_listener_key(base) &&
                 listener_set_has_prefix(before, key) && listener_set_has_prefix(now, key))
             refuse(u, key, "cannot be changed for an existing listener while the broker is running");
@@ -288,7 +291,7 @@ GPtrArray *dynamic_broker_set(struct dynamic_broker *b, enum broker_level level,
 /* ---- the same, asked before ---- */
 
 /* Kafka names the keys that a level cannot have, all of one kind at once. */
-static char *find_forbidden(enum broker_level level, GHashTable *config)
+static char *find_forbidden(const struct dialect *d, enum broker_level level, GHashTable *config)
 {
     static const char *const kinds[] = {"Cannot update these configs dynamically",
             "These security configs can be dynamically updated only per-listener using the listener prefix",
@@ -297,9 +300,9 @@ static char *find_forbidden(enum broker_level level, GHashTable *config)
     for (size_t kind = 0; kind < G_N_ELEMENTS(kinds); kind++) {
         g_autoptr(GString) names = g_string_new(NULL);
         for (guint i = 0; i < keys->len; i++) {
-            const struct config_def *def = config_def_find(&config_table_broker, keys->pdata[i]);
+            const struct config_def *def = config_def_find(config_release(d)->broker, keys->pdata[i]);
             size_t its_kind = def && def->listener_only ? 1 : def && def->update == UPDATE_READ_ONLY ? 0 : 2;
-            if (its_kind == kind && !dynamic_broker_key_allowed(keys->pdata[i], level == LEVEL_BROKER, NULL))
+            if (its_kind == kind && !dynamic_broker_key_allowed(d, keys->pdata[i], level == LEVEL_BROKER, NULL))
                 g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", (char *)keys->pdata[i]);
         }
         if (names->len > 0)
@@ -310,7 +313,7 @@ static char *find_forbidden(enum broker_level level, GHashTable *config)
 
 char *dynamic_broker_refusal(const struct dynamic_broker *b, enum broker_level level, GHashTable *config)
 {
-    char *why = find_forbidden(level, config);
+    char *why = find_forbidden(dynamic_broker_dialect(b), level, config);
     if (why)
         return why;
     struct dynamic_broker *copy = dynamic_broker_copy(b);

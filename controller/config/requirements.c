@@ -183,8 +183,9 @@ static bool has_own_requirement(const struct config_def *def)
 /* What topics get from the broker has to be possible for a topic, too: LogManager makes a LogConfig of it. */
 static void check_defaults_of_topics(const struct check *c)
 {
-    for (size_t i = 0; i < config_table_topic.n; i++) {
-        const struct config_def *def = &config_table_topic.defs[i];
+    const struct config_table *table = config_release(dynamic_broker_dialect(c->b))->topic;
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         if (!def->synonyms || has_own_requirement(def))
             continue;
         g_autofree char *value = topic_config_value(c->b, NULL, def->name), *why = NULL;

@@ -6,9 +6,9 @@
 #include "fs/base/text.h"
 
 /* Adds one parsed value to `map`. */
-static int parse_into(GHashTable *map, const char *key, const char *value, char **ret_why)
+static int parse_into(const struct dialect *d, GHashTable *map, const char *key, const char *value, char **ret_why)
 {
-    const struct config_def *def = config_def_find(&config_table_topic, key);
+    const struct config_def *def = config_def_find(config_release(d)->topic, key);
     char *parsed = NULL;
     if (!def)
         parsed = g_strdup(value);
@@ -18,20 +18,20 @@ static int parse_into(GHashTable *map, const char *key, const char *value, char 
     return 0;
 }
 
-int topic_config_parse(GHashTable *config, GHashTable **ret, char **ret_why)
+int topic_config_parse(const struct dialect *d, GHashTable *config, GHashTable **ret, char **ret_why)
 {
     g_autoptr(GHashTable) map = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     GHashTableIter it;
     gpointer key, value;
     g_hash_table_iter_init(&it, config);
     while (g_hash_table_iter_next(&it, &key, &value))
-        if (parse_into(map, key, value, ret_why) < 0)
+        if (parse_into(d, map, key, value, ret_why) < 0)
             return -EINVAL;
     *ret = g_steal_pointer(&map);
     return 0;
 }
 
-GPtrArray *topic_config_parse_lenient(GHashTable *config, GHashTable **ret)
+GPtrArray *topic_config_parse_lenient(const struct dialect *d, GHashTable *config, GHashTable **ret)
 {
     GPtrArray *reasons = g_ptr_array_new_with_free_func(g_free);
     GHashTable *map = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
@@ -40,7 +40,7 @@ GPtrArray *topic_config_parse_lenient(GHashTable *config, GHashTable **ret)
     g_hash_table_iter_init(&it, config);
     while (g_hash_table_iter_next(&it, &key, &value)) {
         char *why = NULL;
-        if (parse_into(map, key, value, &why) < 0)
+        if (parse_into(d, map, key, value, &why) < 0)
             g_ptr_array_add(reasons, why);
     }
     *ret = map;
@@ -51,7 +51,7 @@ GPtrArray *topic_config_parse_lenient(GHashTable *config, GHashTable **ret)
  * counts once it differs from its default (KafkaConfig.logMessageTimestampBeforeMaxMs). */
 static char *only_synonym(const struct dynamic_broker *broker, const char *key)
 {
-    const struct config_def *def = config_def_find(&config_table_broker, key);
+    const struct config_def *def = config_def_find(config_release(dynamic_broker_dialect(broker))->broker, key);
     char *value = dynamic_broker_value(broker, key);
     if (!def->older || g_strcmp0(value, def->value) != 0)
         return value;
@@ -99,7 +99,7 @@ static const char *override_of(const struct dynamic_broker *broker, GHashTable *
 
 char *topic_config_value(const struct dynamic_broker *broker, GHashTable *overrides, const char *key)
 {
-    const struct config_def *def = config_def_find(&config_table_topic, key);
+    const struct config_def *def = config_def_find(config_release(dynamic_broker_dialect(broker))->topic, key);
     const char *override = override_of(broker, overrides, key);
     if (override || !def)
         return g_strdup(override);
@@ -112,15 +112,16 @@ const char *topic_config_source(const struct dynamic_broker *broker, GHashTable 
 {
     if (override_of(broker, overrides, key))
         return "DYNAMIC_TOPIC_CONFIG";
-    const struct config_def *def = config_def_find(&config_table_topic, key);
+    const struct config_def *def = config_def_find(config_release(dynamic_broker_dialect(broker))->topic, key);
     return def && def->synonyms ? dynamic_broker_source(broker, def->synonyms[0].key) : "DEFAULT_CONFIG";
 }
 
-GPtrArray *topic_config_keys(GHashTable *overrides)
+GPtrArray *topic_config_keys(const struct dialect *d, GHashTable *overrides)
 {
+    const struct config_table *table = config_release(d)->topic;
     GPtrArray *keys = g_ptr_array_new_with_free_func(g_free);
-    for (size_t i = 0; i < config_table_topic.n; i++) {
-        const struct config_def *def = &config_table_topic.defs[i];
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         if (!def->internal || (overrides && g_hash_table_contains(overrides, def->name)))
             g_ptr_array_add(keys, g_strdup(def->name));
     }
@@ -129,7 +130,7 @@ GPtrArray *topic_config_keys(GHashTable *overrides)
     if (overrides) {
         g_hash_table_iter_init(&it, overrides);
         while (g_hash_table_iter_next(&it, &key, NULL))
-            if (!config_def_find(&config_table_topic, key))
+            if (!config_def_find(table, key))
                 g_ptr_array_add(keys, g_strdup(key));
     }
     g_ptr_array_sort(keys, text_compare);

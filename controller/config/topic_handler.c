@@ -98,11 +98,11 @@ static GHashTable *read_overrides(struct config_manager *m, const char *path, bo
     if (!manager_read(m, path, &config))
         return lenient ? g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free) : NULL;
     if (!lenient) {
-        if (topic_config_parse(config, &overrides, &why) < 0)
+        if (topic_config_parse(&m->env.dialect, config, &overrides, &why) < 0)
             manager_complain(m, EINVAL, path, why);
         return overrides;
     }
-    reasons = topic_config_parse_lenient(config, &overrides);
+    reasons = topic_config_parse_lenient(&m->env.dialect, config, &overrides);
     manager_complain_all(m, EINVAL, path, reasons);
     return overrides;
 }
@@ -110,8 +110,9 @@ static GHashTable *read_overrides(struct config_manager *m, const char *path, bo
 /* `old` is NULL if this broker knew no overrides. */
 static void note_changes(struct config_manager *m, const char *path, GHashTable *old, GHashTable *now)
 {
-    for (size_t i = 0; m->running && i < config_table_topic.n; i++) {
-        const struct config_def *def = &config_table_topic.defs[i];
+    const struct config_table *table = config_release(&m->env.dialect)->topic;
+    for (size_t i = 0; m->running && i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         if (!(old && g_hash_table_contains(old, def->name)) && !g_hash_table_contains(now, def->name))
             continue;
         g_autofree char *before = topic_config_value(m->broker, old, def->name);

@@ -12,15 +12,16 @@ static void keep_first(void *arg, const char *key, const char *why)
         *first = g_strdup_printf("%s: %s", key, why);
 }
 
-int config_static_validate(const struct broker_config *config, char **ret_why)
+int config_static_validate(const struct dialect *d, const struct broker_config *config, char **ret_why)
 {
-    for (size_t i = 0; i < config_table_broker.n; i++) {
-        const struct config_def *def = &config_table_broker.defs[i];
+    const struct config_table *table = config_release(d)->broker;
+    for (size_t i = 0; i < table->n; i++) {
+        const struct config_def *def = &table->defs[i];
         const char *value = g_hash_table_lookup(config->values, def->name);
         if (value && config_value_parse(def, value, NULL, ret_why) < 0)
             return -EINVAL;
     }
-    struct dynamic_broker *b = dynamic_broker_new(config);
+    struct dynamic_broker *b = dynamic_broker_new(d, config);
     g_autofree char *why = NULL;
     requirements_of_broker(b, keep_first, &why);
     dynamic_broker_free(b);

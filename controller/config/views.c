@@ -98,10 +98,10 @@ static void topic_lines(struct config_manager *m, const char *topic, enum aspect
 {
     struct topic_state *s = topic_state_find(m, topic);
     GHashTable *overrides = s ? s->overrides : NULL; /* none before a notification or a replica here */
-    g_autoptr(GPtrArray) keys = topic_config_keys(overrides);
+    g_autoptr(GPtrArray) keys = topic_config_keys(&m->env.dialect, overrides);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i];
-        bool known = config_def_find(&config_table_topic, key);
+        bool known = config_def_find(config_release(&m->env.dialect)->topic, key);
         g_autofree char *value = known ? topic_config_value(m->broker, overrides, key) : NULL;
         text_append_pair(out, key,
                 what == SOURCE ? topic_config_source(m->broker, overrides, key)
@@ -118,7 +118,7 @@ static void broker_lines(struct config_manager *m, const char *name, enum aspect
     g_autoptr(GPtrArray) keys = dynamic_broker_keys(m->broker);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i];
-        const struct config_def *def = config_def_broker(key);
+        const struct config_def *def = config_def_broker(&m->env.dialect, key);
         const char *raw = g_hash_table_lookup(cluster, key);
         if (only_default && !raw)
             continue;
@@ -151,7 +151,7 @@ static const char *ip_value(struct config_manager *m, const char *name, const ch
 /* Users, clients, pairs and ips. Kafka has no words for these sources: it is the entity that the value comes from. */
 static void quota_lines(struct config_manager *m, const struct config_entity *e, enum aspect what, GString *out)
 {
-    const struct config_table *table = config_entity_table(e->kind);
+    const struct config_table *table = config_entity_table(&m->env.dialect, e->kind);
     const char *user = e->kind == ENTITY_CLIENT ? NULL : e->name;
     const char *client = e->kind == ENTITY_CLIENT ? e->name : e->client;
     GHashTable *own = g_hash_table_lookup(m->entities, e->path);
@@ -176,7 +176,7 @@ static char *entity_lines(struct config_manager *m, const char *kind, const char
 {
     g_autofree char *path = g_strconcat(kind, "/", entity, NULL);
     struct config_entity e = {0};
-    if (config_entity_parse(path, &e, NULL) < 0)
+    if (config_entity_parse(&m->env.dialect, path, &e, NULL) < 0)
         return NULL;
     GString *out = entity_exists(m, &e) ? g_string_new(NULL) : NULL;
     if (out && e.kind == ENTITY_TOPIC)

@@ -9,6 +9,7 @@
  * Every function here is called on the one thread that owns the object.
  */
 #include <glib.h>
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/full_logs.h"
 #include "controller/kafka/requests.h"
 #include "fs/tree/change.h"
@@ -20,6 +21,7 @@ struct broker_config; /* controller/kafka/properties.h */
 
 struct controller_env {
     void *ctx;
+    struct dialect dialect;
     struct full_logs *full_logs; /* NULL: no log of the cluster holds messages */
     /* ---- reads, of what is durable ---- */
     /* ZOK or ZNONODE; either result may be NULL if not wanted. */

@@ -171,7 +171,8 @@ static GHashTable *topic_overrides(struct controller *c, const char *path)
     if (c->env.get(c->env.ctx, path, &data, NULL) != ZOK || !data) {
         return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     }
-    if (!config_entity_decode(data, &config, &why) || topic_config_parse(config, &overrides, &why) < 0) {
+    if (!config_entity_decode(data, &config, &why) ||
+            topic_config_parse(&c->env.dialect, config, &overrides, &why) < 0) {
         complain(c, EINVAL, path, "%s", why);
     }
     bytes_unref(data);

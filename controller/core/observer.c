@@ -25,6 +25,7 @@ struct observer *observer_new(const struct controller_env *env)
     struct observer *o = g_new0(struct observer, 1);
     const struct controller_env reads = {
             .ctx = env->ctx,
+            .dialect = env->dialect,
             .get = env->get,
             .children = env->children,
             .below = env->below,

@@ -128,7 +128,7 @@ static void set_level(struct dynamic_broker *b, enum broker_level level, GHashTa
 /* What topics without a value of their own have: by the broker that is the controller, as far as it is known. */
 static struct dynamic_broker *read_broker(struct controller *c, const struct broker_config *config)
 {
-    struct dynamic_broker *b = dynamic_broker_new(config);
+    struct dynamic_broker *b = dynamic_broker_new(&c->env.dialect, config);
     g_autofree char *id = g_strdup_printf("%d", c->broker_id);
     set_level(b, LEVEL_DEFAULT, read_config(c, "brokers", "<default>"));
     set_level(b, LEVEL_BROKER, read_config(c, "brokers", id));
@@ -139,7 +139,7 @@ static int min_isr(struct controller *c, const struct dynamic_broker *b, const c
 {
     g_autoptr(GHashTable) config = read_config(c, "topics", topic), overrides = NULL;
     if (config) {
-        g_ptr_array_unref(topic_config_parse_lenient(config, &overrides));
+        g_ptr_array_unref(topic_config_parse_lenient(&c->env.dialect, config, &overrides));
     }
     g_autofree char *value = topic_config_value(b, overrides, "min.insync.replicas");
     *ret = (uint32_t)g_ascii_strtoull(value, NULL, 10);

@@ -9,10 +9,11 @@
 
 /* ---- one broker ---- */
 
-static int load_if_it_is(const char *file, int32_t id, struct broker_config **ret, char **ret_why)
+static int load_if_it_is(
+        const struct dialect *d, const char *file, int32_t id, struct broker_config **ret, char **ret_why)
 {
     struct broker_config *config;
-    int r = broker_config_load(file, &config, ret_why);
+    int r = broker_config_load(d, file, &config, ret_why);
 
     if (r < 0)
         return r;
@@ -25,13 +26,13 @@ static int load_if_it_is(const char *file, int32_t id, struct broker_config **re
     return 0;
 }
 
-static int find(
-        struct known_brokers *known, int32_t id, const char *known_file, struct broker_config **ret, char **ret_why)
+static int find(const struct dialect *d, struct known_brokers *known, int32_t id, const char *known_file,
+        struct broker_config **ret, char **ret_why)
 {
     if (known_file && g_file_test(known_file, G_FILE_TEST_EXISTS)) {
         int32_t said = cluster_files_guess_id(known_file);
         if (!known || said == id || said < 0)
-            return load_if_it_is(known_file, id, ret, ret_why);
+            return load_if_it_is(d, known_file, id, ret, ret_why);
     }
     if (!known) {
         *ret_why = known_file ? g_strdup_printf("%s: the file no longer exists", known_file)
@@ -42,15 +43,15 @@ static int find(
     const char *dir = known_brokers_dir(known);
     g_autofree char *file = cluster_files_find(dir, id);
     if (file)
-        return load_if_it_is(file, id, ret, ret_why);
+        return load_if_it_is(d, file, id, ret, ret_why);
     int r = known_brokers_may_make(known, id, /* told= */ false, ret_why);
     return r < 0 ? r : cluster_files_make(dir, id, ret, ret_why);
 }
 
-int broker_file_find(
-        struct known_brokers *known, int32_t id, const char *known_file, struct broker_config **ret, char **ret_why)
+int broker_file_find(const struct dialect *d, struct known_brokers *known, int32_t id, const char *known_file,
+        struct broker_config **ret, char **ret_why)
 {
-    int r = find(known, id, known_file, ret, ret_why);
+    int r = find(d, known, id, known_file, ret, ret_why);
 
     if (r < 0 || !known)
         return r;
@@ -156,7 +157,7 @@ static int add_file(struct engine *e, struct taken *t, const char *file, bool re
         return 0;
     struct broker_config *config;
     char *why = NULL;
-    int rc = broker_config_load(file, &config, &why);
+    int rc = broker_config_load(&e->config.dialect, file, &config, &why);
     if (rc == 0) {
         for (guint i = 0; i < config->warnings->len; i++)
             journal_error(e->config.errors, 0, file, "%s", (char *)config->warnings->pdata[i]);

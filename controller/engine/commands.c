@@ -146,7 +146,7 @@ void hosted_start(struct engine *e, int32_t id, void (*answer)(void *arg, int er
             answer(arg, 0);
         return;
     }
-    int r = broker_file_find(e->config.known, id, h ? h->file : NULL, &config, &why);
+    int r = broker_file_find(&e->config.dialect, e->config.known, id, h ? h->file : NULL, &config, &why);
     if (r < 0) {
         if (h) {
             hosted_fail(h, -r, why);

@@ -4,7 +4,6 @@
  * and its generation stays held until that event has been handled. What follows from the event carries the oldest of
  * these generations. */
 #include "controller/engine/controller_thread_core.h"
-#include "controller/kafka/dialect.h"
 
 /* What is queued. Each kind embeds this as its first member. */
 struct item {
@@ -413,7 +412,6 @@ static void *loop(void *arg)
 
 struct controller_thread *controller_thread_new(const struct controller_thread_config *config)
 {
-    dialect_select(config->mirror);
     struct controller_thread *t = g_new0(struct controller_thread, 1);
     t->config = *config;
     t->queue = queue_new(config->settle);

@@ -25,6 +25,7 @@ struct broker_link {
 struct controller_thread_config {
     struct store *store;
     struct mirror *mirror;
+    struct dialect dialect;
     struct settle *settle;
     struct journal *events, *errors;
     struct full_logs *full_logs; /* controller_env.full_logs */

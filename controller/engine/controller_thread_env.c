@@ -143,6 +143,7 @@ struct controller_env candidate_env(struct candidate *candidate)
 {
     return (struct controller_env){
             .ctx = candidate,
+            .dialect = candidate->thread->config.dialect,
             .full_logs = candidate->thread->config.full_logs,
             .get = env_get,
             .children = env_children,

@@ -4,6 +4,7 @@
  * replica managers, metadata caches, log managers and their disk workers. Functions may be called by any thread and
  * never block, unless they say otherwise.
  */
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/full_logs.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/properties.h"
@@ -19,6 +20,7 @@ struct known_brokers;
 struct engine_config {
     struct store *store;
     struct mirror *mirror;
+    struct dialect dialect;
     struct settle *settle;
     struct journal *events, *errors;
     struct controller_thread *controller; /* gets registrations, and is connected to the brokers */

@@ -302,6 +302,7 @@ static void config_broker_changed(void *ctx)
 static struct config_manager *new_configs(struct incarnation *inc)
 {
     struct config_manager_env env = {.ctx = inc,
+            .dialect = inc->engine->config.dialect,
             .get = env_get,
             .children = config_children,
             .now_ms = config_now_ms,

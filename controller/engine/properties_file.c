@@ -15,12 +15,12 @@ static bool has(GHashTable *values, const char *key)
     return g_hash_table_contains(values, key);
 }
 
-static void add_warnings(struct broker_config *c, GHashTable *unresolved)
+static void add_warnings(const struct dialect *d, struct broker_config *c, GHashTable *unresolved)
 {
     g_autoptr(GPtrArray) keys = text_sorted_keys(c->values);
     for (guint i = 0; i < keys->len && c->warnings->len < MAX_WARNINGS; i++) {
         const char *key = keys->pdata[i], *why = g_hash_table_lookup(unresolved, key);
-        const char *meant = config_meant_broker_key(key);
+        const char *meant = config_meant_broker_key(d, key);
         if (why)
             g_ptr_array_add(c->warnings, g_strdup_printf("%s: %s", text_clip(key), why));
         else if (meant)
@@ -56,7 +56,7 @@ static void keep_existing_log_dirs(struct broker_config *c)
     }
 }
 
-static int load(const char *file, bool hosted, struct broker_config **ret, char **ret_why)
+static int load(const struct dialect *d, const char *file, bool hosted, struct broker_config **ret, char **ret_why)
 {
     g_autoptr(GHashTable) values = properties_new();
     g_autoptr(GHashTable) unresolved = properties_new();
@@ -68,7 +68,7 @@ static int load(const char *file, bool hosted, struct broker_config **ret, char 
     const char *dirs_key = has(values, "log.dirs") ? "log.dirs" : "log.dir";
     if (!hosted && !has(values, dirs_key) && (has(values, "zookeeper.connect") || has(values, "process.roles")))
         g_hash_table_insert(values, g_strdup(dirs_key), g_strdup(KAFKAS_LOG_DIR));
-    if (broker_config_from(file, g_steal_pointer(&values), &c, &failure) == 0 && config_static_validate(c, &why) < 0)
+    if (broker_config_from(file, g_steal_pointer(&values), &c, &failure) == 0 && config_static_validate(d, c, &why) < 0)
         failure = g_strdup_printf("%s: %s", file, why);
     rc = refuse_unresolved(file, unresolved, dirs_key, failure, ret_why);
     if (rc < 0) {
@@ -76,17 +76,17 @@ static int load(const char *file, bool hosted, struct broker_config **ret, char 
         return rc;
     }
     keep_existing_log_dirs(c);
-    add_warnings(c, unresolved);
+    add_warnings(d, c, unresolved);
     *ret = c;
     return 0;
 }
 
-int broker_config_load(const char *file, struct broker_config **ret, char **ret_why)
+int broker_config_load(const struct dialect *d, const char *file, struct broker_config **ret, char **ret_why)
 {
-    return load(file, /* hosted= */ true, ret, ret_why);
+    return load(d, file, /* hosted= */ true, ret, ret_why);
 }
 
-int broker_config_inspect(const char *file, struct broker_config **ret, char **ret_why)
+int broker_config_inspect(const struct dialect *d, const char *file, struct broker_config **ret, char **ret_why)
 {
-    return load(file, /* hosted= */ false, ret, ret_why);
+    return load(d, file, /* hosted= */ false, ret, ret_why);
 }

@@ -32,9 +32,8 @@ bool acl_is_principal(const char *text)
     return strchr(text, ':');
 }
 
-bool acl_is_operation(const char *text)
+bool acl_is_operation(const struct dialect *d, const char *text)
 {
-    const struct dialect *d = dialect_selected();
     int8_t number = find_number(operations, G_N_ELEMENTS(operations), text);
     return number == TWO_PHASE_COMMIT ? d->kraft || dialect_is_kafka4(d) : number != 0;
 }
@@ -114,12 +113,12 @@ static char *encode_entry(const struct acl *a)
     return g_string_free(out, FALSE);
 }
 
-struct bytes *acls_encode(const GArray *acls)
+struct bytes *acls_encode(const struct dialect *d, const GArray *acls)
 {
     g_autoptr(GPtrArray) entries = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < acls->len; i++)
         g_ptr_array_add(entries, encode_entry(&g_array_index(acls, struct acl, i)));
-    if (dialect_selected()->canonical)
+    if (d->canonical)
         g_ptr_array_sort(entries, text_compare);
     GString *out = g_string_new("{\"version\":1,\"acls\":[");
     for (guint i = 0; i < entries->len; i++)

@@ -2,12 +2,13 @@
 /* The words of an ACL (kafka.security.authorizer.AclEntry). Kafka reads an unknown one as UNKNOWN, which is nobody's
  * and nothing's. Capitals do not count. Pure. */
 #include <glib.h>
+#include "controller/kafka/dialect.h"
 #include "fs/tree/bytes.h"
 
 /* TYPE:NAME (SecurityUtils.parseKafkaPrincipal) */
 bool acl_is_principal(const char *text);
-/* `Any` is neither: it is for questions. TwoPhaseCommit depends on the selected dialect. Both accept NULL. */
-bool acl_is_operation(const char *text);
+/* `Any` is neither: it is for questions. TwoPhaseCommit depends on the dialect. Both accept a NULL text. */
+bool acl_is_operation(const struct dialect *d, const char *text);
 bool acl_is_permission(const char *text);
 
 /* ---- ACLs in the tree (kafka.zk.ZkAclStore) ---- */
@@ -28,7 +29,7 @@ struct acl_resource {
 
 /* The entries (struct acl) of a node, which may be NULL. What Kafka could not read is left out. */
 GArray *acls_decode(const struct bytes *data);
-struct bytes *acls_encode(const GArray *acls);
+struct bytes *acls_encode(const struct dialect *d, const GArray *acls);
 bool acls_contain(const GArray *acls, const struct acl *acl); /* false for NULL */
 void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
 /* NULL: there is no such operation. */

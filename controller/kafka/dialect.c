@@ -4,8 +4,6 @@
 
 enum { IBP_4_0_IV0 = 22 }; /* MetadataVersion.featureLevel() */
 
-static struct dialect selected;
-
 static cJSON *read_json(struct mirror *tree, const char *path)
 {
     struct bytes *data = NULL;
@@ -58,14 +56,4 @@ struct bytes *dialect_encode(const struct dialect *d)
     g_autofree char *text = g_strdup_printf("{\"version\":1,\"metadata.version\":%d,\"parsed_values\":%s}",
             d->metadata_version, d->parsed_values ? "true" : "false");
     return bytes_from_string(text);
-}
-
-void dialect_select(struct mirror *tree)
-{
-    selected = dialect_of(tree);
-}
-
-const struct dialect *dialect_selected(void)
-{
-    return &selected;
 }

@@ -25,7 +25,3 @@ bool dialect_hides(const struct dialect *d, const char *value);
 bool dialect_is_kafka4(const struct dialect *d);
 /* The data of DIALECT_CLONE. */
 struct bytes *dialect_encode(const struct dialect *d);
-
-/* A process serves one cluster, and selects its dialect before it starts the threads that read it. */
-void dialect_select(struct mirror *tree);
-const struct dialect *dialect_selected(void);

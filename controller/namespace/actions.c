@@ -254,7 +254,7 @@ static void plan_clean_write(const struct actions *a, const struct request *r, s
     g_autoptr(Bytes) stored = NULL;
     g_autoptr(cJSON) doc = NULL;
     char *why;
-    int err = schema_check_value(r->path, r->value, &stored, &doc, &why);
+    int err = schema_check_value(&a->admin.dialect, r->path, r->value, &stored, &doc, &why);
     if (err != 0)
         plan_refuse_with(ret, err, why);
     else if (is_topic(r->path))

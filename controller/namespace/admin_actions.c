@@ -11,11 +11,11 @@
 #include "fs/tree/path.h"
 
 /* Such as the result of `jq '."retention.ms" = "-1"'`. */
-static int check_misplaced_keys(const struct bytes *document, char **ret_why)
+static int check_misplaced_keys(const struct dialect *d, const struct bytes *document, char **ret_why)
 {
     g_autoptr(cJSON) doc = json_parse(document->data, document->len, NULL);
     for (const cJSON *item = doc->child; item; item = item->next)
-        if (config_def_find(&config_table_topic, item->string) || config_def_broker(item->string) ||
+        if (config_def_find(config_release(d)->topic, item->string) || config_def_broker(d, item->string) ||
                 config_def_find(&config_table_quota_user, item->string))
             return explain(EINVAL, ret_why, "%s has no effect at the top level: move it into \"config\"", item->string);
     return 0;
@@ -26,10 +26,11 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
     g_autoptr(GArray) edits = config_edits_new();
     char *why = NULL;
-    int err = r->type == REQ_APPEND
-                      ? config_text_line(r->path, stored, a->admin.executor->polled, r->value, edits, &why)
-                      : config_text_whole(r->path, stored, a->admin.executor->polled, r->value, edits, &document, &why);
-    bool misplaced = err == 0 && document && check_misplaced_keys(document, &why) != 0;
+    int err = r->type == REQ_APPEND ? config_text_line(&a->admin.dialect, r->path, stored, a->admin.executor->polled,
+                                              r->value, edits, &why)
+                                    : config_text_whole(&a->admin.dialect, r->path, stored, a->admin.executor->polled,
+                                              r->value, edits, &document, &why);
+    bool misplaced = err == 0 && document && check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
     if (err != 0 || (misplaced && a->admin.live)) {
         plan_refuse_with(ret, misplaced ? EINVAL : err, why);
         return;
@@ -136,12 +137,12 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
 }
 
 /* Users stay in ZooKeeper, unless their name is a mistake. A name that Kafka cannot read configures nothing. */
-static bool is_removable_entity(const char *path, bool polled)
+static bool is_removable_entity(const struct dialect *d, const char *path, bool polled)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
     g_autofree char *encoded = config_encoded_path(path);
     return kafka_format(NULL, path) == FORMAT_CONFIG && (encoded || polled || !path_is_under(path, "/config/users")) &&
-           config_entity_parse(path + strlen("/config/"), &e, NULL) == 0;
+           config_entity_parse(d, path + strlen("/config/"), &e, NULL) == 0;
 }
 
 bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret)
@@ -153,7 +154,7 @@ bool plan_admin_removal(const struct actions *a, const struct request *r, struct
         admin_alter_acls(&a->admin, &(struct alter_acls){resource, .replace = true}, ret);
     else if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0)
         admin_cancel_reassignments(&a->admin, ret);
-    else if (a->admin.live && is_removable_entity(r->path, polled))
+    else if (a->admin.live && is_removable_entity(&a->admin.dialect, r->path, polled))
         admin_alter_config(&a->admin, &op, ret);
     else
         return false;

@@ -11,16 +11,17 @@
 #include <cjson/cJSON.h>
 #include <glib.h>
 #include <stdbool.h>
+#include "controller/kafka/dialect.h"
 #include "fs/tree/bytes.h"
 
 /* The lines of `text` from the offset `from`; those before it have been found good. The last may have no newline: if it
  * has not `ended`, it is refused only if nothing that may follow can make it right. */
-int config_text_check_lines(const char *path, const struct bytes *stored, bool polled, const char *text, size_t len,
-        size_t from, bool ended, char **ret_why);
+int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+        const char *text, size_t len, size_t from, bool ended, char **ret_why);
 /* Both add to `edits` (controller/admin/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
-int config_text_whole(const char *path, const struct bytes *stored, bool polled, const struct bytes *value,
-        GArray *edits, struct bytes **ret_document, char **ret_why);
-int config_text_line(const char *path, const struct bytes *stored, bool polled, const struct bytes *line, GArray *edits,
-        char **ret_why);
+int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+        const struct bytes *value, GArray *edits, struct bytes **ret_document, char **ret_why);
+int config_text_line(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+        const struct bytes *line, GArray *edits, char **ret_why);
 /* The `config` object of a document that check_config() has accepted. */
 void config_text_object(const cJSON *doc, GArray *edits);

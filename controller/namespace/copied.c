@@ -54,7 +54,7 @@ static void take_over(const struct actions *a, const char *path, const struct by
 {
     struct bytes *stored;
     char *why;
-    int err = schema_check_value(path, copied, &stored, NULL, &why);
+    int err = schema_check_value(&a->admin.dialect, path, copied, &stored, NULL, &why);
     if (err != 0) {
         plan_refuse_with(ret, err, why);
         return;

@@ -91,13 +91,13 @@ static const struct row *find_row(const char *path)
     return schema_protected(path) ? &root_row : &unknown_row;
 }
 
-static bool is_invalid(struct mirror *m, const char *path)
+static bool is_invalid(const struct dialect *d, struct mirror *m, const char *path)
 {
     g_autoptr(Bytes) data = lookup_data(m, path), stored = NULL;
     g_autofree char *why = NULL;
     if (data == &bytes_denied)
         return false;
-    return !data || schema_check_name(path, &why) != 0 || schema_check_value(path, data, &stored, NULL, &why) != 0;
+    return !data || schema_check_name(path, &why) != 0 || schema_check_value(d, path, data, &stored, NULL, &why) != 0;
 }
 
 static bool is_resource_type(const char *path)
@@ -110,7 +110,7 @@ static bool allows(const struct admin *a, enum verdict verdict, const struct op 
 {
     return verdict == YES || (verdict != RAW && !a->guard) || (verdict == PREFIX && op->flags & CREATE_SEQUENTIAL) ||
            (verdict == MKDIR && !op->data) || (verdict == ACL_TYPE && !op->data && is_resource_type(op->path)) ||
-           (verdict == REPAIR && is_invalid(a->mirror, op->path));
+           (verdict == REPAIR && is_invalid(&a->dialect, a->mirror, op->path));
 }
 
 /* The root's pzxid changes whenever a controller comes or goes. */

@@ -41,8 +41,8 @@ static int check_lines(
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
     mirror_get(p->actions.admin.mirror, path, &stored, NULL);
-    int err = config_text_check_lines(
-            path, stored, p->actions.admin.executor->polled, text, len, from, ended, ret_reason);
+    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, p->actions.admin.executor->polled, text,
+            len, from, ended, ret_reason);
     bytes_unref(stored);
     return err;
 }
@@ -102,6 +102,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     };
     p->actions = (struct actions){
             .admin = {.mirror = config->mirror,
+                    .dialect = dialect_of(config->mirror),
                     .topics = topic_index_new(config->mirror),
                     .brokers = config->brokers,
                     .executor = config->executor ? config->executor : &znode_executor,

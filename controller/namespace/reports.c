@@ -20,8 +20,8 @@ static struct check_report *run_check(const struct state_view *v)
         g_ptr_array_add(unread, (char *)"any Kafka cluster (there is no /brokers)");
     for (int i = 1;; i++) {
         int64_t zxid = mirror_zxid(mirror);
-        struct check_report *report =
-                check_run(&(struct check_source){.tree = mirror, .incomplete = v->incomplete, .unread = unread});
+        struct check_report *report = check_run(&(struct check_source){
+                .at_start = v->admin->dialect, .tree = mirror, .incomplete = v->incomplete, .unread = unread});
         if (i == TRIES || mirror_zxid(mirror) == zxid || report_count(report, ~(1U << CHECK_NOTE)) == 0)
             return report;
         check_report_free(report);

@@ -26,12 +26,14 @@ struct rule {
     unsigned flags;
     enum node_format format;
     value_check check;      /* FORMAT_JSON */
+    dialect_check check_in; /* instead of `check` */
     enum name_rule name;    /* of this node */
     const char *sequential; /* prefix of its sequential children */
     const char *example;    /* a value that people write */
 };
 
 #define JSON(check_) .format = FORMAT_JSON, .check = (check_)
+#define JSON_IN(check_) .format = FORMAT_JSON, .check_in = (check_)
 
 /* KafkaZkClient.createTopLevelPaths and ZkData's *ZNode objects. Anything that is not here is opaque. */
 static const struct rule rules[] = {
@@ -58,7 +60,7 @@ static const struct rule rules[] = {
         {"/config/brokers", .flags = DIRECTORY | ROOT},
         {"/config/brokers/*", .format = FORMAT_CONFIG, .name = NAME_BROKER_OR_DEFAULT},
         {"/config/changes", .flags = DIRECTORY | ROOT, .sequential = "config_change_"},
-        {"/config/changes/*", JSON(check_config_change), .name = NAME_SEQUENTIAL,
+        {"/config/changes/*", JSON_IN(check_config_change), .name = NAME_SEQUENTIAL,
                 .example = "{\"version\":2,\"entity_path\":\"topics/t\"}"},
         {"/config/client-metrics", .flags = DIRECTORY},
         {"/config/clients", .flags = DIRECTORY | ROOT},
@@ -93,13 +95,13 @@ static const struct rule rules[] = {
         {"/isr_change_notification/*", JSON(check_partition_list), .name = NAME_SEQUENTIAL},
         {"/kafka-acl", .flags = DIRECTORY},
         {"/kafka-acl/*", .flags = DIRECTORY},
-        {"/kafka-acl/*/*", .flags = MADE_NULL, JSON(check_acl)},
+        {"/kafka-acl/*/*", .flags = MADE_NULL, JSON_IN(check_acl)},
         {"/kafka-acl-changes", .flags = DIRECTORY, .sequential = "acl_changes_"},
         {"/kafka-acl-changes/*", .name = NAME_SEQUENTIAL},
         {"/kafka-acl-extended", .flags = DIRECTORY},
         {"/kafka-acl-extended/*", .flags = DIRECTORY},
         {"/kafka-acl-extended/*/*", .flags = DIRECTORY},
-        {"/kafka-acl-extended/*/*/*", .flags = MADE_NULL, JSON(check_acl)},
+        {"/kafka-acl-extended/*/*/*", .flags = MADE_NULL, JSON_IN(check_acl)},
         {"/kafka-acl-extended-changes", .flags = DIRECTORY, .sequential = "acl_changes_"},
         {"/kafka-acl-extended-changes/*", JSON(check_extended_acl_change), .name = NAME_SEQUENTIAL},
         {"/kraft/*/*", JSON(check_object)}, /* what ZooKeeper never had; only the log of a KRaft cluster has it */
@@ -263,13 +265,13 @@ char *schema_why_needed(const char *path, bool data)
                                       : "");
 }
 
-static int check_json(const struct rule *rule, const char *text, size_t len, struct bytes **ret_stored, cJSON **ret_doc,
-        char **ret_why)
+static int check_json(const struct dialect *d, const struct rule *rule, const char *text, size_t len,
+        struct bytes **ret_stored, cJSON **ret_doc, char **ret_why)
 {
     cJSON *doc = json_parse(text, len, ret_why);
     if (!doc)
         return EINVAL;
-    if (!rule->check(doc, ret_why)) {
+    if (!(rule->check ? rule->check(doc, ret_why) : rule->check_in(d, doc, ret_why))) {
         cJSON_Delete(doc);
         return EINVAL;
     }
@@ -295,8 +297,8 @@ static int check_number(const char *text, size_t len, struct bytes **ret_stored,
     return explain(EINVAL, ret_why, "\"%s\" is not a number", text_clip(number));
 }
 
-int schema_check_value(
-        const char *path, const struct bytes *value, struct bytes **ret_stored, cJSON **ret_doc, char **ret_why)
+int schema_check_value(const struct dialect *d, const char *path, const struct bytes *value, struct bytes **ret_stored,
+        cJSON **ret_doc, char **ret_why)
 {
     const struct rule *rule = path[1] ? find_rule(path) : NULL;
     enum node_format format = rule ? rule->format : FORMAT_OPAQUE;
@@ -307,7 +309,7 @@ int schema_check_value(
         return explain(EFBIG, ret_why, "the value has %zu bytes; the limit for a znode is %d", len, ZNODE_MAX_DATA);
     switch (format) {
     case FORMAT_JSON:
-        return check_json(rule, value->data, len, ret_stored, ret_doc, ret_why);
+        return check_json(d, rule, value->data, len, ret_stored, ret_doc, ret_why);
     case FORMAT_NUMBER:
         return check_number(value->data, len, ret_stored, ret_why);
     case FORMAT_CONFIG:

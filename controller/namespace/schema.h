@@ -4,6 +4,7 @@
  * secrets, and which values are possible. Pure functions of path and value, any thread.
  */
 #include <cjson/cJSON.h>
+#include "controller/kafka/dialect.h"
 #include "fs/tree/policy.h"
 
 /* For struct policy; `unused` is its ctx. */
@@ -37,5 +38,5 @@ char *schema_why_needed(const char *path, bool data);
  * reference): JSON as written and numbers without the final newline, all else as it is. Or EINVAL or EFBIG with a
  * reason. `ret_doc` (may be NULL): the parsed document of FORMAT_JSON, to be freed. FORMAT_CONFIG: see config_text.h.
  */
-int schema_check_value(
-        const char *path, const struct bytes *value, struct bytes **ret_stored, cJSON **ret_doc, char **ret_why);
+int schema_check_value(const struct dialect *d, const char *path, const struct bytes *value, struct bytes **ret_stored,
+        cJSON **ret_doc, char **ret_why);

@@ -9,8 +9,10 @@
 #include <glib.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include "controller/kafka/dialect.h"
 
 typedef bool (*value_check)(const cJSON *doc, char **ret_why);
+typedef bool (*dialect_check)(const struct dialect *d, const cJSON *doc, char **ret_why);
 
 /* An assignment, or counts: {"partitions":6,"replication_factor":3,"config":{...}} */
 bool check_topic(const cJSON *doc, char **ret_why);
@@ -22,7 +24,7 @@ bool check_cluster_id(const cJSON *doc, char **ret_why);
 /* Types only; keys and values are judged by config_entity_validate(). Without `quote` the reason gives no text of the
  * document but its keys: users and brokers keep secrets. */
 bool check_config(const cJSON *doc, bool quote, char **ret_why);
-bool check_config_change(const cJSON *doc, char **ret_why);
+bool check_config_change(const struct dialect *d, const cJSON *doc, char **ret_why);
 bool check_reassignment(const cJSON *doc, char **ret_why);
 bool check_deletions(const cJSON *doc, char **ret_why);
 /* admin/preferred_replica_election and isr_change_notification */
@@ -32,7 +34,7 @@ bool check_producer_id_block(const cJSON *doc, char **ret_why);
 bool check_feature(const cJSON *doc, char **ret_why);
 bool check_migration(const cJSON *doc, char **ret_why);
 bool check_delegation_token(const cJSON *doc, char **ret_why);
-bool check_acl(const cJSON *doc, char **ret_why);
+bool check_acl(const struct dialect *d, const cJSON *doc, char **ret_why);
 bool check_extended_acl_change(const cJSON *doc, char **ret_why);
 bool check_consumer(const cJSON *doc, char **ret_why);
 

@@ -135,23 +135,23 @@ bool check_config(const cJSON *doc, bool quote, char **ret_why)
     return true;
 }
 
-static bool check_entity_path(const char *path, char **ret_why)
+static bool check_entity_path(const struct dialect *d, const char *path, char **ret_why)
 {
     struct config_entity e;
     g_autofree char *why = NULL;
-    if (config_entity_parse(path, &e, &why) < 0)
+    if (config_entity_parse(d, path, &e, &why) < 0)
         return bad_value(ret_why, "entity_path: %s", why);
     config_entity_clear(&e);
     return true;
 }
 
-bool check_config_change(const cJSON *doc, char **ret_why)
+bool check_config_change(const struct dialect *d, const cJSON *doc, char **ret_why)
 {
     if (!check_object(doc, ret_why) || !check_version(doc, 2, /* required= */ true, ret_why))
         return false;
     if ((int)cJSON_GetObjectItemCaseSensitive(doc, "version")->valuedouble == 2)
         return check_string(doc, "", "entity_path", ret_why) &&
-               check_entity_path(cJSON_GetObjectItemCaseSensitive(doc, "entity_path")->valuestring, ret_why);
+               check_entity_path(d, cJSON_GetObjectItemCaseSensitive(doc, "entity_path")->valuestring, ret_why);
     if (!check_string(doc, "", "entity_type", ret_why) || !check_string(doc, "", "entity_name", ret_why))
         return false;
     const char *type = cJSON_GetObjectItemCaseSensitive(doc, "entity_type")->valuestring;
@@ -228,7 +228,7 @@ bool check_delegation_token(const cJSON *doc, char **ret_why)
 }
 
 /* One entry of a list. */
-static bool check_access(const cJSON *acl, const char *where, char **ret_why)
+static bool check_access(const struct dialect *d, const cJSON *acl, const char *where, char **ret_why)
 {
     static const struct {
         const char *key;
@@ -237,7 +237,6 @@ static bool check_access(const cJSON *acl, const char *where, char **ret_why)
     } words[] = {
             {"principal", acl_is_principal, "TYPE:NAME, as in User:anna"},
             {"permissionType", acl_is_permission, "Allow or Deny"},
-            {"operation", acl_is_operation, "an operation such as All, Read, Write or Describe"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
         if (!check_string(acl, where, words[i].key, ret_why))
@@ -246,10 +245,16 @@ static bool check_access(const cJSON *acl, const char *where, char **ret_why)
         if (!words[i].is_good(text))
             return bad_value(ret_why, "%s%s: \"%s\" is not %s", where, words[i].key, text_clip(text), words[i].wanted);
     }
+    if (!check_string(acl, where, "operation", ret_why))
+        return false;
+    const char *operation = cJSON_GetObjectItemCaseSensitive(acl, "operation")->valuestring;
+    if (!acl_is_operation(d, operation))
+        return bad_value(ret_why, "%soperation: \"%s\" is not an operation such as All, Read, Write or Describe", where,
+                text_clip(operation));
     return check_string(acl, where, "host", ret_why);
 }
 
-bool check_acl(const cJSON *doc, char **ret_why)
+bool check_acl(const struct dialect *d, const cJSON *doc, char **ret_why)
 {
     if (!check_object(doc, ret_why) || !check_version(doc, 1, /* required= */ true, ret_why))
         return false;
@@ -261,7 +266,7 @@ bool check_acl(const cJSON *doc, char **ret_why)
     {
         char where[32];
         g_snprintf(where, sizeof(where), "acls[%d].", i++);
-        if (!check_access(acl, where, ret_why))
+        if (!check_access(d, acl, where, ret_why))
             return false;
     }
     return true;

@@ -23,6 +23,7 @@
 /* What is known of the source. */
 struct findings {
     struct mirror *tree;
+    struct dialect dialect;
     GPtrArray *brokers; /* struct check_broker */
     GPtrArray *faults;  /* of the store: char*, where and what in turn */
     GPtrArray *unread;  /* char*: broker files and log dirs, each with the cause */
@@ -56,10 +57,11 @@ static bool is_same_file(const char *a, const char *b)
 }
 
 static int add_broker(struct findings *f, const char *file,
-        int (*load)(const char *file, struct broker_config **ret, char **ret_why), char **ret_why)
+        int (*load)(const struct dialect *d, const char *file, struct broker_config **ret, char **ret_why),
+        char **ret_why)
 {
     struct broker_config *config;
-    int rc = load(file, &config, ret_why);
+    int rc = load(&f->dialect, file, &config, ret_why);
     if (rc < 0)
         return rc;
     const struct broker_config *other = config->broker_id >= 0 ? find_broker(f->brokers, config->broker_id) : NULL;
@@ -118,7 +120,7 @@ static int read_source(struct findings *f, const struct options *o, char **ret_w
         rc = source_read(&s, &(struct source_reader){mirror_load, f->tree, keep_fault, f->faults}, ret_why);
     if (rc == 0 || rc == -EUCLEAN) { /* nobody has the log dirs any more */
         char *why = NULL;
-        dialect_select(f->tree);
+        f->dialect = dialect_of(f->tree);
         int brokers = read_brokers(f, o, s.cluster_dir, &why);
         if (brokers == 0)
             brokers = ask_brokers(f, &s, &why);
@@ -165,6 +167,7 @@ static int print_report(const struct check_report *report, const struct options 
 static int report_source(const struct findings *f, const struct options *o, bool incomplete, char **ret_why)
 {
     const struct check_source source = {.tree = f->tree,
+            .at_start = f->dialect,
             .brokers = f->brokers,
             .unread = f->unread,
             .incomplete = incomplete || f->faults->len > 0};

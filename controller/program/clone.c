@@ -71,13 +71,13 @@ static void free_config(void *config)
 }
 
 /* The properties files of a cluster directory. Without one of them, its broker would get other settings. */
-static int read_files(const char *dir, GPtrArray *configs, char **ret_why)
+static int read_files(const struct dialect *d, const char *dir, GPtrArray *configs, char **ret_why)
 {
     g_autoptr(GPtrArray) files = NULL;
     int rc = dir ? cluster_files_list(dir, &files, ret_why) : 0;
     for (guint i = 0; rc == 0 && files && i < files->len; i++) {
         struct broker_config *config;
-        rc = broker_config_load(files->pdata[i], &config, ret_why);
+        rc = broker_config_load(d, files->pdata[i], &config, ret_why);
         if (rc == 0)
             g_ptr_array_add(configs, config);
     }
@@ -261,11 +261,11 @@ static int ask_brokers(const struct source *s, struct mirror *tree, GPtrArray *f
 
 static int clone_tree_of(const struct source *s, struct mirror *tree, struct work *w, char **ret_why)
 {
-    dialect_select(tree);
+    const struct dialect dialect = dialect_of(tree);
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(free_config);
     g_autoptr(GArray) starting = g_array_new(FALSE, FALSE, sizeof(int32_t));
     char id[23];
-    int rc = read_files(s->cluster_dir, files, ret_why);
+    int rc = read_files(&dialect, s->cluster_dir, files, ret_why);
     if (rc == 0 && s->cluster_dir)
         rc = find_starting(s->cluster_dir, tree, files, starting, ret_why);
     if (rc == 0)

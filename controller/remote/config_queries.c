@@ -129,11 +129,11 @@ static bool has_applied(const struct remote *r, int32_t id, const struct config_
 
 /* A thread count may only be halved or doubled, so the broker must have applied the previous change. Kafka has no event
  * for that. The wait is bounded, because the broker may have rejected it. */
-static void await_thread_counts(const struct remote *r, int32_t id, const GPtrArray *keys)
+static void await_thread_counts(const struct dialect *d, const struct remote *r, int32_t id, const GPtrArray *keys)
 {
     gint64 deadline = g_get_monotonic_time() + 2 * G_USEC_PER_SEC;
     for (guint i = 0; i < keys->len; i++) {
-        const struct config_def *def = config_def_find(&config_table_broker, keys->pdata[i]);
+        const struct config_def *def = config_def_find(config_release(d)->broker, keys->pdata[i]);
         bool is_count = def && (strstr(def->name, "thread") || strstr(def->name, "fetchers"));
         while (is_count && !has_applied(r, id, def) && g_get_monotonic_time() < deadline)
             g_usleep(20000);
@@ -145,7 +145,7 @@ static int ask(const struct remote *r, int32_t id, const struct validator *v, co
 {
     g_autoptr(Survey) s = survey_new(r->config.client, r->config.mirror, NULL, NULL);
     if (p->entity->kind == ENTITY_BROKER)
-        await_thread_counts(r, id, p->changed);
+        await_thread_counts(&p->entity->dialect, r, id, p->changed);
     void *body = wire_new(survey_memory(s), v->request);
     v->fill(body, survey_memory(s), p);
     survey_add(s, id, v->request, v->min_version, body);

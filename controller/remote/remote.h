@@ -17,6 +17,7 @@
  *   survey.c    a question to several brokers
  *   query.c     a read that takes several surveys
  */
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/tree/mirror.h"
@@ -28,6 +29,7 @@ struct remote_config {
     struct client *client; /* must be stopped before remote_free() */
     struct mirror *mirror; /* where they are registered */
     struct journal *errors;
+    struct dialect dialect;
 };
 
 struct remote *remote_new(const struct remote_config *config);

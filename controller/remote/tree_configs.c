@@ -90,6 +90,7 @@ static void ignore_change(void *ctx)
 int read_tree_configs(const struct inquiry *i, const void *response, struct state_content *ret)
 {
     const struct config_manager_env env = {.ctx = i->remote->config.mirror,
+            .dialect = i->remote->config.dialect,
             .get = get,
             .children = children,
             .now_ms = now_ms,

@@ -172,7 +172,7 @@ static bool is_filter(const creation *c)
 static const char *path_of(const struct call *call, const creation *c)
 {
     g_autofree char *path = acl_path(&(struct acl_resource){c->ResourceType, c->ResourcePatternType, c->ResourceName});
-    bool valid = acl_is_operation(acl_operation_name(c->Operation)) &&
+    bool valid = acl_is_operation(&call->server->admin.dialect, acl_operation_name(c->Operation)) &&
                  (c->PermissionType == ACL_DENY || c->PermissionType == ACL_ALLOW);
     return valid ? call_text(call, path) : NULL;
 }

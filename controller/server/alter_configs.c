@@ -37,7 +37,8 @@ struct alterations {
 
 static const struct config_def *find_def(const struct alteration *a, const char *key)
 {
-    return a->type == RESOURCE_TOPIC ? config_def_find(&config_table_topic, key) : config_def_broker(key);
+    const struct dialect *d = &a->call->server->admin.dialect;
+    return a->type == RESOURCE_TOPIC ? config_def_find(config_release(d)->topic, key) : config_def_broker(d, key);
 }
 
 /* ---- what is wrong ---- */
@@ -216,7 +217,8 @@ static void ask_broker(struct call *call, const struct running_broker *b)
         g_autoptr(GHashTable) present = resource_config(call, entity_of(a));
         g_autoptr(GArray) edits = edits_of(a);
         const struct alter_config op = operation_of(a, edits);
-        g_autoptr(GHashTable) config = config_merge(&(struct config_entity){.kind = ENTITY_BROKER}, present, &op);
+        const struct config_entity entity = {.dialect = call->server->admin.dialect, .kind = ENTITY_BROKER};
+        g_autoptr(GHashTable) config = config_merge(&entity, present, &op);
         g_autofree char *why = config_manager_refusal(b->configs, !*a->name, config);
         a->refusal = call_text(call, why);
     }

@@ -26,7 +26,7 @@ struct fault fault_of_name(const struct call *call, const char *topic)
 
 struct fault fault_of_config(const struct call *call, const char *key, const char *value)
 {
-    const struct config_def *def = config_def_find(&config_table_topic, key);
+    const struct config_def *def = config_def_find(config_release(&call->server->admin.dialect)->topic, key);
     if (!value)
         return FAULT(call, INVALID_CONFIG, "Null value not supported for topic configs: %s", key);
     if (!def)

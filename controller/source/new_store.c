@@ -25,10 +25,12 @@ struct search {
 
 static void add_log_dirs(GPtrArray *own, const GPtrArray *files)
 {
+    const struct dialect dialect = {0}; /* there is no tree yet */
     for (guint i = 0; files && i < files->len; i++) {
         struct broker_config *config;
         g_autofree char *why = NULL, *file = directory_resolve(files->pdata[i]);
-        if (!file || !g_file_test(file, G_FILE_TEST_IS_REGULAR) || broker_config_load(file, &config, &why) < 0)
+        if (!file || !g_file_test(file, G_FILE_TEST_IS_REGULAR) ||
+                broker_config_load(&dialect, file, &config, &why) < 0)
             continue;
         for (guint k = 0; k < config->log_dirs->len; k++) {
             char *dir = directory_resolve(config->log_dirs->pdata[k]);

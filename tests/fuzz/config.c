@@ -12,6 +12,7 @@
 #include "controller/kafka/znodes.h"
 #include "controller/namespace/config_text.h"
 #include "tests/fixture/config_write.h"
+#include "tests/fixture/dialects.h"
 #include "tests/fuzz/fuzz.h"
 
 /* What a value is printed as must read as the same value. */
@@ -31,8 +32,8 @@ static void check_value(const struct config_def *def, const char *text)
 
 static void value(uint8_t which, const uint8_t *input, size_t size)
 {
-    const struct config_table *const tables[] = {&config_table_topic, &config_table_broker, &config_table_quota_client,
-            &config_table_quota_user, &config_table_quota_ip, &config_table_quota_broker};
+    const struct config_table *const tables[] = {config_release(&kafka3)->topic, config_release(&kafka3)->broker,
+            &config_table_quota_client, &config_table_quota_user, &config_table_quota_ip, &config_table_quota_broker};
     const struct config_table *table = tables[which % G_N_ELEMENTS(tables)];
     g_autofree char *text = NULL;
 
@@ -88,7 +89,7 @@ static void names(uint8_t which, const uint8_t *input, size_t size)
         two = sanitizer_canonical(one);
         FUZZ_CHECK(two && strcmp(one, two) == 0);
     }
-    if (config_entity_parse(text, &entity, &why) == 0) {
+    if (config_entity_parse(&kafka3, text, &entity, &why) == 0) {
         FUZZ_CHECK(entity.path && entity.name);
         config_entity_clear(&entity);
     } else {
@@ -115,12 +116,12 @@ static void written(uint8_t which, const uint8_t *input, size_t size)
     } else {
         FUZZ_CHECK(why != NULL);
     }
-    if (!memchr(input, '\n', size) && config_text_check_lines(path, NULL, false, (const char *)input, size, 0,
+    if (!memchr(input, '\n', size) && config_text_check_lines(&kafka3, path, NULL, false, (const char *)input, size, 0,
                                               /* ended= */ true, &why_line) == 0) {
         g_autofree char *why_apply = NULL, *why_begun = NULL;
         for (size_t n = 0; n <= size; n++) /* a good line has no bad beginning */
-            FUZZ_CHECK(config_text_check_lines(
-                               path, NULL, false, (const char *)input, n, 0, /* ended= */ false, &why_begun) == 0);
+            FUZZ_CHECK(config_text_check_lines(&kafka3, path, NULL, false, (const char *)input, n, 0,
+                               /* ended= */ false, &why_begun) == 0);
         FUZZ_CHECK(config_write(REQ_APPEND, path, stored, value, &with_line, &why_apply) == 0 || why_apply);
     }
     bytes_unref(with_line);

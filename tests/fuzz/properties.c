@@ -1,5 +1,6 @@
 /* server.properties, and the java.util.Properties syntax by itself. */
 #include "controller/config/manager.h"
+#include "tests/fixture/dialects.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
@@ -11,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     (void)properties_parse((const char *)input, size, table, &why);
     if (broker_config_parse("/fuzz/server.properties", (const char *)input, size, &config, &why_config) == 0) {
         FUZZ_CHECK(config->log_dirs->len > 0);
-        (void)config_static_validate(config, NULL);
+        (void)config_static_validate(&kafka3, config, NULL);
         broker_config_free(config);
     } else {
         FUZZ_CHECK(why_config != NULL);

@@ -1,12 +1,13 @@
 /* The eight-level precedence of client quotas, whole; names as Kafka compares them. */
 #include "tests/unit/config/config_fixture.h"
 #include "controller/config/quota.h"
+#include "tests/fixture/dialects.h"
 
 static void set(struct quota_table *t, const char *path, const char *value)
 {
     struct config_entity e = {0};
     g_autoptr(GHashTable) values = g_hash_table_new(g_str_hash, g_str_equal);
-    assert_int_equal(config_entity_parse(path, &e, NULL), 0);
+    assert_int_equal(config_entity_parse(&kafka3, path, &e, NULL), 0);
     if (value)
         g_hash_table_insert(values, (char *)"producer_byte_rate", (char *)value);
     quota_table_set(t, &e, values);
@@ -77,7 +78,7 @@ static void test_each_key_alone(void **state)
     struct config_entity e = {0};
     g_autoptr(GHashTable) values = g_hash_table_new(g_str_hash, g_str_equal);
     g_hash_table_insert(values, (char *)"request_percentage", (char *)"50.0");
-    config_entity_parse("users/u", &e, NULL);
+    config_entity_parse(&kafka3, "users/u", &e, NULL);
     quota_table_set(t, &e, values);
     config_entity_clear(&e);
     set(t, "clients/c", "7");

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/config/entity.h"
 #include "controller/config/requirements.h"
+#include "tests/fixture/dialects.h"
 
 static void test_entity_paths(void **state)
 {
@@ -23,7 +24,7 @@ static void test_entity_paths(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(good); i++) {
         struct config_entity e = {0};
         g_autofree char *why = NULL;
-        if (config_entity_parse(good[i].path, &e, &why) < 0)
+        if (config_entity_parse(&kafka3, good[i].path, &e, &why) < 0)
             fail_msg("%s: %s", good[i].path, why);
         assert_int_equal(e.kind, good[i].kind);
         assert_string_equal(e.path, good[i].path);
@@ -38,7 +39,7 @@ static void test_entity_paths(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(bad); i++) {
         struct config_entity e = {.name = (char *)"untouched"};
         g_autofree char *why = NULL;
-        if (config_entity_parse(bad[i], &e, &why) == 0)
+        if (config_entity_parse(&kafka3, bad[i], &e, &why) == 0)
             fail_msg("`%s` is no entity", bad[i]);
         assert_non_null(why);
         assert_string_equal(e.name, "untouched");
@@ -108,7 +109,7 @@ static void test_writes(void **state)
         const struct write_case *c = &writes[i];
         g_autofree char *path = g_strconcat(c->kind, "/", c->entity, NULL), *why = NULL;
         struct config_entity e = {0};
-        int r = config_entity_parse(path, &e, &why);
+        int r = config_entity_parse(&kafka3, path, &e, &why);
         if (r == 0) {
             r = config_entity_parse_value(&e, c->key, c->value, NULL, &why);
             assert_int_equal(config_entity_parse_value(&e, c->key, c->value, NULL, NULL), r);
@@ -150,9 +151,9 @@ static void test_static_file(void **state)
 {
     struct broker_config *c = fake_broker(1, "num.io.threads=4", "my.key=x", "log.retention.hours=-1", NULL);
     g_autofree char *why = NULL;
-    assert_int_equal(config_static_validate(c, &why), 0);
+    assert_int_equal(config_static_validate(&kafka3, c, &why), 0);
     g_hash_table_insert(c->values, g_strdup("num.io.threads"), g_strdup("many"));
-    assert_int_equal(config_static_validate(c, &why), -EINVAL);
+    assert_int_equal(config_static_validate(&kafka3, c, &why), -EINVAL);
     assert_non_null(strstr(why, "num.io.threads"));
     fake_broker_free(c);
 }
@@ -205,7 +206,7 @@ static void test_static_requirements(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct broker_config *c = fake_broker(1, cases[i].a, cases[i].b, NULL);
         g_autofree char *why = NULL;
-        int r = config_static_validate(c, &why);
+        int r = config_static_validate(&kafka3, c, &why);
         if (r != (cases[i].good ? 0 : -EINVAL) || cases[i].good != !why)
             fail_msg("%s %s: %d %s", cases[i].a, cases[i].b, r, why);
         fake_broker_free(c);

@@ -1,11 +1,14 @@
 /* Definitions, values, throttle lists and names. */
 #include "tests/unit/config/config_fixture.h"
+#include <errno.h>
 #include <string.h>
+#include "controller/config/entity.h"
 #include "controller/config/sanitizer.h"
 #include "controller/config/throttle.h"
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
 #include "fs/base/text.h"
+#include "tests/fixture/dialects.h"
 
 extern const struct config_table config_table_topic3, config_table_broker3, config_table_topic4, config_table_broker4;
 static const struct config_table *const tables[] = {&config_table_topic3, &config_table_broker3, &config_table_topic4,
@@ -14,8 +17,8 @@ static const struct config_table *const tables[] = {&config_table_topic3, &confi
 
 static void test_tables(void **state)
 {
-    assert_int_equal(config_table_topic.n, 36);
-    assert_int_equal(config_table_broker.n, 328);
+    assert_int_equal(config_release(&kafka3)->topic->n, 36);
+    assert_int_equal(config_release(&kafka3)->broker->n, 328);
     for (size_t t = 0; t < G_N_ELEMENTS(tables); t++)
         for (size_t i = 0; i < tables[t]->n; i++) {
             const struct config_def *def = &tables[t]->defs[i];
@@ -23,8 +26,8 @@ static void test_tables(void **state)
                 assert_true(strcmp(def[-1].name, def->name) < 0);
             assert_ptr_equal(config_def_find(tables[t], def->name), def);
         }
-    assert_null(config_def_find(&config_table_topic, "no.such.key"));
-    assert_null(config_def_find(&config_table_topic, ""));
+    assert_null(config_def_find(config_release(&kafka3)->topic, "no.such.key"));
+    assert_null(config_def_find(config_release(&kafka3)->topic, ""));
 }
 
 /* Each default is valid and is what Kafka prints. */
@@ -45,11 +48,11 @@ static void test_defaults(void **state)
 static void test_synonyms(void **state)
 {
     unsigned without = 0;
-    for (size_t i = 0; i < config_table_topic.n; i++) {
-        const struct config_def *def = &config_table_topic.defs[i];
+    for (size_t i = 0; i < config_release(&kafka3)->topic->n; i++) {
+        const struct config_def *def = &config_release(&kafka3)->topic->defs[i];
         without += !def->synonyms;
         for (const struct config_synonym *s = def->synonyms; s && s->key; s++) {
-            const struct config_def *broker = config_def_find(&config_table_broker, s->key);
+            const struct config_def *broker = config_def_find(config_release(&kafka3)->broker, s->key);
             assert_non_null(broker);
             assert_true(s->factor >= 1);
             if (s == def->synonyms && strcmp(s->key, "log.message.format.version") != 0)
@@ -57,24 +60,41 @@ static void test_synonyms(void **state)
         }
     }
     assert_int_equal(without, 5);
-    const struct config_def *retention = config_def_find(&config_table_topic, "retention.ms");
+    const struct config_def *retention = config_def_find(config_release(&kafka3)->topic, "retention.ms");
     assert_string_equal(retention->synonyms[2].key, "log.retention.hours");
     assert_int_equal(retention->synonyms[2].factor, 3600000);
 }
 
 static void test_broker_definitions(void **state)
 {
-    assert_string_equal(config_def_broker("num.io.threads")->name, "num.io.threads");
-    assert_string_equal(config_def_broker("listener.name.x.max.connections")->name, "max.connections");
-    assert_string_equal(config_def_broker("listener.name.x.plain.sasl.jaas.config")->name, "sasl.jaas.config");
+    assert_string_equal(config_def_broker(&kafka3, "num.io.threads")->name, "num.io.threads");
+    assert_string_equal(config_def_broker(&kafka3, "listener.name.x.max.connections")->name, "max.connections");
+    assert_string_equal(config_def_broker(&kafka3, "listener.name.x.plain.sasl.jaas.config")->name, "sasl.jaas.config");
     assert_string_equal(
-            config_def_broker("leader.replication.throttled.rate")->name, "leader.replication.throttled.rate");
-    assert_null(config_def_broker("listener.name.x.my.key"));
-    assert_null(config_def_broker("listener.name.x"));
-    assert_null(config_def_broker("my.key"));
-    assert_true(config_def_is_secret(config_def_broker("listener.name.x.ssl.key.password")));
+            config_def_broker(&kafka3, "leader.replication.throttled.rate")->name, "leader.replication.throttled.rate");
+    assert_null(config_def_broker(&kafka3, "listener.name.x.my.key"));
+    assert_null(config_def_broker(&kafka3, "listener.name.x"));
+    assert_null(config_def_broker(&kafka3, "my.key"));
+    assert_true(config_def_is_secret(config_def_broker(&kafka3, "listener.name.x.ssl.key.password")));
     assert_true(config_def_is_secret(config_def_find(&config_table_quota_user, "SCRAM-SHA-256")));
     assert_false(config_def_is_secret(config_def_find(&config_table_quota_user, "producer_byte_rate")));
+}
+
+static void test_releases_side_by_side(void **state)
+{
+    struct config_entity old, new;
+    assert_int_equal(config_entity_parse(&kafka3, "topics/t", &old, NULL), 0);
+    assert_int_equal(config_entity_parse(&kafka4, "topics/t", &new, NULL), 0);
+    assert_string_equal(config_release(&kafka3)->name, "3.9");
+    assert_string_equal(config_release(&kafka4)->name, "4.4");
+    assert_non_null(config_entity_def(&old, "message.format.version"));
+    assert_null(config_entity_def(&new, "message.format.version"));
+    assert_int_equal(config_entity_parse_value(&old, "segment.bytes", "1024", NULL, NULL), 0);
+    assert_int_equal(config_entity_parse_value(&new, "segment.bytes", "1024", NULL, NULL), -EINVAL);
+    assert_false(config_def_broker(&kafka3, "zookeeper.connect")->internal);
+    assert_true(config_def_broker(&kafka4, "zookeeper.connect")->internal);
+    config_entity_clear(&old);
+    config_entity_clear(&new);
 }
 
 struct value_case {
@@ -162,7 +182,7 @@ static void check_values(const struct config_table *table, const struct value_ca
 
 static void test_topic_values(void **state)
 {
-    check_values(&config_table_topic, topic_values, G_N_ELEMENTS(topic_values));
+    check_values(config_release(&kafka3)->topic, topic_values, G_N_ELEMENTS(topic_values));
 }
 
 static void test_other_values(void **state)
@@ -178,7 +198,7 @@ static void test_other_values(void **state)
             {"sasl.login.refresh.buffer.seconds", "32768", NULL, "type SHORT"},
             {"remote.log.metadata.manager.impl.prefix", " ", NULL, "non-empty"},
     };
-    check_values(&config_table_broker, broker, G_N_ELEMENTS(broker));
+    check_values(config_release(&kafka3)->broker, broker, G_N_ELEMENTS(broker));
     static const struct value_case user[] = {
             {"SCRAM-SHA-256", "salt=YQ==,stored_key=YWJj,server_key=YWI=,iterations=4096",
                     "salt=YQ==,stored_key=YWJj,server_key=YWI=,iterations=4096", NULL},
@@ -273,6 +293,7 @@ int main(void)
             cmocka_unit_test(test_defaults),
             cmocka_unit_test(test_synonyms),
             cmocka_unit_test(test_broker_definitions),
+            cmocka_unit_test(test_releases_side_by_side),
             cmocka_unit_test(test_topic_values),
             cmocka_unit_test(test_other_values),
             cmocka_unit_test(test_doubles),

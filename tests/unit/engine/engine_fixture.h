@@ -22,6 +22,7 @@
 #include "fs/store/local/local.h"
 #include "fs/tree/mirror.h"
 #include "tests/fixture/state_text.h"
+#include "tests/fixture/dialects.h"
 
 #pragma GCC diagnostic ignored "-Wunused-function" /* each test uses what it needs */
 
@@ -210,7 +211,7 @@ static void add_broker(struct fixture *f, int id)
     g_autofree char *file = g_strdup_printf("%s/server-%d.properties", f->dir, id);
     struct broker_config *config;
     char *why = NULL;
-    if (broker_config_load(file, &config, &why) < 0 || engine_add_broker(f->engine, config, &why) < 0)
+    if (broker_config_load(&kafka3, file, &config, &why) < 0 || engine_add_broker(f->engine, config, &why) < 0)
         fail_msg("%s", why);
 }
 

@@ -10,6 +10,7 @@
 #include <string.h>
 #include "controller/engine/properties_file.h"
 #include "controller/engine/cluster_files.h"
+#include "tests/fixture/dialects.h"
 
 static char *dir;
 
@@ -46,19 +47,19 @@ static void test_load(void **state)
     g_autofree char *logs = g_build_filename(dir, "logs", NULL);
     struct broker_config *c = NULL;
     char *why = NULL;
-    assert_int_equal(broker_config_load(file, &c, &why), -ENOENT);
+    assert_int_equal(broker_config_load(&kafka3, file, &c, &why), -ENOENT);
     assert_non_null(strstr(why, file));
     g_free(why);
 
     g_free(put("server.properties", "broker.id=7\nlog.dirs=logs"));
-    assert_int_equal(broker_config_load(file, &c, &why), 0);
+    assert_int_equal(broker_config_load(&kafka3, file, &c, &why), 0);
     assert_string_equal(c->file, file);
     assert_string_equal(c->log_dirs->pdata[0], logs);
     broker_config_free(c);
 
     /* keys that mean nothing here are held to Kafka's types and ranges too */
     g_free(put("server.properties", "log.dirs=logs\nnum.io.threads=many"));
-    assert_int_equal(broker_config_load(file, &c, &why), -EINVAL);
+    assert_int_equal(broker_config_load(&kafka3, file, &c, &why), -EINVAL);
     assert_true(g_str_has_prefix(why, file) && strstr(why, ": Invalid value many for configuration num.io.threads"));
     assert_null(c);
     g_free(why);
@@ -69,9 +70,9 @@ static void test_default_log_dir_is_never_hosted(void **state)
     g_autofree char *file = put("real.properties", "zookeeper.connect=zk"),
                     *client = put("client.properties", "acks=1");
     struct broker_config *c;
-    assert_int_equal(broker_config_load(file, &c, NULL), -EINVAL);
-    assert_int_equal(broker_config_inspect(client, &c, NULL), -EINVAL);
-    assert_int_equal(broker_config_inspect(file, &c, NULL), 0);
+    assert_int_equal(broker_config_load(&kafka3, file, &c, NULL), -EINVAL);
+    assert_int_equal(broker_config_inspect(&kafka3, client, &c, NULL), -EINVAL);
+    assert_int_equal(broker_config_inspect(&kafka3, file, &c, NULL), 0);
     assert_string_equal(c->log_dirs->pdata[0], "/tmp/kafka-logs");
     broker_config_free(c);
 }
@@ -170,7 +171,7 @@ static void test_make(void **state)
         char *why;
         g_autofree char *log_dir = g_strdup_printf("%s/broker-%d", dir, ids[i]);
         assert_int_equal(cluster_files_make(dir, ids[i], &made, &why), 0);
-        assert_int_equal(broker_config_load(made->file, &read, &why), 0);
+        assert_int_equal(broker_config_load(&kafka3, made->file, &read, &why), 0);
         assert_int_equal(read->broker_id, ids[i]);
         assert_int_equal(read->endpoints[0].port, ids[i] > 0 ? 9091 + ids[i] : 59092);
         assert_string_equal(read->log_dirs->pdata[0], log_dir);

@@ -13,6 +13,7 @@
 #include "tests/fixture/config_write.h"
 #include "controller/namespace/policy.h"
 #include "controller/namespace/schema.h"
+#include "tests/fixture/dialects.h"
 
 #define TOPIC "/brokers/topics/t"
 #define STATE "/brokers/topics/t/partitions/0/state"
@@ -27,7 +28,7 @@
 static int check_value(const char *path, const struct bytes *value, struct bytes **ret, char **ret_why)
 {
     return kafka_format(NULL, path) == FORMAT_CONFIG ? config_write(REQ_SET, path, NULL, value, ret, ret_why)
-                                                     : schema_check_value(path, value, ret, NULL, ret_why);
+                                                     : schema_check_value(&kafka3, path, value, ret, NULL, ret_why);
 }
 
 struct shape {
@@ -357,7 +358,7 @@ static void assert_line(
 {
     struct bytes *old = stored ? bytes_from_string(stored) : NULL;
     g_autofree char *text = g_strconcat(before, line, NULL), *why = NULL;
-    int err = config_text_check_lines(path, old, false, text, strlen(text), strlen(before), ended, &why);
+    int err = config_text_check_lines(&kafka3, path, old, false, text, strlen(text), strlen(before), ended, &why);
     if (err != (good ? 0 : EINVAL) || !why != good)
         fail_msg("%s: %s%s: %d %s", path, line, ended ? " (ended)" : "", err, why);
     bytes_unref(old);

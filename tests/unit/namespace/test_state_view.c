@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <glib.h>
 #include <string.h>
+#include "controller/admin/admin.h"
 #include "controller/namespace/reports.h"
 #include "controller/namespace/state_view.h"
 #include "tests/fixture/state_text.h"
@@ -71,6 +72,8 @@ static void test_epoch_appears(void **state)
 /* The check is made on a thread of its own, whenever somebody reads it. */
 static void test_check(void **state)
 {
+    static const struct admin admin = {0};
+    view.admin = &admin;
     struct mirror *mirror = view.mirror = mirror_new(NULL, NULL);
     mirror_load(mirror, "/brokers", NULL, &(struct zstat){0});
     for (int i = 0; i < 3; i++) {
