@@ -73,7 +73,9 @@ static void send_to(struct connection *c, const struct broker_address *a, Reques
     r->question.host = request_text(r, a->host);
     r->question.port = a->port;
     r->question.cluster = c->cluster_id;
-    request_send(r, c->client, CHANNEL_POLL, timeout_ms);
+    r->question.channel = CHANNEL_POLL;
+    r->question.timeout_ms = timeout_ms;
+    request_send(r, c->client);
 }
 
 void connection_send(struct connection *c, int32_t broker, Request *r, int timeout_ms)
@@ -89,7 +91,7 @@ void connection_send(struct connection *c, int32_t broker, Request *r, int timeo
 
 const void *connection_wait(struct connection *c, Request *r)
 {
-    const void *response = request_wait(r);
+    const void *response = request_await_response(r);
     if (response)
         c->busy_us += r->elapsed_us;
     return response;
@@ -103,13 +105,6 @@ const void *connection_call(struct connection *c, Request *r, int timeout_ms)
 
 /* ---- metadata offsets ---- */
 
-Request *api_versions_request(void)
-{
-    Request *r = request_new(&ApiVersionsRequest_message, 0);
-    *(struct ApiVersionsRequest *)r->body = (struct ApiVersionsRequest){"kafkafs", KAFKAFS_VERSION};
-    return r;
-}
-
 /* A KRaft broker reports its metadata offset as the epoch of its features. -1: it does not. */
 static int64_t offset_of(const struct ApiVersionsResponse *v)
 {
@@ -122,11 +117,7 @@ static int64_t offset_of(const struct ApiVersionsResponse *v)
 
 static bool is_kraft(const struct ApiVersionsResponse *v)
 {
-    if (v)
-        WIRE_FOREACH (api, v->ApiKeys)
-            if (api->ApiKey == DescribeQuorumRequest_message.number)
-                return true;
-    return offset_of(v) >= 0;
+    return api_versions_offer(v, &DescribeQuorumRequest_message, 0) || offset_of(v) >= 0;
 }
 
 /* Only Metadata is required: a broker need not list ApiVersions itself. */
@@ -163,13 +154,6 @@ int connection_await_offset(struct connection *c, int64_t offset, char **ret_why
 
 /* ---- choosing ---- */
 
-Request *metadata_request(int min_version)
-{
-    Request *r = request_new(&MetadataRequest_message, min_version);
-    ((struct MetadataRequest *)r->body)->AllowAutoTopicCreation = false;
-    return r;
-}
-
 int connection_learn(struct connection *c, const struct MetadataResponse *m, char **ret_why)
 {
     const char *id = m->ClusterId && *m->ClusterId ? m->ClusterId : NULL;
@@ -192,9 +176,9 @@ static int ask_bootstrap_servers(struct connection *c, char **ret_why)
 {
     g_autoptr(GString) causes = g_string_new(NULL);
     for (guint i = 0; i < c->servers->len; i++) {
-        g_autoptr(Request) r = metadata_request(0);
+        g_autoptr(Request) r = metadata_request();
         send_to(c, &g_array_index(c->servers, struct broker_address, i), r, SMALL_TIMEOUT_MS);
-        const struct MetadataResponse *m = request_wait(r);
+        const struct MetadataResponse *m = request_await_response(r);
         if (m && connection_learn(c, m, &r->why) == 0)
             return 0;
         g_string_append_printf(causes, "%s%s%s", i > 0 ? "; " : "", r->why,
@@ -215,7 +199,7 @@ static int choose_broker(struct connection *c, char **ret_why)
         send_to(c, &all[i], requests->pdata[i], SMALL_TIMEOUT_MS);
     }
     for (guint i = 0; i < requests->len; i++) {
-        int64_t offset = offset_of(request_wait(requests->pdata[i]));
+        int64_t offset = offset_of(request_await_response(requests->pdata[i]));
         int64_t rank = offset >= 0 ? offset : all[i].id == c->controller;
         if (has_answered(requests->pdata[i]) && rank > best_rank) {
             best_rank = rank;

@@ -5,7 +5,9 @@
  *
  * One thread; all functions block. Those that return an int return 0, or an errno with a reason.
  */
-#include "controller/bootstrap/request.h"
+#include "controller/client/messages.h"
+#include "controller/client/results.h"
+#include "controller/kafka/dialect.h"
 
 enum {
     SMALL_TIMEOUT_MS = 4000,  /* for a response of a few bytes */
@@ -47,7 +49,3 @@ void connection_send(struct connection *c, int32_t broker, Request *r, int timeo
 const void *connection_wait(struct connection *c, Request *r);
 /* Both, with the chosen broker. */
 const void *connection_call(struct connection *c, Request *r, int timeout_ms);
-
-Request *api_versions_request(void);
-/* Names no topic yet, and forbids auto-creation. */
-Request *metadata_request(int min_version);

@@ -7,7 +7,7 @@
 #include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
 #include "controller/bootstrap/own_moves.h"
-#include "controller/bootstrap/request.h"
+#include "controller/client/request.h"
 #include "controller/bootstrap/schedule.h"
 #include "fs/base/explain.h"
 

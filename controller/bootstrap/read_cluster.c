@@ -54,10 +54,6 @@ static void set_controller(struct reader *r, int32_t id)
 
 static const struct DescribeQuorumResponse_PartitionData *describe_quorum(struct reader *r, Request *request)
 {
-    struct DescribeQuorumRequest *body = request->body;
-    struct DescribeQuorumRequest_TopicData *topic = wire_add(request->memory, body->Topics);
-    topic->TopicName = "__cluster_metadata";
-    wire_add(request->memory, topic->Partitions)->PartitionIndex = 0;
     const struct DescribeQuorumResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
     if (!response || request_check(request, response->ErrorCode, NULL) != 0)
         return NULL;
@@ -70,7 +66,7 @@ static const struct DescribeQuorumResponse_PartitionData *describe_quorum(struct
 
 int read_quorum(struct reader *r, int64_t *ret_offset, char **ret_why)
 {
-    g_autoptr(Request) request = request_new(&DescribeQuorumRequest_message, 0);
+    g_autoptr(Request) request = describe_quorum_request();
     const struct DescribeQuorumResponse_PartitionData *quorum = describe_quorum(r, request);
     if (!quorum) {
         omit_subtree(r, "/controller_epoch", request, NULL);
@@ -150,7 +146,7 @@ void read_brokers(struct reader *r, const struct MetadataResponse *m, bool with_
 
 int read_live_brokers(struct reader *r, char **ret_why)
 {
-    g_autoptr(Request) request = metadata_request(0);
+    g_autoptr(Request) request = metadata_request();
     const struct MetadataResponse *m = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
     if (!m || connection_learn(&r->connection, m, &request->why) != 0)
         return explain(ETIMEDOUT, ret_why, "%s", request->why);

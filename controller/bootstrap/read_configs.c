@@ -5,7 +5,6 @@
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/entity.h"
 #include "controller/kraft/image_core.h"
-#include "controller/remote/config_requests.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
@@ -13,21 +12,6 @@ enum { SOURCE_CLIENT_METRICS = 7, SOURCE_GROUP = 8 };
 
 typedef struct DescribeConfigsRequest_DescribeConfigsResource Resource;
 typedef struct DescribeConfigsResponse_DescribeConfigsResult Result;
-
-static Request *describe_request(void)
-{
-    return request_new(&DescribeConfigsRequest_message, /* the first that tells overrides from defaults */ 1);
-}
-
-static void add_resource(Request *request, int8_t type, const char *name)
-{
-    struct DescribeConfigsRequest *body = request->body;
-    Resource *resource = wire_add(request->memory, body->Resources);
-    resource->ResourceType = type;
-    resource->ResourceName = request_text(request, name);
-    resource->ConfigurationKeys.n = -1; /* all */
-    body->IncludeSynonyms |= type == RESOURCE_BROKER;
-}
 
 static int override_source(const Resource *resource)
 {
@@ -85,9 +69,9 @@ static const Result *find_result(Request *request, int32_t index)
 
 Request *topic_configs_send(struct reader *r, const char *const *names, guint n)
 {
-    Request *request = describe_request();
+    Request *request = describe_configs_request();
     for (guint i = 0; i < n; i++)
-        add_resource(request, RESOURCE_TOPIC, names[i]);
+        describe_configs_add(request, RESOURCE_TOPIC, names[i], NULL);
     connection_send(&r->connection, r->connection.broker, request, LARGE_TIMEOUT_MS);
     return request;
 }
@@ -142,8 +126,8 @@ static void add_nodes(struct reader *r, Request *request, GHashTable *nodes)
 
 static void ask_broker(struct reader *r, int32_t broker, const char *name, GPtrArray *requests)
 {
-    Request *request = describe_request();
-    add_resource(request, RESOURCE_BROKER, name);
+    Request *request = describe_configs_request();
+    describe_configs_add(request, RESOURCE_BROKER, name, NULL);
     connection_send(&r->connection, broker, request, SMALL_TIMEOUT_MS);
     g_ptr_array_add(requests, request);
 }
@@ -170,7 +154,7 @@ void read_broker_configs(struct reader *r, const char *only)
 static int read_listed(struct reader *r, int8_t type, const char *top, char **ret_why)
 {
     g_autoptr(Request) list = request_new(&ListConfigResourcesRequest_message, type == RESOURCE_GROUP ? 1 : 0);
-    g_autoptr(Request) describe = describe_request();
+    g_autoptr(Request) describe = describe_configs_request();
     g_autoptr(GHashTable) nodes = node_table_new();
     *wire_add(list->memory, ((struct ListConfigResourcesRequest *)list->body)->ResourceTypes) = type;
     const struct ListConfigResourcesResponse *response = connection_call(&r->connection, list, SMALL_TIMEOUT_MS);
@@ -178,7 +162,7 @@ static int read_listed(struct reader *r, int8_t type, const char *top, char **re
         return list->err == EOPNOTSUPP ? 0 /* older releases have none */ : omit_subtree(r, top, list, ret_why);
     omission_note(r, top, 0, NULL);
     WIRE_FOREACH (resource, response->ConfigResources)
-        add_resource(describe, type, resource->ResourceName);
+        describe_configs_add(describe, type, resource->ResourceName, NULL);
     if (response->ConfigResources.n > 0) {
         connection_send(&r->connection, r->connection.broker, describe, LARGE_TIMEOUT_MS);
         add_nodes(r, describe, nodes);

@@ -221,13 +221,11 @@ static void read_eligible_leaders(struct reader *r, const struct MetadataRespons
 
 static Request *ask_metadata(struct reader *r, const char *only)
 {
-    /* Before version 4, naming a missing topic creates it. */
-    g_autoptr(Request) request = metadata_request(only ? 4 : 0);
-    struct MetadataRequest *body = request->body;
+    g_autoptr(Request) request = metadata_request();
     if (only)
-        wire_add(request->memory, body->Topics)->Name = only;
+        metadata_add_topic(request, r->config.mirror, only);
     else
-        body->Topics.n = -1;
+        ((struct MetadataRequest *)request->body)->Topics.n = -1;
     connection_call(&r->connection, request, only ? SMALL_TIMEOUT_MS : LARGE_TIMEOUT_MS);
     return only && request->err == EOPNOTSUPP ? ask_metadata(r, NULL) : g_steal_pointer(&request);
 }

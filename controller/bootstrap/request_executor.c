@@ -38,7 +38,7 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
     g_autoptr(Request) r = request_new(&DescribeLogDirsRequest_message, 0);
     ((struct DescribeLogDirsRequest *)r->body)->Topics.n = -1; /* all */
     writer_ask(a, broker, r, LARGE_TIMEOUT_MS);
-    const struct DescribeLogDirsResponse *response = request_wait(r);
+    const struct DescribeLogDirsResponse *response = request_await_response(r);
     if (response) /* old brokers refuse with an empty list */
         request_check(r, response->ErrorCode ?: response->Results.n > 0 ? 0 : KERR_CLUSTER_AUTHORIZATION_FAILED, NULL);
     if (!response || r->err != 0)

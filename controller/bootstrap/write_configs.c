@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/bootstrap/writer.h"
-#include "controller/remote/config_requests.h"
+#include "controller/admin/config_requests.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -44,7 +44,6 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
 static void alter_configs(
         const struct admin *a, const struct entity_update *u, const GPtrArray *keys, struct plan *plan)
 {
-    g_autoptr(Request) r = request_new(&IncrementalAlterConfigsRequest_message, 0);
     int32_t broker;
     if (u->entity.kind != ENTITY_BROKER || !path_number(u->entity.name, &broker)) {
         broker = TO_CONTROLLER;
@@ -53,7 +52,7 @@ static void alter_configs(
                 plan, ENOENT, "broker %d is not running, and its settings can be changed only while it runs", broker);
         return;
     }
-    fill_alter_configs(r->body, r->memory, &(struct proposal){&u->entity, keys, u->after, !u->validate_only});
+    g_autoptr(Request) r = proposal_request(&(struct proposal){&u->entity, keys, u->after, !u->validate_only});
     const struct IncrementalAlterConfigsResponse *response =
             (u->validate_only ? writer_validate : writer_send)(a, broker, r, plan);
     if (response && writer_has_results(a, r, response->Responses.n, 1, plan))
@@ -62,8 +61,7 @@ static void alter_configs(
 
 static void alter_quotas(const struct admin *a, const struct entity_update *u, const GPtrArray *keys, struct plan *plan)
 {
-    g_autoptr(Request) r = request_new(&AlterClientQuotasRequest_message, 0);
-    fill_alter_quotas(r->body, r->memory, &(struct proposal){&u->entity, keys, u->after, !u->validate_only});
+    g_autoptr(Request) r = proposal_request(&(struct proposal){&u->entity, keys, u->after, !u->validate_only});
     const struct AlterClientQuotasResponse *response =
             (u->validate_only ? writer_validate : writer_send)(a, TO_CONTROLLER, r, plan);
     if (response && writer_has_results(a, r, response->Entries.n, 1, plan))

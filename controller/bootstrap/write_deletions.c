@@ -120,7 +120,8 @@ static void report_dead_holders(const struct admin *a, const struct deletion *d,
     gpointer id, probe;
     g_hash_table_iter_init(&it, probes);
     while (g_hash_table_iter_next(&it, &id, &probe))
-        if (!request_wait(probe) && ((Request *)probe)->err == ETIMEDOUT && holds(d->topic, GPOINTER_TO_INT(id)))
+        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT &&
+                holds(d->topic, GPOINTER_TO_INT(id)))
             journal_error(writer_of(a)->errors, 0, path, "broker %d holds replicas of %s and is down: %s",
                     GPOINTER_TO_INT(id), d->name,
                     writer_is_kraft(a) ? "it will keep their data in -stray directories, which you must remove"

@@ -1,11 +1,9 @@
 #include "controller/bootstrap/writer.h"
 
 #include <errno.h>
-#include "controller/client/address.h"
 #include "controller/kafka/dialect.h"
 
 enum {
-    MIN_WRITE_MS = 2000, /* a write with less time left would only have an unknown outcome */
     VALIDATE_MS = 10000,
     SHOW_MS = 10000,
     /* A broker applies configs and ACLs just after it reports their offset. A later write may also have replaced ours.
@@ -30,31 +28,24 @@ int32_t writer_timeout_ms(const struct admin *a)
 
 /* ---- sending ---- */
 
-/* Any KRaft broker forwards to the controller. */
-static int32_t resolve(const struct admin *a, int32_t broker)
+static void refresh(const void *admin)
 {
-    if (broker != TO_CONTROLLER)
-        return broker;
-    broker = writer_is_kraft(a) ? writer_of(a)->broker : lookup_controller(a->mirror);
-    g_autoptr(GArray) live = lookup_brokers(a->mirror);
-    return lookup_is_registered(a->mirror, broker) || live->len == 0 ? broker : g_array_index(live, int32_t, 0);
+    g_autofree char *why = NULL;
+    const struct admin *a = admin;
+    a->executor->polled->reread(a, PART_TOPICS, &why);
 }
 
-static void send_on(const struct admin *a, int32_t broker, Request *r, enum client_channel channel, int timeout_ms)
+static const void *call(const struct admin *a, int32_t broker, Request *r, int timeout_ms)
 {
-    struct client *client = writer_of(a)->client;
-    g_autofree char *why = NULL;
-    r->response = NULL;
-    r->question.sent = false;
-    if (address_find(client, a->mirror, broker, &r->question, &why) == 0)
-        request_send(r, client, channel, timeout_ms);
-    else
-        request_check(r, KERR_BROKER_NOT_AVAILABLE, why);
+    const struct writer *w = writer_of(a);
+    return request_call(
+            r, &(struct route){w->client, a->mirror, broker, w->broker, monotonic_ms() + timeout_ms, refresh, a});
 }
 
 void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms)
 {
-    send_on(a, broker, r, CHANNEL_STATE, timeout_ms);
+    r->question.timeout_ms = timeout_ms;
+    request_send_to(r, writer_of(a)->client, a->mirror, broker);
 }
 
 void writer_refuse(const struct admin *a, struct plan *plan, int err, const char *fmt, ...)
@@ -76,22 +67,15 @@ static void fail(const struct admin *a, const Request *r, bool unknown, const ch
 
 const void *writer_send(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
 {
-    if (writer_timeout_ms(a) < MIN_WRITE_MS) {
-        writer_refuse(
-                a, plan, ETIMEDOUT, "%s was not sent: earlier requests used up the timeout", r->question.request->name);
-        return NULL;
-    }
     r->question.writes = true;
-    send_on(a, resolve(a, broker), r, CHANNEL_ADMIN, writer_timeout_ms(a));
-    if (!request_wait(r))
+    if (!call(a, broker, r, writer_timeout_ms(a)))
         fail(a, r, r->question.sent, r->question.sent ? NULL : "not sent", plan);
     return r->response;
 }
 
 const void *writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
 {
-    send_on(a, resolve(a, broker), r, CHANNEL_ADMIN, MIN(writer_timeout_ms(a), VALIDATE_MS));
-    if (!request_wait(r))
+    if (!call(a, broker, r, MIN(writer_timeout_ms(a), VALIDATE_MS)))
         fail(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
     return r->response;
 }
@@ -102,10 +86,13 @@ bool writer_result(
         const struct admin *a, Request *r, int error_code, const char *message, const char *subject, struct plan *plan)
 {
     int err = request_check(r, error_code, message);
-    if (err == EIO && !r->question.writes) /* a validator has thrown an exception */
+    bool unknown = error_meaning(error_code).effect == EFFECT_UNKNOWN;
+    if (unknown && error_code != KERR_UNKNOWN_SERVER_ERROR)
+        r->err = ETIMEDOUT;
+    else if (unknown && !r->question.writes) /* a validator has thrown an exception */
         r->err = EINVAL;
     if (err != 0)
-        fail(a, r, r->question.writes && (err == ETIMEDOUT || err == EIO), subject, plan);
+        fail(a, r, r->question.writes && unknown, subject, plan);
     else
         writer_of(a)->applied |= r->question.writes;
     return err == 0;

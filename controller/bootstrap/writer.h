@@ -1,7 +1,7 @@
 #pragma once
 /* Shared by the operations of the request executor. Planner thread: one operation runs at a time. */
 #include "controller/admin/lookup.h"
-#include "controller/bootstrap/request.h"
+#include "controller/client/call.h"
 #include "controller/bootstrap/request_executor.h"
 
 struct writer {
@@ -16,8 +16,6 @@ struct writer {
     bool applied; /* a part of it has taken effect */
     bool unknown; /* a part may have, or may later */
 };
-
-enum { TO_CONTROLLER = -1 };
 
 struct writer *writer_of(const struct admin *a);
 bool writer_is_kraft(const struct admin *a);

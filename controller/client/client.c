@@ -112,44 +112,6 @@ void client_ask(struct client *c, struct client_question *q)
     (void)ignored;
 }
 
-/* One that is waited for. */
-struct call {
-    struct client_question question; /* first */
-    pthread_mutex_t lock;
-    pthread_cond_t changed;
-    const void *response;
-    char *why;
-};
-
-static void called(struct client_question *q, const void *response, int err, const char *why)
-{
-    struct call *c = (struct call *)q;
-    pthread_mutex_lock(&c->lock);
-    c->response = response;
-    c->why = g_strdup(why);
-    pthread_cond_signal(&c->changed);
-    pthread_mutex_unlock(&c->lock);
-}
-
-const void *client_call(struct client *c, struct client_question *q, char **ret_why)
-{
-    struct call call = {.question = *q, .lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
-    call.question.answer = called;
-    client_ask(c, &call.question);
-    pthread_mutex_lock(&call.lock);
-    while (!call.response && !call.why)
-        pthread_cond_wait(&call.changed, &call.lock);
-    pthread_mutex_unlock(&call.lock);
-    pthread_mutex_destroy(&call.lock);
-    pthread_cond_destroy(&call.changed);
-    q->sent = call.question.sent;
-    q->err = call.question.err;
-    q->version = call.question.version;
-    if (!call.response)
-        *ret_why = call.why;
-    return call.response;
-}
-
 /* ---- where ---- */
 
 const char *client_protocol(const struct client *c)

@@ -1,17 +1,10 @@
 #pragma once
 /*
  * Questions to the brokers and controllers of a cluster that runs elsewhere, over Kafka's protocol. One thread asks all
- * of them; who asks waits for nothing:
+ * of them; who asks waits for nothing. Other modules use it through request.h.
  *
- *     struct DescribeQuorumRequest *body = wire_new(memory, &DescribeQuorumRequest_message);
- *     ...
- *     q->ask = (struct client_question){.host = "kafka1", .port = 9092, .request = &DescribeQuorumRequest_message,
- *             .body = body, .memory = memory, .answer = answered};
- *     client_ask(client, &q->ask);
- *
- * answered() gets a struct DescribeQuorumResponse, in the highest version that both sides know. Whoever can wait calls
- * client_call() instead. A question that was sent on a connection which then broke is asked again, unless `writes` is
- * set.
+ * A response has the highest version that both sides know. A question that was sent on a connection which then broke
+ * is asked again, unless `writes` is set.
  *
  * One that is silent is waited for once, for CLIENT_SILENCE_MS. Until it speaks again, questions fail at once.
  *
@@ -90,5 +83,3 @@ const struct broker_endpoint *client_endpoint(
         const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why);
 /* Any thread. */
 void client_ask(struct client *c, struct client_question *q);
-/* The response, or NULL with one line; `q->answer` is not needed. Sets `sent`, `err` and `version`. Blocks. */
-const void *client_call(struct client *c, struct client_question *q, char **ret_why);

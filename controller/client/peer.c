@@ -266,9 +266,8 @@ static void send_waiting(struct peer *p)
 static void note_throttle(struct peer *p, const struct wire_struct *type, const void *response)
 {
     int32_t ms = 0;
-    for (size_t i = 0; response && i < type->n_fields; i++)
-        if (type->fields[i].type == WIRE_INT32 && strcmp(type->fields[i].name, "ThrottleTimeMs") == 0)
-            memcpy(&ms, (const char *)response + type->fields[i].offset, sizeof ms);
+    if (response)
+        wire_get(type, response, "ThrottleTimeMs", WIRE_INT32, &ms);
     if (ms <= 0)
         return;
     p->throttled_ms = now_ms() + ms;

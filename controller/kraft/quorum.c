@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <pthread.h>
 #include <string.h>
-#include "controller/client/address.h"
+#include "controller/client/messages.h"
 #include "controller/kraft/log_files.h"
 #include "controller/wire/messages.h"
 #include "fs/tree/path.h"
@@ -16,11 +16,9 @@ enum {
 };
 
 struct quorum {
-    struct client_question question; /* first */
     struct quorum_config config;
-    struct arena *memory; /* for the question and what is answered */
-    GPtrArray *brokers;   /* char*, ids of those who can still be asked; the next is the last */
-    char *broker;         /* who is asked, or answered last */
+    GPtrArray *brokers; /* char*, ids of those who can still be asked; the next is the last */
+    char *broker;       /* who is asked, or answered last */
     char *refusal, *last_refusal;
     pthread_mutex_t lock; /* protects what is below */
     int64_t high_watermark;
@@ -28,15 +26,6 @@ struct quorum {
     int64_t patience_ms, next_ms;
     int64_t said_ms; /* when somebody said it last */
 };
-
-static const struct DescribeQuorumRequest *request(struct arena *memory)
-{
-    struct DescribeQuorumRequest *r = wire_new(memory, &DescribeQuorumRequest_message);
-    struct DescribeQuorumRequest_TopicData *topic = wire_add(memory, r->Topics);
-    topic->TopicName = "__cluster_metadata";
-    wire_add(memory, topic->Partitions)->PartitionIndex = 0;
-    return r;
-}
 
 static void finish(struct quorum *q, int64_t offset)
 {
@@ -57,18 +46,19 @@ static void finish(struct quorum *q, int64_t offset)
     q->config.answered(q->config.ctx);
 }
 
+static void answered(Request *request);
+
 static void ask_next(struct quorum *q)
 {
     while (q->brokers->len > 0) {
         g_free(q->broker);
         q->broker = g_ptr_array_steal_index(q->brokers, q->brokers->len - 1);
-        arena_clear(q->memory);
-        g_autofree char *why = NULL;
         int32_t id;
-        if (path_number(q->broker, &id) &&
-                address_find(q->config.client, q->config.mirror, id, &q->question, &why) == 0) {
-            q->question.body = request(q->memory);
-            client_ask(q->config.client, &q->question);
+        if (path_number(q->broker, &id)) {
+            Request *r = describe_quorum_request();
+            r->done = answered;
+            r->arg = q;
+            request_send_to(r, q->config.client, q->config.mirror, id);
             return;
         }
     }
@@ -86,10 +76,11 @@ static bool has_epoch(const struct quorum *q, int32_t epoch)
     return !last || !strchr(last, ' ') || g_ascii_strtoll(last + 1, NULL, 10) >= epoch;
 }
 
-static void answered(struct client_question *question, const void *response, int err, const char *why)
+static void answered(Request *request)
 {
-    struct quorum *q = (struct quorum *)question;
-    const struct DescribeQuorumResponse *r = response;
+    g_autoptr(Request) done = request;
+    struct quorum *q = done->arg;
+    const struct DescribeQuorumResponse *r = done->response;
     int error = r ? r->ErrorCode : 0;
     if (r && error == 0 && r->Topics.n == 1 && r->Topics.items[0].Partitions.n == 1) {
         const struct DescribeQuorumResponse_PartitionData *p = &r->Topics.items[0].Partitions.items[0];
@@ -99,10 +90,10 @@ static void answered(struct client_question *question, const void *response, int
             return;
         }
     }
-    if (error != 0 || err == EACCES) {
+    if (error != 0 || done->err == EACCES) {
         g_free(q->refusal);
         q->refusal = g_strdup_printf("cannot get the quorum's committed offset from broker %s: %s", q->broker,
-                err == EACCES ? why : kafka_error_name(error));
+                done->err == EACCES ? done->why : kafka_error_name(error));
     }
     ask_next(q);
 }
@@ -155,9 +146,6 @@ struct quorum *quorum_new(const struct quorum_config *config)
 {
     struct quorum *q = g_new0(struct quorum, 1);
     q->config = *config;
-    q->question.request = &DescribeQuorumRequest_message;
-    q->question.memory = q->memory = arena_new();
-    q->question.answer = answered;
     q->high_watermark = -1;
     q->patience_ms = PATIENCE_MS;
     pthread_mutex_init(&q->lock, NULL);
@@ -169,7 +157,6 @@ void quorum_free(struct quorum *q)
     if (!q)
         return;
     g_clear_pointer(&q->brokers, g_ptr_array_unref);
-    arena_free(q->memory);
     pthread_mutex_destroy(&q->lock);
     g_free(q->broker);
     g_free(q->refusal);

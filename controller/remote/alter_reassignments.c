@@ -2,12 +2,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/client/address.h"
+#include "controller/client/request.h"
 #include "controller/wire/messages.h"
 #include "fs/base/explain.h"
-
-typedef struct arena Arena;
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(Arena, arena_free)
 
 const void *alter_reassignments_body(struct arena *memory, const GArray *moves)
 {
@@ -47,16 +44,14 @@ static int read_response(const struct AlterPartitionReassignmentsResponse *r, ch
 
 int alter_reassignments(struct client *client, struct mirror *m, int32_t broker, const GArray *moves, char **ret_why)
 {
-    g_autoptr(Arena) memory = arena_new();
-    g_autofree char *why = NULL;
-    struct client_question q = {.request = &AlterPartitionReassignmentsRequest_message,
-            .body = alter_reassignments_body(memory, moves),
-            .memory = memory,
-            .writes = true};
-    if (address_find(client, m, broker, &q, &why) != 0)
-        return explain(EBUSY, ret_why, "%s", why ? why : "there is no controller");
-    const struct AlterPartitionReassignmentsResponse *response = client_call(client, &q, &why);
-    if (response)
-        return read_response(response, ret_why);
-    return q.sent ? explain(ETIMEDOUT, ret_why, "the outcome is unknown: %s", why) : explain(EBUSY, ret_why, "%s", why);
+    g_autoptr(Request) r = request_new(&AlterPartitionReassignmentsRequest_message, 0);
+    if (broker < 0)
+        return explain(EBUSY, ret_why, "there is no controller");
+    r->question.body = alter_reassignments_body(r->memory, moves);
+    r->question.writes = true;
+    request_send_to(r, client, m, broker);
+    if (request_wait(r))
+        return read_response(r->response, ret_why);
+    return r->question.sent ? explain(ETIMEDOUT, ret_why, "the outcome is unknown: %s", r->why)
+                            : explain(EBUSY, ret_why, "%s", r->why);
 }

@@ -2,15 +2,11 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/config_edit.h"
+#include "controller/admin/config_requests.h"
 #include "controller/admin/lookup.h"
 #include "controller/config/dynamic_broker.h"
-#include "controller/remote/config_requests.h"
 #include "controller/remote/remote_core.h"
-#include "controller/remote/survey.h"
 #include "fs/base/explain.h"
-
-typedef struct survey Survey;
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(Survey, survey_free)
 
 /* ---- describing ---- */
 
@@ -18,26 +14,16 @@ int remote_describe(
         void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
 {
     const struct remote *r = ctx;
-    g_autoptr(Survey) s = survey_new(r->config.client, r->config.mirror, NULL, NULL);
+    g_autoptr(Request) request = describe_configs_request();
     g_autofree char *name = g_strdup_printf("%d", id);
-    struct DescribeConfigsRequest *body = wire_new(survey_memory(s), &DescribeConfigsRequest_message);
-    struct DescribeConfigsRequest_DescribeConfigsResource *resource = wire_add(survey_memory(s), body->Resources);
-    resource->ResourceType = RESOURCE_BROKER;
-    resource->ResourceName = name;
-    for (; *keys; keys++)
-        *wire_add(survey_memory(s), resource->ConfigurationKeys) = *keys;
-    body->IncludeSynonyms = true;
-    survey_add(s, id, &DescribeConfigsRequest_message, /* the first with synonyms */ 1, body);
-    survey_wait(s);
-
-    const struct survey_item *item = survey_items(s)->pdata[0];
-    const struct DescribeConfigsResponse *response = item->response;
+    describe_configs_add(request, RESOURCE_BROKER, name, keys);
+    request_send_to(request, r->config.client, r->config.mirror, id);
+    const struct DescribeConfigsResponse *response = request_wait(request);
     if (!response)
-        return explain(item->err, ret_why, "%s", item->why);
+        return explain(request->err, ret_why, "%s", request->why);
     int error = response->Results.n == 1 ? response->Results.items[0].ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
     if (error != KERR_NONE)
-        return explain(error == KERR_CLUSTER_AUTHORIZATION_FAILED ? EACCES : EIO, ret_why,
-                "DescribeConfigs failed with %s", kafka_error_name(error));
+        return explain(error_meaning(error).err, ret_why, "DescribeConfigs failed with %s", kafka_error_name(error));
     if (response->Results.items[0].Configs.n <= 0)
         return explain(EOPNOTSUPP, ret_why, "it does not report this setting");
     for (int32_t i = 0; i < response->Results.items[0].Configs.n; i++) {
@@ -56,32 +42,14 @@ int remote_describe(
 
 /* ---- validating ---- */
 
-struct verdict {
-    int error;
-    const char *message;
-};
-#define VERDICT_OF(results)                                                                                            \
-    ((results).n == 1 ? (struct verdict){(results).items[0].ErrorCode, (results).items[0].ErrorMessage}                \
-                      : (struct verdict){KERR_UNKNOWN_SERVER_ERROR, NULL})
-
-/* One request that can validate a proposal. */
-struct validator {
-    const struct wire_message *request;
-    int min_version; /* older ones would apply the change */
-    void (*fill)(void *body, struct arena *memory, const struct proposal *p);
-    struct verdict (*read)(const void *response);
-};
-
-static struct verdict read_alter_configs(const void *response)
-{
-    return VERDICT_OF(((const struct IncrementalAlterConfigsResponse *)response)->Responses);
-}
+typedef Request *validator(const struct proposal *p);
 
 /* For a topic that the brokers do not know yet. */
-static void fill_create_topics(void *request, struct arena *memory, const struct proposal *p)
+static Request *stand_in_request(const struct proposal *p)
 {
-    struct CreateTopicsRequest *body = request;
-    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(memory, body->Topics);
+    Request *r = request_new(&CreateTopicsRequest_message, /* older ones would create it */ 1);
+    struct CreateTopicsRequest *body = r->body;
+    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(r->memory, body->Topics);
     GHashTableIter it;
     gpointer key, value;
     body->validateOnly = true;
@@ -90,25 +58,9 @@ static void fill_create_topics(void *request, struct arena *memory, const struct
     topic->ReplicationFactor = 1;
     g_hash_table_iter_init(&it, p->config);
     while (g_hash_table_iter_next(&it, &key, &value))
-        *wire_add(memory, topic->Configs) = (struct CreateTopicsRequest_CreatableTopicConfig){key, value};
+        *wire_add(r->memory, topic->Configs) = (struct CreateTopicsRequest_CreatableTopicConfig){key, value};
+    return r;
 }
-
-static struct verdict read_create_topics(const void *response)
-{
-    struct verdict v = VERDICT_OF(((const struct CreateTopicsResponse *)response)->Topics);
-    return v.error == KERR_POLICY_VIOLATION ? (struct verdict){0} : v; /* it may be about the stand-in's name or size */
-}
-
-static struct verdict read_alter_quotas(const void *response)
-{
-    return VERDICT_OF(((const struct AlterClientQuotasResponse *)response)->Entries);
-}
-
-static const struct validator alter_configs = {
-        &IncrementalAlterConfigsRequest_message, 0, fill_alter_configs, read_alter_configs};
-static const struct validator create_topics = {&CreateTopicsRequest_message, 1, fill_create_topics, read_create_topics};
-static const struct validator alter_quotas = {
-        &AlterClientQuotasRequest_message, 0, fill_alter_quotas, read_alter_quotas};
 
 /* Does the broker use the value that the tree and its file give it? True if that cannot be told. */
 static bool has_applied(const struct remote *r, int32_t id, const struct config_def *def)
@@ -141,26 +93,26 @@ static void await_thread_counts(const struct dialect *d, const struct remote *r,
 }
 
 /* 0, EINVAL, ENOENT (the broker does not know the topic), or another errno: no verdict. Replaces `*why`. */
-static int ask(const struct remote *r, int32_t id, const struct validator *v, const struct proposal *p, char **why)
+static int ask(const struct remote *r, int32_t id, validator *v, const struct proposal *p, char **why)
 {
-    g_autoptr(Survey) s = survey_new(r->config.client, r->config.mirror, NULL, NULL);
     if (p->entity->kind == ENTITY_BROKER)
         await_thread_counts(&p->entity->dialect, r, id, p->changed);
-    void *body = wire_new(survey_memory(s), v->request);
-    v->fill(body, survey_memory(s), p);
-    survey_add(s, id, v->request, v->min_version, body);
-    survey_wait(s);
-    const struct survey_item *item = survey_items(s)->pdata[0];
-    struct verdict verdict =
-            item->response ? v->read(item->response) : (struct verdict){KERR_REQUEST_TIMED_OUT, item->why};
-    if (verdict.error == KERR_NONE)
+    g_autoptr(Request) request = v(p);
+    request_send_to(request, r->config.client, r->config.mirror, id);
+    g_autoptr(GArray) results = request_wait(request) ? request_results(request) : NULL;
+    struct result verdict = {
+            .code = results ? KERR_UNKNOWN_SERVER_ERROR : KERR_REQUEST_TIMED_OUT, .message = request->why};
+    if (results && results->len == 1)
+        verdict = g_array_index(results, struct result, 0);
+    bool of_stand_in = verdict.code == KERR_POLICY_VIOLATION || verdict.code == KERR_INVALID_REPLICATION_FACTOR;
+    if (verdict.code == KERR_NONE || (v == stand_in_request && of_stand_in))
         return 0;
     g_clear_pointer(why, g_free);
-    const char *message = verdict.message && *verdict.message ? verdict.message : kafka_error_name(verdict.error);
-    if (verdict.error == KERR_INVALID_CONFIG || verdict.error == KERR_INVALID_REQUEST ||
-            verdict.error == KERR_POLICY_VIOLATION || verdict.error == KERR_UNKNOWN_SERVER_ERROR)
+    const char *message = verdict.message && *verdict.message ? verdict.message : kafka_error_name(verdict.code);
+    int err = error_meaning(verdict.code).err;
+    if (err == EINVAL || verdict.code == KERR_UNKNOWN_SERVER_ERROR) /* a validator has thrown an exception */
         return explain(EINVAL, why, "broker %d rejects it: %s", id, message);
-    return explain(verdict.error == KERR_UNKNOWN_TOPIC_OR_PARTITION ? ENOENT : EIO, why, "broker %d: %s", id, message);
+    return explain(err == ENOENT ? ENOENT : EIO, why, "broker %d: %s", id, message);
 }
 
 /* The cluster-wide default must suit every broker. */
@@ -168,7 +120,7 @@ static int ask_all(const struct remote *r, const GArray *ids, const struct propo
 {
     int worst = 0;
     for (guint i = 0; i < ids->len && worst != EINVAL; i++) {
-        int err = ask(r, g_array_index(ids, int32_t, i), &alter_configs, p, why);
+        int err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
         worst = err != 0 ? err : worst;
     }
     return worst;
@@ -177,11 +129,10 @@ static int ask_all(const struct remote *r, const GArray *ids, const struct propo
 static int ask_any(const struct remote *r, const GArray *ids, const struct proposal *p, char **why)
 {
     enum { TRIES = 3 }; /* each unreachable broker can take seconds */
-    const struct validator *v = p->entity->kind == ENTITY_TOPIC ? &alter_configs : &alter_quotas;
     int err = EIO;
     for (guint i = 0; i < MIN(ids->len, TRIES) && err == EIO; i++)
-        err = ask(r, g_array_index(ids, int32_t, i), v, p, why);
-    return err == ENOENT ? ask(r, lookup_controller(r->config.mirror), &create_topics, p, why) : err;
+        err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
+    return err == ENOENT ? ask(r, lookup_controller(r->config.mirror), stand_in_request, p, why) : err;
 }
 
 int remote_validate(
@@ -204,6 +155,6 @@ int remote_validate(
     else if (strcmp(e->name, ENTITY_DEFAULT) == 0)
         err = ask_all(r, ids, &p, &why);
     else
-        err = ask(r, (int32_t)g_ascii_strtoll(e->name, NULL, 10), &alter_configs, &p, &why);
+        err = ask(r, (int32_t)g_ascii_strtoll(e->name, NULL, 10), proposal_request, &p, &why);
     return err == 0 ? 0 : explain(err, ret_why, "%s", why);
 }

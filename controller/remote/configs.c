@@ -8,7 +8,7 @@
 static const struct kind {
     const char *name;
     int8_t type;
-} kinds[] = {{"brokers", 4}, {"clients", 0}, {"ips", 0}, {"topics", 2}, {"users", 0}};
+} kinds[] = {{"brokers", RESOURCE_BROKER}, {"clients", 0}, {"ips", 0}, {"topics", RESOURCE_TOPIC}, {"users", 0}};
 
 #define CLUSTER_WIDE "<default>"
 
@@ -55,13 +55,8 @@ static bool ask_config(struct inquiry *i, struct state_content *ret)
     bool of_broker = strcmp(kind->name, "brokers") == 0, cluster_wide = of_broker && strcmp(name, CLUSTER_WIDE) == 0;
     if (of_broker && !cluster_wide && !(path_number(name, &id) && id == i->broker))
         return false;
-    struct DescribeConfigsRequest *body = wire_new(i->memory, &DescribeConfigsRequest_message);
-    struct DescribeConfigsRequest_DescribeConfigsResource *r = wire_add(i->memory, body->Resources);
-    r->ResourceType = kind->type;
-    r->ResourceName = cluster_wide ? "" : name;
-    r->ConfigurationKeys.n = -1; /* all */
-    i->question.min_version = 1; /* the first that tells the source */
-    i->question.body = body;
+    i->request = describe_configs_request();
+    describe_configs_add(i->request, kind->type, cluster_wide ? "" : name, NULL);
     return true;
 }
 
@@ -82,7 +77,7 @@ static int compare_entries(const void *a, const void *b)
 
 static int read_entries(const struct inquiry *i, const void *response, bool source, struct state_content *ret)
 {
-    if (i->question.request != &DescribeConfigsRequest_message)
+    if (i->request->question.request != &DescribeConfigsRequest_message)
         return read_tree_configs(i, response, ret);
     const struct DescribeConfigsResponse *r = response;
     if (r->Results.n != 1)
@@ -112,6 +107,5 @@ static int read_sources(const struct inquiry *i, const void *response, struct st
     return read_entries(i, response, true, ret);
 }
 
-const struct subject config_subject = {"config", &DescribeConfigsRequest_message, ask_config, read_values};
-const struct subject config_source_subject = {
-        "config_source", &DescribeConfigsRequest_message, ask_config, read_sources};
+const struct subject config_subject = {"config", ask_config, read_values};
+const struct subject config_source_subject = {"config_source", ask_config, read_sources};

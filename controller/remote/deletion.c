@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/kafka/znodes.h"
 #include "controller/remote/remote_core.h"
-#include "controller/remote/survey.h"
+#include "controller/client/survey.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -42,13 +42,12 @@ static void add_path(GString *list, const char *path)
 }
 
 /* Adds to `failed` the log dirs that have, with the replicas that may lie there; to `found` those on a good disk. */
-static void read_broker(
-        const struct explanation *x, const struct survey_item *i, GString *failed, GString *found, bool *gone)
+static void read_broker(const struct explanation *x, const Request *i, GString *failed, GString *found, bool *gone)
 {
     const struct DescribeLogDirsResponse *r = i->response;
     if (log_dirs_error(r) != KERR_NONE) {
-        journal_error(x->remote->config.errors, log_dirs_error(r) == KERR_CLUSTER_AUTHORIZATION_FAILED ? EACCES : EIO,
-                x->asker->path, "the log dirs of broker %d are not included: it returned %s", i->broker,
+        journal_error(x->remote->config.errors, error_meaning(log_dirs_error(r)).err, x->asker->path,
+                "the log dirs of broker %d are not included: it returned %s", i->broker,
                 kafka_error_name(log_dirs_error(r)));
         return;
     }
@@ -97,7 +96,7 @@ static void surveyed(void *arg, struct survey *survey)
     const GPtrArray *items = survey_items(survey);
     bool gone = false, ineligible = g_str_has_prefix(x->text, "ineligible: ");
     for (guint i = 0; i < items->len; i++) {
-        const struct survey_item *item = items->pdata[i];
+        const Request *item = items->pdata[i];
         if (item->response)
             read_broker(x, item, failed, found, &gone);
     }
@@ -118,18 +117,20 @@ static void surveyed(void *arg, struct survey *survey)
 static void ask_brokers(struct explanation *x)
 {
     struct survey *survey = survey_new(x->remote->config.client, x->remote->config.mirror, surveyed, x);
-    struct arena *memory = survey_memory(survey);
-    struct DescribeLogDirsRequest *body = wire_new(memory, &DescribeLogDirsRequest_message);
-    struct DescribeLogDirsRequest_DescribableLogDirTopic *t = wire_add(memory, body->Topics);
-    g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
-    t->Topic = x->topic;
+    g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL); /* by broker */
     for (guint p = 0; p < x->assignment->partitions->len; p++) {
         const struct partition_assignment *a =
                 &g_array_index(x->assignment->partitions, struct partition_assignment, p);
-        *(int32_t *)wire_array_add(memory, &t->Partitions, sizeof(int32_t)) = a->partition;
-        for (uint32_t i = 0; i < a->replicas->n; i++)
-            if (g_hash_table_add(brokers, GINT_TO_POINTER(a->replicas->id[i])))
-                survey_add(survey, a->replicas->id[i], &DescribeLogDirsRequest_message, 0, body);
+        for (uint32_t i = 0; i < a->replicas->n; i++) {
+            Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(a->replicas->id[i]));
+            if (!r) {
+                r = request_new(&DescribeLogDirsRequest_message, 0);
+                struct DescribeLogDirsRequest *body = survey_add(survey, a->replicas->id[i], r);
+                wire_add(r->memory, body->Topics)->Topic = x->topic;
+                g_hash_table_insert(requests, GINT_TO_POINTER(a->replicas->id[i]), r);
+            }
+            *wire_add(r->memory, ((struct DescribeLogDirsRequest *)r->body)->Topics.items->Partitions) = a->partition;
+        }
     }
     survey_ask(survey);
 }

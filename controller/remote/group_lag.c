@@ -7,7 +7,7 @@
 #define LATEST_TIMESTAMP (-1)
 #define CONSUMER_REPLICA_ID (-1)
 
-static void read_leader(struct query *q, const struct group *group, const struct survey_item *i)
+static void read_leader(struct query *q, const struct group *group, const Request *i)
 {
     const struct ListOffsetsRequest *request = i->question.body;
     const struct ListOffsetsResponse *r = i->response;
@@ -46,10 +46,9 @@ static void add_partition(
     }
     struct ListOffsetsRequest *body = g_hash_table_lookup(requests, GINT_TO_POINTER(p->LeaderId));
     if (!body) {
-        body = wire_new(q->memory, &ListOffsetsRequest_message);
+        body = query_add(q, p->LeaderId, request_new(&ListOffsetsRequest_message, 1));
         body->ReplicaId = CONSUMER_REPLICA_ID;
         g_hash_table_insert(requests, GINT_TO_POINTER(p->LeaderId), body);
-        query_add(q, p->LeaderId, &ListOffsetsRequest_message, 1, body);
     }
     if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != topic)
         wire_add(q->memory, body->Topics)->Name = topic;
@@ -91,12 +90,12 @@ void groups_fetch_end_offsets(struct group_query *g, query_step *done)
         return;
     }
     struct group *group = g->groups.items;
-    struct MetadataRequest *request = wire_new(q->memory, &MetadataRequest_message);
+    q->topics.n = 0;
     group_merge_assignments(q->memory, group);
     WIRE_FOREACH (p, group->offsets) {
         if (p == group->offsets.items || strcmp(p->topic, p[-1].topic) != 0)
-            wire_add(q->memory, request->Topics)->Name = p->topic;
+            *wire_add(q->memory, q->topics) = p->topic;
     }
     g->done = done;
-    query_metadata(q, request, ask_leaders);
+    query_metadata(q, ask_leaders);
 }

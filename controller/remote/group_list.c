@@ -96,12 +96,12 @@ static guint count_brokers(const struct query *q)
     return q->responses->len / 2;
 }
 
-static const struct survey_item *metadata_item(const struct query *q, size_t k)
+static const Request *metadata_item(const struct query *q, size_t k)
 {
     return q->responses->pdata[2 * k];
 }
 
-static const struct survey_item *list_item(const struct query *q, size_t k)
+static const Request *list_item(const struct query *q, size_t k)
 {
     return q->responses->pdata[2 * k + 1];
 }
@@ -149,7 +149,7 @@ static void check_all_brokers(struct query *q, const struct MetadataResponse *r)
             query_fail(q, EBUSY, "broker %d is new; read .state/settled and try again", r->Brokers.items[k].NodeId);
 }
 
-static void check_coordinators(struct query *q, const struct survey_item *i)
+static void check_coordinators(struct query *q, const Request *i)
 {
     const struct MetadataResponse *r = i->err == EOPNOTSUPP ? NULL : query_response(q, i);
     const struct MetadataResponseTopic *t = r && r->Topics.n == 1 ? r->Topics.items : NULL;
@@ -178,7 +178,7 @@ static void probed(struct query *q)
     finish_listing(q, r && log_dirs_error(r) != KERR_NONE);
 }
 
-static void check_permission(struct query *q, const struct survey_item *i)
+static void check_permission(struct query *q, const Request *i)
 {
     const struct DescribeClusterResponse *r = i->response;
     if (r && r->ErrorCode == KERR_NONE && r->ClusterAuthorizedOperations != INT32_MIN) {
@@ -186,7 +186,7 @@ static void check_permission(struct query *q, const struct survey_item *i)
         return;
     }
     /* Before Kafka 2.8, try a request that needs the same permission. */
-    query_add(q, i->broker, &DescribeLogDirsRequest_message, 0, wire_new(q->memory, &DescribeLogDirsRequest_message));
+    query_add(q, i->broker, request_new(&DescribeLogDirsRequest_message, 0));
     query_send(q, probed);
 }
 
@@ -201,7 +201,7 @@ static enum group_type type_of(const char *name)
     return *name ? GROUP_UNKNOWN : GROUP_CLASSIC;
 }
 
-static void add_listed(struct group_query *g, const struct survey_item *i, GHashTable *seen)
+static void add_listed(struct group_query *g, const Request *i, GHashTable *seen)
 {
     const struct ListGroupsResponse *r = query_response(&g->query, i);
     if (!r)
@@ -235,20 +235,20 @@ void groups_list(struct group_query *g, query_step *done)
     struct query *q = &g->query;
     struct mirror *tree = q->remote->config.mirror;
     g_autoptr(GArray) brokers = lookup_brokers(tree);
-    struct MetadataRequest *metadata = wire_new(q->memory, &MetadataRequest_message);
-    struct DescribeClusterRequest *cluster = wire_new(q->memory, &DescribeClusterRequest_message);
-    metadata->AllowAutoTopicCreation = false;
-    wire_add(q->memory, metadata->Topics)->Name = OFFSETS_TOPIC;
-    cluster->IncludeClusterAuthorizedOperations = true;
     for (guint k = 0; k < brokers->len; k++) {
         int32_t broker = g_array_index(brokers, int32_t, k);
-        query_add(q, broker, &MetadataRequest_message, metadata_min_version(tree, metadata), metadata);
-        query_add(q, broker, &ListGroupsRequest_message, 0, wire_new(q->memory, &ListGroupsRequest_message));
+        Request *metadata = metadata_request();
+        metadata_add_topic(metadata, tree, OFFSETS_TOPIC);
+        query_add(q, broker, metadata);
+        query_add(q, broker, request_new(&ListGroupsRequest_message, 0));
     }
-    if (brokers->len > 0)
-        query_add(q, g_array_index(brokers, int32_t, 0), &DescribeClusterRequest_message, 0, cluster);
-    else
+    if (brokers->len > 0) {
+        struct DescribeClusterRequest *cluster =
+                query_add(q, g_array_index(brokers, int32_t, 0), request_new(&DescribeClusterRequest_message, 0));
+        cluster->IncludeClusterAuthorizedOperations = true;
+    } else {
         query_fail(q, ETIMEDOUT, "no broker is running");
+    }
     g->groups = (typeof(g->groups)){0};
     g->done = done;
     query_send(q, take_lists);

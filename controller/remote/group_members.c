@@ -4,8 +4,7 @@
 #include "controller/remote/group_query.h"
 
 /* Before version 6, DescribeGroups calls an unknown group, and a live group of another type, Dead. */
-static struct group *set_state(
-        struct query *q, const struct survey_item *i, int code, const char *id, const char *state)
+static struct group *set_state(struct query *q, const Request *i, int code, const char *id, const char *state)
 {
     struct group *group = groups_find((struct group_query *)q, id);
     if (code == KERR_NONE && strcmp(state, "Dead") == 0)
@@ -37,7 +36,7 @@ static void subscribe(struct query *q, struct group *group, const char *const *t
         *wire_add(q->memory, group->subscribed) = topics[k];
 }
 
-static void read_classic(struct query *q, const struct survey_item *i)
+static void read_classic(struct query *q, const Request *i)
 {
     const struct DescribeGroupsResponse *r = i->response;
     WIRE_FOREACH (d, r->Groups) {
@@ -56,7 +55,7 @@ static void read_classic(struct query *q, const struct survey_item *i)
     }
 }
 
-static void read_consumer(struct query *q, const struct survey_item *i)
+static void read_consumer(struct query *q, const Request *i)
 {
     const struct ConsumerGroupDescribeResponse *r = i->response;
     WIRE_FOREACH (d, r->Groups) {
@@ -76,7 +75,7 @@ static void read_consumer(struct query *q, const struct survey_item *i)
     }
 }
 
-static void read_share(struct query *q, const struct survey_item *i)
+static void read_share(struct query *q, const Request *i)
 {
     const struct ShareGroupDescribeResponse *r = i->response;
     WIRE_FOREACH (d, r->Groups) {
@@ -122,7 +121,7 @@ static void subscribe_topology(
     }
 }
 
-static void read_streams(struct query *q, const struct survey_item *i)
+static void read_streams(struct query *q, const Request *i)
 {
     const struct StreamsGroupDescribeResponse *r = i->response;
     WIRE_FOREACH (d, r->Groups) {
@@ -143,7 +142,7 @@ static void read_streams(struct query *q, const struct survey_item *i)
 static const struct protocol {
     const struct wire_message *request;
     size_t ids; /* the offset of the array of group ids in the request */
-    void (*read)(struct query *q, const struct survey_item *i);
+    void (*read)(struct query *q, const Request *i);
 } protocols[] = {
         [GROUP_CLASSIC] = {&DescribeGroupsRequest_message, offsetof(struct DescribeGroupsRequest, Groups),
                 read_classic},
@@ -164,19 +163,18 @@ static void add_request(struct query *q, const GPtrArray *batch)
         return;
     }
     const struct protocol *p = &protocols[first->type];
-    char *body = wire_new(q->memory, p->request);
+    char *body = query_add(q, first->coordinator, request_new(p->request, 0));
     for (guint k = 0; k < batch->len; k++) {
         const struct group *group = batch->pdata[k];
         *(const char **)wire_array_add(q->memory, body + p->ids, sizeof group->id) = group->id;
     }
-    query_add(q, first->coordinator, p->request, 0, body);
 }
 
 static void take_descriptions(struct query *q)
 {
     struct group_query *g = (struct group_query *)q;
     for (guint k = 0; k < q->responses->len; k++) {
-        const struct survey_item *i = q->responses->pdata[k];
+        const Request *i = q->responses->pdata[k];
         for (size_t type = 0; type < G_N_ELEMENTS(protocols); type++)
             if (protocols[type].request == i->question.request && query_response(q, i))
                 protocols[type].read(q, i);

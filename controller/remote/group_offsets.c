@@ -6,7 +6,7 @@
 #define ALL_TOPICS_VERSION 2
 #define BATCH_VERSION 8
 
-static struct group *fetched_group(struct query *q, const struct survey_item *i, int code, const char *id)
+static struct group *fetched_group(struct query *q, const Request *i, int code, const char *id)
 {
     struct group *group = groups_find((struct group_query *)q, id);
     if (!group || !query_check(q, i, code, "group", group->name))
@@ -15,7 +15,7 @@ static struct group *fetched_group(struct query *q, const struct survey_item *i,
     return group;
 }
 
-static void read_single(struct query *q, const struct survey_item *i)
+static void read_single(struct query *q, const Request *i)
 {
     const struct OffsetFetchRequest *request = i->question.body;
     const struct OffsetFetchResponse *r = i->response;
@@ -29,7 +29,7 @@ static void read_single(struct query *q, const struct survey_item *i)
     }
 }
 
-static void read_batched(struct query *q, const struct survey_item *i, const struct OffsetFetchResponseGroup *r)
+static void read_batched(struct query *q, const Request *i, const struct OffsetFetchResponseGroup *r)
 {
     struct group *group = fetched_group(q, i, r->ErrorCode, r->GroupId);
     WIRE_FOREACH (t, r->Topics) {
@@ -41,8 +41,7 @@ static void read_batched(struct query *q, const struct survey_item *i, const str
     }
 }
 
-static void read_share(
-        struct query *q, const struct survey_item *i, const struct DescribeShareGroupOffsetsResponseGroup *r)
+static void read_share(struct query *q, const Request *i, const struct DescribeShareGroupOffsetsResponseGroup *r)
 {
     struct group *group = fetched_group(q, i, r->ErrorCode, r->GroupId);
     WIRE_FOREACH (t, r->Topics) {
@@ -57,7 +56,7 @@ static void read_share(
     }
 }
 
-static void read_response(struct query *q, const struct survey_item *i)
+static void read_response(struct query *q, const Request *i)
 {
     if (i->question.request == &DescribeShareGroupOffsetsRequest_message) {
         const struct DescribeShareGroupOffsetsResponse *r = i->response;
@@ -82,15 +81,15 @@ static void add_to_batch(struct query *q, struct OffsetFetchRequest *body, const
 }
 
 /* Before Kafka 3.0 a request names one group. These requests are pipelined, and valid in later versions too. */
-static void split_batch(struct query *q, const struct survey_item *i)
+static void split_batch(struct query *q, const Request *i)
 {
     const struct OffsetFetchRequest *batch = i->question.body;
     WIRE_FOREACH (group, batch->Groups) {
-        struct OffsetFetchRequest *body = wire_new(q->memory, &OffsetFetchRequest_message);
+        struct OffsetFetchRequest *body =
+                query_add(q, i->broker, request_new(&OffsetFetchRequest_message, ALL_TOPICS_VERSION));
         body->GroupId = group->GroupId;
         body->Topics.n = -1;
         add_to_batch(q, body, group->GroupId);
-        query_add(q, i->broker, &OffsetFetchRequest_message, ALL_TOPICS_VERSION, body);
     }
 }
 
@@ -99,7 +98,7 @@ static void take_offsets(struct query *q)
     struct group_query *g = (struct group_query *)q;
     bool split = false;
     for (guint k = 0; k < q->responses->len; k++) {
-        const struct survey_item *i = q->responses->pdata[k];
+        const Request *i = q->responses->pdata[k];
         if (i->err == EOPNOTSUPP && i->question.min_version == BATCH_VERSION) {
             split_batch(q, i);
             split = true;
@@ -122,18 +121,18 @@ static void add_request(struct query *q, const GPtrArray *batch)
 {
     const struct group *first = batch->pdata[0];
     if (first->type == GROUP_SHARE) {
-        struct DescribeShareGroupOffsetsRequest *body = wire_new(q->memory, &DescribeShareGroupOffsetsRequest_message);
+        struct DescribeShareGroupOffsetsRequest *body =
+                query_add(q, first->coordinator, request_new(&DescribeShareGroupOffsetsRequest_message, 0));
         for (guint k = 0; k < batch->len; k++) {
             struct DescribeShareGroupOffsetsRequestGroup *group = wire_add(q->memory, body->Groups);
             group->GroupId = ((const struct group *)batch->pdata[k])->id;
             group->Topics.n = -1;
         }
-        query_add(q, first->coordinator, &DescribeShareGroupOffsetsRequest_message, 0, body);
     } else {
-        struct OffsetFetchRequest *body = wire_new(q->memory, &OffsetFetchRequest_message);
+        struct OffsetFetchRequest *body =
+                query_add(q, first->coordinator, request_new(&OffsetFetchRequest_message, BATCH_VERSION));
         for (guint k = 0; k < batch->len; k++)
             add_to_batch(q, body, ((const struct group *)batch->pdata[k])->id);
-        query_add(q, first->coordinator, &OffsetFetchRequest_message, BATCH_VERSION, body);
     }
 }
 

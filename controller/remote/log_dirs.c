@@ -9,44 +9,37 @@
 typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;
 typedef struct DescribeLogDirsResponse_DescribeLogDirsTopic topic_result;
 
-/* Every broker has a log dir. Before version 3, a refusal is a response without any. */
-int log_dirs_error(const struct DescribeLogDirsResponse *r)
-{
-    return r->ErrorCode == KERR_NONE && r->Results.n == 0 ? KERR_CLUSTER_AUTHORIZATION_FAILED : r->ErrorCode;
-}
-
 static bool ask_dirs(struct inquiry *i, struct state_content *ret)
 {
-    struct DescribeLogDirsRequest *body = wire_new(i->memory, &DescribeLogDirsRequest_message);
     int32_t number;
     if (i->n > 1 || (i->n == 1 && !path_number(i->path[0], &number)))
         return false;
-    i->question.body = body; /* of no topic: an empty list */
+    i->request = request_new(&DescribeLogDirsRequest_message, 0); /* of no topic: an empty list */
     return true;
 }
 
 /* Of all logs, or the one that is named. */
 static bool ask_logs(struct inquiry *i, struct state_content *ret)
 {
-    struct DescribeLogDirsRequest *body = wire_new(i->memory, &DescribeLogDirsRequest_message);
     const char *dash = i->n == 1 ? strrchr(i->path[0], '-') : NULL;
     int32_t partition;
     if (i->n > 1 || (i->n == 1 && (!dash || !path_number(dash + 1, &partition))))
         return false;
+    i->request = request_new(&DescribeLogDirsRequest_message, 0);
+    struct DescribeLogDirsRequest *body = i->request->body;
     if (i->n == 0) {
         body->Topics.n = -1;
     } else {
-        struct DescribeLogDirsRequest_DescribableLogDirTopic *t = wire_add(i->memory, body->Topics);
-        t->Topic = arena_text(i->memory, i->path[0], (size_t)(dash - i->path[0]));
-        *(int32_t *)wire_array_add(i->memory, &t->Partitions, sizeof(int32_t)) = partition;
+        struct DescribeLogDirsRequest_DescribableLogDirTopic *t = wire_add(i->request->memory, body->Topics);
+        t->Topic = arena_text(i->request->memory, i->path[0], (size_t)(dash - i->path[0]));
+        *(int32_t *)wire_array_add(i->request->memory, &t->Partitions, sizeof(int32_t)) = partition;
     }
-    i->question.body = body;
     return true;
 }
 
 static char *place(const struct inquiry *i, const char *dir, const char *log)
 {
-    const char *host = i->question.host;
+    const char *host = i->request->question.host;
     bool v6 = strchr(host, ':');
     return g_strdup_printf("%s%s%s:%s%s%s\n", v6 ? "[" : "", host, v6 ? "]" : "", dir, *log ? "/" : "", log);
 }
@@ -127,7 +120,6 @@ static int read_logs(const struct inquiry *i, const void *response, struct state
     return ret->text ? 0 : KERR_UNKNOWN_TOPIC_OR_PARTITION;
 }
 
-const struct subject log_dirs_subject = {"log_dirs", &DescribeLogDirsRequest_message, ask_dirs, read_online};
-const struct subject offline_log_dirs_subject = {
-        "offline_log_dirs", &DescribeLogDirsRequest_message, ask_dirs, read_offline};
-const struct subject logs_subject = {"logs", &DescribeLogDirsRequest_message, ask_logs, read_logs};
+const struct subject log_dirs_subject = {"log_dirs", ask_dirs, read_online};
+const struct subject offline_log_dirs_subject = {"offline_log_dirs", ask_dirs, read_offline};
+const struct subject logs_subject = {"logs", ask_logs, read_logs};

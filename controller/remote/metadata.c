@@ -1,39 +1,20 @@
 /* `metadata`: what the broker's metadata cache holds of each partition. */
-#include "controller/admin/lookup.h"
 #include "controller/kafka/broker_metadata.h"
 #include "controller/kafka/znodes.h"
 #include "controller/remote/remote_core.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-/* From this version on a question does not create the topic that it names. */
-#define ASKS_ONLY 4
-/* Before Kafka 2.8 a request that names a missing internal topic creates it in any version. */
-#define SPARES_INTERNAL_TOPICS 11
-
-int metadata_min_version(struct mirror *tree, const struct MetadataRequest *request)
-{
-    WIRE_FOREACH (t, request->Topics) {
-        bool internal = g_str_equal(t->Name, "__consumer_offsets") || g_str_equal(t->Name, "__transaction_state");
-        if (internal && !lookup_topic_exists(tree, t->Name))
-            return SPARES_INTERNAL_TOPICS;
-    }
-    return ASKS_ONLY;
-}
-
 static bool ask_metadata(struct inquiry *i, struct state_content *ret)
 {
-    struct MetadataRequest *body = wire_new(i->memory, &MetadataRequest_message);
     int32_t partition;
     if (i->n > 2 || (i->n == 2 && !path_number(i->path[1], &partition)))
         return false;
-    body->AllowAutoTopicCreation = false;
+    i->request = metadata_request();
     if (i->n == 0)
-        body->Topics.n = -1; /* all */
+        ((struct MetadataRequest *)i->request->body)->Topics.n = -1; /* all */
     else
-        ((struct MetadataRequestTopic *)wire_add(i->memory, body->Topics))->Name = i->path[0];
-    i->question.min_version = metadata_min_version(i->remote->config.mirror, body);
-    i->question.body = body;
+        metadata_add_topic(i->request, i->remote->config.mirror, i->path[0]);
     return true;
 }
 
@@ -108,4 +89,4 @@ static int read_metadata(const struct inquiry *i, const void *response, struct s
     return 0;
 }
 
-const struct subject metadata_subject = {"metadata", &MetadataRequest_message, ask_metadata, read_metadata};
+const struct subject metadata_subject = {"metadata", ask_metadata, read_metadata};

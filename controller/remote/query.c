@@ -56,9 +56,9 @@ static struct survey *current_round(struct query *q)
     return q->round;
 }
 
-void query_add(struct query *q, int32_t broker, const struct wire_message *request, int min_version, const void *body)
+void *query_add(struct query *q, int32_t broker, Request *r)
 {
-    survey_add(current_round(q), broker, request, min_version, body);
+    return survey_add(current_round(q), broker, r);
 }
 
 void query_send(struct query *q, query_step *next)
@@ -94,43 +94,22 @@ void query_fail(struct query *q, int err, const char *fmt, ...)
     va_end(args);
 }
 
-const void *query_response(struct query *q, const struct survey_item *i)
+const void *query_response(struct query *q, const Request *i)
 {
     if (!i->response)
         query_fail(q, i->err, "%s to broker %d failed: %s", i->question.request->name, i->broker, i->why);
     return i->response;
 }
 
-/* EBUSY and not EAGAIN, which some readers take for "no data". */
-static const struct {
-    int code, err;
-    const char *text;
-} causes[] = {
-        {KERR_UNKNOWN_TOPIC_OR_PARTITION, EBUSY,
-                "the topic is being created or deleted; see its deletion file in .state/topics"},
-        {KERR_LEADER_NOT_AVAILABLE, EBUSY, "a leader is being elected; try again"},
-        {KERR_NOT_LEADER_OR_FOLLOWER, EBUSY, "the leader has changed; try again"},
-        {/* COORDINATOR_LOAD_IN_PROGRESS */ 14, EBUSY, "the coordinator is still loading; try again"},
-        {/* COORDINATOR_NOT_AVAILABLE */ 15, EBUSY, "the coordinator is not available; try again"},
-        {/* NOT_COORDINATOR */ 16, EBUSY, "the coordinator has changed; try again"},
-        {KERR_TOPIC_AUTHORIZATION_FAILED, EACCES, "this user needs the Describe permission on each topic involved"},
-        {/* GROUP_AUTHORIZATION_FAILED */ 30, EACCES, "this user needs the Describe permission on the group"},
-        {KERR_CLUSTER_AUTHORIZATION_FAILED, EACCES, "this user needs the Describe permission on the cluster"},
-        {KERR_UNSUPPORTED_VERSION, EOPNOTSUPP, "the request is not supported"},
-        {KERR_GROUP_ID_NOT_FOUND, EBUSY, "the group was deleted or has changed its protocol; try again"},
-        {/* OFFSET_NOT_AVAILABLE */ 78, EBUSY, "the leader is new; try again"},
-};
-
-bool query_check(struct query *q, const struct survey_item *i, int code, const char *type, const char *name)
+bool query_check(struct query *q, const Request *i, int code, const char *type, const char *name)
 {
     if (code == KERR_NONE)
         return true;
-    size_t k = 0;
-    while (k < G_N_ELEMENTS(causes) && causes[k].code != code)
-        k++;
-    bool known = k < G_N_ELEMENTS(causes);
-    query_fail(q, known ? causes[k].err : EIO, "%s to broker %d failed for %s %s with error %d: %s",
-            i->question.request->name, i->broker, type, name, code, known ? causes[k].text : kafka_error_name(code));
+    struct error_meaning m = error_meaning(code);
+    /* The file was found, so what is missing now has only just gone. */
+    query_fail(q, m.err == ENOENT || m.err == EAGAIN ? EBUSY : m.err,
+            "%s to broker %d failed for %s %s with error %d: %s", i->question.request->name, i->broker, type, name,
+            code, m.hint ? m.hint : kafka_error_name(code));
     return false;
 }
 
@@ -142,11 +121,13 @@ bool query_check(struct query *q, const struct survey_item *i, int code, const c
 static void try_next_broker(struct query *q)
 {
     struct mirror *tree = q->remote->config.mirror;
-    const struct survey_item *last = q->brokers_tried > 0 ? q->responses->pdata[0] : NULL;
+    const Request *last = q->brokers_tried > 0 ? q->responses->pdata[0] : NULL;
     g_autoptr(GArray) brokers = lookup_brokers(tree);
     if (!(last && last->response) && q->brokers_tried < MIN(brokers->len, MAX_BROKERS_TRIED)) {
-        query_add(q, g_array_index(brokers, int32_t, q->brokers_tried++), &MetadataRequest_message,
-                metadata_min_version(tree, q->metadata_request), q->metadata_request);
+        Request *r = metadata_request();
+        WIRE_FOREACH (topic, q->topics)
+            metadata_add_topic(r, tree, *topic);
+        query_add(q, g_array_index(brokers, int32_t, q->brokers_tried++), r);
         query_send(q, try_next_broker);
         return;
     }
@@ -157,11 +138,9 @@ static void try_next_broker(struct query *q)
     q->after_metadata(q);
 }
 
-void query_metadata(struct query *q, struct MetadataRequest *request, query_step *next)
+void query_metadata(struct query *q, query_step *next)
 {
-    request->AllowAutoTopicCreation = false;
     q->metadata = NULL;
-    q->metadata_request = request;
     q->after_metadata = next;
     q->brokers_tried = 0;
     try_next_broker(q);
@@ -169,9 +148,9 @@ void query_metadata(struct query *q, struct MetadataRequest *request, query_step
 
 void query_topic_metadata(struct query *q, const char *topic, query_step *next)
 {
-    struct MetadataRequest *request = wire_new(q->memory, &MetadataRequest_message);
-    wire_add(q->memory, request->Topics)->Name = topic;
-    query_metadata(q, request, next);
+    q->topics.n = 0;
+    *wire_add(q->memory, q->topics) = topic;
+    query_metadata(q, next);
 }
 
 const struct MetadataResponseTopic *query_topic(struct query *q)
@@ -180,5 +159,5 @@ const struct MetadataResponseTopic *query_topic(struct query *q)
         return NULL;
     const struct MetadataResponseTopic *t = q->metadata->Topics.items;
     int code = q->metadata->Topics.n == 1 ? t->ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
-    return query_check(q, q->responses->pdata[0], code, "topic", q->metadata_request->Topics.items[0].Name) ? t : NULL;
+    return query_check(q, q->responses->pdata[0], code, "topic", q->topics.items[0]) ? t : NULL;
 }

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/client/address.h"
 #include "controller/remote/remote_core.h"
 #include "fs/tree/path.h"
 
@@ -82,24 +81,25 @@ static void note_fault(const struct inquiry *i, int err, const char *why)
 
 static void inquiry_free(struct inquiry *i)
 {
-    arena_free(i->memory);
+    request_free(i->request);
     g_strfreev(i->pieces);
     g_free(i);
 }
 
+/* No file has an invalid name. */
 static int errno_of(int error)
 {
-    return error == KERR_UNKNOWN_TOPIC_OR_PARTITION || error == KERR_INVALID_TOPIC_EXCEPTION        ? ENOENT
-           : error == KERR_TOPIC_AUTHORIZATION_FAILED || error == KERR_CLUSTER_AUTHORIZATION_FAILED ? EACCES
-                                                                                                    : EIO;
+    return error == KERR_INVALID_TOPIC_EXCEPTION ? ENOENT : error_meaning(error).err;
 }
 
-static void answered(struct client_question *question, const void *response, int err, const char *why)
+static void answered(Request *r)
 {
-    struct inquiry *i = (struct inquiry *)question;
+    struct inquiry *i = r->arg;
+    const void *response = r->response;
+    int err = r->err;
     struct state_content content = {0};
     if (err != ESHUTDOWN)
-        note_fault(i, err, why);
+        note_fault(i, err, r->why);
     int error = response ? i->subject->read(i, response, &content) : 0;
     if (error != 0 && errno_of(error) != ENOENT)
         journal_error(i->remote->config.errors, errno_of(error), i->asker->path, "broker %d returned %s", i->broker,
@@ -119,27 +119,18 @@ static void inquire(
 {
     struct inquiry *i = g_new0(struct inquiry, 1);
     struct state_content content = {0};
-    g_autofree char *why = NULL;
     *i = (struct inquiry){.remote = r,
             .asker = q,
             .subject = subject,
-            .memory = arena_new(),
             .broker = broker,
             .path = pieces + 2,
             .n = g_strv_length(pieces) - 2,
             .pieces = pieces};
-    i->question = (struct client_question){.request = subject->request, .memory = i->memory, .answer = answered};
-    int err = address_find(r->config.client, r->config.mirror, broker, &i->question, &why);
-    if (err != 0) {
-        if (why)
-            note_fault(i, err, why);
-        state_answer_error(q, err);
-        inquiry_free(i);
-        return;
-    }
     bool found = subject->ask(i, &content);
-    if (found && i->question.body) {
-        client_ask(r->config.client, &i->question);
+    if (found && i->request) {
+        i->request->done = answered;
+        i->request->arg = i;
+        request_send_to(i->request, r->config.client, r->config.mirror, broker);
         return;
     }
     if (i->err != 0)

@@ -14,7 +14,6 @@
  *   topic_size.c  a topic's bytes on disk
  *   deletion.c  what a deletion waits for
  *   settings.c  static settings, for --check and --clone
- *   survey.c    a question to several brokers
  *   query.c     a read that takes several surveys
  */
 #include "controller/kafka/dialect.h"

@@ -1,7 +1,8 @@
 #pragma once
 /* What the files of this directory share. */
 #include <pthread.h>
-#include "controller/client/client.h"
+#include "controller/client/messages.h"
+#include "controller/client/results.h"
 #include "controller/remote/remote.h"
 #include "controller/wire/messages.h"
 #include "fs/tree/state_content.h"
@@ -18,11 +19,10 @@ struct remote {
 
 /* A question about `.state/brokers/B/SUBJECT/...`, while a broker is asked. */
 struct inquiry {
-    struct client_question question; /* first */
+    Request *request; /* set by `ask` */
     struct remote *remote;
     struct state_question *asker;
     const struct subject *subject;
-    struct arena *memory;
     int32_t broker;
     char **path;   /* the names below the subject */
     guint n;       /* of them */
@@ -32,8 +32,7 @@ struct inquiry {
 
 struct subject {
     const char *name;
-    const struct wire_message *request;
-    /* Makes the body of the request. Where no broker is needed, it answers by itself, and leaves the body NULL. False:
+    /* Makes the request. Where no broker is needed, it answers by itself, and leaves the request NULL. False:
      * there is no such place. */
     bool (*ask)(struct inquiry *i, struct state_content *ret);
     /* What the response says. 0, or a kafka_error. */
@@ -57,11 +56,6 @@ void topic_size_read(struct remote *r, struct state_question *asker, const char 
 GArray *brokers_down(struct remote *r);
 /* The same on a KRaft cluster, and none in ZooKeeper mode. */
 GArray *brokers_fenced(struct remote *r);
-
-/* The lowest version in which the request creates no topic, given AllowAutoTopicCreation=false. */
-int metadata_min_version(struct mirror *tree, const struct MetadataRequest *request);
-/* The kafka_error of the whole response. */
-int log_dirs_error(const struct DescribeLogDirsResponse *r);
 
 extern const struct subject metadata_subject;
 extern const struct subject config_subject, config_source_subject;

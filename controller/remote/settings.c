@@ -1,14 +1,11 @@
 #include "controller/remote/settings.h"
 
 #include <string.h>
-#include "controller/remote/survey.h"
-#include "controller/wire/messages.h"
+#include "controller/client/messages.h"
 #include "fs/tree/path.h"
 
-/* ConfigResource.Type, DescribeConfigsResponse.ConfigSource */
-enum { TYPE_BROKER = 4, SOURCE_STATIC_BROKER = 4 };
-/* The first version that tells what lies below a dynamic value. */
-#define HAS_SYNONYMS 1
+/* DescribeConfigsResponse.ConfigSource */
+enum { SOURCE_STATIC_BROKER = 4 };
 
 typedef struct DescribeConfigsResponse_DescribeConfigsResourceResult entry_result;
 
@@ -19,28 +16,20 @@ static void clear(gpointer item)
     g_free(s->why);
 }
 
-static const void *make_body(struct arena *memory, const char *broker)
+static GPtrArray *ask_all(struct client *client, struct mirror *tree)
 {
-    struct DescribeConfigsRequest *body = wire_new(memory, &DescribeConfigsRequest_message);
-    struct DescribeConfigsRequest_DescribeConfigsResource *r = wire_add(memory, body->Resources);
-    r->ResourceType = TYPE_BROKER;
-    r->ResourceName = arena_text(memory, broker, strlen(broker));
-    r->ConfigurationKeys.n = -1; /* all */
-    body->IncludeSynonyms = true;
-    return body;
-}
-
-static struct survey *settings_survey(struct client *client, struct mirror *tree)
-{
-    struct survey *s = survey_new(client, tree, NULL, NULL);
+    GPtrArray *requests = request_list_new();
     g_autoptr(GPtrArray) names = mirror_children(tree, "/brokers/ids");
     for (guint i = 0; names && i < names->len; i++) {
         int32_t id;
-        if (path_number(names->pdata[i], &id))
-            survey_add(
-                    s, id, &DescribeConfigsRequest_message, HAS_SYNONYMS, make_body(survey_memory(s), names->pdata[i]));
+        if (!path_number(names->pdata[i], &id))
+            continue;
+        Request *r = describe_configs_request();
+        describe_configs_add(r, RESOURCE_BROKER, names->pdata[i], NULL);
+        request_send_to(r, client, tree, id);
+        g_ptr_array_add(requests, r);
     }
-    return s;
+    return requests;
 }
 
 /* What the file says, also where something dynamic lies over it. */
@@ -53,7 +42,7 @@ static void add_static(GHashTable *values, const entry_result *e)
     }
 }
 
-static void read_answer(const struct survey_item *i, struct remote_settings *ret)
+static void read_answer(const Request *i, struct remote_settings *ret)
 {
     const struct DescribeConfigsResponse *r = i->response;
     if (!r || r->Results.n != 1 || r->Results.items[0].ErrorCode != KERR_NONE) {
@@ -75,17 +64,15 @@ static void read_answer(const struct survey_item *i, struct remote_settings *ret
 GArray *remote_settings_ask(struct client *client, struct mirror *tree)
 {
     GArray *all = g_array_new(FALSE, TRUE, sizeof(struct remote_settings));
-    struct survey *survey = settings_survey(client, tree);
+    g_autoptr(GPtrArray) items = ask_all(client, tree);
     g_array_set_clear_func(all, clear);
-    survey_wait(survey);
-    const GPtrArray *items = survey_items(survey);
     for (guint i = 0; i < items->len; i++) {
-        const struct survey_item *item = items->pdata[i];
+        Request *item = items->pdata[i];
+        request_wait(item);
         struct remote_settings s = {.broker = item->broker};
         read_answer(item, &s);
         g_array_append_val(all, s);
     }
     g_array_sort(all, id_compare);
-    survey_free(survey);
     return all;
 }

@@ -25,7 +25,7 @@ static void add_log_dir(
     }
 }
 
-static void add_broker(struct size_query *s, const struct survey_item *i)
+static void add_broker(struct size_query *s, const Request *i)
 {
     struct query *q = &s->query;
     const struct DescribeLogDirsResponse *r = query_response(q, i);
@@ -70,14 +70,17 @@ static void ask_replicas(struct query *q)
         return;
     }
     g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
-    struct DescribeLogDirsRequest *body = wire_new(q->memory, &DescribeLogDirsRequest_message);
-    struct DescribeLogDirsRequest_DescribableLogDirTopic *t = wire_add(q->memory, body->Topics);
+    struct DescribeLogDirsRequest *all = wire_new(q->memory, &DescribeLogDirsRequest_message);
+    struct DescribeLogDirsRequest_DescribableLogDirTopic *t = wire_add(q->memory, all->Topics);
     t->Topic = s->name;
     WIRE_FOREACH (p, s->topic->Partitions) {
         *wire_add(q->memory, t->Partitions) = p->PartitionIndex;
         WIRE_FOREACH (replica, p->ReplicaNodes) {
-            if (g_hash_table_add(brokers, GINT_TO_POINTER(*replica)))
-                query_add(q, *replica, &DescribeLogDirsRequest_message, 0, body);
+            if (!g_hash_table_add(brokers, GINT_TO_POINTER(*replica)))
+                continue;
+            struct DescribeLogDirsRequest *body =
+                    query_add(q, *replica, request_new(&DescribeLogDirsRequest_message, 0));
+            body->Topics = all->Topics;
         }
     }
     query_send(q, add_up);

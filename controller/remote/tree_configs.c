@@ -44,8 +44,7 @@ bool ask_whether_it_runs(struct inquiry *i, struct state_content *ret)
     require_sources(i);
     if (i->err != 0)
         return false;
-    i->question.request = &MetadataRequest_message; /* of no topic */
-    i->question.body = wire_new(i->memory, &MetadataRequest_message);
+    i->request = metadata_request();
     return true;
 }
 
@@ -114,6 +113,5 @@ int read_tree_configs(const struct inquiry *i, const void *response, struct stat
     return found ? KERR_NONE : KERR_UNKNOWN_TOPIC_OR_PARTITION;
 }
 
-const struct subject quotas_subject = {"quotas", &MetadataRequest_message, ask_whether_it_runs, read_tree_configs};
-const struct subject throttled_subject = {
-        "throttled", &MetadataRequest_message, ask_whether_it_runs, read_tree_configs};
+const struct subject quotas_subject = {"quotas", ask_whether_it_runs, read_tree_configs};
+const struct subject throttled_subject = {"throttled", ask_whether_it_runs, read_tree_configs};

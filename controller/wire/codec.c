@@ -337,3 +337,13 @@ void wire_encode(const struct wire_message *message, int version, const void *bo
     const struct encoder e = {out, version, wire_has(message->flexible, version)};
     write_struct(&e, message->body, body);
 }
+
+bool wire_get(const struct wire_struct *s, const void *body, const char *name, enum wire_type type, void *ret)
+{
+    for (const struct wire_field *f = s->fields; f < s->fields + s->n_fields; f++)
+        if (f->type == type && !f->array && strcmp(f->name, name) == 0) {
+            memcpy(ret, (const char *)body + f->offset, wire_item_size(f));
+            return true;
+        }
+    return false;
+}

@@ -106,6 +106,8 @@ void *wire_decode(const struct wire_message *message, int version, struct wire_r
 size_t wire_item_size(const struct wire_field *f);
 /* Has `body` something else in this field than it has by default? One with a tag is written only then. */
 bool wire_is_set(const struct wire_struct *s, const struct wire_field *f, const void *body);
+/* Copies the field of this name and type. False, with `ret` unchanged: the struct has none. */
+bool wire_get(const struct wire_struct *s, const void *body, const char *name, enum wire_type type, void *ret);
 /* Appends it. */
 void wire_encode(const struct wire_message *message, int version, const void *body, GByteArray *out);
 /* Appends a number of `size` bytes, for what stands around a message. */

@@ -173,3 +173,14 @@ void broker_stop(struct broker *b)
     pthread_join(b->thread, NULL);
     close(b->listener);
 }
+
+const void *ask_and_wait(struct client *c, struct client_question *q, char **ret_why)
+{
+    g_autoptr(Request) r = request_new(q->request, 0);
+    r->question = *q;
+    request_send(r, c);
+    const void *response = request_wait(r);
+    *q = r->question;
+    *ret_why = g_steal_pointer(&r->why);
+    return response;
+}

@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdint.h>
+#include "controller/client/request.h"
 
 enum behaviour {
     GOOD,
@@ -37,3 +38,6 @@ struct broker {
 void broker_start(struct broker *b, enum behaviour behaviour);
 /* Waits until the client has closed its connections. */
 void broker_stop(struct broker *b);
+
+/* Asks, and waits. NULL with a reason to be freed. */
+const void *ask_and_wait(struct client *c, struct client_question *q, char **ret_why);

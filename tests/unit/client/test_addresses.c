@@ -23,7 +23,7 @@ static char *ask(enum behaviour first, enum behaviour second)
     struct arena *memory = arena_new();
     struct client_question q = {.host = SEVERAL, .port = 1, .request = &MetadataRequest_message, .memory = memory};
     q.body = wire_new(memory, q.request);
-    const struct MetadataResponse *r = client_call(c, &q, &why);
+    const struct MetadataResponse *r = ask_and_wait(c, &q, &why);
     char *said = r ? g_strdup_printf("%d", r->ControllerId) : why;
     client_free(c);
     arena_free(memory);

@@ -46,7 +46,7 @@ static char *ask(struct client *c, const struct broker *b, const char *cluster)
     char *why = NULL;
     q.request = &MetadataRequest_message;
     q.body = wire_new(memory, q.request);
-    const struct MetadataResponse *r = client_call(c, &q, &why);
+    const struct MetadataResponse *r = ask_and_wait(c, &q, &why);
     g_autofree char *host = g_strdup_printf("127.0.0.1:%d: ", b->port);
     char *said = r ? g_strdup_printf("%d", r->ControllerId) : g_strdup(why + strlen(host));
     assert_true(r || g_str_has_prefix(why, host));
@@ -237,7 +237,7 @@ static void a_write_is_sent_at_most_once(void **state)
         g_free(ask(c, &b, NULL)); /* opens the connection */
         struct client_question q = deletion(&b, cases[i].writes);
         q.sent = cases[i].received == 0; /* left from an earlier use */
-        assert_int_equal(client_call(c, &q, &why) != NULL, cases[i].succeeds);
+        assert_int_equal(ask_and_wait(c, &q, &why) != NULL, cases[i].succeeds);
         assert_int_equal(q.sent, cases[i].received > 0);
         client_free(c);
         broker_stop(&b);

@@ -1,11 +1,10 @@
-#include "controller/remote/config_requests.h"
+#include "controller/admin/config_requests.h"
 
 #include <string.h>
 #include "controller/admin/config_edit.h"
 #include "controller/config/sanitizer.h"
-#include "controller/wire/messages.h"
 
-void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
+static void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
 {
     struct IncrementalAlterConfigsRequest *body = request;
     struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(memory, body->Resources);
@@ -36,7 +35,7 @@ static void add_entity(
             (struct AlterClientQuotasRequest_EntityData){type, quota_entity_name(memory, in_tree)};
 }
 
-void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)
+static void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)
 {
     struct AlterClientQuotasRequest *body = request;
     struct AlterClientQuotasRequest_EntryData *entry = wire_add(memory, body->Entries);
@@ -51,4 +50,12 @@ void fill_alter_quotas(void *request, struct arena *memory, const struct proposa
             *wire_add(memory, entry->Ops) = (struct AlterClientQuotasRequest_OpData){
                     .Key = key, .Value = value ? g_ascii_strtod(value, NULL) : 0, .Remove = !value};
     }
+}
+
+Request *proposal_request(const struct proposal *p)
+{
+    bool is_quota = !config_cluster_judges(p->entity);
+    Request *r = request_new(is_quota ? &AlterClientQuotasRequest_message : &IncrementalAlterConfigsRequest_message, 0);
+    (is_quota ? fill_alter_quotas : fill_alter_configs)(r->body, r->memory, p);
+    return r;
 }

@@ -1,0 +1,25 @@
+#pragma once
+/* Sending a change, or its validation. These functions block. */
+#include "controller/client/results.h"
+
+enum {
+    TO_CONTROLLER = -1,
+    MIN_WRITE_MS = 2000, /* a write with less time left would only have an unknown outcome */
+};
+
+struct route {
+    struct client *client;
+    struct mirror *tree;
+    int32_t broker;      /* or TO_CONTROLLER */
+    int32_t forwarder;   /* on KRaft any broker forwards to the controller; this one is preferred */
+    int64_t deadline_ms; /* monotonic_ms() */
+    /* Brings the tree's brokers and controller up to date. */
+    void (*refresh)(const void *ctx);
+    const void *ctx;
+};
+
+/* Sends the request and waits. It is sent again only while every result says that nothing was done yet. NULL as for
+ * request_await_response(); `question.sent` then tells whether the broker may have got it. */
+const void *request_call(Request *r, const struct route *route);
+/* Waits for the throttle time of the response. False at once if no time would be left to send a request after it. */
+bool request_outwait_throttle(const Request *r, int64_t deadline_ms);

@@ -1,0 +1,72 @@
+#include "controller/client/messages.h"
+
+#include "fs/tree/path.h"
+
+Request *api_versions_request(void)
+{
+    Request *r = request_new(&ApiVersionsRequest_message, 0);
+    *(struct ApiVersionsRequest *)r->body = (struct ApiVersionsRequest){"kafkafs", KAFKAFS_VERSION};
+    return r;
+}
+
+bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version)
+{
+    if (versions)
+        WIRE_FOREACH (api, versions->ApiKeys)
+            if (api->ApiKey == request->number)
+                return api->MaxVersion >= version;
+    return false;
+}
+
+Request *metadata_request(void)
+{
+    Request *r = request_new(&MetadataRequest_message, 0);
+    ((struct MetadataRequest *)r->body)->AllowAutoTopicCreation = false;
+    return r;
+}
+
+/* Version 4 added AllowAutoTopicCreation. Before Kafka 2.8, which added version 11, internal topics ignore it. */
+void metadata_add_topic(Request *r, struct mirror *tree, const char *topic)
+{
+    bool internal = g_str_equal(topic, "__consumer_offsets") || g_str_equal(topic, "__transaction_state");
+    g_autofree char *path = internal ? path_join("/brokers/topics", topic) : NULL;
+    struct bytes *assignment = NULL; /* none in a directory that only the mount has */
+    if (internal)
+        mirror_get(tree, path, &assignment, NULL);
+    r->question.min_version = MAX(r->question.min_version, internal && !assignment ? 11 : 4);
+    bytes_unref(assignment);
+    wire_add(r->memory, ((struct MetadataRequest *)r->body)->Topics)->Name = request_text(r, topic);
+}
+
+Request *describe_configs_request(void)
+{
+    return request_new(&DescribeConfigsRequest_message, /* the first with sources and synonyms */ 1);
+}
+
+void describe_configs_add(Request *r, int8_t type, const char *name, const char *const *keys)
+{
+    struct DescribeConfigsRequest *body = r->body;
+    struct DescribeConfigsRequest_DescribeConfigsResource *resource = wire_add(r->memory, body->Resources);
+    resource->ResourceType = type;
+    resource->ResourceName = request_text(r, name);
+    resource->ConfigurationKeys.n = keys ? 0 : -1;
+    for (; keys && *keys; keys++)
+        *wire_add(r->memory, resource->ConfigurationKeys) = *keys;
+    body->IncludeSynonyms |= type == RESOURCE_BROKER; /* only they tell a broker's levels apart */
+}
+
+Request *describe_quorum_request(void)
+{
+    Request *r = request_new(&DescribeQuorumRequest_message, 0);
+    struct DescribeQuorumRequest *body = r->body;
+    struct DescribeQuorumRequest_TopicData *topic = wire_add(r->memory, body->Topics);
+    topic->TopicName = "__cluster_metadata";
+    wire_add(r->memory, topic->Partitions)->PartitionIndex = 0;
+    return r;
+}
+
+/* Every broker has a log dir. Before version 3, a refusal is a response without any. */
+int log_dirs_error(const struct DescribeLogDirsResponse *r)
+{
+    return r->ErrorCode == KERR_NONE && r->Results.n == 0 ? KERR_CLUSTER_AUTHORIZATION_FAILED : r->ErrorCode;
+}

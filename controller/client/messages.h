@@ -1,0 +1,24 @@
+#pragma once
+/* Requests that more than one module sends. */
+#include "controller/client/request.h"
+
+/* ConfigResource.Type */
+enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_CLIENT_METRICS = 16, RESOURCE_GROUP = 32 };
+
+Request *api_versions_request(void);
+/* Does the broker offer this request in `version` or a later one? `versions` may be NULL. */
+bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version);
+
+/* Names no topic yet. */
+Request *metadata_request(void);
+/* Names a topic, and requires a version in which that cannot create it. */
+void metadata_add_topic(Request *r, struct mirror *tree, const char *topic);
+
+Request *describe_configs_request(void);
+/* `keys` ends with NULL and is borrowed; NULL: all. */
+void describe_configs_add(Request *r, int8_t type, const char *name, const char *const *keys);
+
+Request *describe_quorum_request(void);
+
+/* The kafka_error of the whole response. */
+int log_dirs_error(const struct DescribeLogDirsResponse *r);

@@ -1,0 +1,96 @@
+#include "controller/client/request.h"
+
+#include <string.h>
+#include "controller/client/address.h"
+
+Request *request_new(const struct wire_message *message, int min_version)
+{
+    Request *r = g_new0(Request, 1);
+    r->memory = arena_new();
+    r->body = wire_new(r->memory, message);
+    r->question = (struct client_question){
+            .request = message, .body = r->body, .min_version = min_version, .memory = r->memory};
+    sem_init(&r->answered, 0, 0);
+    return r;
+}
+
+void request_free(Request *r)
+{
+    if (!r)
+        return;
+    request_wait(r);
+    sem_destroy(&r->answered);
+    arena_free(r->memory);
+    g_free(r->why);
+    g_free(r);
+}
+
+GPtrArray *request_list_new(void)
+{
+    return g_ptr_array_new_with_free_func((GDestroyNotify)request_free);
+}
+
+const char *request_text(Request *r, const char *text)
+{
+    return text ? arena_text(r->memory, text, strlen(text)) : NULL;
+}
+
+static void answered(struct client_question *q, const void *response, int err, const char *why)
+{
+    Request *r = (Request *)q;
+    r->response = response;
+    r->err = err;
+    r->why = g_strdup(why);
+    r->elapsed_us += g_get_monotonic_time();
+    if (r->done)
+        r->done(r);
+    else
+        sem_post(&r->answered);
+}
+
+static void begin(Request *r)
+{
+    g_clear_pointer(&r->why, g_free);
+    r->question.answer = answered;
+    r->question.sent = false;
+    r->elapsed_us = -g_get_monotonic_time();
+    r->in_flight = !r->done;
+}
+
+void request_send(Request *r, struct client *client)
+{
+    begin(r);
+    client_ask(client, &r->question);
+}
+
+void request_send_to(Request *r, struct client *client, struct mirror *tree, int32_t broker)
+{
+    g_autofree char *why = NULL;
+    int err = address_find(client, tree, broker, &r->question, &why);
+    r->broker = broker;
+    if (err == 0) {
+        request_send(r, client);
+        return;
+    }
+    begin(r);
+    answered(&r->question, NULL, err == ENOENT ? ETIMEDOUT : err, why ? why : "it is not registered");
+}
+
+const void *request_wait(Request *r)
+{
+    while (r->in_flight)
+        r->in_flight = sem_wait(&r->answered) != 0;
+    return r->response;
+}
+
+const void *request_await_response(Request *r)
+{
+    if (request_wait(r))
+        return r->response;
+    r->err = r->err == EOPNOTSUPP ? EOPNOTSUPP : ETIMEDOUT;
+    if (r->err == EOPNOTSUPP) {
+        g_free(r->why);
+        r->why = g_strdup_printf("the cluster does not support %s", r->question.request->name);
+    }
+    return NULL;
+}

@@ -1,0 +1,57 @@
+#pragma once
+/*
+ * One request to one broker: the only way in which the other modules send one. Several can be in flight at a time.
+ *
+ *   messages.h  bodies that more than one module needs
+ *   results.h   the results in a response, and what their error codes mean
+ *   survey.h    requests to several brokers at once
+ *   call.h      a change: to the controller, repeated while nothing was done, until a deadline
+ */
+#include <errno.h>
+#include <semaphore.h>
+#include "controller/client/client.h"
+#include "controller/wire/messages.h"
+#include "fs/tree/mirror.h"
+
+typedef struct kafka_request Request;
+struct kafka_request {
+    struct client_question question; /* first; the caller may set `channel`, `timeout_ms` and `writes` */
+    struct arena *memory;            /* holds the body and the response */
+    void *body;
+    /* Gets the request when it has ended, on any thread, and may free it. NULL: the caller waits. */
+    void (*done)(Request *r);
+    void *arg;
+
+    int32_t broker; /* of request_send_to() */
+    const void *response;
+    int err; /* 0, or an errno that `why` explains; without a response, as in client.h */
+    char *why;
+    int64_t elapsed_us;
+
+    bool in_flight;
+    sem_t answered;
+};
+
+/* The body has the message's defaults. */
+Request *request_new(const struct wire_message *message, int min_version);
+/* Waits for a response that is still due. Accepts NULL. */
+void request_free(Request *r);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Request, request_free)
+GPtrArray *request_list_new(void);
+/* A copy that lasts as long as the request. */
+const char *request_text(Request *r, const char *text);
+
+/* To the address in its question. A request can be sent again after it has ended. */
+void request_send(Request *r, struct client *client);
+/* To a broker that is registered in the tree. */
+void request_send_to(Request *r, struct client *client, struct mirror *tree, int32_t broker);
+/* NULL: see `err`. */
+const void *request_wait(Request *r);
+/* The same with only two errors: EOPNOTSUPP, or ETIMEDOUT for any other cause. A refused login then cannot be taken
+ * for a refused request. */
+const void *request_await_response(Request *r);
+
+static inline int64_t monotonic_ms(void)
+{
+    return g_get_monotonic_time() / 1000;
+}
