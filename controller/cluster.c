@@ -98,6 +98,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .source = config->source,
             .source_ctx = config->source_ctx,
             .incomplete = config->incomplete,
+            .events = config->events,
             .errors = config->errors,
             .executor = config->executor,
             .read_only = config->read_only,

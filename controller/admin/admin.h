@@ -1,10 +1,10 @@
 #pragma once
 /*
- * The admin operations. The mount translates file operations into them, and the server Kafka's requests. Each one is
- * validated against the tree, passes the guards, records how to undo it (undo.h), and goes to the executor.
+ * The admin operations. The mount translates file operations into them, and the server Kafka's requests. Each one is an
+ * op_*.c file, whose steps the runner calls (runner.h).
  *
- * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. They do no I/O themselves. With `live` they
- * call functions of the brokers port and the executor that block.
+ * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. Without `live` they do no I/O. With it they
+ * wait for brokers.
  */
 #include "controller/admin/config_edit.h"
 #include "controller/admin/topic_index.h"
@@ -12,6 +12,7 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/znodes.h"
+#include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 
 struct admin {
@@ -22,18 +23,13 @@ struct admin {
     const struct executor *executor; /* executor.h */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
+    struct journal *events, *errors; /* these three only with `live` */
+    struct undo_script *undo;
     bool live;  /* a write that cannot take effect is refused, and the others are recorded */
     bool guard; /* accidents are refused; only with `live` */
 };
 
-/* ---- reread.c ---- */
-
-/* Brings this part of a polled tree up to date. False: the plan is a refusal. */
-bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
-/* The errno, with a reason about `what`, if the node or the directory that would list it could not be read; else 0. */
-int admin_unreadable(struct mirror *m, const char *path, const char *what, char **ret_why);
-
-/* ---- topics.c ---- */
+/* ---- topics ---- */
 
 struct create_topic {
     const char *name;
@@ -41,7 +37,7 @@ struct create_topic {
     const GArray *config;     /* struct config_edit; NULL: config/topics is not written */
     enum config_scope scope;  /* what happens to a configuration that is already stored under this name */
     const int32_t *broker;    /* as in struct alter_config */
-    /* Instead of `assignment`, for a polled cluster. A factor of 0 is its default. */
+    /* Instead of `assignment`. A factor of 0 is the cluster's default. */
     int32_t partitions, replication_factor;
 };
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
@@ -73,11 +69,11 @@ int admin_default_replication_factor(const struct admin *a, int64_t *ret, char *
 enum kafka_error admin_assign_replicas(
         const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why);
 
-/* ---- configs.c: topic and broker configurations, quotas, SCRAM credentials ---- */
+/* ---- topic and broker configurations, quotas, SCRAM credentials ---- */
 
 void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret);
 
-/* ---- acls.c ---- */
+/* ---- ACLs ---- */
 
 struct alter_acls {
     struct acl_resource resource;
@@ -91,9 +87,8 @@ bool admin_refuse_acl_resource(
 /* Kafka's own command that removes all ACLs of a resource. */
 char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 
-/* ---- reassignments.c ---- */
+/* ---- moves ---- */
 
-/* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. */
+/* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. NULL cancels every move
+ * that admin/reassign_partitions lists. */
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret);
-/* Cancels every move that admin/reassign_partitions lists. */
-void admin_cancel_reassignments(const struct admin *a, struct plan *ret);

@@ -48,15 +48,14 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
 }
 
 /* Why no `key=value` line can restore the old value; NULL: one can. */
-static const char *why_impossible(
-        const struct admin *a, const struct entity_update *u, const char *key, const char *old)
+static const char *why_impossible(const struct entity_update *u, const char *key, const char *old)
 {
     g_autofree char *encoded = config_encoded_path(u->path), *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
     if (strpbrk(key, "=# \t\n\"") || (old && (!*trimmed || strchr(old, '\n'))))
         return "cannot be written as a line";
     if (old && protected_is_secret(&u->entity, key))
         return "is secret";
-    if (old && !a->executor->polled && (encoded || config_entity_parse_value(&u->entity, key, old, NULL, NULL) < 0))
+    if (old && !u->described && (encoded || config_entity_parse_value(&u->entity, key, old, NULL, NULL) < 0))
         return "was not valid";
     return NULL;
 }
@@ -83,13 +82,13 @@ static char *why_harmful(const struct admin *a, const struct entity_update *u, c
 static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
-    const char *impossible = why_impossible(a, u, key, old);
+    const char *impossible = why_impossible(u, key, old);
     if (impossible) {
         undo_comment(plan, NULL, "the old value of %s %s", text_clip(key), impossible);
         return;
     }
     g_autofree char *command = config_command(u, key, old), *harm = why_harmful(a, u, key), *file = file_of(u);
-    if (old && a->executor->polled && path_is_under(u->path, "/config/users")) { /* a user goes with its last key */
+    if (old && u->described && path_is_under(u->path, "/config/users")) {
         g_autofree char *parent = g_path_get_dirname(file), *word = text_shell_word(parent), *write = command;
         command = g_strdup_printf("mkdir -p %s && %s", word, write);
     }
@@ -145,16 +144,17 @@ static bool undo_as_document(const struct entity_update *u, const GPtrArray *cha
     return true;
 }
 
-void config_undo(const struct admin *a, const struct entity_update *u, struct plan *plan)
+void config_undo(const struct admin *a, void *state, struct plan *plan)
 {
+    const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
-    g_autoptr(GHashTable) state = config_pairs(u->value);
+    g_autoptr(GHashTable) restored = config_pairs(u->value);
     if (keys->len == 0)
         undo_nothing(plan, "no value changed");
     else if (undo_as_document(u, keys, plan))
         return;
     while (keys->len > 0) {
-        guint next = restore_next(u, keys, state);
+        guint next = restore_next(u, keys, restored);
         undo_key(a, u, keys->pdata[next], plan);
         g_ptr_array_remove_index(keys, next);
     }

@@ -1,31 +1,9 @@
 #pragma once
-/*
- * Carries out admin operations that have been validated and have passed the guards. An executor either adds to the
- * plan's transaction, which the caller commits, or does the work itself and leaves the transaction empty.
- *
- * On failure it makes the plan a refusal. It keeps the plan's `undo` only if the change may have been made in part.
- */
+/* How admin operations reach a cluster that runs elsewhere. The functions block. */
 #include "controller/admin/admin.h"
 
-struct entity_update {
-    const char *path;
-    struct config_entity entity;
-    GHashTable *before, *after; /* char* -> char* */
-    struct bytes *value;        /* `after` as the node's data; NULL: the node is removed */
-    bool exists;
-    bool conditional; /* it was computed from the node as `seen` */
-    struct zstat seen;
-    /* For a polled cluster. */
-    const GArray *appended; /* struct config_edit: to be sent even if they change nothing; NULL: send what differs */
-    bool validate_only;
-};
-
-struct acl_update {
-    const char *path;
-    const struct acl_resource *resource;
-    const GArray *before, *after; /* struct acl */
-    const struct zstat *seen;     /* NULL: there is no node */
-};
+/* A system call ends within 30 s. */
+enum { OPERATION_MS = 28000 };
 
 struct move {
     const char *topic;
@@ -37,39 +15,39 @@ struct move {
     struct zstat seen; /* of the topic */
 };
 
-/* A cluster that is known only through requests. Its tree can be stale, it validates values and places new topics
- * itself, and a transaction changes only the mount. The functions block; an int is 0, or an errno with a reason. */
+struct reading {
+    int err; /* 0; EACCES: the named topic is hidden; ETIMEDOUT: the tree may be stale */
+    char *why;
+    bool connected;  /* a broker answers */
+    bool confirmed;  /* it had applied all that the KRaft controller had committed */
+    int32_t broker;  /* the one that was read */
+    int64_t busy_us; /* with a request in flight */
+};
+
+/* A cluster that is known only through requests. Its tree can be stale, and a transaction changes only the mount. */
 struct polled_cluster {
-    /* Before each operation. Its time limit counts from `arrived_ms` (struct request). */
-    void (*begin)(const struct admin *a, int64_t arrived_ms);
-    /* Reads the part of the tree that has this path again. */
-    int (*reread)(const struct admin *a, const char *path, char **ret_why);
-    /* Creates a topic by counts. `config` may be NULL. */
-    void (*place_topic)(const struct admin *a, const struct create_topic *op, const struct entity_update *config,
-            struct plan *plan);
-    /* Does the tree have all that a drain plan of this broker needs? Any thread. */
+    /* Reads the part of the tree that has this path again. Any thread. */
+    struct reading (*read)(void *ctx, const char *path, int64_t deadline_ms);
+    /* Only the planner thread, which runs one operation at a time, uses these two. */
+    int64_t deadline_ms;
+    int32_t broker; /* the last one that was read; -1: none yet */
+};
+
+/* All members are optional. */
+struct executor {
+    void *ctx;
+    struct client *client;
+    struct polled_cluster *polled; /* NULL: the tree is the cluster's own */
+    bool judges_values;            /* the cluster validates topic and broker configs itself */
+    /* Brings a tree of znodes up to date. 0 or an errno. */
+    int (*refresh)(const struct admin *a);
+    /* Carries out `moves` (struct move) where a transaction cannot. `all`: they cancel the whole plan. */
+    void (*reassign)(const struct admin *a, const GArray *moves, bool all, struct plan *plan);
+    /* `.state/settled` waits for these moves from now on. */
+    void (*await_moves)(void *ctx, const GArray *moves);
+    /* Does the tree have all that a drain plan of this broker needs? 0, or an errno with a reason. Any thread. */
     int (*check_drain)(const struct admin *a, int32_t broker, char **ret_why);
 };
 
-struct executor {
-    void *ctx;
-    const struct polled_cluster *polled; /* NULL: the tree is the cluster's own */
-    /* Brings the tree up to date before a guard reads in-sync replicas. 0 or an errno. NULL: it always is. */
-    int (*refresh)(const struct admin *a);
-    /* `config` may be NULL. */
-    void (*create_topic)(const struct admin *a, const char *topic, struct bytes *assignment,
-            const struct entity_update *config, struct plan *plan);
-    void (*add_partitions)(const struct admin *a, const struct add_partitions *op, struct plan *plan);
-    void (*delete_topics)(const struct admin *a, const struct delete_topics *op, struct plan *plan);
-    void (*elect_preferred_leaders)(const struct admin *a, const GArray *partitions, struct plan *plan);
-    void (*alter_config)(const struct admin *a, const struct entity_update *u, struct plan *plan);
-    void (*alter_acls)(const struct admin *a, const struct acl_update *u, struct plan *plan);
-    /* `moves`: struct move. */
-    void (*reassign)(const struct admin *a, const GArray *moves, struct plan *plan);
-    /* The same, and admin/reassign_partitions goes. `listed` (struct reassignment_entry) is its content as `seen`. */
-    void (*cancel_all)(const struct admin *a, const GArray *moves, const GArray *listed, const struct zstat *seen,
-            struct plan *plan);
-};
-
-/* Writes znodes, for a controller that notices every change of them. */
+/* For a hosted controller, which notices every change of a znode. */
 extern const struct executor znode_executor;

@@ -1,7 +1,7 @@
 #pragma once
 /* What a real broker refuses beyond the definitions of the keys. A cluster that runs elsewhere judges by itself. Pure.
  */
-#include "controller/admin/executor.h"
+#include "controller/admin/configs.h"
 
 /* 0, or EINVAL with a reason. `asked` is the broker that got a client's request: like Kafka, it judges the whole
  * result. Without it the controller's settings count, and what is stored already is not refused. */

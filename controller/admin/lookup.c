@@ -164,3 +164,15 @@ void reassignment_keep_last(GArray *entries)
             g_array_remove_index(entries, i);
     }
 }
+
+bool lookup_is_internal(const char *topic)
+{
+    static const char *const names[] = {"__consumer_offsets", "__transaction_state", "__share_group_state",
+            "__remote_log_metadata", "__cluster_metadata", NULL};
+    return g_strv_contains(names, topic);
+}
+
+char *partition_name(const char *topic, int32_t partition)
+{
+    return g_strdup_printf("%s-%d", topic, partition);
+}

@@ -16,6 +16,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(cJSON, cJSON_Delete)
 
 /* A reference to the node's data; NULL: null data, or no node. */
 struct bytes *lookup_data(struct mirror *m, const char *path);
+bool lookup_is_internal(const char *topic);
 bool lookup_topic_exists(struct mirror *m, const char *topic);
 bool lookup_topic_is_marked(struct mirror *m, const char *topic);
 /* Is the cluster in the middle of its migration to KRaft? Then no controller acts on the tree. */
@@ -47,5 +48,7 @@ const struct partition_assignment *topic_cache_partition(
 GArray *reassignment_entries(const struct bytes *plan);
 /* Takes a reference to `replicas`, which may be NULL. */
 void reassignment_add(GArray *entries, const char *topic, int32_t partition, struct broker_ids *replicas);
+/* TOPIC-PARTITION, to be freed. */
+char *partition_name(const char *topic, int32_t partition);
 /* Leaves only the last entry of each partition. */
 void reassignment_keep_last(GArray *entries);

@@ -1,8 +1,8 @@
 #include "controller/admin/protected_keys.h"
 
 #include <string.h>
-#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
+#include "controller/admin/reread.h"
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
 
@@ -142,7 +142,8 @@ static char *add_fallbacks(const struct admin *a, const struct config_entity *e,
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
     g_autofree char *why = NULL, *fallback = dynamic_fallback(a->mirror, e, broker_key(e, k), broker);
     int err = a->brokers.describe(a->brokers.ctx, broker, (const char *const *)names->pdata, effective, in_file, &why);
-    if (err != 0 && (!fallback || a->executor->polled)) /* a polled tree lacks this broker's own settings then */
+    g_autofree char *own = g_strdup_printf("/config/brokers/%d", broker);
+    if (err != 0 && (!fallback || admin_unreadable(a->mirror, own, "settings", NULL) != 0))
         return g_strdup_printf("its fallback value on broker %d is unknown (%s)", broker, why);
     g_ptr_array_add(values, fallback ? g_steal_pointer(&fallback) : value_in(in_file, def));
     if (err == 0 && e->kind == ENTITY_TOPIC)
@@ -188,9 +189,7 @@ static char *find_fallbacks(
         return NULL;
     }
     g_autofree char *unread = NULL;
-    if (a->executor->polled &&
-            (a->executor->polled->reread(a, "/config/brokers", &unread) != 0 ||
-                    admin_unreadable(a->mirror, "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &unread) != 0))
+    if (admin_unknown(a, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &unread) != 0)
         return g_strdup_printf("its fallback value is unknown (%s)", unread);
     g_autoptr(GArray) brokers = affected_brokers(a->mirror, e);
     const int32_t *id = (const int32_t *)brokers->data;

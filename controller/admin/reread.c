@@ -1,17 +1,59 @@
-/* Making sure that an operation is judged by the present state. */
-#include <errno.h>
-#include "controller/admin/executor.h"
+#include "controller/admin/reread.h"
+
 #include "controller/admin/lookup.h"
+#include "controller/admin/record.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
+
+enum {
+    SHOW_MS = 10000,
+    /* A broker applies configs and ACLs just after it reports their offset. A later write may also replace ours. */
+    SHOW_CONFIRMED_MS = 1000,
+};
+
+int admin_refresh(const struct admin *a, const char *path, char **ret_why)
+{
+    struct polled_cluster *polled = a->executor->polled;
+    if (!polled)
+        return 0;
+    struct reading r = polled->read(a->executor->ctx, path, polled->deadline_ms);
+    g_autofree char *why = r.why;
+    if (r.connected)
+        polled->broker = r.broker;
+    return r.err == 0 ? 0 : explain(r.err, ret_why, "%s", why);
+}
 
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *why = NULL;
-    int err = a->executor->polled ? a->executor->polled->reread(a, path, &why) : 0;
+    int err = admin_refresh(a, path, &why);
     if (err != 0)
         plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
     return err == 0;
+}
+
+void tree_node_read(struct mirror *m, const char *path, struct tree_node *ret)
+{
+    ret->exists = mirror_get(m, path, &ret->now, &ret->seen) == ZOK;
+    ret->shown = bytes_ref(ret->now);
+}
+
+bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan)
+{
+    tree_node_read(a->mirror, path, ret);
+    if (!a->executor->polled)
+        return true;
+    ret->now = bytes_unref(ret->now);
+    if (!admin_reread(a, path, plan))
+        return false;
+    ret->exists = mirror_get(a->mirror, path, &ret->now, &ret->seen) == ZOK;
+    return true;
+}
+
+void tree_node_clear(struct tree_node *n)
+{
+    bytes_unref(n->shown);
+    bytes_unref(n->now);
 }
 
 int admin_unreadable(struct mirror *m, const char *path, const char *what, char **ret_why)
@@ -26,4 +68,55 @@ int admin_unreadable(struct mirror *m, const char *path, const char *what, char 
                         : err == EOPNOTSUPP ? "the cluster does not describe"
                                             : "no broker is available to describe";
     return err == 0 ? 0 : explain(err, ret_why, "%s the current %s", cause, what);
+}
+
+int admin_unknown(const struct admin *a, const char *part, const char *path, const char *what, char **ret_why)
+{
+    int err = admin_refresh(a, part, ret_why);
+    return err != 0 || !a->executor->polled ? err : admin_unreadable(a->mirror, path, what, ret_why);
+}
+
+static void find_controller(const void *admin)
+{
+    const struct admin *a = admin;
+    if (a->executor->refresh)
+        a->executor->refresh(a);
+    admin_refresh(a, "/config/brokers/" ENTITY_DEFAULT, NULL); /* the smallest part that has the brokers */
+}
+
+struct route admin_route(const struct admin *a, int32_t broker)
+{
+    const struct polled_cluster *polled = a->executor->polled;
+    return (struct route){.client = a->executor->client,
+            .tree = a->mirror,
+            .broker = broker,
+            .forwarder = polled ? polled->broker : -1,
+            .deadline_ms = polled ? polled->deadline_ms : monotonic_ms() + OPERATION_MS,
+            .refresh = find_controller,
+            .ctx = a};
+}
+
+/* Kafka has no event for a broker's having applied a change. */
+void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan)
+{
+    const struct polled_cluster *polled = a->executor->polled;
+    bool failed = plan->type == PLAN_REFUSE;
+    int64_t end = MIN(monotonic_ms() + SHOW_MS, polled->deadline_ms);
+    if (failed ? !record_of(plan)->applied : !record_of(plan)->sent)
+        return;
+    for (gulong pause_us = 500;; pause_us = MIN(pause_us * 2, 200000)) {
+        struct reading r = polled->read(a->executor->ctx, path, polled->deadline_ms);
+        g_autofree char *why = r.why;
+        if (shows(a->mirror, arg))
+            return;
+        if (r.confirmed || failed)
+            end = MIN(end, monotonic_ms() + SHOW_CONFIRMED_MS);
+        if (r.err == EACCES || monotonic_ms() >= end) {
+            if (!failed)
+                plan_warn(plan, "the cluster accepted the change, but does not show it: %s",
+                        why ? why : "the broker is behind, or another client has changed it again");
+            return;
+        }
+        g_usleep(pause_us);
+    }
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/admin/lookup.h"
+#include "controller/admin/record.h"
 #include "fs/base/text.h"
 
 #define NOTHING "nothing, "
@@ -62,13 +63,14 @@ void undo_require_same_topic(GString *condition, struct mirror *m, const char *t
 
 void undo_add(struct plan *plan, const char *command, const char *lines)
 {
-    g_autofree char *script = plan->undo, *logged = plan->record;
-    plan->undo = g_strconcat(script ? script : "", lines, NULL);
+    struct record *r = record_of(plan);
+    g_autofree char *script = r->steps, *logged = r->command;
+    r->steps = g_strconcat(script ? script : "", lines, NULL);
     /* The log has either commands or a reason, so that it can be pasted. */
     if (!logged || g_str_has_prefix(logged, NOTHING))
-        plan->record = g_strdup(command);
+        r->command = g_strdup(command);
     else
-        plan->record = g_str_has_prefix(command, NOTHING) ? g_strdup(logged) : g_strconcat(logged, "; ", command, NULL);
+        r->command = g_str_has_prefix(command, NOTHING) ? g_strdup(logged) : g_strconcat(logged, "; ", command, NULL);
 }
 
 void undo_step(struct plan *plan, const char *condition, const char *command)
@@ -103,20 +105,4 @@ void undo_nothing(struct plan *plan, const char *why)
 {
     g_autofree char *nothing = g_strconcat(NOTHING, why, NULL), *line = undo_comment_line(why);
     undo_add(plan, nothing, line);
-}
-
-void undo_merge_plans(struct plan *plan, struct plan *more)
-{
-    if (more->type == PLAN_REFUSE) {
-        plan_clear(plan);
-        plan_refuse_with(plan, more->err, g_steal_pointer(&more->reason));
-    } else if (more->type == PLAN_TXN) {
-        txn_append(plan->txn, g_steal_pointer(&more->txn));
-        plan->plan_again = true;
-        if (more->undo)
-            undo_add(plan, more->record, more->undo);
-        if (more->reason)
-            plan_warn(plan, "%s", more->reason);
-    }
-    plan_clear(more);
 }

@@ -1,7 +1,7 @@
 #pragma once
 /*
- * How a change is undone, in two forms. The plan's `record` collects commands for the log, which an operator pastes
- * deliberately. Its `undo` collects steps for the script `.state/undo`, which only runs harmless ones, and only while
+ * How a change is undone, in two forms. The plan's record collects commands for the log, which an operator pastes
+ * deliberately, and steps for the script `.state/undo`, which only runs harmless ones, and only while
  * their conditions hold. Files are named relative to the mount's root. Pure.
  */
 #include "fs/tree/policy.h"
@@ -29,6 +29,3 @@ void undo_nothing(struct plan *plan, const char *why);
 void undo_add(struct plan *plan, const char *command, const char *lines);
 /* The same text as a comment line that nothing in it can end. */
 char *undo_comment_line(const char *text);
-
-/* Makes one change of `plan`, a PLAN_TXN, and `more`, which is cleared. If `more` is a refusal, so is the result. */
-void undo_merge_plans(struct plan *plan, struct plan *more);

@@ -1,6 +1,6 @@
 #pragma once
 /* Reads a cluster through admin requests, into a mirror. It changes nothing in the cluster. One thread; it blocks. */
-#include "fs/tree/mirror.h"
+#include "controller/admin/executor.h"
 
 struct client;
 struct reader;
@@ -31,15 +31,6 @@ struct part {
     GPtrArray *topics; /* a slice of PART_TOPIC_CONFIGS; else NULL */
 };
 void part_free(void *part);
-
-struct reading {
-    int err; /* 0; EACCES: the named topic is hidden; ETIMEDOUT: the tree may be stale */
-    char *why;
-    bool connected;  /* a broker answers */
-    bool confirmed;  /* it had applied all that the KRaft controller had committed */
-    int32_t broker;  /* the one that was read */
-    int64_t busy_us; /* with a request in flight */
-};
 
 /* Reads the whole cluster. 0, or -errno with one line. Close the reader even after a failure. */
 int reader_open(const struct reader_config *config, struct reader **ret, char **ret_why);

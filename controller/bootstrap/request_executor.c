@@ -1,37 +1,9 @@
 #include "controller/bootstrap/request_executor.h"
 
 #include <errno.h>
+#include "controller/admin/writer.h"
 #include "controller/bootstrap/connection.h"
-#include "controller/bootstrap/writer.h"
 #include "fs/base/explain.h"
-
-/* A system call ends within 30 s. */
-enum { OPERATION_MS = 28000 };
-
-static void begin(const struct admin *a, int64_t arrived_ms)
-{
-    struct writer *w = writer_of(a);
-    w->deadline_ms = arrived_ms + OPERATION_MS;
-    w->applied = w->unknown = false;
-}
-
-static int reread(const struct admin *a, const char *path, char **ret_why)
-{
-    struct writer *w = writer_of(a);
-    struct reading r = poller_read(w->poller, path, w->deadline_ms);
-    if (r.connected)
-        w->broker = r.broker;
-    *ret_why = r.why;
-    return r.err;
-}
-
-static void cancel_all(
-        const struct admin *a, const GArray *moves, const GArray *listed, const struct zstat *seen, struct plan *plan)
-{
-    write_moves(a, moves, plan);
-}
-
-/* ---- drain plans ---- */
 
 static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
 {
@@ -39,8 +11,8 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
     ((struct DescribeLogDirsRequest *)r->body)->Topics.n = -1; /* all */
     writer_ask(a, broker, r, LARGE_TIMEOUT_MS);
     const struct DescribeLogDirsResponse *response = request_await_response(r);
-    if (response) /* old brokers refuse with an empty list */
-        request_check(r, response->ErrorCode ?: response->Results.n > 0 ? 0 : KERR_CLUSTER_AUTHORIZATION_FAILED, NULL);
+    if (response)
+        request_check(r, log_dirs_error(response), NULL);
     if (!response || r->err != 0)
         return explain(r->err, ret_why, "cannot tell whether broker %d holds hidden topics: %s", broker, r->why);
     WIRE_FOREACH (dir, response->Results)
@@ -54,7 +26,7 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
 /* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
 static int check_drain(const struct admin *a, int32_t broker, char **ret_why)
 {
-    struct reading r = poller_read(writer_of(a)->poller, PART_TOPICS, monotonic_ms() + OPERATION_MS);
+    struct reading r = poller_read(a->executor->ctx, PART_TOPICS, monotonic_ms() + OPERATION_MS);
     g_autoptr(Bytes) moves = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     g_autoptr(GArray) live = lookup_brokers(a->mirror);
     int err = r.err;
@@ -68,22 +40,28 @@ static int check_drain(const struct admin *a, int32_t broker, char **ret_why)
     return err;
 }
 
-struct executor *request_executor_new(struct poller *poller, struct client *client, struct journal *errors)
+static struct reading read_part(void *poller, const char *path, int64_t deadline_ms)
 {
-    static const struct polled_cluster polled = {begin, reread, write_place_topic, check_drain};
-    struct writer *w = g_new(struct writer, 1);
-    *w = (struct writer){.poller = poller, .client = client, .errors = errors, .broker = -1};
-    w->executor = (struct executor){
-            .ctx = w,
-            .polled = &polled,
-            .create_topic = write_create_topic,
-            .add_partitions = write_add_partitions,
-            .delete_topics = write_delete_topics,
-            .elect_preferred_leaders = write_election,
-            .alter_config = write_config,
-            .alter_acls = write_acls,
-            .reassign = write_moves,
-            .cancel_all = cancel_all,
-    };
-    return &w->executor;
+    return poller_read(poller, path, deadline_ms);
+}
+
+static void await_moves(void *poller, const GArray *moves)
+{
+    poller_await_moves(poller, moves);
+}
+
+struct executor *request_executor_new(struct poller *poller, struct client *client)
+{
+    struct {
+        struct executor executor; /* first */
+        struct polled_cluster polled;
+    } *e = g_malloc(sizeof *e);
+    e->polled = (struct polled_cluster){.read = read_part, .broker = -1};
+    e->executor = (struct executor){.ctx = poller,
+            .client = client,
+            .polled = &e->polled,
+            .judges_values = true,
+            .await_moves = await_moves,
+            .check_drain = check_drain};
+    return &e->executor;
 }

@@ -5,6 +5,8 @@
 /* A state that passes is EBUSY, because some readers take EAGAIN for "no data". */
 static const struct error_meaning meanings[] = {
         {KERR_NONE, 0, EFFECT_REFUSED, NULL},
+        {KERR_ELECTION_NOT_NEEDED, 0, EFFECT_REFUSED, NULL},
+        {KERR_NO_REASSIGNMENT_IN_PROGRESS, 0, EFFECT_REFUSED, "the reassignment had already finished"},
         {KERR_CLUSTER_AUTHORIZATION_FAILED, EACCES, EFFECT_REFUSED,
                 "this user needs the Describe permission on the cluster"},
         {KERR_GROUP_AUTHORIZATION_FAILED, EACCES, EFFECT_REFUSED,

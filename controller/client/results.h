@@ -10,9 +10,10 @@ enum error_effect {
 };
 
 struct error_meaning {
-    int code, err;
+    int code;
+    int err; /* 0 also if there was nothing to do */
     enum error_effect effect;
-    const char *hint; /* for somebody who reads a file; may be NULL */
+    const char *hint; /* in plain words; may be NULL */
 };
 
 /* EIO and EFFECT_UNKNOWN for a code that kafkafs does not know. */

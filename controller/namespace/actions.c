@@ -1,17 +1,16 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
 #include "controller/admin/notifications.h"
-#include "controller/admin/undo.h"
+#include "controller/admin/record.h"
+#include "controller/admin/runner.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
 #include "controller/namespace/deletion_marks.h"
-#include "controller/namespace/live_rules.h"
+#include "controller/namespace/plain_edit.h"
 #include "controller/namespace/policy.h"
 #include "controller/namespace/polled_rules.h"
-#include "controller/namespace/record.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
@@ -283,38 +282,6 @@ static void plan_write(const struct actions *a, const struct request *r, struct 
     }
 }
 
-/* ---- plain transactions on a live cluster ---- */
-
-/* Whatever is changed or removed has to be what the plan was made from. */
-static void bind_versions(struct mirror *m, struct plan *plan)
-{
-    for (size_t i = 0; i < plan->txn->n_ops; i++) {
-        struct op *op = &plan->txn->ops[i];
-        struct zstat stat;
-        if ((op->type == OP_SET || op->type == OP_DELETE) && op->version == -1 &&
-                mirror_get(m, op->path, NULL, &stat) == ZOK) {
-            op->version = stat.version;
-            plan->plan_again = true;
-        }
-    }
-}
-
-/* An admin operation always records its undo. A transaction without one has met no rule yet. */
-static void review_plain(const struct actions *a, bool raw, struct plan *plan)
-{
-    if (!a->admin.live || plan->type != PLAN_TXN || plan->undo)
-        return;
-    if (a->admin.executor->polled) {
-        polled_rules_apply(&a->admin, plan);
-        return;
-    }
-    bind_versions(a->admin.mirror, plan);
-    if (!raw)
-        live_rules_apply(&a->admin, plan);
-    if (plan->type == PLAN_TXN)
-        record_plain_undo(a->admin.mirror, raw, plan);
-}
-
 /* ---- renames ---- */
 
 /* Reads the source of a rename. Refuses it, and returns false, unless it is a plain file that may go. */
@@ -354,7 +321,7 @@ static void plan_judged(const struct actions *a, const struct request *r, struct
 static bool plan_source_removal(const struct actions *a, const char *path, const struct zstat *seen, struct plan *ret)
 {
     plan_judged(a, &(struct request){.type = REQ_UNLINK, .path = path}, ret);
-    review_plain(a, /* raw= */ false, ret);
+    plain_edit_review(&a->admin, /* raw= */ false, ret);
     if (ret->type == PLAN_TXN)
         txn_expect(ret->txn, 0, seen);
     ret->of_source = true;
@@ -381,10 +348,10 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
         plan_refuse(ret, EEXIST, "%s already exists", r->new_path);
     else
         plan_judged(a, &write, ret);
-    review_plain(a, /* raw= */ false, ret);
+    plain_edit_review(&a->admin, /* raw= */ false, ret);
 
     if (r->path && ret->type == PLAN_TXN)
-        undo_merge_plans(ret, &removal);
+        admin_merge_plans(ret, &removal);
     else if (ret->type == PLAN_NOTHING && ret->reason)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (ret->type == PLAN_NOTHING)
@@ -446,11 +413,9 @@ static void plan_request(const struct actions *a, const struct request *request,
         ret->txn->makes_room = true;
 }
 
-void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
+static void plan_for_source(const struct actions *a, const struct request *request, struct plan *ret)
 {
-    bool polled = a->admin.executor->polled;
-    *ret = (struct plan){0};
-    if (polled && polled_rules_begin(&a->admin, request, ret))
+    if (polled_rules_begin(a, request, ret))
         return;
     if (a->external && lookup_is_migrating(a->admin.mirror)) {
         plan_refuse(ret, EROFS,
@@ -458,7 +423,7 @@ void actions_plan(const struct actions *a, const struct request *request, struct
                 "it");
         return;
     }
-    if (a->external && !polled && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
+    if (a->external && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
         plan_refuse(ret, EINVAL, "only Kafka's own top-level nodes are mounted: use zookeeper-shell.sh for others");
         return;
     }
@@ -469,9 +434,14 @@ void actions_plan(const struct actions *a, const struct request *request, struct
                                               "controller retry: rm controller"
                                             : "kafkafs cannot start or stop the brokers of a live cluster: use "
                                               "kafka-server-start.sh or kafka-server-stop.sh");
-    review_plain(a, request->raw, ret);
-    if (ret->undo)
-        record_finish(request, ret);
-    if (ret->type == PLAN_TXN && (a->external ? !request->raw && !polled : a->notify || a->admin.live))
+    plain_edit_review(&a->admin, request->raw, ret);
+}
+
+void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
+{
+    *ret = (struct plan){0};
+    plan_for_source(a, request, ret);
+    record_close(request, ret);
+    if (ret->type == PLAN_TXN && !ret->carried_out && (a->external ? !request->raw : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);
 }

@@ -26,10 +26,10 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
     g_autoptr(GArray) edits = config_edits_new();
     char *why = NULL;
-    int err = r->type == REQ_APPEND ? config_text_line(&a->admin.dialect, r->path, stored, a->admin.executor->polled,
-                                              r->value, edits, &why)
-                                    : config_text_whole(&a->admin.dialect, r->path, stored, a->admin.executor->polled,
-                                              r->value, edits, &document, &why);
+    int err = r->type == REQ_APPEND ? config_text_line(&a->admin.dialect, r->path, stored,
+                                              a->admin.executor->judges_values, r->value, edits, &why)
+                                    : config_text_whole(&a->admin.dialect, r->path, stored,
+                                              a->admin.executor->judges_values, r->value, edits, &document, &why);
     bool misplaced = err == 0 && document && check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
     if (err != 0 || (misplaced && a->admin.live)) {
         plan_refuse_with(ret, misplaced ? EINVAL : err, why);
@@ -136,27 +136,30 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
     return path_child_of(r->path, "/config/changes") && refuse_notification(stored, ret);
 }
 
-/* Users stay in ZooKeeper, unless their name is a mistake. A name that Kafka cannot read configures nothing. */
-static bool is_removable_entity(const struct dialect *d, const char *path, bool polled)
+bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
-    g_autofree char *encoded = config_encoded_path(path);
-    return kafka_format(NULL, path) == FORMAT_CONFIG && (encoded || polled || !path_is_under(path, "/config/users")) &&
-           config_entity_parse(d, path + strlen("/config/"), &e, NULL) == 0;
+    const struct alter_config op = {.path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE};
+    struct acl_resource resource;
+    if (acl_resource_of(r->path, &resource))
+        admin_alter_acls(a, &(struct alter_acls){resource, .replace = true}, ret);
+    else if (kafka_format(NULL, r->path) == FORMAT_CONFIG &&
+             config_entity_parse(&a->dialect, r->path + strlen("/config/"), &e, NULL) == 0)
+        admin_alter_config(a, &op, ret);
+    else /* also a name that Kafka cannot read, which configures nothing */
+        return false;
+    return true;
 }
 
 bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    const struct alter_config op = {.path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE};
-    bool polled = a->admin.executor->polled && r->type != REQ_RMDIR;
-    struct acl_resource resource;
-    if (polled && acl_resource_of(r->path, &resource))
-        admin_alter_acls(&a->admin, &(struct alter_acls){resource, .replace = true}, ret);
-    else if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0)
-        admin_cancel_reassignments(&a->admin, ret);
-    else if (a->admin.live && is_removable_entity(&a->admin.dialect, r->path, polled))
-        admin_alter_config(&a->admin, &op, ret);
-    else
+    if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
+        admin_reassign(&a->admin, NULL, ret);
+        return true;
+    }
+    if (!a->admin.live || !path_is_under(r->path, "/config"))
         return false;
-    return true;
+    /* Users stay in ZooKeeper, unless their name is a mistake. */
+    g_autofree char *encoded = config_encoded_path(r->path);
+    return (encoded || !path_is_under(r->path, "/config/users")) && plan_entity_removal(&a->admin, r, ret);
 }

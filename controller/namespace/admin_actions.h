@@ -9,3 +9,5 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
         struct plan *ret);
 /* rm, rmdir, or rm of `.data`. False: it is a plain removal. */
 bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret);
+/* Removes all ACLs of a resource, or all keys of a config entity. False: the path is neither. */
+bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret);

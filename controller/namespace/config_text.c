@@ -44,12 +44,12 @@ static void target_clear(struct target *t)
 }
 
 static int target_init(const struct dialect *d, struct target *t, const char *path, const struct bytes *stored,
-        bool polled, char **ret_why)
+        bool cluster_judges, char **ret_why)
 {
     t->quote = !kafka_sensitive(NULL, path);
     t->stored = stored;
     int err = -config_entity_parse(d, path + strlen("/config/"), &t->entity, ret_why);
-    t->cluster_judges = polled && config_cluster_judges(&t->entity);
+    t->cluster_judges = cluster_judges && config_cluster_judges(&t->entity);
     return err;
 }
 
@@ -212,13 +212,13 @@ static int check_begun(struct target *t, const struct line *l, char **ret_why)
     return old && g_str_has_prefix(old, l->value) ? 0 : check_pair(t, l, ret_why);
 }
 
-int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const char *text, size_t len, size_t from, bool ended, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     const char *end = text + len, *at = text + from;
-    int err = target_init(d, &t, path, stored, polled, ret_why);
+    int err = target_init(d, &t, path, stored, cluster_judges, ret_why);
     while (err == 0 && at < end) {
         __attribute__((cleanup(line_clear))) struct line l = {0};
         const char *newline = memchr(at, '\n', (size_t)(end - at)), *stop = newline ? newline : end;
@@ -296,13 +296,13 @@ static size_t without_newline(const struct bytes *text)
     return text->len - (text->len > 0 && text->data[text->len - 1] == '\n');
 }
 
-int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *value, GArray *edits, struct bytes **ret_document, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     size_t len = without_newline(value);
     bool json = looks_like_json(value->data, len);
-    int err = target_init(d, &t, path, stored, polled, ret_why);
+    int err = target_init(d, &t, path, stored, cluster_judges, ret_why);
     if (err == 0)
         err = (json ? parse_document : parse_lines)(&t, value->data, len, edits, ret_why);
     if (err == 0 && json)
@@ -310,7 +310,7 @@ int config_text_whole(const struct dialect *d, const char *path, const struct by
     return err;
 }
 
-int config_text_line(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+int config_text_line(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *line, GArray *edits, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
@@ -318,7 +318,7 @@ int config_text_line(const struct dialect *d, const char *path, const struct byt
     size_t len = without_newline(line);
     if (memchr(line->data, '\n', len))
         return explain(EINVAL, ret_why, "`>>` takes one line at a time");
-    int err = target_init(d, &t, path, stored, polled, ret_why);
+    int err = target_init(d, &t, path, stored, cluster_judges, ret_why);
     if (err == 0)
         err = split_line(line->data, len, /* ended= */ true, t.quote, &l, ret_why);
     if (err == 0 && l.key)

@@ -6,7 +6,7 @@
  *
  * What Kafka's own tools refuse is refused, for keys that are being set now: a pair that `stored`, the entity's present
  * data (may be NULL or empty), has already is not judged again. Functions return 0, or an errno with a reason in words.
- * With `polled`, the values of topics and brokers are left to the cluster. Pure.
+ * With `cluster_judges`, the values of topics and brokers are left to the cluster. Pure.
  */
 #include <cjson/cJSON.h>
 #include <glib.h>
@@ -16,12 +16,12 @@
 
 /* The lines of `text` from the offset `from`; those before it have been found good. The last may have no newline: if it
  * has not `ended`, it is refused only if nothing that may follow can make it right. */
-int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const char *text, size_t len, size_t from, bool ended, char **ret_why);
 /* Both add to `edits` (controller/admin/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
-int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *value, GArray *edits, struct bytes **ret_document, char **ret_why);
-int config_text_line(const struct dialect *d, const char *path, const struct bytes *stored, bool polled,
+int config_text_line(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *line, GArray *edits, char **ret_why);
 /* The `config` object of a document that check_config() has accepted. */
 void config_text_object(const cJSON *doc, GArray *edits);

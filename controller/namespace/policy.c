@@ -2,13 +2,13 @@
 #include <errno.h>
 #include <stdatomic.h>
 #include <sys/random.h>
+#include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/reports.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/shell_tools.h"
 #include "controller/namespace/state_view.h"
-#include "controller/namespace/undo_script.h"
 #include "controller/namespace/written_text.h"
 
 #define UNDO_BYTES (16u << 20)
@@ -41,24 +41,16 @@ static int check_lines(
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
     mirror_get(p->actions.admin.mirror, path, &stored, NULL);
-    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, p->actions.admin.executor->polled, text,
-            len, from, ended, ret_reason);
+    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, p->actions.admin.executor->judges_values,
+            text, len, from, ended, ret_reason);
     bytes_unref(stored);
     return err;
-}
-
-static void remember(void *ctx, const char *undo)
-{
-    struct kafka_policy *p = ctx;
-    undo_script_add(p->state.undo, undo);
 }
 
 static void plan(void *ctx, const struct request *request, struct plan *ret)
 {
     struct kafka_policy *p = ctx;
     actions_plan(&p->actions, request, ret);
-    if (ret->type == PLAN_REFUSE && ret->undo) /* the executor may have done a part of it */
-        remember(p, ret->undo);
 }
 
 /* The kernel's read-only flag can be remounted away, and an executor does not go through the store. */
@@ -96,7 +88,6 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .why_refused = written_text_why_refused,
             .plan = config->read_only ? refuse_all : plan,
             .plan_blocks = config->live && !config->read_only ? actions_may_block : NULL,
-            .remember = remember,
             .settling = settling,
             .ask = ask,
     };
@@ -108,6 +99,9 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .executor = config->executor ? config->executor : &znode_executor,
                     .random = next_random,
                     .random_ctx = p,
+                    .events = config->events,
+                    .errors = config->errors,
+                    .undo = config->live ? undo_script_new(UNDO_BYTES) : NULL,
                     .live = config->live,
                     .guard = config->guard},
             .external = config->executor != NULL,
@@ -122,7 +116,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->state.errors = config->errors;
     p->state.check = worker_new("check", reports_answer_check, &p->state);
     p->state.plans = worker_new("plans", reports_answer_plans, &p->state);
-    p->state.undo = config->live ? undo_script_new(UNDO_BYTES) : NULL;
+    p->state.undo = p->actions.admin.undo;
     p->state.source = config->source;
     p->state.source_ctx = config->source_ctx;
     p->state.incomplete = config->incomplete;

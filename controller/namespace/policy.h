@@ -9,7 +9,7 @@
  *   topic_actions.c, topic_value.c  topics, their assignments and partitions (mkdir .../partitions/3, ...)
  *   admin_actions.c  configurations, ACLs, plans and elections as operations of controller/admin
  *   live_rules.c   which other writes a live cluster accepts
- *   record.c, undo_script.c  the log of a live mount's changes, and `.state/undo`
+ *   plain_edit.c   those writes as an operation, with their undo
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
  *   state_view.c   who answers a question about `.state`
  */
@@ -24,7 +24,7 @@ struct kafka_policy_config {
     char *(*source)(void *ctx); /* state_view.h */
     void *source_ctx;
     bool incomplete; /* a part of the source could not be read */
-    struct journal *errors;
+    struct journal *events, *errors;
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
     bool read_only;
     bool live;   /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */

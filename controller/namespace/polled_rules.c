@@ -1,36 +1,12 @@
 #include "controller/namespace/polled_rules.h"
 
 #include <errno.h>
-#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
-#include "controller/namespace/actions.h"
+#include "controller/admin/reread.h"
+#include "controller/namespace/admin_actions.h"
+#include "controller/namespace/schema.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
-
-bool polled_rules_begin(const struct admin *a, const struct request *r, struct plan *ret)
-{
-    const char *path = r->new_path ? r->new_path : r->path;
-    if (r->path && r->new_path) {
-        plan_refuse(ret, EPERM,
-                "kafka:// does not support renaming. Copy configs with cp, move replicas with "
-                "admin/reassign_partitions, cancel moves with rm, and remove ACLs with kafka-acls.sh");
-        ret->of_source = true;
-        return true;
-    }
-    if (!actions_may_block(NULL, path))
-        return false;
-    a->executor->polled->begin(a, r->arrived_ms);
-    if (r->type == REQ_TOUCH) { /* reads it again */
-        if (admin_reread(a, path_depth(path) < 3 ? "/" : path, ret))
-            ret->type = PLAN_NOTHING;
-        return true;
-    }
-    /* The other operations read again themselves. Kafka lets a user create a topic that it may not describe. */
-    bool builds_topic = path_is_under(path, "/brokers/topics") && r->type != REQ_UNLINK && r->type != REQ_RMDIR;
-    if (builds_topic && !admin_reread(a, path, ret) && ret->err == EACCES)
-        plan_clear(ret);
-    return ret->err != 0;
-}
 
 static bool is_plain_directory(const char *path)
 {
@@ -65,6 +41,44 @@ static void refuse(const char *path, struct plan *plan)
                 path_is_under(path, "/config") ? "kafka-configs.sh" : "Kafka's own tools");
 }
 
+bool polled_rules_begin(const struct actions *actions, const struct request *r, struct plan *ret)
+{
+    const struct admin *a = &actions->admin;
+    struct polled_cluster *polled = a->executor->polled;
+    if (!polled)
+        return false;
+    const char *path = r->new_path ? r->new_path : r->path;
+    if (r->path && r->new_path) {
+        plan_refuse(ret, EPERM,
+                "kafka:// does not support renaming. Copy configs with cp, move replicas with "
+                "admin/reassign_partitions, cancel moves with rm, and remove ACLs with kafka-acls.sh");
+        ret->of_source = true;
+        return true;
+    }
+    if (!schema_is_kafkas(path)) {
+        if (r->type == REQ_TOUCH)
+            ret->type = PLAN_NOTHING;
+        else
+            refuse(path, ret);
+        return true;
+    }
+    if (!actions_may_block(NULL, path))
+        return false;
+    polled->deadline_ms = r->arrived_ms + OPERATION_MS;
+    if ((r->type == REQ_UNLINK || (r->type == REQ_SET && !r->value)) && plan_entity_removal(a, r, ret))
+        return true;
+    if (r->type == REQ_TOUCH) { /* reads it again */
+        if (admin_reread(a, path_depth(path) < 3 ? "/" : path, ret))
+            ret->type = PLAN_NOTHING;
+        return true;
+    }
+    /* The other operations read again themselves. Kafka lets a user create a topic that it may not describe. */
+    bool builds_topic = path_is_under(path, "/brokers/topics") && r->type != REQ_UNLINK && r->type != REQ_RMDIR;
+    if (builds_topic && !admin_reread(a, path, ret) && ret->err == EACCES)
+        plan_clear(ret);
+    return ret->err != 0;
+}
+
 void polled_rules_apply(const struct admin *a, struct plan *plan)
 {
     if (plan->txn->n_ops == 0)
@@ -73,7 +87,7 @@ void polled_rules_apply(const struct admin *a, struct plan *plan)
     g_autofree char *encoded = config_encoded_path(op->path);
     bool is_local = op->type == OP_CREATE ? !op->data : op->type == OP_DELETE && is_empty(a->mirror, op->path);
     if (path_child_of(op->path, "/config/changes")) { /* brokers need no notification */
-        plan_clear(plan);
+        txn_free(plan->txn);
         plan_txn(plan, /* plan_again= */ false);
     } else if (encoded) {
         plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", encoded + 1);

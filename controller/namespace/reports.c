@@ -55,8 +55,8 @@ static void read_drain_plan(const struct state_view *v, struct state_question *q
         return;
     g_autoptr(Bytes) plan = NULL;
     g_autofree char *why = NULL;
-    const struct polled_cluster *polled = v->admin->executor->polled;
-    int err = polled ? polled->check_drain(v->admin, broker, &why) : 0;
+    const struct executor *executor = v->admin->executor;
+    int err = executor->check_drain ? executor->check_drain(v->admin, broker, &why) : 0;
     if (err == 0)
         err = drain_plan(v->mirror, broker, &plan, &why);
     if (err != 0) {

@@ -2,8 +2,8 @@
 #include <errno.h>
 #include <glib.h>
 #include <string.h>
+#include "controller/admin/undo_script.h"
 #include "controller/namespace/reports.h"
-#include "controller/namespace/undo_script.h"
 #include "fs/tree/path.h"
 
 static const char readme[] =

@@ -2,9 +2,8 @@
 #include <errno.h>
 #include <inttypes.h>
 #include "controller/admin/document.h"
-#include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
-#include "controller/admin/undo.h"
+#include "controller/admin/runner.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/values.h"
 #include "fs/base/explain.h"
@@ -21,8 +20,6 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
 {
     const char *topic = path_name(r->path);
     const cJSON *given = cJSON_GetObjectItemCaseSensitive(doc, "replication_factor");
-    int64_t factor = given ? given->valueint : 0;
-    g_autofree char *why = NULL;
     if (r->type != REQ_CREATE) {
         plan_refuse(ret, EINVAL,
                 "partitions: a count is for a new topic only. To add partition N: mkdir -p "
@@ -32,29 +29,11 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
     }
     g_autoptr(GArray) config = config_edits_new();
     config_text_object(doc, config);
-    int32_t n = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint;
-    struct create_topic op = {.name = topic,
+    const struct create_topic op = {.name = topic,
             .config = config,
-            .scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS};
-    if (a->admin.executor->polled && n > 0) {
-        op.partitions = n;
-        op.replication_factor = (int32_t)factor;
-        admin_create_topic(&a->admin, &op, ret);
-        return;
-    }
-    int err = given ? 0 : admin_default_replication_factor(&a->admin, &factor, &why);
-    if (err != 0) {
-        plan_refuse(ret, err, "%s. You can also add \"replication_factor\" to the value", why);
-        return;
-    }
-    g_autoptr(TopicAssignment) assignment = topic_assignment_new();
-    assignment->version = 1;
-    if (admin_assign_replicas(&a->admin, assignment, n, (int32_t)factor, &why) != KERR_NONE) {
-        plan_refuse(ret, EINVAL, "%s", why);
-        return;
-    }
-    g_autoptr(Bytes) value = topic_assignment_encode(assignment);
-    op.assignment = value;
+            .scope = cJSON_GetObjectItemCaseSensitive(doc, "config") ? SCOPE_DOCUMENT : SCOPE_KEYS,
+            .partitions = cJSON_GetObjectItemCaseSensitive(doc, "partitions")->valueint,
+            .replication_factor = given ? given->valueint : 0};
     admin_create_topic(&a->admin, &op, ret);
 }
 
@@ -83,7 +62,7 @@ static void plan_moves(const struct actions *a, const GArray *moves, struct plan
                 "the copy would change replicas while a reassignment is in progress: use admin/reassign_partitions");
     else
         admin_reassign(&by_znode, moves, &more);
-    undo_merge_plans(ret, &more);
+    admin_merge_plans(ret, &more);
 }
 
 static void plan_next_value(

@@ -1,5 +1,5 @@
 # the brokers of a cluster that runs elsewhere, in `.state`
-libremote = static_library('kafka_remote', files('alter_reassignments.c', 'brokers.c', 'config_queries.c',
+libremote = static_library('kafka_remote', files('brokers.c', 'config_queries.c',
     'configs.c', 'deletion.c',
     'group.c', 'group_lag.c', 'group_list.c', 'group_members.c', 'group_offsets.c', 'groups.c', 'log_dirs.c', 'metadata.c',
     'query.c', 'remote.c', 'settings.c', 'topic_size.c', 'tree_configs.c', 'views.c', 'zookeeper_executor.c'),

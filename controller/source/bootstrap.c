@@ -119,7 +119,7 @@ static int open_mount(
             .store = *config,
     });
     s->store = poller_store(m->poller);
-    s->executor = m->executor = request_executor_new(m->poller, mount->client, mount->errors);
+    s->executor = m->executor = request_executor_new(m->poller, mount->client);
     return 0;
 }
 

@@ -28,8 +28,6 @@ void edit_free(struct edit *e)
     g_free(e->new_path);
     g_free(e->result_path);
     g_free(e->warning);
-    g_free(e->record);
-    g_free(e->undo);
     bytes_unref(e->value);
     bytes_unref(e->patched);
     inode_unref(e->inode);
@@ -120,20 +118,20 @@ static const char *failure_words(int rc)
 static void committed(struct txn *txn, void *arg)
 {
     struct edit *e = arg;
-    int rc = txn->rc;
+    int rc = e->carried_out ? ZOK : txn->rc;
+    bool in_doubt = txn->in_doubt;
     if (rc == ZOK && e->result_op < txn->n_ops) {
         const struct op *op = &txn->ops[e->result_op];
         e->result_path = g_strdup(op->result_path ? op->result_path : op->path);
     }
     txn_free(txn);
+    struct plan_record *record = g_steal_pointer(&e->record);
+    if (record)
+        record->end(record, rc == ZOK ? TXN_COMMITTED : in_doubt ? TXN_IN_DOUBT : TXN_NOT_COMMITTED);
     if (rc != ZOK && may_plan_again(e, rc)) {
         plan_edit(e);
         return;
     }
-    if (rc == ZOK && e->record)
-        journal_record(e->mount->events, e->record);
-    if (e->undo && (rc == ZOK || zerr_errno(rc) == ETIMEDOUT))
-        e->mount->policy->remember(e->mount->policy->ctx, e->undo);
     const char *words = failure_words(rc);
     if (words)
         journal_error(e->mount->errors, zerr_errno(rc), subject(e, false), "%s", words);
@@ -156,10 +154,8 @@ static void submit(struct edit *e, struct plan *plan)
     e->result_op = plan->result_op;
     g_free(e->warning);
     e->warning = g_steal_pointer(&plan->reason);
-    g_free(e->record);
     e->record = g_steal_pointer(&plan->record);
-    g_free(e->undo);
-    e->undo = g_steal_pointer(&plan->undo);
+    e->carried_out = plan->carried_out;
     txn->origin = TXN_CLIENT;
     txn->gen = e->gen;
     txn->done = committed;

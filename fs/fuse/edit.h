@@ -53,7 +53,9 @@ struct edit {
     bool *again;       /* while `finish` runs: set if that submits it again */
     unsigned rounds;
     size_t result_op;
-    char *warning, *record, *undo; /* to be said when it is done */
+    char *warning;              /* to be said when it is done */
+    struct plan_record *record; /* while its transaction is in the store */
+    bool carried_out;           /* as in struct plan */
 };
 
 /* Holds the present generation until it is freed. `path` is copied. */

@@ -47,8 +47,8 @@ struct txn *plan_txn(struct plan *ret, bool plan_again)
 void plan_clear(struct plan *plan)
 {
     g_free(plan->reason);
-    g_free(plan->record);
-    g_free(plan->undo);
+    if (plan->record)
+        plan->record->end(plan->record, TXN_NOT_COMMITTED);
     txn_free(plan->txn);
     *plan = (struct plan){0};
 }

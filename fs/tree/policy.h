@@ -56,6 +56,14 @@ enum plan_type {
     PLAN_COMMAND, /* call `command`; the request succeeds or fails with its answer */
 };
 
+enum txn_fate { TXN_COMMITTED, TXN_IN_DOUBT, TXN_NOT_COMMITTED };
+
+/* The start of what the policy keeps of a change. */
+struct plan_record {
+    /* Called once, on any thread, before the request is answered. Frees the record. */
+    void (*end)(struct plan_record *r, enum txn_fate fate);
+};
+
 struct plan {
     enum plan_type type;
     int err;
@@ -73,9 +81,10 @@ struct plan {
      * positive errno (the reason has then been written to `.state/errors`). `gen` is held by the caller until then. */
     void (*command)(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     void *command_ctx;
-    /* PLAN_TXN: what `.state/events` and the system's log say when it is done; NULL: nothing. Owned by the plan. */
-    char *record;
-    char *undo; /* PLAN_TXN: for policy.remember(); NULL: nothing. Owned by the plan. */
+    struct plan_record *record; /* PLAN_TXN; may be NULL. Owned by the plan. */
+    bool reviewed;              /* the policy's own: the transaction has met the rules of a live cluster */
+    bool carried_out; /* PLAN_TXN: the cluster has the change, so the request succeeds whatever becomes of `txn` */
+    bool final;       /* PLAN_REFUSE: repeating the write would do harm, so later writes to the open file fail too */
 };
 
 struct policy {
@@ -133,8 +142,6 @@ struct policy {
     /* May plan() wait for a server when a request names this path? Then it is called on a thread of its own, and can
      * refuse lines that check_lines() accepts. NULL: never. */
     bool (*plan_blocks)(void *ctx, const char *path);
-    /* Gets the `undo` of each plan that was committed, or whose outcome is unknown. Store thread. */
-    void (*remember)(void *ctx, const char *undo);
 
     /* ---- `.state` ---- */
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.

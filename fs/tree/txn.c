@@ -26,6 +26,7 @@ void txn_free(struct txn *txn)
 void txn_reset(struct txn *txn)
 {
     txn->rc = ZOK;
+    txn->in_doubt = false;
     txn->zxid = 0;
     for (size_t i = 0; i < txn->n_ops; i++) {
         struct op *op = &txn->ops[i];

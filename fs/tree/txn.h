@@ -48,8 +48,9 @@ struct txn {
     bool refreshes; /* without operations: a polled store first reads everything again */
     gen_t gen;      /* generation of its cause; the submitter holds it until `done` (settle.h) */
     /* results */
-    int rc;       /* ZOK, the code of the first operation that failed, or the store's error */
-    int64_t zxid; /* of the commit */
+    int rc;        /* ZOK, the code of the first operation that failed, or the store's error */
+    bool in_doubt; /* it has failed, but the ensemble may have committed it */
+    int64_t zxid;  /* of the commit */
     /* Called once, on the store thread, after the change is durable and published (mirror, watchers, notices), or has
      * failed. Must not block. The transaction belongs to the callee from here on (txn_free). */
     void (*done)(struct txn *txn, void *arg);

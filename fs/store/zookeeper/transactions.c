@@ -158,6 +158,7 @@ static void settle_lost(struct transactions *t, struct call *c)
     }
     if (outcome != OUTCOME_DONE) {
         fail(c, ZCONNECTIONLOSS);
+        txn->in_doubt = outcome == OUTCOME_UNCLEAR;
         tell(t, txn, outcome_name(outcome));
     }
     for (size_t i = 0; outcome == OUTCOME_DONE && i < txn->n_ops; i++)
@@ -188,6 +189,7 @@ static void leave_untold(struct transactions *t, struct call *c)
     *kept = (struct call){.txn = copy_txn(c->txn), .before = c->before, .acls = g_hash_table_ref(c->acls)};
     g_ptr_array_add(t->untold, kept);
     tell(t, c->txn, "unknown");
+    c->txn->in_doubt = true;
     fail(c, ZOPERATIONTIMEOUT);
 }
 
@@ -521,6 +523,7 @@ void transactions_give_up(struct transactions *t)
         struct call *c = g_queue_peek_head(&t->calls);
         if (c->state == CALL_LOST)
             leave_untold(t, c);
+        c->txn->in_doubt |= c->state == CALL_SENT && c->txn->n_ops > 0;
         if (c->state != CALL_ANSWERED)
             fail(c, ZCONNECTIONLOSS);
         answer_first(t);

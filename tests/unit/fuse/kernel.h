@@ -43,7 +43,7 @@ struct kernel {
     bool hold_commands;
     pthread_mutex_t server; /* a plan that blocks waits for it */
     atomic_uint blocking_plans;
-    GString *calls; /* one entry for each plan that blocks and each remember() */
+    GString *calls; /* one entry for each plan that blocks and each record that is kept */
 };
 
 struct answer {

@@ -94,6 +94,21 @@ static bool plan_blocks(void *ctx, const char *path)
     return g_str_has_prefix(path, "/remote");
 }
 
+struct record {
+    struct plan_record base; /* first */
+    struct kernel *kernel;
+};
+
+static void end_record(struct plan_record *base, enum txn_fate fate)
+{
+    g_autofree struct record *r = (struct record *)base;
+    if (fate == TXN_NOT_COMMITTED)
+        return;
+    pthread_mutex_lock(&r->kernel->server);
+    g_string_append(r->kernel->calls, "[undo]");
+    pthread_mutex_unlock(&r->kernel->server);
+}
+
 static void plan_remote(struct kernel *k, const struct request *r, struct plan *ret)
 {
     const char *value = r->value ? r->value->data : "";
@@ -108,15 +123,7 @@ static void plan_remote(struct kernel *k, const struct request *r, struct plan *
         plan_default(k->mirror, r, ret);
         ret->reason = g_strdup("a warning");
     }
-    ret->undo = g_strdup("[undo]");
-}
-
-static void remember(void *ctx, const char *undo)
-{
-    struct kernel *k = ctx;
-    pthread_mutex_lock(&k->server);
-    g_string_append(k->calls, undo);
-    pthread_mutex_unlock(&k->server);
+    ret->record = g_memdup2(&(struct record){{end_record}, k}, sizeof(struct record));
 }
 
 static void plan(void *ctx, const struct request *request, struct plan *ret)
@@ -222,6 +229,5 @@ struct policy kernel_policy(struct kernel *k)
             .check_lines = check_lines,
             .plan = plan,
             .plan_blocks = plan_blocks,
-            .remember = remember,
             .ask = ask};
 }

@@ -1,6 +1,6 @@
 /* Writes under the rules of a live cluster, with scripted brokers. Each guard has a control without it. */
 #include "controller/admin/lookup.h"
-#include "controller/namespace/undo_script.h"
+#include "controller/admin/undo_script.h"
 #include "tests/unit/namespace/actions_fixture.h"
 
 #define CONFIG(pairs) "{\"version\":1,\"config\":{" pairs "}}"
@@ -64,6 +64,24 @@ static void remove_node(const char *path)
     mirror_apply(mirror, &(struct commit){.changes = &change, .n_changes = 1});
 }
 
+/* "record | undo" of a plan whose transaction is committed. */
+static char *commit_record(struct plan *plan)
+{
+    char line[4096] = "";
+    uint64_t position = 0;
+    struct plan_record *record = g_steal_pointer(&plan->record);
+    actions.admin.events = journal_new(sizeof line);
+    actions.admin.undo = undo_script_new(1 << 16);
+    g_autofree char *empty = undo_script_text(actions.admin.undo, mirror);
+    record->end(record, TXN_COMMITTED);
+    journal_read(actions.admin.events, &position, line, sizeof line - 1);
+    g_autofree char *script = undo_script_text(actions.admin.undo, mirror);
+    journal_free(actions.admin.events);
+    undo_script_free(actions.admin.undo);
+    return g_strjoin(
+            " | ", strchr(g_strchomp(line), ' ') + 1, script + strlen(empty) - strlen("\nexit $status\n"), NULL);
+}
+
 /* The plan as text, then "| warning | record | undo", must match the glob `want`. */
 static void check_request(struct request r, const char *value, const char *want)
 {
@@ -72,9 +90,8 @@ static void check_request(struct request r, const char *value, const char *want)
     r.value = bytes;
     actions_plan(&actions, &r, &plan);
     g_autofree char *ops = describe(&plan, r.path);
-    g_autofree char *got = plan.type == PLAN_TXN
-                                   ? g_strjoin(" | ", ops, plan.reason ? plan.reason : "", plan.record, plan.undo, NULL)
-                                   : g_strdup(ops);
+    g_autofree char *kept = plan.type == PLAN_TXN ? commit_record(&plan) : NULL;
+    g_autofree char *got = kept ? g_strjoin(" | ", ops, plan.reason ? plan.reason : "", kept, NULL) : g_strdup(ops);
     if (!g_pattern_match_simple(want, got))
         fail_msg("%s %s:\n got  %s\n want %s", r.path, value ? value : "", got, want);
     if (strstr(plan.type == PLAN_TXN ? got + strlen(ops) : got, "sesame"))

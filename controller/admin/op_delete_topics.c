@@ -1,9 +1,57 @@
-/* DeleteTopics. A topic is named by its id, so a request that arrives late spares a new topic of the same name. */
-#include <errno.h>
-#include <string.h>
-#include "controller/bootstrap/connection.h"
-#include "controller/bootstrap/writer.h"
+/* Deleting topics. */
+#include "controller/admin/record.h"
+#include "controller/admin/settings.h"
+#include "controller/admin/undo.h"
+#include "controller/admin/writer.h"
+#include "controller/admin/znodes.h"
 #include "fs/tree/path.h"
+
+enum { PROBE_MS = 4000 };
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = state;
+    for (size_t i = 0; i < op->n && plan->type == PLAN_TXN; i++)
+        if (lookup_is_internal(op->names[i]))
+            plan_refuse(plan, EPERM,
+                    "%s is an internal topic of Kafka. To delete it, mount with -o noguard and run: mkdir "
+                    "admin/delete_topics/%s",
+                    op->names[i], op->names[i]);
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    undo_comment(plan, NULL, "a deletion cannot be cancelled once it has started");
+}
+
+/* ---- as markers ---- */
+
+static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = state;
+    if (!a->live)
+        return;
+    for (size_t i = 0; i < op->n; i++)
+        if (!lookup_topic_exists(a->mirror, op->names[i]))
+            plan_warn(plan, "topic %s does not exist, so nothing is deleted", op->names[i]);
+    int32_t controller = lookup_controller(a->mirror);
+    g_autofree char *enabled = settings_of_broker(a, controller, "delete.topic.enable");
+    if (g_strcmp0(enabled, "false") == 0)
+        plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
+}
+
+static void put_markers(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = state;
+    plan->plan_again = false;
+    plan->txn->makes_room = true;
+    for (size_t i = 0; i < op->n; i++) {
+        g_autofree char *path = path_join("/admin/delete_topics", op->names[i]);
+        znode_put(plan->txn, path, bytes_ref(op->marker), NULL);
+    }
+}
+
+/* ---- as DeleteTopics; by id, so that a request that arrives late spares a new topic of the same name ---- */
 
 struct deletion {
     const char *name;
@@ -31,15 +79,16 @@ static void resolve(const struct admin *a, struct deletion *d, struct plan *plan
         return;
     d->state = FAILED;
     if (d->topic) { /* not ESTALE, after which the kernel would repeat the call */
-        writer_refuse(a, plan, EBUSY,
+        plan->final = true;
+        outcome_failed(a, plan, EBUSY,
                 "topic %s was not deleted: it is a new topic, not the one that the mount showed. To delete it, repeat "
                 "the command",
                 d->name);
     } else if (lookup_topic_exists(a->mirror, d->name)) { /* in the mount alone */
-        g_autofree char *path = path_join(PART_TOPICS, d->name);
+        g_autofree char *path = path_join("/brokers/topics", d->name);
         txn_delete(plan->txn, path, -1);
     } else {
-        writer_refuse(a, plan, ENOENT, "topic %s does not exist, or this user may not describe it", d->name);
+        outcome_failed(a, plan, ENOENT, "topic %s does not exist, or this user may not describe it", d->name);
     }
 }
 
@@ -70,25 +119,27 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
         state->Name = d->topic->topic_id[0] ? NULL : d->name;
         *wire_add(r->memory, body->TopicNames) = d->name; /* before version 6 */
     }
-    const struct DeleteTopicsResponse *response = body->Topics.n > 0 ? writer_send(a, TO_CONTROLLER, r, plan) : NULL;
-    if (!response)
+    if (body->Topics.n == 0)
         return false;
-    bool complete = writer_has_results(a, r, response->Responses.n, body->Topics.n, plan), again = false;
-    WIRE_FOREACH (result, response->Responses) {
-        struct deletion *d = find(all, result);
-        again = again || (complete && writer_outwaits_throttle(a, result->ErrorCode, response->ThrottleTimeMs));
-        if (again && result->ErrorCode == KERR_THROTTLING_QUOTA_EXCEEDED)
+    g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, (size_t)body->Topics.n, body->TopicNames.items, plan);
+    bool again = false;
+    for (guint i = 0; i < results->len; i++) {
+        struct result *result = &g_array_index(results, struct result, i);
+        struct deletion *d = find(all, result->item);
+        if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED &&
+                (again || request_outwait_throttle(r, admin_route(a, TO_CONTROLLER).deadline_ms))) {
+            again = true;
             continue;
+        }
         /* An unknown id is gone: a broker forwards the request again when the controller changes. */
-        int code = result->ErrorCode == KERR_UNKNOWN_TOPIC_ID ? KERR_NONE : result->ErrorCode;
-        bool deleted = writer_result(a, r, code, result->ErrorMessage, d ? d->name : NULL, plan);
+        if (result->code == KERR_UNKNOWN_TOPIC_ID)
+            result->code = KERR_NONE;
+        bool deleted = writer_result(a, r, result, d ? d->name : result->topic, plan);
         if (d)
             d->state = deleted ? DELETED : FAILED;
     }
     return again;
 }
-
-/* ---- replicas that stay behind ---- */
 
 static bool holds(const struct topic_assignment *t, int32_t broker)
 {
@@ -107,7 +158,7 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
             if (g_hash_table_contains(probes, GINT_TO_POINTER(ids->id[k])))
                 continue;
             Request *r = api_versions_request();
-            writer_ask(a, ids->id[k], r, SMALL_TIMEOUT_MS);
+            writer_ask(a, ids->id[k], r, PROBE_MS);
             g_hash_table_insert(probes, GINT_TO_POINTER(ids->id[k]), r);
         }
     }
@@ -122,13 +173,11 @@ static void report_dead_holders(const struct admin *a, const struct deletion *d,
     while (g_hash_table_iter_next(&it, &id, &probe))
         if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT &&
                 holds(d->topic, GPOINTER_TO_INT(id)))
-            journal_error(writer_of(a)->errors, 0, path, "broker %d holds replicas of %s and is down: %s",
-                    GPOINTER_TO_INT(id), d->name,
+            journal_error(a->errors, 0, path, "broker %d holds replicas of %s and is down: %s", GPOINTER_TO_INT(id),
+                    d->name,
                     writer_is_kraft(a) ? "it will keep their data in -stray directories, which you must remove"
                                        : "the deletion finishes when the broker returns");
 }
-
-/* ---- the operation ---- */
 
 static bool shows_deletions(struct mirror *m, const void *arg)
 {
@@ -142,11 +191,12 @@ static bool shows_deletions(struct mirror *m, const void *arg)
     return true;
 }
 
-void write_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *plan)
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
+    const struct delete_topics *op = state;
     g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);
     g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
-    g_autofree char *path = op->n == 1 ? path_join(PART_TOPICS, op->names[0]) : g_strdup(PART_TOPICS);
+    g_autofree char *path = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
     for (size_t i = 0; i < op->n; i++) {
         const struct deletion d = {op->names[i], topic_assignment_read(a->mirror, op->names[i], NULL), DUE};
         g_ptr_array_add(all, g_memdup2(&d, sizeof d));
@@ -162,9 +212,16 @@ void write_delete_topics(const struct admin *a, const struct delete_topics *op, 
         due = send_due(a, all, plan);
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];
-        if (d->state == DELETED || (d->topic && writer_of(a)->unknown))
+        if (d->state == DELETED || (d->topic && g_hash_table_contains(record_of(plan)->unknown, d->name)))
             report_dead_holders(a, d, probes);
     }
     plan->result_op = SIZE_MAX;
-    writer_finish(a, path, shows_deletions, all, plan);
+    admin_await_shown(a, path, shows_deletions, all, plan);
+}
+
+void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret)
+{
+    static const struct operation type = {
+            .guard = guard, .znodes = {check_for_znodes, put_markers}, .requests.execute = send_requests, .undo = undo};
+    admin_run(a, &type, (void *)op, ret);
 }

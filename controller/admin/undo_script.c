@@ -1,4 +1,4 @@
-#include "controller/namespace/undo_script.h"
+#include "controller/admin/undo_script.h"
 
 #include <pthread.h>
 #include <string.h>

@@ -1,16 +1,18 @@
-#include "controller/namespace/record.h"
+#include "controller/namespace/plain_edit.h"
 
 #include <string.h>
 #include "controller/admin/lookup.h"
+#include "controller/admin/record.h"
+#include "controller/admin/runner.h"
 #include "controller/admin/undo.h"
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/live_rules.h"
 #include "controller/namespace/policy.h"
+#include "controller/namespace/polled_rules.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/text.h"
 
-#define MAX_SHOWN 4096    /* bytes of a plain value */
-#define MAX_COMMAND 60000 /* the journal cuts longer lines */
+#define MAX_SHOWN 4096 /* bytes of a plain value */
 
 /* A node before or after an edit. */
 struct side {
@@ -89,30 +91,54 @@ static void undo_op(struct mirror *m, const struct op *op, bool raw, struct plan
     undo_step(plan, condition, command);
 }
 
-void record_plain_undo(struct mirror *m, bool raw, struct plan *plan)
+static void undo(const struct admin *a, void *raw, struct plan *plan)
 {
     for (size_t i = plan->txn->n_ops; i-- > 0;)
         if (plan->txn->ops[i].type != OP_CHECK)
-            undo_op(m, &plan->txn->ops[i], raw, plan);
+            undo_op(a->mirror, &plan->txn->ops[i], *(bool *)raw, plan);
 }
 
-void record_finish(const struct request *r, struct plan *plan)
+static void check_for_znodes(const struct admin *a, void *raw, struct plan *plan)
 {
-    static const char *const verbs[] = {[OP_CREATE] = "created", [OP_SET] = "changed", [OP_DELETE] = "removed"};
-    g_autoptr(GString) what = g_string_new(NULL);
-    for (size_t i = 0; plan->txn && i < plan->txn->n_ops; i++) {
-        const struct op *op = &plan->txn->ops[i];
-        if (op->type != OP_CHECK && (i == 0 || !(op->flags & CREATE_SEQUENTIAL)))
-            g_string_append_printf(what, "%s%s %s", what->len > 0 ? ", " : "", verbs[op->type], op->path);
+    if (!*(bool *)raw)
+        live_rules_apply(a, plan);
+}
+
+/* Whatever is changed or removed has to be what the plan was made from. */
+static void bind_versions(const struct admin *a, void *raw, struct plan *plan)
+{
+    for (size_t i = 0; i < plan->txn->n_ops; i++) {
+        struct op *op = &plan->txn->ops[i];
+        struct zstat stat;
+        if ((op->type == OP_SET || op->type == OP_DELETE) && op->version == -1 &&
+                mirror_get(a->mirror, op->path, NULL, &stat) == ZOK) {
+            op->version = stat.version;
+            plan->plan_again = true;
+        }
     }
-    if (what->len == 0) { /* the executor has done the work itself */
-        enum op_type type = r->type == REQ_UNLINK                           ? OP_DELETE
-                            : r->type == REQ_CREATE || r->type == REQ_MKDIR ? OP_CREATE
-                                                                            : OP_SET;
-        g_string_printf(what, "%s %s", verbs[type], r->new_path ? r->new_path : r->path);
-    }
-    g_autofree char *command = plan->record, *steps = plan->undo, *heading = undo_comment_line(what->str);
-    plan->record = g_strdup_printf("user %u %s; what undoes it: %s", (unsigned)r->user, what->str,
-            strlen(command) <= MAX_COMMAND ? command : "see .state/undo");
-    plan->undo = g_strconcat("\n", heading, steps, NULL);
+}
+
+static void leave_as_it_is(const struct admin *a, void *raw, struct plan *plan)
+{
+}
+
+static void check_for_requests(const struct admin *a, void *raw, struct plan *plan)
+{
+    polled_rules_apply(a, plan);
+}
+
+/* Only the mount changes, so there is nothing to record. */
+static void keep_in_mount(const struct admin *a, void *raw, struct plan *plan)
+{
+    record_forget_undo(record_of(plan));
+}
+
+void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
+{
+    static const struct operation type = {.prepare = bind_versions,
+            .znodes = {check_for_znodes, leave_as_it_is},
+            .requests = {check_for_requests, keep_in_mount},
+            .undo = undo};
+    if (a->live && plan->type == PLAN_TXN && !plan->reviewed)
+        admin_run(a, &type, &raw, plan);
 }

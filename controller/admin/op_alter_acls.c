@@ -1,0 +1,271 @@
+/* Altering the ACLs of one resource. */
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/undo.h"
+#include "controller/admin/writer.h"
+#include "controller/admin/znodes.h"
+#include "controller/config/sanitizer.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+struct acl_update {
+    const struct alter_acls *op;
+    const struct acl_resource *resource;
+    char *path;
+    struct tree_node node;
+    GArray *before, *after; /* struct acl */
+};
+
+/* Adds the entries of `some` that are neither in `to` nor in `except`. Only `to` must not be NULL. */
+static void add_except(GArray *to, const GArray *some, const GArray *except)
+{
+    for (guint i = 0; some && i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (!acls_contain(to, acl) && !acls_contain(except, acl))
+            acls_add(to, acl);
+    }
+}
+
+/* Has `some` an entry with this permission that `others` lacks? */
+static bool has_extra(const GArray *some, const GArray *others, int8_t permission)
+{
+    for (guint i = 0; i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (acl->permission == permission && !acls_contain(others, acl))
+            return true;
+    }
+    return false;
+}
+
+/* How dropping entries could let more clients in; NULL: it cannot. */
+static const char *how_dropping_widens(const GArray *from, const GArray *to)
+{
+    if (has_extra(from, to, ACL_DENY))
+        return "drop a Deny entry";
+    if (from->len > 0 && to->len == 0)
+        return "drop the last entry, which opens the resource if allow.everyone.if.no.acl.found is set";
+    return NULL;
+}
+
+/* ---- Kafka's own commands ---- */
+
+static char *tool_command(struct mirror *m, const char *action, const struct acl_resource *r)
+{
+    static const char *const options[N_RESOURCE_TYPES] = {
+            NULL, NULL, "topic", "group", NULL, "transactional-id", "delegation-token", "user-principal"};
+    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(r->name);
+    g_autofree char *resource =
+            options[r->type] ? g_strdup_printf("--%s=%s", options[r->type], name) : g_strdup("--cluster");
+    return g_strdup_printf("kafka-acls.sh %s %s %s%s", bootstrap, action, resource,
+            r->pattern == PATTERN_PREFIXED ? " --resource-pattern-type=prefixed" : "");
+}
+
+char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
+{
+    return tool_command(m, "--remove --force", r);
+}
+
+static void append_commands(GString *out, const char *command, const GArray *some, const GArray *except)
+{
+    g_autoptr(GArray) acls = acls_decode(NULL);
+    add_except(acls, some, except);
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *acl = &g_array_index(acls, struct acl, i);
+        const char *kind = acl->permission == ACL_DENY ? "deny" : "allow";
+        g_autofree char *principal = text_shell_word(acl->principal), *host = text_shell_word(acl->host);
+        g_string_append_printf(out, "%s%s --%s-principal=%s --%s-host=%s --operation=%s", out->len > 0 ? " && " : "",
+                command, kind, principal, kind, host, acl_operation_name(acl->operation));
+    }
+}
+
+/* Additions come first, so that the resource is never without entries in between. */
+static char *tool_commands(struct mirror *m, const struct acl_resource *r, const GArray *from, const GArray *to)
+{
+    g_autofree char *add = tool_command(m, "--add", r), *remove = admin_acl_removal_command(m, r);
+    GString *out = g_string_new(NULL);
+    append_commands(out, add, to, from);
+    append_commands(out, remove, from, to);
+    return g_string_free(out, FALSE);
+}
+
+/* ---- the operation ---- */
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    const char *widens = how_dropping_widens(u->after, u->before);
+    if (widens) { /* the guard would refuse a write */
+        g_autofree char *commands = tool_commands(a->mirror, u->resource, u->after, u->before);
+        undo_comment(plan, commands, "it would %s", widens);
+        return;
+    }
+    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
+    g_autofree char *line = g_strconcat(old->data, "\n", NULL);
+    g_autofree char *command = undo_write_command(line, strlen(line), ">", u->path + 1);
+    g_autoptr(GString) condition = g_string_new(NULL);
+    undo_require(condition, u->after->len > 0 ? "has" : "lacks", u->path + 1, u->after->len > 0 ? now->data : "acls");
+    if (has_extra(u->before, u->after, ACL_ALLOW))
+        undo_comment(plan, command, "it would add an Allow entry");
+    else
+        undo_step(plan, condition->str, command);
+}
+
+bool admin_refuse_acl_resource(
+        const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
+{
+    if (!acl_has_wrong_cluster_name(r))
+        return false;
+    g_autofree char *path = acl_path(r);
+    g_autoptr(Bytes) stored = lookup_data(a->mirror, path);
+    g_autoptr(GArray) before = acls_decode(stored);
+    bool adds = has_extra(acls, before, ACL_ALLOW) || has_extra(acls, before, ACL_DENY);
+    if (adds)
+        plan_refuse(plan, EINVAL, "invalid name for the cluster resource: use kafka-acl/Cluster/kafka-cluster");
+    return adds;
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct acl_update *u = state;
+    char *why = NULL;
+    if (!tree_node_reread(a, u->path, &u->node, plan))
+        return;
+    int err = admin_unreadable(a->mirror, u->path, "ACLs, so entries could be lost", &why);
+    if (err != 0) {
+        plan_refuse_with(plan, err, why);
+        return;
+    }
+    u->before = acls_decode(u->node.now);
+    u->after = acls_decode(NULL);
+    add_except(u->after, u->op->replace ? NULL : u->before, u->op->remove);
+    add_except(u->after, u->op->add, NULL);
+    if (!admin_refuse_acl_resource(a, u->resource, u->after, plan) && !u->node.exists && u->after->len == 0)
+        plan->type = PLAN_NOTHING;
+}
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    const char *widens = how_dropping_widens(u->before, u->after);
+    if (widens) {
+        g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
+        plan_refuse(plan, EPERM, "this would %s. Mount with -o noguard, or use: %s", widens, commands);
+    } else if (!bytes_equal(u->node.shown, u->node.now)) {
+        plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
+    }
+    /* The tree is current now, so a second attempt would pass. */
+    plan->final = !bytes_equal(u->node.shown, u->node.now);
+}
+
+/* ---- as znodes ---- */
+
+static void put_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    const struct zstat *seen = u->node.exists ? &u->node.seen : NULL;
+    const char *prefix;
+    struct bytes *notification = acl_notification(u->resource, &prefix);
+    znode_create_parents(a->mirror, u->path, plan);
+    if (u->after->len > 0)
+        plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
+    else
+        txn_expect(plan->txn, txn_delete(plan->txn, u->path, -1), seen);
+    if (znode_create_parents(a->mirror, prefix, plan))
+        plan_warn(plan, "no broker watches for ACL changes; they apply when brokers start with an authorizer");
+    txn_create(plan->txn, prefix, notification, CREATE_SEQUENTIAL);
+}
+
+/* ---- as CreateAcls, then DeleteAcls: in between, the resource never has fewer entries than before or after ---- */
+
+/* Version 0 would take a prefixed pattern for a literal one. */
+enum { WITH_PATTERN_TYPES = 1 };
+
+static void create_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&CreateAclsRequest_message, WITH_PATTERN_TYPES);
+    struct CreateAclsRequest *body = r->body;
+    for (guint i = 0; i < u->after->len; i++) {
+        const struct acl *acl = &g_array_index(u->after, struct acl, i);
+        if (!acls_contain(u->before, acl))
+            *wire_add(r->memory, body->Creations) =
+                    (struct CreateAclsRequest_AclCreation){u->resource->type, u->resource->name, u->resource->pattern,
+                            acl->principal, acl->host, acl->operation, acl->permission};
+    }
+    if (body->Creations.n > 0)
+        writer_send(a, TO_CONTROLLER, r, (size_t)body->Creations.n, NULL, plan);
+}
+
+/* Each filter names every field, so it matches one entry. */
+static void delete_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);
+    struct DeleteAclsRequest *body = r->body;
+    for (guint i = 0; i < u->before->len; i++) {
+        const struct acl *acl = &g_array_index(u->before, struct acl, i);
+        if (!acls_contain(u->after, acl))
+            *wire_add(r->memory, body->Filters) =
+                    (struct DeleteAclsRequest_DeleteAclsFilter){u->resource->type, u->resource->name,
+                            u->resource->pattern, acl->principal, acl->host, acl->operation, acl->permission};
+    }
+    if (body->Filters.n > 0)
+        writer_send(a, TO_CONTROLLER, r, (size_t)body->Filters.n, NULL, plan);
+}
+
+static bool shows_acls(struct mirror *m, const void *arg)
+{
+    const struct acl_update *u = arg;
+    g_autoptr(Bytes) data = lookup_data(m, u->path);
+    g_autoptr(GArray) now = acls_decode(data);
+    const GArray *sides[] = {u->before, u->after};
+    for (size_t side = 0; side < G_N_ELEMENTS(sides); side++)
+        for (guint i = 0; i < sides[side]->len; i++) {
+            const struct acl *acl = &g_array_index(sides[side], struct acl, i);
+            if (acls_contain(now, acl) != acls_contain(u->after, acl))
+                return false;
+        }
+    return true;
+}
+
+/* The file a%2Fb shows the resource a/b, and also one that is really called a%2Fb. */
+static bool is_ambiguous(const char *name)
+{
+    g_autofree char *decoded = NULL;
+    size_t len;
+    return sanitizer_desanitize(name, &decoded, &len) && !path_valid_name(decoded);
+}
+
+static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    if (is_ambiguous(u->resource->name))
+        plan_refuse(plan, EPERM, "this resource's name is shown percent-encoded: change its ACLs with kafka-acls.sh");
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    struct acl_update *u = state;
+    create_acls(a, u, plan);
+    if (plan->type != PLAN_REFUSE)
+        delete_acls(a, u, plan);
+    admin_await_shown(a, u->path, shows_acls, u, plan);
+    if (plan->type == PLAN_REFUSE) { /* undo starts from the part that was applied */
+        g_autoptr(Bytes) now = lookup_data(a->mirror, u->path);
+        g_array_unref(u->after);
+        u->after = acls_decode(now);
+    }
+}
+
+void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .guard = guard,
+            .znodes.execute = put_znodes,
+            .requests = {check_for_requests, send_requests},
+            .undo = undo};
+    struct acl_update u = {.op = op, .resource = &op->resource, .path = acl_path(&op->resource)};
+    admin_run(a, &type, &u, ret);
+    g_clear_pointer(&u.before, g_array_unref);
+    g_clear_pointer(&u.after, g_array_unref);
+    tree_node_clear(&u.node);
+    g_free(u.path);
+}

@@ -1,0 +1,386 @@
+/* Altering an entity below /config: a topic's or broker's configuration, quotas, SCRAM credentials. */
+#include "controller/admin/config_requests.h"
+#include "controller/admin/configs.h"
+#include "controller/admin/hosted_rules.h"
+#include "controller/admin/protected_keys.h"
+#include "controller/admin/writer.h"
+#include "controller/admin/znodes.h"
+#include "controller/config/dynamic_broker.h"
+#include "controller/config/nearest.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+void entity_update_clear(struct entity_update *u)
+{
+    config_entity_clear(&u->entity);
+    g_clear_pointer(&u->before, g_hash_table_unref);
+    g_clear_pointer(&u->after, g_hash_table_unref);
+    tree_node_clear(&u->node);
+    bytes_unref(u->value);
+}
+
+static bool sets_keys(const GArray *edits)
+{
+    for (guint i = 0; edits && i < edits->len; i++)
+        if (g_array_index(edits, struct config_edit, i).op != CONFIG_DELETE)
+            return true;
+    return false;
+}
+
+/* Brokers decode the name, and replace the real user's credentials with those of this node. */
+static int check_name(const struct admin *a, const char *path, struct plan *plan, char **ret_why)
+{
+    g_autofree char *encoded = config_encoded_path(path);
+    if (!encoded)
+        return 0;
+    bool is_user = g_str_has_prefix(encoded, "/config/users/") && !strstr(encoded, "/clients/");
+    const char *data = is_user && mirror_exists(a->mirror, encoded) ? "/.data" : "";
+    if (a->live)
+        return explain(EINVAL, ret_why, "Kafka percent-encodes this name; write to %s%s", encoded + 1, data);
+    plan_warn(plan, "Kafka percent-encodes this name; write to %s%s", encoded + 1, data);
+    return 0;
+}
+
+static void warn_of_unknown_keys(const struct entity_update *u, struct plan *plan)
+{
+    enum { MAX_WARNINGS = 20 };
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0, n = 0; i < keys->len && n < MAX_WARNINGS; i++) {
+        const char *key = keys->pdata[i];
+        if (config_entity_def(&u->entity, key) || !g_hash_table_contains(u->after, key))
+            continue;
+        const char *meant = config_meant_broker_key(&u->entity.dialect, key);
+        plan_warn(plan, "Kafka has no broker key %s, so only a plugin can use it%s%s%s", text_clip(key),
+                meant ? "; did you mean " : "", meant ? meant : "", meant ? "?" : "");
+        n++;
+    }
+}
+
+static void merge(const struct admin *a, struct entity_update *u, struct plan *plan)
+{
+    const struct alter_config *op = u->op;
+    char *why = NULL;
+    int err = sets_keys(op->edits) ? check_name(a, op->path, plan, &why) : 0;
+    if (err == 0)
+        err = -config_entity_parse(&a->dialect, op->path + strlen("/config/"), &u->entity, &why);
+    if (err == 0)
+        err = admin_unreadable(a->mirror, op->path, "configuration, so keys could be lost", &why);
+    if (err == 0 && !u->node.exists && op->scope == SCOPE_NODE)
+        err = ENOENT;
+    if (err != 0) {
+        plan_refuse_with(plan, err, why);
+        return;
+    }
+    u->path = op->path;
+    u->before = config_pairs(u->node.now);
+    u->after = config_merge(&u->entity, u->before, op);
+    if (u->entity.kind == ENTITY_BROKER)
+        warn_of_unknown_keys(u, plan);
+}
+
+void config_prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct entity_update *u = state;
+    tree_node_read(a->mirror, u->op->path, &u->node);
+    merge(a, u, plan);
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct entity_update *u = state;
+    if (u->op->validate_only)
+        config_prepare(a, u, plan);
+    else if (tree_node_reread(a, u->op->path, &u->node, plan))
+        merge(a, u, plan);
+}
+
+/* ---- guards ---- */
+
+static int guard_keys(const struct admin *a, struct entity_update *u, struct plan *plan, char **ret_why)
+{
+    const struct alter_config *op = u->op;
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->before, key);
+        bool meant = g_hash_table_contains(u->after, key) || (op->scope == SCOPE_KEYS && !op->maybe_cut);
+        g_autofree char *why = meant ? NULL : protected_reason(a, &u->entity, key, value);
+        if (!why)
+            continue;
+        g_autofree char *command = config_command(u, key, NULL);
+        if (op->scope != SCOPE_LINES)
+            return explain(EPERM, ret_why, "%s is protected: %s. %sTo remove the key: %s", text_clip(key), why,
+                    op->scope == SCOPE_NODE ? "To replace the file, use cp, not mv. " : "", command);
+        plan_warn(plan, "%s is protected and was kept: %s. To remove it: %s", text_clip(key), why, command);
+        g_hash_table_insert(u->after, g_strdup(key), g_strdup(value));
+    }
+    return 0;
+}
+
+/* `sed -i` writes back what it has read. In a polled tree, that may be a value which another client has raised since.
+ */
+static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
+{
+    g_autoptr(GHashTable) stale = config_pairs(u->node.shown);
+    g_autoptr(GPtrArray) keys = config_changed_keys(stale, u->before);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
+        const char *now = g_hash_table_lookup(u->before, key);
+        if (!value || g_strcmp0(value, g_hash_table_lookup(stale, key)) != 0 ||
+                !(now ? protected_value_is_worse(&u->entity, key, now, value)
+                      : protected_fallback_key(&u->entity, key) != NULL))
+            continue;
+        g_autofree char *command = config_command(u, key, value);
+        plan_refuse(plan, EBUSY,
+                "another client has changed %s since the last poll: read the file again. To set the old value: %s", key,
+                command);
+        plan->final = true; /* the tree is current now, so a second attempt would pass */
+        return;
+    }
+}
+
+void config_guard(const struct admin *a, void *state, struct plan *plan)
+{
+    struct entity_update *u = state;
+    char *why = NULL;
+    int err = guard_keys(a, u, plan, &why);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+    else if (u->op->document && u->node.shown != u->node.now)
+        refuse_stale_value(u, plan);
+}
+
+/* ---- as a znode ---- */
+
+/* Brokers ignore a password that they have not encrypted, and it stops a migration to KRaft. */
+static int refuse_password(const struct admin *a, const struct config_entity *e, const char *key, char **ret_why)
+{
+    g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror), *word = text_shell_word(key);
+    return explain(EPERM, ret_why,
+            "brokers keep passwords encrypted. Use: kafka-configs.sh %s --alter --broker %s --add-config "
+            "%s=\"${PASSWORD:?}\"",
+            bootstrap, e->name, word);
+}
+
+static int ask_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
+{
+    const struct config_entity *e = &u->entity;
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    bool only_repairs = true;
+    for (guint i = keys->len; i-- > 0;) {
+        const char *key = keys->pdata[i];
+        const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
+        const struct config_def *def = config_entity_def(e, key);
+        if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
+            return refuse_password(a, e, key, ret_why);
+        if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
+            g_ptr_array_remove_index(keys, i); /* requests do not take the stored form of a secret */
+        else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
+            only_repairs = false;
+    }
+    if (only_repairs) /* a broker validates the whole result, so it would reject the first of two repairs */
+        return 0;
+    g_autofree char *why = NULL;
+    int err = a->brokers.validate(a->brokers.ctx, e, keys, u->after, &why);
+    if (err == EINVAL)
+        return explain(EINVAL, ret_why, "%s", why);
+    if (err != 0 && e->kind == ENTITY_BROKER)
+        plan_warn(plan, "validated locally only, so the broker may still reject it: %s", why);
+    else if (err != 0 && g_ptr_array_find_with_equal_func(keys, "remote.storage.enable", g_str_equal, NULL))
+        plan_warn(plan,
+                "validated locally only (%s): a broker without Tiered Storage will not start while "
+                "remote.storage.enable is true",
+                why);
+    return 0;
+}
+
+static int encode(const struct admin *a, struct entity_update *u, char **ret_why)
+{
+    return u->op->scope == SCOPE_NODE ? 0
+                                      : config_encode(&a->dialect, u->node.now, u->after, u->op, &u->value, ret_why);
+}
+
+void config_check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    struct entity_update *u = state;
+    char *why = NULL;
+    int err = config_check(&u->entity, u->before, u->after, &why);
+    if (err == 0)
+        err = encode(a, u, &why);
+    if (err == 0 && a->live)
+        err = ask_brokers(a, u, plan, &why);
+    if (err == 0)
+        err = hosted_rules_check(a, u, u->op->broker, &why);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+}
+
+static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct entity_update *u = state;
+    config_check_for_znodes(a, state, plan);
+    if (plan->type != PLAN_TXN)
+        return;
+    bool removes_nothing = u->op->scope == SCOPE_KEYS && !sets_keys(u->op->edits) &&
+                           g_hash_table_size(u->before) == g_hash_table_size(u->after);
+    if (u->op->validate_only || removes_nothing)
+        plan->type = PLAN_NOTHING;
+    else if (a->live && u->value && u->entity.kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, u->entity.name))
+        plan_warn(plan, "topic %s does not exist, so this configuration has no effect", u->entity.name);
+}
+
+void config_put_znode(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct entity_update *u = state;
+    bool conditional = a->live || u->op->scope == SCOPE_KEYS || u->op->seen;
+    plan->plan_again = conditional;
+    if (!u->node.exists) {
+        znode_create_parents(a->mirror, u->path, plan);
+        plan->result_op = txn_create(plan->txn, u->path, bytes_ref(u->value), 0);
+        return;
+    }
+    plan->result_op =
+            u->value ? txn_set(plan->txn, u->path, bytes_ref(u->value), -1) : txn_delete(plan->txn, u->path, -1);
+    if (conditional)
+        txn_expect(plan->txn, plan->result_op, u->op->seen ? u->op->seen : &u->node.seen);
+}
+
+/* ---- as IncrementalAlterConfigs, AlterClientQuotas and AlterUserScramCredentials, with only the keys that it names
+ * ---- */
+
+/* 0: it is not a credential. */
+static int8_t scram_mechanism(const struct entity_update *u, const char *key)
+{
+    if (u->entity.kind != ENTITY_USER)
+        return 0;
+    return (int8_t)(strcmp(key, "SCRAM-SHA-256") == 0 ? 1 : strcmp(key, "SCRAM-SHA-512") == 0 ? 2 : 0);
+}
+
+static GPtrArray *keys_to_send(const struct entity_update *u)
+{
+    if (u->op->scope != SCOPE_KEYS)
+        return config_changed_keys(u->before, u->after);
+    GPtrArray *keys = g_ptr_array_new();
+    for (guint i = 0; i < u->op->edits->len; i++)
+        g_ptr_array_add(keys, g_array_index(u->op->edits, struct config_edit, i).key);
+    return keys;
+}
+
+static void check_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
+{
+    const char *value = g_hash_table_lookup(u->after, key);
+    if (g_strcmp0(value, HIDDEN_VALUE) == 0) {
+        plan_refuse(plan, EINVAL, "%s: " HIDDEN_VALUE " is a placeholder for a secret; write the real value",
+                text_clip(key));
+    } else if (value && scram_mechanism(u, key)) {
+        g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
+        plan_refuse(plan, EPERM,
+                "a SCRAM credential must be derived from its password. Use: kafka-configs.sh %s --alter --user NAME "
+                "--add-config \"%s=[password=${PASSWORD:?}]\"",
+                bootstrap, key);
+    } else if (value && u->entity.kind == ENTITY_BROKER && !config_entity_def(&u->entity, key)) {
+        plan_warn(plan, "unknown broker key %s (Kafka accepts any key): check its spelling", text_clip(key));
+    }
+}
+
+/* Only a broker itself takes its own settings. */
+static int32_t addressee(const struct entity_update *u)
+{
+    int32_t broker;
+    return u->entity.kind == ENTITY_BROKER && path_number(u->entity.name, &broker) ? broker : TO_CONTROLLER;
+}
+
+/* Sends the keys that are no credentials. */
+static void send_settings(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    g_autoptr(GPtrArray) keys = keys_to_send(u);
+    for (guint i = keys->len; i-- > 0;)
+        if (scram_mechanism(u, keys->pdata[i]))
+            g_ptr_array_remove_index(keys, i);
+    g_autoptr(Request) r = proposal_request(&(struct proposal){&u->entity, keys, u->after, !u->op->validate_only});
+    int32_t broker = addressee(u);
+    if (keys->len == 0)
+        return;
+    if (broker != TO_CONTROLLER && !lookup_is_registered(a->mirror, broker))
+        plan_refuse(
+                plan, ENOENT, "broker %d is not running, and its settings can be changed only while it runs", broker);
+    else if (u->op->validate_only)
+        writer_validate(a, broker, r, plan);
+    else
+        writer_send(a, broker, r, 1, NULL, plan);
+}
+
+static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    struct entity_update *u = state;
+    g_autoptr(GPtrArray) keys = keys_to_send(u);
+    char *why = NULL;
+    int err = check_name(a, u->path, plan, &why);
+    u->described = true;
+    if (err == 0 && !config_cluster_judges(&u->entity))
+        err = config_check(&u->entity, u->before, u->after, &why);
+    if (err == 0)
+        err = encode(a, u, &why);
+    if (err == 0 && u->entity.kind == ENTITY_TOPIC && !u->node.exists && !u->op->validate_only)
+        err = explain(ENOENT, &why, "topic %s does not exist, or has no partitions yet", u->entity.name);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+    for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
+        check_key(a, u, keys->pdata[i], plan);
+    if (u->op->validate_only && plan->type == PLAN_TXN)
+        send_settings(a, u, plan);
+    if (u->op->validate_only && plan->type == PLAN_TXN)
+        plan->type = PLAN_NOTHING;
+}
+
+/* Kafka takes one change for each user in a request. */
+static void delete_credential(const struct admin *a, const struct entity_update *u, int8_t mechanism, struct plan *plan)
+{
+    g_autoptr(Request) r = request_new(&AlterUserScramCredentialsRequest_message, 0);
+    struct AlterUserScramCredentialsRequest *body = r->body;
+    *wire_add(r->memory, body->Deletions) = (struct AlterUserScramCredentialsRequest_ScramCredentialDeletion){
+            quota_entity_name(r->memory, u->entity.name), mechanism};
+    writer_send(a, TO_CONTROLLER, r, 1, NULL, plan);
+}
+
+/* A broker may print a value in another form, so any new value counts. A secret that is replaced looks the same. */
+static bool shows_update(struct mirror *m, const void *arg)
+{
+    const struct entity_update *u = arg;
+    g_autoptr(Bytes) data = lookup_data(m, u->path);
+    g_autoptr(GHashTable) now = config_pairs(data);
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *old = g_hash_table_lookup(u->before, key);
+        bool replaces_secret = g_strcmp0(old, HIDDEN_VALUE) == 0 && g_hash_table_contains(u->after, key);
+        if (!replaces_secret && g_strcmp0(g_hash_table_lookup(now, key), old) == 0)
+            return false;
+    }
+    return true;
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct entity_update *u = state;
+    g_autoptr(GPtrArray) keys = keys_to_send(u);
+    send_settings(a, u, plan);
+    for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
+        if (scram_mechanism(u, keys->pdata[i]) && g_hash_table_contains(u->before, keys->pdata[i]))
+            delete_credential(a, u, scram_mechanism(u, keys->pdata[i]), plan);
+    admin_await_shown(a, u->path, shows_update, u, plan);
+    /* mv, install and tar remove a file and then create it exclusively. The next poll brings an empty one back. */
+    if (!u->value && u->entity.kind == ENTITY_TOPIC)
+        txn_delete(plan->txn, u->path, -1);
+}
+
+void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .guard = config_guard,
+            .znodes = {check_for_znodes, config_put_znode},
+            .requests = {check_for_requests, send_requests},
+            .undo = config_undo};
+    struct entity_update u = {.op = op};
+    admin_run(a, &type, &u, ret);
+    entity_update_clear(&u);
+}

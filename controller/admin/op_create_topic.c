@@ -1,0 +1,250 @@
+/* Creating a topic, with its configuration. */
+#include "controller/admin/configs.h"
+#include "controller/admin/record.h"
+#include "controller/admin/settings.h"
+#include "controller/admin/topics.h"
+#include "controller/admin/undo.h"
+#include "controller/admin/znodes.h"
+#include "controller/config/value.h"
+#include "fs/tree/path.h"
+
+struct creation {
+    const struct create_topic *op;
+    struct entity_update config; /* unused without op->config */
+    struct bytes *assignment;    /* for the znode */
+};
+
+bool topic_refuse_size(const struct bytes *assignment, struct plan *plan)
+{
+    bool too_large = assignment && assignment->len > ZNODE_MAX_DATA;
+    if (too_large)
+        plan_refuse(plan, EFBIG, "the assignment would have more than %d bytes", ZNODE_MAX_DATA);
+    return too_large;
+}
+
+void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assignment, guint from, struct plan *plan)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    if (!topic_assignment_decode(assignment, &t, NULL))
+        return;
+    for (guint i = from; i < t->partitions->len; i++) {
+        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
+        for (uint32_t k = 0; k < ids->n; k++)
+            if (!lookup_is_registered(a->mirror, ids->id[k]))
+                plan_warn(plan, "broker %d is not registered, so its replicas are offline", ids->id[k]);
+    }
+}
+
+/* AdminZkClient.validateTopicCreate; the caller has checked the form of the name. */
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct creation *c = state;
+    const char *topic = c->op->name;
+    g_autofree char *other = topic_index_colliding(a->topics, topic);
+    if (lookup_topic_is_marked(a->mirror, topic))
+        plan_refuse(plan, EEXIST, "a topic of this name is being deleted (admin/delete_topics/%s)", topic);
+    else if (other)
+        plan_refuse(plan, EEXIST, "the name collides with topic %s (`.` and `_` are the same in metric names)", other);
+    else if (!topic_refuse_size(c->op->assignment, plan) && c->op->config)
+        config_prepare(a, &c->config, plan);
+    if (!a->live || plan->type != PLAN_TXN)
+        return;
+    g_autoptr(Bytes) stored = lookup_data(a->mirror, c->config.op->path);
+    g_autoptr(GHashTable) inherited = config_pairs(stored);
+    topic_warn_of_unregistered(a, c->op->assignment, 0, plan);
+    if (g_hash_table_size(inherited) > 0)
+        plan_warn(plan, "the configuration that was already in config/topics/%s %s", topic,
+                c->op->scope == SCOPE_KEYS ? "applies to the new topic" : "was replaced");
+}
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    struct creation *c = state;
+    if (c->op->config)
+        config_guard(a, &c->config, plan);
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct creation *c = state;
+    g_autofree char *command = g_strconcat("mkdir admin/delete_topics/", c->op->name, NULL);
+    undo_comment(plan, command, "it would delete a topic");
+}
+
+/* ---- as znodes ---- */
+
+/* Topics have ids since inter-broker protocol 2.8. */
+static bool uses_topic_ids(const struct admin *a)
+{
+    g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
+    for (guint i = 0; topics && i < topics->len; i++) {
+        g_autoptr(TopicAssignment) t = topic_assignment_read(a->mirror, topics->pdata[i], NULL);
+        if (t && t->topic_id[0])
+            return true;
+    }
+    g_autofree char *protocol = settings_of_broker(a, lookup_controller(a->mirror), "inter.broker.protocol.version");
+    if (protocol)
+        return config_version_order(protocol) >= config_version_order("2.8-IV0");
+    g_autoptr(Bytes) feature = lookup_data(a->mirror, "/feature");
+    int version, status; /* version 2 is written since Kafka 3.3 */
+    return (!topics || topics->len == 0) && feature_decode(feature, &version, &status, NULL) && version >= 2 &&
+           status == 1;
+}
+
+/* It is never null, at which the next controller would fail. It has its id: the controller would add one by rewriting
+ * the node, and lose the partitions that were added meanwhile. */
+struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    if (!topic_assignment_decode(assignment, &t, NULL)) {
+        t = topic_assignment_new();
+        t->version = 1; /* which every release reads */
+    }
+    bool lacks_id = !t->topic_id[0] && uses_topic_ids(a);
+    if (lacks_id)
+        uuid_generate(a->random, a->random_ctx, t->topic_id);
+    return assignment && !lacks_id ? bytes_ref(assignment) : topic_assignment_encode(t);
+}
+
+/* 0: the plan is a refusal. */
+static int32_t replication_factor(const struct admin *a, const struct create_topic *op, struct plan *plan)
+{
+    int64_t factor = op->replication_factor;
+    g_autofree char *why = NULL;
+    int err = factor > 0 ? 0 : admin_default_replication_factor(a, &factor, &why);
+    if (err != 0)
+        plan_refuse(plan, err, "%s. You can also add \"replication_factor\" to the value", why);
+    return (int32_t)factor;
+}
+
+static struct bytes *place(const struct admin *a, const struct create_topic *op, struct plan *plan)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_new();
+    char *why = NULL;
+    int32_t factor = replication_factor(a, op, plan);
+    t->version = 1;
+    if (plan->type == PLAN_TXN && admin_assign_replicas(a, t, op->partitions, factor, &why) != KERR_NONE)
+        plan_refuse_with(plan, EINVAL, why);
+    return topic_assignment_encode(t);
+}
+
+static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    struct creation *c = state;
+    c->assignment = c->op->partitions > 0 ? place(a, c->op, plan) : bytes_ref(c->op->assignment);
+    if (plan->type == PLAN_TXN && !topic_refuse_size(c->assignment, plan) && c->op->config)
+        config_check_for_znodes(a, &c->config, plan);
+}
+
+static void put_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    struct creation *c = state;
+    g_autofree char *path = path_join("/brokers/topics", c->op->name);
+    if (c->op->config)
+        config_put_znode(a, &c->config, plan);
+    plan->plan_again = c->op->config && !lookup_topic_exists(a->mirror, c->op->name);
+    plan->result_op = znode_put(
+            plan->txn, path, a->live ? topic_value_for_controller(a, c->assignment) : bytes_ref(c->assignment), NULL);
+}
+
+/* ---- as CreateTopics ---- */
+
+struct size {
+    const char *topic;
+    guint partitions;
+};
+
+guint topic_count_partitions(struct mirror *m, const char *topic)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+    return t ? t->partitions->len : 0;
+}
+
+static bool shows_size(struct mirror *m, const void *arg)
+{
+    const struct size *s = arg;
+    return topic_count_partitions(m, s->topic) >= s->partitions;
+}
+
+void topic_await_partitions(const struct admin *a, const char *topic, guint partitions, struct plan *plan)
+{
+    g_autofree char *path = path_join("/brokers/topics", topic);
+    admin_await_shown(a, path, shows_size, &(struct size){topic, partitions}, plan);
+}
+
+/* In ZooKeeper mode a deleted topic leaves Metadata before its name is free, and no request tells when that is. */
+static bool outwaits_deletion(const struct admin *a, const char *topic, int error_code, int *tries)
+{
+    if (error_code != KERR_TOPIC_ALREADY_EXISTS || writer_is_kraft(a) || topic_count_partitions(a->mirror, topic) > 0 ||
+            ++*tries > 30)
+        return false;
+    g_usleep(100000);
+    return true;
+}
+
+static void add_topic(
+        Request *r, const struct create_topic *op, const struct topic_assignment *assignment, GHashTable *config)
+{
+    struct CreateTopicsRequest *body = r->body;
+    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(r->memory, body->Topics);
+    topic->Name = op->name;
+    topic->NumPartitions = assignment ? -1 : op->partitions;
+    topic->ReplicationFactor = (int16_t)(op->replication_factor > 0 ? MIN(op->replication_factor, INT16_MAX) : -1);
+    for (guint i = 0; assignment && i < assignment->partitions->len; i++) {
+        const struct partition_assignment *p = &g_array_index(assignment->partitions, struct partition_assignment, i);
+        *wire_add(r->memory, topic->Assignments) = (struct CreateTopicsRequest_CreatableReplicaAssignment){
+                p->partition, {.items = p->replicas->id, .n = (int32_t)p->replicas->n}};
+    }
+    g_autoptr(GList) keys = config ? g_hash_table_get_keys(config) : NULL;
+    for (const GList *k = keys; k; k = k->next)
+        *wire_add(r->memory, topic->Configs) =
+                (struct CreateTopicsRequest_CreatableTopicConfig){k->data, g_hash_table_lookup(config, k->data)};
+}
+
+void topic_send_creation(const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    g_autofree char *path = path_join("/brokers/topics", op->name);
+    guint partitions = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->partitions;
+    if (partitions == 0) { /* Kafka has no such topic, so only the mount gets the directory */
+        if (topic_count_partitions(a->mirror, op->name) > 0)
+            plan_refuse(plan, EEXIST, "topic %s already exists", op->name);
+        else
+            plan->result_op = txn_create(plan->txn, path, NULL, 0);
+        record_forget_undo(record_of(plan));
+        return;
+    }
+    bool needs_default = !t && op->replication_factor == 0, again = true;
+    g_autoptr(Request) r = request_new(&CreateTopicsRequest_message, needs_default ? 4 : 0);
+    add_topic(r, op, t, config);
+    for (int tries = 0; again;) {
+        ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
+        g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);
+        const struct result *result = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
+        again = result && outwaits_deletion(a, op->name, result->code, &tries);
+        if (result && !again)
+            writer_result(a, r, result, NULL, plan);
+    }
+    topic_await_partitions(a, op->name, partitions, plan);
+}
+
+static void send_request(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct creation *c = state;
+    topic_send_creation(a, c->op, c->config.after, plan);
+}
+
+void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .guard = guard,
+            .znodes = {check_for_znodes, put_znodes},
+            .requests.execute = send_request,
+            .undo = undo};
+    g_autofree char *path = path_join("/config/topics", op->name);
+    const struct alter_config alter = {.path = path, .scope = op->scope, .edits = op->config, .broker = op->broker};
+    struct creation c = {.op = op, .config.op = &alter};
+    admin_run(a, &type, &c, ret);
+    entity_update_clear(&c.config);
+    bytes_unref(c.assignment);
+}

@@ -1,0 +1,421 @@
+/* Moving partitions, and cancelling moves. */
+#include "controller/admin/moves.h"
+#include "controller/admin/record.h"
+#include "controller/admin/settings.h"
+#include "controller/admin/undo.h"
+#include "controller/admin/znodes.h"
+#include "controller/kafka/json.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+#define UNCLEAN "unclean.leader.election.enable"
+
+struct batch {
+    const GArray *asked;      /* struct reassignment_entry; NULL: cancel all that admin/reassign_partitions lists */
+    struct tree_node listing; /* admin/reassign_partitions */
+    GArray *listed;           /* its entries, for a cancellation of all */
+    GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
+    GArray *moves;            /* struct move */
+    GPtrArray *missing;       /* the names of topics that do not exist */
+    const char *clean_topic;  /* the last one that was found to forbid unclean elections */
+};
+
+static void clear_move(void *item)
+{
+    broker_ids_unref(((struct move *)item)->target);
+}
+
+static const struct partition_assignment *partition_of(
+        const struct admin *a, const struct batch *b, const struct move *m)
+{
+    const struct partition_assignment *p = topic_cache_partition(b->topics, a->mirror, m->topic, m->partition, NULL);
+    g_assert(p);
+    return p;
+}
+
+static bool has_target(const struct partition_assignment *p, const struct broker_ids *target)
+{
+    g_autoptr(BrokerIds) now = broker_ids_without(p->replicas, p->removing);
+    return broker_ids_equal(now, target);
+}
+
+static void find_unregistered(const struct admin *a, struct move *m, const struct broker_ids *origin, struct plan *plan)
+{
+    for (uint32_t i = 0; i < m->target->n; i++) {
+        int32_t id = m->target->id[i];
+        if (lookup_is_registered(a->mirror, id))
+            continue;
+        m->unregistered |= !broker_ids_contain(origin, id);
+        plan_warn(plan, "broker %d is not registered, so moves to it will wait", id);
+    }
+}
+
+/* `target` NULL cancels. */
+static void add_move(const struct admin *a, struct batch *b, const struct reassignment_entry *e,
+        struct broker_ids *target, struct plan *plan)
+{
+    struct move m = {.topic = e->topic, .partition = e->partition, .cancels = !target};
+    const struct partition_assignment *p = topic_cache_partition(b->topics, a->mirror, e->topic, e->partition, &m.seen);
+    if (!p && target && lookup_topic_exists(a->mirror, e->topic))
+        plan_refuse(plan, EINVAL, "topic %s has no partition %d", e->topic, e->partition);
+    else if (!p && target)
+        g_ptr_array_add(b->missing, e->topic);
+    if (!p)
+        return;
+    if (a->live && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
+        plan_refuse(plan, EBUSY,
+                "topic %s is being deleted, so Kafka cannot start or cancel its reassignments. For advice: cat "
+                ".state/check",
+                e->topic);
+        return;
+    }
+    g_autoptr(BrokerIds) origin = broker_ids_without(p->replicas, p->adding);
+    if (!target && origin->n == 0)
+        return;
+    m.target = broker_ids_ref(target ? target : origin);
+    m.in_progress = partition_is_moving(p);
+    if (a->live && target)
+        find_unregistered(a, &m, origin, plan);
+    g_array_append_val(b->moves, m);
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    int err = a->executor->refresh ? a->executor->refresh(a) : 0;
+    if (err != 0)
+        plan_refuse(plan, err, "cannot read the current state of the partitions");
+    if (err != 0 || !tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
+        return;
+    if (!b->asked && (!b->listing.exists || b->listing.now == &bytes_denied)) {
+        plan_refuse_with(plan, b->listing.exists ? EACCES : ENOENT, NULL);
+        return;
+    }
+    /* A move that another client has started since the last poll was never listed. */
+    b->listed = reassignment_entries(b->asked ? NULL : b->listing.shown);
+    const GArray *entries = b->asked ? b->asked : b->listed;
+    for (guint i = 0; i < entries->len && plan->type == PLAN_TXN; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        add_move(a, b, e, b->asked ? e->replicas : NULL, plan);
+    }
+}
+
+/* ---- guards ---- */
+
+/* Kafka at once deletes the added replicas that the new target lacks, without looking at the ISR. */
+static void guard_in_sync(
+        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
+{
+    g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
+    if (dropped->n == 0)
+        return;
+    g_autoptr(BrokerIds) isr = lookup_in_sync(a->mirror, m->topic, m->partition);
+    bool drops = !isr, remains = false;
+    for (uint32_t i = 0; isr && i < isr->n; i++) {
+        int32_t id = isr->id[i];
+        if (broker_ids_contain(dropped, id))
+            drops = true;
+        else if (broker_ids_contain(p->replicas, id) && lookup_is_registered(a->mirror, id))
+            remains = true;
+    }
+    if (drops && !remains)
+        plan_refuse(plan, EBUSY,
+                "%s-%d: this could delete the last in-sync replica. Wait until an original replica is back in sync, "
+                "write a plan that keeps the in-sync replicas, or mount with -o noguard. To see them: cat "
+                "brokers/topics/%s/partitions/%d/state",
+                m->topic, m->partition, m->topic, m->partition);
+}
+
+static bool forbids_unclean_elections(const struct admin *a, const char *topic)
+{
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL), *fallback = NULL;
+    if (admin_refresh(a, path, NULL) != 0 || admin_unreadable(a->mirror, path, "configuration", NULL) != 0)
+        return false;
+    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    const char *own = g_hash_table_lookup(config, UNCLEAN);
+    if (!own)
+        settings_of_cluster(a, UNCLEAN, &fallback, NULL);
+    return (own || fallback) && g_ascii_strcasecmp(own ? own : fallback, "false") == 0;
+}
+
+/* An unclean election takes any live replica, even an empty one. The others then truncate their logs to match it. */
+static void guard_offline(const struct admin *a, struct batch *b, const struct move *m, struct plan *plan)
+{
+    const struct partition_assignment *p = partition_of(a, b, m);
+    g_autoptr(BrokerIds) empty = broker_ids_without(m->target, p->replicas);
+    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+    if (empty->n == 0 || !lookup_partition_state(a->mirror, m->topic, m->partition, &state) ||
+            lookup_is_registered(a->mirror, state.leader))
+        return;
+    if (g_strcmp0(b->clean_topic, m->topic) == 0 || forbids_unclean_elections(a, m->topic)) {
+        b->clean_topic = m->topic;
+        return;
+    }
+    g_autofree char *word = text_shell_word(m->topic);
+    plan_refuse(plan, EBUSY,
+            "%s-%d is offline, and an unclean election could make broker %d its leader without any messages. Start its "
+            "brokers, or mount with -o noguard to give the messages up. To let the move wait: echo " UNCLEAN
+            "=false >> config/topics/%s",
+            m->topic, m->partition, empty->id[0], word);
+}
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        guard_in_sync(a, m, partition_of(a, b, m), plan);
+        if (plan->type == PLAN_TXN)
+            guard_offline(a, b, m, plan);
+    }
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    g_autoptr(GArray) way_back = reassignment_list_new();
+    g_autoptr(GString) script = g_string_new(NULL);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, m);
+        g_autofree char *name = partition_name(m->topic, m->partition);
+        bool failed = plan->type == PLAN_REFUSE && !g_hash_table_contains(record_of(plan)->done, name);
+        if (failed || has_target(p, m->target))
+            continue;
+        g_autoptr(BrokerIds) previous = broker_ids_without(p->replicas, p->removing);
+        g_autoptr(GString) same = g_string_new(NULL), now = g_string_new(NULL), old = g_string_new(NULL);
+        undo_require_same_topic(same, a->mirror, m->topic);
+        json_append_ids(now, m->target);
+        json_append_ids(old, previous);
+        g_autofree char *topic = text_shell_word(m->topic);
+        g_string_append_printf(script, "if %s && target %s %d '%s'\nthen move %s %d '%s'\nelse skipped %s-%d\nfi\n",
+                same->str, topic, m->partition, now->str, topic, m->partition, old->str, topic, m->partition);
+        reassignment_add(way_back, m->topic, m->partition, previous);
+    }
+    if (way_back->len == 0) {
+        undo_nothing(plan, "no assignment changed");
+        return;
+    }
+    g_autoptr(Bytes) document = reassignment_encode(way_back, NULL);
+    g_autofree char *line = g_strconcat(document->data, "\n", NULL);
+    g_autofree char *command = undo_write_command(line, strlen(line), ">", "admin/reassign_partitions");
+    undo_add(plan, command, g_string_append(script, "reassign\n")->str);
+}
+
+/* ---- as a znode ---- */
+
+static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    for (guint i = 0; i < b->missing->len; i++)
+        plan_warn(plan, "topic %s does not exist, so it is not moved", (char *)b->missing->pdata[i]);
+    if (b->asked && b->moves->len == 0)
+        plan->type = PLAN_NOTHING;
+}
+
+/* A cancellation is a move back to the original replicas, which holds only while the topic is as it was seen. */
+static void check_topic_unchanged(struct txn *txn, const struct move *m)
+{
+    g_autofree char *path = path_join("/brokers/topics", m->topic);
+    txn_expect(txn, txn_check(txn, path, -1), &m->seen);
+}
+
+/* Entries that wait already stay. */
+static void add_to_listing(const struct batch *b, struct plan *plan)
+{
+    g_autoptr(GArray) entries = reassignment_entries(b->listing.now);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        reassignment_add(entries, m->topic, m->partition, m->target);
+        if (m->cancels)
+            check_topic_unchanged(plan->txn, m);
+    }
+    reassignment_keep_last(entries);
+    plan->result_op = znode_put(plan->txn, REASSIGN_PARTITIONS, reassignment_encode(entries, NULL),
+            b->listing.exists ? &b->listing.seen : NULL);
+}
+
+/* Removing the node stops nothing, so the same transaction requests the moves back. */
+static void cancel_listing(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    const GArray *moves = b->moves, *listed = b->listed;
+    g_autoptr(GArray) back = reassignment_list_new();
+    /* A controller may have begun a move that the tree does not show yet. */
+    bool has_controller = mirror_exists(a->mirror, "/controller"), same = moves->len > 0 && moves->len == listed->len;
+    txn_expect(plan->txn, txn_delete(plan->txn, REASSIGN_PARTITIONS, -1), &b->listing.seen);
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        bool goes_back = m->in_progress || has_controller;
+        check_topic_unchanged(plan->txn, m);
+        if (goes_back)
+            reassignment_add(back, m->topic, m->partition, m->target);
+        same = same && goes_back &&
+               broker_ids_equal(m->target, g_array_index(listed, struct reassignment_entry, i).replicas);
+    }
+    if (same) {
+        plan_refuse(plan, EBUSY,
+                "the reassignment is already being cancelled: this file disappears when the controller has finished");
+    } else if (back->len > 0) {
+        znode_put(plan->txn, REASSIGN_PARTITIONS, reassignment_encode(back, NULL), NULL);
+    }
+}
+
+static void put_znode(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    if (a->executor->reassign) {
+        a->executor->reassign(a, b->moves, !b->asked, plan);
+        return;
+    }
+    g_autoptr(GPtrArray) names = a->live ? moves_names(b->moves) : NULL;
+    for (guint i = 0; names && i < names->len; i++)
+        record_name(plan, names->pdata[i]);
+    if (b->asked)
+        add_to_listing(b, plan);
+    else
+        cancel_listing(a, b, plan);
+}
+
+/* ---- as AlterPartitionReassignments ---- */
+
+static bool shows_moves(struct mirror *tree, const void *arg)
+{
+    const GArray *moves = arg;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, tree, m->topic, m->partition, NULL);
+        if (p && (m->cancels ? partition_is_moving(p) || p->replicas->n != m->target->n : !has_target(p, m->target)))
+            return false;
+    }
+    return true;
+}
+
+/* KRaft keeps a move's lists of added and removed replicas unless the new target gives it other ones. It would then
+ * remove a replica that the target keeps. Kafka 4 would also wait forever for an added one that the target drops. */
+static bool needs_cancel(const struct dialect *d, const struct move *m, const struct partition_assignment *p)
+{
+    g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
+    g_autoptr(BrokerIds) removing = broker_ids_without(p->replicas, m->target);
+    g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
+    return (removing->n == 0 && p->removing->n > 0) || (adding->n == 0 && dropped->n > 0 && dialect_is_kafka4(d));
+}
+
+enum cancel_cost { COSTS_NOTHING, COSTS_COPY, COSTS_MESSAGES };
+
+/* A cancel deletes all added replicas, also finished ones that the new target keeps. */
+static enum cancel_cost cancel_cost(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
+{
+    g_autoptr(BrokerIds) isr = lookup_in_sync(tree, m->topic, m->partition);
+    bool has_original = false, has_copy = false;
+    for (uint32_t i = 0; isr && i < isr->n; i++) {
+        if (broker_ids_contain(p->adding, isr->id[i]))
+            has_copy |= broker_ids_contain(m->target, isr->id[i]);
+        else
+            has_original |= lookup_is_registered(tree, isr->id[i]);
+    }
+    return !has_original ? COSTS_MESSAGES : has_copy ? COSTS_COPY : COSTS_NOTHING;
+}
+
+/* Before a new target on KRaft. Without a cancel, the old target's replicas count as original ones from then on. */
+static bool cancels_first(
+        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
+{
+    enum cancel_cost cost = cancel_cost(a->mirror, m, p);
+    if (cost == COSTS_NOTHING || !needs_cancel(&a->dialect, m, p))
+        return cost == COSTS_NOTHING;
+    if (cost == COSTS_COPY)
+        plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
+                m->topic, m->partition);
+    else
+        plan_refuse(plan, EBUSY,
+                "%s-%d: KRaft reaches this target only after a cancel, which could lose messages. Wait until the move "
+                "has ended or an original replica is in sync, or name a target that both adds a new broker and drops "
+                "one",
+                m->topic, m->partition);
+    return cost == COSTS_COPY;
+}
+
+/* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
+ * not list it before 4.0. Then the cluster judges, unless a running move would be cancelled for nothing. */
+static void refuse_unknown_broker(
+        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
+{
+    if (!m->unregistered || (writer_is_kraft(a) && !dialect_is_kafka4(&a->dialect) && !m->in_progress))
+        return;
+    for (uint32_t i = 0; i < m->target->n; i++) {
+        int32_t id = m->target->id[i];
+        g_autofree char *path = g_strdup_printf("/kraft/brokers/%d", id);
+        if (!lookup_is_registered(a->mirror, id) && !mirror_exists(a->mirror, path) &&
+                !broker_ids_contain(p->replicas, id)) {
+            plan_refuse(plan, EINVAL, "%s-%d: broker %d is not registered, or not running", m->topic, m->partition, id);
+            return;
+        }
+    }
+}
+
+static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    char *why = NULL;
+    int err = admin_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+    else if (b->missing->len > 0)
+        plan_refuse(plan, ENOENT, "topic %s does not exist, or this user may not describe it",
+                (char *)b->missing->pdata[0]);
+    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        refuse_unknown_broker(a, m, partition_of(a, b, m), plan);
+    }
+}
+
+static void send_moves(const struct admin *a, const GArray *moves, struct plan *plan)
+{
+    if (moves->len > 0 && plan->type == PLAN_TXN)
+        request_free(moves_send(a, moves, plan));
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
+    g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
+    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
+        struct move m = g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, &m);
+        if (m.cancels ? !m.in_progress : m.in_progress && has_target(p, m.target))
+            continue;
+        g_array_append_val(sent, m);
+        if (!m.cancels && m.in_progress && writer_is_kraft(a) && cancels_first(a, &m, p, plan)) {
+            m.cancels = true;
+            g_array_append_val(cancels, m);
+        }
+    }
+    send_moves(a, cancels, plan);
+    send_moves(a, sent, plan);
+    admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
+    if (plan->type == PLAN_TXN || record_of(plan)->applied)
+        a->executor->await_moves(a->executor->ctx, b->moves);
+}
+
+void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .guard = guard,
+            .znodes = {check_for_znodes, put_znode},
+            .requests = {check_for_requests, send_requests},
+            .undo = undo};
+    struct batch b = {.asked = entries,
+            .topics = topic_cache_new(),
+            .moves = g_array_new(FALSE, FALSE, sizeof(struct move)),
+            .missing = g_ptr_array_new()};
+    g_array_set_clear_func(b.moves, clear_move);
+    admin_run(a, &type, &b, ret);
+    tree_node_clear(&b.listing);
+    g_clear_pointer(&b.listed, g_array_unref);
+    g_hash_table_unref(b.topics);
+    g_array_unref(b.moves);
+    g_ptr_array_unref(b.missing);
+}

@@ -1,0 +1,132 @@
+#include "controller/admin/record.h"
+
+#include <string.h>
+#include "controller/admin/undo.h"
+#include "controller/admin/undo_script.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+enum {
+    MAX_LIST = 3000,     /* bytes in one line; system logs cut long ones */
+    MAX_COMMAND = 60000, /* the journal cuts longer lines */
+};
+
+/* Adds the items as lines of the form BEFORE ITEM, ITEM AFTER. */
+static void add_lines(GPtrArray *lines, const char *before, const GPtrArray *items, const char *after)
+{
+    for (guint i = 0; i < items->len;) {
+        GString *line = g_string_new(before);
+        for (size_t start = line->len; i < items->len && line->len - start < MAX_LIST; i++)
+            g_string_append_printf(line, "%s%s", line->len > start ? ", " : "", (char *)items->pdata[i]);
+        g_ptr_array_add(lines, g_string_free(g_string_append(line, after), FALSE));
+    }
+}
+
+static void add_named(GPtrArray *lines, const struct record *r, const char *before, GHashTable *names, const char *note)
+{
+    g_autoptr(GPtrArray) sorted = text_sorted_keys(names), heads = g_ptr_array_new_with_free_func(g_free);
+    add_lines(heads, before, r->changes, note);
+    for (guint i = 0; i < heads->len; i++)
+        add_lines(lines, heads->pdata[i], sorted, ")");
+}
+
+static GPtrArray *describe(const struct record *r, enum txn_fate fate)
+{
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    bool whole = fate == TXN_COMMITTED;
+    GHashTable *unknown = r->applied || r->in_doubt ? r->unknown : r->done;
+    if ((whole || r->applied) && g_hash_table_size(r->done) > 0)
+        add_named(lines, r, "", r->done, whole ? " (" : " in part (");
+    else if (whole || r->applied)
+        add_lines(lines, "", r->changes, whole ? "" : " in part");
+    if (!r->in_doubt && fate != TXN_IN_DOUBT)
+        return lines;
+    if (g_hash_table_size(unknown) > 0)
+        add_named(lines, r, "may have ", unknown, " (the outcome is unknown for ");
+    else
+        add_lines(lines, "may have ", r->changes, " (the outcome is unknown)");
+    return lines;
+}
+
+static void write_out(const struct record *r, enum txn_fate fate)
+{
+    g_autoptr(GPtrArray) lines = describe(r, fate);
+    g_autoptr(GString) script = g_string_new("\n");
+    const char *command = strlen(r->command) <= MAX_COMMAND ? r->command : "see .state/undo";
+    for (guint i = 0; i < lines->len; i++) {
+        bool last = i + 1 == lines->len;
+        g_autofree char *heading = undo_comment_line(lines->pdata[i]);
+        g_autofree char *line = g_strdup_printf("user %u %s%s%s", (unsigned)r->user, (char *)lines->pdata[i],
+                last ? "; what undoes it: " : "", last ? command : "");
+        journal_record(r->admin->events, line);
+        g_string_append(script, heading);
+    }
+    if (lines->len > 0)
+        undo_script_add(r->admin->undo, g_string_append(script, r->steps)->str);
+}
+
+static void end(struct plan_record *base, enum txn_fate fate)
+{
+    struct record *r = (struct record *)base;
+    if (r->command)
+        write_out(r, fate);
+    record_forget_undo(r);
+    g_ptr_array_unref(r->changes);
+    g_hash_table_unref(r->done);
+    g_hash_table_unref(r->unknown);
+    g_free(r);
+}
+
+struct record *record_begin(const struct admin *a, struct plan *plan)
+{
+    struct record *r = g_new(struct record, 1);
+    *r = (struct record){.base.end = end,
+            .admin = a,
+            .changes = g_ptr_array_new_with_free_func(g_free),
+            .done = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+            .unknown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
+    plan->record = &r->base;
+    return r;
+}
+
+void record_name(struct plan *plan, const char *name)
+{
+    if (plan->record && name)
+        g_hash_table_add(record_of(plan)->done, g_strdup(name));
+}
+
+void record_forget_undo(struct record *r)
+{
+    g_clear_pointer(&r->command, g_free);
+    g_clear_pointer(&r->steps, g_free);
+}
+
+static void add_change(struct record *r, enum op_type type, const char *path)
+{
+    static const char *const verbs[] = {[OP_CREATE] = "created", [OP_SET] = "changed", [OP_DELETE] = "removed"};
+    g_ptr_array_add(r->changes, g_strdup_printf("%s %s", verbs[type], path));
+}
+
+void record_close(const struct request *request, struct plan *plan)
+{
+    struct record *r = record_of(plan);
+    const char *path = request->new_path ? request->new_path : request->path;
+    bool creates = request->type == REQ_CREATE || request->type == REQ_MKDIR;
+    bool waits = plan->type == PLAN_TXN && !plan->carried_out;
+    if (!r)
+        return;
+    r->user = request->user;
+    if (r->sent || !waits)
+        add_change(r, request->type == REQ_UNLINK ? OP_DELETE : creates ? OP_CREATE : OP_SET, path);
+    if (creates) { /* the path says it */
+        g_hash_table_remove(r->done, path_name(path));
+        g_hash_table_remove(r->unknown, path_name(path));
+    }
+    for (size_t i = 0; waits && i < plan->txn->n_ops; i++) {
+        const struct op *op = &plan->txn->ops[i];
+        if (op->type != OP_CHECK && (i == 0 || !(op->flags & CREATE_SEQUENTIAL)))
+            add_change(r, op->type, op->path);
+    }
+    if (!waits)
+        end(g_steal_pointer(&plan->record), plan->type == PLAN_TXN ? TXN_COMMITTED : TXN_NOT_COMMITTED);
+}

@@ -1,0 +1,29 @@
+#pragma once
+/*
+ * What a live mount keeps of a change: lines in `.state/events` and the system log, and steps in `.state/undo`. Nothing
+ * else writes them. A record is written when the outcome is known, unless nothing can have changed.
+ */
+#include "controller/admin/admin.h"
+
+struct record {
+    struct plan_record base; /* first */
+    const struct admin *admin;
+    uid_t user;
+    GPtrArray *changes;         /* char*, such as "created /brokers/topics/orders" */
+    GHashTable *done, *unknown; /* sets of the names of topics or partitions */
+    bool sent;                  /* the operation has worked outside the plan's transaction */
+    bool applied, in_doubt;     /* a part of that work has taken effect; a part may have */
+    char *command, *steps;      /* undo.h; NULL: the change is not recorded */
+};
+
+static inline struct record *record_of(const struct plan *plan)
+{
+    return (struct record *)plan->record;
+}
+
+struct record *record_begin(const struct admin *a, struct plan *plan);
+/* Names a topic or partition that the path does not name. Accepts NULL, and a plan without a record. */
+void record_name(struct plan *plan, const char *name);
+void record_forget_undo(struct record *r);
+/* The plan for `request` is complete. Writes its record, unless that must wait for the transaction. */
+void record_close(const struct request *request, struct plan *plan);

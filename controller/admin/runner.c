@@ -1,0 +1,103 @@
+#include "controller/admin/runner.h"
+
+#include <errno.h>
+#include "controller/admin/record.h"
+#include "controller/admin/undo.h"
+
+const struct executor znode_executor = {0};
+
+/* False: the operation has ended. */
+static bool run_step(operation_step *step, const struct admin *a, void *op, struct plan *plan)
+{
+    if (step)
+        step(a, op, plan);
+    return plan->type == PLAN_TXN;
+}
+
+/* A refusal has no warnings, but the part that was done still needs them. */
+static void log_warnings(const struct admin *a, const char *warnings)
+{
+    g_auto(GStrv) lines = g_strsplit(warnings ? warnings : "", "\n", -1);
+    for (char **line = lines; *line; line++)
+        journal_error(a->errors, 0, "/", "%s", *line);
+}
+
+void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
+{
+    bool by_requests = a->executor->polled != NULL;
+    const struct operation_way *way = by_requests ? &type->requests : &type->znodes;
+    if (!plan->txn)
+        plan_txn(plan, /* plan_again= */ true);
+    plan->reviewed = true;
+    plan->carried_out = by_requests;
+    if (!way->execute)
+        plan_refuse(plan, EPERM, "this source does not support the operation");
+    if (!way->execute || !run_step(type->prepare, a, op, plan) ||
+            !run_step(a->guard ? type->guard : NULL, a, op, plan) || !run_step(way->validate, a, op, plan))
+        return;
+    if (!a->live) {
+        way->execute(a, op, plan);
+        return;
+    }
+    struct record *record = record_begin(a, plan);
+    g_autofree char *warnings = g_strdup(plan->reason);
+    type->undo(a, op, plan);
+    if (run_step(way->execute, a, op, plan))
+        return;
+    plan->final |= record->applied || record->in_doubt;
+    if (!record->applied)
+        return;
+    log_warnings(a, warnings);
+    plan_refuse(plan, plan->err, "%s (a part of the change was applied)", plan->reason);
+    if (!record->in_doubt) {
+        record_forget_undo(record);
+        type->undo(a, op, plan);
+    }
+}
+
+void outcome_done(struct plan *plan, const char *name)
+{
+    record_of(plan)->applied = true;
+    record_name(plan, name);
+}
+
+void outcome_unknown(struct plan *plan, const char *name)
+{
+    record_of(plan)->in_doubt = true;
+    if (name)
+        g_hash_table_add(record_of(plan)->unknown, g_strdup(name));
+}
+
+void outcome_failed(const struct admin *a, struct plan *plan, int err, const char *fmt, ...)
+{
+    va_list args;
+    if (plan->type == PLAN_REFUSE)
+        journal_error(a->errors, plan->err, "/", "%s", plan->reason);
+    va_start(args, fmt);
+    plan_refuse_with(plan, err, g_strdup_vprintf(fmt, args));
+    va_end(args);
+}
+
+static void name_in(void *name, void *unused, void *plan)
+{
+    record_name(plan, name);
+}
+
+void admin_merge_plans(struct plan *plan, struct plan *more)
+{
+    struct record *record = record_of(more);
+    if (more->type == PLAN_REFUSE) {
+        plan_refuse_with(plan, more->err, g_steal_pointer(&more->reason));
+    } else if (more->type == PLAN_TXN) {
+        txn_append(plan->txn, g_steal_pointer(&more->txn));
+        plan->plan_again = true;
+        plan->carried_out = false;
+        if (record && record->command)
+            undo_add(plan, record->command, record->steps);
+        if (record)
+            g_hash_table_foreach(record->done, name_in, plan);
+        if (more->reason)
+            plan_warn(plan, "%s", more->reason);
+    }
+    plan_clear(more);
+}

@@ -1,0 +1,98 @@
+#include "controller/admin/writer.h"
+
+#include "controller/admin/record.h"
+
+enum { VALIDATE_MS = 10000 };
+
+int32_t writer_timeout_ms(const struct admin *a)
+{
+    return (int32_t)MAX(admin_route(a, TO_CONTROLLER).deadline_ms - monotonic_ms(), 1);
+}
+
+bool writer_is_kraft(const struct admin *a)
+{
+    return mirror_exists(a->mirror, DIALECT_KRAFT);
+}
+
+static void fail(const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)
+{
+    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "",
+            unknown ? "the outcome is unknown, and the cluster may still apply it: " : "", r->why);
+}
+
+/* True: the error leaves the outcome open. Only an exception in the broker is then not reported as a timeout. */
+static bool check(Request *r, const struct result *result)
+{
+    request_check(r, result->code, result->message);
+    bool unknown = error_meaning(result->code).effect == EFFECT_UNKNOWN;
+    if (unknown && result->code != KERR_UNKNOWN_SERVER_ERROR)
+        r->err = ETIMEDOUT;
+    return unknown;
+}
+
+static const struct result incomplete = {.code = KERR_UNKNOWN_SERVER_ERROR, .message = "the response lacks results"};
+
+GArray *writer_call(
+        const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
+{
+    const struct route route = admin_route(a, broker);
+    r->question.writes = record_of(plan)->sent = true;
+    GArray *results = request_call(r, &route) ? request_results(r) : g_array_new(FALSE, FALSE, sizeof(struct result));
+    const struct result *first = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
+    bool of_whole = first && !first->item;
+    if (r->response && !of_whole && results->len >= n)
+        return results;
+    bool unknown = r->response ? check(r, of_whole ? first : &incomplete) : r->question.sent;
+    for (size_t i = 0; unknown && i < n; i++)
+        outcome_unknown(plan, names ? names[i] : NULL);
+    fail(a, r, unknown, r->question.sent || r->response ? NULL : "not sent", plan);
+    return g_array_set_size(results, 0);
+}
+
+bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan)
+{
+    bool unknown = check(r, result);
+    const char *hint = error_meaning(result->code).hint;
+    if (unknown)
+        outcome_unknown(plan, name);
+    if (r->err != 0)
+        fail(a, r, unknown, name, plan);
+    else if (result->code == KERR_NONE)
+        outcome_done(plan, name);
+    else if (hint)
+        journal_error(a->errors, 0, REASSIGN_PARTITIONS, "%s: %s", name, hint);
+    return r->err == 0;
+}
+
+void writer_send(
+        const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
+{
+    g_autoptr(GArray) results = writer_call(a, broker, r, n, names, plan);
+    for (guint i = 0; i < results->len; i++) {
+        const struct result *result = &g_array_index(results, struct result, i);
+        g_autofree char *name = result->partition >= 0 ? partition_name(result->topic, result->partition) : NULL;
+        writer_result(a, r, result, name, plan);
+    }
+}
+
+void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
+{
+    struct route route = admin_route(a, broker);
+    route.deadline_ms = MIN(route.deadline_ms, monotonic_ms() + VALIDATE_MS);
+    if (!request_call(r, &route)) {
+        fail(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
+        return;
+    }
+    g_autoptr(GArray) results = request_results(r);
+    check(r, results->len > 0 ? &g_array_index(results, struct result, 0) : &incomplete);
+    if (r->err == EIO) /* a validator has thrown an exception */
+        r->err = EINVAL;
+    if (r->err != 0)
+        fail(a, r, false, NULL, plan);
+}
+
+void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms)
+{
+    r->question.timeout_ms = timeout_ms;
+    request_send_to(r, a->executor->client, a->mirror, broker);
+}

@@ -1,0 +1,27 @@
+#pragma once
+/* Sends the requests of an operation, and reports each result to the runner. These functions block. */
+#include "controller/admin/lookup.h"
+#include "controller/admin/reread.h"
+#include "controller/admin/runner.h"
+#include "controller/client/messages.h"
+
+/* For a request's TimeoutMs. */
+int32_t writer_timeout_ms(const struct admin *a);
+bool writer_is_kraft(const struct admin *a);
+
+/* Sends a change that has `n` parts. `names` (may be NULL) has the topic or partition of each. */
+void writer_send(
+        const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
+
+/* The same in two steps, for an operation that interprets results itself. The first returns the results (struct
+ * result) of the parts, and has reported what concerns the whole request. */
+GArray *writer_call(
+        const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
+/* False: this part has failed. */
+bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
+
+/* Sends a request with ValidateOnly. */
+void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
+
+/* Sends a request that changes nothing, without waiting. Any thread. */
+void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms);
