@@ -46,6 +46,7 @@ struct add_partitions {
     const char *topic;
     struct bytes *assignment; /* the whole new TopicZNode value; existing partitions are unchanged */
     const struct zstat *seen; /* of the node that it was made from */
+    int32_t count;            /* instead of both, for a polled cluster, which places the new partitions itself */
 };
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret);
 
@@ -61,7 +62,7 @@ void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitio
 
 /* ---- assign.c ---- */
 
-/* The registered brokers, as struct placement_broker. */
+/* The registered brokers that are not cordoned, as struct placement_broker. */
 GArray *admin_placement_brokers(struct mirror *m);
 /* default.replication.factor. 0, or an errno with a reason: EAGAIN if a broker may tell it later. */
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why);
@@ -79,6 +80,7 @@ struct alter_acls {
     struct acl_resource resource;
     const GArray *add, *remove; /* struct acl; either may be NULL */
     bool replace;               /* entries that are not in `add` are removed */
+    bool temporary;             /* it removes a temporary file: no guard applies, and undo does not restore it */
 };
 void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret);
 /* Would these entries (struct acl) add one to a resource that cannot exist? Then the plan is a refusal. */

@@ -20,7 +20,7 @@ GArray *admin_placement_brokers(struct mirror *m)
     g_array_set_clear_func(brokers, clear_broker);
     for (guint i = 0; i < ids->len; i++) {
         struct placement_broker b = {.id = g_array_index(ids, int32_t, i)};
-        struct broker_registration *registration = lookup_registration(m, b.id);
+        struct broker_registration *registration = lookup_is_cordoned(m, b.id) ? NULL : lookup_registration(m, b.id);
         if (!registration)
             continue;
         b.rack = g_steal_pointer(&registration->rack);

@@ -106,7 +106,9 @@ GHashTable *config_merge(const struct config_entity *e, GHashTable *before, cons
     for (guint i = 0; op->edits && i < op->edits->len; i++) {
         const struct config_edit *edit = &g_array_index(op->edits, struct config_edit, i);
         if (edit->op == CONFIG_SET) {
-            g_hash_table_replace(after, g_strdup(edit->key), config_entity_stored_value(e, edit->key, edit->value));
+            bool same = g_strcmp0(g_hash_table_lookup(before, edit->key), edit->value) == 0; /* it keeps its form */
+            g_hash_table_replace(after, g_strdup(edit->key),
+                    same ? g_strdup(edit->value) : config_entity_stored_value(e, edit->key, edit->value));
         } else if (edit->op == CONFIG_DELETE) {
             g_hash_table_remove(after, edit->key);
         } else {

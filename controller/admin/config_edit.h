@@ -31,6 +31,7 @@ struct alter_config {
     const struct zstat *seen; /* the version of the node that the edits were made from; may be NULL */
     const int32_t *broker;    /* the hosted broker that a client has asked; NULL for the mount */
     bool maybe_cut;           /* the text had no final newline, so a removal may be half of a setting */
+    bool temporary;           /* it removes a temporary file: no guard applies, and undo does not restore it */
     bool validate_only;       /* the plan is a refusal, or nothing */
 };
 

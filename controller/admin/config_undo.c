@@ -3,6 +3,7 @@
 #include "controller/admin/configs.h"
 #include "controller/admin/lookup.h"
 #include "controller/admin/protected_keys.h"
+#include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/config/requirements.h"
 #include "controller/kafka/json.h"
@@ -79,6 +80,11 @@ static char *why_harmful(const struct admin *a, const struct entity_update *u, c
     return worse ? g_strdup("the old value may keep fewer messages, or keep them less safely") : NULL;
 }
 
+static bool is_throttle(const char *key)
+{
+    return strstr(key, ".replication.throttled.") != NULL;
+}
+
 static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
@@ -102,6 +108,8 @@ static void undo_key(const struct admin *a, const struct entity_update *u, const
         require_same_fallback(condition, a->mirror, u, key);
     if (u->entity.kind == ENTITY_TOPIC)
         undo_require_same_topic(condition, a->mirror, u->entity.name);
+    if (now && is_throttle(key))
+        g_string_prepend(condition, "moves_end && ");
     undo_step(plan, condition->str, command);
 }
 
@@ -149,8 +157,16 @@ void config_undo(const struct admin *a, void *state, struct plan *plan)
     const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     g_autoptr(GHashTable) restored = config_pairs(u->value);
+    bool throttles = false, only_adds_throttle = mirror_exists(a->mirror, REASSIGN_PARTITIONS);
+    for (guint i = 0; i < keys->len; i++) {
+        throttles |= is_throttle(keys->pdata[i]);
+        only_adds_throttle &= is_throttle(keys->pdata[i]) && g_hash_table_contains(u->after, keys->pdata[i]);
+    }
+    record_of(plan)->kind = !throttles ? UNDO_OTHER : only_adds_throttle ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
+    if (u->op->temporary)
+        g_ptr_array_set_size(keys, 0);
     if (keys->len == 0)
-        undo_nothing(plan, "no value changed");
+        undo_nothing(plan, u->op->temporary ? "it was a temporary file" : "no value changed");
     else if (undo_as_document(u, keys, plan))
         return;
     while (keys->len > 0) {

@@ -18,7 +18,8 @@ struct drain {
     GArray *live;      /* struct placement_broker */
     GHashTable *loads; /* broker id -> struct load */
     GArray *entries;   /* struct reassignment_entry: the broker's partitions */
-    int err;           /* the first obstacle, with `why` */
+    bool some_cordoned;
+    int err; /* the first obstacle, with `why` */
     char *why;
 };
 
@@ -167,16 +168,22 @@ static int choose_all(const struct drain *d, int32_t *chosen, char **ret_why)
             }
             chosen[i] = choose(d, e->replicas, position);
             if (chosen[i] < 0)
-                return explain(EINVAL, ret_why, "%s-%d has no spare broker: every other live broker holds a replica",
-                        e->topic, e->partition);
+                return explain(EINVAL, ret_why, "%s-%d has no spare broker: every other live broker holds a replica%s",
+                        e->topic, e->partition, d->some_cordoned ? " or is cordoned" : "");
             count(d, chosen[i], position);
         }
     return 0;
 }
 
-int drain_plan(struct mirror *m, int32_t broker, struct bytes **ret, char **ret_why)
+int drain_plan(struct mirror *m, int32_t broker, const GArray *cordoned, struct bytes **ret, char **ret_why)
 {
     __attribute__((cleanup(drain_clear))) struct drain d = read_cluster(m, broker);
+    for (guint k = 0; k < cordoned->len; k++)
+        for (guint i = d.live->len; i-- > 0;)
+            if (g_array_index(d.live, struct placement_broker, i).id == g_array_index(cordoned, int32_t, k))
+                g_array_remove_index(d.live, i);
+    g_autoptr(GArray) running = lookup_brokers(m);
+    d.some_cordoned = d.live->len < running->len;
     g_autofree int32_t *chosen = g_new0(int32_t, d.entries->len + 1);
     int err = d.err != 0 ? explain(d.err, ret_why, "%s", d.why) : choose_all(&d, chosen, ret_why);
     if (err != 0)

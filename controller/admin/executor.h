@@ -45,8 +45,9 @@ struct executor {
     void (*reassign)(const struct admin *a, const GArray *moves, bool all, struct plan *plan);
     /* `.state/settled` waits for these moves from now on. */
     void (*await_moves)(void *ctx, const GArray *moves);
-    /* Does the tree have all that a drain plan of this broker needs? 0, or an errno with a reason. Any thread. */
-    int (*check_drain)(const struct admin *a, int32_t broker, char **ret_why);
+    /* Does the tree have all that a drain plan of this broker needs? Adds the brokers (int32_t) that take no
+     * new replicas. 0, or an errno with a reason. Any thread. */
+    int (*check_drain)(const struct admin *a, int32_t broker, GArray *cordoned, char **ret_why);
 };
 
 /* For a hosted controller, which notices every change of a znode. */

@@ -45,6 +45,25 @@ bool lookup_is_registered(struct mirror *m, int32_t broker)
     return mirror_exists(m, path);
 }
 
+static cJSON *read_json(struct mirror *m, const char *parent, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("%s/%d", parent, broker);
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    return data ? json_parse(data->data, data->len, NULL) : NULL;
+}
+
+/* A metadata log has the log dirs in the registration; other trees have only the dynamic setting. */
+bool lookup_is_cordoned(struct mirror *m, int32_t broker)
+{
+    g_autoptr(cJSON) own = read_json(m, "/config/brokers", broker),
+                     registration = read_json(m, "/kraft/brokers", broker);
+    const cJSON *dirs =
+            cJSON_GetObjectItemCaseSensitive(cJSON_GetObjectItemCaseSensitive(own, "config"), "cordoned.log.dirs");
+    int cordoned = cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(registration, "cordonedLogDirs"));
+    return g_strcmp0(cJSON_GetStringValue(dirs), "*") == 0 ||
+           (cordoned > 0 && cordoned >= cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(registration, "logDirs")));
+}
+
 GArray *lookup_brokers(struct mirror *m)
 {
     GArray *ids = g_array_new(FALSE, FALSE, sizeof(int32_t));

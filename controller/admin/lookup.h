@@ -23,6 +23,8 @@ bool lookup_topic_is_marked(struct mirror *m, const char *topic);
 bool lookup_is_migrating(struct mirror *m);
 
 bool lookup_is_registered(struct mirror *m, int32_t broker);
+/* Does the tree say that the broker takes no new replicas? */
+bool lookup_is_cordoned(struct mirror *m, int32_t broker);
 /* The registered brokers (int32_t), ascending. */
 GArray *lookup_brokers(struct mirror *m);
 /* NULL: not registered, or unreadable. */

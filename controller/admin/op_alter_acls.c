@@ -1,6 +1,7 @@
 /* Altering the ACLs of one resource. */
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/acl_advice.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/admin/znodes.h"
@@ -49,11 +50,21 @@ static const char *how_dropping_widens(const GArray *from, const GArray *to)
 
 /* ---- Kafka's own commands ---- */
 
+/* Where the tree is not made of znodes, the file a%2Fb shows the resource a/b, and also one that is called a%2Fb.
+ * Returns the first name; NULL: the file's name is not encoded. */
+static char *decoded_name(const char *name)
+{
+    g_autofree char *decoded = NULL;
+    size_t len;
+    return sanitizer_desanitize(name, &decoded, &len) && !path_valid_name(decoded) ? g_steal_pointer(&decoded) : NULL;
+}
+
 static char *tool_command(struct mirror *m, const char *action, const struct acl_resource *r)
 {
     static const char *const options[N_RESOURCE_TYPES] = {
             NULL, NULL, "topic", "group", NULL, "transactional-id", "delegation-token", "user-principal"};
-    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(r->name);
+    g_autofree char *decoded = mirror_exists(m, DIALECT_ORIGIN) ? decoded_name(r->name) : NULL;
+    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(decoded ? decoded : r->name);
     g_autofree char *resource =
             options[r->type] ? g_strdup_printf("--%s=%s", options[r->type], name) : g_strdup("--cluster");
     return g_strdup_printf("kafka-acls.sh %s %s %s%s", bootstrap, action, resource,
@@ -93,6 +104,10 @@ static char *tool_commands(struct mirror *m, const struct acl_resource *r, const
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
+    if (u->op->temporary) {
+        undo_nothing(plan, "it was a temporary file");
+        return;
+    }
     const char *widens = how_dropping_widens(u->after, u->before);
     if (widens) { /* the guard would refuse a write */
         g_autofree char *commands = tool_commands(a->mirror, u->resource, u->after, u->before);
@@ -141,12 +156,21 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     add_except(u->after, u->op->add, NULL);
     if (!admin_refuse_acl_resource(a, u->resource, u->after, plan) && !u->node.exists && u->after->len == 0)
         plan->type = PLAN_NOTHING;
+    if (!a->live || u->op->temporary || plan->type != PLAN_TXN)
+        return;
+    acl_warn_of_unmatched(u->resource, u->before, u->after, plan);
+    acl_warn_of_dropped(u->before, u->after, plan);
+    for (guint i = 0; i < u->after->len; i++) {
+        const struct acl *acl = &g_array_index(u->after, struct acl, i);
+        if (!acls_contain(u->before, acl) && !writer_refuse_overlong(acl->principal, "a principal", plan))
+            writer_refuse_overlong(acl->host, "a host", plan);
+    }
 }
 
 static void guard(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
-    const char *widens = how_dropping_widens(u->before, u->after);
+    const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
         plan_refuse(plan, EPERM, "this would %s. Mount with -o noguard, or use: %s", widens, commands);
@@ -226,18 +250,11 @@ static bool shows_acls(struct mirror *m, const void *arg)
     return true;
 }
 
-/* The file a%2Fb shows the resource a/b, and also one that is really called a%2Fb. */
-static bool is_ambiguous(const char *name)
-{
-    g_autofree char *decoded = NULL;
-    size_t len;
-    return sanitizer_desanitize(name, &decoded, &len) && !path_valid_name(decoded);
-}
-
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
-    if (is_ambiguous(u->resource->name))
+    g_autofree char *decoded = decoded_name(u->resource->name);
+    if (decoded)
         plan_refuse(plan, EPERM, "this resource's name is shown percent-encoded: change its ACLs with kafka-acls.sh");
 }
 

@@ -77,6 +77,12 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     u->after = config_merge(&u->entity, u->before, op);
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
+    g_autoptr(GPtrArray) keys = a->live ? config_changed_keys(u->before, u->after) : NULL;
+    for (guint i = 0; keys && i < keys->len; i++) {
+        const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
+        if (value && !writer_refuse_overlong(key, "a key", plan))
+            writer_refuse_overlong(value, text_clip(key), plan);
+    }
 }
 
 void config_prepare(const struct admin *a, void *state, struct plan *plan)
@@ -143,7 +149,7 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
     char *why = NULL;
-    int err = guard_keys(a, u, plan, &why);
+    int err = u->op->temporary ? 0 : guard_keys(a, u, plan, &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
     else if (u->op->document && u->node.shown != u->node.now)
@@ -225,7 +231,8 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
                            g_hash_table_size(u->before) == g_hash_table_size(u->after);
     if (u->op->validate_only || removes_nothing)
         plan->type = PLAN_NOTHING;
-    else if (a->live && u->value && u->entity.kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, u->entity.name))
+    else if (a->live && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC &&
+             !lookup_topic_exists(a->mirror, u->entity.name))
         plan_warn(plan, "topic %s does not exist, so this configuration has no effect", u->entity.name);
 }
 
@@ -353,7 +360,9 @@ static bool shows_update(struct mirror *m, const void *arg)
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *old = g_hash_table_lookup(u->before, key);
         bool replaces_secret = g_strcmp0(old, HIDDEN_VALUE) == 0 && g_hash_table_contains(u->after, key);
-        if (!replaces_secret && g_strcmp0(g_hash_table_lookup(now, key), old) == 0)
+        g_autofree char *parsed = old ? config_entity_stored_value(&u->entity, key, old) : NULL;
+        bool same_value = parsed && g_strcmp0(parsed, g_hash_table_lookup(u->after, key)) == 0;
+        if (!replaces_secret && !same_value && g_strcmp0(g_hash_table_lookup(now, key), old) == 0)
             return false;
     }
     return true;

@@ -214,9 +214,14 @@ void topic_send_creation(const struct admin *a, const struct create_topic *op, G
         record_forget_undo(record_of(plan));
         return;
     }
-    bool needs_default = !t && op->replication_factor == 0, again = true;
-    g_autoptr(Request) r = request_new(&CreateTopicsRequest_message, needs_default ? 4 : 0);
-    add_topic(r, op, t, config);
+    struct create_topic asked = *op;
+    bool again = true;
+    if (!t && op->replication_factor == 0 && writer_lacks(a, &CreateTopicsRequest_message, /* has defaults */ 4))
+        asked.replication_factor = replication_factor(a, op, plan);
+    if (plan->type != PLAN_TXN)
+        return;
+    g_autoptr(Request) r = request_new(&CreateTopicsRequest_message, !t && asked.replication_factor == 0 ? 4 : 0);
+    add_topic(r, &asked, t, config);
     for (int tries = 0; again;) {
         ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
         g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);

@@ -9,6 +9,7 @@
 #include "fs/tree/path.h"
 
 #define UNCLEAN "unclean.leader.election.enable"
+#define MIN_ISR "min.insync.replicas"
 
 struct batch {
     const GArray *asked;      /* struct reassignment_entry; NULL: cancel all that admin/reassign_partitions lists */
@@ -17,7 +18,10 @@ struct batch {
     GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
     GArray *moves;            /* struct move */
     GPtrArray *missing;       /* the names of topics that do not exist */
-    const char *clean_topic;  /* the last one that was found to forbid unclean elections */
+    char *default_min_isr;    /* NULL: not asked yet */
+    unsigned rereads;
+    bool kafka4;             /* the running release, where it matters */
+    const char *clean_topic; /* the last one that was found to forbid unclean elections */
 };
 
 static void clear_move(void *item)
@@ -39,15 +43,46 @@ static bool has_target(const struct partition_assignment *p, const struct broker
     return broker_ids_equal(now, target);
 }
 
-static void find_unregistered(const struct admin *a, struct move *m, const struct broker_ids *origin, struct plan *plan)
+static void find_unregistered(
+        const struct admin *a, struct move *m, const struct broker_ids *origin, bool is_new, struct plan *plan)
 {
     for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];
         if (lookup_is_registered(a->mirror, id))
             continue;
         m->unregistered |= !broker_ids_contain(origin, id);
-        plan_warn(plan, "broker %d is not registered, so moves to it will wait", id);
+        if (is_new)
+            plan_warn(plan, "broker %d is not registered, so moves to it will wait", id);
     }
+}
+
+/* Only a plan that lowers the number of replicas is worth requests. 0: unknown. */
+static int64_t min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers)
+{
+    enum { MAX_REREADS = 20 };
+    g_autofree char *path = path_join("/config/topics", topic);
+    if (lowers && b->rereads++ < MAX_REREADS)
+        admin_refresh(a, path, NULL);
+    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    const char *own = g_hash_table_lookup(config, MIN_ISR);
+    if (!own && lowers && !b->default_min_isr && settings_of_cluster(a, MIN_ISR, &b->default_min_isr, NULL) != 0)
+        b->default_min_isr = g_strdup("0");
+    return own || b->default_min_isr ? g_ascii_strtoll(own ? own : b->default_min_isr, NULL, 10) : 0;
+}
+
+static void warn_of_target(const struct admin *a, struct batch *b, const struct move *m,
+        const struct partition_assignment *p, struct plan *plan)
+{
+    int64_t needed = min_in_sync(a, b, m->topic, m->target->n < p->replicas->n - p->removing->n);
+    if (m->target->n < needed)
+        plan_warn(plan,
+                "%s-%d will have fewer replicas (%u) than " MIN_ISR " (%" G_GINT64_FORMAT "), so producers with "
+                "acks=all fail, or get fewer copies than they expect",
+                m->topic, m->partition, m->target->n, needed);
+    for (uint32_t i = 0; i < m->target->n; i++)
+        if (!broker_ids_contain(p->replicas, m->target->id[i]) && lookup_is_cordoned(a->mirror, m->target->id[i]))
+            plan_warn(plan, "broker %d is cordoned, and Kafka 4 gives it no new replicas", m->target->id[i]);
 }
 
 /* `target` NULL cancels. */
@@ -75,7 +110,9 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     m.target = broker_ids_ref(target ? target : origin);
     m.in_progress = partition_is_moving(p);
     if (a->live && target)
-        find_unregistered(a, &m, origin, plan);
+        find_unregistered(a, &m, origin, !has_target(p, target), plan);
+    if (a->live && target && !has_target(p, target))
+        warn_of_target(a, b, &m, p, plan);
     g_array_append_val(b->moves, m);
 }
 
@@ -200,6 +237,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(Bytes) document = reassignment_encode(way_back, NULL);
     g_autofree char *line = g_strconcat(document->data, "\n", NULL);
     g_autofree char *command = undo_write_command(line, strlen(line), ">", "admin/reassign_partitions");
+    record_of(plan)->kind = UNDO_MOVES;
     undo_add(plan, command, g_string_append(script, "reassign\n")->str);
 }
 
@@ -294,12 +332,12 @@ static bool shows_moves(struct mirror *tree, const void *arg)
 
 /* KRaft keeps a move's lists of added and removed replicas unless the new target gives it other ones. It would then
  * remove a replica that the target keeps. Kafka 4 would also wait forever for an added one that the target drops. */
-static bool needs_cancel(const struct dialect *d, const struct move *m, const struct partition_assignment *p)
+static bool needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
     g_autoptr(BrokerIds) removing = broker_ids_without(p->replicas, m->target);
     g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
-    return (removing->n == 0 && p->removing->n > 0) || (adding->n == 0 && dropped->n > 0 && dialect_is_kafka4(d));
+    return (removing->n == 0 && p->removing->n > 0) || (adding->n == 0 && dropped->n > 0 && kafka4);
 }
 
 enum cancel_cost { COSTS_NOTHING, COSTS_COPY, COSTS_MESSAGES };
@@ -319,11 +357,11 @@ static enum cancel_cost cancel_cost(struct mirror *tree, const struct move *m, c
 }
 
 /* Before a new target on KRaft. Without a cancel, the old target's replicas count as original ones from then on. */
-static bool cancels_first(
-        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
+static bool cancels_first(const struct admin *a, const struct batch *b, const struct move *m,
+        const struct partition_assignment *p, struct plan *plan)
 {
     enum cancel_cost cost = cancel_cost(a->mirror, m, p);
-    if (cost == COSTS_NOTHING || !needs_cancel(&a->dialect, m, p))
+    if (cost == COSTS_NOTHING || !needs_cancel(b->kafka4, m, p))
         return cost == COSTS_NOTHING;
     if (cost == COSTS_COPY)
         plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
@@ -339,10 +377,10 @@ static bool cancels_first(
 
 /* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
  * not list it before 4.0. Then the cluster judges, unless a running move would be cancelled for nothing. */
-static void refuse_unknown_broker(
-        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
+static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
+        const struct partition_assignment *p, struct plan *plan)
 {
-    if (!m->unregistered || (writer_is_kraft(a) && !dialect_is_kafka4(&a->dialect) && !m->in_progress))
+    if (!m->unregistered || (writer_is_kraft(a) && !b->kafka4 && !m->in_progress))
         return;
     for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];
@@ -355,10 +393,23 @@ static void refuse_unknown_broker(
     }
 }
 
+/* Until an upgrade is finalized, metadata.version is that of the old release. DescribeCluster 2 came with 4.0. */
+static bool runs_kafka4(const struct admin *a, const GArray *moves)
+{
+    bool matters = false;
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        matters |= m->unregistered || (m->in_progress && !m->cancels);
+    }
+    struct dialect finalized = matters ? dialect_of(a->mirror) : (struct dialect){0};
+    return finalized.kraft && (dialect_is_kafka4(&finalized) || writer_offers(a, &DescribeClusterRequest_message, 2));
+}
+
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct batch *b = state;
+    struct batch *b = state;
     char *why = NULL;
+    b->kafka4 = runs_kafka4(a, b->moves);
     int err = admin_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
@@ -367,7 +418,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
                 (char *)b->missing->pdata[0]);
     for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
-        refuse_unknown_broker(a, m, partition_of(a, b, m), plan);
+        refuse_unknown_broker(a, b, m, partition_of(a, b, m), plan);
     }
 }
 
@@ -388,7 +439,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         if (m.cancels ? !m.in_progress : m.in_progress && has_target(p, m.target))
             continue;
         g_array_append_val(sent, m);
-        if (!m.cancels && m.in_progress && writer_is_kraft(a) && cancels_first(a, &m, p, plan)) {
+        if (!m.cancels && m.in_progress && writer_is_kraft(a) && cancels_first(a, b, &m, p, plan)) {
             m.cancels = true;
             g_array_append_val(cancels, m);
         }
@@ -418,4 +469,5 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
     g_hash_table_unref(b.topics);
     g_array_unref(b.moves);
     g_ptr_array_unref(b.missing);
+    g_free(b.default_min_isr);
 }

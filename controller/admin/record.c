@@ -62,7 +62,7 @@ static void write_out(const struct record *r, enum txn_fate fate)
         g_string_append(script, heading);
     }
     if (lines->len > 0)
-        undo_script_add(r->admin->undo, g_string_append(script, r->steps)->str);
+        undo_script_add(r->admin->undo, r->kind, g_string_append(script, r->steps)->str);
 }
 
 static void end(struct plan_record *base, enum txn_fate fate)

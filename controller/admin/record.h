@@ -4,6 +4,7 @@
  * else writes them. A record is written when the outcome is known, unless nothing can have changed.
  */
 #include "controller/admin/admin.h"
+#include "controller/admin/undo_script.h"
 
 struct record {
     struct plan_record base; /* first */
@@ -13,7 +14,8 @@ struct record {
     GHashTable *done, *unknown; /* sets of the names of topics or partitions */
     bool sent;                  /* the operation has worked outside the plan's transaction */
     bool applied, in_doubt;     /* a part of that work has taken effect; a part may have */
-    char *command, *steps;      /* undo.h; NULL: the change is not recorded */
+    enum undo_kind kind;
+    char *command, *steps; /* undo.h; NULL: the change is not recorded */
 };
 
 static inline struct record *record_of(const struct plan *plan)

@@ -6,9 +6,14 @@
 #include "controller/admin/undo.h"
 #include "controller/kafka/dialect.h"
 
+struct steps {
+    enum undo_kind kind;
+    char text[];
+};
+
 struct undo_script {
     pthread_mutex_t lock;
-    GQueue changes; /* char*, newest first */
+    GQueue changes; /* struct steps, newest first */
     size_t bytes, max_bytes, dropped;
 };
 
@@ -29,14 +34,26 @@ void undo_script_free(struct undo_script *s)
     g_free(s);
 }
 
-void undo_script_add(struct undo_script *s, const char *steps)
+/* The last moves; NULL if there are none, or if another throttle has changed since. */
+static GList *last_moves(const struct undo_script *s)
 {
+    GList *l = s->changes.head;
+    while (l && ((struct steps *)l->data)->kind == UNDO_OTHER)
+        l = l->next;
+    return l && ((struct steps *)l->data)->kind == UNDO_MOVES ? l : NULL;
+}
+
+void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps)
+{
+    struct steps *added = g_malloc(sizeof *added + strlen(steps) + 1);
+    added->kind = kind;
+    memcpy(added->text, steps, strlen(steps) + 1);
     pthread_mutex_lock(&s->lock);
-    g_queue_push_head(&s->changes, g_strdup(steps));
+    g_queue_insert_after(&s->changes, kind == UNDO_LATE_THROTTLE ? last_moves(s) : NULL, added);
     s->bytes += strlen(steps);
     while (s->bytes > s->max_bytes && s->changes.length > 1) {
-        g_autofree char *oldest = g_queue_pop_tail(&s->changes);
-        s->bytes -= strlen(oldest);
+        g_autofree struct steps *oldest = g_queue_pop_tail(&s->changes);
+        s->bytes -= strlen(oldest->text);
         s->dropped++;
     }
     pthread_mutex_unlock(&s->lock);
@@ -67,7 +84,7 @@ char *undo_script_text(struct undo_script *s, struct mirror *m)
         g_string_append(out, "touch . || exit 1 # reads the cluster again\n");
     pthread_mutex_lock(&s->lock);
     for (const GList *l = s->changes.head; l; l = l->next)
-        g_string_append(out, l->data);
+        g_string_append(out, ((struct steps *)l->data)->text);
     if (s->dropped > 0)
         g_string_append_printf(
                 out, "\necho 'not undone: %zu older changes; see the system log' >&2\nstatus=1\n", s->dropped);

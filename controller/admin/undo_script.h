@@ -7,5 +7,12 @@ struct undo_script;
 /* Beyond `max_bytes` the oldest steps are dropped, and the script says so. */
 struct undo_script *undo_script_new(size_t max_bytes);
 void undo_script_free(struct undo_script *s); /* accepts NULL */
-void undo_script_add(struct undo_script *s, const char *steps);
+
+enum undo_kind {
+    UNDO_OTHER,
+    UNDO_MOVES,
+    UNDO_THROTTLE,
+    UNDO_LATE_THROTTLE, /* it was set during a move, so it is undone after that move and not before */
+};
+void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps);
 char *undo_script_text(struct undo_script *s, struct mirror *m);

@@ -1,8 +1,18 @@
 #include "controller/admin/writer.h"
 
+#include <string.h>
 #include "controller/admin/record.h"
 
 enum { VALIDATE_MS = 10000 };
+
+bool writer_refuse_overlong(const char *text, const char *what, struct plan *plan)
+{
+    size_t len = text ? strlen(text) : 0;
+    if (len > MAX_PROTOCOL_STRING)
+        plan_refuse(
+                plan, EINVAL, "%s has %zu bytes; Kafka's protocol carries at most %d", what, len, MAX_PROTOCOL_STRING);
+    return len > MAX_PROTOCOL_STRING;
+}
 
 int32_t writer_timeout_ms(const struct admin *a)
 {
@@ -12,6 +22,23 @@ int32_t writer_timeout_ms(const struct admin *a)
 bool writer_is_kraft(const struct admin *a)
 {
     return mirror_exists(a->mirror, DIALECT_KRAFT);
+}
+
+static bool answers(const struct admin *a, const struct wire_message *request, int version, bool offered)
+{
+    g_autoptr(Request) r = api_versions_request();
+    writer_ask(a, admin_route(a, TO_CONTROLLER).forwarder, r, 0);
+    return request_wait(r) && api_versions_offer(r->response, request, version) == offered;
+}
+
+bool writer_offers(const struct admin *a, const struct wire_message *request, int version)
+{
+    return answers(a, request, version, true);
+}
+
+bool writer_lacks(const struct admin *a, const struct wire_message *request, int version)
+{
+    return answers(a, request, version, false);
 }
 
 static void fail(const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)

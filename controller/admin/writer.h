@@ -5,9 +5,17 @@
 #include "controller/admin/runner.h"
 #include "controller/client/messages.h"
 
+/* In bytes. Brokers could not describe what holds a longer string. */
+enum { MAX_PROTOCOL_STRING = 32767 };
+/* True: the text is longer, and the plan is a refusal. `what` names it. */
+bool writer_refuse_overlong(const char *text, const char *what, struct plan *plan);
+
 /* For a request's TimeoutMs. */
 int32_t writer_timeout_ms(const struct admin *a);
 bool writer_is_kraft(const struct admin *a);
+/* Ask the broker that is read whether it offers the request in `version` or later. Both are false without an answer. */
+bool writer_offers(const struct admin *a, const struct wire_message *request, int version);
+bool writer_lacks(const struct admin *a, const struct wire_message *request, int version);
 
 /* Sends a change that has `n` parts. `names` (may be NULL) has the topic or partition of each. */
 void writer_send(

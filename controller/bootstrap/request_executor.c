@@ -23,8 +23,28 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
     return 0;
 }
 
+/* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
+static void find_cordoned(const struct admin *a, const GArray *live, GArray *cordoned)
+{
+    g_autoptr(GPtrArray) requests = request_list_new();
+    for (guint i = 0; i < live->len; i++) {
+        g_ptr_array_add(requests, request_new(&DescribeLogDirsRequest_message, /* the first that tells */ 5));
+        writer_ask(a, g_array_index(live, int32_t, i), requests->pdata[i], SMALL_TIMEOUT_MS);
+    }
+    for (guint i = 0; i < live->len; i++) {
+        const struct DescribeLogDirsResponse *response = request_wait(requests->pdata[i]);
+        bool some = false, usable = false;
+        for (int32_t k = 0; response && k < response->Results.n; k++) {
+            some |= response->Results.items[k].IsCordoned;
+            usable |= !response->Results.items[k].IsCordoned && response->Results.items[k].ErrorCode == KERR_NONE;
+        }
+        if (some && !usable)
+            g_array_append_val(cordoned, g_array_index(live, int32_t, i));
+    }
+}
+
 /* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
-static int check_drain(const struct admin *a, int32_t broker, char **ret_why)
+static int check_drain(const struct admin *a, int32_t broker, GArray *cordoned, char **ret_why)
 {
     struct reading r = poller_read(a->executor->ctx, PART_TOPICS, monotonic_ms() + OPERATION_MS);
     g_autoptr(Bytes) moves = lookup_data(a->mirror, REASSIGN_PARTITIONS);
@@ -37,6 +57,8 @@ static int check_drain(const struct admin *a, int32_t broker, char **ret_why)
     for (guint i = 0; err == 0 && i < live->len; i++)
         if (g_array_index(live, int32_t, i) == broker || !lookup_is_registered(a->mirror, broker))
             err = check_log_dirs(a, g_array_index(live, int32_t, i), ret_why);
+    if (err == 0)
+        find_cordoned(a, live, cordoned);
     return err;
 }
 

@@ -119,10 +119,33 @@ static void tell_deletion(const struct telling *t)
         g_string_append_printf(t->out, "%s: to be deleted", path_name(t->change->path));
 }
 
+/* The controller rewrites a plan whenever one of its moves has ended. */
+static bool asks_for_more(const struct telling *t)
+{
+    g_autoptr(GArray) now = NULL, old = NULL;
+    g_autoptr(GHashTable) targets = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    if (!reassignment_decode(t->change->data, &now, NULL, NULL) || !reassignment_decode(t->old, &old, NULL, NULL) ||
+            now->len >= old->len)
+        return true;
+    for (guint i = 0; i < old->len + now->len; i++) {
+        bool is_old = i < old->len;
+        const struct reassignment_entry *e =
+                &g_array_index(is_old ? old : now, struct reassignment_entry, is_old ? i : i - old->len);
+        char *name = g_strdup_printf("%s-%d", e->topic, e->partition);
+        const struct broker_ids *before = g_hash_table_lookup(targets, name);
+        g_hash_table_replace(targets, name, e->replicas);
+        if (!is_old && (!before || !e->replicas || !broker_ids_equal(before, e->replicas)))
+            return true;
+    }
+    return false;
+}
+
 static void tell_request(const struct telling *t)
 {
-    g_string_append_printf(
-            t->out, "%s: %s", path_name(t->change->path), t->change->type == NODE_DELETED ? "done" : "asked for");
+    g_string_append_printf(t->out, "%s: %s", path_name(t->change->path),
+            t->change->type == NODE_DELETED ? "done"
+            : asks_for_more(t)              ? "asked for"
+                                            : "partly done");
 }
 
 /* Names of the keys alone: some values are secrets. */

@@ -66,7 +66,10 @@ static char *quota_text(const char *key, double value)
 {
     const struct config_def *def = config_def_find(&config_table_quota_user, key);
     GString *text = g_string_new(NULL);
-    append_double(text, value);
+    if (def && def->type == TYPE_LONG && value >= 1e15) /* without an exponent, so that it can be written back */
+        g_string_printf(text, "%" G_GINT64_FORMAT, value >= 0x1p63 ? G_MAXINT64 : (gint64)value);
+    else
+        append_double(text, value);
     if ((!def || def->type != TYPE_DOUBLE) && g_str_has_suffix(text->str, ".0"))
         g_string_truncate(text, text->len - 2);
     return g_string_free(text, FALSE);

@@ -396,7 +396,7 @@ static void plan_judged(const struct actions *a, const struct request *r, struct
             plan_write(a, r, ret);
     } else if (r->value) {
         plan_write(a, r, ret);
-    } else if (!plan_admin_removal(a, r, ret)) {
+    } else if (!(r->temporary && plan_entity_removal(&a->admin, r, ret)) && !plan_admin_removal(a, r, ret)) {
         plan_default(a->admin.mirror, r, ret);
     }
 }

@@ -30,7 +30,8 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
                                               a->admin.executor->judges_values, r->value, edits, &why)
                                     : config_text_whole(&a->admin.dialect, r->path, stored,
                                               a->admin.executor->judges_values, r->value, edits, &document, &why);
-    bool misplaced = err == 0 && document && check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
+    bool misplaced = err == 0 && document && !bytes_equal(document, stored) &&
+                     check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
     if (err != 0 || (misplaced && a->admin.live)) {
         plan_refuse_with(ret, misplaced ? EINVAL : err, why);
         return;
@@ -139,10 +140,11 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
-    const struct alter_config op = {.path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE};
+    const struct alter_config op = {
+            .path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE, .temporary = r->temporary};
     struct acl_resource resource;
     if (acl_resource_of(r->path, &resource))
-        admin_alter_acls(a, &(struct alter_acls){resource, .replace = true}, ret);
+        admin_alter_acls(a, &(struct alter_acls){resource, .replace = true, .temporary = r->temporary}, ret);
     else if (kafka_format(NULL, r->path) == FORMAT_CONFIG &&
              config_entity_parse(&a->dialect, r->path + strlen("/config/"), &e, NULL) == 0)
         admin_alter_config(a, &op, ret);

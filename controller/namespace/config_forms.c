@@ -13,9 +13,14 @@
 static bool begins_setting(const struct config_entity *e, const char *text, bool any)
 {
     size_t len = strspn(text, KEY_CHARACTERS);
-    if (text[len + strspn(text + len, BLANKS)] != '=')
+    char next = text[len + strspn(text + len, BLANKS)];
+    if (next != '=' && next != ':')
         return false;
     g_autofree char *key = g_strndup(text, len);
+    const struct config_def *of_broker = config_def_broker(&e->dialect, key);
+    bool secret = of_broker && config_def_is_secret(of_broker); /* a broker would quote it in its refusal */
+    if (secret || next == ':')
+        return secret;
     return config_entity_def(e, key) || strcmp(key, "sensitive") == 0 /* from the output of --describe */ ||
            (any && g_ascii_islower(*key) && strchr(key, '.'));
 }

@@ -19,6 +19,8 @@ enum verdict {
 };
 
 #define DELETE_TOPIC "To delete a topic with its data: mkdir admin/delete_topics/{}"
+#define NO_PARTITION_DATA                                                                                              \
+    "Kafka reads no data here, and cannot remove a partition. To move one, write admin/reassign_partitions"
 #define BROKERS_OWN "brokers create this node for themselves and need it"
 #define NOTIFICATION "the controller reads a notification once, when it is created, and then removes it"
 #define ACL_FILES                                                                                                      \
@@ -37,12 +39,13 @@ static const struct row {
         {"/admin/preferred_replica_election", GUARDED, GUARDED, YES, "write a complete election request to this file"},
         {"/brokers/ids/", RAW, RAW, RAW,
                 "only the broker writes its registration, which is removed when the broker stops"},
-        {"/brokers/topics/*/partitions", MKDIR, GUARDED, RAW, "Kafka reads no data here. " DELETE_TOPIC},
-        {"/brokers/topics/*/partitions/*", MKDIR, GUARDED, RAW, "Kafka reads no data here. " DELETE_TOPIC},
+        {"/brokers/topics/*/partitions", MKDIR, GUARDED, RAW, NO_PARTITION_DATA},
+        {"/brokers/topics/*/partitions/*", MKDIR, GUARDED, RAW, NO_PARTITION_DATA},
         {"/brokers/topics/*/partitions/*/state", RAW, RAW, RAW,
                 "only the controller writes a partition's state: use admin/preferred_replica_election or "
                 "admin/reassign_partitions"},
-        {"/brokers/topics/", GUARDED, GUARDED, RAW, "a topic's settings are in config/topics. " DELETE_TOPIC},
+        {"/brokers/topics/*", GUARDED, GUARDED, RAW, "a topic's settings are in config/topics. " DELETE_TOPIC},
+        {"/brokers/topics/", GUARDED, GUARDED, RAW, "a topic's settings are in config/topics"},
         {"/cluster", MKDIR, GUARDED, GUARDED, BROKERS_OWN},
         {"/config/changes/*", PREFIX, GUARDED, YES,
                 "brokers skip notifications that are rewritten or out of sequence: write to "

@@ -108,7 +108,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .notify = config->notify,
             .controller = config->controller,
     };
-    shell_tools_install(&p->table, config->guard);
+    shell_tools_install(&p->table, &p->actions.admin);
     p->state.controller = config->controller;
     p->state.brokers = config->brokers;
     p->state.admin = &p->actions.admin;

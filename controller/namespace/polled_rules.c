@@ -29,7 +29,9 @@ static bool is_empty(struct mirror *m, const char *path)
 static void refuse(const char *path, struct plan *plan)
 {
     g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
-    if (path_is_under(path, "/brokers/topics"))
+    if (path_is_under(path, "/brokers/topics") && path_depth(path) > 3) /* not a wish to delete the whole topic */
+        plan_refuse(plan, EPERM, "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions");
+    else if (path_is_under(path, "/brokers/topics"))
         plan_refuse(plan, EPERM,
                 "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions. To delete the "
                 "topic with its data: mkdir admin/delete_topics/%s",

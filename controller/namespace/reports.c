@@ -56,9 +56,10 @@ static void read_drain_plan(const struct state_view *v, struct state_question *q
     g_autoptr(Bytes) plan = NULL;
     g_autofree char *why = NULL;
     const struct executor *executor = v->admin->executor;
-    int err = executor->check_drain ? executor->check_drain(v->admin, broker, &why) : 0;
+    g_autoptr(GArray) cordoned = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    int err = executor->check_drain ? executor->check_drain(v->admin, broker, cordoned, &why) : 0;
     if (err == 0)
-        err = drain_plan(v->mirror, broker, &plan, &why);
+        err = drain_plan(v->mirror, broker, cordoned, &plan, &why);
     if (err != 0) {
         journal_error(v->errors, err, q->path, "cannot drain broker %d: %s", broker, why);
         state_answer_error(q, err);

@@ -24,8 +24,33 @@ static bool names_topic(struct mirror *mirror, const char *path)
     return by_topic && mirror_exists(mirror, topic);
 }
 
-void shell_tools_install(struct policy *table, bool guard)
+static bool is_acl(const char *path)
 {
+    return g_str_has_prefix(path, "/kafka-acl") && acl_resource_of(path, &(struct acl_resource){0});
+}
+
+static bool is_entity(const char *path)
+{
+    return kafka_format(NULL, path) == FORMAT_CONFIG || is_acl(path);
+}
+
+static bool configures_no_topic(struct mirror *mirror, const char *path)
+{
+    return path_child_of(path, "/config/topics") && !names_topic(mirror, path);
+}
+
+static const char *instead_of_append(const char *path)
+{
+    return is_acl(path) ? "the file is one JSON document: to add an entry, edit its list, which keeps the others"
+                        : NULL;
+}
+
+void shell_tools_install(struct policy *table, const struct admin *a)
+{
+    bool guard = a->guard;
+    table->is_entity = a->live ? is_entity : NULL;
+    table->is_impossible = a->executor->judges_values ? configures_no_topic : NULL;
+    table->instead_of_append = instead_of_append;
     table->guard = guard;
     table->sentinels = sentinels;
     table->permanent = schema_protected;

@@ -91,7 +91,8 @@ static void plan_next_value(
     if (err != 0)
         plan_refuse_with(ret, err, why);
     else
-        admin_add_partitions(&a->admin, &(struct add_partitions){topic, value, r->seen ? r->seen : &stat}, ret);
+        admin_add_partitions(&a->admin,
+                &(struct add_partitions){.topic = topic, .assignment = value, .seen = r->seen ? r->seen : &stat}, ret);
     if (ret->type == PLAN_TXN && moves->len > 0)
         plan_moves(a, moves, ret);
 }
@@ -156,8 +157,15 @@ static void plan_grown(const struct actions *a, const struct request *r, const c
 {
     struct broker_ids *replicas;
     char *why;
-    if (a->admin.executor->polled && old->partitions->len == 0) { /* with the controller's default replication factor */
-        admin_create_topic(&a->admin, &(struct create_topic){.name = path_name(topic_path), .partitions = 1}, ret);
+    if (a->admin.executor->polled) { /* the cluster places it */
+        const char *topic = path_name(topic_path);
+        int32_t count = (int32_t)old->partitions->len + 1;
+        if (count == 1)
+            admin_create_topic(&a->admin, &(struct create_topic){.name = topic, .partitions = 1}, ret);
+        else
+            admin_add_partitions(&a->admin, &(struct add_partitions){.topic = topic, .count = count}, ret);
+        if (count > 1 && ret->type == PLAN_TXN) /* in case the broker does not show it yet */
+            ret->result_op = txn_create(ret->txn, r->path, NULL, 0);
         return;
     }
     int err = place_partition(a, path_name(topic_path), old, &replicas, &why);
@@ -167,7 +175,8 @@ static void plan_grown(const struct actions *a, const struct request *r, const c
     }
     struct bytes *grown = topic_value_grown(stored, old, replicas);
     broker_ids_unref(replicas);
-    admin_add_partitions(&a->admin, &(struct add_partitions){path_name(topic_path), grown, seen}, ret);
+    admin_add_partitions(&a->admin,
+            &(struct add_partitions){.topic = path_name(topic_path), .assignment = grown, .seen = seen}, ret);
     bytes_unref(grown);
     if (ret->type == PLAN_TXN)
         ret->result_op = txn_create(ret->txn, r->path, NULL, 0);

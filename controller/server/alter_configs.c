@@ -217,7 +217,9 @@ static void ask_broker(struct call *call, const struct running_broker *b)
         g_autoptr(GHashTable) present = resource_config(call, entity_of(a));
         g_autoptr(GArray) edits = edits_of(a);
         const struct alter_config op = operation_of(a, edits);
-        const struct config_entity entity = {.dialect = call->server->admin.dialect, .kind = ENTITY_BROKER};
+        const struct config_entity entity = {.dialect = call->server->admin.dialect,
+                .kind = ENTITY_BROKER,
+                .name = (char *)(*a->name ? a->name : ENTITY_DEFAULT)};
         g_autoptr(GHashTable) config = config_merge(&entity, present, &op);
         g_autofree char *why = config_manager_refusal(b->configs, !*a->name, config);
         a->refusal = call_text(call, why);

@@ -113,7 +113,8 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
                            call_format(g->call, "The topic '%s' does not exist.", g->asked->Name));
     g_autoptr(Bytes) value = g->fault.error == KERR_NONE ? topic_assignment_encode(a) : NULL;
     if (value)
-        admin_add_partitions(admin, &(struct add_partitions){g->asked->Name, value, &seen}, ret);
+        admin_add_partitions(
+                admin, &(struct add_partitions){.topic = g->asked->Name, .assignment = value, .seen = &seen}, ret);
     else
         ret->type = PLAN_NOTHING;
 }

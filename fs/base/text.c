@@ -1,5 +1,6 @@
 #include "fs/base/text.h"
 #include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
 
 void text_append_printable(GString *out, const char *text, size_t len)
@@ -24,16 +25,31 @@ void text_append_printable(GString *out, const char *text, size_t len)
     g_string_append_len(out, plain, end - plain);
 }
 
+/* The length of the text up to the end of a key such as ssl.key.password, if a value follows it; else SIZE_MAX. */
+static size_t before_secret(const char *text)
+{
+    static const char *const endings[] = {"password", "secret", "jaas.config", "keystore.key"};
+    size_t len = SIZE_MAX;
+    for (size_t i = 0; i < G_N_ELEMENTS(endings); i++)
+        for (const char *at = text; (at = strcasestr(at, endings[i]));) {
+            at += strlen(endings[i]);
+            if (at[strspn(at, "\"':= \t")] && strchr("\"':= \t", *at))
+                len = MIN(len, (size_t)(at - text));
+        }
+    return len;
+}
+
 const char *text_clip(const char *text)
 {
     enum { SHOWN = 80 };
     static _Thread_local char buffers[4][SHOWN + 4];
     static _Thread_local unsigned next;
     size_t len = strnlen(text, SHOWN + 1);
-    if (len <= SHOWN)
+    size_t public = before_secret(text);
+    if (len <= SHOWN && public == SIZE_MAX)
         return text;
     char *buf = buffers[next++ % G_N_ELEMENTS(buffers)];
-    len = SHOWN;
+    len = MIN(public, SHOWN);
     while (len > 0 && ((unsigned char)text[len] & 0xC0) == 0x80)
         len--;
     memcpy(buf, text, len);

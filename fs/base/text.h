@@ -6,8 +6,8 @@
  * name can forge a line or drive a terminal. */
 void text_append_printable(GString *out, const char *text, size_t len);
 
-/* Untrusted text for a reason: at most 80 bytes, cut at a character. The result is `text` or one of a few buffers of
- * the thread, good until the fourth call. */
+/* Untrusted text for a reason: at most 80 bytes, cut at a character, and before a password. The result is `text` or one
+ * of a few buffers of the thread, good until the fourth call. */
 const char *text_clip(const char *text);
 
 /* Appends the line `key=value`. A control character in either is written as `\xNN`, so that it cannot begin another. */

@@ -132,7 +132,10 @@ static void committed(struct txn *txn, void *arg)
         plan_edit(e);
         return;
     }
-    const char *words = failure_words(rc);
+    if (rc != ZOK && in_doubt && e->handle)
+        e->handle->failed = zerr_errno(rc);
+    const char *words =
+            rc != ZOK && in_doubt ? "ZooKeeper is unreachable, and the outcome is unknown" : failure_words(rc);
     if (words)
         journal_error(e->mount->errors, zerr_errno(rc), subject(e, false), "%s", words);
     else if (rc == ZOK && e->warning)
@@ -243,6 +246,7 @@ static bool plan_once(struct edit *e)
             .replace = e->replace,
             .raw = m->raw,
             .copy = e->copy,
+            .temporary = e->temporary,
             .dry_run = e->dry_run,
             .mode = e->mode,
             .user = e->user,
@@ -260,6 +264,8 @@ static bool plan_once(struct edit *e)
         log_warnings(e, plan.reason);
     switch (plan.type) {
     case PLAN_REFUSE:
+        if (plan.final && e->handle)
+            e->handle->failed = plan.err;
         again = conclude(e, plan.err);
         break;
     case PLAN_NOTHING:
@@ -328,9 +334,15 @@ void edit_submit(struct edit *e)
 
 void edit_wait(struct mount *m, struct handle *h)
 {
+    struct timespec until;
+    bool bounded = store_is_remote(m->config.store);
+    int err = 0;
+    clock_gettime(CLOCK_MONOTONIC, &until);
+    until.tv_sec++;
     pthread_mutex_lock(&m->lock);
-    while (atomic_load_explicit(&h->busy, memory_order_acquire))
-        pthread_cond_wait(&m->changed, &m->lock);
+    while (err == 0 && atomic_load_explicit(&h->busy, memory_order_acquire))
+        err = bounded ? pthread_cond_timedwait(&m->changed, &m->lock, &until)
+                      : pthread_cond_wait(&m->changed, &m->lock);
     pthread_mutex_unlock(&m->lock);
 }
 

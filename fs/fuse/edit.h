@@ -21,7 +21,7 @@ struct edit {
     enum request_type type;
     char *path, *new_path; /* owned */
     struct bytes *value;   /* a reference */
-    bool replace, copy;
+    bool replace, copy, temporary;
     int64_t arrived_ms;
     bool dry_run; /* only planned: the outcome is a refusal or 0 */
     mode_t mode;
@@ -70,7 +70,7 @@ bool edit_plan_blocks(const struct mount *m, const char *path);
 
 /* The edit behind a commit, or NULL if it is not one of this mount's. Store thread. */
 const struct edit *edit_of_commit(const struct commit *c);
-/* Waits until the handle's edit has been answered. */
+/* Waits until the handle's edit has been answered; for a store that can be out of reach, at most one second. */
 void edit_wait(struct mount *m, struct handle *h);
 /* Waits until no edit is on its way. */
 void edits_drain(struct mount *m);

@@ -28,12 +28,19 @@ static bool is_probe_name(const char *name)
 /* Swap, lock, auto-save and numbered backup files, and any backup of `.data`. */
 static bool is_editor_name(const char *name)
 {
-    static const char *const patterns[] = {
-            ".*.sw[a-x]", ".sw[a-x]", ".*.kate-swp", "#*#", ".#*", "*.~[0-9]*~", ".data[.~]*"};
+    static const char *const patterns[] = {".*.sw[a-x]", ".sw[a-x]", ".*.kate-swp", "#*#", ".#*", "*.~[0-9]*~",
+            ".data[.~]*", "*___jb_old___", "*___jb_bak___"};
     for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++)
         if (fnmatch(patterns[i], name, 0) == 0)
             return true;
     return false;
+}
+
+/* GTK, JetBrains and VS Code. */
+static bool is_staging_name(const char *name)
+{
+    return g_str_has_prefix(name, ".goutputstream-") || g_str_has_suffix(name, "___jb_tmp___") ||
+           g_str_has_suffix(name, ".vsctmp");
 }
 
 /* Is it the path of an existing file followed by a backup suffix? */
@@ -54,20 +61,34 @@ static bool is_backup_of_file(struct mount *m, const char *path)
 enum editor_file editor_file(struct mount *m, const struct entry *entry, int flags)
 {
     const struct policy *policy = m->policy;
-    bool vim = has_vim_flags(flags);
-    if (!(vim || policy->guard) || m->raw || entry->node || !policy->managed || !policy->managed(entry->path))
+    bool vim = has_vim_flags(flags), staging = is_staging_name(path_name(entry->path));
+    if (!(vim || staging || policy->guard) || m->raw || entry->node || !policy->managed ||
+            !policy->managed(entry->path))
         return EDITOR_NONE;
     const char *name = path_name(entry->path);
     if (vim && is_probe_name(name))
         return EDITOR_PROBE;
     if (policy->name_in_use(m->mirror, entry->path))
         return EDITOR_NONE;
+    if (staging)
+        return EDITOR_STAGING;
     bool tilde = g_str_has_suffix(name, "~"), backup = is_backup_of_file(m, entry->path);
     if (is_editor_name(name) || (backup && (tilde || g_str_has_suffix(name, ".tmp"))))
         return EDITOR_PRIVATE;
     if (tilde || backup)
         return vim ? EDITOR_PRIVATE : EDITOR_AMBIGUOUS;
     return EDITOR_NONE;
+}
+
+bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags)
+{
+    struct mount *m = mount_of(req);
+    const char *suffix = strrchr(path_name(entry->path), '.');
+    if (!suffix || !(flags & (O_TRUNC | O_EXCL)) || !m->policy->is_impossible ||
+            !m->policy->is_impossible(m->mirror, entry->path))
+        return false;
+    g_autofree char *original = g_strndup(entry->path, (size_t)(suffix - entry->path)), *program = caller_program(req);
+    return (strcmp(suffix, ".new") == 0 || g_strcmp0(program, "patch") == 0) && mirror_exists(m->mirror, original);
 }
 
 void editor_refuse(fuse_req_t req, const struct entry *entry)

@@ -2,19 +2,22 @@
 /*
  * Keeps editors' backup, swap and probe files out of the cluster's directories (policy.managed). Such a file becomes a
  * private file. If it could also be meant as a node it is refused, because a private file would hide that the write had
- * no effect. Without policy.guard only vim's files are recognised. FUSE thread only.
+ * no effect. Without policy.guard only unmistakable files are recognised. FUSE thread only.
  */
 #include "fs/fuse/entry.h"
 
 enum editor_file {
     EDITOR_NONE,
     EDITOR_PRIVATE,
+    EDITOR_STAGING,   /* private too, and about to be renamed over the file that is being saved */
     EDITOR_AMBIGUOUS, /* for editor_refuse() */
     EDITOR_PROBE,     /* if vim cannot create it, vim overwrites the file instead of renaming it */
 };
 
 /* What a new file is, by its name and the flags of open(2). */
 enum editor_file editor_file(struct mount *m, const struct entry *entry, int flags);
+/* Is it `F.new` or the output of patch(1), beside a file F, where the cluster can hold no such file? */
+bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags);
 void editor_refuse(fuse_req_t req, const struct entry *entry);
 /* Logs that the file is private, unless vim creates it: vim removes its files. */
 void editor_warn(struct mount *m, const struct entry *entry, int flags);

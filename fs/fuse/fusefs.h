@@ -59,7 +59,8 @@ struct mount {
     pthread_mutex_t lock;    /* protects the members below */
     pthread_cond_t changed;
     bool stopping, looping;
-    unsigned edits; /* on their way through the store */
+    GHashTable *temporaries; /* temporary.h */
+    unsigned edits;          /* on their way through the store */
 };
 
 static inline struct mount *mount_of(fuse_req_t req)

@@ -31,6 +31,7 @@ struct handle {
     /* ---- writing ---- */
     enum write_state state;
     struct staging *staging; /* NULL: nothing has been written */
+    int failed;              /* the errno of a final failure (struct plan), with which all later changes fail */
     bool fresh;              /* starts from nothing: truncated, or new */
     bool appending;          /* lines of a FORMAT_CONFIG node, one by one */
     size_t checked;          /* lines: those before this offset are good */

@@ -11,6 +11,7 @@
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/removal.h"
+#include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
 
 /* Interrupts the read of the FUSE device. */
@@ -103,6 +104,7 @@ static void mount_free(struct mount *m)
     notifier_free(m->notifier);
     g_free(m->copies);
     g_hash_table_unref(m->bans);
+    g_hash_table_unref(m->temporaries);
     handle_table_free(m->handles);
     inode_table_free(m->inodes);
     pending_list_free(m->pending);
@@ -150,6 +152,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->pending = pending_list_new();
     m->copies = copies_new();
     m->bans = removal_bans_new();
+    m->temporaries = temporaries_new();
     m->notifier = notifier_new(m);
 
     struct fuse_args args = FUSE_ARGS_INIT(0, NULL);

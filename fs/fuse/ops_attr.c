@@ -83,6 +83,8 @@ static void truncate_by_path(fuse_req_t req, struct inode *i, size_t len)
         e->inode = inode_ref(i);
         edit_submit(e);
     } else if (len == 0 || len == size || len + 1 == size) {
+        if (len == 0)
+            empty_warn(m, i);
         reply_attr(req, i); /* an empty value is none, and the newline does not count */
     } else {
         refuse(req, EINVAL, path, "cannot truncate a value of %zu bytes to %zu: write the whole new value instead",

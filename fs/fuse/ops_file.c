@@ -219,7 +219,7 @@ static void create_new(
         fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, const struct entry *entry)
 {
     struct mount *m = mount_of(req);
-    switch (editor_file(m, entry, flags)) {
+    switch (editor_saves_beside(req, entry, flags) ? EDITOR_PRIVATE : editor_file(m, entry, flags)) {
     case EDITOR_PROBE: /* not logged: it is part of each successful save */
         fuse_reply_err(req, EPERM);
         return;
@@ -229,6 +229,9 @@ static void create_new(
     case EDITOR_PRIVATE:
         editor_warn(m, entry, flags);
         create_temp(req, parent, name, mode, flags, /* backup= */ true);
+        return;
+    case EDITOR_STAGING:
+        create_temp(req, parent, name, mode, flags, /* backup= */ false);
         return;
     case EDITOR_NONE:
         break;
@@ -391,5 +394,10 @@ void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 
 void op_fsync(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_file_info *fi)
 {
-    fuse_reply_err(req, 0); /* what has been acknowledged is durable */
+    struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
+    if (h && writes_node(h))
+        write_sync(req, h);
+    else
+        fuse_reply_err(req, 0); /* what has been acknowledged is durable */
+    handle_unref(h);
 }

@@ -77,8 +77,8 @@ void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, 
         return;
     }
     look_for_source(req, h);
-    if (h->state == WRITE_SPOILED)
-        fuse_reply_err(req, EINVAL);
+    if (h->failed != 0 || h->state == WRITE_SPOILED)
+        fuse_reply_err(req, h->failed != 0 ? h->failed : EINVAL);
     else if (is_taken_at_close(m, h))
         write_at_close(req, h, data, len, off);
     else if (h->inode->format == FORMAT_OPAQUE)
@@ -93,8 +93,8 @@ void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, 
 
 void write_truncate(fuse_req_t req, struct handle *h, size_t len)
 {
-    if (is_busy(h))
-        fuse_reply_err(req, EBUSY);
+    if (is_busy(h) || h->failed != 0)
+        fuse_reply_err(req, is_busy(h) ? EBUSY : h->failed);
     else if (is_taken_at_close(mount_of(req), h))
         truncate_at_close(req, h, len);
     else if (h->inode->format == FORMAT_OPAQUE)
@@ -118,7 +118,7 @@ static bool line_may_continue(struct mount *m, struct handle *h)
 /* A close: nothing to JSON, which is applied by its own end; the end to lines and numbers. */
 void write_flush(fuse_req_t req, struct handle *h)
 {
-    if (is_busy(h)) {
+    if (is_busy(h) || h->failed != 0) { /* the failure has been reported */
         fuse_reply_err(req, 0);
     } else if (is_taken_at_close(mount_of(req), h)) {
         flush_at_close(req, h);
@@ -137,6 +137,18 @@ void write_flush(fuse_req_t req, struct handle *h)
     } else {
         value_commit(req, h, ANSWER_FLUSH, 0);
     }
+}
+
+/* Editors look at the result of fsync(2). A close cannot fail instead: shells close duplicates in mid-value. */
+void write_sync(fuse_req_t req, struct handle *h)
+{
+    struct mount *m = mount_of(req);
+    if (is_busy(h) || h->state != WRITE_BEGUN || h->appending || !value_is_json(h) || is_taken_at_close(m, h)) {
+        fuse_reply_err(req, is_busy(h) ? 0 : h->failed);
+        return;
+    }
+    g_autofree char *path = inode_path(m->inodes, h->inode);
+    refuse(req, EINVAL, path, "the JSON is incomplete after %zu bytes, so nothing is saved", staging_len(h->staging));
 }
 
 static void say_dropped(struct mount *m, struct handle *h)
@@ -160,6 +172,8 @@ static void say_dropped(struct mount *m, struct handle *h)
 void write_release(fuse_req_t req, struct handle *h)
 {
     struct mount *m = mount_of(req);
+    if (h->failed != 0)
+        return;
     if (h->state == WRITE_NONE && is_taken_at_close(m, h))
         release_at_close(req, h);
     else if (h->state == WRITE_NONE)

@@ -15,6 +15,7 @@
 void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, off_t off);
 void write_truncate(fuse_req_t req, struct handle *h, size_t len);
 void write_flush(fuse_req_t req, struct handle *h);
+void write_sync(fuse_req_t req, struct handle *h);
 /* The last close; does not answer. */
 void write_release(fuse_req_t req, struct handle *h);
 
@@ -24,6 +25,8 @@ bool must_be_staged(struct mount *m, const char *path);
 /* ---- write_empty.c: new files that no value has come for ---- */
 /* Answers the touch of a new file whose node begins with a value; false: it is another one. */
 bool empty_touch(fuse_req_t req, struct inode *i);
+/* Warns that an empty value changes nothing, if the node has a value. */
+void empty_warn(struct mount *m, struct inode *i);
 /* The last close: says it if no value has come. */
 void empty_release(fuse_req_t req, struct handle *h);
 

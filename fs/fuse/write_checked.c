@@ -21,7 +21,12 @@ static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
     staging_undo(h->staging);
     value_refused(mount_of(req), h);
     bool appends = h->flags & O_APPEND && !h->fresh && staging_len(h->staging) > 0;
-    refuse(req, EINVAL, path, "%s%s", why, appends ? " (to replace the value, use > instead of >>)" : "");
+    const struct policy *policy = mount_of(req)->policy;
+    const char *instead = policy->instead_of_append ? policy->instead_of_append(path) : NULL;
+    if (appends)
+        refuse(req, EINVAL, path, "%s (%s)", why, instead ? instead : "to replace the value, use > instead of >>");
+    else
+        refuse(req, EINVAL, path, "%s", why);
 }
 
 static bool all_space(const char *data, size_t len)

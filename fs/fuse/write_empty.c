@@ -42,8 +42,20 @@ static void released(struct edit *e, int err)
     edit_free(e);
 }
 
+void empty_warn(struct mount *m, struct inode *i)
+{
+    g_autofree char *path = inode_path(m->inodes, i);
+    struct bytes *data = NULL;
+    mirror_get(m->mirror, path, &data, NULL);
+    if (data && data->len > 0 && i->format != FORMAT_OPAQUE)
+        journal_error(m->errors, 0, path, "an empty value changes nothing: the old value stays");
+    bytes_unref(data);
+}
+
 void empty_release(fuse_req_t req, struct handle *h)
 {
     if (h->created && is_unmade(mount_of(req), h->inode) && !h->inode->staged->refused)
         offer_empty(req, h->inode, released);
+    else if (h->fresh && !h->created)
+        empty_warn(mount_of(req), h->inode);
 }

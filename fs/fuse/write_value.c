@@ -1,5 +1,7 @@
 #include "fs/fuse/write_value.h"
 
+#include "fs/fuse/temporary.h"
+
 int value_stage(struct mount *m, struct handle *h)
 {
     if (h->staging)
@@ -82,6 +84,7 @@ void value_made(struct edit *e)
     pthread_mutex_lock(&h->lock);
     h->value = bytes_unref(h->value);
     pthread_mutex_unlock(&h->lock);
+    temporary_written(m, e->result_path, e->type != REQ_SET && !inode_has_node(m->inodes, h->inode));
     if (h->inode->type != INODE_STAGED)
         return;
     mirror_rdlock(m->mirror);

@@ -43,6 +43,7 @@ struct request {
     bool raw; /* the mount is `-o raw` */
     /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */
     bool copy;
+    bool temporary;     /* REQ_UNLINK: of a temporary file, which no guard protects (fs/fuse/temporary.h) */
     bool dry_run;       /* only a refusal counts: any other plan is dropped */
     mode_t mode;        /* REQ_MKDIR: as asked for, before the umask */
     uid_t user;         /* who asks */
@@ -122,6 +123,13 @@ struct policy {
     bool (*managed)(const char *path);
     /* Is this managed path named after something in the cluster, even if it looks like a backup? */
     bool (*name_in_use)(struct mirror *mirror, const char *path);
+
+    /* Is it a file of a live cluster that a temporary one may be saved over (fs/fuse/temporary.h)? NULL: none is. */
+    bool (*is_entity)(const char *path);
+    /* Can the cluster hold no file of this name at present? NULL: never known. */
+    bool (*is_impossible)(struct mirror *mirror, const char *path);
+    /* What to do instead of `>>`, where `>` would lose something. NULL, also as the function: use `>`. */
+    const char *(*instead_of_append)(const char *path);
 
     /* ---- changes ---- */
     /* Can the data of `path` be written at all (`creates`: as a new node)? Asked before the first bytes of a value are

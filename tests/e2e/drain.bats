@@ -53,3 +53,15 @@ replicas() {
     refused "$EBUSY" cat "$PLANS/3"
     reason "t-2 has no leader"
 }
+
+@test "a plan and new partitions avoid a cordoned broker" {
+    start_kafkafs
+    topic t '{"0":[1]}'
+    echo 'cordoned.log.dirs=*' | tee -a "$M"/config/brokers/{2,3} >/dev/null
+    is "$(jq -c '.partitions[0].replicas' "$PLANS/1")" '[4]'
+    mkdir -p "$M"/brokers/topics/t/partitions/{1,2,3}
+    is "$(replicas t unique)" '[1,4]'
+    echo 'cordoned.log.dirs=*' >>"$M/config/brokers/4"
+    refused "$EINVAL" cat "$PLANS/1"
+    reason cordoned
+}

@@ -106,3 +106,29 @@ move() {
     sed -n 's/.*To remove it: //p' .state/errors | dash -e
     is "$(config topics/t)" '{"segment.ms":"5"}'
 }
+
+@test "a throttle is removed only after the move back has ended, in either order of the changes" {
+    local order pid
+    throttle() { echo 'leader.replication.throttled.replicas=*' >>config/topics/t; }
+    for order in before during; do
+        begin
+        echo paused >.state/brokers/3/replication
+        [ $order = during ] || throttle
+        move 0 3,2
+        [ $order = before ] || throttle
+        echo running >.state/brokers/3/replication
+        settle
+        echo paused >.state/brokers/1/replication
+        cat .state/undo >"$W/undo"
+        mkfifo "$W/$order"
+        dash -eu "$W/undo" 2>"$W/$order" 3>&- 4>&- &
+        pid=$!
+        exec 8<"$W/$order"
+        grep -m 1 'waiting for a move' <&8
+        grep throttled config/topics/t
+        echo running >.state/brokers/1/replication
+        wait $pid
+        exec 8<&-
+        is "$(config topics/t) $(assigned t 0)" '{} 1,2'
+    done
+}

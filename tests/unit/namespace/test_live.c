@@ -337,10 +337,10 @@ static void test_undo_widens_no_access(void **state)
 static void test_undo_script_is_bounded(void **state)
 {
     struct undo_script *script = undo_script_new(13);
-    undo_script_add(script, "first\n");
-    undo_script_add(script, "second\n");
+    undo_script_add(script, UNDO_OTHER, "first\n");
+    undo_script_add(script, UNDO_OTHER, "second\n");
     g_autofree char *whole = undo_script_text(script, mirror);
-    undo_script_add(script, "third\n");
+    undo_script_add(script, UNDO_OTHER, "third\n");
     g_autofree char *cut = undo_script_text(script, mirror);
     assert_true(g_str_has_suffix(whole, "second\nfirst\n\nexit $status\n"));
     assert_non_null(strstr(cut, "third\nsecond\n\necho 'not undone: 1 older"));
