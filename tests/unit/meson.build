@@ -27,7 +27,7 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
 
 # room: what its tests link with, and their names: ROOM/test_NAME.c
 rooms = {
-    'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle']],
+    'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle', 'worker']],
     'tree': [memory_tree, ['mirror', 'path', 'plan', 'txn']],
     'net': [net_dep, ['jaas', 'jks', 'scram', 'tls']],
     'client': [mock_broker, ['addresses', 'client', 'token']],
@@ -51,10 +51,12 @@ rooms = {
     'source': [[source_dep, memory_tree], ['awaited']],
     'remote': [[remote_dep, memory_tree], ['group', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
+    'admin': [namespace_dep, ['operations', 'runner']],
     'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'state_view', 'topic_actions']],
 }
 # functions that a test puts its own in front of
 wrapped = {
+    'admin/operations': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep'],
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/addresses': ['getaddrinfo'],
     'store/zookeeper': ['clock_gettime', 'poll'],
@@ -81,7 +83,7 @@ recorded = {
 }
 # tests with threads: the tsan stage builds and runs only these
 threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'stream', 'tree',
-    'write', 'intake', 'journal', 'queue', 'settle', 'store', 'zookeeper']
+    'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
 threaded_programs = []
 # these start first, so that no core is idle at the end
 slow = ['store/file', 'core/faults', 'saved/saved', 'fuse/stream']

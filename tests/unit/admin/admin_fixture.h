@@ -1,0 +1,55 @@
+#pragma once
+/* A live admin on a tree in memory, and what it has recorded. */
+#include "controller/admin/executor.h"
+#include "controller/admin/undo_script.h"
+#include "tests/unit/namespace/actions_fixture.h"
+
+enum { JOURNAL_BYTES = 1 << 14 };
+
+static void live_begin(const struct executor *executor)
+{
+    setup(NULL);
+    actions.admin.executor = executor;
+    actions.admin.live = actions.admin.guard = actions.external = true;
+    actions.admin.events = journal_new(JOURNAL_BYTES);
+    actions.admin.errors = journal_new(JOURNAL_BYTES);
+    actions.admin.undo = undo_script_new(JOURNAL_BYTES);
+}
+
+static int live_end(void **state)
+{
+    journal_free(actions.admin.events);
+    journal_free(actions.admin.errors);
+    undo_script_free(actions.admin.undo);
+    return teardown(state);
+}
+
+static void assert_matches(const char *what, const char *got, const char *glob)
+{
+    if (!g_pattern_match_simple(glob, got))
+        fail_msg("%s:\n got  %s\n want %s", what, got, glob);
+}
+
+/* `lines`: what the record says, without time, user and command; "": there is none. `steps`: a glob of what follows
+ * these lines in the undo script. */
+static void assert_record(const char *lines, const char *steps)
+{
+    char journal[JOURNAL_BYTES] = "";
+    uint64_t position = 0;
+    journal_read(actions.admin.events, &position, journal, sizeof journal - 1);
+    g_autoptr(GString) events = g_string_new(NULL), script = g_string_new("*\n}\n");
+    g_auto(GStrv) each = g_strsplit(lines, "\n", -1);
+    for (char **line = each; *line; line++) {
+        g_string_append_printf(events, "*user 7 %s%s\n", *line, line[1] ? "" : "; what undoes it: ?*");
+        g_string_append_printf(script, "%s# %s\n", line == each ? "\n" : "", *line);
+    }
+    assert_matches("events", journal, events->str);
+    guint n = 0;
+    for (const char *c = journal; *c; c++)
+        n += *c == '\n';
+    assert_int_equal(n, g_strv_length(each));
+
+    g_autofree char *undo = undo_script_text(actions.admin.undo, mirror);
+    g_string_append_printf(script, "%s\nexit $status\n", *lines ? steps : "");
+    assert_matches("undo", undo, script->str);
+}

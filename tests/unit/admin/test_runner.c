@@ -1,0 +1,139 @@
+/* The runner and the record, with an operation that does what a table says. */
+#include "controller/admin/record.h"
+#include "controller/admin/runner.h"
+#include "controller/admin/undo.h"
+#include "tests/unit/admin/admin_fixture.h"
+
+#define CHANGED "changed /notes/file"
+
+struct scenario {
+    const char *name;
+    /* Steps are letters: prepare, guard, validate, undo, execute. */
+    const char *steps;
+    char refuses, finds_nothing;
+    bool polled, no_execute, no_guard, not_live;
+    const char *done, *unknown; /* the parts that `execute` reports */
+    enum txn_fate fate;
+    int err;
+    bool final;
+    const char *record, *undo;
+};
+
+static const struct scenario scenarios[] = {
+        {"prepare refuses", "p", .refuses = 'p', .err = EBUSY},
+        {"guard refuses", "pg", .refuses = 'g', .err = EBUSY},
+        {"validate refuses", "pgv", .refuses = 'v', .err = EBUSY},
+        {"execute refuses", "pgvue", .refuses = 'e', .err = EBUSY},
+        {"polled: prepare refuses", "p", .polled = true, .refuses = 'p', .err = EBUSY},
+        {"polled: guard refuses", "pg", .polled = true, .refuses = 'g', .err = EBUSY},
+        {"polled: validate refuses", "pgv", .polled = true, .refuses = 'v', .err = EBUSY},
+        {"polled: execute refuses", "pgvue", .polled = true, .refuses = 'e', .err = EBUSY},
+        {"nothing to do", "p", .finds_nothing = 'p'},
+        {"no execute", "", .no_execute = true, .err = EPERM},
+        {"polled: no execute", "", .polled = true, .no_execute = true, .err = EPERM},
+        {"noguard", "pvue", .no_guard = true, .refuses = 'g', .record = CHANGED, .undo = "all\n"},
+        {"not live", "pve", .no_guard = true, .not_live = true},
+        {"committed", "pgvue", .fate = TXN_COMMITTED, .record = CHANGED, .undo = "all\n"},
+        {"in doubt", "pgvue", .fate = TXN_IN_DOUBT, .record = "may have " CHANGED " (the outcome is unknown)",
+                .undo = "all\n"},
+        {"not committed", "pgvue", .fate = TXN_NOT_COMMITTED},
+        {"polled: done", "pgvue", .polled = true, .done = "a", .record = CHANGED " (a)", .undo = "all\n"},
+        {"polled: partly done", "pgvueu", .polled = true, .done = "a", .refuses = 'e', .err = EBUSY, .final = true,
+                .record = CHANGED " in part (a)", .undo = "part\n"},
+        {"polled: unknown", "pgvue", .polled = true, .unknown = "b", .refuses = 'e', .err = EBUSY, .final = true,
+                .record = "may have " CHANGED " (the outcome is unknown for b)", .undo = "all\n"},
+        {"polled: partly done and unknown", "pgvue", .polled = true, .done = "a", .unknown = "b", .refuses = 'e',
+                .err = EBUSY, .final = true,
+                .record = CHANGED " in part (a)\nmay have " CHANGED " (the outcome is unknown for b)", .undo = "all\n"},
+};
+
+struct run {
+    const struct scenario *scenario;
+    char steps[8];
+};
+
+static void step(struct run *run, char letter, struct plan *plan)
+{
+    size_t n = strlen(run->steps);
+    assert_true(n + 1 < sizeof run->steps);
+    run->steps[n] = letter;
+    if (run->scenario->refuses == letter)
+        plan_refuse(plan, EBUSY, "scripted");
+    if (run->scenario->finds_nothing == letter)
+        plan->type = PLAN_NOTHING;
+}
+
+static void prepare(const struct admin *a, void *run, struct plan *plan)
+{
+    step(run, 'p', plan);
+}
+
+static void guard(const struct admin *a, void *run, struct plan *plan)
+{
+    step(run, 'g', plan);
+}
+
+static void validate(const struct admin *a, void *run, struct plan *plan)
+{
+    step(run, 'v', plan);
+}
+
+static void undo(const struct admin *a, void *run, struct plan *plan)
+{
+    undo_add(plan, "true", plan->type == PLAN_REFUSE ? "part\n" : "all\n");
+    step(run, 'u', plan);
+}
+
+static void execute(const struct admin *a, void *run, struct plan *plan)
+{
+    const struct scenario *s = ((struct run *)run)->scenario;
+    if (!s->polled)
+        txn_set(plan->txn, "/notes/file", NULL, -1);
+    if (s->done)
+        outcome_done(plan, s->done);
+    if (s->unknown)
+        outcome_unknown(plan, s->unknown);
+    step(run, 'e', plan);
+}
+
+static void wrong_way(const struct admin *a, void *run, struct plan *plan)
+{
+    step(run, '!', plan);
+}
+
+static void test_scenario(void **state)
+{
+    static struct polled_cluster cluster;
+    static const struct executor polled = {.polled = &cluster};
+    const struct scenario *s = *state;
+    const struct operation_way way = {validate, s->no_execute ? NULL : execute}, other = {wrong_way, wrong_way};
+    const struct operation type = {prepare, guard, s->polled ? other : way, s->polled ? way : other, undo};
+    struct run run = {.scenario = s};
+    struct plan plan = {0};
+    live_begin(s->polled ? &polled : &znode_executor);
+    actions.admin.guard = !s->no_guard;
+    actions.admin.live = !s->not_live;
+
+    admin_run(&actions.admin, &type, &run, &plan);
+    record_close(&(struct request){.type = REQ_SET, .path = "/notes/file", .user = 7}, &plan);
+    assert_string_equal(run.steps, s->steps);
+    assert_int_equal(plan.type, s->err != 0 ? PLAN_REFUSE : s->finds_nothing ? PLAN_NOTHING : PLAN_TXN);
+    assert_int_equal(plan.err, s->err);
+    assert_int_equal(plan.final, s->final);
+    assert_int_equal(plan.record != NULL, plan.type == PLAN_TXN && !s->polled && !s->not_live);
+    if (plan.record) { /* it waits for the transaction */
+        struct plan_record *record = g_steal_pointer(&plan.record);
+        assert_record("", NULL);
+        record->end(record, s->fate);
+    }
+    plan_clear(&plan);
+    assert_record(s->record ? s->record : "", s->undo);
+}
+
+int main(void)
+{
+    struct CMUnitTest tests[G_N_ELEMENTS(scenarios)];
+    for (size_t i = 0; i < G_N_ELEMENTS(scenarios); i++)
+        tests[i] = (struct CMUnitTest){scenarios[i].name, test_scenario, NULL, live_end, (void *)&scenarios[i]};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
