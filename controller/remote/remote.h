@@ -6,7 +6,7 @@
  *   remote.c    from a path to a broker, and back
  *   metadata.c, configs.c, log_dirs.c   what is asked, and how the answer reads as files
  *   config_queries.c  the settings and the validation that admin operations need
- *   zookeeper_executor.c, alter_reassignments.c  admin operations that a znode cannot express
+ *   zookeeper_executor.c  admin operations that a znode cannot express
  *   tree_configs.c  what brokers take from the tree: quotas, throttles
  *   brokers.c   fenced brokers, and `.state/bootstrap`
  *   views.c     routes the paths outside `.state/brokers`
