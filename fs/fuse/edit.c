@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/fuse/aftermath.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -223,6 +224,25 @@ static int look(struct edit *e)
     return err;
 }
 
+static void ask_policy(struct edit *e, const struct request *request, struct plan *plan)
+{
+    struct mount *m = e->mount;
+    struct bytes *shown = NULL;
+    bool may_be_stale = e->handle && store_is_polled(m->config.store);
+    if (may_be_stale && aftermath_restores_stale(e)) {
+        plan_refuse(
+                plan, EBUSY, "another client has changed this file, so its old value was not restored: read it again");
+        plan->final = true;
+        return;
+    }
+    if (may_be_stale)
+        mirror_get(m->mirror, e->path, &shown, NULL);
+    m->policy->plan(m->policy->ctx, request, plan);
+    if (plan->type == PLAN_REFUSE && plan->final && plan->err == EBUSY)
+        aftermath_stale(e, shown);
+    bytes_unref(shown);
+}
+
 /* Plans, and submits or concludes. True: the edit has been submitted again. */
 static bool plan_once(struct edit *e)
 {
@@ -253,7 +273,7 @@ static bool plan_once(struct edit *e)
             .arrived_ms = e->arrived_ms,
     };
     struct plan plan = {0};
-    m->policy->plan(m->policy->ctx, &request, &plan);
+    ask_policy(e, &request, &plan);
     if (e->dry_run && plan.type != PLAN_REFUSE) {
         plan_clear(&plan);
         return conclude(e, 0);

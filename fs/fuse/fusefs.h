@@ -32,6 +32,13 @@ struct pending_list;
 #define MAX_ALL_STAGED (128u << 20)
 #define MAX_ALL_TEMPS (128u << 20)
 
+/* The last event of one kind, for aftermath.h. */
+struct aftermath {
+    pid_t pid;
+    char *path;
+    struct bytes *value;
+};
+
 struct mount {
     struct mount_config config; /* its strings are the mount's own */
     const struct policy *policy;
@@ -60,7 +67,8 @@ struct mount {
     pthread_cond_t changed;
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */
-    unsigned edits;          /* on their way through the store */
+    struct aftermath stale, marker;
+    unsigned edits; /* on their way through the store */
 };
 
 static inline struct mount *mount_of(fuse_req_t req)

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "fs/base/log.h"
+#include "fs/fuse/aftermath.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/gate.h"
@@ -103,6 +104,8 @@ static void mount_free(struct mount *m)
     worker_free(m->last);
     notifier_free(m->notifier);
     g_free(m->copies);
+    aftermath_clear(&m->stale);
+    aftermath_clear(&m->marker);
     g_hash_table_unref(m->bans);
     g_hash_table_unref(m->temporaries);
     handle_table_free(m->handles);

@@ -1,5 +1,6 @@
 /* Operations on directories: lookup, forget, readdir. */
 #include <errno.h>
+#include "fs/fuse/aftermath.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/notify.h"
@@ -35,6 +36,8 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
 static void lookup_node(fuse_req_t req, const struct entry *entry)
 {
     struct inode *i = entry->exists ? entry_inode(mount_of(req), entry) : NULL;
+    if (!i && store_is_polled(mount_of(req)->config.store))
+        aftermath_not_found(req, entry->path);
     if (i)
         reply_inode(req, i, LONG_TIMEOUT);
     else

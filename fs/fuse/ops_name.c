@@ -2,13 +2,12 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include "fs/fuse/caller.h"
+#include "fs/fuse/aftermath.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/editor.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/temporary.h"
-#include "fs/tree/path.h"
 
 /* ---- making ---- */
 
@@ -20,21 +19,10 @@ static void reply_directory(fuse_req_t req, const char *path, const char *asked)
     inode_unref(i);
 }
 
-/* `mkdir -p MARKER/x` fails after it has made the marker, and says that it could not. */
-static void warn_of_marker_on_the_way(const struct edit *e)
-{
-    const struct policy *policy = e->mount->policy;
-    g_autofree char *program = policy->is_entity && policy->is_marker(e->path) ? caller_program(e->req) : NULL;
-    g_autoptr(GHashTable) named = g_strcmp0(program, "mkdir") == 0 ? caller_argument_names(e->req) : NULL;
-    if (named && g_hash_table_size(named) > 0 && !g_hash_table_contains(named, path_name(e->path)))
-        journal_error(e->mount->errors, 0, e->path,
-                "mkdir -p has created this entry on its way, which starts the deletion even if mkdir then fails");
-}
-
 static void directory_made(struct edit *e, int err)
 {
-    if (err == 0)
-        warn_of_marker_on_the_way(e);
+    if (err == 0 && store_is_polled(e->mount->config.store) && e->mount->policy->is_marker(e->path))
+        aftermath_marker_made(e);
     if (err == EEXIST && e->copy) /* the cluster was quicker */
         reply_directory(e->req, e->path, e->path);
     else if (err == 0)

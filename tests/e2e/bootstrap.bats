@@ -295,3 +295,50 @@ recreate() {
     done
     [ $garbled -gt 5 ]
 }
+
+@test "an unknown outcome is recorded, and stays with the open file" {
+    writable
+    touch "$P/hangup.IncrementalAlterConfigs"
+    exec 8>>config/topics/orders
+    line() { echo segment.ms=900000 >&8; }
+    refused "$ETIMEDOUT" line
+    rm "$P/hangup.IncrementalAlterConfigs"
+    refused "$ETIMEDOUT" line
+    exec 8>&-
+    is "$(sent IncrementalAlterConfigs)" 1
+    grep 'user [0-9]* may have changed /config/topics/orders (the outcome is unknown)' .state/events
+    append config/topics/orders segment.ms=900000
+}
+
+@test "vim does not restore its stale copy after a refusal" {
+    writable
+    append config/topics/orders segment.ms=600000
+    other 'echo retention.ms=-1 >>config/topics/orders'
+    run vim -u NONE -N -es -i NONE -c 'set backupskip=' -c s/600000/500000/ -c wq -c cq config/topics/orders
+    [ "$status" != 0 ]
+    is "$(stored topics/orders)" '{"retention.ms":"-1","segment.ms":"600000"}'
+}
+
+@test "surprising effects of mkdir are logged" {
+    writable
+    topic __consumer_offsets '{"0":[1]}'
+    mkdir brokers/topics/__consumer_offsets/partitions/1
+    reason 'is an internal topic'
+    topic plain '{"0":[1]}'
+    mkdir -p admin/delete_topics/plain
+    is "$(grep -c 'on its way' .state/errors)" 0
+    run mkdir -p admin/delete_topics/orders/partitions/0
+    reason 'delete_topics/orders: mkdir -p has created this entry on its way'
+}
+
+@test "the controller's progress is no new request for a plan" {
+    writable
+    other 'echo paused >.state/brokers/3/replication'
+    topic two '{"0":[1],"1":[1]}'
+    other 'echo paused >.state/brokers/2/replication'
+    put admin/reassign_partitions '{"partitions":[{"topic":"two","partition":0,"replicas":[2]},{"topic":"two","partition":1,"replicas":[3]}]}'
+    other 'echo running >.state/brokers/2/replication'
+    touch .
+    is "$(jq -c '[.partitions[].partition]' admin/reassign_partitions)" '[1]'
+    is "$(grep -c 'reassign_partitions: asked for' .state/events)" 1
+}

@@ -302,3 +302,12 @@ LIST
     settle
     run -1 grep topicstodeletecount "$(S metrics)"
 }
+
+@test "emptying a file with -o raw does not stop the mount while ZooKeeper is silent" {
+    zk create /config/topics/x x
+    mount_ensemble -o write,raw
+    zk silent
+    python3 -c 'import os, sys; os.close(os.open(sys.argv[1], os.O_WRONLY | os.O_TRUNC))' "$M/config/topics/x"
+    cat "$M/.state/source"
+    is "$(grep -c config/topics/x "$M/.state/errors")" 0 'failures that the read has waited for'
+}
