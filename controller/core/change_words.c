@@ -119,13 +119,13 @@ static void tell_deletion(const struct telling *t)
         g_string_append_printf(t->out, "%s: to be deleted", path_name(t->change->path));
 }
 
-/* The controller rewrites a plan whenever one of its moves has ended. */
+/* The controller rewrites a plan when it starts the moves, and whenever one has ended. */
 static bool asks_for_more(const struct telling *t)
 {
     g_autoptr(GArray) now = NULL, old = NULL;
     g_autoptr(GHashTable) targets = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     if (!reassignment_decode(t->change->data, &now, NULL, NULL) || !reassignment_decode(t->old, &old, NULL, NULL) ||
-            now->len >= old->len)
+            now->len > old->len)
         return true;
     for (guint i = 0; i < old->len + now->len; i++) {
         bool is_old = i < old->len;
@@ -142,10 +142,9 @@ static bool asks_for_more(const struct telling *t)
 
 static void tell_request(const struct telling *t)
 {
-    g_string_append_printf(t->out, "%s: %s", path_name(t->change->path),
-            t->change->type == NODE_DELETED ? "done"
-            : asks_for_more(t)              ? "asked for"
-                                            : "partly done");
+    bool done = t->change->type == NODE_DELETED;
+    if (done || asks_for_more(t))
+        g_string_append_printf(t->out, "%s: %s", path_name(t->change->path), done ? "done" : "asked for");
 }
 
 /* Names of the keys alone: some values are secrets. */

@@ -342,3 +342,13 @@ recreate() {
     is "$(jq -c '[.partitions[].partition]' admin/reassign_partitions)" '[1]'
     is "$(grep -c 'reassign_partitions: asked for' .state/events)" 1
 }
+
+@test "a client can change a broker's config in a clone of kafka://" {
+    "$KAFKAFS" --clone "$C" "$W/clone"
+    C=$W/clone start_kafkafs
+    mkdir "$W/client"
+    "$KAFKAFS" -o write "kafka://$(cat "$M/.state/bootstrap")" "$W/client" 3>&- 4>&-
+    run append "$W/client/config/brokers/1" log.retention.ms=99
+    fusermount3 -u "$W/client"
+    is "$status $(jq -r '.config["log.retention.ms"]' "$M/config/brokers/1")" '0 99'
+}
