@@ -180,11 +180,11 @@ static void test_json_never_completed(void **state)
     /* what has been said is not said again */
     assert_int_equal(sh_write(k, "/f.json", "{\"a\"x"), EINVAL);
     assert_last_error(k, "line 1");
-    /* a truncation alone starts a value, and nothing comes of it: said where there is no old one */
+    /* a truncation alone starts a value, and nothing comes of it */
     uint64_t old = k_walk(k, "/f.json");
     assert_int_equal(k_open(k, old, O_WRONLY | O_TRUNC, &fh), 0);
     assert_int_equal(k_release(k, old, fh), 0);
-    assert_last_error(k, "line 1");
+    assert_last_error(k, "WARN /f.json: an empty value changes nothing");
     assert_int_equal(k_create(k, 1, "h.json", O_WRONLY | O_TRUNC, 0644, &e, &fh), 0);
     assert_int_equal(k_release(k, e.nodeid, fh), 0);
     assert_last_error(k, "EINVAL /h.json: it begins with a value");
