@@ -62,7 +62,8 @@ void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitio
 
 /* ---- assign.c ---- */
 
-/* The registered brokers that are not cordoned, as struct placement_broker. */
+/* As struct placement_broker: all registered brokers, and those of them that are not cordoned. */
+GArray *admin_registered_brokers(struct mirror *m);
 GArray *admin_placement_brokers(struct mirror *m);
 /* default.replication.factor. 0, or an errno with a reason: EAGAIN if a broker may tell it later. */
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why);

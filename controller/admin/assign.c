@@ -13,20 +13,29 @@ static void clear_broker(void *item)
     g_free((char *)((struct placement_broker *)item)->rack);
 }
 
-GArray *admin_placement_brokers(struct mirror *m)
+GArray *admin_registered_brokers(struct mirror *m)
 {
     GArray *brokers = g_array_new(FALSE, FALSE, sizeof(struct placement_broker));
     g_autoptr(GArray) ids = lookup_brokers(m);
     g_array_set_clear_func(brokers, clear_broker);
     for (guint i = 0; i < ids->len; i++) {
         struct placement_broker b = {.id = g_array_index(ids, int32_t, i)};
-        struct broker_registration *registration = lookup_is_cordoned(m, b.id) ? NULL : lookup_registration(m, b.id);
+        struct broker_registration *registration = lookup_registration(m, b.id);
         if (!registration)
             continue;
         b.rack = g_steal_pointer(&registration->rack);
         g_array_append_val(brokers, b);
         broker_registration_free(registration);
     }
+    return brokers;
+}
+
+GArray *admin_placement_brokers(struct mirror *m)
+{
+    GArray *brokers = admin_registered_brokers(m);
+    for (guint i = brokers->len; i-- > 0;)
+        if (lookup_is_cordoned(m, g_array_index(brokers, struct placement_broker, i).id))
+            g_array_remove_index(brokers, i);
     return brokers;
 }
 

@@ -18,14 +18,15 @@ struct drain {
     GArray *live;      /* struct placement_broker */
     GHashTable *loads; /* broker id -> struct load */
     GArray *entries;   /* struct reassignment_entry: the broker's partitions */
-    bool some_cordoned;
-    int err; /* the first obstacle, with `why` */
+    GArray *targets;   /* those of `live` that take new replicas */
+    int err;           /* the first obstacle, with `why` */
     char *why;
 };
 
 static void drain_clear(struct drain *d)
 {
     g_array_unref(d->live);
+    g_array_unref(d->targets);
     g_hash_table_unref(d->loads);
     g_array_unref(d->entries);
     g_free(d->why);
@@ -85,7 +86,8 @@ static struct drain read_cluster(struct mirror *m, int32_t broker)
 {
     struct drain d = {.mirror = m,
             .broker = broker,
-            .live = admin_placement_brokers(m),
+            .live = admin_registered_brokers(m),
+            .targets = admin_placement_brokers(m),
             .loads = g_hash_table_new_full(NULL, NULL, NULL, g_free),
             .entries = reassignment_list_new()};
     g_autoptr(Bytes) data = lookup_data(m, "/brokers/topics");
@@ -131,8 +133,8 @@ static int32_t choose(const struct drain *d, const struct broker_ids *replicas, 
 {
     int32_t best = -1;
     uint64_t lowest = UINT64_MAX;
-    for (guint i = 0; i < d->live->len; i++) {
-        const struct placement_broker *b = &g_array_index(d->live, struct placement_broker, i);
+    for (guint i = 0; i < d->targets->len; i++) {
+        const struct placement_broker *b = &g_array_index(d->targets, struct placement_broker, i);
         if (broker_ids_contain(replicas, b->id))
             continue;
         const struct load *load = load_of(d, b->id);
@@ -169,7 +171,7 @@ static int choose_all(const struct drain *d, int32_t *chosen, char **ret_why)
             chosen[i] = choose(d, e->replicas, position);
             if (chosen[i] < 0)
                 return explain(EINVAL, ret_why, "%s-%d has no spare broker: every other live broker holds a replica%s",
-                        e->topic, e->partition, d->some_cordoned ? " or is cordoned" : "");
+                        e->topic, e->partition, d->targets->len < d->live->len ? " or is cordoned" : "");
             count(d, chosen[i], position);
         }
     return 0;
@@ -179,11 +181,9 @@ int drain_plan(struct mirror *m, int32_t broker, const GArray *cordoned, struct 
 {
     __attribute__((cleanup(drain_clear))) struct drain d = read_cluster(m, broker);
     for (guint k = 0; k < cordoned->len; k++)
-        for (guint i = d.live->len; i-- > 0;)
-            if (g_array_index(d.live, struct placement_broker, i).id == g_array_index(cordoned, int32_t, k))
-                g_array_remove_index(d.live, i);
-    g_autoptr(GArray) running = lookup_brokers(m);
-    d.some_cordoned = d.live->len < running->len;
+        for (guint i = d.targets->len; i-- > 0;)
+            if (g_array_index(d.targets, struct placement_broker, i).id == g_array_index(cordoned, int32_t, k))
+                g_array_remove_index(d.targets, i);
     g_autofree int32_t *chosen = g_new0(int32_t, d.entries->len + 1);
     int err = d.err != 0 ? explain(d.err, ret_why, "%s", d.why) : choose_all(&d, chosen, ret_why);
     if (err != 0)

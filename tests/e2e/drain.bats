@@ -65,3 +65,13 @@ replicas() {
     refused "$EINVAL" cat "$PLANS/1"
     reason cordoned
 }
+
+@test "a replica on a cordoned broker still counts for its rack" {
+    local id racks=(x a b b c)
+    for id in 1 2 3 4; do echo "broker.rack=${racks[id]}" >>"$C/server-$id.properties"; done
+    start_kafkafs
+    topic t '{"0":[1,2]}'
+    topic load '{"0":[4],"1":[4]}'
+    echo 'cordoned.log.dirs=*' >>"$M/config/brokers/2"
+    is "$(jq -c '.partitions[0].replicas' "$PLANS/1")" '[4,2]'
+}
