@@ -30,13 +30,13 @@ GArray *admin_registered_brokers(struct mirror *m)
     return brokers;
 }
 
-GArray *admin_placement_brokers(struct mirror *m)
+GArray *admin_placement_brokers(struct mirror *m, int64_t needed)
 {
-    GArray *brokers = admin_registered_brokers(m);
+    g_autoptr(GArray) brokers = admin_registered_brokers(m);
     for (guint i = brokers->len; i-- > 0;)
         if (lookup_is_cordoned(m, g_array_index(brokers, struct placement_broker, i).id))
             g_array_remove_index(brokers, i);
-    return brokers;
+    return brokers->len >= needed ? g_steal_pointer(&brokers) : admin_registered_brokers(m);
 }
 
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why)
@@ -59,7 +59,7 @@ int admin_default_replication_factor(const struct admin *a, int64_t *ret, char *
 enum kafka_error admin_assign_replicas(
         const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why)
 {
-    g_autoptr(GArray) brokers = admin_placement_brokers(a->mirror);
+    g_autoptr(GArray) brokers = admin_placement_brokers(a->mirror, factor);
     if (n <= 0)
         return explain(KERR_INVALID_PARTITIONS, ret_why, "Number of partitions must be larger than 0.");
     if (n > MAX_PARTITIONS)

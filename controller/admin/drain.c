@@ -87,7 +87,7 @@ static struct drain read_cluster(struct mirror *m, int32_t broker)
     struct drain d = {.mirror = m,
             .broker = broker,
             .live = admin_registered_brokers(m),
-            .targets = admin_placement_brokers(m),
+            .targets = admin_placement_brokers(m, 0),
             .loads = g_hash_table_new_full(NULL, NULL, NULL, g_free),
             .entries = reassignment_list_new()};
     g_autoptr(Bytes) data = lookup_data(m, "/brokers/topics");

@@ -122,15 +122,16 @@ void plan_topic_value(
 static int place_partition(const struct actions *a, const char *topic, const struct topic_assignment *old,
         struct broker_ids **ret, char **ret_why)
 {
-    g_autoptr(GArray) brokers = admin_placement_brokers(a->admin.mirror);
+    const struct partition_assignment *zero = topic_assignment_find(old, 0);
     g_autofree char *why = NULL;
     int64_t factor = 1;
-    int err = topic_assignment_find(old, 0) ? 0 : admin_default_replication_factor(&a->admin, &factor, &why);
+    int err = zero ? 0 : admin_default_replication_factor(&a->admin, &factor, &why);
     if (err != 0)
         return explain(err, ret_why,
                 "%s. To name the replicas yourself: echo '{\"version\":1,\"partitions\":{\"0\":[BROKERS]}}' > "
                 "brokers/topics/%s/.data",
                 why, topic);
+    g_autoptr(GArray) brokers = admin_placement_brokers(a->admin.mirror, zero ? MAX(zero->replicas->n, 1) : factor);
     return topic_value_place(
             &a->admin, old, factor, (struct placement_broker *)brokers->data, brokers->len, ret, ret_why);
 }

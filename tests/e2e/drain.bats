@@ -64,6 +64,9 @@ replicas() {
     echo 'cordoned.log.dirs=*' >>"$M/config/brokers/4"
     refused "$EINVAL" cat "$PLANS/1"
     reason cordoned
+    echo '{"partitions":1,"replication_factor":2}' >"$M/brokers/topics/two" # too few others: placed all the same
+    mkdir -p "$M/brokers/topics/two/partitions/1"
+    is "$(replicas two length)" 4
 }
 
 @test "a replica on a cordoned broker still counts for its rack" {
