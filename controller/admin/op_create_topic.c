@@ -216,7 +216,8 @@ void topic_send_creation(const struct admin *a, const struct create_topic *op, G
     }
     struct create_topic asked = *op;
     bool again = true;
-    if (!t && op->replication_factor == 0 && writer_lacks(a, &CreateTopicsRequest_message, /* has defaults */ 4))
+    g_autoptr(Request) versions = !t && op->replication_factor == 0 ? writer_api_versions(a) : NULL;
+    if (versions && !api_versions_offer(versions->response, &CreateTopicsRequest_message, /* has defaults */ 4))
         asked.replication_factor = replication_factor(a, op, plan);
     if (plan->type != PLAN_TXN)
         return;

@@ -20,7 +20,8 @@ struct batch {
     GPtrArray *missing;       /* the names of topics that do not exist */
     char *default_min_isr;    /* NULL: not asked yet */
     unsigned rereads;
-    bool kafka4;             /* the running release, where it matters */
+    bool kafka4;             /* the controller may run it; known only where it matters */
+    bool lists_fenced;       /* the tree has all registered brokers; likewise */
     const char *clean_topic; /* the last one that was found to forbid unclean elections */
 };
 
@@ -380,7 +381,7 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
 static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
-    if (!m->unregistered || (writer_is_kraft(a) && !b->kafka4 && !m->in_progress))
+    if (!m->unregistered || (writer_is_kraft(a) && !b->lists_fenced && !m->in_progress))
         return;
     for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];
@@ -393,29 +394,41 @@ static void refuse_unknown_broker(const struct admin *a, const struct batch *b, 
     }
 }
 
-/* Until an upgrade is finalized, metadata.version is that of the old release. DescribeCluster 2 came with 4.0. */
-static bool runs_kafka4(const struct admin *a, const GArray *moves)
+/* Until an upgrade is finalized, metadata.version is that of the old release. */
+static void find_release(const struct admin *a, struct batch *b, struct plan *plan)
 {
     bool matters = false;
-    for (guint i = 0; i < moves->len; i++) {
-        const struct move *m = &g_array_index(moves, struct move, i);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
         matters |= m->unregistered || (m->in_progress && !m->cancels);
     }
     struct dialect finalized = matters ? dialect_of(a->mirror) : (struct dialect){0};
-    return finalized.kraft && (dialect_is_kafka4(&finalized) || writer_offers(a, &DescribeClusterRequest_message, 2));
+    b->kafka4 = b->lists_fenced = finalized.kraft && dialect_is_kafka4(&finalized);
+    if (!finalized.kraft || b->kafka4)
+        return;
+    g_autoptr(Request) versions = writer_api_versions(a);
+    if (!versions) {
+        plan_refuse(plan, ETIMEDOUT,
+                "nothing was changed: this plan needs different requests on Kafka 3 and 4, and the broker did not tell "
+                "its version");
+        return;
+    }
+    b->kafka4 = api_versions_show_kafka4(versions->response);
+    b->lists_fenced = api_versions_offer(versions->response, &DescribeClusterRequest_message, 2);
 }
 
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
     char *why = NULL;
-    b->kafka4 = runs_kafka4(a, b->moves);
     int err = admin_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
     else if (b->missing->len > 0)
         plan_refuse(plan, ENOENT, "topic %s does not exist, or this user may not describe it",
                 (char *)b->missing->pdata[0]);
+    else
+        find_release(a, b, plan);
     for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         refuse_unknown_broker(a, b, m, partition_of(a, b, m), plan);
@@ -426,6 +439,17 @@ static void send_moves(const struct admin *a, const GArray *moves, struct plan *
 {
     if (moves->len > 0 && plan->type == PLAN_TXN)
         request_free(moves_send(a, moves, plan));
+}
+
+/* A refused target would otherwise suggest that the earlier move continues. */
+static void report_cancels(const struct admin *a, const GArray *cancels, struct plan *plan)
+{
+    g_autoptr(GPtrArray) names = moves_names(cancels);
+    for (guint i = 0; i < names->len; i++)
+        if (g_hash_table_contains(record_of(plan)->done, names->pdata[i]))
+            journal_error(a->errors, 0, REASSIGN_PARTITIONS,
+                    "%s: its earlier move was cancelled first. To see what is moving: cat admin/reassign_partitions",
+                    (char *)names->pdata[i]);
 }
 
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
@@ -446,6 +470,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     }
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);
+    if (plan->type == PLAN_REFUSE)
+        report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
     if (plan->type == PLAN_TXN || record_of(plan)->applied)
         a->executor->await_moves(a->executor->ctx, b->moves);

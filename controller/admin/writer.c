@@ -24,21 +24,12 @@ bool writer_is_kraft(const struct admin *a)
     return mirror_exists(a->mirror, DIALECT_KRAFT);
 }
 
-static bool answers(const struct admin *a, const struct wire_message *request, int version, bool offered)
+Request *writer_api_versions(const struct admin *a)
 {
     g_autoptr(Request) r = api_versions_request();
     writer_ask(a, admin_route(a, TO_CONTROLLER).forwarder, r, 0);
-    return request_wait(r) && api_versions_offer(r->response, request, version) == offered;
-}
-
-bool writer_offers(const struct admin *a, const struct wire_message *request, int version)
-{
-    return answers(a, request, version, true);
-}
-
-bool writer_lacks(const struct admin *a, const struct wire_message *request, int version)
-{
-    return answers(a, request, version, false);
+    const struct ApiVersionsResponse *response = request_wait(r);
+    return response && response->ErrorCode == KERR_NONE ? g_steal_pointer(&r) : NULL;
 }
 
 static void fail(const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)

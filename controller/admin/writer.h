@@ -13,9 +13,8 @@ bool writer_refuse_overlong(const char *text, const char *what, struct plan *pla
 /* For a request's TimeoutMs. */
 int32_t writer_timeout_ms(const struct admin *a);
 bool writer_is_kraft(const struct admin *a);
-/* Ask the broker that is read whether it offers the request in `version` or later. Both are false without an answer. */
-bool writer_offers(const struct admin *a, const struct wire_message *request, int version);
-bool writer_lacks(const struct admin *a, const struct wire_message *request, int version);
+/* The answered ApiVersions request of the broker that is read. NULL: it does not tell. */
+Request *writer_api_versions(const struct admin *a);
 
 /* Sends a change that has `n` parts. `names` (may be NULL) has the topic or partition of each. */
 void writer_send(

@@ -9,13 +9,27 @@ Request *api_versions_request(void)
     return r;
 }
 
-bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version)
+static const struct ApiVersionsResponse_ApiVersion *find_api(
+        const struct ApiVersionsResponse *versions, const struct wire_message *request)
 {
     if (versions)
         WIRE_FOREACH (api, versions->ApiKeys)
             if (api->ApiKey == request->number)
-                return api->MaxVersion >= version;
-    return false;
+                return api;
+    return NULL;
+}
+
+bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version)
+{
+    const struct ApiVersionsResponse_ApiVersion *api = find_api(versions, request);
+    return api && api->MaxVersion >= version;
+}
+
+/* Kafka 4 removed CreateTopics 0 and 1. Of a request that it forwards, a broker offers what the controller has too. */
+bool api_versions_show_kafka4(const struct ApiVersionsResponse *versions)
+{
+    const struct ApiVersionsResponse_ApiVersion *api = find_api(versions, &CreateTopicsRequest_message);
+    return api && api->MinVersion >= 2;
 }
 
 Request *metadata_request(void)

@@ -8,6 +8,8 @@ enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_CLIENT_METRICS = 16, RE
 Request *api_versions_request(void);
 /* Does the broker offer this request in `version` or a later one? `versions` may be NULL. */
 bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version);
+/* Does this broker, or its KRaft controller, run Kafka 4 or later? */
+bool api_versions_show_kafka4(const struct ApiVersionsResponse *versions);
 
 /* Names no topic yet. */
 Request *metadata_request(void);

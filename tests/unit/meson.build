@@ -51,11 +51,12 @@ rooms = {
     'source': [[source_dep, memory_tree], ['awaited']],
     'remote': [[remote_dep, memory_tree], ['group', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
-    'admin': [namespace_dep, ['operations', 'runner']],
+    'admin': [namespace_dep, ['operations', 'new_target', 'runner']],
     'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'state_view', 'topic_actions']],
 }
 # functions that a test puts its own in front of
 wrapped = {
+    'admin/new_target': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep'],
     'admin/operations': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep'],
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/addresses': ['getaddrinfo'],

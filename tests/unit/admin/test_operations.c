@@ -1,8 +1,6 @@
 /* The real operations on a polled cluster. Each request fails in each way; the outcome, record and undo are checked. */
 #include "controller/admin/lookup.h"
-#include "controller/client/messages.h"
-#include "tests/fixture/wire_json.h"
-#include "tests/unit/admin/admin_fixture.h"
+#include "tests/unit/admin/scripted_broker.h"
 
 /* JSON has ' for " in this file. */
 #define TOPIC(id, partitions)                                                                                          \
@@ -117,19 +115,6 @@ struct trial {
 };
 
 static struct trial *trial;
-static GPtrArray *documents;
-static gint64 now_us;
-
-static char *json(const char *text)
-{
-    return g_strdelimit(g_strdup(text), "'", '"');
-}
-
-static void put(const char *path, const char *text)
-{
-    g_autofree char *data = text ? json(text) : NULL;
-    node(path, data, 1, 0);
-}
 
 static bool has_both_parts_in_one_request(const struct operation_case *op)
 {
@@ -137,42 +122,6 @@ static bool has_both_parts_in_one_request(const struct operation_case *op)
 }
 
 /* ---- the cluster ---- */
-
-gint64 __wrap_g_get_monotonic_time(void);
-gint64 __wrap_g_get_monotonic_time(void)
-{
-    return now_us;
-}
-
-void __wrap_g_usleep(gulong us);
-void __wrap_g_usleep(gulong us)
-{
-    now_us += (gint64)us;
-}
-
-/* There is no client that could choose a listener. */
-const struct broker_endpoint *__wrap_client_endpoint(
-        const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why);
-const struct broker_endpoint *__wrap_client_endpoint(
-        const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why)
-{
-    return endpoints;
-}
-
-static void respond(struct client_question *q, const char *pattern, int first, int second)
-{
-    g_autofree char *quoted = json(pattern), *one = g_strdup_printf("%d", first), *two = g_strdup_printf("%d", second);
-    g_autoptr(GString) text = g_string_new(quoted);
-    g_string_replace(text, "$1", one, 0);
-    g_string_replace(text, "$2", two, 0);
-    const struct wire_message *message = wire_find(&kafka_responses, q->request->number);
-    void *response = wire_new(q->memory, message);
-    cJSON *fields = cJSON_Parse(text->str);
-    assert_non_null(fields);
-    g_ptr_array_add(documents, fields);
-    wire_fill(message->body, response, fields, q->memory);
-    q->answer(q, response, 0, NULL);
-}
 
 void __wrap_client_ask(struct client *c, struct client_question *q);
 void __wrap_client_ask(struct client *c, struct client_question *q)
@@ -221,12 +170,6 @@ static void await_moves(void *ctx, const GArray *moves)
     trial->awaited++;
 }
 
-static int describe_broker(
-        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
-{
-    return 0;
-}
-
 static int begin(void **state)
 {
     static const char *const nodes[][2] = {
@@ -249,19 +192,10 @@ static int begin(void **state)
     static const struct executor executor = {.polled = &cluster, .judges_values = true, .await_moves = await_moves};
     cluster = (struct polled_cluster){.read = read_cluster, .broker = -1};
     trial = *state;
-    now_us = 0;
-    documents = g_ptr_array_new_with_free_func((GDestroyNotify)cJSON_Delete);
-    live_begin(&executor);
-    actions.admin.brokers.describe = describe_broker;
+    scripted_begin(&executor);
     for (size_t i = 0; i < G_N_ELEMENTS(nodes); i++)
         put(nodes[i][0], nodes[i][1]);
     return 0;
-}
-
-static int end(void **state)
-{
-    g_ptr_array_unref(documents);
-    return live_end(state);
 }
 
 /* ---- what is expected ---- */
@@ -354,7 +288,7 @@ int main(void)
             if (!is_possible(&t))
                 continue;
             char *name = g_strdup_printf("%s, request %d: %s", t.op->name, t.target + 1, t.fault->name);
-            const struct CMUnitTest test = {name, test_trial, begin, end, g_memdup2(&t, sizeof t)};
+            const struct CMUnitTest test = {name, test_trial, begin, scripted_end, g_memdup2(&t, sizeof t)};
             g_array_append_val(tests, test);
             g_ptr_array_add(memory, name);
             g_ptr_array_add(memory, test.initial_state);
