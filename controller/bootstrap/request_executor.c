@@ -23,24 +23,36 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
     return 0;
 }
 
+static bool is_cordoned(const struct DescribeLogDirsResponse *response)
+{
+    bool some = false, usable = false;
+    WIRE_FOREACH (dir, response->Results) {
+        some |= dir->IsCordoned;
+        usable |= !dir->IsCordoned && dir->ErrorCode == KERR_NONE;
+    }
+    return some && !usable;
+}
+
 /* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
-static void find_cordoned(const struct admin *a, const GArray *live, GArray *cordoned)
+static int find_cordoned(const struct admin *a, const GArray *live, int32_t drained, GArray *cordoned, char **ret_why)
 {
     g_autoptr(GPtrArray) requests = request_list_new();
     for (guint i = 0; i < live->len; i++) {
-        g_ptr_array_add(requests, request_new(&DescribeLogDirsRequest_message, /* the first that tells */ 5));
-        writer_ask(a, g_array_index(live, int32_t, i), requests->pdata[i], SMALL_TIMEOUT_MS);
+        if (g_array_index(live, int32_t, i) == drained)
+            continue;
+        Request *r = request_new(&DescribeLogDirsRequest_message, /* the first that tells */ 5);
+        g_ptr_array_add(requests, r);
+        writer_ask(a, g_array_index(live, int32_t, i), r, SMALL_TIMEOUT_MS);
     }
-    for (guint i = 0; i < live->len; i++) {
-        const struct DescribeLogDirsResponse *response = request_wait(requests->pdata[i]);
-        bool some = false, usable = false;
-        for (int32_t k = 0; response && k < response->Results.n; k++) {
-            some |= response->Results.items[k].IsCordoned;
-            usable |= !response->Results.items[k].IsCordoned && response->Results.items[k].ErrorCode == KERR_NONE;
-        }
-        if (some && !usable)
-            g_array_append_val(cordoned, g_array_index(live, int32_t, i));
+    for (guint i = 0; i < requests->len; i++) {
+        Request *r = requests->pdata[i];
+        const struct DescribeLogDirsResponse *response = request_await_response(r);
+        if (!response && r->err != EOPNOTSUPP)
+            return explain(r->err, ret_why, "cannot tell whether broker %d takes new replicas: %s", r->broker, r->why);
+        if (response && is_cordoned(response))
+            g_array_append_val(cordoned, r->broker);
     }
+    return 0;
 }
 
 /* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
@@ -57,9 +69,7 @@ static int check_drain(const struct admin *a, int32_t broker, GArray *cordoned, 
     for (guint i = 0; err == 0 && i < live->len; i++)
         if (g_array_index(live, int32_t, i) == broker || !lookup_is_registered(a->mirror, broker))
             err = check_log_dirs(a, g_array_index(live, int32_t, i), ret_why);
-    if (err == 0)
-        find_cordoned(a, live, cordoned);
-    return err;
+    return err != 0 ? err : find_cordoned(a, live, broker, cordoned, ret_why);
 }
 
 static struct reading read_part(void *poller, const char *path, int64_t deadline_ms)
