@@ -153,20 +153,30 @@ static bool refuse_number(const struct topic_assignment *old, const char *topic,
     return false;
 }
 
+static void let_cluster_place(const struct actions *a, const struct request *r, const char *topic,
+        const struct topic_assignment *old, struct plan *ret)
+{
+    int32_t count = (int32_t)old->partitions->len + 1;
+    if (count == 1)
+        admin_create_topic(&a->admin, &(struct create_topic){.name = topic, .partitions = 1}, ret);
+    else
+        admin_add_partitions(&a->admin, &(struct add_partitions){.topic = topic, .count = count}, ret);
+    if (count > 1 && ret->type == PLAN_TXN) /* in case the broker does not show it yet */
+        ret->result_op = txn_create(ret->txn, r->path, NULL, 0);
+    /* Too few live brokers are EAGAIN from mkdir on every source. */
+    g_autoptr(BrokerIds) replicas = NULL;
+    g_autofree char *why = NULL;
+    if (ret->type == PLAN_REFUSE && ret->err == EINVAL && place_partition(a, topic, old, &replicas, &why) == EAGAIN)
+        ret->err = EAGAIN;
+}
+
 static void plan_grown(const struct actions *a, const struct request *r, const char *topic_path,
         const struct bytes *stored, const struct zstat *seen, struct topic_assignment *old, struct plan *ret)
 {
     struct broker_ids *replicas;
     char *why;
-    if (a->admin.executor->polled) { /* the cluster places it */
-        const char *topic = path_name(topic_path);
-        int32_t count = (int32_t)old->partitions->len + 1;
-        if (count == 1)
-            admin_create_topic(&a->admin, &(struct create_topic){.name = topic, .partitions = 1}, ret);
-        else
-            admin_add_partitions(&a->admin, &(struct add_partitions){.topic = topic, .count = count}, ret);
-        if (count > 1 && ret->type == PLAN_TXN) /* in case the broker does not show it yet */
-            ret->result_op = txn_create(ret->txn, r->path, NULL, 0);
+    if (a->admin.executor->polled) {
+        let_cluster_place(a, r, path_name(topic_path), old, ret);
         return;
     }
     int err = place_partition(a, path_name(topic_path), old, &replicas, &why);

@@ -331,6 +331,34 @@ recreate() {
     reason 'delete_topics/orders: mkdir -p has created this entry on its way'
 }
 
+@test "a broker without defaults in CreateTopics is sent the replication factor" {
+    echo '{"CreateTopics":3}' >"$P/max.ApiVersions"
+    writable
+    mkdir -p brokers/topics/counted/partitions/0
+    put brokers/topics/counts '{"partitions":2}'
+    is "$(jq -c '[.partitions[] | length]' "$H"/brokers/topics/{counted,counts}/.data | xargs)" '[1] [1,1]'
+}
+
+@test "an old broker is not asked for an internal topic, which it would create" {
+    echo '{"Metadata":7}' >"$P/max.ApiVersions"
+    writable
+    for name in __transaction_state __consumer_offsets missing; do
+        run ! append config/topics/$name segment.ms=900000
+        run ! mkdir admin/delete_topics/$name
+        run ! cat .state/brokers/1/metadata/$name/0
+    done
+    grep -aq missing "$P/bytes.Metadata" # control
+    run ! grep -aq -e __transaction_state -e __consumer_offsets "$P/bytes.Metadata"
+}
+
+@test "mkdir of a partition with too few live brokers is EAGAIN" {
+    other 'rm brokers/ids/{2,3}'
+    writable
+    refused 'Resource temporarily unavailable' mkdir brokers/topics/orders/partitions/2
+    other 'touch brokers/ids/2'
+    mkdir brokers/topics/orders/partitions/2
+}
+
 @test "the controller's progress is no new request for a plan" {
     writable
     other 'echo paused >.state/brokers/3/replication'

@@ -2,9 +2,10 @@
 
     kafka_proxy.py DIR PORT      prints its own port for the broker at PORT
 
-DIR/requests logs the name of each request. A file DIR/FAULT.REQUEST turns a fault on while it exists:
+DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A file DIR/FAULT.REQUEST turns a fault on while it exists:
 
     only.ApiVersions   lists the requests that are offered
+    max.ApiVersions    a JSON object with the highest version that is offered of some requests
     error.REQUEST      holds an error code, which replaces all codes in the response
     throttle.REQUEST   the next topic creation or deletion is refused as over the quota
     hangup.REQUEST     the request is applied, but the connection closes
@@ -60,6 +61,9 @@ def distort(name, request, response):
     response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
     if offered := fault('only', name):
         response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES[api['ApiKey']] in offered.split()]
+    if highest := json.loads(fault('max', name) or '{}'):
+        for api in response['ApiKeys']:
+            api['MaxVersion'] = highest.get(wire.NAMES[api['ApiKey']], api['MaxVersion'])
     if name == 'ApiVersions' and fault('expect', 'SaslAuthenticate'):
         response['ApiKeys'] += [{'ApiKey': key, 'MaxVersion': 1} for key, api in wire.NAMES.items() if api.startswith('Sasl')]
     if fault('applying', name):
@@ -78,8 +82,9 @@ def answer(broker, request):
     """None closes the connection."""
     key, version, correlation = struct.unpack_from('>hhi', request)
     name = wire.NAMES[key]
-    with LOCK, open(DIR / 'requests', 'a', encoding='utf-8') as log:
+    with LOCK, open(DIR / 'requests', 'a', encoding='utf-8') as log, open(DIR / f'bytes.{name}', 'ab') as dump:
         print(name, file=log)
+        dump.write(request)
         if LATE and not fault('late', LATE[0][0]):
             broker.exchange(LATE.pop()[1])
     if fault('late', name):
