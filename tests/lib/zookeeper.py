@@ -2,7 +2,7 @@
 import socket
 import struct
 
-CREATE, DELETE, GET_DATA, SET_DATA, GET_CHILDREN, MULTI = 1, 2, 4, 5, 8, 14
+CREATE, DELETE, GET_DATA, SET_DATA, SET_ACL, GET_CHILDREN, MULTI = 1, 2, 4, 5, 7, 8, 14
 NO_NODE = -101
 ANYBODY = struct.pack('>ii', 1, 31) + b'\0\0\0\5world\0\0\0\6anyone'
 
@@ -80,6 +80,12 @@ class Session:
     def set(self, path, data):
         if self.ask(SET_DATA, path, data) is None:
             raise RuntimeError(f'ZooKeeper: no {path}')
+
+    def set_writable(self, path, writable):
+        """Otherwise the node's ACL allows only READ and ADMIN."""
+        acl = struct.pack('>ii', 1, 31 if writable else 17) + ANYBODY[8:]
+        self._send(SET_ACL, buffer(path.encode()) + acl + struct.pack('>i', -1))
+        self._answer()
 
     def delete(self, path):
         self.ask(DELETE, path)

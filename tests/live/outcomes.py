@@ -1,5 +1,6 @@
 """The exit status, the logs and the cluster agree about each write, and editors' saves leave nothing behind."""
-from story import PLAN, equal, find, story, story_on, write_acls, write_json, write_plan
+from moves import moving
+from story import PLAN, equal, eventually, find, story, story_on, write_acls, write_json, write_plan
 
 SAVES = {
     'gio': 'gio save "$F" < "$W/text"',
@@ -119,6 +120,54 @@ def bad_input_is_refused_as_such(c):
     assert 'delete_topics' not in c.refused('rmdir brokers/topics/bad_input/partitions/0', 'EPERM')
 
 
+@story_on('zk')
+def a_plan_that_the_acl_of_zookeeper_refuses_is_not_recorded(c):
+    c.topic('forbidden_move')
+    with c.servers.session() as session:
+        session.set_writable('/admin', False)
+        try:
+            assert ' user ' not in c.logged('events', lambda: c.refused(write_plan('forbidden_move', [2]), 'EACCES'))
+        finally:
+            session.set_writable('/admin', True)
+    assert 'forbidden_move' not in c.read('.state/undo')
+    c.shows('replicas forbidden_move', '1')
+    c.sh(write_plan('forbidden_move', [2]))  # control
+    c.shows('replicas forbidden_move', '2')
+    moving(c)
+    c.given('delete forbidden_move')
+
+
+@story_on('kafka')
+def the_hint_for_an_encoded_acl_has_the_name_that_kafka_knows(c):
+    c.given('add-acl hinted/name LITERAL anna ALLOW')
+    find("--topic='?hinted/name", c.refused('rm kafka-acl/Topic/hinted%2Fname', 'EPERM'))
+
+
+@story_on('real')
+def undo_keeps_a_throttle_until_the_move_back_has_ended(c):
+    c.topic('slow_back', '1', 'retention.ms=-1')
+    c.produce('slow_back', size=10000)
+    c.mount()
+    c.sh("printf '%s.replication.throttled.replicas=*\\n' leader follower >> config/topics/slow_back")
+    c.sh(write_plan('slow_back', [2]))
+    c.settle()
+    c.shows('replicas slow_back', '2')
+    rates = 'set-config brokers/2 leader.replication.throttled.rate=', 'set-config brokers/1 follower.replication.throttled.rate='
+    try:
+        c.given(*(f'{rate}1' for rate in rates))
+        c.catch_up()
+        c.sh('cat .state/undo > "$W/undo"; { dash "$W/undo"; echo "status $?"; } > "$W/undo.log" 2>&1 &')
+        eventually(lambda: find('waiting for a move', (c.dir / 'undo.log').read_text()))
+        moving(c, slow_back=[1])
+        find('throttled', c.ask('config topics/slow_back'))
+    finally:
+        c.given(*rates)
+    equal(eventually(lambda: find(r'^status (\d+)', (c.dir / 'undo.log').read_text())), '0')
+    c.shows('replicas slow_back', '1')
+    c.intact('slow_back')
+    c.given('delete slow_back')
+
+
 @story_on('kafka4')
 def a_cordoned_broker_gets_no_new_replicas(c):
     c.topic('uncordoned')
@@ -126,6 +175,7 @@ def a_cordoned_broker_gets_no_new_replicas(c):
     try:
         c.sh('mkdir brokers/topics/uncordoned/partitions/{1,2,3}')
         c.shows('replica-counts uncordoned', '1/1/1/1')
+        assert '2' not in c.ask('replicas uncordoned')
     finally:
         c.sh('echo cordoned.log.dirs= >> config/brokers/2')
     assert not c.exists(PLAN)
