@@ -137,7 +137,7 @@ def a_plan_that_the_acl_of_zookeeper_refuses_is_not_recorded(c):
     c.given('delete forbidden_move')
 
 
-@story_on('kafka')
+@story_on('kraft')  # a znode's name cannot have a slash
 def the_hint_for_an_encoded_acl_has_the_name_that_kafka_knows(c):
     c.given('add-acl hinted/name LITERAL anna ALLOW')
     find("--topic='?hinted/name", c.refused('rm kafka-acl/Topic/hinted%2Fname', 'EPERM'))
