@@ -34,7 +34,7 @@ static bool is_cordoned(const struct DescribeLogDirsResponse *response)
 }
 
 /* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
-static int find_cordoned(const struct admin *a, const GArray *live, int32_t drained, GArray *cordoned, char **ret_why)
+static void find_cordoned(const struct admin *a, const GArray *live, int32_t drained, GArray *cordoned)
 {
     g_autoptr(GPtrArray) requests = request_list_new();
     for (guint i = 0; i < live->len; i++) {
@@ -44,15 +44,16 @@ static int find_cordoned(const struct admin *a, const GArray *live, int32_t drai
         g_ptr_array_add(requests, r);
         writer_ask(a, g_array_index(live, int32_t, i), r, SMALL_TIMEOUT_MS);
     }
+    g_autofree char *path = g_strdup_printf("/.state/plans/drain/%d", drained);
     for (guint i = 0; i < requests->len; i++) {
         Request *r = requests->pdata[i];
         const struct DescribeLogDirsResponse *response = request_await_response(r);
-        if (!response && r->err != EOPNOTSUPP)
-            return explain(r->err, ret_why, "cannot tell whether broker %d takes new replicas: %s", r->broker, r->why);
-        if (response && is_cordoned(response))
+        if (response && request_check(r, log_dirs_error(response), NULL) == 0 && is_cordoned(response))
             g_array_append_val(cordoned, r->broker);
+        else if (r->err != 0 && r->err != EOPNOTSUPP)
+            journal_error(a->errors, 0, path, "the plan may use broker %d, which may be down or cordoned: %s",
+                    r->broker, r->why);
     }
-    return 0;
 }
 
 /* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
@@ -69,7 +70,9 @@ static int check_drain(const struct admin *a, int32_t broker, GArray *cordoned, 
     for (guint i = 0; err == 0 && i < live->len; i++)
         if (g_array_index(live, int32_t, i) == broker || !lookup_is_registered(a->mirror, broker))
             err = check_log_dirs(a, g_array_index(live, int32_t, i), ret_why);
-    return err != 0 ? err : find_cordoned(a, live, broker, cordoned, ret_why);
+    if (err == 0)
+        find_cordoned(a, live, broker, cordoned);
+    return err;
 }
 
 static struct reading read_part(void *poller, const char *path, int64_t deadline_ms)

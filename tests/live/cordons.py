@@ -25,15 +25,13 @@ def a_plan_avoids_it(c):
     c.servers.stop(9)
     start_broker_9(c, 'cordoned.log.dirs=*\n')
     equal(targets(c.sh(DRAIN)), {2})
+    assert 'may use broker' not in c.read('.state/errors')
 
 
-def a_plan_avoids_it_after_a_crash(c):
+def a_plan_warns_of_it_after_a_crash(c):
     c.servers.kill(9)
-    status, output = c.attempt(DRAIN)
-    if status == 0:  # it is fenced already
-        equal(targets(output), {2})
-    else:
-        find('cannot tell whether broker 9', c.read('.state/errors'))
+    if 9 in targets(c.sh(DRAIN)):  # it is not fenced yet
+        find('WARN .*drain/1: the plan may use broker 9', c.read('.state/errors'))
     c.shows('brokers', '1 2')
     c.sh(f'{DRAIN} > {PLAN}')
     c.shows('replicas drained', '2/2/2/2')
@@ -45,4 +43,4 @@ def cordons(run):
     c.start('4.4.0')
     c.topic('drained', '1/1/1/1')
     run.test('cordons: a drain plan avoids a cordoned broker', a_plan_avoids_it, c)
-    run.test('cordons: a drain plan avoids a cordoned broker that has just crashed', a_plan_avoids_it_after_a_crash, c)
+    run.test('cordons: a drain plan warns of a broker that has just crashed', a_plan_warns_of_it_after_a_crash, c)
