@@ -2,12 +2,17 @@
 #include <string.h>
 #include "controller/config/sanitizer.h"
 #include "controller/kafka/acl.h"
+#include "fs/base/text.h"
 
 char *sanitizer_sanitize(const char *name, size_t len)
 {
     GString *s = g_string_sized_new(len + 16);
     for (size_t i = 0; i < len; i++) {
         unsigned char c = (unsigned char)name[i];
+        if (i + 1 < len && text_at_nul(name + i)) {
+            c = 0;
+            i++;
+        }
         if (g_ascii_isalnum(c) || c == '.' || c == '-' || c == '_')
             g_string_append_c(s, (char)c);
         else

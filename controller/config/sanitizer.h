@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Newly allocated. The name may contain NUL bytes. */
+/* Newly allocated. The name may contain NUL bytes, also as TEXT_NUL. */
 char *sanitizer_sanitize(const char *name, size_t len);
 /* Decodes form-URL-encoding, so a raw `+` is a space; false if a `%` is not followed by two hex digits. `*ret` is newly
  * allocated, ended by a NUL that `*ret_len` does not count. */

@@ -1,6 +1,7 @@
 #include "controller/kafka/json.h"
 
 #include <string.h>
+#include "fs/base/text.h"
 
 bool json_fail(char **ret_why, const char *fmt, ...)
 {
@@ -124,7 +125,7 @@ void json_append_string(GString *out, const char *text)
     g_string_append_c(out, '"');
     for (const char *run = text;;) {
         const char *p = run;
-        while ((unsigned char)*p >= 0x20 && *p != '"' && *p != '\\')
+        while ((unsigned char)*p >= 0x20 && *p != '"' && *p != '\\' && !text_at_nul(p))
             p++;
         g_string_append_len(out, run, p - run);
         if (*p == '\0')
@@ -134,6 +135,9 @@ void json_append_string(GString *out, const char *text)
         if (found != NULL) {
             g_string_append_c(out, '\\');
             g_string_append_c(out, to[found - from]);
+        } else if (text_at_nul(p)) {
+            g_string_append(out, "\\u0000");
+            p++;
         } else {
             g_string_append_printf(out, "\\u%04X", (unsigned char)*p);
         }

@@ -103,7 +103,9 @@ static bool read_body(struct call *call, struct wire_reader *in)
 {
     call->request = wire_decode(call->header.request, call->header.version, in, call->memory);
     call->response = wire_new(call->memory, call->header.response);
-    return call->request != NULL;
+    if (in->has_nul) /* ZooKeeper's names cannot hold it, and the tree's values may not */
+        wire_fail(in, "a string contains a NUL character");
+    return !in->why;
 }
 
 void apis_handle(struct server *s, struct connection *c, const uint8_t *data, size_t len)

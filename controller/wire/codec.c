@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <string.h>
+#include "fs/base/text.h"
 
 /* How many bytes a value of this type takes, here and on the wire. */
 static const uint8_t width[] = {
@@ -75,16 +76,31 @@ static int32_t read_length(struct decoder *d, unsigned size, bool nullable)
     return d->in->why ? 0 : (int32_t)len;
 }
 
+/* For a string that is not plain UTF-8: it is valid if only NULs are in the way. */
+static const char *copy_with_nuls(struct decoder *d, const char *text, size_t len)
+{
+    g_autoptr(GString) copy = g_string_sized_new(len + 1);
+    const char *end = text + len, *stop;
+    for (; !g_utf8_validate_len(text, (size_t)(end - text), &stop); text = stop + 1) {
+        if (*stop != '\0') {
+            wire_fail(d->in, "a string is not valid UTF-8");
+            return "";
+        }
+        g_string_append(g_string_append_len(copy, text, stop - text), TEXT_NUL);
+    }
+    g_string_append_len(copy, text, end - text);
+    d->in->has_nul = true;
+    return arena_text(d->memory, copy->str, copy->len);
+}
+
 static const char *read_string(struct decoder *d, bool nullable)
 {
     int32_t len = read_length(d, 2, nullable);
     if (len < 0)
         return NULL;
     const char *text = (const char *)wire_read_bytes(d->in, (size_t)len);
-    if (text && !g_utf8_validate(text, len, NULL)) {
-        wire_fail(d->in, "a string is not valid UTF-8");
-        len = 0;
-    }
+    if (text && !g_utf8_validate(text, len, NULL))
+        return copy_with_nuls(d, text, (size_t)len);
     return arena_text(d->memory, text, (size_t)len);
 }
 
@@ -160,6 +176,7 @@ static void read_tagged(struct decoder *d, const struct wire_struct *s, char *re
         struct wire_reader in = wire_reader_of(bytes, size);
         struct decoder inner = {&in, d->memory, d->version, d->flexible};
         read_field(&inner, f, ret + f->offset);
+        d->in->has_nul |= in.has_nul;
         if (in.why || wire_left(&in) > 0)
             wire_fail(d->in, in.why ? in.why : "a field is longer than its value");
     }
@@ -226,19 +243,32 @@ static void write_length(const struct encoder *e, int64_t len, unsigned size, bo
         wire_write_int(e->out, len, size);
 }
 
+static void write_string(const struct encoder *e, const char *text, bool nullable)
+{
+    if (!text) {
+        write_length(e, -1, 2, nullable);
+        return;
+    }
+    size_t len = strlen(text);
+    for (const char *nul = text; (nul = strstr(nul, TEXT_NUL)); nul += 2)
+        len--;
+    write_length(e, (int64_t)len, 2, nullable);
+    for (const char *nul; (nul = strstr(text, TEXT_NUL)); text = nul + 2) {
+        g_byte_array_append(e->out, (const uint8_t *)text, (guint)(nul - text));
+        wire_write_int(e->out, 0, 1);
+    }
+    g_byte_array_append(e->out, (const uint8_t *)text, (guint)strlen(text));
+}
+
 static void write_value(const struct encoder *e, const struct wire_field *f, bool nullable, const void *value)
 {
     switch (f->type) {
     case WIRE_STRUCT:
         write_struct(e, f->of, value);
         break;
-    case WIRE_STRING: {
-        const char *text = *(const char *const *)value;
-        size_t len = text ? strlen(text) : 0;
-        write_length(e, text ? (int64_t)len : -1, 2, nullable);
-        g_byte_array_append(e->out, (const uint8_t *)text, (guint)len);
+    case WIRE_STRING:
+        write_string(e, *(const char *const *)value, nullable);
         break;
-    }
     case WIRE_UUID:
         g_byte_array_append(e->out, value, sizeof(struct wire_uuid));
         break;

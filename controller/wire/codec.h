@@ -10,9 +10,9 @@
  *     wire_encode(&MetadataResponse_message, version, r, out);
  *
  * A version writes the fields that it has, and the others are left out. A field that a version does not have is read as
- * its default. Strings are UTF-8 and end with a NUL; a text that is not, or that has a NUL inside, is an error. Null is
- * NULL for a string, and `n` -1 for an array, so that loops need no other case; where a version knows no null, it is
- * written as empty.
+ * its default. Strings are UTF-8 and end with a NUL; a text that is not UTF-8 is an error. A NUL inside is read as
+ * TEXT_NUL (fs/base/text.h), which is written as NUL again. Null is NULL for a string, and `n` -1 for an array, so that
+ * loops need no other case; where a version knows no null, it is written as empty.
  *
  * What is decoded lies in the arena, none of it in the input. It takes memory by what was read, and not by a number
  * that somebody sent.

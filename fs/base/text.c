@@ -11,6 +11,12 @@ void text_append_printable(GString *out, const char *text, size_t len)
             text++;
             continue;
         }
+        if (end - text >= 2 && text_at_nul(text)) {
+            g_string_append_len(out, plain, text - plain);
+            g_string_append(out, "\\x00");
+            plain = text += 2;
+            continue;
+        }
         gunichar c = g_utf8_get_char_validated(text, end - text);
         bool bad = c == (gunichar)-1 || c == (gunichar)-2;
         size_t n = bad ? 1 : (size_t)(g_utf8_next_char(text) - text);
@@ -60,10 +66,14 @@ const char *text_clip(const char *text)
 static void append_escaped(GString *out, const char *text)
 {
     for (; *text; text++)
-        if (g_ascii_iscntrl(*text))
+        if (text_at_nul(text)) {
+            g_string_append(out, "\\x00");
+            text++;
+        } else if (g_ascii_iscntrl(*text)) {
             g_string_append_printf(out, "\\x%02X", (unsigned char)*text);
-        else
+        } else {
             g_string_append_c(out, *text);
+        }
 }
 
 void text_append_pair(GString *out, const char *key, const char *value)

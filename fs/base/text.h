@@ -1,6 +1,15 @@
 #pragma once
 /* Small things about text. Pure. */
 #include <glib.h>
+#include <stdbool.h>
+
+/* Kafka's strings may contain U+0000. A C string has these two bytes in its place, as in Java's modified UTF-8. They
+ * are not valid UTF-8, so they must be translated wherever such a string is sent, stored or shown. */
+#define TEXT_NUL "\xC0\x80"
+static inline bool text_at_nul(const char *text)
+{
+    return text[0] == TEXT_NUL[0] && text[1] == TEXT_NUL[1];
+}
 
 /* Appends `text` with every control character (C0, DEL, C1) and every byte that is not UTF-8 as `\xNN`, so that no
  * name can forge a line or drive a terminal. */

@@ -10,6 +10,7 @@
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
 #include "controller/wire/records.h"
+#include "fs/base/text.h"
 
 static const char *recording; /* a line an exchange: request and response as hexadecimal digits */
 
@@ -199,7 +200,8 @@ static void test_what_is_no_message(void **state)
     assert_string_equal(why_not(topic, 0, "0261" UUID "01630361626300"), "");
     assert_string_equal(why_not(topic, 0, "00" UUID "00"), "a required field is null");
     assert_string_equal(why_not(topic, 0, "02ff" UUID "00"), "a string is not valid UTF-8");
-    assert_string_equal(why_not(topic, 0, "0200" UUID "00"), "a string is not valid UTF-8");
+    assert_string_equal(why_not(topic, 0, "0300ff" UUID "00"), "a string is not valid UTF-8");
+    assert_string_equal(why_not(topic, 0, "03c080" UUID "00"), "a string is not valid UTF-8");
     assert_string_equal(why_not(topic, 0, "ffffffff0f61" UUID "00"), "it is truncated");
     assert_string_equal(why_not(topic, 0, "ffffffff1f" UUID "00"), "a number is too large");
     assert_string_equal(why_not(topic, 0, "ffffffffffff" UUID "00"), "a number is too long");
@@ -210,6 +212,21 @@ static void test_what_is_no_message(void **state)
             "a field is longer than its value");
 }
 
+static void test_nul_in_a_string_is_kept(void **state)
+{
+    g_autoptr(GByteArray) bytes = from_hex("07007a0000c3a9" UUID "00"), again = g_byte_array_new();
+    struct arena *memory = arena_new();
+    struct wire_reader in = wire_reader_of(bytes->data, bytes->len);
+    const struct TopicRecord *r = wire_decode(&TopicRecord_message, 0, &in, memory);
+    assert_non_null(r);
+    assert_true(in.has_nul);
+    assert_string_equal(r->Name, TEXT_NUL "z" TEXT_NUL TEXT_NUL "\xc3\xa9");
+    wire_encode(&TopicRecord_message, 0, r, again);
+    assert_int_equal(again->len, bytes->len);
+    assert_memory_equal(again->data, bytes->data, bytes->len);
+    arena_free(memory);
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
@@ -217,6 +234,7 @@ int main(int argc, char **argv)
             cmocka_unit_test(test_fields_have_kafkas_names),
             cmocka_unit_test(test_every_version_of_every_message),
             cmocka_unit_test(test_what_is_no_message),
+            cmocka_unit_test(test_nul_in_a_string_is_kept),
     };
     if (argc != 2)
         return EXIT_FAILURE;
