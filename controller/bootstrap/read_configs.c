@@ -9,6 +9,8 @@
 #include "fs/tree/path.h"
 
 enum { SOURCE_CLIENT_METRICS = 7, SOURCE_GROUP = 8 };
+/* Ends the search for single topics on a server that describes none. */
+enum { FAILURES_MAX = 32 };
 
 typedef struct DescribeConfigsRequest_DescribeConfigsResource Resource;
 typedef struct DescribeConfigsResponse_DescribeConfigsResult Result;
@@ -27,14 +29,19 @@ static int override_source(const Resource *resource)
     }
 }
 
-/* NULL: the key is not set at this level. For a broker, only the synonyms tell: the entry itself has the effective
- * value, which follows a change later, and the source of any synonym that overrides it. */
+/* NULL: the key is not set at this level. A broker's entry has the effective value, which follows a change later, and
+ * the source of any synonym that overrides it, so its synonyms decide. Some servers omit its own level there. */
 static const char *override_of(const struct DescribeConfigsResponse_DescribeConfigsResourceResult *entry, int source)
 {
-    WIRE_FOREACH (synonym, entry->Synonyms)
+    bool own = entry->ConfigSource == source;
+    if (own && source != SOURCE_DYNAMIC_BROKER && source != SOURCE_DYNAMIC_DEFAULT_BROKER)
+        return entry->Value ?: HIDDEN_VALUE;
+    WIRE_FOREACH (synonym, entry->Synonyms) {
         if (synonym->Source == source && strcmp(synonym->Name, entry->Name) == 0)
             return synonym->Value ?: HIDDEN_VALUE;
-    return entry->Synonyms.n <= 0 && entry->ConfigSource == source ? entry->Value ?: HIDDEN_VALUE : NULL;
+        own = own && synonym->Source != source;
+    }
+    return own ? entry->Value ?: HIDDEN_VALUE : NULL;
 }
 
 /* NULL: there is no node, as for any resource without overrides but a topic. */
@@ -83,26 +90,77 @@ static bool has_topic(const struct reader *r, const char *name)
     return shown || g_hash_table_contains(r->update.nodes, path);
 }
 
-int topic_configs_receive(struct reader *r, Request *request, char **ret_why)
+/* `result` NULL: the request's error is this topic's. */
+static void set_config(struct reader *r, const Request *request, const Resource *resource, const Result *result)
+{
+    const char *name = resource->ResourceName;
+    g_autofree char *path = path_join(PART_TOPIC_CONFIGS, name);
+    if (!has_topic(r, name))
+        return;
+    if (request->err != ENOENT)
+        g_hash_table_remove(r->vanished, name);
+    else if (mirror_exists(r->config.mirror, path) && g_hash_table_add(r->vanished, g_strdup(name)))
+        return; /* if it was deleted, the next poll removes it */
+    omission_note(r, path, request->err, request->why);
+    update_set(&r->update, path, result ? overrides_of(resource, result) : placeholder_for(request->err));
+}
+
+/* No topic is to blame. An outage keeps the last known data. */
+static void omit_config(struct reader *r, const char *name, int err)
+{
+    g_autofree char *path = path_join(PART_TOPIC_CONFIGS, name);
+    if (has_topic(r, name) && !(err == ETIMEDOUT && mirror_exists(r->config.mirror, path)))
+        update_set(&r->update, path, placeholder_for(err));
+}
+
+/* For a request without a usable response. After a timeout, a search for the topic would hold up everything else. */
+static bool topics_are_to_blame(struct reader *r, const Request *request)
+{
+    g_autoptr(Request) without_topics = describe_configs_request();
+    return request->err == ETIMEDOUT && request->elapsed_us / 1000 < SMALL_TIMEOUT_MS &&
+           connection_call(&r->connection, without_topics, SMALL_TIMEOUT_MS);
+}
+
+/* One topic can fail a whole request: Kafka cannot encode a value above 32 KB, for example. So the topics that have
+ * failed are requested again in halves. `failures`: how many requests in a row have described nothing. */
+static int receive_part(struct reader *r, Request *request, bool repeated, guint *failures, char **ret_why)
 {
     const struct DescribeConfigsRequest *body = request->body;
-    bool answered = connection_wait(&r->connection, request);
-    if (!answered || r->loaded)
+    if (!connection_wait(&r->connection, request) && !topics_are_to_blame(r, request)) {
         omission_note(r, PART_TOPIC_CONFIGS "/*", request->err, request->why);
+        WIRE_FOREACH (resource, body->Resources)
+            omit_config(r, resource->ResourceName, request->err);
+        return request->err == ETIMEDOUT ? explain(ETIMEDOUT, ret_why, "%s", request->why) : 0;
+    }
+    if (r->loaded)
+        omission_note(r, PART_TOPIC_CONFIGS "/*", 0, NULL);
+    g_autoptr(GPtrArray) again = g_ptr_array_new();
+    bool is_final = ++*failures > FAILURES_MAX || (repeated && body->Resources.n == 1);
     for (int32_t i = 0; i < body->Resources.n; i++) {
         const Resource *resource = &body->Resources.items[i];
         const Result *result = find_result(request, i);
-        g_autofree char *path = path_join(PART_TOPIC_CONFIGS, resource->ResourceName);
-        if (!has_topic(r, resource->ResourceName))
-            continue;
-        bool deleted = request->err == ENOENT; /* the next poll removes it */
-        bool keeps = (deleted || (!answered && request->err == ETIMEDOUT)) && mirror_exists(r->config.mirror, path);
-        if (answered && !keeps)
-            omission_note(r, path, request->err, request->why);
-        if (!keeps)
-            update_set(&r->update, path, result ? overrides_of(resource, result) : placeholder_for(request->err));
+        *failures = result ? 0 : *failures;
+        if (result || is_final || request->err == EACCES) /* brokers log each refusal */
+            set_config(r, request, resource, result);
+        else
+            g_ptr_array_add(again, (char *)resource->ResourceName);
     }
-    return !answered && request->err == ETIMEDOUT ? explain(ETIMEDOUT, ret_why, "%s", request->why) : 0;
+    int err = 0;
+    guint asked = 0;
+    for (guint half = (again->len + 1) / 2, n; err == 0 && asked < again->len; asked += n) {
+        n = MIN(half, again->len - asked);
+        g_autoptr(Request) part = topic_configs_send(r, (const char *const *)again->pdata + asked, n);
+        err = receive_part(r, part, /* repeated= */ true, failures, ret_why);
+    }
+    for (guint i = asked; i < again->len; i++)
+        omit_config(r, again->pdata[i], err);
+    return err;
+}
+
+int topic_configs_receive(struct reader *r, Request *request, char **ret_why)
+{
+    guint failures = 0;
+    return receive_part(r, request, /* repeated= */ false, &failures, ret_why);
 }
 
 /* ---- the others ---- */

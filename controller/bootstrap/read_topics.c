@@ -151,6 +151,7 @@ static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, c
     static const char *const parents[] = {PART_TOPICS, PART_TOPIC_CONFIGS, "/kraft/topics"};
     if (!is_gone(r->config.mirror, name, SEARCH(m->Topics, &(Topic){.Name = name}, compare_topics)))
         return;
+    g_hash_table_remove(r->vanished, name);
     for (size_t i = 0; i < G_N_ELEMENTS(parents); i++) {
         g_autofree char *path = path_join(parents[i], name);
         update_remove(&r->update, path);

@@ -155,6 +155,7 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
     r->update = (struct update){config->mirror, node_table_new(), config->publish, config->ctx};
     r->omissions = omissions_new();
     r->known = g_hash_table_new(NULL, NULL);
+    r->vanished = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     int err = connection_init(&r->connection, config->client, config->servers, config->cluster_id, ret_why);
     for (size_t i = 0; err == 0 && i <= G_N_ELEMENTS(settings); i++) {
         const struct part part = {.path = (char *)(i == 0 ? PART_TOPICS : settings[i - 1])};
@@ -178,5 +179,6 @@ void reader_close(struct reader *r)
     g_hash_table_unref(r->update.nodes);
     g_hash_table_unref(r->omissions);
     g_hash_table_unref(r->known);
+    g_hash_table_unref(r->vanished);
     g_free(r);
 }

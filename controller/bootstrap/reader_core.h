@@ -18,6 +18,7 @@ struct reader {
     GHashTable *omissions; /* subject -> struct omission */
     Request *moves;        /* the last ListPartitionReassignments that succeeded; may be NULL */
     GHashTable *known;     /* the ids of all brokers that are registered or hold replicas */
+    GHashTable *vanished;  /* the topics (a set) that their last DescribeConfigs did not find */
     bool loaded;           /* the first reading is complete */
 };
 

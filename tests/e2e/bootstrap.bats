@@ -102,6 +102,53 @@ recreate() {
     run -1 grep 'nothing found' .state/check
 }
 
+@test "an override is known by its source, although the synonyms omit it" {
+    other 'echo log.retention.ms=99 >config/brokers/2; echo log.roll.ms=900000 >"config/brokers/<default>"'
+    start_kafkafs -o refresh=0
+    diff -r -x changes "$H/config" "$M/config"
+    rm "$H/config/brokers/2" "$H/config/brokers/<default>" && other 'echo log.cleaner.threads=2 >config/brokers/2'
+    echo '{"Synonyms": [{"Name": "log.cleaner.threads", "Value": "1", "Source": 5}]}' >"$P/set.DescribeConfigs"
+    settle
+    diff -r -x changes "$H/config" "$M/config"
+}
+
+@test "a topic that cannot be described fails alone, with a reason" {
+    local how t
+    for t in a b c d e; do M=$H topic $t '{"0":[1]}'; done
+    other 'echo retention.ms=1 | tee config/topics/{a,b,c,d,e}'
+    echo hangup a e >"$P/spoil.DescribeConfigs"
+    writable
+    is "$(grep -sl retention config/topics/* | xargs basename -a | xargs)" 'b c d orders'
+    run -1 "$KAFKAFS" --dump "$C"
+    for how in own unknown missing all hangup; do
+        rm "$P/spoil.DescribeConfigs"
+        settle
+        cat config/topics/*
+        other "echo retention.ms=${#how}${RANDOM} >config/topics/c"
+        echo "$how d" >"$P/spoil.DescribeConfigs"
+        settle
+        [ $how != unknown ] || { cat config/topics/d && settle; } # at first, it counts as just deleted
+        refused "$ETIMEDOUT" cat config/topics/d
+        tail -n 1 .state/errors | grep '/config/topics/d.*cannot read it: .'
+        diff -r -x d "$H/config/topics" config/topics
+    done
+}
+
+@test "a server that describes no topic is not asked for each, and an outage keeps the configs" {
+    other 'mkdir -p brokers/topics/t{1..60}/partitions/0'
+    writable
+    touch "$P/hangup.DescribeConfigs"
+    settle
+    grep 1000 config/topics/orders
+    grep 'may be stale' .state/errors
+    mv "$P"/{hangup,error}.DescribeConfigs
+    echo -1 >"$P/error.DescribeConfigs"
+    : >"$P/requests"
+    settle
+    [ "$(sent DescribeConfigs)" -lt 60 ]
+    is "$(cat config/topics/* 2>&1 | grep -c "$ETIMEDOUT")" 61
+}
+
 @test "an own change shows at once, although the broker lags" {
     writable
     touch "$P"/stale.{Metadata,DescribeConfigs}

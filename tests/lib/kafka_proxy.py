@@ -13,6 +13,8 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     stale.REQUEST      each response is given three more times
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
     set.REQUEST        a JSON object of values for the fields of these names
+    spoil.DescribeConfigs     holds HOW and topics. A request that names one gets: `own`, an error for it; `unknown`, that it
+                       does not exist; `missing`, no result for it; `all`, an error for every topic; `hangup`, no response
     garble.REQUEST     holds a seed: values in the response change at random
     expect.SaslAuthenticate   the proxy offers SASL, and accepts a login that contains this text
 """
@@ -52,6 +54,17 @@ def garble(chance, key, value):
     if isinstance(value, str):
         return chance.choice(['', '..', 'a/b', '.data', '\n', 'x' * 300])
     return chance.choice([-1, 0, 3, 29, 127]) if isinstance(value, int) else value
+
+
+def spoil(response, how, *topics):
+    """None closes the connection."""
+    results = response['Results']
+    named = [result for result in results if result['ResourceName'] in topics]
+    for result in results if named and how == 'all' else named:
+        result.update(ErrorCode=3 if how == 'unknown' else -1, ErrorMessage='spoiled', Configs=[])
+        if how == 'missing':
+            results.remove(result)
+    return None if named and how == 'hangup' else response
 
 
 def distort(name, request, response):
@@ -98,6 +111,8 @@ def answer(broker, request):
         response = {'ErrorCode': 0 if accepted else 58}
     else:
         response = distort(name, request, wire.decode_response(key, version, broker.exchange(request))[1])
+    if (words := fault('spoil', name)) and not spoil(response, *words.split()):
+        return None
     message = wire.MESSAGES[name + 'Response']
     writer = wire.Writer(version, wire.has(message.flexible, version))
     writer.out += struct.pack('>i', correlation) + (b'\0' if writer.flexible and name != 'ApiVersions' else b'')
