@@ -10,6 +10,7 @@
 #include "controller/source/ensemble.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/store/tree_text.h"
 #include "fs/tree/path.h"
 
 #define SCHEME "kafka://"
@@ -46,7 +47,7 @@ static void visit_tree(struct mirror *m, const char *path, const struct source_r
     g_autoptr(Bytes) data = NULL;
     struct zstat stat;
     mirror_get(m, path, &data, &stat);
-    if (bytes_error(data) != 0 && data != &bytes_denied)
+    if (!tree_text_can_hold(data))
         return;
     /* The cluster tells no times or versions. Constant ones make equal clusters give equal dumps. */
     stat = (struct zstat){

@@ -11,8 +11,10 @@ static void add(struct mirror *m, const char *path, struct tree_text *text)
 {
     struct bytes *data = NULL;
     struct zstat stat;
-    if (mirror_get(m, path, &data, &stat) != ZOK)
+    if (mirror_get(m, path, &data, &stat) != ZOK || !tree_text_can_hold(data)) {
+        bytes_unref(data);
         return;
+    }
     tree_text_add(text, path, data, &stat);
     bytes_unref(data);
     g_autoptr(GPtrArray) names = mirror_children(m, path);

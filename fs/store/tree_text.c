@@ -46,6 +46,11 @@ void tree_text_free(struct tree_text *t)
     g_free(t);
 }
 
+bool tree_text_can_hold(const struct bytes *data)
+{
+    return bytes_error(data) == 0 || data == &bytes_denied;
+}
+
 void tree_text_add(void *tree_text, const char *path, struct bytes *data, const struct zstat *stat)
 {
     struct tree_text *t = tree_text;

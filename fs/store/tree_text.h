@@ -20,6 +20,9 @@ struct tree_text;
 
 struct tree_text *tree_text_new(void);
 void tree_text_free(struct tree_text *t);
+/* False: the node and all below it must be left out. A placeholder is written as empty data, which is read as denied.
+ */
+bool tree_text_can_hold(const struct bytes *data);
 /* Adds a node, in any order: a visitor for store_load(). */
 void tree_text_add(void *tree_text, const char *path, struct bytes *data, const struct zstat *stat);
 /* Writes all of it. 0 or -EIO. */

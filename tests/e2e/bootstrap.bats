@@ -149,6 +149,19 @@ recreate() {
     is "$(cat config/topics/* 2>&1 | grep -c "$ETIMEDOUT")" 61
 }
 
+@test "the last tree has the nodes of a dump, and only a refusal reads as one" {
+    other 'rm brokers/ids/2'
+    echo 54 >"$P/error.DescribeAcls"
+    writable
+    diff <(contents) <("$KAFKAFS" --dump "$C" | sed -E 's/ [a-zA-Z]+=[0-9]+//g')
+    run -0 "$KAFKAFS" --check --fail-on= - <.state/last
+    [[ $output != *"$EACCES"* ]]
+    echo 31 >"$P/error.DescribeAcls"
+    settle
+    run "$KAFKAFS" --check - <.state/last
+    [[ $output == *"/kafka-acl ($EACCES)"*'unreadable nodes'* ]]
+}
+
 @test "an own change shows at once, although the broker lags" {
     writable
     touch "$P"/stale.{Metadata,DescribeConfigs}
