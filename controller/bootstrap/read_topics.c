@@ -123,6 +123,9 @@ static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
         add_assignment(r, t, p, fresh_moves, a);
         if (p->ErrorCode == KERR_LISTENER_NOT_FOUND)
             omission_note(r, "some leaders", EOPNOTSUPP, "they lack this listener, and are shown as -1");
+        if (p->ReplicaNodes.n <= 0)
+            omission_note(r, "the replicas of some partitions", EOPNOTSUPP,
+                    "the cluster does not list them, so [] in an assignment or ISR means unknown");
     }
     update_set(&r->update, path, topic_assignment_encode(a));
 }

@@ -130,6 +130,8 @@ static char *say_what_is_not_shown(const struct check *c, const struct check_sou
                 c->settings->len < g_hash_table_size(c->live) ? "settings of some brokers, " : "");
     if (g_hash_table_size(c->live) == 0)
         g_string_append(out, "which brokers are down (none is registered), ");
+    if (c->unlisted)
+        g_string_append(out, "partitions whose replicas the cluster does not list, ");
     append_unreadable(c, out);
     if (c->dialect.admin_api)
         g_string_append(out, "topics that this user may not describe, ");

@@ -182,7 +182,7 @@ static bool broker_has_retired(struct look *l)
     const struct entity *e = l->thing;
     int32_t id;
     return e->config && e->config->child && broker_name(l, &id) && id >= 0 && !is_live(l->check, id) &&
-           !g_hash_table_contains(l->check->hosts, GINT_TO_POINTER(id));
+           !l->check->unlisted && !g_hash_table_contains(l->check->hosts, GINT_TO_POINTER(id));
 }
 
 #define NO_BROKER "is neither a broker id nor <default>; " BROKERS_FAIL ", and " MIGRATION_CRASHES

@@ -28,7 +28,8 @@ static bool is_no_replica(struct look *l)
     if (o->log->topic_id[0] && o->topic->topic_id[0] && strcmp(o->log->topic_id, o->topic->topic_id) != 0)
         return phrase(l, "origin", "a deleted topic of the same name");
     const struct partition_assignment *p = topic_assignment_find(o->topic, o->log->partition);
-    return p && !broker_ids_contain(p->replicas, o->broker) && phrase(l, "origin", "a replica that was moved away");
+    return p && p->replicas->n > 0 && !broker_ids_contain(p->replicas, o->broker) &&
+           phrase(l, "origin", "a replica that was moved away");
 }
 
 static const struct rule leftovers[] = {

@@ -81,6 +81,7 @@ struct check {
     bool has_topic_ids;    /* one of the topics has, so all should */
     bool has_run;          /* a broker or a controller has used this tree */
     bool reassigning;      /* a partition is being moved */
+    bool unlisted;         /* the cluster does not list the replicas of a partition, so `hosts` is incomplete */
     unsigned topics, partitions, entities, acls; /* how much has been looked at */
 };
 

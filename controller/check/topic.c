@@ -163,6 +163,7 @@ static void add_hosts(struct check *c, const struct topic *t)
                 &g_array_index(t->assignment->partitions, struct partition_assignment, i);
         for (uint32_t r = 0; r < p->replicas->n; r++)
             g_hash_table_add(c->hosts, GINT_TO_POINTER(p->replicas->id[r]));
+        c->unlisted = c->unlisted || (c->dialect.admin_api && p->replicas->n == 0);
         c->reassigning = c->reassigning || p->adding->n > 0 || p->removing->n > 0;
     }
     c->partitions += t->assignment->partitions->len;

@@ -149,6 +149,19 @@ recreate() {
     is "$(cat config/topics/* 2>&1 | grep -c "$ETIMEDOUT")" 61
 }
 
+@test "replicas that the server does not list are reported as unknown" {
+    other 'echo log.cleaner.threads=2 >config/brokers/2'
+    echo '{"ReplicaNodes": [], "IsrNodes": []}' >"$P/set.Metadata"
+    writable
+    is "$(leader orders 1)" 3
+    grep 'cannot read the replicas' .state/errors
+    grep '^not checked: .*partitions whose replicas' .state/check
+    run -0 "$KAFKAFS" --check --fail-on=error,kraft,note "$C"
+    [[ $output == *'left out the replicas'*'not checked: '*'partitions whose replicas'* ]]
+    "$KAFKAFS" --dump "$C" | sed '\,^/brokers/ids/2 ,d' >"$W/dump"
+    "$KAFKAFS" --check --fail-on=note "$W/dump" # broker 2 may well have replicas
+}
+
 @test "the last tree has the nodes of a dump, and only a refusal reads as one" {
     other 'rm brokers/ids/2'
     echo 54 >"$P/error.DescribeAcls"
