@@ -94,8 +94,10 @@ static bool names_nobody(struct look *l, const struct reassignment_entry *e)
 static bool names_gone(struct look *l, const struct reassignment_entry *e)
 {
     for (uint32_t r = 0; r < e->replicas->n; r++)
-        if (!is_live(l->check, e->replicas->id[r]))
-            return fact(l, "broker", "%d", e->replicas->id[r]);
+        if (!is_live(l->check, e->replicas->id[r])) {
+            g_autofree char *id = g_strdup_printf("%d", e->replicas->id[r]);
+            return fact(l, "broker", "%s", id) && wait_for(l, id);
+        }
     return false;
 }
 
@@ -136,7 +138,8 @@ static const struct rule reassignment[] = {
         {"reassign-to-dead", CHECK_KRAFT, COST_NO_START, request_moves_to_gone,
                 "the plan moves partition {partition} of topic {topic} to broker {broker}, which is not registered; "
                 "the move cannot finish, and a migration waits for that broker",
-                .cures = {"# start the broker, or cancel all moves of this plan: rm admin/reassign_partitions\n"}},
+                .cures = {"# only if the broker is permanently lost, cancel all moves of this plan: "
+                          "rm admin/reassign_partitions\n"}},
 };
 
 /* ---- /admin/preferred_replica_election ---- */

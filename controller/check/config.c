@@ -182,7 +182,7 @@ static bool broker_has_retired(struct look *l)
     const struct entity *e = l->thing;
     int32_t id;
     return e->config && e->config->child && broker_name(l, &id) && id >= 0 && !is_live(l->check, id) &&
-           !l->check->unlisted && !g_hash_table_contains(l->check->hosts, GINT_TO_POINTER(id));
+           !l->check->unlisted && !g_hash_table_contains(l->check->hosts, GINT_TO_POINTER(id)) && wait_for(l, e->name);
 }
 
 #define NO_BROKER "is neither a broker id nor <default>; " BROKERS_FAIL ", and " MIGRATION_CRASHES
@@ -193,8 +193,9 @@ static const struct rule brokers[] = {
         {"broker-config-name-empty", CHECK_ERROR, COST_HEADLESS, is_no_broker_and_empty,
                 "the name of this empty config, {name}, " NO_BROKER, .cures = {"{rm} {node}\n"}},
         {"broker-config-retired", CHECK_NOTE, COST_NOTHING, broker_has_retired,
-                NOTE_EVERYWHERE("broker {name} is not registered and has no replicas; this config is left over from a "
-                                "removed broker"),
+                NOTE_EVERYWHERE(
+                        "broker {name} is not registered and has no replicas; unless it returns, this config is "
+                        "left over from a removed broker"),
                 .cures = {NULL}},
 };
 

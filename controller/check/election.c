@@ -29,7 +29,9 @@ static bool controller_is_gone(struct look *l)
 {
     const struct node *n = l->thing;
     int32_t id = (int32_t)node_number(n, "brokerid", -1);
-    return (n->stat.ephemeral_owner == 0 || !is_live(l->check, id)) && fact(l, "id", "%d", id);
+    g_autofree char *name = g_strdup_printf("%d", id);
+    fact(l, "id", "%s", name);
+    return n->stat.ephemeral_owner == 0 ? certain(l) : !is_live(l->check, id) && wait_for(l, name);
 }
 
 #define IS_IT_RUNNING                                                                                                  \
@@ -50,7 +52,8 @@ static const struct rule controller[] = {
                 .cures = {IS_IT_RUNNING "# if none is running: rm controller\n"}},
         {"controller-persistent", CHECK_ERROR, COST_CONTROLLER, controller_is_gone,
                 "the controller node of broker {id} is stale and does not expire; the cluster has no controller",
-                .cures = {"{rm} {node}\n"}},
+                .cures = {"{certain}{rm} {node}\n", "# only if the broker is permanently lost, and the node outlasts "
+                                                    "its session timeout: {rm} {node}\n"}},
 };
 
 /* ---- /controller_epoch ---- */

@@ -138,9 +138,21 @@ static bool give_state(struct look *l)
 
 /* ---- the rules ---- */
 
+/* A controller writes the first state of a partition only when one of its brokers is running. */
+static bool wait_if_absent(struct look *l, const struct broker_ids *replicas)
+{
+    for (uint32_t i = 0; i < replicas->n; i++)
+        if (is_live(l->check, replicas->id[i]))
+            return true;
+    return phrase(l, "wait",
+            "# wait for the brokers of a new partition, or start them: it then gets its state\n"
+            "# only if a partition had a state before:\n");
+}
+
 static bool is_missing(struct look *l)
 {
-    return !((const struct partition *)l->thing)->exists && give_state(l);
+    const struct partition *p = l->thing;
+    return !p->exists && give_state(l) && wait_if_absent(l, p->assignment->replicas);
 }
 
 static bool is_null(struct look *l)
@@ -220,7 +232,8 @@ static bool has_no_leader(struct look *l)
     const struct partition *p = l->thing;
     for (uint32_t i = 0; p->state.leader < 0 && i < p->state.isr->n; i++)
         if (g_hash_table_contains(l->check->live, GINT_TO_POINTER(p->state.isr->id[i])))
-            return fact(l, "follower", "%d", p->state.isr->id[i]);
+            return fact(l, "follower", "%d", p->state.isr->id[i]) &&
+                   phrase(l, "wait", "# wait for the broker if it is stopping or starting\n");
     return false;
 }
 
@@ -269,8 +282,8 @@ static const struct rule contents[] = {
         {"state-leader-none-isr-empty", CHECK_ERROR, COST_CONTROLLER, has_neither_leader_nor_isr,
                 "the partition has no leader and its ISR is empty; it stays offline", WRITE_STATE,
                 .kraft = {CHECK_ERROR, "the partition is offline, and recovers when an eligible leader replica returns",
-                        {"# start the brokers that are listed under Elr or LastKnownElr. An unclean election would "
-                         "lose messages\n"
+                        {"# wait for the brokers that are listed under Elr or LastKnownElr, or start them. An unclean "
+                         "election would lose messages\n"
                          "# kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic={topic}\n"}}},
         {"state-isr-empty", CHECK_ERROR, COST_DATA, has_empty_isr,
                 "the ISR is empty; writes to the partition fail after the next broker restart, and a migration leaves "
@@ -303,10 +316,13 @@ static const struct rule contents[] = {
 static bool are_all_missing(struct look *l)
 {
     const struct topic *t = l->thing;
-    guint n = 0;
-    for (guint i = 0; i < t->assignment->partitions->len; i++)
-        n += g_array_index(t->assignment->partitions, struct partition_assignment, i).replicas->n > 0;
-    return t->n_nodes == 0 && n > 0 && !check_is_unreadable(l->check, l->path);
+    bool assigned = false;
+    for (guint i = 0; t->n_nodes == 0 && !assigned && i < t->assignment->partitions->len; i++) {
+        const struct broker_ids *ids =
+                g_array_index(t->assignment->partitions, struct partition_assignment, i).replicas;
+        assigned = ids->n > 0 && wait_if_absent(l, ids);
+    }
+    return assigned && !check_is_unreadable(l->check, l->path);
 }
 
 static const struct rule topics[] = {

@@ -42,7 +42,7 @@ static bool has_live_isr(const struct check *c, const struct topic *t, const str
 
 /* ---- facts ---- */
 
-/* The brokers that are gone and hold a replica, as the fact `brokers`. False: there is none. */
+/* The brokers that are gone and hold a replica, as the facts `brokers` and `wait`. False: there is none. */
 static bool give_gone(struct look *l)
 {
     const struct topic *t = l->thing;
@@ -54,7 +54,7 @@ static bool give_gone(struct look *l)
             if (!is_live(l->check, ids->id[r]) && g_hash_table_add(seen, GINT_TO_POINTER(ids->id[r])))
                 g_string_append_printf(gone, "%s%d", gone->len > 0 ? "," : "", ids->id[r]);
     }
-    return gone->len > 0 && fact(l, "brokers", "%s", gone->str);
+    return gone->len > 0 && fact(l, "brokers", "%s", gone->str) && wait_for(l, gone->str);
 }
 
 /* A request for admin/reassign_partitions, as the fact `request`. `choose` gives the new list, NULL: not this one. */
@@ -186,40 +186,42 @@ static bool is_partly_gone(struct look *l)
 
 #define GONE "brokers that are not registered ({brokers})"
 #define FENCED "brokers that are fenced or not registered ({brokers})"
+#define ONLY_IF_LOST "# only if these brokers are permanently lost, "
 #define WAITS "a migration waits for them indefinitely"
 
 static const struct rule gone[] = {
         {"topic-all-replicas-retired", CHECK_ERROR, COST_NO_START, is_all_gone,
                 "partition {partition} is unavailable: all of its in-sync replicas are on " GONE "; " WAITS,
-                .cures = {"# start these brokers: they have the messages\n"
-                          "# if their disks are lost, so is the partition. This deletes the whole topic:\n"
+                .cures = {"# the messages return with these brokers\n"
+                          "# only if their disks are permanently lost, so is the partition. This deletes the whole "
+                          "topic:\n"
                           "# mkdir admin/delete_topics/{name}\n"},
                 .admin_api = true,
                 .kraft = {CHECK_ERROR,
                         "partition {partition} is offline until one of its last in-sync replicas returns; the topic "
                         "has replicas on " FENCED,
-                        {"# start these brokers with their log dirs. An unclean election would lose messages\n"}}},
+                        {"# keep the log dirs of these brokers. An unclean election would lose messages\n"}}},
         {"topic-reassigning-to-dead", CHECK_KRAFT, COST_NO_START, moves_to_gone,
                 "partition {partition} is being moved to " GONE "; the move cannot finish, and " WAITS,
-                .cures = {"# start these brokers, or cancel the move:\necho {request} > admin/reassign_partitions\n",
-                        "# start these brokers. Cancel the move only if another replica has the whole log:\n"
-                        "# kafka-reassign-partitions.sh --cancel\n"},
+                .cures = {ONLY_IF_LOST "cancel the move:\n# echo {request} > admin/reassign_partitions\n",
+                        ONLY_IF_LOST "and another replica has the whole log, cancel the move:\n"
+                                     "# kafka-reassign-partitions.sh --cancel\n"},
                 .admin_api = true, .kraft = {CHECK_NOTE, "the move of partition {partition} waits for " FENCED}},
         {"topic-replica-retired", CHECK_KRAFT, COST_NO_START, is_partly_gone,
                 "the topic has replicas on " GONE "; " WAITS,
                 .cures = {"{leaving}# moves in progress will remove these replicas: cat "
                           ".state/partitions/reassigning\n",
-                        "# start these brokers. If broker {drain} is permanently lost, "
+                        "# only if broker {drain} is permanently lost, "
                         "this plan moves its replicas of all topics:\n"
                         "# cat .state/plans/drain/{drain} > admin/reassign_partitions\n"
                         "# if that fails, .state/errors names the partition to repair first\n",
-                        "{no_spare}# start these brokers, or add new ones: too few are left to take over the replicas\n"
-                        "# or lower the replication factor, if min.insync.replicas allows it:\n"
+                        "{no_spare}" ONLY_IF_LOST "add new ones: too few are left to take over the replicas\n"
+                        "# if they cannot be replaced, and min.insync.replicas allows it, lower the replication "
+                        "factor:\n"
                         "# echo {request} > admin/reassign_partitions\n",
-                        "# start these brokers. If they are permanently lost, fill in a replacement for each BROKER:\n"
-                        "echo {request} > admin/reassign_partitions\n",
-                        "# start these brokers. If they are permanently lost, "
-                        "move the replicas with kafka-reassign-partitions.sh\n"},
+                        ONLY_IF_LOST "fill in a replacement for each BROKER:\n"
+                                     "echo {request} > admin/reassign_partitions\n",
+                        ONLY_IF_LOST "move the replicas with kafka-reassign-partitions.sh\n"},
                 .admin_api = true, .kraft = {CHECK_NOTE, "the topic has replicas on " FENCED}},
 };
 
@@ -276,9 +278,8 @@ static const struct rule deletions[] = {
                           "# sed -i -E 's/(\"(adding|removing)_replicas\" *: *)[{][^}]*/\\1{/g' "
                           "brokers/topics/{name}/.data\n"}},
         {"delete-stuck", CHECK_NOTE, COST_NOTHING, waits_for_gone, "the deletion waits for " GONE,
-                .cures = {"# start these brokers, or " CANCEL_AND_DELETE,
-                        "# start these brokers. If one is permanently lost, start a broker with its id and empty log "
-                        "dirs\n"
+                .cures = {ONLY_IF_LOST CANCEL_AND_DELETE,
+                        "# only if one is permanently lost, start a broker with its id and empty log dirs\n"
                         "# first check .state/partitions/unavailable: an empty broker that leads one of those "
                         "partitions loses its messages\n"}},
         {"delete-reassigning", CHECK_NOTE, COST_NOTHING, is_being_moved,

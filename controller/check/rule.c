@@ -55,6 +55,14 @@ bool certain(struct look *l)
     return phrase(l, "certain", "");
 }
 
+bool wait_for(struct look *l, const char *brokers)
+{
+    char *line = strchr(brokers, ',')
+                         ? g_strdup_printf("# wait for brokers %s if they are restarting, or start them\n", brokers)
+                         : g_strdup_printf("# wait for broker %s if it is restarting, or start it\n", brokers);
+    return add_fact(l, "wait", line, /* ours= */ true);
+}
+
 static const struct fact *find_fact(const struct look *l, const char *name, size_t len)
 {
     for (guint i = l->facts->len; i-- > 0;) {
@@ -157,13 +165,14 @@ static void add_finding(struct look *l, const struct rule *rule)
     bool own_cures = d->kraft && rule->kraft.cures[0];
     g_autofree char *cure = choose_cure(l, own_cures ? rule->kraft.cures : rule->cures);
     bool other_mount = d->kraft && !d->admin_api && !own_cures && *cure; /* a metadata log is read-only */
+    g_autofree char *wait = expand(l, "{wait}", append_quoted);
     struct finding *f = g_new0(struct finding, 1);
     f->rule = rule->name;
     f->level = d->kraft ? rule->kraft.level : rule->level;
     f->cost = rule->cost;
     f->path = g_strdup(l->path);
     f->words = expand(l, words, append_printable);
-    f->cure = g_strconcat(other_mount ? "# writes need a kafka:// mount with -o write\n" : "", cure, NULL);
+    f->cure = g_strconcat(wait ?: "", other_mount ? "# writes need a kafka:// mount with -o write\n" : "", cure, NULL);
     g_assert(f->words);
     g_ptr_array_add(l->check->findings, f);
 }

@@ -11,6 +11,10 @@
  * capital letters, which the mount refuses as long as it is not filled, or stands behind a `#`. Nothing in a `#` line
  * needs a closing quote: some shells read those lines, too.
  *
+ * A tree does not show whether an absent broker will return. A rule that its absence can trip gives the fact `wait`,
+ * which becomes the first line of the cure. Any step that a returning broker makes needless stands behind a `#`, or has
+ * a gap, and follows the condition that the broker is permanently lost.
+ *
  * A repair must work in a guarded live mount, or name the option that it needs. A raw mount validates nothing, so its
  * placeholders are shell variables: ${NAME:?}. A command behind a `#` ends the line, and follows "# " or ": ".
  */
@@ -113,6 +117,8 @@ bool fact(struct look *l, const char *name, const char *fmt, ...) __attribute__(
 bool phrase(struct look *l, const char *name, const char *words);
 /* Gives the empty fact `certain`, which stands in cures that are safe only where a rule has looked at more. */
 bool certain(struct look *l);
+/* Gives the usual `wait` for these brokers, such as "3" or "3,4". Returns true. */
+bool wait_for(struct look *l, const char *brokers);
 
 /* ---- reading ---- */
 

@@ -275,6 +275,84 @@ static void test_moves(void **state)
     check_report_free(r);
 }
 
+/* ---- absent brokers ---- */
+
+/* Waiting comes first. No command precedes a condition, and none runs as printed. */
+static void expect_patience(const struct finding *f)
+{
+    g_auto(GStrv) lines = g_strsplit(f->cure, "\n", -1);
+    bool good = g_str_has_prefix(f->cure, "# wait for "), conditional = false;
+    for (char **line = lines; good && **line; line++) {
+        conditional = conditional || g_str_has_prefix(*line, "# only if ");
+        if (g_regex_match_simple("> |\\b(rm|rmdir|mkdir) |--cancel|empty log|replication factor", *line, 0, 0))
+            good = conditional && (**line == '#' || strstr(*line, "BROKER") || g_str_equal(f->rule, "state-missing"));
+    }
+    if (!good)
+        fail_msg("%s:\n%s", f->rule, f->cure);
+}
+
+static struct check_report *check_with_brokers(const char *tree, const char *ids)
+{
+    g_autoptr(GString) text = g_string_new(tree);
+    for (; *ids; ids++)
+        g_string_append_printf(text,
+                "/brokers/ids/%c ephemeralOwner=9 "
+                "data={\"version\":1,\"host\":\"b\",\"port\":1,\"jmx_port\":-1,\"rack\":\"z\"}\n",
+                *ids);
+    return check_text(text->str, NULL);
+}
+
+/* Compares the findings with and without brokers 7 and 8. Adds the rules that differ to `seen`. */
+static void compare_absence(const char *tree, GHashTable *seen)
+{
+    static const char *const spares[] = {"", "56"};
+    for (size_t s = 0; s < G_N_ELEMENTS(spares); s++) {
+        g_autofree char *all = g_strconcat(spares[s], "78", NULL);
+        struct check_report *up = check_with_brokers(tree, all), *down = check_with_brokers(tree, spares[s]);
+        for (guint i = 0; i < down->findings->len; i++) {
+            const struct finding *f = down->findings->pdata[i], *before = find(up, f->rule);
+            if (before && (!g_str_has_prefix(f->cure, "# wait") || g_str_equal(before->cure, f->cure)))
+                continue;
+            expect_patience(f);
+            g_hash_table_add(seen, (char *)f->rule);
+        }
+        check_report_free(up);
+        check_report_free(down);
+    }
+}
+
+static void test_findings_of_an_absent_broker_begin_with_waiting(void **state)
+{
+    static const char *const variants[][2] = {
+            {"/brokers/seqid", "/brokers/seqid"},
+            {"\"brokerid\":1", "\"brokerid\":7"},
+            {"\"0\":[1,7]", "\"0\":[1,7,8]"},
+            {"\"0\":[1],", "\"0\":[7],"},
+            {"\"0\":[1,2]", "\"0\":[1,7]"},
+    };
+    static const char *const kinds[] = {
+            "", "/kraft\n", "/cluster/origin data=admin-api\n", "/kraft\n/cluster/origin data=admin-api\n"};
+    static const char *const expected[] = {"topic-all-replicas-retired", "topic-reassigning-to-dead",
+            "topic-replica-retired", "delete-stuck", "reassign-to-dead", "broker-config-retired", "state-missing",
+            "state-partitions-missing", "controller-persistent"};
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) rules = check_tree_rules();
+    for (guint i = 0; i < rules->len; i++) {
+        g_autofree char *tree = check_tree(rules->pdata[i], false);
+        if (!strstr(tree, "\n/cluster ") || strstr(tree, "\n/brokers/ids/7 ")) /* the added lines would not load */
+            continue;
+        for (size_t v = 0; v < G_N_ELEMENTS(variants); v++)
+            for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++) {
+                g_autoptr(GString) text = g_string_new(tree);
+                if (g_string_replace(text, variants[v][0], variants[v][1], 0) > 0)
+                    compare_absence(g_string_append(text, kinds[k])->str, seen);
+            }
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(expected); i++)
+        if (!g_hash_table_contains(seen, expected[i]))
+            fail_msg("no absent broker has tripped %s", expected[i]);
+}
+
 /* ---- reports ---- */
 
 static void test_accepted(void **state)
@@ -429,6 +507,7 @@ int main(void)
             cmocka_unit_test(test_log_dir_offline),
             cmocka_unit_test(test_cures_that_would_lose_something),
             cmocka_unit_test(test_moves),
+            cmocka_unit_test(test_findings_of_an_absent_broker_begin_with_waiting),
             cmocka_unit_test(test_accepted),
             cmocka_unit_test(test_hostile_names),
             cmocka_unit_test(test_many_of_a_rule),
