@@ -3,6 +3,7 @@ import contextlib
 import itertools
 import os
 import select
+import shutil
 import socket
 import statistics
 import struct
@@ -21,7 +22,9 @@ import servers  # noqa: E402
 from ports import reserve_ports  # noqa: E402
 
 PARTITIONS = 3
+GROUPS = [f'g{i:02d}' for i in range(50)]
 KAFKA = '4.4.0'
+CONFIGS_TOOL = 'kafka.admin.ConfigCommand', '--entity-type', 'topics'
 
 
 class Bare(kafka_wire.Broker):
@@ -81,14 +84,37 @@ def mounted(port, *options):
         process.wait()
 
 
+def topic_names(tools, count):
+    return [f't{i:06d}' for i in range(count // tools.SCALE)]
+
+
 def create_topics(bare, names):
-    for at in range(0, len(names), 500):
+    """Those that are missing."""
+    missing = sorted(set(names) - {t['Name'] for t in bare.ask('Metadata', 12, Topics=None)['Topics']})
+    for at in range(0, len(missing), 500):
         topics = [{'Name': name, 'NumPartitions': PARTITIONS, 'ReplicationFactor': 1,
-                   'Configs': [{'Name': 'segment.ms', 'Value': '900000'}]} for name in names[at:at + 500]]
+                   'Configs': [{'Name': 'segment.ms', 'Value': '900000'}]} for name in missing[at:at + 500]]
         assert not any(t['ErrorCode'] for t in bare.ask('CreateTopics', 7, Topics=topics)['Topics'])
     while sum(len(t['Partitions']) for d in bare.ask('DescribeLogDirs', 2, Topics=None)['Results']
-              for t in d['Topics']) < len(names) * PARTITIONS:
+              for t in d['Topics'] if not t['Name'].startswith('__')) < len(names) * PARTITIONS:
         time.sleep(0.2)
+
+
+def create_groups(bare, names):
+    """Each group commits an offset for every partition of one topic."""
+    def text(s):
+        return struct.pack('>h', len(s)) + s.encode()
+
+    offsets = struct.pack('>i', PARTITIONS) + b''.join(struct.pack('>iq', p, 0) + text('') for p in range(PARTITIONS))
+    deadline = time.monotonic() + jvm.LIMIT
+    bare.ask('FindCoordinator', 3, Key=GROUPS[0])  # creates __consumer_offsets
+    for group, topic in zip(GROUPS, itertools.cycle(names)):
+        # OffsetCommit v2, which kafka_wire lacks. The response ends with an error code.
+        commit = (struct.pack('>hhih', 8, 2, 7, -1) + text(group) + struct.pack('>i', -1) + text('') + struct.pack('>qi', -1, 1)
+                  + text(topic) + offsets)
+        while code := int.from_bytes(bare.exchange(commit)[-2:], 'big'):
+            assert time.monotonic() < deadline, f'OffsetCommit fails with error {code}'
+            time.sleep(0.1)
 
 
 def mounting(tools, label, port, bare, names):
@@ -111,9 +137,42 @@ def mounting(tools, label, port, bare, names):
     return statistics.median(ours), memory
 
 
-def compare(tools, name, these, those, goal, better):
+def compare(tools, name, these, those, goal, better, column=''):
     tools.row(name, [a / b for a, b in zip(these, those)], '×', goal, better,
-              f'{statistics.median(these) * 1000:.1f} ms to {statistics.median(those) * 1000:.1f} ms')
+              f'{statistics.median(these) * 1000:.1f} ms to {statistics.median(those) * 1000:.1f} ms{column}')
+
+
+def kafka_tool(port, main, *arguments):
+    tool = jvm.command(mounts.where + '/tool', main, '--bootstrap-server', f'127.0.0.1:{port}', '--describe', *arguments)
+    tool[1] = '-Xmx2g'
+    return tool
+
+
+def kcl_column(tools, port, *arguments):
+    """The time that kcl takes for the same question. Empty if kcl is not on PATH."""
+    if not shutil.which('kcl'):
+        return ''
+    command = ['kcl', '--no-config-file', '-X', f'seed_brokers=127.0.0.1:{port}', *arguments]
+    try:
+        times = [tools.timed(lambda: mounts.sh(*command)) for _ in tools.rounds(5)]
+    except subprocess.CalledProcessError as e:  # its commands differ between releases
+        return f'; kcl failed with status {e.returncode}'
+    return f'; kcl {statistics.median(times) * 1000:.1f} ms'
+
+
+def shell_seconds(directory, command, lines):
+    """A command that prints too few lines has not done the work."""
+    start = time.monotonic()
+    output = mounts.sh('sh', '-c', command, cwd=directory)
+    seconds = time.monotonic() - start
+    assert output.count('\n') >= lines, f'{command}: fewer than {lines} lines'
+    return seconds
+
+
+def fresh_seconds(root, command, lines):
+    """After `settled`, the mount cannot reuse an earlier response."""
+    mounts.sh('cat', root + '/.state/settled')
+    return shell_seconds(root, command, lines)
 
 
 def writing(tools, label, port, bare, names):
@@ -133,9 +192,7 @@ def writing(tools, label, port, bare, names):
 
 
 def reading(tools, label, port, names):
-    tool = jvm.command(mounts.where + '/tool', 'kafka.admin.ConfigCommand', '--bootstrap-server', f'127.0.0.1:{port}',
-                       '--describe', '--entity-type', 'topics')
-    tool[1] = '-Xmx2g'
+    tool = kafka_tool(port, *CONFIGS_TOOL)
 
     def seconds(*command):
         return tools.timed(lambda: mounts.sh(*command))
@@ -154,6 +211,49 @@ def reading(tools, label, port, names):
                 compare(tools, f'{label}: kafka-configs to {what}{mode}', theirs, these, goal, 'higher')
 
 
+def topics_table(tools, port, bare, names):
+    """Returns the seconds of `cat .state/tables/topics` and those of its bare requests, for each round."""
+    def send(name, version, **fields):
+        response = bare.ask(name, version, **fields)
+        requests.append(bare.last)
+        return response
+
+    requests = []
+    topics = send('Metadata', 12, Topics=None)['Topics']
+    send('DescribeLogDirs', 2, Topics=None)
+    for timestamp in -2, -1, -3:  # the start, the end, the last write
+        send('ListOffsets', 7, ReplicaId=-1, Topics=[
+            {'Name': t['Name'], 'Partitions': [{'PartitionIndex': p['PartitionIndex'], 'Timestamp': timestamp} for p in t['Partitions']]}
+            for t in topics])
+    assert len(send('ListGroups', 4)['Groups']) == len(GROUPS)
+    assert all(g['Topics'] for g in send('OffsetFetch', 8, Groups=[{'GroupId': g, 'Topics': None} for g in GROUPS])['Groups'])
+    send('DescribeGroups', 5, Groups=GROUPS)
+    for _, request in itertools.product(tools.rounds(20000 // len(names)), requests):  # until the JVM has compiled its code
+        bare.exchange(request)
+    with mounted(port) as (root, _):
+        return list(zip(*[(fresh_seconds(root, 'cat .state/tables/topics', len(names)),
+                           bare.time(lambda: [bare.exchange(request) for request in requests])) for _ in tools.rounds(15)]))
+
+
+def whole_cluster(tools, label, port, names):
+    """Questions about all topics, against Kafka's tools, kcl and the floor."""
+    log_dirs, grep = kafka_tool(port, 'org.apache.kafka.tools.LogDirsCommand'), 'grep -r . config/topics'
+    questions = (
+        ('kafka-log-dirs', log_dirs, 'grep . .state/topics/*/size', 1, 2, ['logdirs', 'describe', '--aggregate-into', 'topic']),
+        ('kafka-log-dirs', log_dirs, 'cat .state/tables/replicas', PARTITIONS, 25, ['logdirs', 'describe']),
+        ('kafka-configs', kafka_tool(port, *CONFIGS_TOOL), grep, 1, 15, ['topic', 'describe', '--section', 'configs', *names]))
+    with mounted(port) as (root, _):
+        for name, tool, command, lines_a_topic, goal, kcl in questions:
+            theirs, ours = zip(*[(tools.timed(lambda: mounts.sh(*tool)), fresh_seconds(root, command, lines_a_topic * len(names)))
+                                 for _ in tools.rounds(5)])
+            compare(tools, f'{label}: {name} to {command}', theirs, ours, goal, 'higher', kcl_column(tools, port, *kcl))
+        with contextlib.closing(mounts.Floor(len(names), root)) as floor:
+            pairs = [(fresh_seconds(root, grep, len(names)), shell_seconds(floor.m, 'grep -r . f', len(names)))
+                     for _ in tools.rounds(15)]
+        compare(tools, f'{label}: {grep}, to floor', *zip(*pairs), 1.3, 'lower')
+        tools.row(f'{label}: ls -l .state', [fresh_seconds(root, 'ls -l .state', 1) for _ in tools.rounds(5)], 's', 1, 'lower')
+
+
 def idling(tools, label, port):
     period, relay = 60 / tools.SCALE, Relay(port)
     with mounted(relay.port) as (root, _), open(root + '/.state/source') as source:
@@ -164,7 +264,7 @@ def idling(tools, label, port):
 
 
 def measure(tools, kind, port, topics):
-    names, bare = [f't{i:06d}' for i in range(topics // tools.SCALE)], Bare(port)
+    names, bare = topic_names(tools, topics), Bare(port)
     label = f'{kind}, {len(names)} topics'
     create_topics(bare, names)
     cost = mounting(tools, label, port, bare, names)
@@ -191,4 +291,14 @@ def hosted(tools):
 def real(tools):
     with servers.Kraft(tools.W + '/kafka', KAFKA, java_options=['-XX:TieredStopAtLevel=4'], controller=1) as kafka:
         kafka.start(1)
-        measure(tools, f'Kafka {KAFKA}', kafka.port(1, 'PLAINTEXT'), 1000)
+        port, names, tenth = kafka.port(1, 'PLAINTEXT'), topic_names(tools, 1000), topic_names(tools, 100)
+        bare, label = Bare(port), f'Kafka {KAFKA}, {len(names)} topics'
+        create_topics(bare, tenth)
+        create_groups(bare, tenth)
+        small, _ = topics_table(tools, port, bare, tenth)
+        create_topics(bare, names)
+        large, requests = topics_table(tools, port, bare, names)
+        compare(tools, f'{label}: cat .state/tables/topics, to the bare requests', large, requests, 1.5, 'lower')
+        compare(tools, f'{label}: cat .state/tables/topics, to a tenth of the topics', large, small, 12, 'lower')
+        whole_cluster(tools, label, port, names)
+        measure(tools, f'Kafka {KAFKA}', port, 1000)
