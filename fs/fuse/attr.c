@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/fuse/snapshot.h"
 
 #define BLOCK_SIZE 131072 /* what cp and cat read and write at a time */
 
@@ -129,11 +130,12 @@ static void attr_of_virtual(const struct mount *m, const struct inode *i, struct
     st->st_ino = v->shown_ino;
     st->st_nlink = v->kind == VIRTUAL_DIRECTORY ? 2 : 1;
     set_times(st, m->started);
-    if (v->kind == VIRTUAL_DIRECTORY) { /* a new time each time, so that the kernel never uses a cached listing */
-        clock_gettime(CLOCK_REALTIME, &st->st_mtim);
-        set_times(st, st->st_mtim);
-    }
-    if (v->kind == VIRTUAL_JOURNAL) {
+    if (v->snapshot) {
+        set_size(st, snapshot_size(v->snapshot));
+        set_times(st, snapshot_time(v->snapshot));
+    } else if (v->kind == VIRTUAL_SETTLED) {
+        set_size(st, UNKNOWN_SIZE);
+    } else if (v->kind == VIRTUAL_JOURNAL) {
         struct journal_extent now = journal_extent(v->journal);
         set_size(st, v->header_len + (size_t)(now.end - v->view.first));
         if (now.newest_ms > 0)
@@ -176,6 +178,8 @@ int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_tim
         break;
     case INODE_VIRTUAL:
         attr_of_virtual(m, i, ret);
+        if (i->virtual_file->kind == VIRTUAL_DIRECTORY) /* they never change */
+            *ret_timeout = LONG_TIMEOUT;
         break;
     }
     return err;

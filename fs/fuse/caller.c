@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,46 +65,72 @@ static pid_t caller_pid(fuse_req_t req)
     return proc_pid(fuse_req_ctx(req)->pid);
 }
 
-static enum purpose purpose_of_open(unsigned long flags)
-{
-    return (flags & O_CREAT) && (flags & O_EXCL) ? PURPOSE_MAKE : PURPOSE_USE;
-}
+struct call {
+    long number;
+    unsigned long args[3];
+};
 
-/* proc(5), /proc/PID/syscall: the number of the call and its arguments. */
-static enum purpose purpose_of_call(long call, const unsigned long *args)
-{
-    switch (call) {
-#ifdef SYS_mkdir
-    case SYS_mkdir:
-        return PURPOSE_MAKE;
-#endif
-#ifdef SYS_open
-    case SYS_open:
-        return purpose_of_open(args[1]);
-#endif
-    case SYS_mkdirat:
-        return PURPOSE_MAKE;
-    case SYS_openat:
-        return purpose_of_open(args[2]);
-    default:
-        return PURPOSE_USE;
-    }
-}
-
-enum purpose caller_purpose(fuse_req_t req)
+/* proc(5), /proc/PID/syscall. False: unknown. */
+static bool caller_call(fuse_req_t req, struct call *ret)
 {
     g_autofree char *path = g_strdup_printf("/proc/%d/syscall", caller_pid(req));
     for (int i = 0; i < MAX_YIELDS; i++) {
         g_autofree char *text = NULL;
-        long call;
-        unsigned long args[3];
         if (!g_file_get_contents(path, &text, NULL, NULL))
-            return PURPOSE_UNKNOWN;
-        if (sscanf(text, "%ld %lx %lx %lx", &call, &args[0], &args[1], &args[2]) == 4)
-            return purpose_of_call(call, args);
+            return false;
+        if (sscanf(text, "%ld %lx %lx %lx", &ret->number, &ret->args[0], &ret->args[1], &ret->args[2]) == 4)
+            return true;
         sched_yield();
     }
-    return PURPOSE_UNKNOWN;
+    return false;
+}
+
+/* 0 for any other call. */
+static unsigned long open_flags(const struct call *call)
+{
+#ifdef SYS_open
+    if (call->number == SYS_open)
+        return call->args[1];
+#endif
+    return call->number == SYS_openat ? call->args[2] : 0;
+}
+
+static bool is_mkdir(const struct call *call)
+{
+#ifdef SYS_mkdir
+    if (call->number == SYS_mkdir)
+        return true;
+#endif
+    return call->number == SYS_mkdirat;
+}
+
+enum purpose caller_purpose(fuse_req_t req)
+{
+    struct call call;
+    if (!caller_call(req, &call))
+        return PURPOSE_UNKNOWN;
+    unsigned long flags = open_flags(&call);
+    return is_mkdir(&call) || ((flags & O_CREAT) && (flags & O_EXCL)) ? PURPOSE_MAKE : PURPOSE_USE;
+}
+
+bool caller_opens_to_write(fuse_req_t req)
+{
+    struct call call;
+    return caller_call(req, &call) && (open_flags(&call) & O_ACCMODE) == O_WRONLY;
+}
+
+static uint64_t signals_after(const char *status, const char *key)
+{
+    const char *line = status ? strstr(status, key) : NULL;
+    return line ? g_ascii_strtoull(line + strlen(key), NULL, 16) : 0;
+}
+
+bool caller_is_only_notified(fuse_req_t req)
+{
+    const uint64_t news = 1U << (SIGCHLD - 1) | 1U << (SIGURG - 1) | 1U << (SIGWINCH - 1);
+    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    uint64_t pending = signals_after(status, "\nSigPnd:") | signals_after(status, "\nShdPnd:");
+    return pending != 0 && (pending & ~news) == 0;
 }
 
 /* Fields of /proc/PID/stat, counted behind the name (proc(5): 9, 22 and 52). */

@@ -9,6 +9,10 @@
 /* What a name is looked up for: to make it (mkdir, open with O_EXCL), or to use what is there. */
 enum purpose { PURPOSE_UNKNOWN, PURPOSE_USE, PURPOSE_MAKE };
 enum purpose caller_purpose(fuse_req_t req);
+/* Is it in an open(2) for writing only? */
+bool caller_opens_to_write(fuse_req_t req);
+/* Are its pending signals all of those that only bring news: SIGCHLD, SIGURG, SIGWINCH? */
+bool caller_is_only_notified(fuse_req_t req);
 /* Has it been killed by a signal, and closes its files for that reason? */
 bool caller_is_killed(fuse_req_t req);
 /* Is `thread` a thread of the calling process? */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/snapshot.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -64,6 +65,7 @@ static bool conclude(struct edit *e, int err)
     if (err == 0 && !e->result_path && e->path)
         e->result_path = g_strdup(e->path);
     e->again = &again;
+    snapshots_expire(m);
     e->finish(e, err);
     if (again)
         e->again = NULL;

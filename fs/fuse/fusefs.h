@@ -18,6 +18,7 @@
 struct copies;
 struct notifier;
 struct pending_list;
+struct stamps;
 
 /* The kernel keeps what it knows of a znode until it is told otherwise (notify.h). */
 #define LONG_TIMEOUT 3600.0
@@ -52,7 +53,9 @@ struct mount {
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
-    atomic_bool serving; /* the kernel has said hello */
+    atomic_bool serving;    /* the kernel has said hello */
+    _Atomic uint64_t epoch; /* snapshot.h */
+    struct stamps *stamps;
     struct inode_table *inodes;
     struct handle_table *handles;
     struct staging_budget budget, temps_budget;

@@ -20,6 +20,19 @@ static bool needs_no_store(const char *path)
     return strcmp(path, STATE_ROOT) == 0;
 }
 
+bool gate_admits(struct mount *m, const char *path)
+{
+    return store_in_reach(m->config.store) || needs_no_store(path);
+}
+
+static bool is_virtual(fuse_req_t req, fuse_ino_t ino)
+{
+    struct inode *i = inode_get(mount_of(req)->inodes, ino);
+    bool found = i && i->type == INODE_VIRTUAL;
+    inode_unref(i);
+    return found;
+}
+
 /* May `name` be looked up in the directory, or (NULL) its own inode be used? */
 static bool is_allowed(struct mount *m, fuse_ino_t ino, const char *name)
 {
@@ -65,14 +78,20 @@ static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool conte
 
 void gate_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
-    if (!refuses(req, parent, name, true))
+    if (is_virtual(req, parent) || !refuses(req, parent, name, true))
         op_lookup(req, parent, name);
 }
 
 void gate_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    if (!refuses(req, ino, NULL, false))
+    if (is_virtual(req, ino) || !refuses(req, ino, NULL, false))
         op_getattr(req, ino, fi);
+}
+
+void gate_readlink(fuse_req_t req, fuse_ino_t ino)
+{
+    if (!refuses(req, ino, NULL, true))
+        op_readlink(req, ino);
 }
 
 void gate_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
@@ -101,7 +120,7 @@ void gate_readdirplus(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, st
 
 void gate_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size)
 {
-    if (!refuses(req, ino, NULL, true))
+    if (is_virtual(req, ino) || !refuses(req, ino, NULL, true))
         op_getxattr(req, ino, name, size);
 }
 

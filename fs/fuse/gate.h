@@ -2,12 +2,17 @@
 /*
  * Operations that ask for something, behind a question: may it be answered at all? While the store is out of reach for
  * longer than its session, nothing but a few files of `.state` is (ETIMEDOUT); what an ACL hides never is (EACCES).
- * Changes need none of this: the store answers them.
+ * A stat in `.state` always is, so that `test -s` does not take an outage for an empty file. Changes need none of this:
+ * the store answers them.
  */
 #include "fs/fuse/fusefs.h"
 
+/* May the content of this path of `.state` be read now? Any thread. */
+bool gate_admits(struct mount *m, const char *path);
+
 void gate_lookup(fuse_req_t req, fuse_ino_t parent, const char *name);
 void gate_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
+void gate_readlink(fuse_req_t req, fuse_ino_t ino);
 void gate_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi);
 void gate_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi);

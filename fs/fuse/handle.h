@@ -23,8 +23,11 @@ struct handle {
     atomic_bool busy;
 
     /* ---- reading ---- */
-    pthread_mutex_t lock;      /* protects the members of this section: answers come from other threads */
-    struct bytes *value;       /* what is read: the value at the first read, or at the latest from offset 0 */
+    pthread_mutex_t lock; /* protects the members of this section: answers come from other threads */
+    struct bytes *value;  /* what is read: the value at the first read, or at the latest from offset 0 */
+    /* A computed file: so many reads from offset 0 still belong together. tail(1) seeks to the end, reads backwards,
+     * and then once more forwards, never beyond that end. */
+    unsigned passes;
     gen_t bound;               /* `settled`: what it waits for */
     uint64_t offset, position; /* a journal: the next byte of the file is at this position */
 

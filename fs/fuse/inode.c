@@ -1,19 +1,20 @@
 #include "fs/fuse/inode.h"
 
 #include <pthread.h>
+#include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 
 #define ROOT_INO 1
 #define OWN_NUMBERS (UINT64_C(1) << 63)
+#define HASHED_NUMBERS (UINT64_C(3) << 62)
 
 struct inode_table {
     struct mirror *mirror;
     const struct policy *policy;
     bool raw;
     pthread_mutex_t lock;
-    GHashTable *by_ino;     /* &inode->ino -> struct inode; holds a reference */
-    GHashTable *virtuals;   /* path -> struct inode, the latest; no reference */
-    GHashTable *shown_inos; /* path of a journal -> its st_ino */
+    GHashTable *by_ino;   /* &inode->ino -> struct inode; holds a reference */
+    GHashTable *virtuals; /* path -> struct inode, the latest; no reference */
     uint64_t next_own;
     GHashTable *temps; /* number of a directory -> its private files: name -> struct inode, with a reference */
 };
@@ -34,6 +35,7 @@ void temp_free(struct temp *t)
 static void virtual_file_free(struct virtual_file *v)
 {
     listings_free(v->listings);
+    snapshot_free(v->snapshot);
     g_free(v->path);
     g_free(v);
 }
@@ -78,7 +80,6 @@ struct inode_table *inode_table_new(struct mirror *mirror, const struct policy *
     pthread_mutex_init(&t->lock, NULL);
     t->by_ino = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, unref);
     t->virtuals = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    t->shown_inos = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     t->temps = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, unref_table);
     t->next_own = OWN_NUMBERS;
     mirror_rdlock(mirror);
@@ -93,7 +94,6 @@ void inode_table_free(struct inode_table *t)
         return;
     g_hash_table_unref(t->temps);
     g_hash_table_unref(t->virtuals);
-    g_hash_table_unref(t->shown_inos);
     g_hash_table_unref(t->by_ino);
     pthread_mutex_destroy(&t->lock);
     g_free(t);
@@ -189,19 +189,16 @@ struct inode *inode_new_temp(struct inode_table *t, struct temp *temp)
 
 static bool same_virtual(const struct virtual_file *a, const struct virtual_file *b)
 {
-    return a->kind == b->kind && a->view.first == b->view.first;
+    bool shared = a->kind == VIRTUAL_DIRECTORY || a->kind == VIRTUAL_JOURNAL;
+    return shared && a->kind == b->kind && a->view.first == b->view.first;
 }
 
-/* A journal keeps its st_ino, whatever the view. */
-static uint64_t shown_ino(struct inode_table *t, const char *path, uint64_t ino)
+/* cp and `tail -F` take another st_ino for another file. */
+static uint64_t shown_ino(const char *path)
 {
-    uint64_t *shown = g_hash_table_lookup(t->shown_inos, path);
-    if (shown)
-        return *shown;
-    shown = g_new(uint64_t, 1);
-    *shown = ino;
-    g_hash_table_insert(t->shown_inos, g_strdup(path), shown);
-    return ino;
+    g_autofree char *hash = g_compute_checksum_for_string(G_CHECKSUM_MD5, path, -1);
+    hash[2 * sizeof(uint64_t)] = '\0';
+    return g_ascii_strtoull(hash, NULL, 16) | HASHED_NUMBERS;
 }
 
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v)
@@ -216,7 +213,7 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
         i = enter(t, INODE_VIRTUAL, t->next_own++);
         i->virtual_file = v;
         i->sensitive = t->policy->sensitive(t->policy->ctx, v->path);
-        v->shown_ino = v->kind == VIRTUAL_JOURNAL ? shown_ino(t, v->path, i->ino) : i->ino;
+        v->shown_ino = shown_ino(v->path);
         g_hash_table_replace(t->virtuals, g_strdup(v->path), i);
     }
     pthread_mutex_unlock(&t->lock);

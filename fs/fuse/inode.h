@@ -58,6 +58,7 @@ struct temp {
 };
 
 struct listings;
+struct snapshot;
 
 enum virtual_kind {
     VIRTUAL_DIRECTORY,
@@ -70,7 +71,8 @@ enum virtual_kind {
 };
 
 /* INODE_VIRTUAL. A journal's inode is a view: its file begins with the oldest line kept when it was looked up, and only
- * grows from there, as `tail -f` wants it. A later lookup may give another inode with the same st_ino. */
+ * grows from there, as `tail -f` wants it. A later lookup may give another inode, and of any other file it always
+ * does (snapshot.h). st_ino depends on the path alone. */
 struct virtual_file {
     char *path; /* "/.state" or below */
     enum virtual_kind kind;
@@ -79,6 +81,7 @@ struct virtual_file {
     size_t header_len; /* of its first line, `lost N` */
     uint64_t shown_ino;
     struct listings *listings; /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
+    struct snapshot *snapshot; /* a file or link that is computed */
 };
 
 struct inode {
@@ -115,7 +118,7 @@ struct inode *inode_lookup_node(struct inode_table *t, struct znode *n, enum ino
 struct inode *inode_new_staged(struct inode_table *t, struct staged *staged);
 struct inode *inode_new_temp(struct inode_table *t, struct temp *temp);
 void temp_free(struct temp *temp); /* that has not become an inode */
-/* For the same path, kind and view the inode that is there. */
+/* For the same directory, or the same view of a journal, the inode that is there. */
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v);
 
 /* One lookup more of an inode that is held. */

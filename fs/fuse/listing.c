@@ -123,8 +123,8 @@ static mode_t type_of(enum virtual_kind kind)
 }
 
 /* No entry brings an inode with it: what is below `.state` is asked for when it is looked up. */
-void listings_reply(
-        fuse_req_t req, struct listings *all, GPtrArray *entries, uint32_t number, off_t cookie, size_t size, bool plus)
+void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
+        size_t size, bool plus)
 {
     g_autofree char *buf = g_malloc(size);
     size_t used = 0;
@@ -140,8 +140,12 @@ void listings_reply(
             break;
         used += n;
     }
-    if (position_of(cookie) >= entries->len) /* its reader is at the end */
-        drop(all, number);
+    if (position_of(cookie) >= entries->len) { /* its reader is at the end */
+        drop(dir->virtual_file->listings, number);
+        /* The kernel would now reuse the listing until the mtime changes, which tar would take for an error. This never
+         * waits: only a complete listing is read from the pages, and none gets complete. */
+        fuse_lowlevel_notify_inval_inode(mount_of(req)->session, dir->ino, 0, 0);
+    }
     g_ptr_array_unref(entries);
     fuse_reply_buf(req, buf, used);
 }

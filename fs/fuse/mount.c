@@ -12,6 +12,7 @@
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/removal.h"
+#include "fs/fuse/stamps.h"
 #include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
 
@@ -39,7 +40,7 @@ static const struct fuse_lowlevel_ops operations = {
         .forget_multi = op_forget_multi,
         .getattr = gate_getattr,
         .setattr = op_setattr,
-        .readlink = op_readlink,
+        .readlink = gate_readlink,
         .mknod = op_mknod,
         .mkdir = op_mkdir,
         .unlink = op_unlink,
@@ -104,6 +105,7 @@ static void mount_free(struct mount *m)
     worker_free(m->last);
     notifier_free(m->notifier);
     g_free(m->copies);
+    stamps_free(m->stamps);
     aftermath_clear(&m->stale);
     aftermath_clear(&m->marker);
     g_hash_table_unref(m->bans);
@@ -154,6 +156,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->handles = handle_table_new(m->inodes);
     m->pending = pending_list_new();
     m->copies = copies_new();
+    m->stamps = stamps_new();
     m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
     m->notifier = notifier_new(m);

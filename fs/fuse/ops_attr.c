@@ -12,7 +12,9 @@
 void op_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct inode *i = inode_get(mount_of(req)->inodes, ino);
-    if (i)
+    if (i && i->type == INODE_VIRTUAL && i->virtual_file->snapshot)
+        computed_getattr(req, i, fi);
+    else if (i)
         reply_attr(req, i);
     else
         fuse_reply_err(req, ESTALE);

@@ -29,7 +29,7 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
     if (dir && dir->type == INODE_VIRTUAL)
         virtual_lookup(req, dir, name);
     else
-        virtual_lookup_root(req);
+        virtual_reply_entry(req, STATE_ROOT, VIRTUAL_DIRECTORY);
     inode_unref(dir);
 }
 

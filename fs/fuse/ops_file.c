@@ -320,7 +320,7 @@ void op_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse
     else if (off < 0)
         fuse_reply_err(req, EINVAL);
     else if (h->inode->type == INODE_VIRTUAL)
-        virtual_read(req, h, size, off);
+        virtual_read(req, h, (struct read_range){.size = size, .off = off, .paged = fi->lock_owner == 0});
     else if (h->inode->type == INODE_TEMP)
         reply_slice(req, staging_data(h->inode->temp->content), staging_len(h->inode->temp->content), size, off);
     else

@@ -1,6 +1,7 @@
 #include "fs/fuse/pending.h"
 
 #include <errno.h>
+#include "fs/fuse/caller.h"
 
 struct pending_list {
     pthread_mutex_t lock;
@@ -29,7 +30,7 @@ void pending_list_free(struct pending_list *k)
 }
 
 void pending_init(struct pending_list *k, struct pending *p, fuse_req_t req, void (*free)(struct pending *p),
-        void (*interrupted)(struct pending *p))
+        void (*interrupted)(struct pending *p, fuse_req_t req))
 {
     *p = (struct pending){.list = k, .free = free, .interrupted = interrupted, .req = req, .link.data = p};
     atomic_init(&p->refs, 1);
@@ -78,12 +79,13 @@ static fuse_req_t take(struct pending *p)
 static void interrupt(fuse_req_t same, void *arg)
 {
     struct pending *p = arg;
-    fuse_req_t req = take(p);
+    fuse_req_t req = p->patient && caller_is_only_notified(same) ? NULL : take(p);
     if (!req)
         return;
-    fuse_reply_err(req, EINTR);
     if (p->interrupted)
-        p->interrupted(p);
+        p->interrupted(p, req);
+    else
+        fuse_reply_err(req, EINTR);
     unlink_pending(p);
 }
 

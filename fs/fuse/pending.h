@@ -13,18 +13,19 @@ struct pending {
     struct pending_list *list;
     atomic_uint refs;
     void (*free)(struct pending *p);
-    void (*interrupted)(struct pending *p); /* after the EINTR; may be NULL */
-    pthread_mutex_t lock;                   /* protects `req` */
-    fuse_req_t req;                         /* NULL: answered */
-    GList link;                             /* in the list, while `req` is set */
-    bool linked;                            /* the list's lock */
+    void (*interrupted)(struct pending *p, fuse_req_t req); /* answers it; NULL: EINTR */
+    bool patient;         /* signals such as SIGCHLD do not interrupt it; nor does any after them */
+    pthread_mutex_t lock; /* protects `req` */
+    fuse_req_t req;       /* NULL: answered */
+    GList link;           /* in the list, while `req` is set */
+    bool linked;          /* the list's lock */
 };
 
 struct pending_list *pending_list_new(void);
 void pending_list_free(struct pending_list *k);
 /* Initialises `p` with one reference, which pending_unref() drops. */
 void pending_init(struct pending_list *k, struct pending *p, fuse_req_t req, void (*free)(struct pending *p),
-        void (*interrupted)(struct pending *p));
+        void (*interrupted)(struct pending *p, fuse_req_t req));
 /* From here on an interrupt ends it. FUSE thread. */
 void pending_wait(struct pending *p);
 /* The request to be answered by the caller, who then calls pending_answered(); or NULL: it has been answered. Any

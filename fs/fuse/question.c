@@ -1,6 +1,9 @@
 /* Questions to the policy about `.state`: pending until they are answered, by whatever thread. */
+#include <errno.h>
 #include <string.h>
+#include "fs/fuse/gate.h"
 #include "fs/fuse/pending.h"
+#include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 
 /* The asker's reference goes with the answer, which may come long after the request has been interrupted. */
@@ -11,9 +14,10 @@ struct pending_question {
     char *path;
     struct bytes *value;
     struct handle *handle;
-    struct inode *dir;
-    size_t size, count;
-    off_t off;
+    struct inode *inode;
+    struct read_range range;
+    size_t count;
+    uint64_t epoch; /* snapshot.h */
     bool plus;
 };
 
@@ -21,7 +25,7 @@ static void question_free(struct pending *p)
 {
     struct pending_question *q = (struct pending_question *)p;
     handle_unref(q->handle);
-    inode_unref(q->dir);
+    inode_unref(q->inode);
     bytes_unref(q->value);
     g_free(q->path);
     g_free(q);
@@ -43,24 +47,15 @@ static enum virtual_kind virtual_kind(enum state_kind kind)
     }
 }
 
-static void reply_kind(fuse_req_t req, const struct pending_question *q, enum state_kind kind)
-{
-    struct virtual_file *v = g_new0(struct virtual_file, 1);
-    v->path = g_strdup(q->path);
-    v->kind = virtual_kind(kind);
-    struct inode *i = inode_lookup_virtual(q->mount->inodes, v);
-    reply_inode(req, i, 0);
-    inode_unref(i);
-}
-
 static void reply_content(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
     struct bytes *value = bytes_new(a->data, a->len);
-    pthread_mutex_lock(&q->handle->lock);
-    bytes_unref(q->handle->value);
-    q->handle->value = bytes_ref(value);
-    pthread_mutex_unlock(&q->handle->lock);
-    reply_slice(req, value->data, value->len, q->size, q->off);
+    if (q->question.for_size)
+        computed_reply_size(req, q->inode, value, q->epoch);
+    else if (q->question.query == STATE_READLINK)
+        fuse_reply_readlink(req, value->data);
+    else
+        computed_reply_read(req, q->handle, q->range, value, q->epoch);
     bytes_unref(value);
 }
 
@@ -78,26 +73,32 @@ static void reply_list(fuse_req_t req, const struct pending_question *q, const s
     }
     for (size_t i = 0; i < a->len; i++)
         listing_entries_add(list, a->entries[i].name, virtual_kind(a->entries[i].kind));
-    struct listings *all = q->dir->virtual_file->listings;
-    listings_reply(req, all, list, listings_add(all, list), q->off, q->size, q->plus);
+    uint32_t number = listings_add(q->inode->virtual_file->listings, list);
+    listings_reply(req, q->inode, list, number, q->range.off, q->range.size, q->plus);
+}
+
+static void reply_error(fuse_req_t req, const struct pending_question *q, int err)
+{
+    if (err == ENOENT && !gate_admits(q->mount, q->path)) /* it may exist by now */
+        err = ETIMEDOUT;
+    if (q->question.for_size && err != ENOENT)
+        computed_reply_size(req, q->inode, NULL, q->epoch);
+    else
+        fuse_reply_err(req, err);
 }
 
 static void reply(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
-    g_autofree char *target = NULL;
     switch (q->question.query) {
     case STATE_LOOKUP:
-        reply_kind(req, q, a->kind);
+        virtual_reply_entry(req, q->path, virtual_kind(a->kind));
         break;
     case STATE_LIST:
         reply_list(req, q, a);
         break;
     case STATE_READ:
-        reply_content(req, q, a);
-        break;
     case STATE_READLINK:
-        target = g_strndup(a->data, a->len);
-        fuse_reply_readlink(req, target);
+        reply_content(req, q, a);
         break;
     case STATE_WRITE:
         if (q->count > 0)
@@ -112,8 +113,10 @@ static void answered(struct state_question *question, const struct state_answer 
 {
     struct pending_question *q = (void *)((char *)question - offsetof(struct pending_question, question));
     fuse_req_t req = pending_take(&q->pending); /* NULL: nobody waits any more */
+    if (question->query == STATE_WRITE)
+        snapshots_expire(q->mount);
     if (req && a->err)
-        fuse_reply_err(req, a->err);
+        reply_error(req, q, a->err);
     else if (req)
         reply(req, q, a);
     if (req)
@@ -122,31 +125,40 @@ static void answered(struct state_question *question, const struct state_answer 
     pending_unref(&q->pending);
 }
 
+/* Not EINTR: a shell gets SIGCHLD at any time, and its `test -s` takes any error for "empty". */
+static void stat_interrupted(struct pending *p, fuse_req_t req)
+{
+    const struct pending_question *q = (struct pending_question *)p;
+    computed_reply_size(req, q->inode, NULL, EXPIRED_EPOCH);
+}
+
 /* ---- the question ---- */
 
 void question_ask(fuse_req_t req, const struct question *question)
 {
     struct mount *m = mount_of(req);
     struct pending_question *q = g_new0(struct pending_question, 1);
-    pending_init(m->pending, &q->pending, req, question_free, NULL);
+    pending_init(m->pending, &q->pending, req, question_free, question->for_size ? stat_interrupted : NULL);
+    q->pending.patient = question->query == STATE_LOOKUP;
     q->mount = m;
     q->path = g_strdup(question->path);
     q->value = bytes_ref((struct bytes *)question->value);
     q->handle = question->h ? handle_ref(question->h) : NULL;
-    q->dir = question->dir ? inode_ref(question->dir) : NULL;
-    q->size = question->size;
+    q->inode = question->inode ? inode_ref(question->inode) : NULL;
+    q->range = question->range;
     q->count = question->count;
-    q->off = question->off;
+    q->epoch = snapshots_epoch(m);
     q->plus = question->plus;
     q->question = (struct state_question){
             .query = question->query,
             .path = q->path,
             .value = q->value,
             .gen = settle_hold_now(m->settle),
+            .for_size = question->for_size,
             .answer = answered,
     };
     pending_wait(&q->pending);
-    if (question->h && question->h->inode->virtual_file->kind == VIRTUAL_LAST)
+    if (question->inode && question->inode->virtual_file->kind == VIRTUAL_LAST)
         state_ask_worker(m->last, &q->question);
     else
         m->policy->ask(m->policy->ctx, &q->question);

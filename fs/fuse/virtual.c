@@ -4,24 +4,10 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/pending.h"
+#include "fs/fuse/snapshot.h"
 #include "fs/tree/path.h"
 
 #define MAX_STATE_VALUE 65536
-
-static void reply_virtual(fuse_req_t req, struct virtual_file *v, double timeout)
-{
-    struct inode *i = inode_lookup_virtual(mount_of(req)->inodes, v);
-    reply_inode(req, i, timeout);
-    inode_unref(i);
-}
-
-void virtual_lookup_root(fuse_req_t req)
-{
-    struct virtual_file *v = g_new0(struct virtual_file, 1);
-    v->path = g_strdup(STATE_ROOT);
-    v->kind = VIRTUAL_DIRECTORY;
-    reply_virtual(req, v, 0);
-}
 
 static void look_at_journal(struct virtual_file *v, struct journal *j)
 {
@@ -32,27 +18,39 @@ static void look_at_journal(struct virtual_file *v, struct journal *j)
         v->header_len = (size_t)g_snprintf(header, sizeof header, "lost %" G_GUINT64_FORMAT "\n", v->view.lost);
 }
 
-void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name)
+void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind)
 {
     struct mount *m = mount_of(req);
+    struct virtual_file *v = g_new0(struct virtual_file, 1);
+    v->path = g_strdup(path);
+    v->kind = kind;
+    if (kind == VIRTUAL_JOURNAL)
+        look_at_journal(v, strcmp(path_name(path), "errors") == 0 ? m->errors : m->events);
+    else if (kind != VIRTUAL_DIRECTORY && kind != VIRTUAL_SETTLED)
+        v->snapshot = snapshot_new(m, v->path);
+    /* `.state` and the directories in it stay as long as the mount. */
+    bool stays = kind == VIRTUAL_DIRECTORY && (strcmp(path, STATE_ROOT) == 0 || path_child_of(path, STATE_ROOT));
+    struct inode *i = inode_lookup_virtual(m->inodes, v);
+    reply_inode(req, i, stays ? LONG_TIMEOUT : 0);
+    inode_unref(i);
+}
+
+void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name)
+{
     bool top = strcmp(dir->virtual_file->path, STATE_ROOT) == 0;
-    bool errors = top && strcmp(name, "errors") == 0, events = top && strcmp(name, "events") == 0;
-    bool last = top && mount_of(req)->last && strcmp(name, "last") == 0;
-    if (dir->virtual_file->kind != VIRTUAL_DIRECTORY) {
+    g_autofree char *path = path_join(dir->virtual_file->path, name);
+    if (dir->virtual_file->kind != VIRTUAL_DIRECTORY)
         fuse_reply_err(req, ENOTDIR);
-    } else if (!path_valid_name(name)) {
+    else if (!path_valid_name(name))
         fuse_reply_err(req, ENOENT);
-    } else if (errors || events || last || (top && strcmp(name, "settled") == 0)) {
-        struct virtual_file *v = g_new0(struct virtual_file, 1);
-        v->path = path_join(STATE_ROOT, name);
-        v->kind = errors || events ? VIRTUAL_JOURNAL : last ? VIRTUAL_LAST : VIRTUAL_SETTLED;
-        if (errors || events)
-            look_at_journal(v, errors ? m->errors : m->events);
-        reply_virtual(req, v, 0);
-    } else {
-        g_autofree char *path = path_join(dir->virtual_file->path, name);
+    else if (top && (strcmp(name, "errors") == 0 || strcmp(name, "events") == 0))
+        virtual_reply_entry(req, path, VIRTUAL_JOURNAL);
+    else if (top && strcmp(name, "settled") == 0)
+        virtual_reply_entry(req, path, VIRTUAL_SETTLED);
+    else if (top && mount_of(req)->last && strcmp(name, "last") == 0)
+        virtual_reply_entry(req, path, VIRTUAL_LAST);
+    else
         question_ask(req, &(struct question){.query = STATE_LOOKUP, .path = path});
-    }
 }
 
 static void store_answered(struct txn *txn, void *arg)
@@ -92,6 +90,8 @@ void virtual_open(fuse_req_t req, struct inode *i, int flags)
         if (!store_is_embedded(m->config.store))
             hold_others(m);
         h->bound = settle_begin(m->settle);
+    } else if (i->virtual_file->snapshot) {
+        computed_opened(m, h);
     }
     reply_opened(req, h);
     handle_unref(h);
@@ -125,12 +125,18 @@ static struct settle_waiter *steal_waiter(struct settled_read *r)
 
 /* The reader has been interrupted. If the waiter can be cancelled, its reference is dropped here, else on_settled()
  * drops it. */
-static void settled_interrupted(struct pending *p)
+static void stop_waiting(struct pending *p)
 {
     struct settled_read *r = (struct settled_read *)p;
     struct settle_waiter *w = steal_waiter(r);
     if (w && settle_cancel(r->mount->settle, w))
         pending_unref(p);
+}
+
+static void settled_interrupted(struct pending *p, fuse_req_t req)
+{
+    fuse_reply_err(req, EINTR);
+    stop_waiting(p);
 }
 
 static void reply_settled(struct settled_read *r, fuse_req_t req)
@@ -151,6 +157,7 @@ static void on_settled(void *arg)
     struct settled_read *r = arg;
     fuse_req_t req = pending_take(&r->pending);
     if (req) {
+        snapshots_expire(r->mount);
         if (store_in_reach(r->mount->config.store))
             reply_settled(r, req);
         else
@@ -166,7 +173,7 @@ static void on_settled(void *arg)
     pending_unref(&r->pending);
 }
 
-static void read_settled(fuse_req_t req, struct handle *h, size_t size)
+static void wait_settled(fuse_req_t req, struct handle *h, size_t size)
 {
     struct mount *m = mount_of(req);
     struct settled_read *r = g_new0(struct settled_read, 1);
@@ -186,8 +193,20 @@ static void read_settled(fuse_req_t req, struct handle *h, size_t size)
     if (over)
         settle_cancel(m->settle, w);
     else if (!waiting)
-        settled_interrupted(&r->pending);
+        stop_waiting(&r->pending);
     pending_unref(&r->pending);
+}
+
+static void read_settled(fuse_req_t req, struct handle *h, size_t size, off_t off)
+{
+    pthread_mutex_lock(&h->lock);
+    struct bytes *value = bytes_ref(h->value);
+    pthread_mutex_unlock(&h->lock);
+    if (value)
+        reply_slice(req, value->data, value->len, size, off);
+    else
+        wait_settled(req, h, size);
+    bytes_unref(value);
 }
 
 /* ---- journals ---- */
@@ -221,25 +240,17 @@ bool virtual_has_news(struct handle *h)
 
 /* ---- the policy's files ---- */
 
-void virtual_read(fuse_req_t req, struct handle *h, size_t size, off_t off)
+void virtual_read(fuse_req_t req, struct handle *h, struct read_range range)
 {
     enum virtual_kind kind = h->inode->virtual_file->kind;
-    if (kind == VIRTUAL_JOURNAL) {
-        read_journal(req, h, size, off);
-        return;
-    }
-    pthread_mutex_lock(&h->lock);
-    struct bytes *value = bytes_ref(h->value);
-    pthread_mutex_unlock(&h->lock);
-    if (value && (off > 0 || kind == VIRTUAL_SETTLED))
-        reply_slice(req, value->data, value->len, size, off);
+    if (kind == VIRTUAL_JOURNAL)
+        read_journal(req, h, range.size, range.off);
     else if (kind == VIRTUAL_SETTLED)
-        read_settled(req, h, size);
+        read_settled(req, h, range.size, range.off);
+    else if (h->inode->virtual_file->snapshot)
+        computed_read(req, h, range);
     else
-        question_ask(req,
-                &(struct question){
-                        .query = STATE_READ, .path = h->inode->virtual_file->path, .h = h, .size = size, .off = off});
-    bytes_unref(value);
+        fuse_reply_err(req, EISDIR);
 }
 
 /* Hands the value over, with the answer to a write of `count` bytes or to a flush (0). */
@@ -289,11 +300,13 @@ void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, 
         v->listings = listings_new();
     GPtrArray *entries = off > 0 ? listings_find(v->listings, off) : NULL;
     if (entries)
-        listings_reply(req, v->listings, entries, listing_number(off), off, size, plus);
+        listings_reply(req, dir, entries, listing_number(off), off, size, plus);
     else
-        question_ask(
-                req, &(struct question){
-                             .query = STATE_LIST, .path = v->path, .dir = dir, .size = size, .off = off, .plus = plus});
+        question_ask(req, &(struct question){.query = STATE_LIST,
+                                  .path = v->path,
+                                  .inode = dir,
+                                  .range = {.size = size, .off = off},
+                                  .plus = plus});
 }
 
 void virtual_readlink(fuse_req_t req, struct inode *i)

@@ -12,11 +12,17 @@ struct virtual_entry {
     enum virtual_kind kind;
 };
 
+struct read_range {
+    size_t size;
+    off_t off;
+    bool paged; /* for the page cache (sendfile, mmap), which ends at the size that the kernel knows */
+};
+
 /* The inode must be INODE_VIRTUAL. Each of these answers the request. */
-void virtual_lookup_root(fuse_req_t req);
 void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name);
+void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind); /* any thread */
 void virtual_open(fuse_req_t req, struct inode *i, int flags);
-void virtual_read(fuse_req_t req, struct handle *h, size_t size, off_t off);
+void virtual_read(fuse_req_t req, struct handle *h, struct read_range range);
 void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
 void virtual_flush(fuse_req_t req, struct handle *h);
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus);
@@ -24,23 +30,31 @@ void virtual_readlink(fuse_req_t req, struct inode *i);
 /* Is there something new in the journal for this handle? */
 bool virtual_has_news(struct handle *h);
 
+/* ---- computed.c: inodes with a snapshot ---- */
+void computed_getattr(fuse_req_t req, struct inode *i, const struct fuse_file_info *fi);
+void computed_opened(struct mount *m, const struct handle *h);
+void computed_read(fuse_req_t req, struct handle *h, struct read_range range);
+/* With the answer to a question of that epoch. Any thread. A stat also succeeds without a value. */
+void computed_reply_size(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch);
+void computed_reply_read(
+        fuse_req_t req, struct handle *h, struct read_range range, struct bytes *value, uint64_t epoch);
+
 /* ---- last.c ---- */
 /* Answers the questions with the whole mirror as text. */
 void last_answer(void *mirror, GPtrArray *questions); /* for worker_new() */
 
 /* ---- question.c ---- */
-/* Puts a question to the policy. What the answer is used for follows from the query: an entry, a listing of `dir`
- * (from `off`, at most `size`), the content of `h`, a link's target, `count` bytes written (0: the answer to a flush).
- */
+/* Puts a question to the policy. What the answer is used for follows from the query: an entry, a listing of `inode`,
+ * its size (`for_size`), the content of `h`, a link's target, `count` bytes written (0: the answer to a flush). */
 struct question {
     enum state_query query;
     const char *path;
     const struct bytes *value;
     struct handle *h;
-    struct inode *dir;
-    size_t size, count;
-    off_t off;
-    bool plus;
+    struct inode *inode;
+    struct read_range range;
+    size_t count;
+    bool plus, for_size;
 };
 void question_ask(fuse_req_t req, const struct question *question);
 
@@ -58,5 +72,5 @@ uint32_t listing_number(off_t cookie);
 GPtrArray *listings_find(struct listings *all, off_t cookie);
 /* Answers with what comes after the cookie. Takes the reference to `entries` over, and drops it before it answers,
  * since the answer may bring the next request on another thread. */
-void listings_reply(fuse_req_t req, struct listings *all, GPtrArray *entries, uint32_t number, off_t cookie,
+void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
         size_t size, bool plus);

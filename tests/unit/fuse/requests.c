@@ -141,7 +141,7 @@ int k_opendir(struct kernel *k, uint64_t ino, uint64_t *ret_fh)
 
 ssize_t k_read(struct kernel *k, uint64_t ino, uint64_t fh, char *buf, size_t size, uint64_t off)
 {
-    const struct fuse_read_in in = {.fh = fh, .offset = off, .size = (uint32_t)size};
+    const struct fuse_read_in in = {.fh = fh, .offset = off, .size = (uint32_t)size, .lock_owner = 1};
     g_autofree struct answer *a = request(k, FUSE_READ, ino, &in, sizeof in, NULL, 0);
     if (a->err != 0)
         return -a->err;

@@ -36,8 +36,12 @@ static void test_files(void **state)
     g_autofree struct answer *a = kernel_wait(k, kernel_send(k, FUSE_READLINK, e.nodeid, NULL, 0, NULL, 0));
     assert_int_equal(a->len, 7);
     assert_memory_equal(a->body, "/target", 7);
-    /* the same thing has the same number while it is known */
-    assert_int_equal(k_walk(k, "/.state/dir/file"), k_walk(k, "/.state/dir/file"));
+    /* each lookup of a file gives its own inode, with the same st_ino */
+    struct fuse_entry_out again;
+    assert_int_equal(k_lookup(k, dir, "link", &again), 0);
+    assert_int_not_equal(again.nodeid, e.nodeid);
+    assert_int_equal(again.attr.ino, e.attr.ino);
+    assert_int_equal(k_walk(k, "/.state/dir"), dir);
 }
 
 static struct state_question *next_question(void)
@@ -82,7 +86,7 @@ static void test_write(void **state)
 
 static uint64_t send_read(uint64_t ino, uint64_t fh)
 {
-    const struct fuse_read_in in = {.fh = fh, .size = 100};
+    const struct fuse_read_in in = {.fh = fh, .size = 100, .lock_owner = 1};
     return kernel_send(k, FUSE_READ, ino, &in, sizeof in, NULL, 0);
 }
 
@@ -117,6 +121,173 @@ static void test_parked_at_the_end(void **state)
     assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
     send_read(ino, fh);
     kernel_sync(k);
+}
+
+/* ---- sizes ---- */
+
+static uint64_t send_getattr(uint64_t ino, uint64_t fh)
+{
+    const struct fuse_getattr_in in = {.getattr_flags = fh ? FUSE_GETATTR_FH : 0, .fh = fh};
+    return kernel_send(k, FUSE_GETATTR, ino, &in, sizeof in, NULL, 0);
+}
+
+static uint64_t size_in(uint64_t unique)
+{
+    g_autofree struct answer *a = kernel_wait(k, unique);
+    assert_int_equal(a->err, 0);
+    return ((struct fuse_attr_out *)a->body)->attr.size;
+}
+
+static void answer_next(const char *text, bool for_size)
+{
+    struct state_question *q = next_question();
+    assert_int_equal(q->query, STATE_READ);
+    assert_int_equal(q->for_size, for_size);
+    state_answer_bytes(q, text, strlen(text));
+}
+
+/* As the kernel opens a file: with a GETATTR for the permissions, which finds `text`. */
+static uint64_t open_parked(const char *text, uint64_t *ret_fh)
+{
+    uint64_t ino = k_walk(k, "/.state/parked"), unique = send_getattr(ino, 0);
+    answer_next(text, true);
+    assert_int_equal(size_in(unique), strlen(text));
+    assert_int_equal(k_open(k, ino, O_RDONLY, ret_fh), 0);
+    return ino;
+}
+
+static void assert_read(uint64_t unique, const char *text)
+{
+    g_autofree struct answer *a = kernel_wait(k, unique);
+    assert_int_equal(a->err, 0);
+    assert_int_equal(a->len, strlen(text));
+    assert_memory_equal(a->body, text, a->len);
+}
+
+static void assert_read_asks(uint64_t ino, uint64_t fh)
+{
+    uint64_t unique = send_read(ino, fh);
+    answer_next("present\n", false);
+    assert_read(unique, "present\n");
+    assert_int_equal(size_in(send_getattr(ino, 0)), 8);
+}
+
+/* A question that is not expected stays parked, and fails the wait. */
+static void test_one_read_reuses_the_stat(void **state)
+{
+    uint64_t fh, other_fh, ino = open_parked("yes\n", &fh);
+    assert_int_equal(size_in(send_getattr(ino, 0)), 4);
+    uint64_t other = open_parked("no: why\n", &other_fh);
+    assert_read(send_read(ino, fh), "yes\n");
+    assert_read(send_read(other, other_fh), "no: why\n");
+    g_free(sh_cat(k, "/.state/settled"));
+    assert_int_equal(size_in(send_getattr(ino, 0)), 4); /* tar's last look */
+    assert_read_asks(other, other_fh);
+    assert_read_asks(other, other_fh);
+    k_release(k, ino, fh);
+    uint64_t unique = send_getattr(ino, 0); /* without a lookup, as through a bind mount */
+    answer_next("", true);
+    assert_int_equal(size_in(unique), 0);
+}
+
+static void test_no_reuse_across_changes(void **state)
+{
+    struct fuse_entry_out e;
+    uint64_t fh, set_fh, ino = open_parked("old\n", &fh);
+    assert_int_equal(k_mkdir(k, 1, "d", &e), 0);
+    assert_read_asks(ino, fh);
+
+    ino = open_parked("old\n", &fh);
+    g_free(sh_cat(k, "/.state/settled"));
+    assert_read_asks(ino, fh);
+
+    ino = open_parked("old\n", &fh);
+    uint64_t set = k_walk(k, "/.state/set");
+    assert_int_equal(k_open(k, set, O_WRONLY, &set_fh), 0);
+    const struct fuse_write_in in = {.fh = set_fh, .size = 2};
+    uint64_t unique = kernel_send(k, FUSE_WRITE, set, &in, sizeof in, "x\n", 2);
+    state_answer_done(next_question());
+    g_free(kernel_wait(k, unique));
+    assert_read_asks(ino, fh);
+
+    ino = k_walk(k, "/.state/parked"); /* a change while the stat waits */
+    unique = send_getattr(ino, 0);
+    struct state_question *q = next_question();
+    assert_int_equal(k_mkdir(k, 1, "e", &e), 0);
+    state_answer_bytes(q, "old\n", 4);
+    assert_int_equal(size_in(unique), 4);
+    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
+    assert_read_asks(ino, fh);
+}
+
+static void test_tail_reads_one_value_twice(void **state)
+{
+    char buf[4];
+    uint64_t fh, ino = open_parked("old\n", &fh);
+    assert_int_equal(size_in(send_getattr(ino, fh)), 4);
+    assert_int_equal(k_read(k, ino, fh, buf, 4, 0), 4);
+    assert_int_equal(k_read(k, ino, fh, buf, 4, 0), 4);
+    assert_read_asks(ino, fh);
+    ino = open_parked("old\n", &fh); /* a reader that has passed the end starts anew */
+    assert_int_equal(size_in(send_getattr(ino, fh)), 4);
+    assert_read(send_read(ino, fh), "old\n");
+    assert_read_asks(ino, fh);
+}
+
+static void test_size_without_content(void **state)
+{
+    struct fuse_entry_out e;
+    uint64_t fh;
+    assert_int_equal(k_lookup(k, k_walk(k, "/.state"), "parked", &e), 0);
+    assert_int_equal(e.attr.size, 4096);
+    assert_int_equal(e.attr_valid + e.attr_valid_nsec, 0);
+    uint64_t ino = e.nodeid, unique = send_getattr(ino, 0);
+    state_answer_error(next_question(), ETIMEDOUT);
+    assert_int_equal(size_in(unique), 4096);
+    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
+    assert_int_equal(size_in(send_getattr(ino, 0)), 4096);
+    assert_read_asks(ino, fh);
+
+    unique = send_getattr(k_walk(k, "/.state/parked"), 0);
+    state_answer_error(next_question(), ENOENT);
+    g_autofree struct answer *gone = kernel_wait(k, unique);
+    assert_int_equal(gone->err, ENOENT);
+
+    gen_t busy = settle_hold_now(k->settle);
+    assert_int_equal(size_in(send_getattr(k_walk(k, "/.state/settled"), 0)), 4096);
+    settle_release(k->settle, busy);
+
+    ino = k_walk(k, "/.state/set");
+    assert_int_equal(k_open(k, ino, O_WRONLY, &fh), 0);
+    assert_int_equal(size_in(send_getattr(ino, 0)), 4096);
+}
+
+static void test_stat_interrupted(void **state)
+{
+    uint64_t ino = k_walk(k, "/.state/parked"), unique = send_getattr(ino, 0);
+    struct state_question *q = next_question();
+    assert_int_equal(size_in(send_getattr(k_walk(k, "/.state/link"), 0)), strlen("/target"));
+    send_interrupt(unique);
+    assert_int_equal(size_in(unique), 4096);
+    state_answer_bytes(q, "", 0);
+    uint64_t fh;
+    assert_int_equal(k_open(k, ino, O_RDONLY, &fh), 0);
+    unique = send_getattr(ino, 0);
+    answer_next("yes\n", true);
+    assert_int_equal(size_in(unique), 4);
+}
+
+/* Only a read for the page cache has no lock owner. */
+static void test_page_is_not_cut_off(void **state)
+{
+    uint64_t fh, ino = open_parked("9\n", &fh);
+    g_free(sh_cat(k, "/.state/settled"));
+    const struct fuse_read_in in = {.fh = fh, .size = 4096};
+    uint64_t unique = kernel_send(k, FUSE_READ, ino, &in, sizeof in, NULL, 0);
+    answer_next("100\n", false);
+    g_autofree struct answer *a = kernel_wait(k, unique);
+    assert_int_equal(a->err, ESTALE);
+    assert_last_error(k, "has grown");
 }
 
 /* ---- settled ---- */
@@ -342,6 +513,12 @@ int main(void)
             TEST(test_write),
             TEST(test_interrupted),
             TEST(test_parked_at_the_end),
+            TEST(test_one_read_reuses_the_stat),
+            TEST(test_no_reuse_across_changes),
+            TEST(test_tail_reads_one_value_twice),
+            TEST(test_size_without_content),
+            TEST(test_stat_interrupted),
+            TEST(test_page_is_not_cut_off),
             TEST(test_settled),
             TEST(test_settled_interrupted),
             TEST(test_settled_waits_for_changes),

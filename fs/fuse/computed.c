@@ -1,0 +1,95 @@
+/* Stat and read of the files of `.state` whose content is computed (snapshot.h). */
+#include <errno.h>
+#include <fcntl.h>
+#include "fs/fuse/caller.h"
+#include "fs/fuse/gate.h"
+#include "fs/fuse/snapshot.h"
+#include "fs/fuse/virtual.h"
+
+/* ---- stat ---- */
+
+/* Only lseek(2) and the like name a handle. */
+static void note_seek(struct mount *m, const struct fuse_file_info *fi)
+{
+    struct handle *h = fi ? handle_get(m->handles, fi->fh) : NULL;
+    if (!h)
+        return;
+    pthread_mutex_lock(&h->lock);
+    if (!h->value)
+        h->passes = 2;
+    pthread_mutex_unlock(&h->lock);
+    handle_unref(h);
+}
+
+void computed_getattr(fuse_req_t req, struct inode *i, const struct fuse_file_info *fi)
+{
+    struct mount *m = mount_of(req);
+    const struct virtual_file *v = i->virtual_file;
+    note_seek(m, fi);
+    if (i->opens > 0 && snapshot_holds(v->snapshot)) {
+        reply_attr(req, i);
+    } else if (!gate_admits(m, v->path) || (v->kind == VIRTUAL_WRITABLE && caller_opens_to_write(req))) {
+        /* An open asks too, for the permissions. A writer must not wait for the content. */
+        computed_reply_size(req, i, NULL, snapshots_epoch(m));
+    } else {
+        enum state_query query = v->kind == VIRTUAL_LINK ? STATE_READLINK : STATE_READ;
+        question_ask(req, &(struct question){.query = query, .path = v->path, .inode = i, .for_size = true});
+    }
+}
+
+void computed_reply_size(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch)
+{
+    snapshot_set(i->virtual_file->snapshot, value, epoch, /* read= */ false);
+    reply_attr(req, i);
+}
+
+void computed_opened(struct mount *m, const struct handle *h)
+{
+    if ((h->flags & O_ACCMODE) == O_WRONLY) /* its fstat computes nothing either */
+        snapshot_set(h->inode->virtual_file->snapshot, NULL, snapshots_epoch(m), /* read= */ true);
+}
+
+/* ---- read ---- */
+
+static void reply_value(fuse_req_t req, struct handle *h, struct bytes *value, struct read_range range)
+{
+    pthread_mutex_lock(&h->lock);
+    bytes_unref(h->value);
+    h->value = bytes_ref(value);
+    if ((uint64_t)range.off + range.size > value->len)
+        h->passes = 0;
+    else if (range.off == 0 && h->passes > 0)
+        h->passes--;
+    pthread_mutex_unlock(&h->lock);
+    reply_slice(req, value->data, value->len, range.size, range.off);
+}
+
+/* A read from offset 0 takes the present value, and the reads after it go on in that. */
+void computed_read(fuse_req_t req, struct handle *h, struct read_range range)
+{
+    struct inode *i = h->inode;
+    pthread_mutex_lock(&h->lock);
+    struct bytes *value = range.off > 0 ? bytes_ref(h->value) : NULL;
+    bool again = h->value && h->passes > 0;
+    pthread_mutex_unlock(&h->lock);
+    if (!value)
+        value = snapshot_take(i->virtual_file->snapshot, again);
+    if (value)
+        reply_value(req, h, value, range);
+    else
+        question_ask(
+                req, &(struct question){
+                             .query = STATE_READ, .path = i->virtual_file->path, .inode = i, .h = h, .range = range});
+    bytes_unref(value);
+}
+
+void computed_reply_read(fuse_req_t req, struct handle *h, struct read_range range, struct bytes *value, uint64_t epoch)
+{
+    const struct virtual_file *v = h->inode->virtual_file;
+    if (range.paged && value->len > snapshot_size(v->snapshot)) { /* the kernel would cut it off without an error */
+        refuse(req, ESTALE, v->path, "the file has grown since it was opened: open it again");
+        return;
+    }
+    snapshot_set(v->snapshot, value, epoch, /* read= */ true);
+    reply_value(req, h, value, range);
+}
