@@ -1,6 +1,6 @@
 /*
- * A filesystem that does nothing: the least that any FUSE filesystem costs that has permissions, with the cache
- * settings that kafkafs uses.
+ * A filesystem that does nothing: the least that any FUSE filesystem costs that has permissions and sees each
+ * open. Unlike kafkafs, it lets the kernel serve reads from the page cache.
  *
  *   floor MOUNTPOINT N [SECONDS]   f/f0000000 ... and d/d0000000 ..., N of each; every file holds the same 32 bytes.
  * What is found may be cached for so long: an hour, or 1 as on a running ensemble
@@ -77,7 +77,7 @@ static void op_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 
 static void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    fi->direct_io = 1;
+    fi->keep_cache = 1;
     fuse_reply_open(req, fi);
 }
 

@@ -75,6 +75,41 @@ bytes() { od -An -c "$F" | tr -d ' \n'; }
     is "$(head -n 1 "$F")" 30001
 }
 
+@test "readers of a small file that is being replaced see no mixed and no stale value" {
+    cat >"$W/readers.py" <<'PY'
+import os, sys
+from concurrent.futures import ThreadPoolExecutor
+path, written, LAST = sys.argv[1], 0, 300
+value = lambda n: b'%04d' % n * 4
+
+def write():
+    global written
+    try:
+        for n in range(1, LAST + 1):
+            os.pwrite(writer, value(n), 0)
+            written = n
+    finally:
+        written = LAST
+
+def read(rewind):
+    fd = os.open(path, os.O_RDONLY)
+    while (least := written) < LAST:
+        if not rewind:
+            os.close(fd)
+            fd = os.open(path, os.O_RDONLY)
+        got = b''.join(os.pread(fd, 4, at) for at in range(0, 16, 4))
+        assert got == value(int(got[:4])), f'mixed: {got}'
+        assert int(got[:4]) >= least, f'stale: {got} after {least}'
+
+writer = os.open(path, os.O_WRONLY | os.O_CREAT)
+os.write(writer, value(0))
+with ThreadPoolExecutor(3) as pool:
+    for job in [pool.submit(read, False), pool.submit(read, True), pool.submit(write)]:
+        job.result()
+PY
+    python3 "$W/readers.py" "$F"
+}
+
 @test "a file is not another one that has its name: what still writes to it gets ESTALE" {
     echo old >"$F"
     exec 7>>"$F"
