@@ -64,13 +64,26 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
     return err;
 }
 
+/* Each failure in `.state` has its reason in `errors`. */
+static void reply_unreachable(fuse_req_t req, fuse_ino_t ino)
+{
+    struct inode *i = inode_get(mount_of(req)->inodes, ino);
+    if (i && i->type == INODE_VIRTUAL)
+        refuse(req, ETIMEDOUT, i->virtual_file->path, "the cluster is unreachable: see .state/source");
+    else
+        fuse_reply_err(req, ETIMEDOUT);
+    inode_unref(i);
+}
+
 /* True: it has been refused. `content`: more is asked for than what it is. */
 static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool content)
 {
     struct mount *m = mount_of(req);
-    int err = !store_in_reach(m->config.store) && !is_allowed(m, ino, name) ? ETIMEDOUT
-              : content                                                     ? read_error(m, ino, name)
-                                                                            : 0;
+    if (!store_in_reach(m->config.store) && !is_allowed(m, ino, name)) {
+        reply_unreachable(req, ino);
+        return true;
+    }
+    int err = content ? read_error(m, ino, name) : 0;
     if (err != 0)
         fuse_reply_err(req, err);
     return err != 0;

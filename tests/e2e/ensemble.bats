@@ -200,6 +200,11 @@ events() {
     for path in "$M/brokers" "$M/brokers/topics/orders/.data" "$(S topics/orders/deletion)" "$(S settled)"; do
         refused "timed out" timeout 30 cat "$path"
     done
+    reason "ETIMEDOUT /.state/settled: the cluster is unreachable"
+    is "$(stat -c %s "$(S partitions/unavailable)" "$(S topics/orders/deletion)" | xargs)" "4096 4096"
+    is "$(stat -c %s "$(S last)")" "$(dd if="$(S last)" status=none | wc -c)"
+    refused "timed out" stat "$(S topics/absent)"
+    refused "timed out" ls "$(S topics)"
     refused "timed out" ls "$M/brokers/topics"
     refused "timed out" ls "$M"
     [[ $(cat "$(S source)") == "disconnected since "*": $Z: "* ]]
