@@ -183,7 +183,8 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
     bytes_unref(stripped);
 }
 
-/* `/.state/dir` holds `file` (its content is its path), `set` (writable) and `link`; all else below `parked` waits. */
+/* `/.state/dir` holds `file` (its content is its path), `set` (writable) and `link`; all else below `parked` waits,
+ * and so does the lookup of `slow`. */
 static void ask(void *ctx, struct state_question *q)
 {
     struct kernel *k = ctx;
@@ -191,7 +192,7 @@ static void ask(void *ctx, struct state_question *q)
     enum state_query query = q->query;
     static const struct state_entry entries[] = {
             {"file", STATE_FILE}, {"set", STATE_WRITABLE_FILE}, {"link", STATE_LINK}};
-    bool parked = strstr(path, "parked") && query != STATE_LOOKUP;
+    bool parked = query == STATE_LOOKUP ? strcmp(name, "slow") == 0 : strstr(path, "parked") != NULL;
     if (parked || query == STATE_WRITE) {
         pthread_mutex_lock(&k->lock);
         g_queue_push_tail(&k->questions, q);

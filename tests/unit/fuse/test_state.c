@@ -2,7 +2,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
 #include <string.h>
+#include <unistd.h>
 #include "tests/unit/fuse/kernel_fixture.h"
 
 static void test_not_listed(void **state)
@@ -277,6 +279,58 @@ static void test_stat_interrupted(void **state)
     assert_int_equal(size_in(unique), 4);
 }
 
+static _Atomic pid_t writer;
+
+static void *open_fifo(void *path)
+{
+    writer = gettid();
+    close(open(path, O_WRONLY | O_CLOEXEC));
+    return NULL;
+}
+
+/* The caller is a thread that sleeps in an open for writing. Until it does, the file is read. */
+static void test_open_for_writing_reads_nothing(void **state)
+{
+    g_autofree char *dir = g_dir_make_tmp(NULL, NULL), *fifo = g_build_filename(dir, "fifo", NULL);
+    const struct fuse_getattr_in in = {0};
+    pthread_t thread;
+    uint64_t size = 0;
+    assert_int_equal(mkfifo(fifo, 0600), 0);
+    assert_int_equal(pthread_create(&thread, NULL, open_fifo, fifo), 0);
+    for (int i = 0; i < 100000 && size != 4096; i++)
+        size = size_in(kernel_send_as(k, writer, FUSE_GETATTR, k_walk(k, "/.state/set"), &in, sizeof in, NULL, 0));
+    close(open(fifo, O_RDONLY | O_CLOEXEC));
+    pthread_join(thread, NULL);
+    unlink(fifo);
+    rmdir(dir);
+    assert_int_equal(size, 4096);
+}
+
+/* The errno of a slow lookup whose caller has this signal pending. */
+static int lookup_with_signal(int number)
+{
+    sigset_t set, old;
+    sigemptyset(&set);
+    sigaddset(&set, number);
+    pthread_sigmask(SIG_BLOCK, &set, &old);
+    assert_int_equal(raise(number), 0);
+    uint64_t unique = kernel_send_as(k, gettid(), FUSE_LOOKUP, k_walk(k, "/.state"), "slow", 5, NULL, 0);
+    struct state_question *q = next_question();
+    send_interrupt(unique);
+    kernel_sync(k);
+    state_answer_kind(q, STATE_FILE);
+    g_autofree struct answer *a = kernel_wait(k, unique);
+    sigwait(&set, &number);
+    pthread_sigmask(SIG_SETMASK, &old, NULL);
+    return a->err;
+}
+
+static void test_lookup_outlasts_sigchld(void **state)
+{
+    assert_int_equal(lookup_with_signal(SIGCHLD), 0);
+    assert_int_equal(lookup_with_signal(SIGINT), EINTR);
+}
+
 /* Only a read for the page cache has no lock owner. */
 static void test_page_is_not_cut_off(void **state)
 {
@@ -519,6 +573,8 @@ int main(void)
             TEST(test_size_without_content),
             TEST(test_stat_interrupted),
             TEST(test_page_is_not_cut_off),
+            TEST(test_open_for_writing_reads_nothing),
+            TEST(test_lookup_outlasts_sigchld),
             TEST(test_settled),
             TEST(test_settled_interrupted),
             TEST(test_settled_waits_for_changes),
