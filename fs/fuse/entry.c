@@ -29,9 +29,11 @@ static int find_in_node(
         entry->exists = znode_data(dir->node);
         return 0;
     }
-    const char *znode_name = name_decode(name, buf);
+    const char *znode_name = name_resolve(m->mirror, name, buf);
     if (!znode_name) {
-        *ret_why = "the name .state is reserved: use %2Estate for a znode of that name";
+        *ret_why = name_is_shortened(name) ? "this name is shortened, and the mount has not seen the full name: use "
+                                             "Kafka's tools, or --load"
+                                           : "the name .state is reserved: use %2Estate for a znode of that name";
         return EINVAL;
     }
     if (!path_valid_name(znode_name)) {
@@ -54,7 +56,7 @@ static bool find_temp(struct mount *m, const struct inode *dir, const char *name
     struct inode *i = inode_find_temp(m->inodes, dir->ino, name);
     if (!i)
         return false;
-    g_autofree char *parent = znode_path(dir->node), *path = path_join(parent, name_decode(name, buf));
+    g_autofree char *parent = znode_path(dir->node), *path = path_join(parent, name_resolve(m->mirror, name, buf));
     /* The cluster now uses the name of this backup, which must not swallow the writes that are meant for the node. */
     if (i->temp->backup && (mirror_exists(m->mirror, path) || m->policy->name_in_use(m->mirror, path))) {
         inode_unlink_temp(m->inodes, i);

@@ -55,7 +55,7 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
     struct inode *i = inode_get(m->inodes, ino);
     int err = 0;
     if (i && (i->type == INODE_NODE || i->type == INODE_DATA)) {
-        const char *child = name && strlen(name) <= NAME_MAX_BYTES ? name_decode(name, buf) : NULL;
+        const char *child = name && strlen(name) <= NAME_MAX_BYTES ? name_resolve(m->mirror, name, buf) : NULL;
         mirror_rdlock(m->mirror);
         err = child && znode_child(m->mirror, i->node, child) ? 0 : bytes_error(znode_data(i->node));
         mirror_unlock(m->mirror);

@@ -41,9 +41,7 @@ static void tell_inode(const struct feed *f, uint64_t parent, uint64_t ino)
 static void tell_entry(const struct feed *f, uint64_t parent, const char *path)
 {
     char buf[NAME_MAX_BYTES + 1];
-    const char *name = name_encode(path_name(path), buf);
-    if (name)
-        notify_entry(f->n, parent, name, f->gen);
+    notify_entry(f->n, parent, name_encode(path_name(path), buf), f->gen);
 }
 
 /* The number of a path's parent. */
@@ -95,9 +93,7 @@ static void deleted(const struct feed *f, const struct change *c)
         notify_deleted(f->n, c->ino, c->ino + 1, NAME_DATA, f->gen);
     if (known(f, c->ino)) {
         char buf[NAME_MAX_BYTES + 1];
-        const char *name = name_encode(path_name(c->path), buf);
-        if (name)
-            notify_deleted(f->n, c->parent_ino, c->ino, name, f->gen);
+        notify_deleted(f->n, c->parent_ino, c->ino, name_encode(path_name(c->path), buf), f->gen);
         attr(f, c->ino);
     }
     if (known(f, c->parent_ino))

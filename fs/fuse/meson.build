@@ -1,5 +1,5 @@
 # the pure parts, which the unit tests use without FUSE
-libstaging = static_library('staging', files('json_pieces.c', 'name.c', 'staging.c'),
+libstaging = static_library('staging', files('json_pieces.c', 'staging.c'),
     include_directories: root, dependencies: [tree_dep, yajl])
 staging_dep = declare_dependency(link_with: libstaging, dependencies: [tree_dep, yajl])
 

@@ -152,8 +152,6 @@ static char *shown_path(struct mount *m, uint64_t ino)
     for (char **name = names; *name; name++) {
         char buf[NAME_MAX_BYTES + 1];
         const char *encoded = name_encode(*name, buf);
-        if (!encoded)
-            return NULL;
         if (*encoded)
             g_string_append_printf(shown, "/%s", encoded);
     }

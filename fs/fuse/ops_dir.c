@@ -191,8 +191,6 @@ static void add_children(struct listing *l, struct znode *dir, const char *path,
     size_t prefix = child_path->len;
     for (struct znode *n = znode_next_child(dir, after); n; n = znode_next_child(dir, znode_ino(n))) {
         const char *name = name_encode(znode_name(n), buf);
-        if (!name)
-            continue;
         g_string_truncate(child_path, prefix);
         g_string_append(child_path, znode_name(n));
         if (l->m->policy->guard && g_strv_contains(l->m->policy->sentinels, child_path->str))

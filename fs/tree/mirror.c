@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 #include <string.h>
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 #include "fs/tree/znode.h"
 
@@ -20,6 +21,8 @@ struct mirror {
     /* mirror_load(): siblings come one after the other */
     char *load_parent_path;
     struct znode *load_parent;
+    GMutex names_lock;      /* a leaf, also below `lock` */
+    GHashTable *full_names; /* shortened file name -> znode name; only grows */
 };
 
 struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path), void *arg)
@@ -33,6 +36,8 @@ struct mirror *mirror_new(bool (*always_directory)(void *arg, const char *path),
     pthread_rwlock_init(&m->lock, &attr);
     pthread_rwlockattr_destroy(&attr);
     index_init(&m->index);
+    g_mutex_init(&m->names_lock);
+    m->full_names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     m->root = znode_new(NULL, "", 0, NULL);
     m->root->ino = ROOT_INO;
     m->root->directory = true;
@@ -55,8 +60,30 @@ void mirror_free(struct mirror *m)
     index_clear(&m->index);
     znode_unref(m->root);
     pthread_rwlock_destroy(&m->lock);
+    g_mutex_clear(&m->names_lock);
+    g_hash_table_unref(m->full_names);
     g_free(m->load_parent_path);
     g_free(m);
+}
+
+static void remember_if_shortened(struct mirror *m, const char *name)
+{
+    char buf[NAME_MAX_BYTES + 1];
+    const char *file = name_encode(name, buf);
+    if (file == name || !name_is_shortened(file))
+        return;
+    g_mutex_lock(&m->names_lock);
+    if (!g_hash_table_contains(m->full_names, file))
+        g_hash_table_insert(m->full_names, g_strdup(file), g_strdup(name));
+    g_mutex_unlock(&m->names_lock);
+}
+
+const char *mirror_full_name(struct mirror *m, const char *shortened)
+{
+    g_mutex_lock(&m->names_lock);
+    const char *name = g_hash_table_lookup(m->full_names, shortened);
+    g_mutex_unlock(&m->names_lock);
+    return name;
 }
 
 static struct znode *find(struct mirror *m, const char *path, size_t path_len)
@@ -91,6 +118,7 @@ static struct znode *add(struct mirror *m, struct znode *parent, const char *pat
     size_t len = strlen(name);
     uint32_t hash = index_hash(&m->index, parent, name, len);
     struct znode *n = znode_new(parent, name, len, data);
+    remember_if_shortened(m, name);
     n->hash = hash;
     n->ino = take_ino(m);
     n->directory = !data || (m->always_directory && m->always_directory(m->arg, path));

@@ -21,6 +21,10 @@ void mirror_apply(struct mirror *m, struct commit *c);
 /* zxid of the last commit applied; number of znodes without the root. Any thread, no lock needed. */
 int64_t mirror_zxid(struct mirror *m);
 uint64_t mirror_count(struct mirror *m);
+/* The znode name that a shortened file name (file_name.h) stands for, valid as long as the mirror; NULL: the tree has
+ * never had it. Names outlive their nodes, so that a removed file can be created again. Any thread, with or without the
+ * lock. */
+const char *mirror_full_name(struct mirror *m, const char *shortened);
 
 /* ---- for those who want one value: these take the read lock themselves ---- */
 /* ZOK with a reference to the data and the stat (each may be NULL if not wanted), or ZNONODE. */

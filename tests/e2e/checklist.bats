@@ -20,11 +20,11 @@ setup() {
         [[ $output == *"line 3"* ]] || fail "$name: $output"
         [ ! -e "$C/metadata/data.mdb" ]
     done
-    # longer than a file's name may be, but a znode's: not to be seen, and in nobody's way
+    # longer than a file's name may be, but a znode's: it is shortened
     printf '/\n/app\n/app/.data data=one\n/app/.state data=two\n/app/%%2Edata data=three\n/app/a\\x20b data=four\n/app/%s\n' "$long" |
         "$KAFKAFS" --load "$C"
     start_kafkafs
-    is "$(ls -A "$M/app" | LC_ALL=C sort | tr '\n' '|')" '%252Edata|%2Edata|%2Estate|a b|'
+    is "$(ls -A "$M/app" | LC_ALL=C sort | cut -c1-9 | tr '\n' '|')" '%252Edata|%2Edata|%2Estate|a b|xxxxxxxxx|'
     is "$(cat "$M/app/%252Edata" "$M/app/%2Edata" "$M/app/%2Estate" "$M/app/a b")" threeonetwofour
     stop_kafkafs
     is "$("$KAFKAFS" --dump "$C" | grep -c "^/app/$long ")" 1

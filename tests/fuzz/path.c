@@ -1,7 +1,7 @@
 /* Names of files and paths of znodes, back and forth. */
 #include <glib.h>
 #include <string.h>
-#include "fs/fuse/name.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 #include "fs/base/text.h"
 #include "tests/fuzz/fuzz.h"
@@ -11,8 +11,9 @@ static void name(const char *text)
     char a[NAME_MAX_BYTES + 1], b[NAME_MAX_BYTES + 1];
     const char *shown = name_encode(text, a);
 
-    /* one to one, for every znode that can be shown */
-    if (shown && strlen(text) > 0) {
+    FUZZ_CHECK(strlen(shown) <= NAME_MAX_BYTES);
+    /* one to one, for every znode that is shown in full */
+    if (!name_is_shortened(shown) && strlen(text) > 0) {
         const char *meant = name_decode(shown, b);
 
         FUZZ_CHECK(meant && strcmp(meant, text) == 0);

@@ -28,13 +28,13 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
 # room: what its tests link with, and their names: ROOM/test_NAME.c
 rooms = {
     'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle', 'worker']],
-    'tree': [memory_tree, ['mirror', 'path', 'plan', 'txn']],
+    'tree': [memory_tree, ['file_name', 'mirror', 'path', 'plan', 'txn']],
     'net': [net_dep, ['jaas', 'jks', 'scram', 'tls']],
     'client': [mock_broker, ['addresses', 'client', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
-    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'name', 'notify', 'raw', 'staging', 'state', 'stream', 'tree',
+    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'notify', 'raw', 'staging', 'state', 'stream', 'tree',
         'write']],
     'wire': [wire_dep, ['wire']],
     'kafka': [kafka_dep, ['codec', 'codec_topics', 'json', 'properties', 'requests']],

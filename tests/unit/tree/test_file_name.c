@@ -5,8 +5,10 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include <glib.h>
 #include <string.h>
-#include "fs/fuse/name.h"
+#include "fs/tree/file_name.h"
+#include "fs/tree/path.h"
 
 static void check(const char *znode, const char *shown)
 {
@@ -44,27 +46,37 @@ static void test_reserved(void **state)
     assert_null(name_decode(".state", buf));
 }
 
+static char *shortened(const char *name)
+{
+    char buf[NAME_MAX_BYTES + 1], back[NAME_MAX_BYTES + 1];
+    const char *shown = name_encode(name, buf);
+    assert_true(name_is_shortened(shown) && path_valid_name(shown));
+    assert_string_not_equal(shown, name);
+    assert_null(name_decode(shown, back));
+    return g_strdup(shown);
+}
+
 static void test_length(void **state)
 {
-    char name[300], buf[NAME_MAX_BYTES + 1];
-    memset(name, 'x', sizeof name);
-    name[255] = '\0';
-    assert_ptr_equal(name_encode(name, buf), name);
-    name[255] = 'x';
-    name[256] = '\0';
-    assert_null(name_encode(name, buf));
-    /* an encoding that would be too long: %2525...252Edata */
-    memset(name, 0, sizeof name);
-    strcpy(name, "%");
-    while (strlen(name) < 246)
-        strcat(name, "25");
-    strcat(name, "2Edata");
-    assert_in_range(strlen(name), 252, 255);
-    const char *shown = name_encode(name, buf);
-    if (strlen(name) + 2 > 255)
-        assert_null(shown);
-    else
-        assert_int_equal(strlen(shown), strlen(name) + 2);
+    g_autofree char *fits = g_strnfill(255, 'x'), *over = g_strnfill(256, 'x'), *shown = shortened(over);
+    check(fits, fits);
+    assert_memory_equal(shown, over, 200);
+    assert_string_equal(shown + 200, "%~85e62acd750c4eb56b7b6a1d66dca5bf");
+    g_free(shortened(shown)); /* a znode of that name must not take the other's file */
+
+    g_autoptr(GString) name = g_string_new("%2Edata"); /* too long only once it is encoded */
+    while (name->len < 255)
+        g_string_insert(name, 1, "25");
+    g_free(shortened(name->str));
+    for (size_t shift = 0; shift < 3; shift++) { /* the cut splits no character */
+        g_string_assign(name, &"ab"[shift]);
+        while (name->len <= 255)
+            g_string_append(name, "\u20ac");
+        g_free(shortened(name->str));
+    }
+    g_autofree char *path = g_strdup_printf("/a/.data/%s", over), *file = name_encode_path(path);
+    assert_true(g_str_has_prefix(file, "/a/%2Edata/"));
+    assert_string_equal(path_name(file), shown);
 }
 
 /* Every string over a hostile alphabet: no two znodes share a file name, and what is decoded encodes to the same. */
@@ -76,7 +88,7 @@ static void test_one_to_one(void **state)
     for (int code = 0; code < N * N * N * N * N; code++) {
         name[0] = '\0';
         for (int rest = code, i = 0; i < 5; i++, rest /= N)
-            strcat(name, parts[rest % N]);
+            g_strlcat(name, parts[rest % N], sizeof name);
         const char *shown = name_encode(name, buf);
         assert_non_null(shown);
         assert_string_equal(name_decode(shown, back), name);
