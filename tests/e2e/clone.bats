@@ -147,7 +147,7 @@ used_cluster() {
     refused "a Kafka log dir" "$KAFKAFS" --clone "$C" "$D/1/clone"
     refused "new or empty" "$KAFKAFS" --clone "$C" "$C"
     refused "$W/none: $ENOENT" "$KAFKAFS" --clone "$C" "$W/none/clone"
-    printf '/\n/brokers\n/admin\n/admin/%0600d\n' 0 >"$W/long"
+    printf '/\n/brokers\n/admin\n/admin/%0100000d\n' 0 >"$W/long"
     refused "invalid path" "$KAFKAFS" --clone "$W/long" "$W/clone"
     mkdir "$W/small"
     mount -t tmpfs -o size=100k none "$W/small" || skip "no mounts here"

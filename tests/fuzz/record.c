@@ -25,7 +25,7 @@ static void round_trip(const uint8_t *input, size_t size)
     size_t len;
 
     record_key_make(&key, 1, "name");
-    len = record_size(&node);
+    len = record_size("name", &node);
     value = g_malloc(len);
     record_encode(&key, &node, value);
     FUZZ_CHECK(record_decode(key.bytes, key.len, value, len, &again) == 0);

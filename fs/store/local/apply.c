@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "fs/store/local/overlay.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 struct applier {
@@ -78,6 +79,18 @@ static char *new_path(const struct op *op, const struct entry *parent)
     return g_strdup_printf("%s%010d", op->path, (int32_t)created);
 }
 
+bool store_path_too_long(const char *path)
+{
+    size_t counted = 0;
+    for (size_t len; *path; path += 1 + len) {
+        len = strcspn(path + 1, "/");
+        if (len > STORE_NAME_MAX)
+            return true;
+        counted += 1 + MIN(len, NAME_MAX_BYTES);
+    }
+    return counted > STORE_PATH_MAX;
+}
+
 /* The arguments alone. The bare prefix of a sequential name may be empty. */
 static int check_create(const struct op *op)
 {
@@ -85,7 +98,7 @@ static int check_create(const struct op *op)
     const char *path = probe ? probe : op->path;
     if (!path_valid(path))
         return ZBADARGUMENTS;
-    if (strlen(path) > STORE_PATH_MAX || strlen(path_name(path)) > RECORD_NAME_MAX)
+    if (store_path_too_long(path))
         return ZNAMETOOLONG;
     return op->data && op->data->len > ZNODE_MAX_DATA ? ZTOOLARGE : ZOK;
 }

@@ -11,6 +11,9 @@
 
 /* No system call could name a longer path. */
 #define STORE_PATH_MAX 4095
+#define STORE_NAME_MAX (3 * INT16_MAX) /* the longest string of Kafka's protocol, percent-encoded */
+/* A name counts toward STORE_PATH_MAX with at most the length of a file name. */
+bool store_path_too_long(const char *path);
 
 /* The limit for a znode that comes from an ensemble with a raised jute.maxbuffer. Others stay within ZNODE_MAX_DATA. */
 #define STORE_DATA_MAX_MIB 16

@@ -41,7 +41,7 @@ static void add_root(struct load_text *t)
 static const char *add_node(void *arg, const char *path, struct bytes *data, const struct zstat *stat)
 {
     struct load_text *t = arg;
-    if (strlen(path) > STORE_PATH_MAX || strlen(path_name(path)) > RECORD_NAME_MAX)
+    if (store_path_too_long(path))
         return "invalid path";
     if (data && data->len > STORE_DATA_MAX)
         return "data over the limit of " G_STRINGIFY(STORE_DATA_MAX_MIB) " MiB for one znode";

@@ -129,7 +129,7 @@ static int write_record(struct lmdb_backend *l, const struct record_write *w)
     MDB_val k = key_val(&key);
     if (!w->node)
         return mdb_del(l->txn, l->dbi, &k, NULL);
-    MDB_val v = {.mv_size = record_size(w->node)};
+    MDB_val v = {.mv_size = record_size(w->name, w->node)};
     int rc = mdb_put(l->txn, l->dbi, &k, &v, MDB_RESERVE);
     if (rc == 0)
         record_encode(&key, w->node, v.mv_data);

@@ -27,7 +27,7 @@ static int pages_needed(const struct lmdb_space *s, MDB_txn *txn, MDB_dbi dbi, c
         return error_of(rc);
     uint64_t bytes = 0;
     for (size_t i = 0; i < n; i++)
-        bytes += writes[i].node ? 8 + strlen(writes[i].name) + record_size(writes[i].node) + 16 : 0;
+        bytes += writes[i].node ? 8 + strlen(writes[i].name) + record_size(writes[i].name, writes[i].node) + 16 : 0;
     uint64_t touched = MIN(n + 1, tree.ms_leaf_pages) + MIN((n + 1) * tree.ms_depth, tree.ms_branch_pages);
     uint64_t added = 3 * bytes / s->page_size + n / 8 + tree.ms_depth + 4;
     *ret = touched + added + list.ms_leaf_pages + list.ms_branch_pages + list.ms_overflow_pages + 8;

@@ -32,6 +32,8 @@ static int visit_record(void *arg, const void *key, size_t key_len, const void *
         view.meta = &meta;
     } else if (view.err == 0) {
         view.err = record_decode(key, key_len, value, len, &view.node);
+        if (view.err == 0 && record_long_name(key, key_len, value))
+            view.name = record_long_name(key, key_len, value);
     }
     view.what = view.err == -EPROTO ? "written by a newer version of kafkafs" : "record damaged (checksum)";
     int result = w->visit(w->arg, &view);

@@ -11,7 +11,7 @@
 /* A tree of records in the order that LMDB would keep them. */
 struct memory_backend {
     struct backend base;
-    GTree *records; /* struct record_key -> struct node */
+    GTree *records; /* struct record_key -> struct node; a key owns its long name */
     atomic_size_t bytes;
 };
 
@@ -20,6 +20,12 @@ static int compare_keys(const void *a, const void *b, void *arg)
     const struct record_key *x = a, *y = b;
     int order = memcmp(x->bytes, y->bytes, MIN(x->len, y->len));
     return order != 0 ? order : (x->len > y->len) - (x->len < y->len);
+}
+
+static void free_key(void *p)
+{
+    g_free((char *)((struct record_key *)p)->long_name);
+    g_free(p);
 }
 
 static void free_node(void *p)
@@ -51,8 +57,9 @@ static void put(struct memory_backend *m, uint64_t parent_id, const char *name, 
     record_key_make(&key, parent_id, name);
     struct node *copy = g_memdup2(node, sizeof *node);
     bytes_ref(copy->data);
+    key.long_name = g_strdup(key.long_name);
     g_tree_insert(m->records, g_memdup2(&key, offsetof(struct record_key, bytes) + key.len), copy);
-    m->bytes += record_size(node);
+    m->bytes += record_size(name, node);
 }
 
 static void drop(struct memory_backend *m, uint64_t parent_id, const char *name)
@@ -60,7 +67,7 @@ static void drop(struct memory_backend *m, uint64_t parent_id, const char *name)
     struct node *node = lookup(m, parent_id, name);
     if (!node)
         return;
-    m->bytes -= record_size(node);
+    m->bytes -= record_size(name, node);
     struct record_key key;
     record_key_make(&key, parent_id, name);
     g_tree_remove(m->records, &key);
@@ -95,7 +102,7 @@ static gboolean walk_one(void *key, void *value, void *arg)
     struct record_view view = {.key = k->bytes, .key_len = k->len, .node = *(struct node *)value};
     char name[RECORD_NAME_MAX + 1];
     view.err = record_key_parse(k->bytes, k->len, &view.parent_id, name);
-    view.name = name;
+    view.name = k->long_name ? k->long_name : name;
     walk->result = walk->visit(walk->arg, &view);
     return walk->result != 0;
 }
@@ -135,7 +142,7 @@ struct backend *backend_new_memory(void)
 {
     struct memory_backend *m = g_new0(struct memory_backend, 1);
     m->base = (struct backend){.ops = &memory_ops, .meta = META_OF_NEW_TREE};
-    m->records = g_tree_new_full(compare_keys, NULL, g_free, free_node);
+    m->records = g_tree_new_full(compare_keys, NULL, free_key, free_node);
     put(m, 0, ROOT_NAME, &ROOT_OF_NEW_TREE);
     return &m->base;
 }

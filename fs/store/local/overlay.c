@@ -85,9 +85,7 @@ static int read_entry(struct overlay *o, const char *path, size_t len, uint64_t 
     struct node node;
     g_autofree char *own = g_strndup(path, len);
     const char *name = len == 1 ? ROOT_NAME : path_name(own);
-    int err = -ENOENT;
-    if (strlen(name) <= RECORD_NAME_MAX)
-        err = o->backend->ops->get(o->backend, parent_id, name, &node);
+    int err = o->backend->ops->get(o->backend, parent_id, name, &node);
     if (err < 0 && err != -ENOENT)
         return err;
     struct entry *e = add_entry(o, path, len);

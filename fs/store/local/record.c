@@ -8,16 +8,27 @@
 
 #define HEADER_SIZE 76
 #define FLAG_NULL_DATA 1
+#define HASHED_NAME_LEN 65 /* "/", which no name has, and a SHA-256 in hex */
 
 void node_clear(struct node *node)
 {
     node->data = bytes_unref(node->data);
 }
 
+static bool has_hashed_name(const void *key, size_t key_len)
+{
+    return key_len == 8 + HASHED_NAME_LEN && ((const char *)key)[8] == '/';
+}
+
 void record_key_make(struct record_key *ret, uint64_t parent_id, const char *name)
 {
+    g_autofree char *hashed = NULL;
+    ret->long_name = strlen(name) > RECORD_NAME_MAX ? name : NULL;
+    if (ret->long_name) {
+        g_autofree char *hash = g_compute_checksum_for_string(G_CHECKSUM_SHA256, name, -1);
+        name = hashed = g_strconcat("/", hash, NULL);
+    }
     size_t len = strlen(name);
-    g_assert(len <= RECORD_NAME_MAX);
     uint64_t id = htobe64(parent_id);
     memcpy(ret->bytes, &id, 8);
     memcpy(ret->bytes + 8, name, len);
@@ -35,7 +46,9 @@ int record_key_parse(const void *key, size_t key_len, uint64_t *ret_parent_id, c
     char name[RECORD_NAME_MAX + 1];
     memcpy(name, (const char *)key + 8, len);
     name[len] = '\0';
-    if (strlen(name) != len || !(id == 0 ? len == 0 || strcmp(name, ROOT_NAME) == 0 : path_valid_name(name)))
+    bool valid =
+            id == 0 ? len == 0 || strcmp(name, ROOT_NAME) == 0 : path_valid_name(name + has_hashed_name(key, key_len));
+    if (strlen(name) != len || !valid)
         return -EUCLEAN;
     *ret_parent_id = id;
     memcpy(ret_name, name, len + 1);
@@ -88,9 +101,10 @@ static int check_header(const void *key, size_t key_len, const uint8_t *value, s
     return *p == LAYOUT_VERSION ? 0 : -EUCLEAN;
 }
 
-size_t record_size(const struct node *node)
+size_t record_size(const char *name, const struct node *node)
 {
-    return HEADER_SIZE + (node->data ? node->data->len : 0);
+    size_t len = strlen(name);
+    return HEADER_SIZE + (len > RECORD_NAME_MAX ? len + 1 : 0) + (node->data ? node->data->len : 0);
 }
 
 void record_encode(const struct record_key *key, const struct node *node, void *out)
@@ -111,9 +125,16 @@ void record_encode(const struct record_key *key, const struct node *node, void *
     p = put32(p, (uint32_t)stat->version);
     p = put32(p, (uint32_t)stat->cversion);
     p = put32(p, node->num_children);
+    if (key->long_name)
+        p = mempcpy(p, key->long_name, strlen(key->long_name) + 1);
     if (node->data)
-        memcpy(p, node->data->data, node->data->len);
-    put32(out, checksum(key->bytes, key->len, out, record_size(node)));
+        p = mempcpy(p, node->data->data, node->data->len);
+    put32(out, checksum(key->bytes, key->len, out, (size_t)(p - (uint8_t *)out)));
+}
+
+const char *record_long_name(const void *key, size_t key_len, const void *value)
+{
+    return has_hashed_name(key, key_len) ? (const char *)value + HEADER_SIZE : NULL;
 }
 
 int record_decode(const void *key, size_t key_len, const void *value, size_t len, struct node *ret)
@@ -123,6 +144,10 @@ int record_decode(const void *key, size_t key_len, const void *value, size_t len
     int err = check_header(key, key_len, value, len);
     if (err < 0)
         return err;
+    const char *name = record_long_name(key, key_len, value);
+    size_t start = HEADER_SIZE + (name ? strnlen(name, len - HEADER_SIZE) + 1 : 0);
+    if (start > len || (name && !path_valid_name(name)))
+        return -EUCLEAN;
     const uint8_t *p = (const uint8_t *)value + 5;
     uint8_t flags = *p;
     p += 3;
@@ -137,7 +162,7 @@ int record_decode(const void *key, size_t key_len, const void *value, size_t len
     stat->version = (int32_t)get32(&p);
     stat->cversion = (int32_t)get32(&p);
     ret->num_children = get32(&p);
-    ret->data = flags & FLAG_NULL_DATA ? NULL : bytes_new(p, len - HEADER_SIZE);
+    ret->data = flags & FLAG_NULL_DATA ? NULL : bytes_new((const uint8_t *)value + start, len - start);
     return 0;
 }
 

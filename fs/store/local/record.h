@@ -9,7 +9,9 @@
  *   key    parent id (8 bytes, big endian), name
  *   value  u32 CRC-32C of the key and of all that follows it here; u8 layout; u8 flags; u16 zero; then, all little
  *          endian, u64 id, i64 czxid mzxid pzxid ctime mtime ephemeralOwner, i32 version cversion, u32 children; data
- *   meta   u32 CRC-32C likewise; u8 layout; u8 x 3 zero; i64 zxid; u64 next id; u32 incarnation; u32 ephemerals
+ *   long   a name that does not fit into the key: the key has "/" and its SHA-256 in hex, and the name stands before
+ * the data, ended by a NUL meta   u32 CRC-32C likewise; u8 layout; u8 x 3 zero; i64 zxid; u64 next id; u32 incarnation;
+ * u32 ephemerals
  *
  * LAYOUT_VERSION rises with any change; what has a higher one was written by a newer version.
  */
@@ -39,18 +41,20 @@ struct meta {
 
 struct record_key {
     size_t len;
+    const char *long_name; /* borrowed; NULL: the name is in `bytes` */
     uint8_t bytes[8 + RECORD_NAME_MAX];
 };
-/* `name` has at most RECORD_NAME_MAX bytes. */
 void record_key_make(struct record_key *ret, uint64_t parent_id, const char *name);
-/* 0, or -EUCLEAN if no znode can have that key. */
+/* 0, or -EUCLEAN if no znode can have that key. Of a long name, it gives what stands for it in the key. */
 int record_key_parse(const void *key, size_t key_len, uint64_t *ret_parent_id, char ret_name[RECORD_NAME_MAX + 1]);
 
-size_t record_size(const struct node *node);
+size_t record_size(const char *name, const struct node *node);
 /* Writes record_size() bytes. */
 void record_encode(const struct record_key *key, const struct node *node, void *out);
 /* 0; -EUCLEAN: damaged; -EPROTO: a newer layout. */
 int record_decode(const void *key, size_t key_len, const void *value, size_t len, struct node *ret);
+/* Of a record that record_decode() accepts: its name, inside `value`; NULL: the key has it. */
+const char *record_long_name(const void *key, size_t key_len, const void *value);
 
 #define META_SIZE 32
 void meta_encode(const struct record_key *key, const struct meta *meta, void *out);

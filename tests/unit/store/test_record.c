@@ -44,7 +44,7 @@ static void test_round_trip(void **state)
     struct bytes *datas[] = {NULL, bytes_new(NULL, 0), bytes_new("a\0b", 3)};
     for (int i = 0; i < 3; i++) {
         struct node node = {.id = 77, .stat = stat, .num_children = 9, .data = datas[i]}, got;
-        size_t size = record_size(&node);
+        size_t size = record_size("name", &node);
         g_autofree uint8_t *out = g_malloc(size);
         record_encode(&key, &node, out);
         assert_int_equal(record_decode(key.bytes, key.len, out, size, &got), 0);

@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <string.h>
 #include <unistd.h>
+#include "fs/store/local/apply.h"
 
 /* ---- memory that counts commits, and fails on demand ---- */
 
@@ -172,13 +173,13 @@ static void test_refusals_do_not_pile_up(void **state)
     fixture_close(&f);
 }
 
-/* What a record's key can hold; ZooKeeper has no such limit. */
+/* ZooKeeper has no such limits. */
 static void test_lengths(void **state)
 {
     struct fixture f;
     fixture_open(&f, NULL);
-    g_autofree char *name503 = g_strnfill(503, 'n'), *name504 = g_strnfill(504, 'n');
-    g_autofree char *good = g_strconcat("/", name503, NULL), *bad = g_strconcat("/", name504, NULL);
+    g_autofree char *longest = g_strnfill(STORE_NAME_MAX, 'n');
+    g_autofree char *good = g_strconcat("/", longest, NULL), *bad = g_strconcat("/n", longest, NULL);
     g_autoptr(GString) deep = g_string_new(NULL);
     while (deep->len < 4094)
         g_string_append(deep, "/d");
@@ -209,7 +210,7 @@ static int no_space_for_large(struct faulty *f, const struct record_write *write
 {
     size_t size = 0;
     for (size_t i = 0; i < n; i++)
-        size += writes[i].node ? record_size(writes[i].node) : 0;
+        size += writes[i].node ? record_size(writes[i].name, writes[i].node) : 0;
     return size > 1000 ? -ENOSPC : 0;
 }
 
