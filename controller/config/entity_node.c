@@ -54,7 +54,7 @@ int64_t manager_topic_mzxid(struct config_manager *m, const char *topic)
 /* Kafka reads anything that is no JSON object as no configuration. */
 static bool is_object(const struct bytes *data, char **ret_why)
 {
-    cJSON *root = json_parse(data->data, data->len, ret_why);
+    cJSON *root = json_parse_with_nul(data->data, data->len, ret_why);
     bool object = cJSON_IsObject(root);
     if (root && !object)
         *ret_why = g_strdup("it is not a JSON object");

@@ -16,7 +16,7 @@ static bool decode_entries(const cJSON *config, GHashTable *entries, char **ret_
 
 bool config_entity_decode(const struct bytes *data, GHashTable **ret, char **ret_why)
 {
-    cJSON *root = json_document(data, ret_why);
+    cJSON *root = json_document_by(json_parse_with_nul, data, ret_why);
     if (root == NULL)
         return false;
     const cJSON *config = cJSON_GetObjectItemCaseSensitive(root, "config");

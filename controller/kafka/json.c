@@ -18,11 +18,16 @@ bool json_fail(char **ret_why, const char *fmt, ...)
 
 cJSON *json_document(const struct bytes *data, char **ret_why)
 {
+    return json_document_by(json_parse, data, ret_why);
+}
+
+cJSON *json_document_by(typeof(json_parse) *parse, const struct bytes *data, char **ret_why)
+{
     if (data == NULL || data->len == 0) {
         json_fail(ret_why, data == NULL ? "no data" : "empty data");
         return NULL;
     }
-    cJSON *root = json_parse(data->data, data->len, ret_why);
+    cJSON *root = parse(data->data, data->len, ret_why);
     if (root != NULL && !cJSON_IsObject(root)) {
         cJSON_Delete(root);
         json_fail(ret_why, "not a JSON object");

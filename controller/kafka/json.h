@@ -7,6 +7,7 @@ bool json_fail(char **ret_why, const char *fmt, ...) __attribute__((format(print
 
 /* Data as a JSON object, or NULL with the reason (null, empty, broken, no object). */
 cJSON *json_document(const struct bytes *data, char **ret_why);
+cJSON *json_document_by(typeof(json_parse) *parse, const struct bytes *data, char **ret_why);
 /* Required fields of an object. */
 bool json_field_int32(const cJSON *object, const char *key, int32_t *ret, char **ret_why);
 bool json_field_string(const cJSON *object, const char *key, const char **ret, char **ret_why); /* borrowed */

@@ -22,8 +22,8 @@ struct key {
 
 struct parser {
     const char *text, *p, *end;
-    GArray *keys; /* struct key: those of the objects that are open, the innermost last */
-    bool lenient;
+    GArray *keys;      /* struct key: those of the objects that are open, the innermost last */
+    bool lenient, nul; /* `nul`: U+0000 is allowed */
     char *why;
 };
 
@@ -83,8 +83,21 @@ static int32_t parse_hex4(struct parser *ps)
     return value;
 }
 
-/* After "\u". U+0000 is refused: no value of Kafka's holds it, and it would end a C string early. Lenient: what has no
- * UTF-8 of its own here becomes U+FFFD. */
+/* After a high surrogate: reads the low one, or nothing. -1: there is none. */
+static int32_t parse_low_surrogate(struct parser *ps)
+{
+    if (ps->end - ps->p < 6 || ps->p[0] != '\\' || ps->p[1] != 'u')
+        return -1;
+    int32_t unit = 0;
+    for (int i = 2; i < 6 && unit >= 0; i++)
+        unit = g_ascii_isxdigit(ps->p[i]) ? unit * 16 + g_ascii_xdigit_value(ps->p[i]) : -1;
+    if (unit < 0xDC00 || unit > 0xDFFF)
+        return -1;
+    ps->p += 6;
+    return unit;
+}
+
+/* After "\u". Lenient: a surrogate without its partner becomes U+FFFD. */
 static bool parse_unicode_escape(struct parser *ps, char **out)
 {
     const char *at = ps->p - 2;
@@ -92,24 +105,15 @@ static bool parse_unicode_escape(struct parser *ps, char **out)
     if (unit < 0)
         return false;
     gunichar c = (gunichar)unit;
-    if (ps->lenient && (unit == 0 || (unit >= 0xD800 && unit <= 0xDFFF))) {
-        c = 0xFFFD;
-    } else if (unit >= 0xD800 && unit <= 0xDBFF) {
-        if (ps->end - ps->p < 2 || ps->p[0] != '\\' || ps->p[1] != 'u')
+    if (unit >= 0xD800 && unit <= 0xDFFF) {
+        int32_t low = unit <= 0xDBFF ? parse_low_surrogate(ps) : -1;
+        if (low < 0 && !ps->lenient)
             return fault(ps, at, "unpaired UTF-16 surrogate");
-        ps->p += 2;
-        int32_t low = parse_hex4(ps);
-        if (low < 0)
-            return false;
-        if (low < 0xDC00 || low > 0xDFFF)
-            return fault(ps, at, "unpaired UTF-16 surrogate");
-        c = 0x10000 + (gunichar)((unit - 0xD800) << 10 | (low - 0xDC00));
-    } else if (unit >= 0xDC00 && unit <= 0xDFFF) {
-        return fault(ps, at, "unpaired UTF-16 surrogate");
-    } else if (unit == 0) {
+        c = low < 0 ? 0xFFFD : 0x10000 + (gunichar)((unit - 0xD800) << 10 | (low - 0xDC00));
+    } else if (unit == 0 && !ps->nul) {
         return fault(ps, at, "the character U+0000 is not allowed");
     }
-    *out += g_unichar_to_utf8(c, *out);
+    *out = c == 0 ? stpcpy(*out, TEXT_NUL) : *out + g_unichar_to_utf8(c, *out);
     return true;
 }
 
@@ -390,9 +394,9 @@ static bool parse_document(struct parser *ps, cJSON **ret)
     return true;
 }
 
-static cJSON *parse(const char *text, size_t len, bool lenient, char **ret_why)
+static cJSON *parse(const char *text, size_t len, bool lenient, bool nul, char **ret_why)
 {
-    struct parser ps = {.text = text, .p = text, .end = text + len, .lenient = lenient};
+    struct parser ps = {.text = text, .p = text, .end = text + len, .lenient = lenient, .nul = nul};
     ps.keys = g_array_new(FALSE, FALSE, sizeof(struct key));
     cJSON *value = NULL;
     if (!parse_document(&ps, &value)) {
@@ -407,14 +411,19 @@ static cJSON *parse(const char *text, size_t len, bool lenient, char **ret_why)
 
 cJSON *json_parse(const char *text, size_t len, char **ret_why)
 {
-    return parse(text, len, /* lenient= */ false, ret_why);
+    return parse(text, len, /* lenient= */ false, /* nul= */ false, ret_why);
+}
+
+cJSON *json_parse_with_nul(const char *text, size_t len, char **ret_why)
+{
+    return parse(text, len, /* lenient= */ false, /* nul= */ true, ret_why);
 }
 
 cJSON *json_parse_as_kafka(const char *text, size_t len)
 {
     static const char mark[] = "\xef\xbb\xbf"; /* of UTF-8, at the beginning; Windows' editors leave it there */
     size_t skipped = len >= 3 && memcmp(text, mark, 3) == 0 ? 3 : 0;
-    return parse(text + skipped, len - skipped, /* lenient= */ true, NULL);
+    return parse(text + skipped, len - skipped, /* lenient= */ true, /* nul= */ true, NULL);
 }
 
 bool json_integer(const cJSON *item, int64_t min, int64_t max, int64_t *ret)

@@ -21,8 +21,10 @@ struct zstat;
 /* RFC 8259 strictly: valid UTF-8, no duplicate keys, nothing after the value but white space, depth at most 64, numbers
  * finite. The reason names line and column, or the key. NULL on error. Free with cJSON_Delete(). */
 cJSON *json_parse(const char *text, size_t len, char **ret_why);
+/* The same, but \u0000 is allowed and read as TEXT_NUL, which json_append_string() can write and cJSON cannot. */
+cJSON *json_parse_with_nul(const char *text, size_t len, char **ret_why);
 /* What Kafka's readers (Jackson) make of the same text: of equal keys the last counts, and whatever follows the value
- * is not looked at. NULL: no JSON for them either. For those who judge what others have written. */
+ * is not looked at; \u0000 is TEXT_NUL. NULL: no JSON for them either. For those who judge what others have written. */
 cJSON *json_parse_as_kafka(const char *text, size_t len);
 /* The integer of an item if it is a number without fraction in [min, max]. */
 bool json_integer(const cJSON *item, int64_t min, int64_t max, int64_t *ret);

@@ -268,7 +268,8 @@ char *schema_why_needed(const char *path, bool data)
 static int check_json(const struct dialect *d, const struct rule *rule, const char *text, size_t len,
         struct bytes **ret_stored, cJSON **ret_doc, char **ret_why)
 {
-    cJSON *doc = json_parse(text, len, ret_why);
+    /* A principal with a NUL must not keep the other entries of its file from being edited. */
+    cJSON *doc = (rule->check_in == check_acl ? json_parse_with_nul : json_parse)(text, len, ret_why);
     if (!doc)
         return EINVAL;
     if (!(rule->check ? rule->check(doc, ret_why) : rule->check_in(d, doc, ret_why))) {

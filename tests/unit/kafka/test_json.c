@@ -7,6 +7,7 @@
 
 #include <string.h>
 #include <time.h>
+#include "controller/kafka/json.h"
 #include "controller/kafka/znodes.h"
 
 static cJSON *parse(const char *text, char **ret_why)
@@ -244,6 +245,15 @@ static void test_as_kafka_reads(void **state)
         cJSON_Delete(doc);
     }
     assert_null(json_parse_as_kafka("\xef\xbb\xbf", 3));
+
+    /* Jackson escapes both of these, and an entry that is written back must keep them. */
+    static const char escapes[] = "\"\\u0000\\uD83D\\uDE00\\uD83D\"";
+    cJSON *text = json_parse_as_kafka(escapes, strlen(escapes));
+    GString *again = g_string_new(NULL);
+    json_append_string(again, text->valuestring);
+    assert_string_equal(again->str, "\"\\u0000\U0001F600\uFFFD\"");
+    g_string_free(again, TRUE);
+    cJSON_Delete(text);
 }
 
 int main(void)
