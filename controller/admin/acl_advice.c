@@ -4,8 +4,6 @@
 #include "controller/kafka/znodes.h"
 #include "fs/base/text.h"
 
-enum { ACL_RESOURCE_TOPIC = 2 };
-
 static void check_resource(const struct acl_resource *r, struct plan *plan)
 {
     if (r->pattern == PATTERN_LITERAL && strcmp(r->name, "*") == 0)

@@ -5,7 +5,7 @@
 #include "controller/admin/document.h"
 #include "controller/admin/lookup.h"
 #include "controller/config/requirements.h"
-#include "controller/config/sanitizer.h"
+#include "controller/config/node_name.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -195,16 +195,14 @@ int config_encode(const struct dialect *d, const struct bytes *stored, GHashTabl
     return 0;
 }
 
-char *config_encoded_path(const char *path)
+char *config_encoded_path(const struct dialect *d, const char *path)
 {
     if (!path_is_under(path, "/config/users") && !path_is_under(path, "/config/clients"))
         return NULL;
     g_auto(GStrv) names = g_strsplit(path, "/", -1);
     for (char **name = names; *name; name++) {
-        g_auto(GStrv) pieces = g_strsplit(*name, "+", -1); /* people mean a plus, which Kafka would read as a space */
-        g_autofree char *typed = *name, *with_plus = g_strjoinv("%2B", pieces);
-        char *canonical = sanitizer_canonical(with_plus);
-        *name = canonical ? canonical : sanitizer_sanitize(typed, strlen(typed));
+        g_autofree char *typed = *name;
+        *name = quota_typed_node(d, typed);
     }
     g_autofree char *encoded = g_strjoinv("/", names);
     return strcmp(encoded, path) != 0 ? g_steal_pointer(&encoded) : NULL;

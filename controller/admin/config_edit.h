@@ -57,4 +57,4 @@ int config_encode(const struct dialect *d, const struct bytes *stored, GHashTabl
         struct bytes **ret, char **ret_why);
 
 /* The path with user and client names percent-encoded as Kafka does it; NULL: they are so already. */
-char *config_encoded_path(const char *path);
+char *config_encoded_path(const struct dialect *d, const char *path);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 #include "controller/admin/config_edit.h"
-#include "controller/config/sanitizer.h"
+#include "controller/config/node_name.h"
 
 static void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
 {
@@ -21,18 +21,16 @@ static void fill_alter_configs(void *request, struct arena *memory, const struct
 
 const char *quota_entity_name(struct arena *memory, const char *in_tree)
 {
-    g_autofree char *name = NULL;
-    size_t len = 0;
-    if (strcmp(in_tree, ENTITY_DEFAULT) == 0)
-        return NULL;
-    return sanitizer_desanitize(in_tree, &name, &len) ? arena_text(memory, name, len) : in_tree;
+    g_autofree char *name = quota_real_name(in_tree);
+    return name ? arena_text(memory, name, strlen(name)) : NULL;
 }
 
 static void add_entity(
         struct AlterClientQuotasRequest_EntryData *entry, struct arena *memory, const char *type, const char *in_tree)
 {
-    *wire_add(memory, entry->Entity) =
-            (struct AlterClientQuotasRequest_EntityData){type, quota_entity_name(memory, in_tree)};
+    bool is_address = strchr(in_tree, ':') && strcmp(type, "ip") == 0; /* a `%` in it begins the scope */
+    *wire_add(memory, entry->Entity) = (struct AlterClientQuotasRequest_EntityData){
+            type, is_address ? in_tree : quota_entity_name(memory, in_tree)};
 }
 
 static void fill_alter_quotas(void *request, struct arena *memory, const struct proposal *p)

@@ -8,11 +8,13 @@
 #include "controller/config/requirements.h"
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 static char *file_of(const struct entity_update *u)
 {
-    return g_strconcat(u->path + 1, u->entity.kind == ENTITY_USER ? "/.data" : "", NULL);
+    g_autofree char *file = name_encode_path(u->path + 1);
+    return g_strconcat(file, u->entity.kind == ENTITY_USER ? "/.data" : "", NULL);
 }
 
 char *config_command(const struct entity_update *u, const char *key, const char *value)
@@ -51,8 +53,10 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
 /* Why no `key=value` line can restore the old value; NULL: one can. */
 static const char *why_impossible(const struct entity_update *u, const char *key, const char *old)
 {
-    g_autofree char *encoded = config_encoded_path(u->path), *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
-    if (strpbrk(key, "=# \t\n\"") || (old && (!*trimmed || strchr(old, '\n'))))
+    g_autofree char *encoded = config_encoded_path(&u->entity.dialect, u->path),
+                    *trimmed = old ? g_strstrip(g_strdup(old)) : NULL;
+    if (strpbrk(key, "=# \t\n\"") || strstr(key, TEXT_NUL) ||
+            (old && (!*trimmed || strchr(old, '\n') || strstr(old, TEXT_NUL))))
         return "cannot be written as a line";
     if (old && protected_is_secret(&u->entity, key))
         return "is secret";

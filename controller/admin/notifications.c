@@ -27,7 +27,7 @@ void notifications_add(struct txn *txn, bool encode)
 {
     for (size_t i = 0, n = txn->n_ops; i < n; i++) {
         const struct op *op = &txn->ops[i];
-        g_autofree char *encoded = encode ? config_encoded_path(op->path) : NULL;
+        g_autofree char *encoded = encode ? config_encoded_path(&(struct dialect){0}, op->path) : NULL;
         const char *entity = op->type == OP_CHECK ? NULL : config_entity(encoded ? encoded : op->path);
         bool is_parent = op->type == OP_CREATE && !op->data && i + 1 < n;
         if (!entity || is_parent || creates_topic(txn, op->path))

@@ -5,14 +5,14 @@
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/admin/znodes.h"
-#include "controller/config/sanitizer.h"
+#include "controller/config/node_name.h"
 #include "fs/base/text.h"
-#include "fs/tree/path.h"
+#include "fs/tree/file_name.h"
 
 struct acl_update {
     const struct alter_acls *op;
-    const struct acl_resource *resource;
-    char *path;
+    const struct acl_resource *resource; /* by the name of its node */
+    char *name, *path;                   /* `name`: as Kafka knows it */
     struct tree_node node;
     GArray *before, *after; /* struct acl */
 };
@@ -50,21 +50,13 @@ static const char *how_dropping_widens(const GArray *from, const GArray *to)
 
 /* ---- Kafka's own commands ---- */
 
-/* Where the tree is not made of znodes, the file a%2Fb shows the resource a/b, and also one that is called a%2Fb.
- * Returns the first name; NULL: the file's name is not encoded. */
-static char *decoded_name(const char *name)
-{
-    g_autofree char *decoded = NULL;
-    size_t len;
-    return sanitizer_desanitize(name, &decoded, &len) && !path_valid_name(decoded) ? g_steal_pointer(&decoded) : NULL;
-}
-
 static char *tool_command(struct mirror *m, const char *action, const struct acl_resource *r)
 {
     static const char *const options[N_RESOURCE_TYPES] = {
             NULL, NULL, "topic", "group", NULL, "transactional-id", "delegation-token", "user-principal"};
-    g_autofree char *decoded = mirror_exists(m, DIALECT_ORIGIN) ? decoded_name(r->name) : NULL;
-    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(decoded ? decoded : r->name);
+    const struct dialect dialect = dialect_of(m);
+    g_autofree char *real = resource_real_name(&dialect, r->name);
+    g_autofree char *bootstrap = lookup_bootstrap_option(m), *name = text_shell_word(real);
     g_autofree char *resource =
             options[r->type] ? g_strdup_printf("--%s=%s", options[r->type], name) : g_strdup("--cluster");
     return g_strdup_printf("kafka-acls.sh %s %s %s%s", bootstrap, action, resource,
@@ -115,10 +107,15 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         return;
     }
     g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
-    g_autofree char *line = g_strconcat(old->data, "\n", NULL);
-    g_autofree char *command = undo_write_command(line, strlen(line), ">", u->path + 1);
+    g_autofree char *line = g_strconcat(old->data, "\n", NULL), *file = name_encode_path(u->path + 1);
+    g_autofree char *command = undo_write_command(line, strlen(line), ">", file);
+    if (a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC) {
+        /* the directory goes with its last file */
+        g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern), *write = command;
+        command = g_strdup_printf("mkdir -p %s && %s", parent + 1, write);
+    }
     g_autoptr(GString) condition = g_string_new(NULL);
-    undo_require(condition, u->after->len > 0 ? "has" : "lacks", u->path + 1, u->after->len > 0 ? now->data : "acls");
+    undo_require(condition, u->after->len > 0 ? "has" : "lacks", file, u->after->len > 0 ? now->data : "acls");
     if (has_extra(u->before, u->after, ACL_ALLOW))
         undo_comment(plan, command, "it would add an Allow entry");
     else
@@ -158,7 +155,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
     if (!a->live || u->op->temporary || plan->type != PLAN_TXN)
         return;
-    acl_warn_of_unmatched(u->resource, u->before, u->after, plan);
+    acl_warn_of_unmatched(
+            &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
     acl_warn_of_dropped(u->before, u->after, plan);
     for (guint i = 0; i < u->after->len; i++) {
         const struct acl *acl = &g_array_index(u->after, struct acl, i);
@@ -211,9 +209,8 @@ static void create_acls(const struct admin *a, const struct acl_update *u, struc
     for (guint i = 0; i < u->after->len; i++) {
         const struct acl *acl = &g_array_index(u->after, struct acl, i);
         if (!acls_contain(u->before, acl))
-            *wire_add(r->memory, body->Creations) =
-                    (struct CreateAclsRequest_AclCreation){u->resource->type, u->resource->name, u->resource->pattern,
-                            acl->principal, acl->host, acl->operation, acl->permission};
+            *wire_add(r->memory, body->Creations) = (struct CreateAclsRequest_AclCreation){u->resource->type, u->name,
+                    u->resource->pattern, acl->principal, acl->host, acl->operation, acl->permission};
     }
     if (body->Creations.n > 0)
         writer_send(a, TO_CONTROLLER, r, (size_t)body->Creations.n, NULL, plan);
@@ -227,9 +224,8 @@ static void delete_acls(const struct admin *a, const struct acl_update *u, struc
     for (guint i = 0; i < u->before->len; i++) {
         const struct acl *acl = &g_array_index(u->before, struct acl, i);
         if (!acls_contain(u->after, acl))
-            *wire_add(r->memory, body->Filters) =
-                    (struct DeleteAclsRequest_DeleteAclsFilter){u->resource->type, u->resource->name,
-                            u->resource->pattern, acl->principal, acl->host, acl->operation, acl->permission};
+            *wire_add(r->memory, body->Filters) = (struct DeleteAclsRequest_DeleteAclsFilter){u->resource->type,
+                    u->name, u->resource->pattern, acl->principal, acl->host, acl->operation, acl->permission};
     }
     if (body->Filters.n > 0)
         writer_send(a, TO_CONTROLLER, r, (size_t)body->Filters.n, NULL, plan);
@@ -253,9 +249,12 @@ static bool shows_acls(struct mirror *m, const void *arg)
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
-    g_autofree char *decoded = decoded_name(u->resource->name);
-    if (decoded)
-        plan_refuse(plan, EPERM, "this resource's name is shown percent-encoded: change its ACLs with kafka-acls.sh");
+    g_autofree char *meant = u->before->len == 0 ? resource_meant_node(u->resource->name) : NULL;
+    g_autofree char *file = meant ? mirror_offer_path(a->mirror, meant) : NULL;
+    if (file) /* a Deny for the wrong resource would protect nothing */
+        plan_refuse(plan, EPERM,
+                "this name is only partly percent-encoded: use %s, or kafka-acls.sh if the %% is part of the name",
+                file);
 }
 
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
@@ -280,9 +279,11 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
             .requests = {check_for_requests, send_requests},
             .undo = undo};
     struct acl_update u = {.op = op, .resource = &op->resource, .path = acl_path(&op->resource)};
+    u.name = resource_real_name(&a->dialect, op->resource.name);
     admin_run(a, &type, &u, ret);
     g_clear_pointer(&u.before, g_array_unref);
     g_clear_pointer(&u.after, g_array_unref);
     tree_node_clear(&u.node);
+    g_free(u.name);
     g_free(u.path);
 }

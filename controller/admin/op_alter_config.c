@@ -7,6 +7,7 @@
 #include "controller/admin/znodes.h"
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/nearest.h"
+#include "controller/config/node_name.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -28,17 +29,34 @@ static bool sets_keys(const GArray *edits)
     return false;
 }
 
+/* Why brokers would not apply this node to the user or client that it names; NULL: they would. */
+static const char *why_misread(const struct admin *a, const char *path)
+{
+    g_auto(GStrv) nodes = g_strsplit(path, "/", -1);
+    for (char **node = nodes + 1; *node; node++) {
+        g_autofree char *name = quota_real_name(*node), *again = quota_node_name(name);
+        if (!dialect_has_znodes(&a->dialect) && strcmp(again, *node) != 0)
+            return "this name does not decode to UTF-8, so Kafka would change another entity";
+        if (dialect_has_znodes(&a->dialect) && (g_strcmp0(name, ".") == 0 || g_strcmp0(name, "..") == 0))
+            return "in ZooKeeper mode, a user or client cannot be called . or ..";
+    }
+    return NULL;
+}
+
 /* Brokers decode the name, and replace the real user's credentials with those of this node. */
 static int check_name(const struct admin *a, const char *path, struct plan *plan, char **ret_why)
 {
-    g_autofree char *encoded = config_encoded_path(path);
+    g_autofree char *encoded = config_encoded_path(&a->dialect, path);
+    bool named = path_is_under(path, "/config/users") || path_is_under(path, "/config/clients");
+    const char *misread = a->live && named ? why_misread(a, path) : NULL;
     if (!encoded)
-        return 0;
+        return misread ? explain(EINVAL, ret_why, "%s", misread) : 0;
     bool is_user = g_str_has_prefix(encoded, "/config/users/") && !strstr(encoded, "/clients/");
     const char *data = is_user && mirror_exists(a->mirror, encoded) ? "/.data" : "";
+    g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
     if (a->live)
-        return explain(EINVAL, ret_why, "Kafka percent-encodes this name; write to %s%s", encoded + 1, data);
-    plan_warn(plan, "Kafka percent-encodes this name; write to %s%s", encoded + 1, data);
+        return explain(EINVAL, ret_why, "Kafka percent-encodes this name; write to %s%s", file, data);
+    plan_warn(plan, "Kafka percent-encodes this name; write to %s%s", file, data);
     return 0;
 }
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/bootstrap/reader_core.h"
+#include "controller/config/node_name.h"
 #include "controller/config/sanitizer.h"
 #include "controller/kafka/acl.h"
 #include "controller/kraft/image.h"
@@ -45,7 +46,7 @@ static void add_quotas(struct reader *r, struct image *image, const struct Descr
 static char *encode_user(const struct reader *r, const char *user)
 {
     g_autofree char *canonical = r->connection.kraft ? NULL : sanitizer_canonical(user);
-    return g_strcmp0(canonical, user) == 0 ? g_steal_pointer(&canonical) : sanitizer_sanitize(user, strlen(user));
+    return g_strcmp0(canonical, user) == 0 ? g_steal_pointer(&canonical) : quota_node_name(user);
 }
 
 static void add_credentials(
@@ -53,7 +54,7 @@ static void add_credentials(
 {
     WIRE_FOREACH (user, response->Results) {
         g_autofree char *name = encode_user(r, user->User);
-        g_autofree char *path = node_path("/config/users", name);
+        g_autofree char *path = path_join("/config/users", name);
         WIRE_FOREACH (c, user->CredentialInfos) {
             g_autofree char *value = g_strdup_printf("iterations=%d", c->Iterations);
             const char *key = c->Mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512";

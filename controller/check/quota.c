@@ -6,6 +6,7 @@
 #include <math.h>
 #include <string.h>
 #include "controller/check/topic.h"
+#include "controller/config/node_name.h"
 #include "controller/config/sanitizer.h"
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
@@ -18,6 +19,8 @@ static bool name_cannot_be_decoded(struct look *l)
     const struct entity *e = l->thing;
     g_autofree char *name = NULL;
     size_t len;
+    if (l->check->dialect.escaped_names && strcmp(e->name, QUOTA_EMPTY_NAME) == 0)
+        return false;
     return e->kind != ENTITY_IP && !sanitizer_desanitize(e->name, &name, &len);
 }
 

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 /* ---- facts ---- */
@@ -140,8 +141,9 @@ static void give_file(struct look *l)
     bool directory = n && znode_is_directory(n), bare = n && !znode_data(n);
     mirror_unlock(l->check->tree);
     g_autoptr(GPtrArray) children = directory && bare ? check_children(l->check, l->path) : NULL;
-    fact(l, "node", "%s", l->path + 1);
-    fact(l, "file", "%s%s", l->path + 1, directory ? "/.data" : "");
+    g_autofree char *file = name_encode_path(l->path + 1);
+    fact(l, "node", "%s", file);
+    fact(l, "file", "%s%s", file, directory ? "/.data" : "");
     phrase(l, "rm", children && children->len == 0 ? "rmdir" : directory ? "rm -r" : "rm");
     fact(l, "name", "%s", path_name(l->path));
 }

@@ -4,6 +4,7 @@
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/entity.h"
 #include "controller/config/nearest.h"
+#include "controller/config/node_name.h"
 #include "controller/config/sanitizer.h"
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
@@ -18,17 +19,18 @@ static int refuse(char **ret_why, const char *what, const char *text)
     return explain(-EINVAL, ret_why, "%s: %s", what, text_clip(text));
 }
 
-static bool decodable(const char *name)
+static bool decodable(const struct config_entity *e, const char *name)
 {
     g_autofree char *canonical = sanitizer_canonical(name);
-    return canonical != NULL;
+    return canonical || (e->dialect.escaped_names && strcmp(name, QUOTA_EMPTY_NAME) == 0);
 }
 
 /* An address, or something that could be a host name. Only a resolver could tell more. */
-static bool host_valid(const char *name)
+static bool host_valid(const struct dialect *d, const char *name)
 {
     struct in6_addr address;
-    if (inet_pton(AF_INET, name, &address) == 1 || inet_pton(AF_INET6, name, &address) == 1)
+    g_autofree char *unscoped = g_strndup(name, strcspn(name, d->escaped_names ? "%" : ""));
+    if (inet_pton(AF_INET, name, &address) == 1 || inet_pton(AF_INET6, unscoped, &address) == 1)
         return true;
     size_t len = strlen(name);
     return len <= 253 && g_ascii_isalnum(name[0]) && g_ascii_isalnum(name[len - 1]) && !strstr(name, "..") &&
@@ -42,19 +44,20 @@ static int check_name(const struct config_entity *e, char **ret_why)
     bool is_default = strcmp(e->name, ENTITY_DEFAULT) == 0;
     switch (e->kind) {
     case ENTITY_PAIR:
-        if (!decodable(e->client))
+        if (!decodable(e, e->client))
             return refuse(ret_why, "a % in a client name must be followed by two hex digits", e->client);
-        return decodable(e->name) ? 0
-                                  : refuse(ret_why, "a % in a user name must be followed by two hex digits", e->name);
+        return decodable(e, e->name)
+                       ? 0
+                       : refuse(ret_why, "a % in a user name must be followed by two hex digits", e->name);
     case ENTITY_USER:
     case ENTITY_CLIENT:
-        return decodable(e->name) ? 0 : refuse(ret_why, "a % in a name must be followed by two hex digits", e->name);
+        return decodable(e, e->name) ? 0 : refuse(ret_why, "a % in a name must be followed by two hex digits", e->name);
     case ENTITY_BROKER:
         return is_default || (java_parse_long(e->name, &id) && id >= 0 && id <= INT32_MAX)
                        ? 0
                        : refuse(ret_why, "a broker entity must be <default> or a broker id", e->name);
     case ENTITY_IP:
-        return is_default || host_valid(e->name)
+        return is_default || host_valid(&e->dialect, e->name)
                        ? 0
                        : refuse(ret_why, "an ip entity must be <default>, an address or a host name", e->name);
     default:

@@ -1,4 +1,5 @@
 #include "controller/config/quota.h"
+#include "controller/config/node_name.h"
 #include "controller/config/sanitizer.h"
 
 const char *const quota_keys[] = {
@@ -42,11 +43,16 @@ static char *index_key(const char *user, const char *client)
     return g_strconcat(user ? user : "", "/", client ? client : "", NULL);
 }
 
+static char *canonical_name(const char *node)
+{
+    return g_str_equal(node, QUOTA_EMPTY_NAME) ? g_strdup(node) : sanitizer_canonical(node);
+}
+
 void quota_table_set(struct quota_table *t, const struct config_entity *e, GHashTable *values)
 {
     const char *user = e->kind == ENTITY_CLIENT ? NULL : e->name;
     const char *client = e->kind == ENTITY_CLIENT ? e->name : e->client;
-    g_autofree char *canonical = client ? sanitizer_canonical(client) : NULL; /* client ids are compared decoded */
+    g_autofree char *canonical = client ? canonical_name(client) : NULL; /* client ids are compared decoded */
     g_autofree char *key = index_key(user, canonical);
     struct quota *q = g_new0(struct quota, 1);
     q->path = g_strdup(e->path);
@@ -79,7 +85,7 @@ const char *quota_table_find(
         const struct quota_table *t, const char *user, const char *client, const char *key, const char **ret_where)
 {
     /* The form in which Kafka itself would look the names up. */
-    g_autofree char *u = user ? sanitizer_canonical(user) : NULL, *c = client ? sanitizer_canonical(client) : NULL;
+    g_autofree char *u = user ? canonical_name(user) : NULL, *c = client ? canonical_name(client) : NULL;
     if ((user && !u) || (client && !c))
         return NULL;
     const char *const levels[][2] = {{u, c}, {u, ENTITY_DEFAULT}, {u, NULL}, {ENTITY_DEFAULT, c},

@@ -21,6 +21,12 @@ char *sanitizer_sanitize(const char *name, size_t len)
     return g_string_free(s, FALSE);
 }
 
+char *sanitizer_node_name(const char *name, size_t len)
+{
+    bool dots = (len == 1 || len == 2) && memcmp(name, "..", len) == 0;
+    return dots ? g_strdup(len == 1 ? "%2E" : "%2E%2E") : sanitizer_sanitize(name, len);
+}
+
 bool sanitizer_desanitize(const char *text, char **ret, size_t *ret_len)
 {
     g_autoptr(GString) s = g_string_sized_new(strlen(text));
@@ -45,7 +51,7 @@ char *sanitizer_canonical(const char *text)
     size_t len;
     if (strcmp(text, "<default>") == 0)
         return g_strdup(text);
-    return sanitizer_desanitize(text, &name, &len) ? sanitizer_sanitize(name, len) : NULL;
+    return sanitizer_desanitize(text, &name, &len) ? sanitizer_node_name(name, len) : NULL;
 }
 
 bool sanitizer_is_principal(const char *text)

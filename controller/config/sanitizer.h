@@ -8,6 +8,8 @@
 
 /* Newly allocated. The name may contain NUL bytes, also as TEXT_NUL. */
 char *sanitizer_sanitize(const char *name, size_t len);
+/* The same, but also encodes `.` and `..`, which no znode can be called. */
+char *sanitizer_node_name(const char *name, size_t len);
 /* Decodes form-URL-encoding, so a raw `+` is a space; false if a `%` is not followed by two hex digits. `*ret` is newly
  * allocated, ended by a NUL that `*ret_len` does not count. */
 bool sanitizer_desanitize(const char *text, char **ret, size_t *ret_len);

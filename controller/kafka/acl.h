@@ -15,7 +15,7 @@ bool acl_is_permission(const char *text);
 
 /* Numbers are those of messages: ResourceType, PatternType, AclOperation, AclPermissionType. */
 enum { ACL_ANY = 1, ACL_DENY = 2, ACL_ALLOW = 3 };
-enum { ACL_RESOURCE_CLUSTER = 4 };
+enum { ACL_RESOURCE_TOPIC = 2, ACL_RESOURCE_CLUSTER = 4 };
 enum { PATTERN_MATCH = 2, PATTERN_LITERAL = 3, PATTERN_PREFIXED = 4, N_RESOURCE_TYPES = 8 };
 
 struct acl {
@@ -24,7 +24,7 @@ struct acl {
 };
 struct acl_resource {
     int8_t type, pattern;
-    const char *name;
+    const char *name; /* of its node, which may be encoded (config/node_name.h) */
 };
 
 /* The entries (struct acl) of a node, which may be NULL. What Kafka could not read is left out. */

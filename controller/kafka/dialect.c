@@ -30,6 +30,7 @@ struct dialect dialect_of(struct mirror *tree)
     if (json_integer(level, 0, INT16_MAX, &number))
         d.metadata_version = (int)number;
     d.canonical = d.kraft || d.admin_api || clone;
+    d.escaped_names = clone || mirror_exists(tree, DIALECT_KRAFT) || mirror_exists(tree, DIALECT_ORIGIN);
     d.parsed_values = d.admin_api || cJSON_IsTrue(member(clone, "parsed_values"));
     cJSON_Delete(clone);
     cJSON_Delete(feature);

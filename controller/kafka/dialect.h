@@ -14,6 +14,7 @@ struct dialect {
     bool admin_api;       /* the tree was built from admin requests, in either mode */
     bool canonical;       /* equal settings have equal bytes: either of the above, or a clone of one */
     bool parsed_values;   /* topic and broker values read as DescribeConfigs prints them: admin_api, or its clone */
+    bool escaped_names;   /* names are as in config/node_name.h: the tree is canonical, or a loaded copy of one */
     int metadata_version; /* feature level of a KRaft cluster, or of a clone's original; 0: none */
 };
 

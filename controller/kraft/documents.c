@@ -1,7 +1,7 @@
 #include "controller/kraft/documents.h"
 
 #include <string.h>
-#include "controller/config/sanitizer.h"
+#include "controller/config/node_name.h"
 #include "fs/tree/path.h"
 
 static void free_document(gpointer p)
@@ -86,6 +86,6 @@ struct bytes *document_data(struct document *doc)
 
 char *node_path(const char *parent, const char *name)
 {
-    g_autofree char *safe = path_valid_name(name) ? g_strdup(name) : sanitizer_sanitize(name, strlen(name));
-    return path_join(parent, safe[0] ? safe : "%"); /* which stands for no name that is there */
+    g_autofree char *node = resource_node_name(name);
+    return path_join(parent, node);
 }

@@ -1,11 +1,12 @@
 /* Configurations, quotas and SCRAM credentials, which ZooKeeper keeps together below /config; and single values. */
 #include <string.h>
 #include "controller/config/definition.h"
-#include "controller/config/sanitizer.h"
+#include "controller/config/node_name.h"
 #include "controller/kafka/znodes.h"
 #include "controller/kafka/json.h"
 #include "controller/kraft/record_json.h"
 #include "controller/kraft/image_core.h"
+#include "fs/tree/path.h"
 
 char *config_resource_path(int8_t type, const char *name)
 {
@@ -49,16 +50,13 @@ static char *quota_path(const struct ClientQuotaRecord *r)
                                                                 : NULL;
         if (!part || *part)
             return NULL;
-        *part = !e->EntityName ? g_strdup("<default>")
-                : part == &ip  ? g_strdup(e->EntityName)
-                               : sanitizer_sanitize(e->EntityName, strlen(e->EntityName));
+        *part = part == &ip && e->EntityName ? resource_node_name(e->EntityName) : quota_node_name(e->EntityName);
     }
     if (ip)
-        return user || client ? NULL : node_path("/config/ips", ip);
+        return user || client ? NULL : path_join("/config/ips", ip);
     if (!user)
-        return client ? node_path("/config/clients", client) : NULL;
-    g_autofree char *path = node_path("/config/users", user), *clients = g_strconcat(path, "/clients", NULL);
-    return client ? node_path(clients, client) : g_steal_pointer(&path);
+        return client ? path_join("/config/clients", client) : NULL;
+    return g_strconcat("/config/users/", user, client ? "/clients/" : NULL, client, NULL);
 }
 
 /* As ZkAdminManager writes it: a rate in bytes is a whole number there. */
@@ -91,7 +89,7 @@ static const char *set_scram(struct image *i, const char *user, int8_t mechanism
 {
     if (mechanism != 1 && mechanism != 2)
         return "its SCRAM mechanism is unknown to this version of kafkafs";
-    g_autofree char *name = sanitizer_sanitize(user, strlen(user)), *path = node_path("/config/users", name);
+    g_autofree char *name = quota_node_name(user), *path = path_join("/config/users", name);
     document_set_part(
             &i->documents, path, config_entity_encode, mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512", value, at);
     return NULL;

@@ -104,11 +104,11 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
 }
 
 /* A notification for a name that is not encoded makes brokers forget that user's credentials. */
-static bool refuse_notification(const struct bytes *stored, struct plan *ret)
+static bool refuse_notification(const struct dialect *d, const struct bytes *stored, struct plan *ret)
 {
     g_autofree char *entity = NULL;
     g_autofree char *path = config_change_decode(stored, &entity, NULL) ? g_strconcat("/config/", entity, NULL) : NULL;
-    g_autofree char *encoded = path ? config_encoded_path(path) : NULL;
+    g_autofree char *encoded = path ? config_encoded_path(d, path) : NULL;
     if (encoded)
         plan_refuse(ret, EINVAL, "Kafka percent-encodes this name; use %s", encoded + strlen("/config/"));
     return encoded != NULL;
@@ -134,7 +134,7 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
         admin_elect_preferred_leaders(&a->admin, list, ret);
         return true;
     }
-    return path_child_of(r->path, "/config/changes") && refuse_notification(stored, ret);
+    return path_child_of(r->path, "/config/changes") && refuse_notification(&a->admin.dialect, stored, ret);
 }
 
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret)
@@ -162,6 +162,6 @@ bool plan_admin_removal(const struct actions *a, const struct request *r, struct
     if (!a->admin.live || !path_is_under(r->path, "/config"))
         return false;
     /* Users stay in ZooKeeper, unless their name is a mistake. */
-    g_autofree char *encoded = config_encoded_path(r->path);
+    g_autofree char *encoded = config_encoded_path(&a->admin.dialect, r->path);
     return (encoded || !path_is_under(r->path, "/config/users")) && plan_entity_removal(&a->admin, r, ret);
 }

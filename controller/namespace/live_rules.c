@@ -6,6 +6,7 @@
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 enum verdict {
@@ -139,7 +140,8 @@ static bool refuse_marker_removal(const struct admin *a, const char *path, struc
 
 static char *with_name(const char *text, const char *path)
 {
-    g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "");
+    char buf[NAME_MAX_BYTES + 1];
+    g_autofree char *name = path_component(path, 2), *word = text_shell_word(name_encode(name ? name : "", buf));
     g_auto(GStrv) pieces = g_strsplit(text, "{}", -1);
     return g_strjoinv(word, pieces);
 }
@@ -148,9 +150,10 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
 {
     /* `rm -r` removes a directory's data first */
     bool removes = op->type == OP_DELETE || (op->type == OP_SET && !op->data);
-    g_autofree char *encoded = config_encoded_path(op->path);
-    if (encoded && !removes)
-        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", encoded + 1);
+    g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
+    g_autofree char *file = encoded && !removes ? mirror_offer_path(a->mirror, encoded + 1) : NULL;
+    if (file)
+        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
     if (encoded)
         return !removes;
     if (removes && refuse_marker_removal(a, op->path, plan))

@@ -86,13 +86,14 @@ void polled_rules_apply(const struct admin *a, struct plan *plan)
     if (plan->txn->n_ops == 0)
         return;
     const struct op *op = &plan->txn->ops[0];
-    g_autofree char *encoded = config_encoded_path(op->path);
+    g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
     bool is_local = op->type == OP_CREATE ? !op->data : op->type == OP_DELETE && is_empty(a->mirror, op->path);
     if (path_child_of(op->path, "/config/changes")) { /* brokers need no notification */
         txn_free(plan->txn);
         plan_txn(plan, /* plan_again= */ false);
     } else if (encoded) {
-        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", encoded + 1);
+        g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
+        plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
     } else if (plan->txn->n_ops > 1 || !is_local || !is_plain_directory(op->path)) {
         refuse(op->path, plan);
     }

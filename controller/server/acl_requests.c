@@ -3,8 +3,10 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/lookup.h"
+#include "controller/config/node_name.h"
 #include "controller/server/apis.h"
 #include "controller/server/operation.h"
+#include "fs/tree/path.h"
 
 /* The fields that the filters of DescribeAcls and DeleteAcls have in common. */
 struct filter {
@@ -31,6 +33,14 @@ static bool drop_unknown(struct call *call, int8_t type, int8_t pattern, int8_t 
     if (unknown)
         unsupported_drop(call, EPROTO, "a resource type, pattern type, operation or permission type is UNKNOWN");
     return unknown;
+}
+
+/* Requests, and the resources in this file, have real names. Returns the resource with the name of its node. */
+static struct acl_resource in_tree(const struct call *call, struct acl_resource r)
+{
+    g_autofree char *node = call->server->admin.dialect.escaped_names && *r.name ? resource_node_name(r.name) : NULL;
+    r.name = node ? call_text(call, node) : r.name;
+    return r;
 }
 
 /* ---- filters ---- */
@@ -69,8 +79,9 @@ static void each_match(struct call *call, const struct filter *f,
             g_autofree char *parent = acl_parent(type, pattern);
             g_autoptr(GPtrArray) names = mirror_children(mirror, parent);
             for (guint i = 0; names && i < names->len; i++) {
-                const struct acl_resource r = {type, pattern, call_text(call, names->pdata[i])};
-                g_autofree char *path = acl_path(&r);
+                g_autofree char *name = resource_real_name(&call->server->admin.dialect, names->pdata[i]);
+                const struct acl_resource r = {type, pattern, call_text(call, name)};
+                g_autofree char *path = path_join(parent, names->pdata[i]);
                 struct bytes *data = NULL;
                 if (!matches_resource(f, &r) || mirror_get(mirror, path, &data, NULL) != ZOK)
                     continue;
@@ -126,9 +137,9 @@ void handle_describe_acls(struct call *call)
 
 /* Of the entries of one resource. */
 struct acl_change {
-    struct acl_resource resource;
-    struct acl added;           /* borrowed; without a principal: none */
-    const struct filter *taken; /* NULL: none */
+    struct acl_resource resource; /* from in_tree() */
+    struct acl added;             /* borrowed; without a principal: none */
+    const struct filter *taken;   /* NULL: none */
     int16_t *error;
     const char **message;
 };
@@ -168,10 +179,16 @@ static bool is_filter(const creation *c)
            c->Operation == ACL_ANY || c->PermissionType == ACL_ANY;
 }
 
+static struct acl_resource resource_of(const struct call *call, const creation *c)
+{
+    return in_tree(call, (struct acl_resource){c->ResourceType, c->ResourcePatternType, c->ResourceName});
+}
+
 /* Of the resource's node; NULL: the creation is invalid. */
 static const char *path_of(const struct call *call, const creation *c)
 {
-    g_autofree char *path = acl_path(&(struct acl_resource){c->ResourceType, c->ResourcePatternType, c->ResourceName});
+    const struct acl_resource r = resource_of(call, c);
+    g_autofree char *path = acl_path(&r);
     bool valid = acl_is_operation(&call->server->admin.dialect, acl_operation_name(c->Operation)) &&
                  (c->PermissionType == ACL_DENY || c->PermissionType == ACL_ALLOW);
     return valid ? call_text(call, path) : NULL;
@@ -195,7 +212,7 @@ void handle_create_acls(struct call *call)
         const creation *asked = &q->Creations.items[i];
         struct CreateAclsResponse_AclCreationResult *result = &r->Results.items[i];
         struct acl_change *c = arena_alloc(call->memory, sizeof *c);
-        *c = (struct acl_change){.resource = {asked->ResourceType, asked->ResourcePatternType, asked->ResourceName},
+        *c = (struct acl_change){.resource = resource_of(call, asked),
                 .added = {(char *)asked->Principal, (char *)asked->Host, asked->Operation, asked->PermissionType},
                 .error = &result->ErrorCode,
                 .message = &result->ErrorMessage};
@@ -232,8 +249,10 @@ static void delete(struct call *call, void *arg, const struct acl_resource *r, c
 {
     const struct deletion *d = arg;
     struct acl_change *c = arena_alloc(call->memory, sizeof *c);
-    *c = (struct acl_change){
-            .resource = *r, .taken = d->filter, .error = &d->result->ErrorCode, .message = &d->result->ErrorMessage};
+    *c = (struct acl_change){.resource = in_tree(call, *r),
+            .taken = d->filter,
+            .error = &d->result->ErrorCode,
+            .message = &d->result->ErrorMessage};
     for (guint i = 0; i < acls->len; i++) {
         const struct acl *a = acls->pdata[i];
         const char *key = call_format(call, "%d %d %d %d %zu %zu %s%s%s", r->type, r->pattern, a->operation,

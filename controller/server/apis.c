@@ -98,12 +98,20 @@ static const struct api *find_api(int16_t key)
     return NULL;
 }
 
+/* These encode each name and value that they store, so a clone can serve whatever its original had. */
+static bool may_have_nul(const struct api *api)
+{
+    return api->handle == handle_describe_acls || api->handle == handle_create_acls ||
+           api->handle == handle_delete_acls || api->handle == handle_describe_client_quotas ||
+           api->handle == handle_alter_client_quotas;
+}
+
 /* False: `in->why` says what is wrong. */
-static bool read_body(struct call *call, struct wire_reader *in)
+static bool read_body(struct call *call, const struct api *api, struct wire_reader *in)
 {
     call->request = wire_decode(call->header.request, call->header.version, in, call->memory);
     call->response = wire_new(call->memory, call->header.response);
-    if (in->has_nul) /* ZooKeeper's names cannot hold it, and the tree's values may not */
+    if (in->has_nul && !may_have_nul(api))
         wire_fail(in, "a string contains a NUL character");
     return !in->why;
 }
@@ -127,7 +135,7 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
     else if (!call->header.request || call->header.version > api->max_version)
         unsupported_drop(call, EOPNOTSUPP, "hosted brokers support versions %d to %d", api->request->versions.first,
                 api->max_version);
-    else if (!read_body(call, &in))
+    else if (!read_body(call, api, &in))
         unsupported_drop(call, EPROTO, "cannot decode it: %s", in.why);
     else
         api->handle(call);

@@ -10,6 +10,7 @@ struct quota_entity {
 
 /* The name in the tree; NULL is the default. */
 const char *entity_in_tree(const struct call *call, const char *name);
+const char *entity_ip_in_tree(const struct call *call, const char *name);
 /* And back: NULL for the default. */
 const char *entity_name(const struct call *call, const char *in_tree);
 /* Below /config: users/<u>/clients/<c>; NULL: there is no such combination. */

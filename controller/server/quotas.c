@@ -17,6 +17,11 @@ enum match_type { MATCH_EXACT, MATCH_DEFAULT, MATCH_ANY };
 
 static const char user_type[] = "user", client_type[] = "client-id", ip_type[] = "ip";
 
+static const char *node_of(const struct call *call, const char *type, const char *name)
+{
+    return strcmp(type, ip_type) == 0 ? entity_ip_in_tree(call, name) : entity_in_tree(call, name);
+}
+
 /* ---- DescribeClientQuotas ---- */
 
 static bool matches(const struct call *call, const char *type, const char *in_tree)
@@ -28,7 +33,7 @@ static bool matches(const struct call *call, const char *type, const char *in_tr
             continue;
         if (!in_tree || c->MatchType == MATCH_ANY)
             return in_tree != NULL;
-        return strcmp(in_tree, entity_in_tree(call, c->MatchType == MATCH_EXACT ? c->Match : NULL)) == 0;
+        return strcmp(in_tree, node_of(call, type, c->MatchType == MATCH_EXACT ? c->Match : NULL)) == 0;
     }
     return !in_tree || !q->Strict;
 }
@@ -40,7 +45,8 @@ static void add_part(const struct call *call, struct DescribeClientQuotasRespons
         return;
     struct DescribeClientQuotasResponse_EntityData *e = wire_add(call->memory, entry->Entity);
     e->EntityType = type;
-    e->EntityName = entity_name(call, in_tree);
+    bool is_address = type == ip_type && strchr(in_tree, ':'); /* a `%` in it begins the scope */
+    e->EntityName = is_address ? call_text(call, in_tree) : entity_name(call, in_tree);
 }
 
 static void add_entity(const struct call *call, const struct quota_entity *e)
@@ -166,9 +172,11 @@ static const char *read_entity(const struct call *call, const asked_entry *asked
                             : strcmp(e->EntityType, client_type) == 0 ? &ret->client
                             : strcmp(e->EntityType, ip_type) == 0     ? &ret->ip
                                                                       : NULL;
-        if (!part || g_strcmp0(e->EntityName, "") == 0)
+        if (!part)
             return NULL;
-        *part = entity_in_tree(call, e->EntityName);
+        *part = node_of(call, e->EntityType, e->EntityName);
+        if (!**part)
+            return NULL;
     }
     return entity_path(call, ret);
 }

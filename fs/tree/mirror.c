@@ -78,6 +78,14 @@ static void remember_if_shortened(struct mirror *m, const char *name)
     g_mutex_unlock(&m->names_lock);
 }
 
+char *mirror_offer_path(struct mirror *m, const char *path)
+{
+    g_auto(GStrv) names = g_strsplit(path, "/", -1);
+    for (char **name = names; *name; name++)
+        remember_if_shortened(m, *name);
+    return name_encode_path(path);
+}
+
 const char *mirror_full_name(struct mirror *m, const char *shortened)
 {
     g_mutex_lock(&m->names_lock);

@@ -25,6 +25,8 @@ uint64_t mirror_count(struct mirror *m);
  * never had it. Names outlive their nodes, so that a removed file can be created again. Any thread, with or without the
  * lock. */
 const char *mirror_full_name(struct mirror *m, const char *shortened);
+/* name_encode_path() for a path that the user is told to write to: its shortened names become known. */
+char *mirror_offer_path(struct mirror *m, const char *path);
 
 /* ---- for those who want one value: these take the read lock themselves ---- */
 /* ZOK with a reference to the data and the stat (each may be NULL if not wanted), or ZNONODE. */

@@ -5,6 +5,7 @@
 #include <string.h>
 #include "controller/kraft/batch_file.h"
 #include "controller/kraft/record_json.h"
+#include "fs/base/text.h"
 
 static char *const *samples; /* directories; each has a log, snapshots, and what Kafka's own decoder says of the log */
 
@@ -275,6 +276,9 @@ static void test_configurations(void **state)
             {8, "3", "/config/broker-loggers/3"},
             {16, "m", "/config/client-metrics/m"},
             {32, "a/b", "/config/groups/a%2Fb"},
+            {32, "a%2Fb", "/config/groups/a%252Fb"},
+            {32, "..", "/config/groups/%2E%2E"},
+            {32, "a" TEXT_NUL, "/config/groups/a%00"},
     };
     struct log_writer *w;
     struct follower *f = begin(&w);
