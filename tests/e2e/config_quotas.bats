@@ -45,6 +45,17 @@ LEVELS=('users/u/clients/c' 'users/u/clients/<default>' users/u 'users/<default>
     refused "$EINVAL" put_line "$M/config/clients/%zz" '{"version":1,"config":{}}'
 }
 
+@test "a name typed as it is gives its own quota or none, never the default" {
+    quota 'users/<default>' 1
+    local n=1 name
+    for name in a%2Bb%40c a%20b 100%25 x%3D%2541 y%252F z%3D%2541 z%3DA; do quota "users/$name" $((++n)); done
+    is "$(in_force a+b@c c) $(in_force 'a b' c) $(in_force a+b c) $(in_force 100% c) $(in_force x=%41 c)" '2 3 1 4 5'
+    refused "$ENOENT" in_force y%2F c  # also the encoding of y/
+    refused "$ENOENT" in_force z=%41 c # both readings have a quota
+    quota clients/p+q 9
+    is "$(ls "$M/.state/brokers/1/quotas/u")" p%20q
+}
+
 @test "unknown keys and wrong values are refused" {
     local F=$M/config/clients/c
     refused "$EINVAL" put_line "$F" '{"version":1,"config":{"no.such.quota":"1"}}'
