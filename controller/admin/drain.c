@@ -73,6 +73,9 @@ static void read_topic(struct drain *d, const char *topic)
         const struct partition_assignment *p = &g_array_index(t->partitions, struct partition_assignment, i);
         for (uint32_t k = 0; k < p->replicas->n; k++)
             count(d, p->replicas->id[k], k);
+        if (d->err == 0 && p->replicas->n == 0 && mirror_exists(d->mirror, DIALECT_ORIGIN))
+            d->err = explain(
+                    EOPNOTSUPP, &d->why, "the cluster does not tell the replicas of %s-%d", topic, p->partition);
         if (d->err != 0 || !broker_ids_contain(p->replicas, d->broker))
             continue;
         const char *why = obstacle(d->mirror, topic, p);

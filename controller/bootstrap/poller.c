@@ -55,6 +55,7 @@ struct poller {
     struct own_moves own_moves;
     int64_t lost_ms;                /* NEVER: connected */
     int64_t topics_ms, settings_ms; /* when they were last read whole */
+    int64_t current_ms;             /* when the topics were last read without trouble */
     char *address, *since, *trouble;
 };
 
@@ -102,6 +103,8 @@ static void note_topics(struct poller *p, const char *trouble)
 {
     pthread_mutex_lock(&p->lock);
     p->topics_ms = monotonic_ms();
+    if (!trouble || p->current_ms == 0)
+        p->current_ms = p->topics_ms;
     replace(&p->address, reader_address(p->reader) ?: g_strdup(p->config.servers));
     replace(&p->trouble, g_strdup(trouble));
     pthread_mutex_unlock(&p->lock);
@@ -129,6 +132,14 @@ char *poller_status(struct poller *p)
             (int)((now - p->settings_ms) / 1000));
     pthread_mutex_unlock(&p->lock);
     return g_string_free(line, FALSE);
+}
+
+struct source_health poller_health(struct poller *p)
+{
+    pthread_mutex_lock(&p->lock);
+    struct source_health h = {.up = p->lost_ms == NEVER && !p->trouble, .age_ms = monotonic_ms() - p->current_ms};
+    pthread_mutex_unlock(&p->lock);
+    return h;
 }
 
 static bool in_reach(struct store *store)

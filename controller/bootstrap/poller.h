@@ -4,6 +4,7 @@
  * in which they were requested. Transactions change only the mirror; the cluster is changed by the executor.
  */
 #include "controller/bootstrap/reader.h"
+#include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 
@@ -32,3 +33,4 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
 void poller_await_moves(struct poller *p, const GArray *moves);
 /* The line of `.state/source`, to be freed. */
 char *poller_status(struct poller *p);
+struct source_health poller_health(struct poller *p);

@@ -79,6 +79,11 @@ Request *describe_quorum_request(void)
     return r;
 }
 
+bool log_dir_is_remote(const char *path)
+{
+    return g_str_has_prefix(path, "remote://");
+}
+
 /* Every broker has a log dir. Before version 3, a refusal is a response without any. */
 int log_dirs_error(const struct DescribeLogDirsResponse *r)
 {

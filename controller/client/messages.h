@@ -22,5 +22,7 @@ void describe_configs_add(Request *r, int8_t type, const char *name, const char 
 
 Request *describe_quorum_request(void);
 
+/* Redpanda reports Tiered Storage as a log dir with a URL. */
+bool log_dir_is_remote(const char *path);
 /* The kafka_error of the whole response. */
 int log_dirs_error(const struct DescribeLogDirsResponse *r);

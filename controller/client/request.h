@@ -4,7 +4,6 @@
  *
  *   messages.h  bodies that more than one module needs
  *   results.h   the results in a response, and what their error codes mean
- *   survey.h    requests to several brokers at once
  *   call.h      a change: to the controller, repeated while nothing was done, until a deadline
  */
 #include <errno.h>

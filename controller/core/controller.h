@@ -9,6 +9,7 @@
  * Every function here is called on the one thread that owns the object.
  */
 #include <glib.h>
+#include "controller/kafka/controller_view.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/full_logs.h"
 #include "controller/kafka/requests.h"
@@ -16,7 +17,6 @@
 
 struct controller;
 struct controller_event;
-struct state_question;
 struct broker_config; /* controller/kafka/properties.h */
 
 struct controller_env {
@@ -115,7 +115,5 @@ void controller_handle(struct controller *c, struct controller_event *event);
 bool controller_is_active(const struct controller *c);
 int32_t controller_epoch(const struct controller *c);
 
-/* Answers a question about `.state/controller/...`, `topics/...`, `partitions/...` or `metrics` from the state of the
- * active candidate, or where there is none of an observer (controller/core/observer.h).
- * controller/core/state_answers.c. */
-void controller_state_ask(struct controller *c, struct state_question *q);
+/* As controller_port.show, of the active candidate or, where there is none, of an observer (observer.h). */
+int controller_show(struct controller *c, const struct view_request *request, GString *out);

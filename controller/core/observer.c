@@ -2,7 +2,6 @@
 #include "controller/core/deletion.h"
 #include "controller/core/nodes.h"
 #include "controller/core/state_machines.h"
-#include "fs/tree/path.h"
 
 struct observer {
     struct controller *view; /* never active: its context is what has been read */
@@ -138,10 +137,10 @@ static void catch_up(struct observer *o)
     }
 }
 
-struct controller *observer_look(struct observer *o, const char *path)
+struct controller *observer_look(struct observer *o, enum controller_view view)
 {
     read_controller(o->view);
-    if (!path_is_under(path, "/.state/controller")) { /* that is asked all the time while a cluster starts */
+    if (view != VIEW_BROKER && view != VIEW_EPOCH) { /* that is asked all the time while a cluster starts */
         catch_up(o);
     }
     return o->view;

@@ -18,6 +18,6 @@ void observer_free(struct observer *o);
 void observer_note(struct observer *o, const struct controller_event *event);
 /* Changes were missed: everything is read again when somebody asks. Costs nothing if nobody has asked. */
 void observer_forget(struct observer *o);
-/* For controller_state_ask() of this path: the tree as it is, but for changes that are still to be noted. Valid until
+/* For controller_show() of this view: the tree as it is, but for changes that are still to be noted. Valid until
  * the next call. */
-struct controller *observer_look(struct observer *o, const char *path);
+struct controller *observer_look(struct observer *o, enum controller_view view);

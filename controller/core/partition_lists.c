@@ -7,10 +7,6 @@
 #include "controller/kafka/dialect.h"
 #include "fs/tree/path.h"
 
-const char *const partition_lists[] = {
-        "at_min_isr", "reassigning", "unavailable", "under_min_isr", "under_replicated", NULL};
-enum { AT_MIN_ISR, REASSIGNING, UNAVAILABLE, UNDER_MIN_ISR, UNDER_REPLICATED };
-
 /* ---- unreadable nodes: a list without them would look healthy ---- */
 
 static bool exists(struct controller *c, const char *path)
@@ -42,6 +38,9 @@ static int topic_read_error(struct controller *c, const struct topic *t)
         const struct partition *p = t->partitions->pdata[i];
         g_autofree char *state = p->has_leadership ? NULL : partition_state_path(p);
         err = state ? read_error(c, state) : 0;
+        if (p->replicas->n == 0 && exists(c, DIALECT_ORIGIN)) {
+            err = EOPNOTSUPP; /* the server does not list them */
+        }
     }
     return err;
 }
@@ -148,49 +147,60 @@ static int min_isr(struct controller *c, const struct dynamic_broker *b, const c
 
 /* ---- the lists ---- */
 
-static bool is_in(const struct controller *c, const struct partition *p, int list, uint32_t min)
+/* When a live cluster has lost all brokers, no controller is left to shrink an ISR to its last member. */
+static uint32_t count_in_sync(const struct controller *c, const struct partition *p, bool live)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; p->has_leadership && i < p->leadership.isr->n; i++) {
+        n += !live || context_broker(&c->ctx, p->leadership.isr->id[i]);
+    }
+    return n == 0 && p->has_leadership ? MIN(p->leadership.isr->n, 1) : n;
+}
+
+static bool is_in(const struct controller *c, const struct partition *p, const struct view_request *r, uint32_t min)
 {
     bool led = p->has_leadership && context_broker(&c->ctx, p->leadership.leader);
-    uint32_t in_sync = p->has_leadership ? p->leadership.isr->n : 0;
-    switch (list) {
-    case AT_MIN_ISR:
+    uint32_t in_sync = count_in_sync(c, p, r->live);
+    switch (r->view) {
+    case VIEW_AT_MIN_ISR:
         return in_sync == min;
-    case UNAVAILABLE:
+    case VIEW_UNAVAILABLE:
         return !led;
-    case UNDER_MIN_ISR:
+    case VIEW_UNDER_MIN_ISR:
         return !led || in_sync < min;
     default:
         return in_sync < p->replicas->n - p->adding->n;
     }
 }
 
-static void add_partitions(struct controller *c, const struct topic *t, int list, uint32_t min, GPtrArray *found)
+static void add_partitions(
+        struct controller *c, const struct topic *t, const struct view_request *r, uint32_t min, GPtrArray *found)
 {
     for (guint i = 0; i < t->partitions->len; i++) {
         struct partition *p = t->partitions->pdata[i];
-        if (list == REASSIGNING ? p->reassigning : !t->deletion && is_in(c, p, list, min)) {
+        if (r->view == VIEW_REASSIGNING ? p->reassigning : !t->deletion && is_in(c, p, r, min)) {
             g_ptr_array_add(found, p);
         }
     }
 }
 
-int partition_list_append(struct controller *c, int list, GString *out)
+int partition_list_append(struct controller *c, const struct view_request *r, GString *out)
 {
     g_autoptr(GPtrArray) found = g_ptr_array_new();
     g_autoptr(GHashTable) no_file = g_hash_table_new(g_str_hash, g_str_equal);
-    const struct broker_config unknown = {.values = no_file};
-    bool by_min = list == AT_MIN_ISR || list == UNDER_MIN_ISR;
+    const struct broker_config unknown = {.values = r->properties ? r->properties : no_file};
+    bool by_min = r->view == VIEW_AT_MIN_ISR || r->view == VIEW_UNDER_MIN_ISR;
     struct dynamic_broker *b = by_min ? read_broker(c, c->config ? c->config : &unknown) : NULL;
     g_autoptr(GPtrArray) topics = context_topics(&c->ctx);
     int err = partitions_read_error(c);
-    if (err == 0 && list == REASSIGNING) {
+    if (err == 0 && r->view == VIEW_REASSIGNING) {
         err = moves_read_error(c);
     }
     for (guint i = 0; err == 0 && i < topics->len; i++) {
         const struct topic *t = topics->pdata[i];
         uint32_t min = 0;
         err = b && t->partitions->len > 0 ? min_isr(c, b, t->ref->name, &min) : 0;
-        add_partitions(c, t, list, min, found);
+        add_partitions(c, t, r, min, found);
     }
     dynamic_broker_free(b);
     g_ptr_array_sort(found, partition_compare);

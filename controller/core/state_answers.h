@@ -3,16 +3,15 @@
 #include "controller/core/core.h"
 
 /* ---- partition_lists.c ---- */
-extern const char *const partition_lists[]; /* names, ends with NULL */
-/* The partitions on the list of that index, "topic-0" a line. 0, or the errno of a node that the list depends on. */
-int partition_list_append(struct controller *c, int list, GString *out);
+/* The partitions on the list, "topic-0" a line. 0, or the errno of a node that the list depends on. */
+int partition_list_append(struct controller *c, const struct view_request *r, GString *out);
 /* 0, or the errno of a node without which the states of partitions, or their moves, are not all known. */
 int partitions_read_error(struct controller *c);
 int moves_read_error(struct controller *c);
 
 /* ---- metrics.c ---- */
-/* Prometheus text. */
-void metrics_append(struct controller *c, GString *out);
+/* Prometheus text. `stale`: as in struct view_request. */
+void metrics_append(struct controller *c, bool stale, GString *out);
 /* Does an ACL hide the node or, if it is missing, the directory that would hold it? */
 bool node_is_denied(struct controller *c, const char *path);
 /* Does one hide a registration? That broker would look dead. */

@@ -475,18 +475,26 @@ void controller_thread_free(struct controller_thread *t)
 
 /* ---- struct controller_port ---- */
 
-static void answer(void *arg)
+struct showing {
+    struct controller_thread *thread;
+    const struct view_request *request;
+    GString *out;
+    int err;
+    sem_t done;
+};
+
+static void show(void *arg)
 {
-    struct state_question *q = arg;
-    struct controller_thread *t = q->answerer;
-    struct candidate *active = active_candidate(t);
-    controller_state_ask(active ? active->controller : observer_look(t->observer, q->path), q);
+    struct showing *s = arg;
+    struct candidate *active = active_candidate(s->thread);
+    struct controller *c = active ? active->controller : observer_look(s->thread->observer, s->request->view);
+    s->err = controller_show(c, s->request, s->out);
+    sem_post(&s->done);
 }
 
 /* Says which event is being handled and which ones wait. It answers at once: between two events none is handled. */
-static void answer_queue(struct controller_thread *t, struct state_question *q)
+static void show_queue(struct controller_thread *t, GString *out)
 {
-    g_autoptr(GString) out = g_string_new(NULL);
     int handling = atomic_load(&t->handling);
     if (handling >= 0) {
         g_string_append_printf(out, "running %s\n", controller_event_name((enum controller_event_type)handling));
@@ -497,18 +505,22 @@ static void answer_queue(struct controller_thread *t, struct state_question *q)
             g_string_append_printf(out, "waiting %s %u\n", controller_event_name((enum controller_event_type)i), n);
         }
     }
-    state_answer_bytes(q, out->str, out->len);
 }
 
-static void port_ask(void *ctx, struct state_question *q)
+static int port_show(void *ctx, const struct view_request *request, GString *out)
 {
-    struct controller_thread *t = ctx;
-    q->answerer = t;
-    if (q->query == STATE_READ && strcmp(q->path, "/.state/controller/queue") == 0) {
-        answer_queue(t, q);
-    } else if (!queue_ask(t->queue, answer, q)) {
-        state_answer_error(q, EIO);
+    struct showing s = {.thread = ctx, .request = request, .out = out, .err = ESHUTDOWN};
+    if (request->view == VIEW_QUEUE) {
+        show_queue(s.thread, out);
+        return 0;
     }
+    sem_init(&s.done, 0, 0);
+    if (queue_ask(s.thread->queue, show, &s)) {
+        while (sem_wait(&s.done) != 0) {
+        }
+    }
+    sem_destroy(&s.done);
+    return s.err;
 }
 
 static void port_retry_deletion(void *ctx, const char *topic, gen_t gen)
@@ -527,5 +539,5 @@ static void port_elect_unclean(void *ctx, GHashTable *names, gen_t gen, void (*t
 struct controller_port controller_thread_port(struct controller_thread *t)
 {
     return (struct controller_port){
-            .ctx = t, .ask = port_ask, .retry_deletion = port_retry_deletion, .elect_unclean = port_elect_unclean};
+            .ctx = t, .show = port_show, .retry_deletion = port_retry_deletion, .elect_unclean = port_elect_unclean};
 }

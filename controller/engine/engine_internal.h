@@ -14,7 +14,7 @@
  *   startup.c                           brokers that start together
  *   cluster_files.c, known_brokers.c    the properties files of a cluster directory, and what it remembers
  *   broker_files.c, commands.c          what others ask of the brokers
- *   state.c                             `.state/brokers`
+ *   state.c                             what `.state` reads and sets
  *   engine.c                            the thread
  *
  * All of it belongs to the engine thread, unless a comment says otherwise.

@@ -1,6 +1,6 @@
 #pragma once
-/* `.state/bootstrap` and `.state/brokers/...`, writes included. */
+/* What `.state` reads and sets of hosted brokers, for struct brokers_port. */
 #include "controller/engine/engine_internal.h"
 
-/* For struct brokers_port. */
-void engine_state_ask(void *engine, struct state_question *q);
+int engine_inspect(void *engine, int32_t id, void (*read)(void *arg, const struct hosted_view *b), void *arg);
+int engine_command(void *engine, int32_t id, enum broker_command command, gen_t gen);

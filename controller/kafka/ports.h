@@ -4,8 +4,9 @@
  * Any thread may call them, and none blocks unless it says so. `gen` is held by the caller until the answer.
  */
 #include <glib.h>
+#include "controller/kafka/controller_view.h"
 #include "controller/kafka/requests.h"
-#include "fs/tree/state_question.h"
+#include "fs/base/settle.h"
 
 struct config_entity; /* controller/config/entity.h */
 
@@ -18,7 +19,20 @@ struct running_broker {
     struct full_logs *full_logs; /* NULL: no log holds messages */
 };
 
-/* The brokers. Today: those of this daemon (controller/engine/engine.h). */
+/* A hosted broker, whether it runs or not. */
+struct hosted_view {
+    int32_t id;
+    const char *state;
+    const char *failure; /* why the state is `failed`, else NULL */
+    bool replication_paused;
+    const struct broker_endpoint *endpoint; /* where it serves clients; NULL: nowhere */
+    struct running_broker now;              /* all zero while it is stopped; `core` is NULL until it has started */
+    const bool *online;                     /* for each of its log dirs */
+};
+
+enum broker_command { BROKER_STOP, BROKER_RUN, BROKER_PAUSE_REPLICATION, BROKER_RUN_REPLICATION };
+
+/* The brokers: hosted (controller/engine/engine.h) or live (controller/admin/live_brokers.h). */
 struct brokers_port {
     void *ctx;
     /* Both call `answer(arg, err)` once, with 0 or a positive errno, whose reason is in `.state/errors` then.
@@ -29,9 +43,10 @@ struct brokers_port {
     void (*start)(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     /* rm brokers/ids/B: dies, nothing is tidied up; answered when its ephemerals are gone. */
     void (*kill)(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
-    /* `.state/brokers/...`, and `.state/bootstrap` of hosted brokers. To write brokers/B/state stops a broker in order,
-     * or starts it. */
-    void (*ask)(void *ctx, struct state_question *q);
+    /* Hosted only; both block. 0, ENOENT or ESHUTDOWN. The first calls `read` (may be NULL) for broker `id`, or for
+     * each if that is -1, on the thread that owns them. The second returns when the command has begun. */
+    int (*inspect)(void *ctx, int32_t id, void (*read)(void *arg, const struct hosted_view *b), void *arg);
+    int (*command)(void *ctx, int32_t id, enum broker_command command, gen_t gen);
     /* The integer that the broker of the lowest id has for a broker-level key (`default.replication.factor`). Hosted
      * only. */
     int64_t (*default_int)(void *ctx, const char *key, int64_t fallback);
@@ -46,7 +61,7 @@ struct brokers_port {
     int (*validate)(
             void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why);
     /* A barrier begins: what others have done to the log dirs by now is work, and held, when this returns. Does not
-     * wait for the disks. */
+     * wait for the disks. Hosted only, like `visit`. */
     void (*look)(void *ctx);
     /* Calls `read` once, soon, with broker `id` as it is then, for as long as the call takes; NULL: it does not run.
      * Also on the thread that owns the brokers. */
@@ -68,11 +83,27 @@ struct clients_port {
 /* The controller (controller/engine/controller_thread.h). */
 struct controller_port {
     void *ctx;
-    /* `.state/controller`, `topics`, `partitions`, `metrics`. */
-    void (*ask)(void *ctx, struct state_question *q);
+    /* Blocks. Appends the view. 0, ENOENT, or the errno of a node that it depends on. */
+    int (*show)(void *ctx, const struct view_request *request, GString *out);
     /* `touch` of an existing marker in /admin/delete_topics. */
     void (*retry_deletion)(void *ctx, const char *topic, gen_t gen);
     /* Partitions that no live broker leads get a leader that is not in sync, if need be. `names`: a set of char*
      * "topic/partition", taken over. `tried(arg)` is called once: what the tree says of them then came of it. */
     void (*elect_unclean)(void *ctx, GHashTable *names, gen_t gen, void (*tried)(void *arg), void *arg);
+};
+
+/* How well the tree follows its source. */
+struct source_health {
+    bool up;        /* no poll has failed, no connection is lost, no log has gone silent */
+    int64_t age_ms; /* since the tree was last known to be current; -1: unknown */
+};
+
+/* What is mounted (controller/source/source.h). All zero: a cluster directory. */
+struct source_port {
+    void *ctx;
+    char *(*status)(void *ctx); /* the line of `.state/source`, to be freed */
+    struct source_health (*health)(void *ctx);
+    bool incomplete; /* a part of it could not be read */
+    bool live;       /* it is a running cluster, not a file that may outlast one */
+    bool polled;     /* its tree is built from the brokers' responses */
 };

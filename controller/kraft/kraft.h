@@ -3,6 +3,7 @@
  * A store on the metadata log of a KRaft cluster: it reads the log of a controller, running or not, and follows it. It
  * can only be read (ZNOTREADONLY). Zxids are offsets.
  */
+#include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
@@ -26,3 +27,4 @@ int store_open_kraft(
         const struct kraft_config *kraft, const struct store_config *config, struct store **ret, char **ret_why);
 /* What is mounted and how far it has been read, in one line, to be freed. Any thread. */
 char *kraft_source(void *store);
+struct source_health kraft_health(struct store *store);

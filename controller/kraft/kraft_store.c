@@ -423,13 +423,29 @@ int store_open_kraft(
     return 0;
 }
 
+/* With the lock. */
+static bool is_silent(const struct kraft_store *s)
+{
+    return s->was_live && g_get_real_time() / 1000 - s->advanced_ms > SILENT_MS;
+}
+
+struct source_health kraft_health(struct store *store)
+{
+    struct kraft_store *s = of(store);
+    pthread_mutex_lock(&s->lock);
+    struct source_health h = {.up = !s->lost && !is_silent(s),
+            .age_ms = s->end.time_ms > 0 ? MAX(g_get_real_time() / 1000 - s->end.time_ms, 0) : -1};
+    pthread_mutex_unlock(&s->lock);
+    return h;
+}
+
 char *kraft_source(void *store)
 {
     struct kraft_store *s = of(store);
     pthread_mutex_lock(&s->lock);
     g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(s->end.time_ms / 1000);
     g_autofree char *when = time ? g_date_time_format(time, "%Y-%m-%dT%H:%M:%SZ") : g_strdup("?");
-    bool silent = s->was_live && g_get_real_time() / 1000 - s->advanced_ms > SILENT_MS;
+    bool silent = is_silent(s);
     char *text = s->lost ? g_strdup_printf("disconnected: %s", s->lost)
                          : g_strdup_printf("metadata log, offset %" PRId64 " of %s, %s%s", s->end.offset, when,
                                    s->confirmed && !silent ? "confirmed" : "unconfirmed",

@@ -5,18 +5,17 @@
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
-#include "controller/namespace/reports.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/shell_tools.h"
-#include "controller/namespace/state_view.h"
 #include "controller/namespace/written_text.h"
+#include "controller/state/state.h"
 
 #define UNDO_BYTES (16u << 20)
 
 struct kafka_policy {
     struct policy table; /* first: the table is the object */
     struct actions actions;
-    struct state_view state;
+    struct state *state;
     atomic_ullong seed;
 };
 
@@ -62,13 +61,15 @@ static void refuse_all(void *ctx, const struct request *request, struct plan *re
 static void ask(void *ctx, struct state_question *q)
 {
     struct kafka_policy *p = ctx;
-    state_view_ask(&p->state, q);
+    state_ask(p->state, q);
 }
 
 static void settling(void *ctx)
 {
     struct kafka_policy *p = ctx;
-    p->state.brokers.look(p->state.brokers.ctx);
+    const struct brokers_port *brokers = &p->actions.admin.brokers;
+    if (brokers->look)
+        brokers->look(brokers->ctx);
 }
 
 struct policy *kafka_policy_new(const struct kafka_policy_config *config)
@@ -109,17 +110,10 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .controller = config->controller,
     };
     shell_tools_install(&p->table, &p->actions.admin);
-    p->state.controller = config->controller;
-    p->state.brokers = config->brokers;
-    p->state.admin = &p->actions.admin;
-    p->state.mirror = config->mirror;
-    p->state.errors = config->errors;
-    p->state.check = worker_new("check", reports_answer_check, &p->state);
-    p->state.plans = worker_new("plans", reports_answer_plans, &p->state);
-    p->state.undo = p->actions.admin.undo;
-    p->state.source = config->source;
-    p->state.source_ctx = config->source_ctx;
-    p->state.incomplete = config->incomplete;
+    p->state = state_new(&(struct state_config){.admin = &p->actions.admin,
+            .controller = config->controller,
+            .source = config->source,
+            .client = config->client});
     uint64_t seed;
     if (getentropy(&seed, sizeof(seed)) != 0)
         seed = (uint64_t)g_get_real_time();
@@ -131,10 +125,9 @@ void kafka_policy_free(struct policy *table)
 {
     if (table) {
         struct kafka_policy *p = (struct kafka_policy *)table;
+        state_free(p->state);
         topic_index_free(p->actions.admin.topics);
-        worker_free(p->state.check);
-        worker_free(p->state.plans);
-        undo_script_free(p->state.undo);
+        undo_script_free(p->actions.admin.undo);
         g_free(p);
     }
 }
@@ -153,5 +146,5 @@ void kafka_policy_feed(struct policy *table, const struct commit *commit)
 void kafka_policy_ready(struct policy *table)
 {
     struct kafka_policy *p = (struct kafka_policy *)table;
-    atomic_store(&p->state.ready, true);
+    state_ready(p->state);
 }

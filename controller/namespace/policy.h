@@ -11,7 +11,6 @@
  *   live_rules.c   which other writes a live cluster accepts
  *   plain_edit.c   those writes as an operation, with their undo
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
- *   state_view.c   who answers a question about `.state`
  */
 #include "controller/admin/executor.h"
 #include "fs/base/journal.h"
@@ -21,9 +20,8 @@ struct kafka_policy_config {
     struct mirror *mirror;
     struct controller_port controller;
     struct brokers_port brokers;
-    char *(*source)(void *ctx); /* state_view.h */
-    void *source_ctx;
-    bool incomplete; /* a part of the source could not be read */
+    struct source_port source;
+    struct client *client; /* for brokers that run elsewhere; NULL: there are none */
     struct journal *events, *errors;
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
     bool read_only;

@@ -6,11 +6,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/check/report.h"
-#include "controller/cluster.h"
+#include "controller/program/cluster.h"
 #include "controller/engine/cluster_files.h"
 #include "controller/engine/properties_file.h"
 #include "controller/kafka/dialect.h"
-#include "controller/remote/settings.h"
+#include "controller/client/settings.h"
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
 #include "fs/base/log.h"

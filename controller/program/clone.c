@@ -10,14 +10,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/clone/clone.h"
-#include "controller/cluster.h"
+#include "controller/program/cluster.h"
 #include "controller/engine/cluster_dir.h"
 #include "controller/engine/cluster_files.h"
 #include "controller/engine/known_brokers.h"
 #include "controller/engine/properties_file.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
-#include "controller/remote/settings.h"
+#include "controller/client/settings.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"

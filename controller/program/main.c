@@ -5,7 +5,7 @@
 #include <string.h>
 #include <time.h>
 #include "controller/client/client.h"
-#include "controller/cluster.h"
+#include "controller/program/cluster.h"
 #include "controller/core/change_words.h"
 #include "fs/base/explain.h"
 #include "fs/base/log.h"
@@ -112,9 +112,7 @@ static int open_cluster(struct app *a, char **why)
             .listen = o->listen,
             .warn = o->foreground && o->log >= LOG_ERRORS ? NULL : daemon_warn, /* else the log is on stderr */
             .config_change_expiry_ms = o->config_change_expiry_ms,
-            .source = source_status,
-            .source_ctx = &a->source,
-            .incomplete = atomic_load(&a->source.incomplete),
+            .source = source_port(&a->source),
             .executor = a->source.executor,
             .live = live || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),

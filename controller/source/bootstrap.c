@@ -129,6 +129,11 @@ static char *status(const struct source *s)
     return poller_status(((struct mounted *)s->state)->poller);
 }
 
+static struct source_health health(const struct source *s)
+{
+    return poller_health(((struct mounted *)s->state)->poller);
+}
+
 static void free_mount(void *mounted)
 {
     struct mounted *m = mounted;
@@ -144,5 +149,6 @@ const struct source_kind bootstrap_kind = {
         .open = open_mount,
         .read = read_once,
         .status = status,
+        .health = health,
         .free = free_mount,
 };

@@ -6,8 +6,8 @@
 #include <string.h>
 #include "controller/admin/lookup.h"
 #include "controller/namespace/schema.h"
-#include "controller/remote/zookeeper_executor.h"
-#include "controller/source/awaited.h"
+#include "controller/ensemble/zookeeper_executor.h"
+#include "controller/ensemble/awaited.h"
 #include "fs/base/explain.h"
 #include "fs/store/zookeeper/zookeeper.h"
 
@@ -111,8 +111,9 @@ struct ensemble {
     struct awaited *awaited; /* NULL: read-only */
     pthread_mutex_t lock;    /* protects all below */
     bool connected, stale;
-    char *since; /* NULL: nothing is known yet */
-    char *why;   /* the server, or why there is no connection */
+    int64_t lost_us; /* since when it has been disconnected or stale; 0: it is not */
+    char *since;     /* NULL: nothing is known yet */
+    char *why;       /* the server, or why there is no connection */
 };
 
 static int64_t monotonic_ms(void)
@@ -127,7 +128,8 @@ static int ensemble_open(
     e->mount = *mount;
     pthread_mutex_init(&e->lock, NULL);
     s->state = e;
-    e->awaited = s->can.writable ? awaited_new(mount, monotonic_ms) : NULL;
+    const struct awaited_mount awaited = {mount->mirror, mount->settle, mount->errors};
+    e->awaited = s->can.writable ? awaited_new(&awaited, monotonic_ms) : NULL;
     int rc = e->awaited ? awaited_start(e->awaited) : 0;
     if (rc < 0)
         return explain(rc, ret_why, "cannot start a thread: %s", strerror(-rc));
@@ -153,6 +155,7 @@ static void ensemble_state(void *ensemble, enum store_state state, const char *w
     e->connected = connected;
     if (connected)
         e->stale = stale;
+    e->lost_us = state == STORE_CONNECTED ? 0 : e->lost_us ?: g_get_monotonic_time();
     pthread_mutex_unlock(&e->lock);
     if (changed && e->awaited)
         awaited_connection(e->awaited, connected);
@@ -182,6 +185,16 @@ static char *status(const struct source *s)
                               : g_strdup_printf("%sdisconnected since %s: %s", migrating, e->since, e->why);
     pthread_mutex_unlock(&e->lock);
     return line;
+}
+
+static struct source_health health(const struct source *s)
+{
+    struct ensemble *e = s->state;
+    pthread_mutex_lock(&e->lock);
+    struct source_health h = {.up = e->lost_us == 0};
+    h.age_ms = h.up ? 0 : (g_get_monotonic_time() - e->lost_us) / 1000;
+    pthread_mutex_unlock(&e->lock);
+    return h;
 }
 
 static gen_t feed(void *ensemble, const struct commit *commit)
@@ -214,6 +227,7 @@ const struct source_kind ensemble_kind = {
         .open = ensemble_open,
         .read = read_once,
         .status = status,
+        .health = health,
         .load_mirror = load_and_warn,
         .feed = feed,
         .connection = ensemble_state,

@@ -15,6 +15,7 @@ struct source_kind {
     char *(*status)(const struct source *s);
 
     /* The rest is optional. */
+    struct source_health (*health)(const struct source *s); /* default: up and current */
     /* Default: store_load(), narrowed to the cluster's chroot. */
     int (*load_mirror)(struct source *s, const struct source_mount *mount, char **ret_why);
     /* Revises the verdict of chroot_filter_finish() with what lies beside the tree. */

@@ -110,6 +110,11 @@ static char *status_kraft(const struct source *s)
     return kraft_source(s->store);
 }
 
+static struct source_health health_kraft(const struct source *s)
+{
+    return kraft_health(s->store);
+}
+
 const struct source_kind kraft_kind = {
         .can = {.remote_brokers = true},
         .probe = probe_kraft,
@@ -117,6 +122,7 @@ const struct source_kind kraft_kind = {
         .open = open_kraft,
         .read = read_kraft,
         .status = status_kraft,
+        .health = health_kraft,
 };
 
 /* ---- ZooKeeper's data, or a dump file ---- */
@@ -156,10 +162,16 @@ static char *status_saved(const struct source *s)
     return saved_source(s->store);
 }
 
+static struct source_health health_saved(const struct source *s)
+{
+    return (struct source_health){.up = true, .age_ms = -1};
+}
+
 const struct source_kind saved_kind = {
         .probe = probe_saved,
         .check = check_saved,
         .open = open_saved,
         .read = read_saved,
         .status = status_saved,
+        .health = health_saved,
 };

@@ -102,10 +102,26 @@ void source_connection(struct source *s, enum store_state state, const char *why
         s->kind->connection(s->state, state, why);
 }
 
-char *source_status(void *source)
+static char *status(void *source)
 {
     const struct source *s = source;
     return s->kind->status(s);
+}
+
+static struct source_health health(void *source)
+{
+    const struct source *s = source;
+    return s->kind->health ? s->kind->health(s) : (struct source_health){.up = true};
+}
+
+struct source_port source_port(struct source *s)
+{
+    return (struct source_port){.ctx = s,
+            .status = status,
+            .health = health,
+            .incomplete = atomic_load(&s->incomplete),
+            .live = s->can.live,
+            .polled = s->can.polled};
 }
 
 /* ---- offline ---- */

@@ -7,6 +7,7 @@
  */
 #include <glib.h>
 #include <stdatomic.h>
+#include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
@@ -72,8 +73,8 @@ void source_close(struct source *s);
 gen_t source_feed(struct source *s, const struct commit *commit);
 /* Store thread: store_config's `state`. */
 void source_connection(struct source *s, enum store_state state, const char *why);
-/* The line of `.state/source`, to be freed. Any thread. */
-char *source_status(void *source);
+/* After source_open(). */
+struct source_port source_port(struct source *s);
 
 /* ---- offline ---- */
 struct source_reader {

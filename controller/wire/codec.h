@@ -18,6 +18,7 @@
  * that somebody sent.
  */
 #include <glib.h>
+#include <stdlib.h>
 #include "controller/wire/arena.h"
 #include "controller/wire/reader.h"
 
@@ -33,6 +34,10 @@ struct wire_uuid {
     }
 
 /* `item` points to each item in turn. */
+#define WIRE_SORT(array, compare)                                                                                      \
+    ((array).n > 1 ? qsort((array).items, (size_t)(array).n, sizeof *(array).items, compare) : (void)0)
+#define WIRE_SEARCH(array, key, compare)                                                                               \
+    ((array).n > 0 ? bsearch(key, (array).items, (size_t)(array).n, sizeof *(array).items, compare) : NULL)
 #define WIRE_FOREACH(item, array)                                                                                      \
     for (typeof (&*(array).items)(item) = (array).items; (array).n > 0 && (item) < (array).items + (array).n; (item)++)
 

@@ -17,7 +17,6 @@ struct pending_question {
     struct inode *inode;
     struct read_range range;
     size_t count;
-    uint64_t epoch; /* snapshot.h */
     bool plus;
 };
 
@@ -51,11 +50,11 @@ static void reply_content(fuse_req_t req, const struct pending_question *q, cons
 {
     struct bytes *value = bytes_new(a->data, a->len);
     if (q->question.for_size)
-        computed_reply_size(req, q->inode, value, q->epoch);
+        computed_reply_size(req, q->inode, value, q->question.epoch);
     else if (q->question.query == STATE_READLINK)
         fuse_reply_readlink(req, value->data);
     else
-        computed_reply_read(req, q->handle, q->range, value, q->epoch);
+        computed_reply_read(req, q->handle, q->range, value, q->question.epoch);
     bytes_unref(value);
 }
 
@@ -82,7 +81,7 @@ static void reply_error(fuse_req_t req, const struct pending_question *q, int er
     if (err == ENOENT && !gate_admits(q->mount, q->path)) /* it may exist by now */
         err = ETIMEDOUT;
     if (q->question.for_size && err != ENOENT)
-        computed_reply_size(req, q->inode, NULL, q->epoch);
+        computed_reply_size(req, q->inode, NULL, q->question.epoch);
     else
         fuse_reply_err(req, err);
 }
@@ -147,13 +146,13 @@ void question_ask(fuse_req_t req, const struct question *question)
     q->inode = question->inode ? inode_ref(question->inode) : NULL;
     q->range = question->range;
     q->count = question->count;
-    q->epoch = snapshots_epoch(m);
     q->plus = question->plus;
     q->question = (struct state_question){
             .query = question->query,
             .path = q->path,
             .value = q->value,
             .gen = settle_hold_now(m->settle),
+            .epoch = snapshots_epoch(m),
             .for_size = question->for_size,
             .answer = answered,
     };

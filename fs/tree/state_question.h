@@ -37,6 +37,7 @@ struct state_question {
     const char *path;          /* "/.state/..." */
     const struct bytes *value; /* STATE_WRITE */
     gen_t gen;                 /* held */
+    uint64_t epoch;            /* changes with each write to the mount and each read of `settled` */
     bool for_size;             /* STATE_READ for a stat: a failure is not written to `.state/errors` */
     void (*answer)(struct state_question *q, const struct state_answer *answer);
     void *answerer; /* for whoever answers, until then */

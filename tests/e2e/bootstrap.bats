@@ -453,3 +453,39 @@ recreate() {
     fusermount3 -u "$W/client"
     is "$status $(jq -r '.config["log.retention.ms"]' "$M/config/brokers/1")" '0 99'
 }
+
+@test "browsing .state sends no request, and a table sends as many for any number of topics" {
+    M=$H topic wide '{"0":[1],"1":[2],"2":[3]}'
+    M=$H settle
+    writable
+    : >"$P/requests"
+    ls -l --color=always .state .state/topics >/dev/null
+    compgen -f .state/t >/dev/null
+    echo .state/{tables,partitions,topics/orders,brokers/1}/* >/dev/null
+    is "$(wc -l <"$P/requests")" 0
+    cat .state/tables/disks >/dev/null # connects to each broker
+    : >"$P/requests"
+    cat .state/tables/{topics,replicas,disks,moves} >/dev/null
+    few=$(wc -l <"$P/requests")
+    other 'mkdir -p brokers/topics/t{1..20}/partitions/0'
+    : >"$P/requests"
+    is "$(cat .state/tables/{topics,replicas,disks,moves} | grep -c '^t20 ')" 2
+    is "$(wc -l <"$P/requests")" "$few"
+}
+
+@test "the partition lists do not wait for a poll, and metrics tell when polls fail" {
+    writable
+    [ ! -s .state/partitions/under_replicated ]
+    other 'echo stopped >.state/brokers/2/state'
+    is "$(cat .state/partitions/under_replicated) $(isr orders 0)" 'orders-0 1,2'
+    grep -x 'kafkafs_up 1' .state/metrics
+    grep 'offlinepartitionscount 0$' .state/metrics
+    other 'rm brokers/ids/{1,3}'
+    refused "$ETIMEDOUT" cat .state/partitions/unavailable
+    refused "$ETIMEDOUT" touch .
+    grep -x 'kafkafs_up 0' .state/metrics
+    grep -Ex 'kafkafs_data_age_seconds [0-9]+' .state/metrics
+    run -1 grep 'offlinepartitionscount 0$' .state/metrics
+    refused "$ETIMEDOUT" cat .state/topics/orders/0/state
+    grep 'the present state of the cluster' .state/check
+}

@@ -8,9 +8,9 @@ config_fixture = declare_dependency(dependencies: config_dep, link_with: static_
     files('config/config_fixture.c'), include_directories: root, dependencies: [config_dep, cmocka]))
 memory_tree = declare_dependency(dependencies: store_dep, link_with: static_library('memory_tree',
     files('../fixture/memory_tree.c'), include_directories: root, dependencies: store_dep))
-core_fixture = declare_dependency(dependencies: [core_dep, memory_tree], link_with: static_library('core_fixture',
+core_fixture = declare_dependency(dependencies: [core_dep, state_dep, memory_tree], link_with: static_library('core_fixture',
     files('core/world.c', 'core/world_brokers.c', 'core/world_env.c', 'core/world_view.c'), include_directories: root,
-    dependencies: [core_dep, memory_tree, cmocka]))
+    dependencies: [core_dep, state_dep, memory_tree, cmocka]))
 memory_cluster = declare_dependency(dependencies: [cluster_dep, store_dep], link_with: static_library('memory_cluster',
     files('../fixture/memory_cluster.c'), include_directories: root, dependencies: [cluster_dep, store_dep]))
 # the kernel's side of the FUSE socket; tests and fuzzer share the stream of requests
@@ -48,12 +48,12 @@ rooms = {
         'leader_election', 'log_dir_event', 'metrics', 'observer', 'partition_messages', 'reassignment', 'state_node', 'topic_change']],
     'broker': [broker_dep, ['alter_log_dirs', 'broker', 'controlled_shutdown', 'fetch', 'isr', 'log_dirs']],
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
-    'engine': [engine_dep, ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
-    'source': [[source_dep, memory_tree], ['awaited']],
-    'remote': [[remote_dep, memory_tree], ['group', 'views']],
+    'engine': [[engine_dep, state_dep], ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
+    'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
+    'state': [[state_dep, memory_tree], ['group', 'table', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'admin': [namespace_dep, ['operations', 'new_target', 'runner']],
-    'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'state_view', 'topic_actions']],
+    'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'topic_actions']],
 }
 # functions that a test puts its own in front of
 wrapped = {
@@ -69,14 +69,14 @@ wrapped = {
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
     'kraft/quorum': ['client_ask', 'g_get_monotonic_time'],
-    'remote/views': ['client_ask', 'g_get_monotonic_time'],
+    'state/views': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'store/intake': ['sem_clockwait'],
 }
 # what real servers wrote, for a test to read
 recordings = meson.current_source_dir() / '..'
 recorded = {
     'net/jks': files('net/store.jks'),
-    'remote/views': files('remote/views.txt'),
+    'state/views': files('state/views.txt'),
     'server/requests': files('server/requests.txt'),
     'wire/wire': files('wire/wire-3.9.txt'),
     'kraft/kraft': [recordings / 'kraft/3.9', recordings / 'kraft/4.4'],
@@ -84,8 +84,8 @@ recorded = {
         recordings / 'saved/3.8-gz', recordings / 'saved/3.9-snappy'],
 }
 # tests with threads: the tsan stage builds and runs only these
-threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'stream', 'tree',
-    'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
+threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'stream', 'table',
+    'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
 threaded_programs = []
 # these start first, so that no core is idle at the end
 slow = ['store/file', 'core/faults', 'saved/saved', 'fuse/stream']

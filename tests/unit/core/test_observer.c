@@ -42,7 +42,8 @@ static char *views(struct controller *c)
 static void expect_followed(struct world *w)
 {
     struct observer *fresh = world_observer(w);
-    g_autofree char *now = views(observer_look(fresh, TOPICS)), *followed = views(observer_look(w->observer, TOPICS));
+    g_autofree char *now = views(observer_look(fresh, VIEW_TOPICS)),
+                    *followed = views(observer_look(w->observer, VIEW_TOPICS));
     assert_string_equal(followed, now);
     observer_free(fresh);
 }
@@ -51,7 +52,7 @@ static void expect_followed(struct world *w)
 static void expect_same(struct world *w)
 {
     expect_followed(w);
-    g_autofree char *known = views(world_active(w)), *observed = views(observer_look(w->observer, TOPICS));
+    g_autofree char *known = views(world_active(w)), *observed = views(observer_look(w->observer, VIEW_TOPICS));
     assert_string_equal(observed, known);
 }
 
@@ -64,7 +65,7 @@ static void says_what_the_controller_says(void **state)
     expect_same(w);
     world_kill(w, 3);
     expect_same(w);
-    g_autofree char *offline = ask_controller(observer_look(w->observer, TOPICS), "/.state/topics/a/1/state");
+    g_autofree char *offline = ask_controller(observer_look(w->observer, VIEW_TOPICS), "/.state/topics/a/1/state");
     assert_string_equal(offline, "OfflinePartition\n");
     world_set(w, "/brokers/topics/a", "{\"version\":1,\"partitions\":{\"0\":[1,2],\"1\":[3],\"2\":[2,1]}}");
     expect_same(w);
@@ -79,7 +80,7 @@ static void says_what_the_controller_says(void **state)
 
 static void expect_observed(struct world *w, const char *path, const char *want)
 {
-    g_autofree char *got = ask_controller(observer_look(w->observer, path), path);
+    g_autofree char *got = ask_controller(observer_look(w->observer, VIEW_TOPICS), path);
     assert_string_equal(got, want);
 }
 
@@ -120,7 +121,7 @@ static void expect_lists(struct world *w, const char *want)
 {
     static const char *const lists[] = {
             "unavailable", "under_replicated", "under_min_isr", "at_min_isr", "reassigning"};
-    struct controller *who[] = {world_active(w), observer_look(w->observer, TOPICS)};
+    struct controller *who[] = {world_active(w), observer_look(w->observer, VIEW_TOPICS)};
     for (size_t i = 0; i < G_N_ELEMENTS(who); i++) {
         g_autoptr(GString) got = g_string_new(NULL);
         for (size_t k = 0; who[i] && k < G_N_ELEMENTS(lists); k++) {
@@ -136,7 +137,7 @@ static void expect_lists(struct world *w, const char *want)
 static void lists_of_partitions(void **state)
 {
     g_autoptr(world) w = world_of_three(NULL);
-    expect_asked(w, "/.state/partitions", "at_min_isr reassigning unavailable under_min_isr under_replicated");
+    expect_asked(w, "/.state/partitions", "unavailable under_replicated under_min_isr at_min_isr reassigning");
     world_topic(w, "a", "{\"0\":[1,2,3],\"1\":[3],\"10\":[1],\"2\":[1,2]}");
     world_topic(w, "b", "{\"0\":[1,3]}");
     expect_lists(w, "; ; ; a-1 a-10; "); /* min.insync.replicas is 1 */

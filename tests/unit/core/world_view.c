@@ -139,21 +139,19 @@ char *world_dirs(struct world *w)
     return g_string_free(s, FALSE);
 }
 
-struct asked {
-    struct state_question question;
-    char *text;
-};
-
-static void answered(struct state_question *q, const struct state_answer *a)
+static int show(void *controller, const struct view_request *request, GString *out)
 {
-    ((struct asked *)q)->text = state_answer_text(q, a);
+    return controller_show(controller, request, out);
 }
 
 static char *ask(struct controller *c, enum state_query query, const char *path)
 {
-    struct asked a = {.question = {.query = query, .path = path, .answer = answered}};
-    controller_state_ask(c, &a.question);
-    return a.text;
+    const struct admin admin = {.mirror = mirror_new(NULL, NULL), .errors = journal_new(1 << 12)};
+    char *text = state_ask_text(&(struct state_config){.admin = &admin, .controller = {.ctx = c, .show = show}},
+            (struct state_question){.query = query, .path = path});
+    mirror_free(admin.mirror);
+    journal_free(admin.errors);
+    return text;
 }
 
 char *ask_controller(struct controller *c, const char *path)
@@ -166,7 +164,7 @@ char *ask_controller(struct controller *c, const char *path)
 char *world_ask(struct world *w, const char *path)
 {
     struct controller *active = world_active(w);
-    return ask_controller(active ? active : observer_look(w->observer, path), path);
+    return ask_controller(active ? active : observer_look(w->observer, VIEW_TOPICS), path);
 }
 
 static void append_tree(struct world *w, const char *path, GString *out)

@@ -417,33 +417,18 @@ static int in_sync(struct fixture *f, const char *name, int partition)
 
 /* ---- `.state` ---- */
 
-struct asked {
-    struct state_question question;
-    struct latch latch;
-    char *text;
-};
-
-static void answered(struct state_question *q, const struct state_answer *a)
-{
-    struct asked *asked = (struct asked *)q;
-
-    asked->text = state_answer_text(q, a);
-    latch_set(&asked->latch, 0);
-}
-
 static char *ask(struct fixture *f, enum state_query query, const char *path, const char *value)
 {
     struct bytes *bytes = value ? bytes_from_string(value) : NULL;
     g_autofree char *full = g_strdup_printf("/.state/brokers%s", path);
-    struct asked asked = {.question = {query, full, bytes, settle_hold_now(f->settle), answered}};
+    const struct admin admin = {.mirror = f->mirror, .errors = f->errors, .brokers = engine_port(f->engine)};
+    const struct state_question question = {
+            .query = query, .path = full, .value = bytes, .gen = settle_hold_now(f->settle)};
 
-    latch_init(&asked.latch);
-    engine_port(f->engine).ask(f->engine, &asked.question);
-    assert_int_equal(latch_wait(&asked.latch, PATIENCE_S), 0);
-    settle_release(f->settle, asked.question.gen);
+    char *text = state_ask_text(&(struct state_config){.admin = &admin}, question);
+    settle_release(f->settle, question.gen);
     bytes_unref(bytes);
-    latch_clear(&asked.latch);
-    return asked.text;
+    return text;
 }
 
 static void expect_state(struct fixture *f, enum state_query query, const char *path, const char *want)

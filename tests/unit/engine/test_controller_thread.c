@@ -108,10 +108,7 @@ static void wait_for(struct waiter *w)
     pthread_mutex_unlock(&w->lock);
 }
 
-#define WAITER                                                                                                         \
-    {                                                                                                                  \
-        .lock = PTHREAD_MUTEX_INITIALIZER, .cond = PTHREAD_COND_INITIALIZER                                            \
-    }
+#define WAITER {.lock = PTHREAD_MUTEX_INITIALIZER, .cond = PTHREAD_COND_INITIALIZER}
 
 static void txn_is_done(struct txn *txn, void *arg)
 {
@@ -157,7 +154,7 @@ static void settle(struct daemon *d)
 static void register_broker(struct daemon *d, int id)
 {
     struct broker_endpoint endpoint = {
-            (char *)(uintptr_t) "PLAINTEXT", (char *)(uintptr_t) "localhost", (char *)(uintptr_t) "PLAINTEXT", 9092};
+            (char *)(uintptr_t)"PLAINTEXT", (char *)(uintptr_t)"localhost", (char *)(uintptr_t)"PLAINTEXT", 9092};
     struct broker_registration registration = {.endpoints = &endpoint, .n_endpoints = 1, .jmx_port = -1, .version = 5};
     g_autofree char *path = g_strdup_printf("/brokers/ids/%d", id);
     struct txn *txn = txn_new(TXN_INTERNAL);
@@ -174,25 +171,11 @@ static void register_broker(struct daemon *d, int id)
 
 /* ---- questions ---- */
 
-struct asked {
-    struct state_question question;
-    struct waiter w;
-    char *text;
-};
-
-static void answered(struct state_question *q, const struct state_answer *a)
-{
-    struct asked *asked = (struct asked *)q;
-    asked->text = state_answer_text(q, a);
-    wake(&asked->w);
-}
-
 static char *ask(struct daemon *d, const char *path)
 {
-    struct asked asked = {.question = {.query = STATE_READ, .path = path, .answer = answered}, .w = WAITER};
-    controller_thread_port(d->thread).ask(d->thread, &asked.question);
-    wait_for(&asked.w);
-    return asked.text;
+    const struct admin admin = {.mirror = d->mirror, .errors = d->errors};
+    return state_ask_text(&(struct state_config){.admin = &admin, .controller = controller_thread_port(d->thread)},
+            (struct state_question){.query = STATE_READ, .path = path});
 }
 
 static void expect_answer(struct daemon *d, const char *path, const char *want)

@@ -1,0 +1,183 @@
+#include "controller/admin/live_brokers.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/config_edit.h"
+#include "controller/admin/config_requests.h"
+#include "controller/admin/lookup.h"
+#include "controller/client/messages.h"
+#include "controller/client/results.h"
+#include "controller/config/dynamic_broker.h"
+#include "fs/base/explain.h"
+
+/* ---- describing ---- */
+
+static int describe(
+        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
+    const struct live_brokers *r = ctx;
+    g_autoptr(Request) request = describe_configs_request();
+    g_autofree char *name = g_strdup_printf("%d", id);
+    describe_configs_add(request, RESOURCE_BROKER, name, keys);
+    request_send_to(request, r->client, r->mirror, id);
+    const struct DescribeConfigsResponse *response = request_wait(request);
+    if (!response)
+        return explain(request->err, ret_why, "%s", request->why);
+    int error = response->Results.n == 1 ? response->Results.items[0].ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
+    if (error != KERR_NONE)
+        return explain(error_meaning(error).err, ret_why, "DescribeConfigs failed with %s", kafka_error_name(error));
+    if (response->Results.items[0].Configs.n <= 0)
+        return explain(EOPNOTSUPP, ret_why, "it does not report this setting");
+    for (int32_t i = 0; i < response->Results.items[0].Configs.n; i++) {
+        const struct DescribeConfigsResponse_DescribeConfigsResourceResult *e =
+                &response->Results.items[0].Configs.items[i];
+        if (e->Value)
+            g_hash_table_replace(effective, g_strdup(e->Name), g_strdup(e->Value));
+        for (int32_t k = 0; k < e->Synonyms.n; k++) {
+            const struct DescribeConfigsResponse_DescribeConfigsSynonym *synonym = &e->Synonyms.items[k];
+            if (synonym->Source == SOURCE_STATIC_BROKER && synonym->Value)
+                g_hash_table_replace(in_file, g_strdup(synonym->Name), g_strdup(synonym->Value));
+        }
+    }
+    return 0;
+}
+
+/* ---- validating, which changes nothing on a broker ---- */
+
+typedef Request *validator(const struct proposal *p);
+
+/* For a topic that the brokers do not know yet. */
+static Request *stand_in_request(const struct proposal *p)
+{
+    Request *r = request_new(&CreateTopicsRequest_message, /* older ones would create it */ 1);
+    struct CreateTopicsRequest *body = r->body;
+    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(r->memory, body->Topics);
+    GHashTableIter it;
+    gpointer key, value;
+    body->validateOnly = true;
+    topic->Name = "kafkafs-validate-only"; /* its own name may be in ZooKeeper already */
+    topic->NumPartitions = 1;
+    topic->ReplicationFactor = 1;
+    g_hash_table_iter_init(&it, p->config);
+    while (g_hash_table_iter_next(&it, &key, &value))
+        *wire_add(r->memory, topic->Configs) = (struct CreateTopicsRequest_CreatableTopicConfig){key, value};
+    return r;
+}
+
+/* Does the broker use the value that the tree and its file give it? True if that cannot be told. */
+static bool has_applied(const struct live_brokers *r, int32_t id, const struct config_def *def)
+{
+    g_autofree char *path = g_strdup_printf("/config/brokers/%d", id);
+    g_autoptr(Bytes) own_data = lookup_data(r->mirror, path);
+    g_autoptr(Bytes) shared_data = lookup_data(r->mirror, "/config/brokers/" ENTITY_DEFAULT);
+    g_autoptr(GHashTable) own = config_pairs(own_data), shared = config_pairs(shared_data);
+    g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
+    if (describe((void *)r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
+        return true;
+    GHashTable *levels[] = {own, shared, in_file};
+    const char *expected = NULL;
+    for (size_t i = 0; !expected && i < G_N_ELEMENTS(levels); i++)
+        expected = g_hash_table_lookup(levels[i], def->name);
+    return g_strcmp0(g_hash_table_lookup(effective, def->name), expected ? expected : def->value) == 0;
+}
+
+/* A thread count may only be halved or doubled, so the broker must have applied the previous change. Kafka has no event
+ * for that. The wait is bounded, because the broker may have rejected it. */
+static void await_thread_counts(
+        const struct dialect *d, const struct live_brokers *r, int32_t id, const GPtrArray *keys)
+{
+    gint64 deadline = g_get_monotonic_time() + 2 * G_USEC_PER_SEC;
+    for (guint i = 0; i < keys->len; i++) {
+        const struct config_def *def = config_def_find(config_release(d)->broker, keys->pdata[i]);
+        bool is_count = def && (strstr(def->name, "thread") || strstr(def->name, "fetchers"));
+        while (is_count && !has_applied(r, id, def) && g_get_monotonic_time() < deadline)
+            g_usleep(20000);
+    }
+}
+
+/* 0, EINVAL, ENOENT (the broker does not know the topic), or another errno: no verdict. Replaces `*why`. */
+static int ask(const struct live_brokers *r, int32_t id, validator *v, const struct proposal *p, char **why)
+{
+    if (p->entity->kind == ENTITY_BROKER)
+        await_thread_counts(&p->entity->dialect, r, id, p->changed);
+    g_autoptr(Request) request = v(p);
+    request_send_to(request, r->client, r->mirror, id);
+    g_autoptr(GArray) results = request_wait(request) ? request_results(request) : NULL;
+    struct result verdict = {
+            .code = results ? KERR_UNKNOWN_SERVER_ERROR : KERR_REQUEST_TIMED_OUT, .message = request->why};
+    if (results && results->len == 1)
+        verdict = g_array_index(results, struct result, 0);
+    bool of_stand_in = verdict.code == KERR_POLICY_VIOLATION || verdict.code == KERR_INVALID_REPLICATION_FACTOR;
+    if (verdict.code == KERR_NONE || (v == stand_in_request && of_stand_in))
+        return 0;
+    g_clear_pointer(why, g_free);
+    const char *message = verdict.message && *verdict.message ? verdict.message : kafka_error_name(verdict.code);
+    int err = error_meaning(verdict.code).err;
+    if (err == EINVAL || verdict.code == KERR_UNKNOWN_SERVER_ERROR) /* a validator has thrown an exception */
+        return explain(EINVAL, why, "broker %d rejects it: %s", id, message);
+    return explain(err == ENOENT ? ENOENT : EIO, why, "broker %d: %s", id, message);
+}
+
+/* The cluster-wide default must suit every broker. */
+static int ask_all(const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
+{
+    int worst = 0;
+    for (guint i = 0; i < ids->len && worst != EINVAL; i++) {
+        int err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
+        worst = err != 0 ? err : worst;
+    }
+    return worst;
+}
+
+static int ask_any(const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
+{
+    enum { TRIES = 3 }; /* each unreachable broker can take seconds */
+    int err = EIO;
+    for (guint i = 0; i < MIN(ids->len, TRIES) && err == EIO; i++)
+        err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
+    return err == ENOENT ? ask(r, lookup_controller(r->mirror), stand_in_request, p, why) : err;
+}
+
+static int validate(
+        void *ctx, const struct config_entity *e, const GPtrArray *changed, GHashTable *config, char **ret_why)
+{
+    const struct live_brokers *r = ctx;
+    const struct proposal p = {e, changed, config, /* apply= */ false};
+    g_autoptr(GArray) ids = lookup_brokers(r->mirror);
+    g_autofree char *why = NULL;
+    int err;
+    if (e->kind != ENTITY_BROKER && g_hash_table_size(config) == 0) /* also for a name that a broker would reject */
+        return 0;
+    if (e->kind == ENTITY_IP &&
+            strchr(e->name, ':')) /* brokers take IPv6 addresses from znodes, but not from requests */
+        return 0;
+    if (ids->len == 0)
+        return explain(ETIMEDOUT, ret_why, "no broker is registered");
+    if (e->kind != ENTITY_BROKER)
+        err = ask_any(r, ids, &p, &why);
+    else if (strcmp(e->name, ENTITY_DEFAULT) == 0)
+        err = ask_all(r, ids, &p, &why);
+    else
+        err = ask(r, (int32_t)g_ascii_strtoll(e->name, NULL, 10), proposal_request, &p, &why);
+    return err == 0 ? 0 : explain(err, ret_why, "%s", why);
+}
+
+static void refuse(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg)
+{
+    answer(arg, EPERM);
+}
+
+static char *file_value(void *ctx, int32_t id, const char *key)
+{
+    return NULL;
+}
+
+struct brokers_port live_brokers_port(struct live_brokers *brokers)
+{
+    return (struct brokers_port){.ctx = brokers,
+            .start = refuse,
+            .kill = refuse,
+            .describe = describe,
+            .validate = validate,
+            .file_value = file_value};
+}

@@ -1,0 +1,14 @@
+#pragma once
+/* The brokers of a cluster that runs elsewhere, as admin operations see them. None can be started or killed. */
+#include "controller/kafka/ports.h"
+#include "fs/tree/mirror.h"
+
+struct client;
+
+struct live_brokers {
+    struct client *client;
+    struct mirror *mirror; /* where they are registered */
+};
+
+/* `brokers` is borrowed. */
+struct brokers_port live_brokers_port(struct live_brokers *brokers);

@@ -1,0 +1,224 @@
+#include "controller/program/cluster.h"
+#include <pthread.h>
+#include "controller/admin/live_brokers.h"
+#include "controller/engine/broker_files.h"
+#include "controller/engine/controller_thread.h"
+#include "controller/engine/engine.h"
+#include "controller/engine/known_brokers.h"
+#include "controller/namespace/policy.h"
+#include "controller/program/no_brokers.h"
+#include "controller/server/server.h"
+
+struct cluster {
+    struct dialect dialect;
+    struct settle *settle;
+    struct full_logs *full_logs;
+    struct controller_thread *controller;
+    struct policy *policy;
+    struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
+    struct server *server;
+    struct live_brokers live;
+    pthread_mutex_t lock; /* protects the two flags below; held while threads are started */
+    pthread_cond_t changed;
+    bool settled, stopping;
+};
+
+bool cluster_always_directory(void *unused, const char *path)
+{
+    return kafka_always_directory(unused, path);
+}
+
+/* Loopback is open to every program of the machine, and where real log dirs are hosted, some of them may be looking for
+ * the real cluster at this very port. They change nothing unless somebody has opened it to them. */
+static const char *refuse_clients(const struct cluster_config *config)
+{
+    return config->adopt && !config->listen ? "these brokers use adopted log dirs (-o adopt), so clients may change "
+                                              "nothing unless you mount with -o listen=ADDRESS"
+                                            : NULL;
+}
+
+static void host_brokers(struct cluster *c, const struct cluster_config *config, struct known_brokers *known)
+{
+    c->server = server_new(&(struct server_config){
+            .store = config->store,
+            .mirror = config->mirror,
+            .settle = config->settle,
+            .errors = config->errors,
+            .address = config->listen,
+            .warn = config->warn,
+            .refusal = refuse_clients(config),
+    });
+    c->engine = engine_new(&(struct engine_config){
+            .store = config->store,
+            .mirror = config->mirror,
+            .dialect = c->dialect,
+            .settle = config->settle,
+            .events = config->events,
+            .errors = config->errors,
+            .controller = c->controller,
+            .full_logs = c->full_logs,
+            .known = known,
+            .config_change_expiry_ms = config->config_change_expiry_ms,
+            .clients = server_port(c->server),
+    });
+}
+
+/* Takes `known` over; NULL: no broker is hosted. */
+static struct cluster *new_cluster(const struct cluster_config *config, struct known_brokers *known)
+{
+    struct cluster *c = g_new0(struct cluster, 1);
+    pthread_mutex_init(&c->lock, NULL);
+    pthread_cond_init(&c->changed, NULL);
+    c->dialect = dialect_of(config->mirror);
+    c->settle = config->settle;
+    c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
+    c->controller = controller_thread_new(&(struct controller_thread_config){
+            .store = config->store,
+            .mirror = config->mirror,
+            .dialect = c->dialect,
+            .settle = config->settle,
+            .events = config->events,
+            .errors = config->errors,
+            .full_logs = c->full_logs,
+    });
+    if (known)
+        host_brokers(c, config, known);
+    else
+        controller_thread_connect(c->controller, &no_brokers_link);
+    c->live = (struct live_brokers){config->client, config->mirror};
+    c->policy = kafka_policy_new(&(struct kafka_policy_config){
+            .mirror = config->mirror,
+            .controller = controller_thread_port(c->controller),
+            .brokers = config->client ? live_brokers_port(&c->live)
+                       : c->engine    ? engine_port(c->engine)
+                                      : no_brokers,
+            .client = config->client,
+            .source = config->source,
+            .events = config->events,
+            .errors = config->errors,
+            .executor = config->executor,
+            .read_only = config->read_only,
+            .live = config->live,
+            .guard = config->guard,
+            .notify = config->notify,
+    });
+    return c;
+}
+
+int cluster_open(const struct cluster_config *config, struct cluster **ret, char **ret_why)
+{
+    struct known_brokers *known = NULL;
+    int rc = config->cluster_dir
+                     ? known_brokers_open(config->cluster_dir, config->mirror, config->errors, &known, ret_why)
+                     : 0;
+    if (rc != 0)
+        return rc;
+    struct cluster *c = new_cluster(config, known);
+    if (c->engine)
+        rc = broker_files_read(c->engine, config->broker_files, config->brokers, ret_why);
+    if (rc != 0) {
+        cluster_free(c);
+        return rc;
+    }
+    *ret = c;
+    return 0;
+}
+
+const struct policy *cluster_policy(struct cluster *c)
+{
+    return c->policy;
+}
+
+void cluster_feed(struct cluster *c, const struct commit *commit)
+{
+    kafka_policy_feed(c->policy, commit);
+    controller_thread_feed(c->controller, commit);
+    if (c->engine)
+        engine_feed(c->engine, commit);
+}
+
+static void on_settled(void *arg)
+{
+    struct cluster *c = arg;
+    pthread_mutex_lock(&c->lock);
+    c->settled = true;
+    pthread_cond_broadcast(&c->changed);
+    pthread_mutex_unlock(&c->lock);
+}
+
+/* True: the start is done; false: cluster_stop() was called meanwhile. */
+static bool wait_settled(struct cluster *c, struct settle_waiter *waiter)
+{
+    pthread_mutex_lock(&c->lock);
+    while (!c->settled && !c->stopping)
+        pthread_cond_wait(&c->changed, &c->lock);
+    bool settled = c->settled;
+    pthread_mutex_unlock(&c->lock);
+    if (settle_cancel(c->settle, waiter))
+        return settled;
+    /* on_settled() is being called, and needs the cluster until it returns. */
+    pthread_mutex_lock(&c->lock);
+    while (!c->settled)
+        pthread_cond_wait(&c->changed, &c->lock);
+    pthread_mutex_unlock(&c->lock);
+    return true;
+}
+
+static int start_threads(struct cluster *c)
+{
+    if (!c->engine) /* the controller thread still answers for `.state` */
+        return controller_thread_start(c->controller);
+    struct brokers_port brokers = engine_port(c->engine);
+    struct controller_port controller = controller_thread_port(c->controller);
+    int rc = server_start(c->server, kafka_policy_admin(c->policy), &brokers, &controller);
+    if (rc == 0)
+        rc = controller_thread_start(c->controller);
+    if (rc < 0)
+        return rc;
+    gen_t gen = settle_hold_now(c->settle);
+    rc = engine_start(c->engine, gen);
+    settle_release(c->settle, gen);
+    return rc;
+}
+
+int cluster_start(struct cluster *c)
+{
+    pthread_mutex_lock(&c->lock);
+    bool stopping = c->stopping;
+    int rc = stopping ? 0 : start_threads(c);
+    pthread_mutex_unlock(&c->lock);
+    if (rc < 0 || stopping)
+        return rc;
+    struct settle_waiter *waiter = settle_wait(c->settle, settle_begin(c->settle), on_settled, c);
+    if (wait_settled(c, waiter))
+        kafka_policy_ready(c->policy);
+    return 0;
+}
+
+void cluster_stop(struct cluster *c)
+{
+    pthread_mutex_lock(&c->lock);
+    c->stopping = true;
+    pthread_cond_broadcast(&c->changed);
+    pthread_mutex_unlock(&c->lock);
+    if (c->server)
+        server_stop(c->server);
+    /* The controller first: it must not take the brokers' end for their death. */
+    controller_thread_stop(c->controller);
+    if (c->engine)
+        engine_stop(c->engine);
+}
+
+void cluster_free(struct cluster *c)
+{
+    if (!c)
+        return;
+    kafka_policy_free(c->policy);
+    engine_free(c->engine);
+    server_free(c->server);
+    controller_thread_free(c->controller);
+    full_logs_free(c->full_logs);
+    pthread_cond_destroy(&c->changed);
+    pthread_mutex_destroy(&c->lock);
+    g_free(c);
+}

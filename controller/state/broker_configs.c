@@ -1,0 +1,83 @@
+/* `config` and `config_source`: what is in force for a topic or a broker, and where each value comes from. */
+#include <string.h>
+#include "controller/state/files.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+/* With its org.apache.kafka.common.config.ConfigResource.Type; 0: brokers tell nothing of them. */
+static const struct kind {
+    const char *name;
+    int8_t type;
+} kinds[] = {{"brokers", RESOURCE_BROKER}, {"clients", 0}, {"ips", 0}, {"topics", RESOURCE_TOPIC}, {"users", 0}};
+
+#define CLUSTER_WIDE "<default>"
+
+static const struct kind *find_kind(const char *name)
+{
+    for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++)
+        if (strcmp(kinds[k].name, name) == 0)
+            return &kinds[k];
+    return NULL;
+}
+
+static void list_entities(struct query *q)
+{
+    if (q->n == 0) {
+        state_directory(&q->content, NULL, STATE_DIRECTORY);
+        for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++)
+            g_ptr_array_add(q->content.names, g_strdup(kinds[k].name));
+    } else if (strcmp(q->names[0], "topics") == 0) {
+        state_directory(&q->content, mirror_children(q->tree, "/brokers/topics"), STATE_FILE);
+    } else {
+        state_directory(&q->content, NULL, STATE_FILE);
+        g_ptr_array_add(q->content.names, g_strdup_printf("%d", q->broker));
+        g_ptr_array_add(q->content.names, g_strdup(CLUSTER_WIDE));
+    }
+}
+
+/* DescribeConfigsResponse.ConfigSource */
+static const char *source_name(int source)
+{
+    static const char *const names[] = {"UNKNOWN", "DYNAMIC_TOPIC_CONFIG", "DYNAMIC_BROKER_CONFIG",
+            "DYNAMIC_DEFAULT_BROKER_CONFIG", "STATIC_BROKER_CONFIG", "DEFAULT_CONFIG", "DYNAMIC_BROKER_LOGGER_CONFIG"};
+    return names[source > 0 && source < (int)G_N_ELEMENTS(names) ? source : 0];
+}
+
+typedef struct DescribeConfigsResponse_DescribeConfigsResourceResult entry_result;
+
+static int compare_entries(const void *a, const void *b)
+{
+    return strcmp(((const entry_result *)a)->Name, ((const entry_result *)b)->Name);
+}
+
+static void read_entity(struct query *q, const struct kind *kind)
+{
+    const char *name = q->names[1];
+    bool of_broker = kind->type == RESOURCE_BROKER, cluster_wide = of_broker && strcmp(name, CLUSTER_WIDE) == 0;
+    bool source = strcmp(q->file, "config_source") == 0;
+    int32_t id;
+    if (of_broker && !cluster_wide && !(path_number(name, &id) && id == q->broker))
+        return;
+    Request *request = describe_configs_request();
+    describe_configs_add(request, kind->type, cluster_wide ? "" : name, NULL);
+    const struct DescribeConfigsResponse *r = query_ask_broker(q, request);
+    if (!r || !query_check_broker(q, r->Results.n == 1 ? r->Results.items->ErrorCode : KERR_UNKNOWN_SERVER_ERROR))
+        return;
+    WIRE_SORT(r->Results.items->Configs, compare_entries);
+    WIRE_FOREACH (e, r->Results.items->Configs) {
+        const char *value = e->IsSensitive ? "[hidden]" : e->Value ? e->Value : "";
+        text_append_pair(q->text, e->Name, source ? source_name(e->ConfigSource) : value);
+    }
+    state_file(&q->content, g_strdup(q->text->str));
+}
+
+void read_config(struct query *q)
+{
+    const struct kind *kind = q->n > 0 ? find_kind(q->names[0]) : NULL;
+    if (!query_is_live(q) || (kind && kind->type == 0))
+        read_tree_configs(q);
+    else if (q->n == 0 || (kind && q->n == 1))
+        list_entities(q);
+    else if (kind && q->n == 2)
+        read_entity(q, kind);
+}

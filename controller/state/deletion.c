@@ -1,0 +1,112 @@
+/* `.state/topics/T/deletion`. The tree shows which brokers are gone. That a log dir of a live cluster has failed,
+ * and which replicas are still on a disk, only its brokers know. */
+#include <string.h>
+#include "controller/state/files.h"
+#include "fs/base/text.h"
+
+typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;
+
+static bool has_log(const dir_result *d, const char *topic, int32_t partition)
+{
+    for (int32_t t = 0; t < d->Topics.n; t++)
+        for (int32_t p = 0; strcmp(d->Topics.items[t].Name, topic) == 0 && p < d->Topics.items[t].Partitions.n; p++)
+            if (d->Topics.items[t].Partitions.items[p].PartitionIndex == partition)
+                return true;
+    return false;
+}
+
+static void add(GString *list, const char *separator, const char *text)
+{
+    g_string_append_printf(list, "%s%s", list->len > 0 ? separator : "", text);
+}
+
+static void add_path(GString *list, const char *path)
+{
+    g_string_append(list, list->len > 0 ? ", " : "");
+    text_append_printable(list, path, strlen(path));
+}
+
+/* Adds to `failed` the log dirs that have, with the replicas that may lie there; to `found` those on a good disk. */
+static void read_broker(struct query *q, const TopicAssignment *assignment, const Request *i, GString *failed,
+        GString *found, bool *gone)
+{
+    const struct DescribeLogDirsResponse *r = i->response;
+    if (log_dirs_error(r) != KERR_NONE) {
+        query_log(q, 0, "the log dirs of broker %d are not included: it returned %s", i->broker,
+                kafka_error_name(log_dirs_error(r)));
+        return;
+    }
+    g_autoptr(GString) dirs = g_string_new(NULL), missing = g_string_new(NULL), here = g_string_new(NULL);
+    for (int32_t d = 0; d < r->Results.n; d++)
+        if (r->Results.items[d].ErrorCode == KERR_KAFKA_STORAGE_ERROR)
+            add_path(dirs, r->Results.items[d].LogDir);
+    for (guint p = 0; p < assignment->partitions->len; p++) {
+        const struct partition_assignment *a = &g_array_index(assignment->partitions, struct partition_assignment, p);
+        if (!broker_ids_contain(a->replicas, i->broker))
+            continue;
+        bool on_disk = false;
+        for (int32_t d = 0; d < r->Results.n; d++)
+            on_disk |= has_log(&r->Results.items[d], q->topic, a->partition);
+        g_autofree char *name = g_strdup_printf("%s-%d", q->topic, a->partition);
+        add(on_disk ? here : missing, ", ", name);
+    }
+    *gone |= missing->len > 0;
+    if (here->len > 0) {
+        g_autofree char *text = g_strdup_printf("broker %d has %s", i->broker, here->str);
+        add(found, "; ", text);
+    }
+    if (dirs->len > 0 && missing->len > 0) {
+        g_autofree char *text =
+                g_strdup_printf("broker %d has a failed log dir: %s (it may hold %s), fix that and restart the broker",
+                        i->broker, dirs->str, missing->str);
+        add(failed, "; ", text);
+    }
+}
+
+/* One request for each broker with a replica. */
+static GPtrArray *ask_brokers(struct query *q, const TopicAssignment *assignment)
+{
+    GPtrArray *requests = g_ptr_array_new();
+    g_autoptr(GHashTable) asked = g_hash_table_new(NULL, NULL);
+    struct DescribeLogDirsRequest *all = wire_new(q->memory, &DescribeLogDirsRequest_message);
+    wire_add(q->memory, all->Topics)->Topic = q->topic;
+    const struct partition_assignment *first = (const void *)assignment->partitions->data;
+    for (guint p = 0; p < assignment->partitions->len; p++)
+        *wire_add(q->memory, all->Topics.items->Partitions) = first[p].partition;
+    for (guint p = 0; p < assignment->partitions->len; p++) {
+        for (uint32_t i = 0; i < first[p].replicas->n; i++) {
+            if (!g_hash_table_add(asked, GINT_TO_POINTER(first[p].replicas->id[i])))
+                continue;
+            Request *r = request_new(&DescribeLogDirsRequest_message, 0);
+            *(struct DescribeLogDirsRequest *)r->body = *all;
+            g_ptr_array_add(requests, query_send(q, first[p].replicas->id[i], r));
+        }
+    }
+    return requests;
+}
+
+static void add_what_brokers_know(struct query *q, const TopicAssignment *assignment)
+{
+    g_autoptr(GString) failed = g_string_new(NULL), found = g_string_new(NULL);
+    g_autoptr(GPtrArray) requests = ask_brokers(q, assignment);
+    g_autofree char *of_tree = g_strchomp(g_strdup(q->text->str));
+    bool gone = false, ineligible = g_str_has_prefix(of_tree, "ineligible: ");
+    for (guint i = 0; i < requests->len; i++)
+        if (request_wait(requests->pdata[i]))
+            read_broker(q, assignment, requests->pdata[i], failed, found, &gone);
+    if (failed->len > 0)
+        g_string_printf(
+                q->text, "%s%s%s\n", ineligible ? of_tree : "ineligible: ", ineligible ? "; " : "", failed->str);
+    else if (found->len > 0 && !ineligible)
+        g_string_printf(q->text, "%s: still on disk: %s\n", gone ? "started" : of_tree, found->str);
+}
+
+void read_deletion(struct query *q)
+{
+    if (!show_view(q, (struct view_request){.view = VIEW_DELETION}, q->text) || !query_is_live(q) ||
+            strcmp(q->text->str, "none\n") == 0)
+        return;
+    g_autoptr(TopicAssignment) assignment = topic_assignment_read(q->tree, q->topic, NULL);
+    if (assignment)
+        add_what_brokers_know(q, assignment);
+}

@@ -1,0 +1,52 @@
+#include "controller/state/fields.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <time.h>
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+void append_encoded(GString *out, const char *text, const char *reserved)
+{
+    for (const char *c = text; *c;) {
+        if (g_ascii_isprint(*c) && !strchr(reserved, *c)) {
+            g_string_append_c(out, *c++);
+        } else if (text_at_nul(c)) {
+            g_string_append(out, "%00");
+            c += strlen(TEXT_NUL);
+        } else {
+            char character[8] = {0};
+            memcpy(character, c, strnlen(c, (size_t)(g_utf8_next_char(c) - c)));
+            c += strlen(character);
+            if (!g_ascii_isprint(*character) && path_valid_name(character))
+                g_string_append(out, character);
+            else
+                for (const char *byte = character; *byte; byte++)
+                    g_string_append_printf(out, "%%%02X", (unsigned char)*byte);
+        }
+    }
+}
+
+void append_field(GString *out, const char *text, const char *after)
+{
+    append_encoded(out, *text ? text : "-", "% ");
+    g_string_append(out, after);
+}
+
+void append_number(GString *out, int64_t number, const char *after)
+{
+    char digits[24] = "-";
+    if (number >= 0)
+        g_snprintf(digits, sizeof digits, "%" PRId64, number);
+    g_string_append(g_string_append(out, digits), after);
+}
+
+void append_time(GString *out, int64_t ms, const char *after)
+{
+    const int64_t year_10000_ms = 253402300800000; /* producers set timestamps */
+    char text[32] = "-";
+    struct tm tm;
+    if (ms >= 0 && ms < year_10000_ms && gmtime_r(&(time_t){ms / 1000}, &tm))
+        (void)strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &tm);
+    g_string_append(g_string_append(out, text), after);
+}

@@ -1,0 +1,60 @@
+#pragma once
+/* A group of any type, and its text in `.state/groups`. Everything lies in one arena. Pure. */
+#include "controller/state/fields.h"
+#include "controller/wire/codec.h"
+
+enum group_type { GROUP_CLASSIC, GROUP_CONSUMER, GROUP_SHARE, GROUP_STREAMS, GROUP_UNKNOWN };
+
+struct group_partition {
+    const char *topic;
+    int32_t partition;
+    int64_t committed, start, end; /* negative: unknown */
+    int64_t lag;                   /* only a share group tells it */
+};
+typedef WIRE_ARRAY(struct group_partition) group_partitions;
+
+struct group_member {
+    const char *id, *client, *host;
+    group_partitions assigned;
+};
+
+struct group {
+    const char *id;
+    const char *name; /* of its directory */
+    enum group_type type;
+    int32_t coordinator;
+    const char *state; /* NULL: not described */
+    WIRE_ARRAY(struct group_member) members;
+    WIRE_ARRAY(const char *) subscribed;
+    bool assignments_hidden; /* a classic group reveals neither them nor its subscriptions during a rebalance */
+    bool offsets_fetched;
+    group_partitions offsets;
+};
+
+typedef WIRE_ARRAY(struct group) group_list;
+
+/* A valid file name, different for each id. Newly allocated. */
+char *group_file_name(const char *id);
+
+struct group *groups_add(struct arena *memory, group_list *groups, const char *id);
+void groups_sort(const group_list *groups);
+/* After groups_sort(). NULL: there is none. */
+struct group *groups_find(const group_list *groups, const char *id);
+
+struct group_partition *group_partitions_add(
+        struct arena *memory, group_partitions *list, const char *topic, int32_t partition);
+/* The embedded messages of the classic consumer protocol. False: malformed. No bytes mean no partitions. */
+bool group_parse_assignment(struct arena *memory, const void *data, size_t len, group_partitions *ret);
+void group_parse_subscription(struct arena *memory, const void *data, size_t len, struct group *g);
+
+/* The set of topics (char*) that it subscribes to, is assigned, or has offsets in. */
+GHashTable *group_topics(const struct group *g);
+/* Adds the assigned partitions without a committed offset to `offsets`, and sorts it for group_find_offset(). */
+void group_merge_assignments(struct arena *memory, struct group *g);
+struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition);
+
+/* False: unknown. It is negative for an offset beyond the end. */
+bool group_partition_lag(const struct group_partition *p, int64_t *ret);
+
+void group_append_members(const struct group *g, GString *out);
+void group_append_offsets(const struct group *g, GString *out);

@@ -1,0 +1,43 @@
+#pragma once
+/* The stages of live_reader (inventory.h), and what only a live cluster has. */
+#include "controller/state/inventory.h"
+
+/* For a response that grows with the cluster. query_send() still notices a silent broker in the usual time. */
+enum { LARGE_RESPONSE_MS = 20000 };
+
+/* ---- live_topics.c ---- */
+bool live_topics(struct query *q, struct inventory *v, const topic_names *names);
+/* A broker's cache can lag. Asks a second one, and keeps the newer state of each partition, or else the worse. */
+void live_second_opinion(struct query *q, struct inventory *v);
+/* Adds those of the topics that exist, as `broker` describes them. */
+void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const topic_names *names);
+/* May this user not describe a topic of an arbitrary name? Then Kafka may omit topics without a word. */
+bool live_hides_topics(struct query *q);
+/* Fails the query unless it can show that no topic is missing. After `logs`. */
+void live_check_complete(struct query *q, const struct inventory *v);
+
+/* ---- live_logs.c ---- */
+void live_logs(struct query *q, struct inventory *v);
+
+/* ---- live_partitions.c ---- */
+void live_offsets(struct query *q, struct inventory *v, unsigned which);
+void live_min_isr(struct query *q, struct inventory *v, int32_t broker);
+/* Sets `moving` and `adding` as the controller has them now. False after failing the query. */
+bool live_moves(struct query *q, struct inventory *v);
+
+/* ---- quorum.c ---- */
+/* Fails the query unless a majority of the voters responds without the broker of the path. After `logs`. */
+void quorum_check_without(struct query *q, const struct inventory *v);
+
+/* ---- groups. The coordinator of one is the broker that lists it: FindCoordinator creates __consumer_offsets. ---- */
+/* group_list.c */
+void live_list_groups(struct query *q, group_list *groups);
+/* Sets `groups` to the group of the path, if a very recent listing had it. */
+bool live_recall_group(struct query *q, group_list *groups);
+/* Sends what `make` returns for each batch (struct group) of one type and one coordinator. Returns the requests. */
+GPtrArray *live_send_batches(
+        struct query *q, const group_list *groups, Request *(*make)(struct query *q, const GPtrArray *batch));
+/* group_members.c: fails for a group that no longer exists. */
+void live_describe_groups(struct query *q, group_list *groups, bool offsets);
+/* group_offsets.c: a group that no longer exists has none. */
+void live_fetch_offsets(struct query *q, const group_list *groups);

@@ -1,0 +1,187 @@
+/* What the leaders and the controller of a live cluster know of partitions: offsets, min.insync.replicas, moves. */
+#include <errno.h>
+#include <string.h>
+#include "controller/state/live.h"
+
+/* One request for each broker, made on demand. */
+static Request *request_for(GHashTable *requests, int32_t broker, const struct wire_message *message, int min_version)
+{
+    Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
+    if (!r) {
+        r = request_new(message, min_version);
+        g_hash_table_insert(requests, GINT_TO_POINTER(broker), r);
+    }
+    return r;
+}
+
+static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArray *sent)
+{
+    g_autoptr(GArray) ids = ids_sorted_keys(requests);
+    for (guint k = 0; k < ids->len; k++) {
+        int32_t broker = g_array_index(ids, int32_t, k);
+        Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
+        r->question.timeout_ms = large ? LARGE_RESPONSE_MS : 0;
+        g_ptr_array_add(sent, query_send(q, broker, r));
+    }
+}
+
+/* ---- offsets ---- */
+
+enum { LATEST = -1, EARLIEST = -2, MAX_TIMESTAMP = -3, MAX_TIMESTAMP_VERSION = 7, CONSUMER_REPLICA_ID = -1 };
+
+static void send_offset_requests(struct query *q, const struct inventory *v, int64_t timestamp, GPtrArray *sent)
+{
+    g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
+    FOREACH_PARTITION (t, p, v) {
+        if (t->unknown.err != 0 || (timestamp == MAX_TIMESTAMP && p->end <= 0))
+            continue;
+        if (p->leader < 0) {
+            query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
+            continue;
+        }
+        int version = timestamp == MAX_TIMESTAMP ? MAX_TIMESTAMP_VERSION : 1;
+        struct ListOffsetsRequest *body = request_for(requests, p->leader, &ListOffsetsRequest_message, version)->body;
+        body->ReplicaId = CONSUMER_REPLICA_ID;
+        if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->name)
+            wire_add(q->memory, body->Topics)->Name = t->name;
+        struct ListOffsetsRequest_ListOffsetsPartition *wanted =
+                wire_add(q->memory, body->Topics.items[body->Topics.n - 1].Partitions);
+        wanted->PartitionIndex = p->id;
+        wanted->Timestamp = timestamp;
+    }
+    send_all(q, requests, v->whole, sent);
+}
+
+static int64_t *field_of(struct partition_info *p, int64_t timestamp)
+{
+    return timestamp == LATEST ? &p->end : timestamp == EARLIEST ? &p->start : &p->last_write_ms;
+}
+
+static void read_offsets(struct query *q, const struct inventory *v, Request *r)
+{
+    const struct ListOffsetsRequest *request = r->body;
+    const struct ListOffsetsResponse *response = query_response(q, r);
+    int64_t timestamp = request->Topics.items->Partitions.items->Timestamp;
+    if (!response)
+        return;
+    WIRE_FOREACH (t, response->Topics) {
+        const struct topic_info *topic = inventory_topic(v, t->Name);
+        WIRE_FOREACH (told, t->Partitions) {
+            struct partition_info *p = topic_partition_info(topic, told->PartitionIndex);
+            if (p && query_check(q, r, told->ErrorCode, "topic", t->Name))
+                *field_of(p, timestamp) = MAX(timestamp == MAX_TIMESTAMP ? told->Timestamp : told->Offset, UNKNOWN);
+        }
+    }
+    WIRE_FOREACH (t, request->Topics) {
+        const struct topic_info *topic = inventory_topic(v, t->Name);
+        WIRE_FOREACH (p, t->Partitions)
+            if (timestamp != MAX_TIMESTAMP && *field_of(topic_partition_info(topic, p->PartitionIndex), timestamp) < 0)
+                query_fail(q, EPROTO, "broker %d returned no %s offset for %s-%d", r->broker,
+                        timestamp == LATEST ? "end" : "start", t->Name, p->PartitionIndex);
+    }
+}
+
+void live_offsets(struct query *q, struct inventory *v, unsigned which)
+{
+    g_autoptr(GPtrArray) sent = g_ptr_array_new();
+    if (which & OFFSET_START) /* first, so that it is never beyond the end */
+        send_offset_requests(q, v, EARLIEST, sent);
+    if (which & OFFSET_END)
+        send_offset_requests(q, v, LATEST, sent);
+    guint read = 0;
+    while (read < sent->len)
+        read_offsets(q, v, sent->pdata[read++]);
+    if (which & OFFSET_LAST_WRITE) /* it makes the broker read a batch, so only where there has been one */
+        send_offset_requests(q, v, MAX_TIMESTAMP, sent);
+    while (read < sent->len)
+        read_offsets(q, v, sent->pdata[read++]);
+}
+
+/* ---- min.insync.replicas ---- */
+
+#define MIN_ISR "min.insync.replicas"
+
+/* The leader enforces it, and its properties file has the default. */
+static int32_t who_knows(const struct inventory *v, const struct partition_info *p)
+{
+    const struct broker_info *leader = inventory_broker(v, p->leader);
+    return leader && leader->responds ? p->leader : v->informant;
+}
+
+static void read_min_isr(struct query *q, const struct inventory *v, Request *r)
+{
+    const struct DescribeConfigsResponse *response = query_response(q, r);
+    for (int32_t k = 0; response && k < response->Results.n; k++) {
+        const struct DescribeConfigsResponse_DescribeConfigsResult *result = &response->Results.items[k];
+        const struct topic_info *t = inventory_topic(v, result->ResourceName);
+        if (result->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED)
+            query_fail(q, EACCES, "this user needs the DescribeConfigs permission on topic %s", result->ResourceName);
+        if (!t || !query_check(q, r, result->ErrorCode, "topic", t->name))
+            continue;
+        gint64 value = UNKNOWN;
+        WIRE_FOREACH (e, result->Configs)
+            if (e->Value && strcmp(e->Name, MIN_ISR) == 0)
+                g_ascii_string_to_signed(e->Value, 10, 0, INT32_MAX, &value, NULL);
+        WIRE_FOREACH (p, t->partitions)
+            if (who_knows(v, p) == r->broker)
+                p->min_isr = value > 0 ? (int32_t)value : UNKNOWN;
+    }
+}
+
+void live_min_isr(struct query *q, struct inventory *v, int32_t broker)
+{
+    static const char *const keys[] = {MIN_ISR, NULL};
+    g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
+    g_autoptr(GPtrArray) sent = g_ptr_array_new();
+    FOREACH_PARTITION (t, p, v) {
+        if (t->unknown.err != 0 || (broker >= 0 && !partition_replica(p, broker)))
+            continue;
+        Request *r = request_for(requests, who_knows(v, p), &DescribeConfigsRequest_message, 0);
+        const struct DescribeConfigsRequest *body = r->body;
+        if (body->Resources.n == 0 || strcmp(body->Resources.items[body->Resources.n - 1].ResourceName, t->name) != 0)
+            describe_configs_add(r, RESOURCE_TOPIC, t->name, keys);
+    }
+    send_all(q, requests, true, sent);
+    for (guint k = 0; k < sent->len; k++)
+        read_min_isr(q, v, sent->pdata[k]);
+    FOREACH_PARTITION (t, p, v)
+        if (p->min_isr == UNKNOWN && (broker < 0 || partition_replica(p, broker)))
+            query_fail(q, EOPNOTSUPP, "the cluster does not tell " MIN_ISR " of topic %s", t->name);
+}
+
+/* ---- moves ---- */
+
+static void add_moves(struct query *q, struct inventory *v,
+        const struct ListPartitionReassignmentsResponse_OngoingTopicReassignment *moves)
+{
+    if (!inventory_topic(v, moves->Name)) { /* this list is not subject to the topics' ACLs */
+        wire_add(q->memory, v->topics)->name = moves->Name;
+        inventory_sort(v);
+    }
+    struct topic_info *t = inventory_topic(v, moves->Name);
+    WIRE_FOREACH (move, moves->Partitions) {
+        struct partition_info *p = topic_partition_info(t, move->PartitionIndex);
+        p = p ? p : add_partition(q, t, move->PartitionIndex);
+        p->moving = true;
+        WIRE_FOREACH (id, move->AddingReplicas)
+            (partition_replica(p, *id) ?: add_replica(q, p, *id))->adding = true;
+        if (p == &t->partitions.items[t->partitions.n - 1])
+            WIRE_SORT(t->partitions, id_compare);
+    }
+}
+
+bool live_moves(struct query *q, struct inventory *v)
+{
+    Request *r = request_new(&ListPartitionReassignmentsRequest_message, 0);
+    struct ListPartitionReassignmentsRequest *body = r->body;
+    body->Topics.n = -1;
+    body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
+    bool forwards = mirror_exists(q->tree, DIALECT_KRAFT) || q->metadata->ControllerId < 0;
+    query_send(q, forwards ? v->informant : q->metadata->ControllerId, r);
+    const struct ListPartitionReassignmentsResponse *response = query_response(q, r);
+    if (!response || !query_check(q, r, response->ErrorCode, "all", "topics"))
+        return false;
+    WIRE_FOREACH (t, response->Topics)
+        add_moves(q, v, t);
+    return true;
+}

@@ -1,0 +1,286 @@
+#include "controller/state/state.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/state/inventory.h"
+#include "controller/state/table.h"
+#include "fs/tree/path.h"
+
+/* ---- from a path to its row ---- */
+
+struct place {
+    char **names; /* the components below `.state` */
+    guint n;
+    const struct state_row *row; /* NULL: a directory that only follows from the rows below it, or nothing */
+    bool exists;
+};
+
+static bool is_placeholder(const char *component, size_t len)
+{
+    return len == 1 && g_ascii_isupper(*component);
+}
+
+static bool component_matches(const char *component, size_t len, const char *name)
+{
+    int32_t number;
+    if (is_placeholder(component, len))
+        return *component == 'T' || *component == 'G' || path_number(name, &number);
+    return strncmp(component, name, len) == 0 && name[len] == '\0';
+}
+
+/* Follows the path as far as the pattern goes. Returns the rest of the pattern; NULL: they differ. */
+static const char *match(const char *pattern, const struct place *at, guint *ret_used)
+{
+    for (*ret_used = 0; *pattern && *ret_used < at->n; ++*ret_used) {
+        size_t len = strcspn(pattern, "/");
+        if (!component_matches(pattern, len, at->names[*ret_used]))
+            return NULL;
+        pattern += len + (pattern[len] == '/');
+    }
+    return pattern;
+}
+
+/* Gives the query what the placeholders stand for. */
+static void bind(struct query *q, const char *pattern, const struct place *at)
+{
+    guint k = 0;
+    for (; *pattern && k < at->n; k++) {
+        size_t len = strcspn(pattern, "/");
+        char letter = is_placeholder(pattern, len) ? *pattern : '\0';
+        if (letter == 'T' || letter == 'G')
+            *(letter == 'T' ? &q->topic : &q->group) = at->names[k];
+        else if (letter)
+            path_number(at->names[k], letter == 'P' ? &q->partition : &q->broker);
+        q->file = at->names[k];
+        pattern += len + (pattern[len] == '/');
+    }
+    q->names = at->names + k;
+    q->n = at->n - k;
+}
+
+static bool is_offered(const struct query *q, const struct state_row *row)
+{
+    const struct state *s = q->state;
+    unsigned has = (s->reader ? NEEDS_BROKERS | (query_is_live(q) ? NEEDS_LIVE : NEEDS_HOSTED) : 0) |
+                   (s->config.admin->undo ? NEEDS_UNDO : 0) | (atomic_load(&s->ready) ? NEEDS_READY : 0);
+    unsigned open = row->needs & ~has;
+    if ((open & NEEDS_KRAFT) && mirror_exists(q->tree, DIALECT_KRAFT))
+        open &= ~(unsigned)NEEDS_KRAFT;
+    if ((open & NEEDS_TOPIC) && (!q->topic || lookup_topic_exists(q->tree, q->topic)))
+        open &= ~(unsigned)NEEDS_TOPIC;
+    return row->read && (open & ~(unsigned)NEEDS_RUNNING) == 0;
+}
+
+static struct place find_place(struct query *q)
+{
+    const char *below = q->question->path + strlen("/.state");
+    struct place at = {.names = g_strsplit(below + (*below == '/'), "/", -1)};
+    at.n = g_strv_length(at.names);
+    for (const struct state_row *row = state_rows; !at.row && row < state_rows + n_state_rows; row++) {
+        guint used;
+        const char *rest = match(row->pattern, &at, &used);
+        if (!rest || (used < at.n && !row->below) || (*rest && at.exists))
+            continue;
+        bind(q, row->pattern, &at);
+        if (!is_offered(q, row))
+            continue;
+        at.exists = true;
+        at.row = *rest ? NULL : row;
+    }
+    return at;
+}
+
+static enum state_kind kind_of(const struct state_row *row)
+{
+    if (!row || row->list || row->below)
+        return STATE_DIRECTORY;
+    return row->write ? STATE_WRITABLE_FILE : STATE_FILE;
+}
+
+/* ---- listings ---- */
+
+static void add_entry(GArray *entries, const char *name, enum state_kind kind)
+{
+    g_array_append_vals(entries, &(struct state_entry){name, kind}, 1);
+}
+
+static void add_things(struct query *q, const struct state_row *row, GArray *entries)
+{
+    row->list(q);
+    for (guint k = 0; q->content.names && k < q->content.names->len; k++)
+        add_entry(entries, q->content.names->pdata[k], STATE_DIRECTORY);
+}
+
+static void list_directory(struct query *q, const struct place *at, GArray *entries)
+{
+    bool fenced = q->broker >= 0 && broker_is_fenced(q, q->broker);
+    const char *last = "";
+    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
+        guint used;
+        const char *rest = match(row->pattern, at, &used);
+        if (!rest || !*rest || !is_offered(q, row) || (fenced && (row->needs & NEEDS_RUNNING)))
+            continue;
+        size_t len = strcspn(rest, "/");
+        if (!is_placeholder(rest, len) && !component_matches(rest, len, last)) { /* such rows are adjacent */
+            last = arena_text(q->memory, rest, len);
+            add_entry(entries, last, rest[len] ? STATE_DIRECTORY : kind_of(row));
+        } else if (row->list && strcmp(rest + 1, "/") == 0) {
+            add_things(q, row, entries);
+        }
+    }
+}
+
+/* ---- answers ---- */
+
+static void run(struct query *q, const struct place *at, GArray *entries)
+{
+    const struct state_row *row = at->row;
+    enum state_query asked = q->question->query;
+    if (asked == STATE_READ && row && row->tells_health)
+        query_require_current(q, /* reassuring= */ false);
+    if (row && (row->needs & NEEDS_RUNNING) && broker_is_fenced(q, q->broker))
+        query_fail(q, ETIMEDOUT, "broker %d is fenced", q->broker);
+    if (q->failure.err == 0 && row) {
+        q->variant = row->variant;
+        (asked == STATE_WRITE ? row->write : row->read)(q);
+    }
+    if (q->failure.err == 0 && asked == STATE_LIST && !(row && row->below))
+        list_directory(q, at, entries);
+}
+
+/* `test -s` takes a failed stat for an empty file. So a name whose existence is unknown exists, and its read fails. */
+static bool presume(const struct query *q, const struct state_row *row, struct state_question *question)
+{
+    int err = q->failure.err;
+    if (question->query != STATE_LOOKUP || err == 0 || err == ENOENT || err == ESHUTDOWN ||
+            !(q->group || err == ETIMEDOUT))
+        return false;
+    bool is_file = row && row->below && q->n >= (strchr(row->below, '/') ? 2U : 1U);
+    state_answer_kind(question, is_file ? STATE_FILE : STATE_DIRECTORY);
+    return true;
+}
+
+static void reply(struct query *q, const struct place *at, const GArray *entries, struct state_question *question)
+{
+    int err = q->failure.err;
+    if (presume(q, at->row, question))
+        return;
+    if (err != 0 && err != ENOENT && err != ESHUTDOWN && q->failure.why)
+        query_log(q, err, "%s", q->failure.why);
+    if (err != 0)
+        state_answer_error(question, err);
+    else if (question->query == STATE_WRITE)
+        state_answer_done(question);
+    else if (at->row && at->row->below)
+        state_content_answer(question, q->content.names || q->content.text, &q->content);
+    else if (!state_wants_content(question, kind_of(at->row)))
+        return;
+    else if (question->query == STATE_LIST)
+        state_answer_list(question, (const void *)entries->data, entries->len);
+    else
+        state_answer_bytes(question, q->text->str, q->text->len);
+}
+
+/* Most lookups need only the table. True: the question has been answered. */
+static bool answer_from_table(const struct query *q, const struct place *at, struct state_question *question)
+{
+    const struct state_row *row = at->row;
+    if (question->query == STATE_WRITE && row && row->write)
+        return false;
+    if (question->query == STATE_WRITE || !at->exists) {
+        state_answer_error(question, question->query == STATE_WRITE ? EACCES : ENOENT);
+        return true;
+    }
+    /* On a live cluster the tree has the last word on topics, which spares each path below one a change of threads. */
+    bool is_known_topic = at->n == 2 && q->topic && query_is_live(q) && lookup_topic_exists(q->tree, q->topic);
+    bool needs_function = row && (q->n > 0 || (row->list && !is_known_topic));
+    return !needs_function && !state_wants_content(question, kind_of(row));
+}
+
+/* False: it would have had to block. */
+static bool answer(struct state *s, struct state_question *question, struct state_thread *thread, bool may_block)
+{
+    struct query q;
+    query_init(&q, s, question);
+    struct place at = find_place(&q);
+    g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct state_entry));
+    bool answered = !thread && answer_from_table(&q, &at, question);
+    if (!answered && may_block) {
+        if (at.exists)
+            run(&q, &at, entries);
+        else
+            query_fail(&q, ENOENT, "it has just gone");
+        if (thread) /* before the reply, which brings the next question */
+            atomic_fetch_sub(&thread->questions, 1);
+        reply(&q, &at, entries, question);
+    }
+    query_clear(&q);
+    g_strfreev(at.names);
+    return answered || may_block;
+}
+
+void state_answer_now(struct state *s, struct state_question *question)
+{
+    answer(s, question, NULL, true);
+}
+
+/* ---- threads ---- */
+
+static void answer_all(void *thread, GPtrArray *questions)
+{
+    struct state_thread *t = thread;
+    for (guint k = 0; k < questions->len; k++)
+        answer(t->state, questions->pdata[k], t, true);
+}
+
+void state_ask(struct state *s, struct state_question *question)
+{
+    if (answer(s, question, NULL, false))
+        return;
+    struct state_thread *idlest = s->threads;
+    for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)
+        if (atomic_load(&t->questions) < atomic_load(&idlest->questions))
+            idlest = t;
+    atomic_fetch_add(&idlest->questions, 1);
+    state_ask_worker(idlest->worker, question);
+}
+
+/* ---- life ---- */
+
+struct state *state_new(const struct state_config *config)
+{
+    struct state *s = g_new0(struct state, 1);
+    s->config = *config;
+    s->reader = config->client ? &live_reader : config->admin->brokers.inspect ? &hosted_reader : NULL;
+    s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    s->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    pthread_mutex_init(&s->lock, NULL);
+    pthread_mutex_init(&s->checking, NULL);
+    pthread_mutex_init(&s->sizing, NULL);
+    for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++) {
+        t->state = s;
+        t->worker = worker_new("state", answer_all, t);
+    }
+    return s;
+}
+
+void state_free(struct state *s)
+{
+    for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)
+        worker_free(t->worker);
+    g_hash_table_unref(s->faults);
+    g_hash_table_unref(s->recent_groups);
+    g_clear_pointer(&s->down, g_array_unref);
+    g_clear_pointer(&s->sizes.bytes, g_hash_table_unref);
+    g_free(s->sizes.topic);
+    g_free(s->report);
+    pthread_mutex_destroy(&s->lock);
+    pthread_mutex_destroy(&s->checking);
+    pthread_mutex_destroy(&s->sizing);
+    g_free(s);
+}
+
+void state_ready(struct state *s)
+{
+    atomic_store(&s->ready, true);
+}

@@ -1,0 +1,31 @@
+#pragma once
+/*
+ * The files of `.state`. Each is a row in table.c, and a function that the row names (files.h).
+ *
+ *   state.c      finds the row of a path, and runs its function on a thread that may block
+ *   query.h      what such a function works with: its path, its text, its failure, its requests
+ *   inventory.h  the cluster's topics, replicas, offsets and groups, read from live or hosted brokers
+ */
+#include "controller/admin/admin.h"
+#include "fs/tree/state_question.h"
+
+struct client;
+struct state;
+
+struct state_config {
+    const struct admin *admin; /* borrowed: the tree, the brokers, the errors and the undo script */
+    struct controller_port controller;
+    struct source_port source;
+    struct client *client; /* for brokers that run elsewhere; NULL: there are none */
+};
+
+struct state *state_new(const struct state_config *config);
+/* Waits for the open questions, so the client must have been stopped. */
+void state_free(struct state *s);
+/* The start is done: `controller/epoch` may appear. */
+void state_ready(struct state *s);
+
+/* Does not block. Any thread. */
+void state_ask(struct state *s, struct state_question *question);
+/* The same on the caller's thread, which may have to wait for brokers. */
+void state_answer_now(struct state *s, struct state_question *question);

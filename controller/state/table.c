@@ -1,0 +1,92 @@
+#include "controller/state/table.h"
+
+#include "controller/state/files.h"
+
+static void read_readme(struct query *q)
+{
+    g_string_append(q->text, "The state of the cluster. An unknown field is -. See `man 5 kafkafs`.\n\n");
+    for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
+        g_autofree char *path = g_strconcat(row->pattern, row->below ? "/" : NULL, row->below, NULL);
+        if (row->summary)
+            g_string_append_printf(q->text, "%-34s %s\n", path, row->summary);
+    }
+}
+
+#define PARTITION_LIST(name, view, summary)                                                                            \
+    {"partitions/" name, summary, .read = read_partition_list, .variant = (view)}
+#define OF_BROKER(name, paths, summary, function)                                                                      \
+    {"brokers/B/" name, summary, .read = (function), .needs = NEEDS_RUNNING, .below = (paths)}
+
+/* clang-format off */
+const struct state_row state_rows[] = {
+    {"README", "this list", .read = read_readme},
+    {"settled", "read it to wait until earlier changes have taken effect", .read = NULL},
+    {"errors", "reasons for failed operations, and warnings; newest last", .read = NULL},
+    {"events", "state changes, one on each line; works with tail -f", .read = NULL},
+    {"last", "live cluster: the last known tree, as a dump", .read = NULL},
+    {"source", "what is mounted, and whether it is reachable", .read = read_source},
+    {"undo", "live cluster or -o guard: a script that reverts this mount's changes", .read = read_undo,
+        .needs = NEEDS_UNDO},
+    {"check", "problems in the metadata, and how to fix them", .read = read_check},
+    {"metrics", "Prometheus metrics", .read = read_metrics},
+    {"bootstrap", "the addresses of the running brokers, for --bootstrap-server", .read = read_bootstrap,
+        .needs = NEEDS_BROKERS},
+
+    {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .needs = NEEDS_BROKERS},
+    {"tables/replicas", "TOPIC PARTITION BROKER BYTES", .read = read_replicas_table, .needs = NEEDS_BROKERS},
+    {"tables/disks", "BROKER BYTES FREE TOTAL PATH", .read = read_disks_table, .needs = NEEDS_BROKERS},
+    {"tables/moves", "TOPIC PARTITION BROKER COPIED TOTAL", .read = read_moves_table, .needs = NEEDS_BROKERS},
+    {"tables/quorum", "KRaft: NODE ROLE END_OFFSET LAG LAST_FETCH", .read = read_quorum_table,
+        .needs = NEEDS_LIVE | NEEDS_KRAFT},
+    {"tables/acls", "FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_acls_table},
+
+    {"controller/broker", "the controller's id", .read = read_view, .variant = VIEW_BROKER, .tells_health = true},
+    {"controller/epoch", "the controller epoch", .read = read_view, .variant = VIEW_EPOCH, .tells_health = true,
+        .needs = NEEDS_READY},
+    {"controller/queue", "the hosted controller's events", .read = read_view, .variant = VIEW_QUEUE},
+
+    PARTITION_LIST("unavailable", VIEW_UNAVAILABLE, "the partitions without a leader"),
+    PARTITION_LIST("under_replicated", VIEW_UNDER_REPLICATED, "those with a replica that is out of sync"),
+    PARTITION_LIST("under_min_isr", VIEW_UNDER_MIN_ISR, "those with fewer in sync than min.insync.replicas"),
+    PARTITION_LIST("at_min_isr", VIEW_AT_MIN_ISR, "those with exactly that many"),
+    PARTITION_LIST("reassigning", VIEW_REASSIGNING, "those that are being moved"),
+    {"plans/drain", "a reassignment plan that moves all replicas off broker B", .read = read_drain_plans, .below = "B"},
+
+    {"topics/T/", .read = find_topic, .list = list_topics},
+    {"topics/T/deletion", "whether topic T is being deleted, and what that waits for", .read = read_deletion},
+    {"topics/T/groups", "the groups that use T", .read = read_topic_groups, .needs = NEEDS_BROKERS | NEEDS_TOPIC},
+    {"topics/T/offsets", "TOPIC PARTITION START END LAST_WRITE", .read = read_topic_offsets,
+        .needs = NEEDS_BROKERS | NEEDS_TOPIC},
+    {"topics/T/size", "its bytes on disk, all replicas", .read = read_topic_size, .needs = NEEDS_BROKERS | NEEDS_TOPIC},
+    {"topics/T/P/", .read = find_partition, .list = list_partitions},
+    {"topics/T/P/state", "the state of partition P", .read = read_view, .variant = VIEW_STATE, .tells_health = true},
+    {"topics/T/P/assignment", "its replicas", .read = read_view, .variant = VIEW_ASSIGNMENT},
+    {"topics/T/P/adding", "the replicas that a move adds", .read = read_view, .variant = VIEW_ADDING},
+    {"topics/T/P/removing", "the replicas that a move removes", .read = read_view, .variant = VIEW_REMOVING},
+    {"topics/T/P/replicas", "the state of its replica on broker B", .read = read_replica_states, .below = "B",
+        .tells_health = true},
+
+    {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS},
+    {"groups/G/state", "the state of consumer group G", .read = read_group_state, .needs = NEEDS_BROKERS},
+    {"groups/G/members", "MEMBER CLIENT HOST T-P,...", .read = read_group_members, .needs = NEEDS_BROKERS},
+    {"groups/G/offsets", "TOPIC PARTITION COMMITTED END LAG", .read = read_group_offsets, .needs = NEEDS_BROKERS},
+    {"groups/G/lag", "the sum of the lags", .read = read_group_lag, .needs = NEEDS_BROKERS},
+
+    {"brokers/B/", .read = find_broker, .list = list_brokers},
+    {"brokers/B/state", "whether broker B runs; hosted broker: write stopped or running", .read = read_broker_state,
+        .write = write_broker_state},
+    {"brokers/B/safe_to_stop", "yes, or no: REASON", .read = read_safe_to_stop, .needs = NEEDS_BROKERS},
+    {"brokers/B/replication", "hosted broker: write paused to hold reassignments to B, running to finish them",
+        .read = read_replication, .write = write_replication, .needs = NEEDS_HOSTED},
+    OF_BROKER("logs", "T-P", "where each replica lies", read_logs),
+    OF_BROKER("log_dirs", "N", "the log dirs that work", read_log_dirs),
+    OF_BROKER("offline_log_dirs", "N", "those that have failed", read_log_dirs),
+    OF_BROKER("metadata", "T/P", "the broker's metadata cache", read_metadata),
+    OF_BROKER("config", "KIND/NAME", "effective configs", read_config),
+    OF_BROKER("config_source", "KIND/NAME", "where each value comes from", read_config),
+    OF_BROKER("quotas", "USER/CLIENT", "the effective quotas of a pair", read_tree_configs),
+    OF_BROKER("throttled", "SIDE/T", "the partitions under a leader or follower throttle", read_tree_configs),
+};
+/* clang-format on */
+
+const size_t n_state_rows = G_N_ELEMENTS(state_rows);

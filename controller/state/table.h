@@ -1,0 +1,35 @@
+#pragma once
+/* The one list of what `.state` holds. Listings and `.state/README` come from it. */
+#include <stddef.h>
+#include "controller/state/query.h"
+
+/* What a row needs. Without it, the file does not exist. */
+enum {
+    NEEDS_BROKERS = 1 << 0, /* hosted or live */
+    NEEDS_HOSTED = 1 << 1,
+    NEEDS_LIVE = 1 << 2,
+    NEEDS_KRAFT = 1 << 3,
+    NEEDS_UNDO = 1 << 4,
+    NEEDS_READY = 1 << 5,   /* the start is done */
+    NEEDS_TOPIC = 1 << 6,   /* T is more than a delete marker */
+    NEEDS_RUNNING = 1 << 7, /* B is not fenced; otherwise the row is not listed, and fails */
+};
+
+struct state_row {
+    /* T, P, B and G stand for a topic, a partition, a broker and a group. A row that ends with one of them and a slash
+     * is the directory of that thing. The other directories follow from the rows below them. */
+    const char *pattern;
+    const char *summary;
+    /* A file appends to the query's text. A directory only fails if it does not exist. NULL: fs/ serves the row. */
+    query_function *read;
+    unsigned needs;
+    int variant;          /* for a function that serves several rows */
+    bool tells_health;    /* from the tree, so it is wrong as soon as the tree stops following the cluster */
+    query_function *list; /* of a directory: sets the query's content to the names that its last component can have */
+    /* The form of the paths below the pattern, if `read` answers for all of them by setting the query's content. */
+    const char *below;
+    query_function *write; /* NULL: read-only */
+};
+
+extern const struct state_row state_rows[];
+extern const size_t n_state_rows;

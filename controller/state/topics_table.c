@@ -1,0 +1,67 @@
+/* `tables/topics`. */
+#include "controller/state/files.h"
+#include "controller/state/groups.h"
+
+static int64_t count_messages(const struct topic_info *t)
+{
+    int64_t sum = 0;
+    WIRE_FOREACH (p, t->partitions) {
+        if (p->start < 0 || p->end < p->start)
+            return UNKNOWN;
+        sum = add_saturating(sum, p->end - p->start);
+    }
+    return t->unknown.err == 0 ? sum : UNKNOWN;
+}
+
+/* The newest may be in any partition that is not known to be empty. */
+static int64_t last_write_ms(const struct topic_info *t)
+{
+    int64_t newest = UNKNOWN;
+    WIRE_FOREACH (p, t->partitions) {
+        if (p->last_write_ms < 0 && (p->end < 0 || p->end != p->start))
+            return UNKNOWN;
+        newest = MAX(newest, p->last_write_ms);
+    }
+    return newest;
+}
+
+/* Topic -> how many groups use it. NULL: unknown. */
+static GHashTable *count_groups(struct query *q)
+{
+    group_list groups;
+    if (!read_all_groups(q, &groups))
+        return NULL;
+    GHashTable *counts = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (g, groups) {
+        g_autoptr(GHashTable) topics = group_topics(g);
+        GHashTableIter it;
+        gpointer name;
+        g_hash_table_iter_init(&it, topics);
+        while (g_hash_table_iter_next(&it, &name, NULL))
+            g_hash_table_insert(counts, name, GINT_TO_POINTER(GPOINTER_TO_INT(g_hash_table_lookup(counts, name)) + 1));
+        check_topics_known(q, g);
+    }
+    if (q->failure.err != 0)
+        g_clear_pointer(&counts, g_hash_table_unref);
+    return counts;
+}
+
+void read_topics_table(struct query *q)
+{
+    struct inventory v;
+    if (!read_logs_of_all(q, &v))
+        return;
+    q->state->reader->offsets(q, &v, OFFSET_START | OFFSET_END | OFFSET_LAST_WRITE);
+    query_tolerate(q, "message counts or times");
+    g_autoptr(GHashTable) groups = count_groups(q);
+    query_tolerate(q, "group counts");
+    WIRE_FOREACH (t, v.topics) {
+        bool counted = groups && t->unknown.err == 0; /* the offsets of a hidden topic are hidden too */
+        append_field(q->text, t->name, " ");
+        append_number(q->text, topic_bytes(q, &v, t), " ");
+        append_number(q->text, count_messages(t), " ");
+        append_time(q->text, last_write_ms(t), " ");
+        append_number(q->text, counted ? GPOINTER_TO_INT(g_hash_table_lookup(groups, t->name)) : UNKNOWN, "\n");
+    }
+    query_tolerate(q, "sizes");
+}

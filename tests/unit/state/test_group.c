@@ -1,0 +1,101 @@
+/* What clients choose freely: the ids of groups and the bytes of assignments. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include <limits.h>
+#include <string.h>
+#include "controller/state/group.h"
+#include "fs/tree/path.h"
+
+static GRand *dice;
+
+static int32_t below(guint n)
+{
+    return g_rand_int_range(dice, 0, (int32_t)n);
+}
+
+static void write_assignment(struct arena *memory, GByteArray *out, group_partitions *written)
+{
+    static const char *const topics[] = {"a", "orders", "x.y-1", ""};
+    int32_t n_topics = below(4);
+    wire_write_int(out, below(6), 2);
+    wire_write_int(out, n_topics, 4);
+    while (n_topics-- > 0) {
+        const char *topic = topics[below(G_N_ELEMENTS(topics))];
+        int32_t n = below(5);
+        wire_write_int(out, (int64_t)strlen(topic), 2);
+        g_byte_array_append(out, (const uint8_t *)topic, (guint)strlen(topic));
+        wire_write_int(out, n, 4);
+        while (n-- > 0)
+            wire_write_int(out, group_partitions_add(memory, written, topic, below(INT32_MAX))->partition, 4);
+    }
+}
+
+/* From an exact copy, so that the sanitizer sees a read past the end. */
+static bool parse(struct arena *memory, const GByteArray *bytes, guint len, group_partitions *ret)
+{
+    g_autofree void *copy = g_memdup2(bytes->data, len);
+    *ret = (group_partitions){0};
+    return group_parse_assignment(memory, copy, len, ret);
+}
+
+static void assignments_are_parsed_whole_or_not_at_all(void **state)
+{
+    for (int round = 0; round < 1000; round++) {
+        struct arena *memory = arena_new();
+        g_autoptr(GByteArray) bytes = g_byte_array_new();
+        group_partitions written = {0}, read;
+        write_assignment(memory, bytes, &written);
+        for (guint len = 0; len < bytes->len; len++) {
+            assert_int_equal(parse(memory, bytes, len, &read), len == 0);
+            assert_int_equal(read.n, 0);
+        }
+        for (int32_t later_fields = below(9); later_fields > 0; later_fields--)
+            wire_write_int(bytes, below(256), 1);
+        assert_true(parse(memory, bytes, bytes->len, &read));
+        assert_int_equal(read.n, written.n);
+        for (int32_t k = 0; k < MIN(read.n, written.n); k++) {
+            assert_string_equal(read.items[k].topic, written.items[k].topic);
+            assert_int_equal(read.items[k].partition, written.items[k].partition);
+        }
+        bytes->data[below(bytes->len)] = (uint8_t)below(256);
+        bool parsed = parse(memory, bytes, bytes->len, &read);
+        assert_in_range(read.n, 0, parsed ? bytes->len / 4 : 0);
+        arena_free(memory);
+    }
+}
+
+static void file_names_are_valid_and_distinct(void **state)
+{
+    static const char *const pieces[] = {
+            ".", "/", "%", "2F", "2E", "~", "\n", " ", "ä", "\xf0\x9f\x90\x98", "00", "\xC0\x80"};
+    g_autoptr(GHashTable) ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    for (int round = 0; round < 5000; round++) {
+        g_autoptr(GString) id = g_string_new(NULL);
+        for (int n = round % 4 == 0 ? 84 : 0; n > 0; n--)
+            g_string_append(id, "€");
+        for (int32_t n = below(4); n > 0; n--)
+            g_string_append(id, pieces[below(G_N_ELEMENTS(pieces))]);
+        char *name = group_file_name(id->str);
+        assert_true(path_valid_name(name));
+        assert_in_range(strlen(name), 1, NAME_MAX);
+        if (g_hash_table_contains(ids, name))
+            assert_string_equal(g_hash_table_lookup(ids, name), id->str);
+        g_hash_table_insert(ids, name, g_strdup(id->str));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            cmocka_unit_test(assignments_are_parsed_whole_or_not_at_all),
+            cmocka_unit_test(file_names_are_valid_and_distinct),
+    };
+    const char *seed = g_getenv("SEED");
+    dice = g_rand_new_with_seed(seed ? (guint32)g_ascii_strtoull(seed, NULL, 10) : 1);
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    g_rand_free(dice);
+    return failed;
+}

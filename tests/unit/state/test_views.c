@@ -1,0 +1,206 @@
+/* The files of `.state` that real brokers fill, against the scripted responses of views.txt. */
+#include "tests/fixture/wire_json.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include "controller/admin/live_brokers.h"
+#include "controller/client/request.h"
+#include "tests/fixture/memory_tree.h"
+#include "tests/fixture/state_text.h"
+
+static char **sections;
+static struct memory_tree tree;
+static struct state *files;
+static struct source_health health;
+static uint64_t epoch;
+static struct journal *errors;
+static GPtrArray *rules, *documents;
+static int requests;
+static int64_t ahead_s;
+
+void __wrap_g_usleep(gulong microseconds);
+void __wrap_g_usleep(gulong microseconds)
+{
+    ahead_s++;
+}
+
+/* Only the test's own thread sees the clock move. */
+static _Thread_local bool is_test_thread;
+gint64 __wrap_g_get_monotonic_time(void);
+gint64 __wrap_g_get_monotonic_time(void)
+{
+    return is_test_thread ? ahead_s * G_TIME_SPAN_SECOND : 0;
+}
+
+static char *request_name(const struct client_question *q)
+{
+    const struct MetadataRequest *metadata = q->request == &MetadataRequest_message ? q->body : NULL;
+    const char *topic = metadata && metadata->Topics.n > 0 ? metadata->Topics.items[0].Name : "";
+    const struct ListOffsetsRequest *offsets = q->request == &ListOffsetsRequest_message ? q->body : NULL;
+    if (*topic)
+        assert_true(!metadata->AllowAutoTopicCreation && q->min_version >= 4);
+    if (metadata && metadata->Topics.n < 0)
+        topic = "*";
+    if (offsets) {
+        static const char *const kinds[] = {"end", "start", "time"};
+        topic = kinds[-1 - offsets->Topics.items->Partitions.items->Timestamp];
+    }
+    int len = (int)(strlen(q->request->name) - strlen("Request"));
+    return g_strdup_printf("%d %.*s(%s) v%d", q->port, len, q->request->name, topic, q->min_version);
+}
+
+void __wrap_client_ask(struct client *c, struct client_question *q);
+void __wrap_client_ask(struct client *c, struct client_question *q)
+{
+    g_autofree char *name = request_name(q);
+    requests++;
+    for (guint k = rules->len; k-- > 0;) {
+        g_auto(GStrv) rule = g_strsplit(rules->pdata[k], " = ", 2);
+        if (!strstr(name, rule[0]))
+            continue;
+        if (rule[1][0] != '{') {
+            q->answer(q, NULL, strcmp(rule[1], "silent") == 0 ? ETIMEDOUT : EOPNOTSUPP, rule[1]);
+            return;
+        }
+        const struct wire_message *message = wire_find(&kafka_responses, q->request->number);
+        void *response = wire_new(q->memory, message);
+        cJSON *fields = cJSON_Parse(rule[1]);
+        assert_non_null(fields);
+        g_ptr_array_add(documents, fields);
+        wire_fill(message->body, response, fields, q->memory);
+        q->answer(q, response, 0, NULL);
+        return;
+    }
+    fail_msg("unexpected request: %s", name);
+}
+
+/* The observer, to whom every topic is queued for deletion. */
+static int show(void *ctx, const struct view_request *request, GString *out)
+{
+    if (request->view == VIEW_DELETION)
+        g_string_append(out, "queued\n");
+    return 0;
+}
+
+static struct source_health get_health(void *ctx)
+{
+    return health;
+}
+
+static char *get_status(void *ctx)
+{
+    return g_strdup("disconnected");
+}
+
+static void expect(enum state_query query, const char *name, const char *expected)
+{
+    g_autofree char *path = g_strconcat("/.state/", name, NULL);
+    g_auto(GStrv) parts = g_strsplit(expected, g_str_has_prefix(expected, "no: ") ? "\n" : ": ", 2);
+    struct state_asked asked = {
+            .question = {.query = query, .path = path, .epoch = epoch, .answer = state_note_answer}};
+    uint64_t position = journal_end(errors);
+    char logged[2048] = "";
+    state_answer_now(files, &asked.question);
+    g_autofree char *answered = g_strdelimit(asked.text, "\n", '|');
+    journal_read(errors, &position, logged, sizeof logged - 1);
+    if (g_strcmp0(answered, *expected ? parts[0] : "") != 0 || (*expected && parts[1] && !strstr(logged, parts[1])))
+        fail_msg("%s: expected `%s`, got `%s` %s", name, expected, answered, logged);
+}
+
+static void run_line(const char *line)
+{
+    g_auto(GStrv) words = g_strsplit(line, " ", 3);
+    const char *command = words[0], *rest = words[2] ? words[2] : "";
+    if (strcmp(command, "on") == 0) {
+        g_ptr_array_add(rules, g_strdup(line + strlen("on ")));
+    } else if (strcmp(command, "put") == 0) {
+        struct bytes *data = strcmp(rest, "denied") == 0 ? bytes_ref(&bytes_denied) : bytes_from_string(rest);
+        assert_int_equal(tree_put(&tree, words[1], data), ZOK);
+    } else if (strcmp(command, "rm") == 0) {
+        assert_int_equal(tree_delete(&tree, words[1]), ZOK);
+    } else if (strcmp(command, "wait") == 0) {
+        ahead_s += g_ascii_strtoll(words[1], NULL, 10);
+    } else if (strcmp(command, "settled") == 0) {
+        epoch++;
+    } else if (strcmp(command, "down") == 0) {
+        health.up = false;
+    } else if (strcmp(command, "requests") == 0) {
+        if (words[1])
+            assert_int_equal(requests, g_ascii_strtoll(words[1], NULL, 10));
+        requests = 0;
+    } else {
+        expect(g_str_equal(command, "ls")     ? STATE_LIST
+                : g_str_equal(command, "cat") ? STATE_READ
+                                              : STATE_LOOKUP,
+                words[1], rest);
+    }
+}
+
+static void run_lines(const char *text)
+{
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    for (char **line = lines; *line; line++)
+        if (**line && **line != '#')
+            run_line(*line);
+}
+
+static int64_t now_ms(void *unused)
+{
+    return 1;
+}
+
+static void feed(void *arg, struct commit *commit)
+{
+    mirror_apply(tree.mirror, commit);
+}
+
+static void free_document(gpointer document)
+{
+    cJSON_Delete(document);
+}
+
+static void run_section(void **state)
+{
+    struct client *client;
+    g_autofree char *why = NULL;
+    assert_int_equal(client_new(&(struct client_config){0}, &client, &why), 0);
+    tree_open(&tree, &(struct store_config){.now_ms = now_ms, .feed = feed});
+    errors = journal_new(1 << 16);
+    struct live_brokers brokers = {client, tree.mirror};
+    const struct admin admin = {.mirror = tree.mirror, .errors = errors, .brokers = live_brokers_port(&brokers)};
+    files = state_new(&(struct state_config){.admin = &admin,
+            .controller.show = show,
+            .source = {.status = get_status, .health = get_health, .live = true, .polled = true},
+            .client = client});
+    health = (struct source_health){.up = true};
+    rules = g_ptr_array_new_with_free_func(g_free);
+    documents = g_ptr_array_new_with_free_func(free_document);
+    requests = 0;
+    run_lines(sections[0]);
+    run_lines(*state);
+    client_free(client);
+    state_free(files);
+    journal_free(errors);
+    tree_close(&tree);
+    g_ptr_array_unref(rules);
+    g_ptr_array_unref(documents);
+}
+
+int main(int argc, char **argv)
+{
+    g_autofree char *text = NULL;
+    if (argc != 2 || !g_file_get_contents(argv[1], &text, NULL, NULL))
+        return EXIT_FAILURE;
+    is_test_thread = true;
+    sections = g_strsplit(text, "\n## ", -1);
+    guint n = g_strv_length(sections) - 1;
+    g_autofree struct CMUnitTest *tests = g_new0(struct CMUnitTest, n);
+    for (guint k = 0; k < n; k++) {
+        char *lines = sections[k + 1];
+        const char *name = strsep(&lines, "\n");
+        tests[k] = (struct CMUnitTest){.name = name, .test_func = run_section, .initial_state = lines};
+    }
+    int failed = _cmocka_run_group_tests("views", tests, n, NULL, NULL);
+    g_strfreev(sections);
+    return failed;
+}
