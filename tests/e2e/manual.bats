@@ -31,6 +31,12 @@ start_live_cluster() {
     examples deletion.md
 }
 
+@test "state.md: unused topics, and a broker that must not stop" {
+    start_kafkafs
+    cd "$M"
+    examples state.md
+}
+
 @test "configuration.md: a config and its notification" {
     examples configuration.md
 }
@@ -102,7 +108,7 @@ END
     start_kafkafs
     topic orders '{"0":[1]}'
     settle
-    diff <(grep -o 'kafka_[a-z_]*' "$DOCS/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
+    diff <(grep -oP '^\| `\Kkafka[a-z_]*' "$DOCS/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
 }
 
 @test "live-writes.md: the undo script warns if, and only if, it leaves a change in place" {

@@ -119,7 +119,7 @@ S() { echo "$M/.state/$1"; }
 }
 
 @test "the dashboard asks for metrics that are there" {
-    names=$(jq -r '.. | .expr? // .query? // empty' "$BATS_TEST_DIRNAME/../../controller/program/dashboard.json" | grep -oE 'kafka_[a-z_]+' | sort -u)
+    names=$(jq -r '.. | .expr? // .query? // empty' "$BATS_TEST_DIRNAME/../../controller/program/dashboard.json" | grep -oE 'kafka(fs)?_[a-z_]+' | sort -u)
     [ "$(wc -l <<<"$names")" -gt 5 ]
     for name in $names; do
         grep -q "^$name[ {]" "$(S metrics)" || fail "no $name"

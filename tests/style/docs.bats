@@ -16,9 +16,10 @@ setup() {
     printf '%s\n' '[a](gone.md) [b](install.md#gone) `core/gone.c`' '```console' '$ true' '```' >docs/new.md
     printf '%s\n' '\fIgone.md\fR' >>controller/program/man/kafkafs.1
     sed -i '/^| .server/s/.broker\/., //' controller/README.md
+    sed -i 's|"tables/disks"|"tables/drives"|' controller/state/table.c
     run -1 tests/style/docs
     for expected in 'link to gone.md' 'link to install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
-        'no docs/gone.md' 'row of controller/server'; do
+        'no docs/gone.md' 'row of controller/server' 'describe .state/tables/drives' 'no row for tables/disks'; do
         grep -F "$expected" <<<"$output"
     done
 }
