@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/gate.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 
@@ -28,7 +27,7 @@ void computed_getattr(fuse_req_t req, struct inode *i, const struct fuse_file_in
     note_seek(m, fi);
     if (i->opens > 0 && snapshot_holds(v->snapshot)) {
         reply_attr(req, i);
-    } else if (!gate_admits(m, v->path) || (v->kind == VIRTUAL_WRITABLE && caller_opens_to_write(req))) {
+    } else if (!outage_admits(m, v->path) || (v->kind == VIRTUAL_WRITABLE && caller_opens_to_write(req))) {
         /* An open asks too, for the permissions. A writer must not wait for the content. */
         computed_reply_size(req, i, NULL, snapshots_epoch(m));
     } else {

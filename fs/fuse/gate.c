@@ -9,22 +9,6 @@
 /* In the place of a name: all that the directory holds. */
 #define ALL_NAMES ""
 
-/* What is answered by this process alone; and the way to it. */
-static bool needs_no_store(const char *path)
-{
-    static const char *const names[] = {"source", "errors", "events", "metrics", "last"};
-    const char *name = path_child_of(path, STATE_ROOT);
-    for (size_t i = 0; name && i < G_N_ELEMENTS(names); i++)
-        if (strcmp(name, names[i]) == 0)
-            return true;
-    return strcmp(path, STATE_ROOT) == 0;
-}
-
-bool gate_admits(struct mount *m, const char *path)
-{
-    return store_in_reach(m->config.store) || needs_no_store(path);
-}
-
 static bool is_virtual(fuse_req_t req, fuse_ino_t ino)
 {
     struct inode *i = inode_get(mount_of(req)->inodes, ino);
@@ -40,7 +24,7 @@ static bool is_allowed(struct mount *m, fuse_ino_t ino, const char *name)
     bool allowed = false;
     if (i && i->type == INODE_VIRTUAL) {
         g_autofree char *path = name ? path_join(i->virtual_file->path, name) : g_strdup(i->virtual_file->path);
-        allowed = needs_no_store(path);
+        allowed = outage_admits(m, path);
     } else if (ino == FUSE_ROOT_ID) { /* without it nobody would get to `.state` */
         allowed = !name || strcmp(name, NAME_STATE) == 0;
     }

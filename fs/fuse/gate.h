@@ -7,9 +7,6 @@
  */
 #include "fs/fuse/fusefs.h"
 
-/* May the content of this path of `.state` be read now? Any thread. */
-bool gate_admits(struct mount *m, const char *path);
-
 void gate_lookup(fuse_req_t req, fuse_ino_t parent, const char *name);
 void gate_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void gate_readlink(fuse_req_t req, fuse_ino_t ino);

@@ -1,7 +1,6 @@
 /* Questions to the policy about `.state`: pending until they are answered, by whatever thread. */
 #include <errno.h>
 #include <string.h>
-#include "fs/fuse/gate.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
@@ -78,7 +77,7 @@ static void reply_list(fuse_req_t req, const struct pending_question *q, const s
 
 static void reply_error(fuse_req_t req, const struct pending_question *q, int err)
 {
-    if (err == ENOENT && !gate_admits(q->mount, q->path)) /* it may exist by now */
+    if (err == ENOENT && !outage_admits(q->mount, q->path)) /* it may exist by now */
         err = ETIMEDOUT;
     if (q->question.for_size && err != ENOENT)
         computed_reply_size(req, q->inode, NULL, q->question.epoch);

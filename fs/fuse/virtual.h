@@ -20,7 +20,6 @@ struct read_range {
 
 /* The inode must be INODE_VIRTUAL. Each of these answers the request. */
 void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name);
-void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind); /* any thread */
 void virtual_open(fuse_req_t req, struct inode *i, int flags);
 void virtual_read(fuse_req_t req, struct handle *h, struct read_range range);
 void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
@@ -29,6 +28,11 @@ void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, 
 void virtual_readlink(fuse_req_t req, struct inode *i);
 /* Is there something new in the journal for this handle? */
 bool virtual_has_news(struct handle *h);
+
+/* ---- virtual_entry.c and outage.c; any thread ---- */
+void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind);
+/* May the content of this path be read now? */
+bool outage_admits(struct mount *m, const char *path);
 
 /* ---- computed.c: inodes with a snapshot ---- */
 void computed_getattr(fuse_req_t req, struct inode *i, const struct fuse_file_info *fi);

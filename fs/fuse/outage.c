@@ -1,0 +1,20 @@
+/* What still works in `.state` while the store is out of reach. */
+#include <string.h>
+#include "fs/fuse/virtual.h"
+#include "fs/tree/path.h"
+
+/* What is answered by this process alone; and the way to it. */
+static bool needs_no_store(const char *path)
+{
+    static const char *const names[] = {"source", "errors", "events", "metrics", "last"};
+    const char *name = path_child_of(path, STATE_ROOT);
+    for (size_t i = 0; name && i < G_N_ELEMENTS(names); i++)
+        if (strcmp(name, names[i]) == 0)
+            return true;
+    return strcmp(path, STATE_ROOT) == 0;
+}
+
+bool outage_admits(struct mount *m, const char *path)
+{
+    return store_in_reach(m->config.store) || needs_no_store(path);
+}
