@@ -1,6 +1,5 @@
 /* Assignments, partition states and moves. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include "controller/bootstrap/reader_core.h"
 #include "controller/kafka/json.h"
@@ -16,10 +15,6 @@ typedef struct ListPartitionReassignmentsResponse_OngoingTopicReassignment Movin
 typedef struct ListPartitionReassignmentsResponse_OngoingPartitionReassignment Move;
 
 #define IDS(array) broker_ids_new((array).items, (size_t)MAX((array).n, 0))
-#define SORT(array, compare)                                                                                           \
-    ((array).n > 1 ? qsort((array).items, (size_t)(array).n, sizeof *(array).items, compare) : (void)0)
-#define SEARCH(array, key, compare)                                                                                    \
-    ((array).n > 0 ? bsearch(key, (array).items, (size_t)(array).n, sizeof *(array).items, compare) : NULL)
 
 static int compare_topics(const void *a, const void *b)
 {
@@ -54,9 +49,9 @@ int read_moves(struct reader *r, char **ret_why)
     const struct ListPartitionReassignmentsResponse *response = connection_wait(c, request);
     if (!response || request_check(request, response->ErrorCode, NULL) != 0)
         return omit_subtree(r, REASSIGN_PARTITIONS, request, ret_why);
-    SORT(response->Topics, compare_moving_topics);
+    WIRE_SORT(response->Topics, compare_moving_topics);
     WIRE_FOREACH (t, response->Topics) {
-        SORT(t->Partitions, compare_moves);
+        WIRE_SORT(t->Partitions, compare_moves);
         WIRE_FOREACH (p, t->Partitions) {
             g_autoptr(BrokerIds) all = IDS(p->Replicas), removing = IDS(p->RemovingReplicas);
             g_autoptr(BrokerIds) target = broker_ids_without(all, removing);
@@ -76,8 +71,8 @@ int read_moves(struct reader *r, char **ret_why)
 static const Move *find_move(const struct reader *r, const char *topic, int32_t partition)
 {
     const struct ListPartitionReassignmentsResponse *all = r->moves ? r->moves->response : NULL;
-    const MovingTopic *t = all ? SEARCH(all->Topics, &(MovingTopic){.Name = topic}, compare_moving_topics) : NULL;
-    return t ? SEARCH(t->Partitions, &(Move){.PartitionIndex = partition}, compare_moves) : NULL;
+    const MovingTopic *t = all ? WIRE_SEARCH(all->Topics, &(MovingTopic){.Name = topic}, compare_moving_topics) : NULL;
+    return t ? WIRE_SEARCH(t->Partitions, &(Move){.PartitionIndex = partition}, compare_moves) : NULL;
 }
 
 /* ---- one topic ---- */
@@ -143,7 +138,7 @@ static bool is_gone(struct mirror *m, const char *name, const Topic *now)
     for (guint i = 0; i < shown->partitions->len; i++) { /* a topic never loses a partition */
         const Partition key = {
                 .PartitionIndex = g_array_index(shown->partitions, struct partition_assignment, i).partition};
-        if (!SEARCH(now->Partitions, &key, compare_partitions))
+        if (!WIRE_SEARCH(now->Partitions, &key, compare_partitions))
             return true;
     }
     return strcmp(id, shown->topic_id) != 0;
@@ -152,7 +147,7 @@ static bool is_gone(struct mirror *m, const char *name, const Topic *now)
 static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, const char *name)
 {
     static const char *const parents[] = {PART_TOPICS, PART_TOPIC_CONFIGS, "/kraft/topics"};
-    if (!is_gone(r->config.mirror, name, SEARCH(m->Topics, &(Topic){.Name = name}, compare_topics)))
+    if (!is_gone(r->config.mirror, name, WIRE_SEARCH(m->Topics, &(Topic){.Name = name}, compare_topics)))
         return;
     g_hash_table_remove(r->vanished, name);
     for (size_t i = 0; i < G_N_ELEMENTS(parents); i++) {
@@ -290,9 +285,9 @@ int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret
     if (!m || connection_learn(&r->connection, m, &request->why) != 0)
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
     bool all = ((struct MetadataRequest *)request->body)->Topics.n < 0;
-    SORT(m->Topics, compare_topics);
+    WIRE_SORT(m->Topics, compare_topics);
     WIRE_FOREACH (t, m->Topics)
-        SORT(t->Partitions, compare_partitions);
+        WIRE_SORT(t->Partitions, compare_partitions);
     remove_topics(r, m, all ? NULL : only);
     if (all)
         g_hash_table_remove_all(r->known);
