@@ -152,8 +152,7 @@ static void run(struct query *q, const struct place *at, GArray *entries)
 static bool presume(const struct query *q, const struct state_row *row, struct state_question *question)
 {
     int err = q->failure.err;
-    if (question->query != STATE_LOOKUP || err == 0 || err == ENOENT || err == ESHUTDOWN ||
-            !(q->group || err == ETIMEDOUT))
+    if (question->query != STATE_LOOKUP || err == 0 || err == ENOENT || err == ESHUTDOWN)
         return false;
     bool is_file = row && row->below && q->n >= (strchr(row->below, '/') ? 2U : 1U);
     state_answer_kind(question, is_file ? STATE_FILE : STATE_DIRECTORY);
