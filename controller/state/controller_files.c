@@ -17,9 +17,21 @@ bool show_view(struct query *q, struct view_request request, GString *out)
     return err == 0;
 }
 
+/* On kafka://, the node that the cluster may not report. The view would take its placeholder for 0 or for no move. */
+static const char *polled_source_of(enum controller_view view)
+{
+    if (view == VIEW_ADDING || view == VIEW_REMOVING)
+        return REASSIGN_PARTITIONS;
+    return view == VIEW_EPOCH ? "/controller_epoch" : view == VIEW_BROKER ? "/controller" : NULL;
+}
+
 void read_view(struct query *q)
 {
-    show_view(q, (struct view_request){.view = (enum controller_view)q->variant}, q->text);
+    enum controller_view view = (enum controller_view)q->variant;
+    const char *source = q->state->config.source.polled ? polled_source_of(view) : NULL;
+    g_autoptr(Bytes) data = source ? lookup_data(q->tree, source) : NULL;
+    if (show_view(q, (struct view_request){.view = view}, q->text) && bytes_error(data) != 0)
+        query_fail(q, bytes_error(data), "depends on %s, which cannot be read", source);
 }
 
 static void find(struct query *q, enum controller_view view)
