@@ -92,6 +92,15 @@ static void check_liveness(struct query *q, struct inventory *v)
                 q, "broker %d does not respond, and the controller may not know: %s", silent->id, q->failure.why);
 }
 
+/* If they are unknown, the list can only be too long, as that of Kafka's tool is. */
+static void find_added_replicas(struct query *q, struct inventory *v)
+{
+    if (query_health(q).up && live_moves(q, v))
+        return;
+    query_log(q, 0, "a replica that a move is adding counts as out of sync, because the moves are unknown: %s",
+            query_take_failure(q).why ?: "see .state/source");
+}
+
 static void read_from_brokers(struct query *q)
 {
     struct inventory v;
@@ -110,10 +119,8 @@ static void read_from_brokers(struct query *q)
             check_described(q, t);
     if (q->failure.err == 0 && depends_on_min_isr(q))
         live_min_isr(q, &v, -1);
-    if (q->failure.err == 0 && q->variant == VIEW_UNDER_REPLICATED && has_any(q, &v) && query_health(q).up) {
-        live_moves(q, &v);
-        query_take_failure(q); /* then a replica that is being added counts as out of sync, as in Kafka's tool */
-    }
+    if (q->failure.err == 0 && q->variant == VIEW_UNDER_REPLICATED && has_any(q, &v))
+        find_added_replicas(q, &v);
     FOREACH_PARTITION (t, p, &v)
         if (is_listed(q, p))
             g_string_append_printf(q->text, "%s-%d\n", t->name, p->id);
