@@ -73,7 +73,7 @@ def distort(name, request, response):
         values['ErrorCode'] = int(code)
     response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
     if offered := fault('only', name):
-        response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES[api['ApiKey']] in offered.split()]
+        response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES.get(api['ApiKey']) in offered.split()]
     if highest := json.loads(fault('max', name) or '{}'):
         for api in response['ApiKeys']:
             api['MaxVersion'] = highest.get(wire.NAMES[api['ApiKey']], api['MaxVersion'])

@@ -52,6 +52,11 @@ MESSAGES = read_table()
 NAMES = {m.key: name[:-len('Request')] for name, m in MESSAGES.items() if name.endswith('Request')}
 
 
+def is_optional(f, version):
+    """Of a struct: a byte before it tells whether it is there."""
+    return not f.array and has(f.nullable, version)
+
+
 class Reader:
     def __init__(self, data, version, flexible):
         self.data, self.at, self.version, self.flexible = data, 0, version, flexible
@@ -88,7 +93,9 @@ class Reader:
             return None if n < 0 else self.take(n).hex()
         if f.kind == 'uuid':
             return self.take(16).hex()
-        return self.number(INTS[f.kind]) if f.kind in INTS else self.struct(f.fields)
+        if f.kind in INTS:
+            return self.number(INTS[f.kind])
+        return None if is_optional(f, self.version) and self.number('b') < 0 else self.struct(f.fields)
 
     def struct(self, fields):
         fields = [f for f in fields if has(f.versions, self.version)]
@@ -133,7 +140,10 @@ class Writer:
             self.out += bytes.fromhex(value)
         elif f.kind in INTS:
             self.out += struct.pack('>' + INTS[f.kind], value)
+        elif value is None:
+            self.out += b'\xff'
         else:
+            self.out += b'\1' if is_optional(f, self.version) else b''
             self.struct(f.fields, value)
 
     def struct(self, fields, values):
