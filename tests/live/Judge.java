@@ -2,9 +2,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.quota.*;
 import org.apache.kafka.common.resource.*;
@@ -65,6 +68,7 @@ public final class Judge {
         return switch (command) {
             case "connect" -> connect(name, pairs(words));
             case "brokers" -> sorted(admin.describeCluster().nodes().get().stream().map(Node::id));
+            case "unregister" -> admin.unregisterBroker(Integer.parseInt(name)).all().get();
             case "create" -> create(name, words.pop(), pairs(words));
             case "delete" -> admin.deleteTopics(List.of(name)).all().get();
             case "topic-id" -> admin.describeTopics(List.of(name)).allTopicNames().get().get(name).topicId();
@@ -84,25 +88,44 @@ public final class Judge {
             case "set-quota" -> setQuota(name, pairs(words));
             case "acls" -> acls(name);
             case "add-acl" -> addAcl(name, words.pop(), words.pop(), words.pop());
-            case "allow" -> allow(name, words.pop(), words.pop(), words.pop());
+            case "allow" -> permit(AclPermissionType.ALLOW, name, words.pop(), words.pop(), words.pop());
+            case "deny" -> permit(AclPermissionType.DENY, name, words.pop(), words.pop(), words.pop());
             case "scram" -> scram(name);
             case "set-password" -> setPassword(name, words.pop());
             case "login" -> login(name, words.pop(), words.pop());
             case "delegation-token" -> delegationToken(name, words.pop(), words.pop());
             case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()));
             case "count" -> count(name);
-            case "commit" -> commit(name, words.pop(), Long.parseLong(words.pop()));
+            case "commit" -> commit(decode(name), words.pop(), Long.parseLong(words.pop()), decode(words.poll()));
             case "committed" -> committed(name);
             case "join" -> join(name, words.pop(), words.pop(), words.pop());
             case "leave" -> members.remove(name + " " + words.pop()).leave();
             case "members" -> members(name);
             case "size" -> size(name);
+            case "trim" -> trim(name, Long.parseLong(words.pop()));
+            case "offset-rows" -> offsetRows(name);
+            case "commit-rows" -> commitRows(decode(name));
+            case "log-rows" -> logRows();
+            case "disk-rows" -> diskRows();
+            case "quorum-rows" -> quorumRows();
+            case "acl-rows" -> aclRows();
+            case "effective" -> effective(resource(name), words.pop());
             default -> throw new IllegalArgumentException("unknown command " + command);
         };
     }
 
     private static String sorted(Stream<?> items) {
         return items.map(String::valueOf).sorted().collect(Collectors.joining(" "));
+    }
+
+    /** Semicolons separate the rows, and spaces their fields. */
+    private static String rows(Stream<List<?>> rows) {
+        return rows.map(row -> row.stream().map(String::valueOf).collect(Collectors.joining(" "))).sorted()
+                .collect(Collectors.joining(";"));
+    }
+
+    private static String decode(String word) {
+        return word == null ? "" : URLDecoder.decode(word, StandardCharsets.UTF_8);
     }
 
     private static Map<String, String> pairs(Collection<String> words) {
@@ -179,6 +202,12 @@ public final class Judge {
                 .map(entry -> entry.name() + "=" + entry.value()));
     }
 
+    /** VALUE SOURCE */
+    private String effective(ConfigResource resource, String key) throws Exception {
+        var entry = describe(resource).get(key);
+        return entry.value() + " " + entry.source();
+    }
+
     private Void setConfig(ConfigResource resource, Map<String, String> values) throws Exception {
         Collection<AlterConfigOp> changes = new ArrayList<>();
         values.forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value),
@@ -218,6 +247,13 @@ public final class Judge {
                 .map(acl -> acl.entry().principal().replace("User:", "") + "=" + acl.entry().permissionType()));
     }
 
+    /** PATTERN_TYPE RESOURCE_TYPE NAME PERMISSION OPERATION HOST PRINCIPAL */
+    private String aclRows() throws Exception {
+        return rows(admin.describeAcls(AclBindingFilter.ANY).values().get().stream().map(acl -> List.of(
+                acl.pattern().patternType(), acl.pattern().resourceType(), acl.pattern().name(),
+                acl.entry().permissionType(), acl.entry().operation(), acl.entry().host(), acl.entry().principal())));
+    }
+
     private Void addAcl(String topic, String patternType, String user, String permission) throws Exception {
         var pattern = new ResourcePattern(ResourceType.TOPIC, topic, PatternType.valueOf(patternType));
         var entry = new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.valueOf(permission));
@@ -225,9 +261,10 @@ public final class Judge {
     }
 
     /** allow USER DESCRIBE_CONFIGS TOPIC orders */
-    private Void allow(String user, String operation, String type, String name) throws Exception {
+    private Void permit(AclPermissionType permission, String user, String operation, String type, String name)
+            throws Exception {
         var pattern = new ResourcePattern(ResourceType.valueOf(type), name, PatternType.LITERAL);
-        var entry = new AccessControlEntry("User:" + user, "*", AclOperation.valueOf(operation), AclPermissionType.ALLOW);
+        var entry = new AccessControlEntry("User:" + user, "*", AclOperation.valueOf(operation), permission);
         return admin.createAcls(List.of(new AclBinding(pattern, entry))).all().get();
     }
 
@@ -298,10 +335,74 @@ public final class Judge {
         }
     }
 
+    private Void trim(String topic, long start) throws Exception {
+        return admin.deleteRecords(Map.of(partition(topic), RecordsToDelete.beforeOffset(start))).all().get();
+    }
+
+    private ListOffsetsResult.ListOffsetsResultInfo offset(TopicPartition partition, OffsetSpec spec) throws Exception {
+        return admin.listOffsets(Map.of(partition, spec)).partitionResult(partition).get();
+    }
+
+    private String lastWrite(TopicPartition partition) throws Exception {
+        try {
+            long ms = offset(partition, OffsetSpec.maxTimestamp()).timestamp();
+            return ms < 0 ? "-" : Instant.ofEpochSecond(ms / 1000).toString();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedVersionException)
+                return "-";
+            throw e;
+        }
+    }
+
+    /** TOPIC PARTITION START END LAST_WRITE */
+    private String offsetRows(String topic) throws Exception {
+        var rows = new ArrayList<List<?>>();
+        for (var info : admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions()) {
+            var p = new TopicPartition(topic, info.partition());
+            rows.add(List.of(topic, p.partition(), offset(p, OffsetSpec.earliest()).offset(),
+                    offset(p, OffsetSpec.latest()).offset(), lastWrite(p)));
+        }
+        return rows(rows.stream());
+    }
+
+    // Disks and the quorum.
+
+    private Map<Integer, Map<String, LogDirDescription>> logDirs() throws Exception {
+        var brokers = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
+        return admin.describeLogDirs(brokers).allDescriptions().get();
+    }
+
+    /** TOPIC PARTITION BROKER BYTES */
+    private String logRows() throws Exception {
+        var rows = new ArrayList<List<?>>();
+        logDirs().forEach((broker, dirs) -> dirs.values().forEach(dir -> dir.replicaInfos()
+                .forEach((p, log) -> rows.add(List.of(p.topic(), p.partition(), broker, log.size())))));
+        return rows(rows.stream());
+    }
+
+    /** BROKER BYTES TOTAL PATH */
+    private String diskRows() throws Exception {
+        var rows = new ArrayList<List<?>>();
+        logDirs().forEach((broker, dirs) -> dirs.forEach((path, dir) -> rows.add(List.of(broker,
+                dir.replicaInfos().values().stream().mapToLong(ReplicaInfo::size).sum(),
+                dir.totalBytes().isPresent() ? dir.totalBytes().getAsLong() : "-", path))));
+        return rows(rows.stream());
+    }
+
+    /** NODE ROLE END_OFFSET */
+    private String quorumRows() throws Exception {
+        var quorum = admin.describeMetadataQuorum().quorumInfo().get();
+        var rows = new ArrayList<List<?>>();
+        for (var node : quorum.voters())
+            rows.add(List.of(node.replicaId(), node.replicaId() == quorum.leaderId() ? "leader" : "follower", node.logEndOffset()));
+        for (var node : quorum.observers())
+            rows.add(List.of(node.replicaId(), "observer", node.logEndOffset()));
+        return rows(rows.stream());
+    }
+
     /** Bytes on disk, of all replicas. */
     private long size(String topic) throws Exception {
-        var brokers = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
-        return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
+        return logDirs().values().stream()
                 .flatMap(dirs -> dirs.values().stream()).flatMap(dir -> dir.replicaInfos().entrySet().stream())
                 .filter(replica -> replica.getKey().topic().equals(topic)).mapToLong(replica -> replica.getValue().size()).sum();
     }
@@ -345,9 +446,16 @@ public final class Judge {
                 .map(m -> m.clientId() + "=" + sorted(m.assignment().topicPartitions().stream()).replace(' ', ',')));
     }
 
-    private Void commit(String group, String topic, long offset) throws Exception {
-        var offsets = Map.of(partition(topic), new OffsetAndMetadata(offset));
+    /** commit GROUP TOPIC OFFSET [METADATA]. The group and the metadata are percent-encoded. */
+    private Void commit(String group, String topic, long offset, String metadata) throws Exception {
+        var offsets = Map.of(partition(topic), new OffsetAndMetadata(offset, metadata));
         return admin.alterConsumerGroupOffsets(group, offsets).all().get();
+    }
+
+    /** TOPIC PARTITION COMMITTED */
+    private String commitRows(String group) throws Exception {
+        return rows(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().entrySet().stream()
+                .map(commit -> List.of(commit.getKey().topic(), commit.getKey().partition(), commit.getValue().offset())));
     }
 
     private String committed(String group) throws Exception {

@@ -139,6 +139,12 @@ class Mounted:
     def ask(self, request):
         return self.judge.ask(f'{self.name} {request}')
 
+    def rows(self, request):
+        """The response to a request for rows, as lists of fields."""
+        response = self.ask(request)
+        assert not response.startswith('error '), f'{request}: {response}'
+        return [] if response == 'none' else [row.split(' ') for row in response.split(';')]
+
     def connect(self, brokers):
         equal(self.ask('connect ' + ','.join(map(self.address, brokers))), 'none')
 
