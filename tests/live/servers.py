@@ -7,6 +7,7 @@
 import contextlib
 import json
 import secrets
+import signal
 import string
 import subprocess
 from pathlib import Path
@@ -96,6 +97,15 @@ class Servers(contextlib.AbstractContextManager):
         self.processes[node].kill()
         self.processes.pop(node).wait()
 
+    @contextlib.contextmanager
+    def frozen(self, node):
+        """The node keeps its connections and does not respond."""
+        self.processes[node].send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.processes[node].send_signal(signal.SIGCONT)
+
     def close(self):
         for node in list(self.processes):
             Servers.kill(self, node)
@@ -108,27 +118,28 @@ class Kraft(Servers):
     AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n'
     DEDICATED = 100
 
-    def __init__(self, *args, controller=DEDICATED, format_options=(), **kwargs):
-        """There is one controller. With another id than DEDICATED it is also a broker.
+    def __init__(self, *args, controller=DEDICATED, standbys=(), format_options=(), **kwargs):
+        """The voters are `controller` and `standbys`. One with an id below DEDICATED is also a broker.
         `format_options` go to `kafka-storage.sh format`, for example --add-scram."""
         super().__init__(*args, **kwargs)
         self.controller, self.format_options, self.cluster_id = controller, format_options, f'{secrets.token_hex(10)}AA'
+        self.voters = controller, *standbys
 
     @property
     def brokers(self):
-        return [node for node in super().brokers if node != self.DEDICATED]
+        return [node for node in super().brokers if node < self.DEDICATED]
 
     def properties(self, node):
         roles = {}
-        if node != self.DEDICATED:
+        if node < self.DEDICATED:
             roles['broker'] = self.listeners(node, self.protocols)
-        if node == self.controller:
+        if node in self.voters:
             roles['controller'] = self.listeners(node, ['CONTROLLER'])
         properties = super().properties(node)
         properties['listener.security.protocol.map'] += ',CONTROLLER:PLAINTEXT'
         return {**properties, 'node.id': node, 'process.roles': ','.join(roles), 'listeners': ','.join(roles.values()),
                 'controller.listener.names': 'CONTROLLER',
-                'controller.quorum.voters': f'{self.controller}@{self.address(self.controller, "CONTROLLER")}',
+                'controller.quorum.voters': ','.join(f'{voter}@{self.address(voter, "CONTROLLER")}' for voter in self.voters),
                 'broker.heartbeat.interval.ms': 500, 'broker.session.timeout.ms': 6000,
                 'group.consumer.heartbeat.interval.ms': 100, 'group.consumer.min.heartbeat.interval.ms': 100}
 
@@ -139,7 +150,7 @@ class Kraft(Servers):
         return file
 
     def format(self, node, file):
-        if node == self.controller:
+        if node in self.voters:
             command = jvm.command(self.log(node), *START_FASTER, *self.java_options, 'kafka.tools.StorageTool', 'format',
                                   '-t', self.cluster_id, '-c', file, *self.format_options, kafka=self.version)
             done = subprocess.run(command, capture_output=True, text=True)

@@ -1,0 +1,312 @@
+"""Reads every file of .state in each situation of state_matrix.txt, and safe_to_stop during a rolling restart."""
+import contextlib
+import errno
+import json
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import kafka_wire
+from kafka_users import mount_as
+from servers import Kraft, ZooKeeperMode
+from state_cluster import Trio
+from state_truth import compare, has, table
+from story import PATIENCE, equal, eventually, find, scaled
+from suite import suite
+
+HEADER, *ROWS = (line.split() for line in Path(__file__).with_suffix('.txt').read_text().splitlines()
+                 if line and not line.startswith('#'))
+UNSIZED = 'settled', 'errors', 'events', 'source', 'metrics', 'last', 'tables/quorum', 'tables/disks'  # they change by themselves
+
+# ---- the table ----
+
+
+def covers_the_readme(m):
+    patterns = [line.split()[0] for line in m.read('.state/README').split('\n\n')[1].splitlines()]
+    assert len(patterns) > 40, patterns
+    equal([pattern for pattern in patterns
+           if not any(re.fullmatch(re.sub(r'\b[A-Z]+\b(?<!README)', '[^/]*', pattern), row[0]) for row in ROWS)], [])
+
+
+def read(file):
+    """Python's open() calls fstat, and each one may wait for a timeout."""
+    descriptor = os.open(file, os.O_RDONLY)
+    try:
+        return b''.join(iter(lambda: os.read(descriptor, 65536), b'')).decode()
+    finally:
+        os.close(descriptor)
+
+
+def observe(file):
+    """The size, and the text or the error. A path that ends with a slash is listed."""
+    size = None
+    try:
+        size = os.stat(file).st_size
+        return size, ''.join(f'{name}\n' for name in os.listdir(file)) if file.endswith('/') else read(file)
+    except OSError as error:
+        return size, error
+
+
+def verdict(path, size, text, true, logged):
+    """The word of the table that describes this read, or what is wrong with it."""
+    if isinstance(text, OSError):
+        if text.errno == errno.ENOENT:
+            return 'none'
+        if size is None or (size == 0 and not path.endswith('/')):
+            return 'a failure that stat takes for an empty file'
+        explained = text.errno in (getattr(errno, name) for name in re.findall(r'^\S+ (E[A-Z]+) ', logged, re.M))
+        return 'fails' if explained else 'a failure without a reason'
+    if size != len(text.encode()) and path not in UNSIZED and not path.endswith('/'):
+        return f'a wrong size, {size}'
+    if path.endswith('safe_to_stop') and re.fullmatch('no: .+\n', text):
+        return 'no'
+    if true is None:
+        return 'an answer that nobody can know'
+    if callable(true):
+        word = 'right' if true(text) else 'wrong'
+    else:
+        word = compare(table(text), table(true) if isinstance(true, str) else true)
+    warned = logged != ''
+    if word in ('-', 'part', 'more') and not warned:
+        return f'{word} without a warning'
+    return 'warns' if word == 'right' and warned else word
+
+
+def mismatches(m, column, truth):
+    expected = {row[0]: row[HEADER.index(column)] for row in ROWS}
+    expected = {path: 'warns' if word == 'waits' else word for path, word in expected.items() if word != 'waits' or scaled(False, True)}
+    reads = {}
+    new = m.logged('errors', lambda: reads.update((path, observe(f'{m.root}/.state/{path}')) for path in expected))
+    found = {}
+    for path, (size, text) in reads.items():
+        # a broker's silence is logged once, and not again in the next situation
+        lines = m.read('.state/errors') if path.startswith('brokers/1/') and isinstance(text, OSError) else new
+        logged = '\n'.join(line for line in lines.splitlines() if f' /.state/{path.rstrip("/")}: ' in line)
+        word = verdict(path, size, text, truth.get(path), logged)
+        if word != expected[path]:
+            found[path] = f'{path}: expected {expected[path]}, got {word}: {str(text)[:400]!r}' \
+                          f'{"" if callable(truth.get(path)) else f", truth: {truth.get(path)!r}"}, errors: {logged[-250:]!r}'
+    return found
+
+
+def holds(m, column, truth):
+    found = mismatches(m, column, truth)
+    assert not found, '\n'.join(found.values())
+
+
+def control_an_outdated_answer_is_found(m, outdated):
+    found = mismatches(m, 'stopped', outdated)
+    for path in 'partitions/unavailable', 'partitions/under_replicated', 'metrics', 'bootstrap', 'topics/solo/0/state':
+        find('got (wrong|more)', found.get(path, f'{path} passed'))
+
+
+def control_each_kind_of_false_answer_is_found():
+    timeout, true = OSError(errno.ETIMEDOUT, ''), [['a', '7'], ['b', '8']]
+    equal(verdict('f', 8, 'a 7\nb -\n', true, 'T WARN f'), '-')
+    equal(verdict('f', 4096, timeout, true, 'T ETIMEDOUT f'), 'fails')
+    for size, text, logged in ((0, '', ''), (0, 'a 7\nb 8\n', ''), (8, 'a 7\nb 0\n', 'T WARN f'), (8, 'a 7\nb -\n', ''),
+                               (0, timeout, 'T ETIMEDOUT f'), (None, timeout, 'T ETIMEDOUT f'), (4096, timeout, '')):
+        assert verdict('f', size, text, true, logged) not in {word for row in ROWS for word in row[1:]}, (size, text)
+
+# ---- other mounts ----
+
+
+def await_up(m, value):
+    eventually(lambda: find(f'^kafkafs_up {value}', m.read('.state/metrics')), 30 + PATIENCE)
+
+
+def follow(c, *mounts):
+    """Returns when the mounts show the last sentinel."""
+    c.catch_up()
+    value = c.ask('sentinel 3')
+    for m in mounts:
+        m.settle()
+        await_up(m, 1)
+        eventually(lambda: find(value, m.sh('cat "config/brokers/<default>"')))
+
+
+@contextlib.contextmanager
+def without_requests(c, name, missing):
+    faults = c.dir / f'{name}-faults'
+    faults.mkdir()
+    (faults / 'only.ApiVersions').write_text(' '.join(request for request in kafka_wire.NAMES.values() if not missing(request)))
+    command = [sys.executable, Path(kafka_wire.__file__).with_name('kafka_proxy.py'), faults, str(c.servers.port(3, 'PLAINTEXT'))]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as proxy:
+        try:
+            with c.second_mount(name, f'kafka://127.0.0.1:{proxy.stdout.readline().strip()}', 'write') as m:
+                yield m
+        finally:
+            proxy.kill()
+
+
+def requests_are_missing(c, column, missing):
+    with without_requests(c, column, missing) as m:
+        truth = c.truth() | {'bootstrap': lambda text: text.count('127.0.0.1:') == 3}  # the proxy's ports
+        if missing('DescribeQuorum'):  # it looks like ZooKeeper mode, and Metadata names any broker
+            truth['controller/broker'] = has('^[123]$')
+        holds(m, column, truth)
+
+
+def a_user_has_few_acls(c):
+    """The visible topic is healthy, and the hidden ones are not."""
+    with mount_as(c, 'few', 'orders', 'READ TOPIC orders', 'DESCRIBE_CONFIGS TOPIC orders', 'READ GROUP billing') as m:
+        holds(m, 'few', {**c.truth(), 'check': has('^not checked: .*topics that this user may not describe'),
+                         'metrics': has('^kafkafs_up 1$', r'^\w*globaltopiccount 1$')})  # docs/state.md: only the visible topics
+
+# ---- safe_to_stop ----
+
+
+def safe(m):
+    return m.sh('cat .state/brokers/3/safe_to_stop')
+
+
+def becomes_safe(m):
+    eventually(lambda: equal(safe(m), 'yes'))
+
+
+def is_unsafe(m, reason):
+    find(f'^no: .*({reason})', safe(m))
+
+
+def a_frozen_node_does_not_count(c, node, reason):
+    becomes_safe(c)
+    with c.servers.frozen(node):
+        is_unsafe(c, reason)
+    becomes_safe(c)
+
+
+def a_deny_acl_hides_no_danger(c):
+    """Broker 3 has the last in-sync replica of only these topics."""
+    rights = 'ALL CLUSTER kafka-cluster', 'ALL TOPIC *', 'ALL GROUP *'
+    c.given('deny almost DESCRIBE TOPIC shared', 'deny almost DESCRIBE TOPIC __consumer_offsets')
+    with mount_as(c, 'almost', 'moving orders pair solo', *rights) as m:
+        is_unsafe(m, 'shared|__consumer_offsets')
+        for name in 'unavailable', 'under_replicated', 'under_min_isr', 'at_min_isr':
+            find('Permission denied', m.attempt(f'cat .state/partitions/{name}')[1])
+        find(r'^shared \S+ - - -$', m.sh('cat .state/tables/topics'))
+
+
+def the_next_broker_waits_for_the_restarted_one(m):
+    becomes_safe(m)
+    m.settle()
+    equal(sorted(json.loads(m.read('brokers/topics/shared/partitions/0/state'))['isr']), [1, 3])
+
+
+def min_isr_of_the_properties_counts(m):
+    find(r'^no: .*pair-0 would have 1 in-sync replica, and min.insync.replicas is 2', m.sh('cat .state/brokers/2/safe_to_stop'))
+
+def a_lost_quorum_gives_no_all_clear(c):
+    """A leader that has lost its followers still responds for a moment."""
+    logged = c.logged('errors', lambda: c.attempt('cat .state/partitions/under_replicated'))
+    find('under_replicated: broker 1 does not respond', logged)
+
+# ---- the suites ----
+
+
+class Steps:
+    """Names the tests on one cluster."""
+
+    def __init__(self, run, name, mode, version, **options):
+        self.run, self.cluster = run, run.cluster(Trio, run.judge(version), name)
+        self.cluster.create(mode, version, **options)
+
+    def test(self, name, *args):
+        self.run.test(f'{self.cluster.name}: {name}', *args)
+
+    def check(self, truth, **mounts):
+        with ThreadPoolExecutor() as pool:  # without a controller, many reads wait for a timeout
+            list(pool.map(lambda column: self.test(f'every file of .state: {column}', holds, mounts[column], column, truth), mounts))
+
+
+@suite('state-combined')
+def three_combined_nodes(run):
+    steps = Steps(run, 'state-combined', Kraft, '4.4.0', controller=3, standbys=(1, 2))
+    c, test, check = steps.cluster, steps.test, steps.check
+    c.servers.start(2, 3)
+    c.attach()
+    test('the table has a row for each file in .state/README', covers_the_readme, c)
+    test('control: each kind of false answer is found', control_each_kind_of_false_answer_is_found)
+    test('safe_to_stop: a voter is down', is_unsafe, c, 'quorum')
+    c.servers.start(1)
+    c.shows('brokers', '1 2 3')
+    test('safe_to_stop: a voter without replicas has just frozen', a_frozen_node_does_not_count, c, 1, 'quorum')
+    c.populate()
+    log = run.enter_context(c.second_mount('log', c.log_dir(3) / '__cluster_metadata-0'))
+    follow(c, c, log)
+    healthy = c.truth()
+    check(healthy, healthy=c, log=log)
+    test('safe_to_stop: min.insync.replicas is only in server.properties', min_isr_of_the_properties_counts, c)
+
+    c.stop_broker_1()
+    follow(c, c, log)
+    check(c.truth(), stopped=c, log_stop=log)
+    test('control: an outdated answer is found', control_an_outdated_answer_is_found, c, healthy)
+    test('every file of .state: few', a_user_has_few_acls, c)
+    test('safe_to_stop: a Deny ACL hides the topics in danger', a_deny_acl_hides_no_danger, c)
+    c.restart_broker_1()
+    test('safe_to_stop: a broker has just come back', the_next_broker_waits_for_the_restarted_one, c)
+    c.await_broker_1()
+    test('safe_to_stop: a broker has just frozen', a_frozen_node_does_not_count, c, 1, 'would have no leader')
+
+    c.crash(1)
+    test('safe_to_stop: a broker has just crashed', is_unsafe, c, 'would have no leader')
+    follow(c, c)  # broker 1 may have been the controller
+    check(c.truth(), crashed=c)
+    c.crash(2)
+    test('under_replicated: the quorum has just been lost', a_lost_quorum_gives_no_all_clear, c)
+    for m in c, log:
+        await_up(m, 0)
+    check(c.truth(controlled=False), lost=c, log_lost=log)
+
+
+@suite('state-dedicated')
+def dedicated_controllers(run):
+    steps = Steps(run, 'state-dedicated', Kraft, '3.9.1', standbys=(101, 3))
+    c, test, check = steps.cluster, steps.test, steps.check
+    c.servers.start(100, 101, 1, 2)  # before voter 3, so that a dedicated controller is elected
+    c.servers.start(3)
+    c.attach()
+    c.populate()
+    follow(c, c)
+    healthy = c.truth()
+    check(healthy, healthy=c)
+    # the proxy knows only the messages of Kafka 3.9
+    test('every file of .state: no_dirs', requests_are_missing, c, 'no_dirs', lambda name: name == 'DescribeLogDirs')
+    test('every file of .state: bare', requests_are_missing, c, 'bare', lambda name: name not in ('ApiVersions', 'Metadata'))
+
+    active, standby = (101, 100) if healthy['controller/broker'] == '101' else (100, 101)
+    test('safe_to_stop: a standby controller has just frozen', a_frozen_node_does_not_count, c, standby, 'quorum')
+    c.crash(active)
+    test('safe_to_stop: the controller has just crashed', is_unsafe, c, '[Qq]uorum')
+    follow(c, c)
+    check(c.truth(), new_ctl=c)
+    c.crash(standby)
+    await_up(c, 0)
+    check(c.truth(controlled=False), no_ctl=c)
+
+
+@suite('state-zk')
+def zookeeper_mode(run):
+    steps = Steps(run, 'state-zk', ZooKeeperMode, '3.9.1')
+    c, test, check = steps.cluster, steps.test, steps.check
+    c.servers.start(1)  # the controller
+    c.servers.start(2, 3)
+    c.attach()
+    c.populate()
+    zk = run.enter_context(c.second_mount('zk', f'zk://{c.servers.zookeeper}', 'write'))
+    follow(c, c, zk)
+    check(c.truth(), zk=zk)
+    for name, m in ('zk', zk), ('kafka', c):
+        test(f'safe_to_stop on {name}://: min.insync.replicas is only in server.properties', min_isr_of_the_properties_counts, m)
+    c.stop_broker_1()
+    follow(c, c, zk)
+    check(c.truth(), zk_mode=c, zk_stop=zk)
+    c.restart_broker_1()
+    test('safe_to_stop on zk://: a broker has just come back', the_next_broker_waits_for_the_restarted_one, zk)
+    c.await_broker_1()
+    follow(c, c, zk)
+    c.crash(1)
+    check(c.truth(), zk_crash=zk)
