@@ -34,8 +34,9 @@ struct client_config {
     const char *token_command;  /* a shell command that prints an OAUTHBEARER token */
 };
 
-/* A broker serves a connection's requests one by one, so each channel has its own connection to each address. */
-enum client_channel { CHANNEL_STATE, CHANNEL_POLL, CHANNEL_ADMIN };
+/* A broker serves a connection's requests one by one, so each channel has its own connection to each address.
+ * CHANNEL_FORWARDED is for reads of `.state` that wait for the controller. */
+enum client_channel { CHANNEL_STATE, CHANNEL_FORWARDED, CHANNEL_POLL, CHANNEL_ADMIN };
 
 /* The asker embeds it in whatever waits for the answer, and keeps it, and all that it names, until then. */
 struct client_question {

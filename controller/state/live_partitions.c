@@ -175,6 +175,7 @@ bool live_moves(struct query *q, struct inventory *v)
     Request *r = request_new(&ListPartitionReassignmentsRequest_message, 0);
     struct ListPartitionReassignmentsRequest *body = r->body;
     body->Topics.n = -1;
+    r->question.channel = CHANNEL_FORWARDED;
     body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
     bool forwards = mirror_exists(q->tree, DIALECT_KRAFT) || q->metadata->ControllerId < 0;
     query_send(q, forwards ? v->informant : q->metadata->ControllerId, r);

@@ -13,6 +13,7 @@ static const Quorum *describe(struct query *q)
     if (!any)
         return NULL;
     Request *r = describe_quorum_request();
+    r->question.channel = CHANNEL_FORWARDED;
     r->question.timeout_ms = CLIENT_SILENCE_MS; /* without a leader the broker waits, and is not silent */
     const struct DescribeQuorumResponse *response = query_response(q, query_send(q, q->responder, r));
     if (!response || !query_check(q, r, response->ErrorCode, "the", "quorum"))
