@@ -56,6 +56,7 @@ struct poller {
     int64_t lost_ms;                /* NEVER: connected */
     int64_t topics_ms, settings_ms; /* when they were last read whole */
     int64_t current_ms;             /* when the topics were last read without trouble */
+    bool hides_topics;
     char *address, *since, *trouble;
 };
 
@@ -114,6 +115,7 @@ static void note_settings(struct poller *p, int64_t began_ms)
 {
     pthread_mutex_lock(&p->lock);
     p->settings_ms = MAX(p->settings_ms, began_ms);
+    p->hides_topics = reader_hides_topics(p->reader);
     pthread_mutex_unlock(&p->lock);
 }
 
@@ -137,7 +139,9 @@ char *poller_status(struct poller *p)
 struct source_health poller_health(struct poller *p)
 {
     pthread_mutex_lock(&p->lock);
-    struct source_health h = {.up = p->lost_ms == NEVER && !p->trouble, .age_ms = monotonic_ms() - p->current_ms};
+    struct source_health h = {.up = p->lost_ms == NEVER && !p->trouble,
+            .hides_topics = p->hides_topics,
+            .age_ms = monotonic_ms() - p->current_ms};
     pthread_mutex_unlock(&p->lock);
     return h;
 }

@@ -147,3 +147,15 @@ int read_acls(struct reader *r, const char *path, char **ret_why)
     update_set(&r->update, "/kafka-acl-extended/prefixed/Topic", NULL);
     return 0;
 }
+
+void probe_topic_access(struct reader *r)
+{
+    if (omission_of(r, "/kafka-acl") == EOPNOTSUPP) {
+        r->hides_topics = false;
+        return;
+    }
+    g_autoptr(Request) request = access_probe_request(r->config.mirror);
+    const struct MetadataResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
+    if (response)
+        r->hides_topics = access_probe_refused(response);
+}

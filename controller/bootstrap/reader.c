@@ -84,7 +84,12 @@ static int read_part(struct reader *r, const struct part *p, char **ret_why)
     }
     if (path_is_under(path, "/config/groups") || path_is_under(path, "/config/client-metrics"))
         return read_listed_configs(r, ret_why);
-    return path_is_under(path, "/config") ? read_quotas(r, path, ret_why) : read_acls(r, path, ret_why);
+    if (path_is_under(path, "/config"))
+        return read_quotas(r, path, ret_why);
+    int err = read_acls(r, path, ret_why);
+    if (err == 0 && strcmp(path, "/kafka-acl") == 0)
+        probe_topic_access(r);
+    return err;
 }
 
 static struct reading read_once(struct reader *r, const struct part *part, bool current)
@@ -140,6 +145,11 @@ void reader_apply(struct reader *r, struct txn *txn)
         }
         update_publish(&r->update);
     }
+}
+
+bool reader_hides_topics(const struct reader *r)
+{
+    return r->hides_topics;
 }
 
 char *reader_address(const struct reader *r)

@@ -41,6 +41,8 @@ struct reading reader_read(struct reader *r, const struct part *part, bool curre
 void reader_list_settings(const struct reader *r, guint slice, GQueue *parts);
 /* Applies creations and removals to the mirror alone. */
 void reader_apply(struct reader *r, struct txn *txn);
+/* May the cluster have topics that this user cannot see? */
+bool reader_hides_topics(const struct reader *r);
 /* HOST:PORT of the broker that is read, to be freed; NULL: there is none. */
 char *reader_address(const struct reader *r);
 /* struct omission, borrowed, sorted by subject. */

@@ -19,6 +19,7 @@ struct reader {
     Request *moves;        /* the last ListPartitionReassignments that succeeded; may be NULL */
     GHashTable *known;     /* the ids of all brokers that are registered or hold replicas */
     GHashTable *vanished;  /* the topics (a set) that their last DescribeConfigs did not find */
+    bool hides_topics;     /* as probe_topic_access() last found */
     bool loaded;           /* the first reading is complete */
 };
 
@@ -60,5 +61,7 @@ int read_listed_configs(struct reader *r, char **ret_why);
 /* ---- read_access.c ---- */
 /* With the users' SCRAM credentials. The directories on the way to `path` stay, for its writer's next command. */
 int read_quotas(struct reader *r, const char *path, char **ret_why);
+/* Sets `hides_topics`. After read_acls(), which shows whether there is an authorizer. */
+void probe_topic_access(struct reader *r);
 /* Of one resource if `path` names one, else all. */
 int read_acls(struct reader *r, const char *path, char **ret_why);

@@ -52,6 +52,18 @@ void metadata_add_topic(Request *r, struct mirror *tree, const char *topic)
     wire_add(r->memory, ((struct MetadataRequest *)r->body)->Topics)->Name = request_text(r, topic);
 }
 
+Request *access_probe_request(struct mirror *tree)
+{
+    Request *r = metadata_request();
+    metadata_add_topic(r, tree, "_kafkafs-access-probe");
+    return r;
+}
+
+bool access_probe_refused(const struct MetadataResponse *response)
+{
+    return response->Topics.n == 1 && response->Topics.items->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED;
+}
+
 Request *describe_configs_request(void)
 {
     return request_new(&DescribeConfigsRequest_message, /* the first with sources and synonyms */ 1);

@@ -16,6 +16,11 @@ Request *metadata_request(void);
 /* Names a topic, and requires a version in which that cannot create it. */
 void metadata_add_topic(Request *r, struct mirror *tree, const char *topic);
 
+/* Kafka omits the topics that a user may not describe, without an error. This request names one that does not exist. If
+ * the response refuses it, topics may be hidden. */
+Request *access_probe_request(struct mirror *tree);
+bool access_probe_refused(const struct MetadataResponse *response);
+
 Request *describe_configs_request(void);
 /* `keys` ends with NULL and is borrowed; NULL: all. */
 void describe_configs_add(Request *r, int8_t type, const char *name, const char *const *keys);

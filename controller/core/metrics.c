@@ -131,7 +131,7 @@ static void append_summary(GString *out, const struct controller *c, const char 
     }
 }
 
-void metrics_append(struct controller *c, bool stale, GString *out)
+void metrics_append(struct controller *c, bool partial, GString *out)
 {
     g_autoptr(GHashTable) balances = leader_balances(c);
     struct counts n = {0};
@@ -148,7 +148,7 @@ void metrics_append(struct controller *c, bool stale, GString *out)
     if (node_is_denied(c, "/admin/delete_topics")) {
         n.topics_to_delete = n.topics_ineligible = n.replicas_to_delete = n.replicas_ineligible = UNKNOWN;
     }
-    if (stale) { /* an old count of faults keeps an alert firing, but an old 0 would look healthy */
+    if (partial) { /* a count of the known faults keeps an alert firing, but a 0 would look healthy */
         n.offline_partitions = n.offline_partitions ?: UNKNOWN;
         n.under_replicated = n.under_replicated ?: UNKNOWN;
     }

@@ -10,8 +10,8 @@ int partitions_read_error(struct controller *c);
 int moves_read_error(struct controller *c);
 
 /* ---- metrics.c ---- */
-/* Prometheus text. `stale`: as in struct view_request. */
-void metrics_append(struct controller *c, bool stale, GString *out);
+/* Prometheus text. `partial`: as in struct view_request. */
+void metrics_append(struct controller *c, bool partial, GString *out);
 /* Does an ACL hide the node or, if it is missing, the directory that would hold it? */
 bool node_is_denied(struct controller *c, const char *path);
 /* Does one hide a registration? That broker would look dead. */

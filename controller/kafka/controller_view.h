@@ -34,6 +34,6 @@ struct view_request {
     int32_t partition, broker; /* -1: none */
     bool exists;               /* only asks whether the topic, partition or replica exists */
     bool live;                 /* the tree is that of a cluster that runs elsewhere */
-    bool stale;                /* and no longer follows it */
+    bool partial;              /* and may lack topics or recent changes */
     GHashTable *properties;    /* char* -> char*: what is known of its brokers' properties files; may be NULL */
 };

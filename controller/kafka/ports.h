@@ -94,8 +94,9 @@ struct controller_port {
 
 /* How well the tree follows its source. */
 struct source_health {
-    bool up;        /* no poll has failed, no connection is lost, no log has gone silent */
-    int64_t age_ms; /* since the tree was last known to be current; -1: unknown */
+    bool up;           /* no poll has failed, no connection is lost, no log has gone silent */
+    bool hides_topics; /* it may have topics that this user cannot see */
+    int64_t age_ms;    /* since the tree was last known to be current; -1: unknown */
 };
 
 /* What is mounted (controller/source/source.h). All zero: a cluster directory. */

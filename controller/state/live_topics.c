@@ -125,13 +125,10 @@ void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const
     inventory_sort(v);
 }
 
-/* Kafka checks the permission before it looks for the topic. */
 bool live_hides_topics(struct query *q)
 {
-    Request *r = metadata_request();
-    metadata_add_topic(r, q->tree, "_kafkafs-access-probe");
-    const struct MetadataResponse *m = query_ask_any(q, r, -1);
-    return !m || (m->Topics.n == 1 && m->Topics.items->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED);
+    const struct MetadataResponse *m = query_ask_any(q, access_probe_request(q->tree), -1);
+    return !m || access_probe_refused(m);
 }
 
 /* Log dirs show every topic, whatever the ACLs, but only those of brokers that tell them. */

@@ -59,7 +59,7 @@ void read_check(struct query *q)
 void read_metrics(struct query *q)
 {
     struct source_health health = query_health(q);
-    show_view(q, (struct view_request){.view = VIEW_METRICS, .stale = !health.up}, q->text);
+    show_view(q, (struct view_request){.view = VIEW_METRICS, .partial = !health.up || health.hides_topics}, q->text);
     g_string_append_printf(q->text,
             "# HELP kafkafs_up 1 while the mount follows the cluster; at 0 the other values are out of date.\n"
             "# TYPE kafkafs_up gauge\n"

@@ -154,7 +154,7 @@ def a_user_has_few_acls(c):
     """The visible topic is healthy, and the hidden ones are not."""
     with mount_as(c, 'few', 'orders', 'READ TOPIC orders', 'DESCRIBE_CONFIGS TOPIC orders', 'READ GROUP billing') as m:
         holds(m, 'few', {**c.truth(), 'check': has('^not checked: .*topics that this user may not describe'),
-                         'metrics': has('^kafkafs_up 1$', r'^\w*globaltopiccount 1$')})  # docs/state.md: only the visible topics
+                         'metrics': has('^kafkafs_up 1$', r'\A(?![\s\S]*(offlinepartitionscount|underreplicatedpartitions) 0$)')})
 
 # ---- safe_to_stop ----
 
