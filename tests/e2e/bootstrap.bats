@@ -463,7 +463,7 @@ recreate() {
     compgen -f .state/t >/dev/null
     echo .state/{tables,partitions,topics/orders,brokers/1}/* >/dev/null
     is "$(wc -l <"$P/requests")" 0
-    cat .state/tables/disks >/dev/null # connects to each broker
+    cat .state/tables/{disks,moves} >/dev/null # opens all connections
     : >"$P/requests"
     cat .state/tables/{topics,replicas,disks,moves} >/dev/null
     few=$(wc -l <"$P/requests")
