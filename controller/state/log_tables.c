@@ -10,8 +10,9 @@ bool read_logs_of_all(struct query *q, struct inventory *v)
     q->state->reader->logs(q, v);
     if (query_is_live(q))
         live_check_complete(q, v);
-    query_tolerate(q, "rows");
-    return true;
+    if (v->topics.n > 0) /* an empty table would say that there is nothing */
+        query_tolerate(q, "rows");
+    return q->failure.err == 0;
 }
 
 static void append_replica(GString *out, const struct topic_info *t, int32_t partition, int32_t broker)
