@@ -21,8 +21,8 @@ static void read_plan(struct query *q, int32_t broker)
     int err = admin->executor->check_drain ? admin->executor->check_drain(admin, broker, cordoned, &why) : 0;
     if (err == 0)
         err = drain_plan(q->tree, broker, cordoned, &plan, &why);
-    if (err == 0 && !q->state->config.source.polled) /* check_drain() has just polled */
-        query_require_current(q, /* reassuring= */ false);
+    if (err == 0 && !admin->executor->check_drain && !query_health(q).up) /* check_drain() reads the cluster anew */
+        query_log(q, 0, "this may be out of date: see .state/source");
     if (err == 0)
         state_file(&q->content, g_strconcat(plan->data, "\n", NULL));
     else
