@@ -45,6 +45,24 @@ bool aftermath_restores_stale(const struct edit *e)
     return take(e->mount, &e->mount->stale, e->handle->opener, e->path, e->value);
 }
 
+static const char *target_of(const struct edit *e)
+{
+    return e->new_path ? e->new_path : e->path;
+}
+
+void aftermath_held(const struct edit *e)
+{
+    struct bytes *shown = NULL;
+    if (process_is_vim(e->pid) && mirror_get(e->mount->mirror, target_of(e), &shown, NULL) == ZOK && shown)
+        note(e->mount, &e->mount->held, e->pid, target_of(e), shown);
+    bytes_unref(shown);
+}
+
+bool aftermath_restores_held(const struct edit *e)
+{
+    return !e->dry_run && take(e->mount, &e->mount->held, e->pid, target_of(e), e->value);
+}
+
 void aftermath_marker_made(const struct edit *e)
 {
     note(e->mount, &e->mount->marker, fuse_req_ctx(e->req)->pid, e->path, NULL);

@@ -8,6 +8,11 @@ void aftermath_stale(const struct edit *e, struct bytes *shown);
  * this is that write. */
 bool aftermath_restores_stale(const struct edit *e);
 
+/* A write was held (struct plan). */
+void aftermath_held(const struct edit *e);
+/* Is this vim restoring its backup after that? It is no new write, which would replace the held one. True once. */
+bool aftermath_restores_held(const struct edit *e);
+
 /* mkdir(2) has made a marker (policy.is_marker). */
 void aftermath_marker_made(const struct edit *e);
 /* The caller has not found `path`. `mkdir -p MARKER/x` then says that it cannot create the marker, so this logs that it

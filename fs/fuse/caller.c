@@ -217,6 +217,13 @@ bool process_has_ended(struct process process)
     return !process_equal(process, process_of(process.pid));
 }
 
+bool process_is_vim(pid_t pid)
+{
+    g_autofree char *link = g_strdup_printf("/proc/%d/exe", proc_pid(pid)), *program = g_file_read_link(link, NULL);
+    g_autofree char *name = program ? g_path_get_basename(program) : NULL;
+    return name && (strstr(name, "vim") || strcmp(name, "vi") == 0);
+}
+
 char *caller_program(fuse_req_t req)
 {
     char *name = read_proc(caller_pid(req), "comm", NULL);

@@ -22,6 +22,9 @@ bool caller_has_open(fuse_req_t req, const char *suffix, const char *except);
 /* Has the process this file open for writing? During a FLUSH, the descriptor being closed no longer counts. */
 bool process_can_write(pid_t pid, const char *file);
 
+/* Does it run vim or one of its forks, under whatever name? */
+bool process_is_vim(pid_t pid);
+
 struct process caller_process(fuse_req_t req);
 bool process_has_ended(struct process process);
 /* Its command name and its working directory. To be freed; NULL: unknown. */

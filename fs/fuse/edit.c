@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/snapshot.h"
+#include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -20,6 +21,7 @@ struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, 
     e->path = g_strdup(path);
     e->finish = finish;
     e->user = fuse_req_ctx(req)->uid;
+    e->pid = fuse_req_ctx(req)->pid;
     e->gen = settle_hold_now(e->mount->settle);
     return e;
 }
@@ -56,12 +58,24 @@ static void release_edit(struct mount *m)
     pthread_mutex_unlock(&m->lock);
 }
 
-/* Hands the outcome to `finish`. True: that has submitted the edit again, and the caller goes on with it. (Within
- * `finish` it would nest: a write may be a million lines with nothing to do.) */
+static void begin_step(struct edit *e, unsigned step)
+{
+    g_clear_pointer(&e->result_path, g_free);
+    e->step = step;
+    e->rounds = 0;
+    e->arrived_ms = g_get_monotonic_time() / 1000;
+}
+
+/* Hands the outcome to `finish`. True: that has submitted the edit again, or it has another step, and the caller goes
+ * on with it. (Within `finish` it would nest: a write may be a million lines with nothing to do.) */
 static bool conclude(struct edit *e, int err)
 {
     struct mount *m = e->mount;
     bool again = false;
+    if (err == 0 && e->more) {
+        begin_step(e, e->step + 1);
+        return true;
+    }
     if (err == 0 && !e->result_path && e->path)
         e->result_path = g_strdup(e->path);
     e->again = &again;
@@ -237,11 +251,18 @@ static void ask_policy(struct edit *e, const struct request *request, struct pla
         plan->final = true;
         return;
     }
+    if (aftermath_restores_held(e)) {
+        plan->type = PLAN_NOTHING;
+        return;
+    }
     if (may_be_stale)
         mirror_get(m->mirror, e->path, &shown, NULL);
     m->policy->plan(m->policy->ctx, request, plan);
     if (plan->type == PLAN_REFUSE && plan->final && plan->err == EBUSY)
         aftermath_stale(e, shown);
+    if (plan->held && plan->type == PLAN_REFUSE)
+        aftermath_held(e);
+    e->more = plan->more;
     bytes_unref(shown);
 }
 
@@ -272,6 +293,8 @@ static bool plan_once(struct edit *e)
             .dry_run = e->dry_run,
             .mode = e->mode,
             .user = e->user,
+            .by_owner = e->user == 0 || e->user == m->config.uid,
+            .step = e->step,
             .arrived_ms = e->arrived_ms,
     };
     struct plan plan = {0};
@@ -319,7 +342,7 @@ void edits_plan(void *unused, GPtrArray *edits)
 bool edit_plan_blocks(const struct mount *m, const char *path)
 {
     const struct policy *policy = m->policy;
-    return path && policy->plan_blocks && policy->plan_blocks(policy->ctx, path);
+    return path && policy->plan_blocks && (policy->plan_blocks(policy->ctx, path) || virtual_is_planned(m, path));
 }
 
 static void plan_edit(struct edit *e)
@@ -341,9 +364,7 @@ void edit_submit(struct edit *e)
 {
     struct mount *m = e->mount;
     g_assert(e->path || e->new_path);
-    g_clear_pointer(&e->result_path, g_free);
-    e->rounds = 0;
-    e->arrived_ms = g_get_monotonic_time() / 1000;
+    begin_step(e, 0);
     if (e->again) { /* conclude() sees to it, and it counts still */
         *e->again = true;
         return;

@@ -46,6 +46,7 @@ struct edit {
 
     /* ---- edit.c's own ---- */
     uid_t user; /* who asks; the request of a last close is answered before its edit */
+    pid_t pid;
     gen_t gen;
     struct bytes *patched;
     struct zstat seen; /* of the node that was looked at */
@@ -55,7 +56,8 @@ struct edit {
     size_t result_op;
     char *warning;              /* to be said when it is done */
     struct plan_record *record; /* while its transaction is in the store */
-    bool carried_out;           /* as in struct plan */
+    bool carried_out, more;     /* as in struct plan */
+    unsigned step;
 };
 
 /* Holds the present generation until it is freed. `path` is copied. */
@@ -65,7 +67,7 @@ void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
 /* The planner's work, for worker_new(). */
 void edits_plan(void *unused, GPtrArray *edits);
-/* policy.plan_blocks; `path` may be NULL. */
+/* policy.plan_blocks or plans_state; `path` may be NULL. */
 bool edit_plan_blocks(const struct mount *m, const char *path);
 
 /* The edit behind a commit, or NULL if it is not one of this mount's. Store thread. */

@@ -70,7 +70,7 @@ struct mount {
     pthread_cond_t changed;
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */
-    struct aftermath stale, marker;
+    struct aftermath stale, held, marker;
     unsigned edits; /* on their way through the store */
 };
 

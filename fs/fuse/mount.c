@@ -107,6 +107,7 @@ static void mount_free(struct mount *m)
     g_free(m->copies);
     stamps_free(m->stamps);
     aftermath_clear(&m->stale);
+    aftermath_clear(&m->held);
     aftermath_clear(&m->marker);
     g_hash_table_unref(m->bans);
     g_hash_table_unref(m->temporaries);

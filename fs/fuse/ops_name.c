@@ -8,6 +8,7 @@
 #include "fs/fuse/editor.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/temporary.h"
+#include "fs/fuse/virtual.h"
 
 /* ---- making ---- */
 
@@ -121,7 +122,9 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     struct entry entry;
     if (!entry_find_or_refuse(req, parent, name, &entry))
         return;
-    if (entry.type == ENTRY_VIRTUAL) {
+    if (entry.type == ENTRY_VIRTUAL && virtual_is_planned(mount_of(req), entry.path)) {
+        edit_submit(edit_new(req, REQ_UNLINK, entry.path, edit_reply_err));
+    } else if (entry.type == ENTRY_VIRTUAL) {
         fuse_reply_err(req, EPERM);
     } else if (!entry.exists) {
         fuse_reply_err(req, ENOENT);

@@ -11,7 +11,7 @@ static bool needs_no_store(const char *path)
     for (size_t i = 0; name && i < G_N_ELEMENTS(names); i++)
         if (strcmp(name, names[i]) == 0)
             return true;
-    return strcmp(path, STATE_ROOT) == 0;
+    return strcmp(path, STATE_ROOT) == 0 || path_is_under(path, STATE_ROOT "/held");
 }
 
 bool outage_admits(struct mount *m, const char *path)

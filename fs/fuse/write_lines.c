@@ -35,12 +35,12 @@ struct append {
     size_t start;  /* of the line in work, in what is staged: those before it have been applied */
 };
 
-/* The length of the finished line that begins at `start`; 0: there is none. */
-static size_t finished_line(const struct handle *h, size_t start)
+/* The length of the finished line that begins at `start`, or of `all` of them; 0: there is none. */
+static size_t finished_line(const struct handle *h, size_t start, bool all)
 {
     const char *line = staging_data(h->staging) + start;
     size_t len = staging_len(h->staging) - start;
-    const char *newline = len > 0 ? memchr(line, '\n', len) : NULL;
+    const char *newline = len == 0 ? NULL : all ? memrchr(line, '\n', len) : memchr(line, '\n', len);
     return newline ? (size_t)(newline + 1 - line) : 0;
 }
 
@@ -92,7 +92,7 @@ static void append_next(struct edit *e)
 {
     struct append *a = e->arg;
     struct handle *h = e->handle;
-    size_t line = finished_line(h, a->start);
+    size_t line = finished_line(h, a->start, e->mount->policy->appends_whole);
     if (line == 0 && a->answer == ANSWER_FLUSH)
         line = staging_len(h->staging);
     if (line == 0) {

@@ -25,7 +25,8 @@ enum request_type {
     REQ_MKDIR,  /* make `path` with null data */
     REQ_CREATE, /* make `path` with `value` (never NULL; empty for an empty file) */
     REQ_SET,    /* new value of an existing `path`; `value` NULL: null data (`rm .data`) */
-    REQ_APPEND, /* FORMAT_CONFIG: one finished line, `value`, for an existing or new `path` */
+    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.appends_whole), `value`, for an existing or new
+                   `path` */
     REQ_UNLINK, /* rm of a file */
     REQ_RMDIR,
     REQ_RENAME, /* `path` to `new_path`; `replace`: the target may exist. `value` is set, and `path` NULL, for a private
@@ -47,6 +48,8 @@ struct request {
     bool dry_run;       /* only a refusal counts: any other plan is dropped */
     mode_t mode;        /* REQ_MKDIR: as asked for, before the umask */
     uid_t user;         /* who asks */
+    bool by_owner;      /* that is the mount's owner, or root */
+    unsigned step;      /* how many plans with `more` have succeeded for it */
     int64_t arrived_ms; /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
 
@@ -86,11 +89,14 @@ struct plan {
     bool reviewed;              /* the policy's own: the transaction has met the rules of a live cluster */
     bool carried_out; /* PLAN_TXN: the cluster has the change, so the request succeeds whatever becomes of `txn` */
     bool final;       /* PLAN_REFUSE: repeating the write would do harm, so later writes to the open file fail too */
+    bool held;        /* PLAN_REFUSE: the policy keeps the request, to carry it out later */
+    bool more;        /* when it has succeeded, the request is planned again, for its next step */
 };
 
 struct policy {
     void *ctx;
-    bool guard; /* accidents of shell tools are refused */
+    bool guard;         /* accidents of shell tools are refused */
+    bool appends_whole; /* the finished lines of one write(2) are one REQ_APPEND */
 
     /* ---- shape; pure functions of the path, any thread ---- */
     bool (*always_directory)(void *ctx, const char *path);
@@ -155,6 +161,9 @@ struct policy {
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.
      * NULL: nothing does. */
     void (*settling)(void *ctx);
+    /* Are writes to this file of `.state`, and removals from this directory, requests to plan()? They come as REQ_SET
+     * and REQ_UNLINK, on the thread of plan_blocks(). NULL: none are. Any thread. */
+    bool (*plans_state)(void *ctx, const char *path);
     void (*ask)(void *ctx, struct state_question *q);
 };
 
