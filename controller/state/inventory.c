@@ -9,8 +9,13 @@
 struct partition_info *add_partition(struct query *q, struct topic_info *t, int32_t id)
 {
     struct partition_info *p = wire_add(q->memory, t->partitions);
-    *p = (struct partition_info){
-            .id = id, .leader = -1, .min_isr = UNKNOWN, .start = UNKNOWN, .end = UNKNOWN, .last_write_ms = UNKNOWN};
+    *p = (struct partition_info){.id = id,
+            .leader = -1,
+            .min_isr = UNKNOWN,
+            .start = UNKNOWN,
+            .end = UNKNOWN,
+            .last_write_ms = UNKNOWN,
+            .at_time = UNKNOWN};
     return p;
 }
 
@@ -163,4 +168,27 @@ int64_t topic_bytes(struct query *q, const struct inventory *v, const struct top
     if (!known && !failed && sum > 0)
         q->failure.why = query_format(q, "%s (the other replicas hold %" PRId64 " bytes)", q->failure.why, sum);
     return known ? sum : UNKNOWN;
+}
+
+int64_t topic_messages(const struct topic_info *t)
+{
+    int64_t sum = 0;
+    WIRE_FOREACH (p, t->partitions) {
+        if (p->start < 0 || p->end < p->start)
+            return UNKNOWN;
+        sum = add_saturating(sum, p->end - p->start);
+    }
+    return t->unknown.err == 0 ? sum : UNKNOWN;
+}
+
+/* The newest may be in any partition that is not known to be empty. */
+int64_t topic_last_write_ms(const struct topic_info *t)
+{
+    int64_t newest = UNKNOWN;
+    WIRE_FOREACH (p, t->partitions) {
+        if (p->last_write_ms < 0 && (p->end < 0 || p->end != p->start))
+            return UNKNOWN;
+        newest = MAX(newest, p->last_write_ms);
+    }
+    return newest;
 }

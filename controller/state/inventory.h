@@ -19,12 +19,14 @@ struct partition_info {
     bool moving;
     int32_t min_isr;
     int64_t start, end, last_write_ms;
+    int64_t at_time; /* the first offset that is not older than the topic's `time_ms`; the end if there is none */
 };
 
 struct topic_info {
     const char *name;
     struct failure unknown; /* why it is not described; it may then lack partitions and replicas */
     bool gone;              /* the broker does not know it */
+    int64_t time_ms;        /* asked for with OFFSET_AT_TIME; 0: none */
     WIRE_ARRAY(struct partition_info) partitions;
 };
 
@@ -51,7 +53,8 @@ struct inventory {
 };
 
 typedef WIRE_ARRAY(const char *) topic_names;
-enum { OFFSET_START = 1, OFFSET_END = 2, OFFSET_LAST_WRITE = 4 };
+/* The last two need OFFSET_END. */
+enum { OFFSET_START = 1, OFFSET_END = 2, OFFSET_LAST_WRITE = 4, OFFSET_AT_TIME = 8 };
 
 struct cluster_reader {
     /* Leaders and replicas. `names` NULL: of all topics. False after failing the query: nothing is known. */
@@ -96,6 +99,9 @@ bool check_described(struct query *q, const struct topic_info *t);
 int64_t replica_bytes(struct query *q, const struct inventory *v, const struct topic_info *t,
         const struct partition_info *p, const struct replica_info *r);
 int64_t topic_bytes(struct query *q, const struct inventory *v, const struct topic_info *t);
+/* After `offsets`. UNKNOWN if they are. */
+int64_t topic_messages(const struct topic_info *t);
+int64_t topic_last_write_ms(const struct topic_info *t);
 
 #define FOREACH_PARTITION(t, p, inventory)                                                                             \
     WIRE_FOREACH (t, (inventory)->topics)                                                                              \

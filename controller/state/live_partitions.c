@@ -27,13 +27,22 @@ static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArra
 
 /* ---- offsets ---- */
 
-enum { LATEST = -1, EARLIEST = -2, MAX_TIMESTAMP = -3, MAX_TIMESTAMP_VERSION = 7, CONSUMER_REPLICA_ID = -1 };
+/* AT_TIME stands for each topic's own time. */
+enum {
+    AT_TIME = 0,
+    LATEST = -1,
+    EARLIEST = -2,
+    MAX_TIMESTAMP = -3,
+    MAX_TIMESTAMP_VERSION = 7,
+    CONSUMER_REPLICA_ID = -1
+};
 
 static void send_offset_requests(struct query *q, const struct inventory *v, int64_t timestamp, GPtrArray *sent)
 {
     g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
     FOREACH_PARTITION (t, p, v) {
-        if (t->unknown.err != 0 || (timestamp == MAX_TIMESTAMP && p->end <= 0))
+        if (t->unknown.err != 0 || (timestamp == MAX_TIMESTAMP && p->end <= 0) ||
+                (timestamp == AT_TIME && (t->time_ms == 0 || p->end <= p->start)))
             continue;
         if (p->leader < 0) {
             query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
@@ -47,14 +56,24 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
         struct ListOffsetsRequest_ListOffsetsPartition *wanted =
                 wire_add(q->memory, body->Topics.items[body->Topics.n - 1].Partitions);
         wanted->PartitionIndex = p->id;
-        wanted->Timestamp = timestamp;
+        wanted->Timestamp = timestamp == AT_TIME ? t->time_ms : timestamp;
     }
     send_all(q, requests, v->whole, sent);
 }
 
 static int64_t *field_of(struct partition_info *p, int64_t timestamp)
 {
+    if (timestamp > 0)
+        return &p->at_time;
     return timestamp == LATEST ? &p->end : timestamp == EARLIEST ? &p->start : &p->last_write_ms;
+}
+
+static int64_t value_of(const struct partition_info *p, int64_t timestamp,
+        const struct ListOffsetsResponse_ListOffsetsPartitionResponse *told)
+{
+    if (timestamp > 0 && told->Offset < 0) /* every message is older */
+        return p->end;
+    return MAX(timestamp == MAX_TIMESTAMP ? told->Timestamp : told->Offset, UNKNOWN);
 }
 
 static void read_offsets(struct query *q, const struct inventory *v, Request *r)
@@ -69,13 +88,14 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
         WIRE_FOREACH (told, t->Partitions) {
             struct partition_info *p = topic_partition_info(topic, told->PartitionIndex);
             if (p && query_check(q, r, told->ErrorCode, "topic", t->Name))
-                *field_of(p, timestamp) = MAX(timestamp == MAX_TIMESTAMP ? told->Timestamp : told->Offset, UNKNOWN);
+                *field_of(p, timestamp) = value_of(p, timestamp, told);
         }
     }
     WIRE_FOREACH (t, request->Topics) {
         const struct topic_info *topic = inventory_topic(v, t->Name);
         WIRE_FOREACH (p, t->Partitions)
-            if (timestamp != MAX_TIMESTAMP && *field_of(topic_partition_info(topic, p->PartitionIndex), timestamp) < 0)
+            if ((timestamp == LATEST || timestamp == EARLIEST) &&
+                    *field_of(topic_partition_info(topic, p->PartitionIndex), timestamp) < 0)
                 query_fail(q, EPROTO, "broker %d returned no %s offset for %s-%d", r->broker,
                         timestamp == LATEST ? "end" : "start", t->Name, p->PartitionIndex);
     }
@@ -93,6 +113,8 @@ void live_offsets(struct query *q, struct inventory *v, unsigned which)
         read_offsets(q, v, sent->pdata[read++]);
     if (which & OFFSET_LAST_WRITE) /* it makes the broker read a batch, so only where there has been one */
         send_offset_requests(q, v, MAX_TIMESTAMP, sent);
+    if (which & OFFSET_AT_TIME)
+        send_offset_requests(q, v, AT_TIME, sent);
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
 }

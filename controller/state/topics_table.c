@@ -2,29 +2,6 @@
 #include "controller/state/files.h"
 #include "controller/state/groups.h"
 
-static int64_t count_messages(const struct topic_info *t)
-{
-    int64_t sum = 0;
-    WIRE_FOREACH (p, t->partitions) {
-        if (p->start < 0 || p->end < p->start)
-            return UNKNOWN;
-        sum = add_saturating(sum, p->end - p->start);
-    }
-    return t->unknown.err == 0 ? sum : UNKNOWN;
-}
-
-/* The newest may be in any partition that is not known to be empty. */
-static int64_t last_write_ms(const struct topic_info *t)
-{
-    int64_t newest = UNKNOWN;
-    WIRE_FOREACH (p, t->partitions) {
-        if (p->last_write_ms < 0 && (p->end < 0 || p->end != p->start))
-            return UNKNOWN;
-        newest = MAX(newest, p->last_write_ms);
-    }
-    return newest;
-}
-
 /* Topic -> how many groups use it. NULL: unknown. */
 static GHashTable *count_groups(struct query *q)
 {
@@ -59,8 +36,8 @@ void read_topics_table(struct query *q)
         bool counted = groups && t->unknown.err == 0; /* the offsets of a hidden topic are hidden too */
         append_field(q->text, t->name, " ");
         append_number(q->text, topic_bytes(q, &v, t), " ");
-        append_number(q->text, count_messages(t), " ");
-        append_time(q->text, last_write_ms(t), " ");
+        append_number(q->text, topic_messages(t), " ");
+        append_time(q->text, topic_last_write_ms(t), " ");
         append_number(q->text, counted ? GPOINTER_TO_INT(g_hash_table_lookup(groups, t->name)) : UNKNOWN, "\n");
     }
     query_tolerate(q, "sizes");
