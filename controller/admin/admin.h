@@ -8,6 +8,7 @@
  */
 #include "controller/admin/config_edit.h"
 #include "controller/admin/topic_index.h"
+#include "controller/admin/usage.h"
 #include "controller/kafka/acl.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
@@ -27,6 +28,12 @@ struct admin {
     struct undo_script *undo;
     bool live;  /* a write that cannot take effect is refused, and the others are recorded */
     bool guard; /* accidents are refused; only with `live` */
+
+    /* -o confirm (confirm.h) */
+    enum confirm_mode confirm;
+    struct held_writes *held;
+    struct usage_port usage;
+    struct review *review; /* of the request that is being planned; NULL: nothing is held */
 };
 
 /* ---- topics ---- */

@@ -18,6 +18,10 @@ void entity_update_clear(struct entity_update *u);
  * `op` set. */
 operation_step config_prepare, config_guard, config_check_for_znodes, config_put_znode;
 
+/* ---- config_review.c ---- */
+
+operation_step config_review;
+
 /* ---- config_undo.c ---- */
 
 /* The shell command that sets the key, or removes it (`value` NULL). */

@@ -3,8 +3,9 @@ admin_deps = [client_dep, config_dep, kafka_dep]
 libadmin = static_library('kafka_admin', files(
     'op_add_partitions.c', 'op_alter_acls.c', 'op_alter_config.c', 'op_create_topic.c', 'op_delete_topics.c',
     'op_elect_leaders.c', 'op_reassign.c',
-    'acl_advice.c', 'assign.c', 'config_edit.c', 'config_requests.c', 'config_undo.c', 'document.c', 'drain.c', 'hosted_rules.c',
-    'live_brokers.c', 'lookup.c', 'moves.c', 'notifications.c', 'placement.c', 'protected_keys.c', 'record.c', 'reread.c', 'runner.c',
-    'settings.c', 'topic_index.c', 'undo.c', 'undo_script.c', 'writer.c', 'znodes.c'),
+    'acl_advice.c', 'acl_review.c', 'assign.c', 'config_edit.c', 'config_requests.c', 'config_review.c', 'config_undo.c',
+    'confirm.c', 'document.c', 'drain.c', 'effective.c', 'fallback.c', 'held_writes.c', 'hosted_rules.c', 'live_brokers.c',
+    'lookup.c', 'moves.c', 'notifications.c', 'placement.c', 'protected_keys.c', 'record.c', 'reread.c', 'review.c',
+    'runner.c', 'settings.c', 'topic_index.c', 'undo.c', 'undo_script.c', 'usage.c', 'writer.c', 'znodes.c'),
     include_directories: root, dependencies: admin_deps)
 admin_dep = declare_dependency(link_with: libadmin, dependencies: admin_deps)

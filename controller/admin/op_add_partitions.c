@@ -1,4 +1,5 @@
 /* Adding partitions to a topic. */
+#include "controller/admin/effective.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/znodes.h"
@@ -28,6 +29,50 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }
 
+static guint count_after(const struct add_partitions *op)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    return topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
+}
+
+static void review_compaction(const struct admin *a, const char *topic)
+{
+    g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
+    g_autoptr(Effective) e = effective_new(a, NULL, NULL);
+    __attribute__((cleanup(usage_clear))) struct usage u;
+    usage_init(&u, USAGE_READERS);
+    if (admin_refresh(a, path, &unread) == 0 && !effective_has_policy(e, topic, "compact"))
+        return;
+    const struct topic_usage *t = usage_add(&u, topic);
+    usage_read(a, &u);
+    if (t->empty)
+        return;
+    g_autofree char *messages = usage_messages(&u, t->messages), *readers = usage_readers(t->groups);
+    review_loss(a->review, "keys will map to other partitions, and the topic %s compacted and has %s; %s",
+            unread || effective_unknown(e) ? "may be" : "is", messages, readers);
+    usage_explain(&u, a->review);
+    review_bind(a->review, "whether the topic is compacted and has messages", "%s", topic);
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct add_partitions *op = state;
+    guint present = topic_count_partitions(a->mirror, op->topic), count = count_after(op);
+    g_autofree char *path = path_join("/brokers/topics", op->topic);
+    g_autofree char *term = g_strconcat("the number of partitions of ", op->topic, NULL);
+    review_claim(a->review, path, NULL);
+    review_bind_topic(a, op->topic);
+    review_bind(a->review, term, "%u %u", present, count);
+    if (count <= present)
+        return;
+    review_change(a->review, "partitions of %s %u -> %u", op->topic, present, count);
+    if (present > 0 && lookup_is_internal(op->topic))
+        review_loss(a->review, "keys will map to other partitions, so after a restart Kafka may no longer find "
+                               "committed offsets or transactions in this internal topic");
+    else if (present > 0)
+        review_compaction(a, op->topic);
+}
+
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_comment(plan, NULL, "partitions cannot be removed");
@@ -41,13 +86,13 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
             op->seen);
 }
 
-static void send_request(const struct admin *a, void *state, struct plan *plan)
+static void request_partitions(const struct admin *a, const struct add_partitions *op, bool apply, struct plan *plan)
 {
-    const struct add_partitions *op = state;
     g_autoptr(TopicAssignment) t = NULL;
     guint present = topic_count_partitions(a->mirror, op->topic);
     if (present == 0) { /* only the mount has the topic so far */
-        topic_send_creation(a, &(struct create_topic){.name = op->topic, .assignment = op->assignment}, NULL, plan);
+        topic_send_creation(
+                a, &(struct create_topic){.name = op->topic, .assignment = op->assignment}, NULL, apply, plan);
         return;
     }
     guint count = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
@@ -57,6 +102,7 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
     struct CreatePartitionsRequest *body = r->body;
     struct CreatePartitionsRequest_CreatePartitionsTopic *topic = wire_add(r->memory, body->Topics);
     body->TimeoutMs = writer_timeout_ms(a);
+    body->ValidateOnly = !apply;
     topic->Name = op->topic;
     topic->Count = (int32_t)count;
     topic->Assignments.n = t ? 0 : -1;
@@ -65,13 +111,30 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
         *wire_add(r->memory, topic->Assignments) = (struct CreatePartitionsRequest_CreatePartitionsAssignment){
                 {.items = replicas->id, .n = (int32_t)replicas->n}};
     }
+    if (!apply) {
+        writer_validate(a, TO_CONTROLLER, r, plan);
+        return;
+    }
     writer_send(a, TO_CONTROLLER, r, 1, NULL, plan);
     topic_await_partitions(a, op->topic, count, plan);
 }
 
+static void send_request(const struct admin *a, void *state, struct plan *plan)
+{
+    request_partitions(a, state, /* apply= */ true, plan);
+}
+
+static void rehearse(const struct admin *a, void *state, struct plan *plan)
+{
+    request_partitions(a, state, /* apply= */ false, plan);
+}
+
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret)
 {
-    static const struct operation type = {
-            .prepare = prepare, .znodes.execute = put_znode, .requests.execute = send_request, .undo = undo};
+    static const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes.execute = put_znode,
+            .requests = {.execute = send_request, .rehearse = rehearse},
+            .undo = undo};
     admin_run(a, &type, (void *)op, ret);
 }

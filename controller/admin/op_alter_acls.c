@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/acl_advice.h"
+#include "controller/admin/acl_review.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/admin/znodes.h"
@@ -179,6 +180,12 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     plan->final = !bytes_equal(u->node.shown, u->node.now);
 }
 
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct acl_update *u = state;
+    acl_review(a, u->resource, u->before, u->after);
+}
+
 /* ---- as znodes ---- */
 
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
@@ -275,8 +282,9 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
 {
     static const struct operation type = {.prepare = prepare,
             .guard = guard,
+            .review = review,
             .znodes.execute = put_znodes,
-            .requests = {check_for_requests, send_requests},
+            .requests = {.validate = check_for_requests, .execute = send_requests},
             .undo = undo};
     struct acl_update u = {.op = op, .resource = &op->resource, .path = acl_path(&op->resource)};
     u.name = resource_real_name(&a->dialect, op->resource.name);

@@ -113,7 +113,7 @@ void config_prepare(const struct admin *a, void *state, struct plan *plan)
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
-    if (u->op->validate_only)
+    if (u->op->validate_only && !a->review)
         config_prepare(a, u, plan);
     else if (tree_node_reread(a, u->op->path, &u->node, plan))
         merge(a, u, plan);
@@ -316,23 +316,28 @@ static int32_t addressee(const struct entity_update *u)
 }
 
 /* Sends the keys that are no credentials. */
-static void send_settings(const struct admin *a, const struct entity_update *u, struct plan *plan)
+static void send_settings(const struct admin *a, const struct entity_update *u, bool apply, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = keys_to_send(u);
     for (guint i = keys->len; i-- > 0;)
         if (scram_mechanism(u, keys->pdata[i]))
             g_ptr_array_remove_index(keys, i);
-    g_autoptr(Request) r = proposal_request(&(struct proposal){&u->entity, keys, u->after, !u->op->validate_only});
+    g_autoptr(Request) r = proposal_request(&(struct proposal){&u->entity, keys, u->after, apply});
     int32_t broker = addressee(u);
     if (keys->len == 0)
         return;
     if (broker != TO_CONTROLLER && !lookup_is_registered(a->mirror, broker))
         plan_refuse(
                 plan, ENOENT, "broker %d is not running, and its settings can be changed only while it runs", broker);
-    else if (u->op->validate_only)
-        writer_validate(a, broker, r, plan);
-    else
+    else if (apply)
         writer_send(a, broker, r, 1, NULL, plan);
+    else
+        writer_validate(a, broker, r, plan);
+}
+
+static void rehearse(const struct admin *a, void *state, struct plan *plan)
+{
+    send_settings(a, state, /* apply= */ false, plan);
 }
 
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
@@ -353,7 +358,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         check_key(a, u, keys->pdata[i], plan);
     if (u->op->validate_only && plan->type == PLAN_TXN)
-        send_settings(a, u, plan);
+        rehearse(a, u, plan);
     if (u->op->validate_only && plan->type == PLAN_TXN)
         plan->type = PLAN_NOTHING;
 }
@@ -390,7 +395,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
-    send_settings(a, u, plan);
+    send_settings(a, u, /* apply= */ true, plan);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         if (scram_mechanism(u, keys->pdata[i]) && g_hash_table_contains(u->before, keys->pdata[i]))
             delete_credential(a, u, scram_mechanism(u, keys->pdata[i]), plan);
@@ -404,8 +409,9 @@ void admin_alter_config(const struct admin *a, const struct alter_config *op, st
 {
     static const struct operation type = {.prepare = prepare,
             .guard = config_guard,
-            .znodes = {check_for_znodes, config_put_znode},
-            .requests = {check_for_requests, send_requests},
+            .review = config_review,
+            .znodes = {.validate = check_for_znodes, .execute = config_put_znode},
+            .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
             .undo = config_undo};
     struct entity_update u = {.op = op};
     admin_run(a, &type, &u, ret);

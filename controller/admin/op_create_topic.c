@@ -6,6 +6,7 @@
 #include "controller/admin/undo.h"
 #include "controller/admin/znodes.h"
 #include "controller/config/value.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 struct creation {
@@ -62,6 +63,32 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     struct creation *c = state;
     if (c->op->config)
         config_guard(a, &c->config, plan);
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct creation *c = state;
+    const struct create_topic *op = c->op;
+    g_autoptr(TopicAssignment) t = NULL;
+    guint partitions = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->partitions;
+    int64_t factor = t && partitions > 0
+                             ? (int64_t)g_array_index(t->partitions, struct partition_assignment, 0).replicas->n
+                             : op->replication_factor;
+    g_autofree char *path = path_join("/brokers/topics", op->name);
+    g_autoptr(GPtrArray) keys = c->config.after ? text_sorted_keys(c->config.after) : g_ptr_array_new();
+    g_autoptr(GString) text = g_string_new(NULL);
+    if (partitions == 0 && plan->carried_out) /* only the mount gets a directory */
+        return;
+    g_string_printf(text, "creates topic %s with %u partition%s", op->name, partitions, partitions == 1 ? "" : "s");
+    if (factor > 0)
+        g_string_append_printf(text, ", replication factor %" G_GINT64_FORMAT, factor);
+    for (guint i = 0; i < keys->len; i++)
+        g_string_append_printf(text, ", %s=%s", text_clip(keys->pdata[i]),
+                text_clip(g_hash_table_lookup(c->config.after, keys->pdata[i])));
+    review_claim(a->review, path, NULL);
+    review_bind_topic(a, op->name);
+    review_bind(a->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");
+    review_change(a->review, "%s", text->str);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -201,11 +228,14 @@ static void add_topic(
                 (struct CreateTopicsRequest_CreatableTopicConfig){k->data, g_hash_table_lookup(config, k->data)};
 }
 
-void topic_send_creation(const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan)
+void topic_send_creation(
+        const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = NULL;
     g_autofree char *path = path_join("/brokers/topics", op->name);
     guint partitions = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->partitions;
+    if (partitions == 0 && !apply)
+        return;
     if (partitions == 0) { /* Kafka has no such topic, so only the mount gets the directory */
         if (topic_count_partitions(a->mirror, op->name) > 0)
             plan_refuse(plan, EEXIST, "topic %s already exists", op->name);
@@ -221,8 +251,14 @@ void topic_send_creation(const struct admin *a, const struct create_topic *op, G
         asked.replication_factor = replication_factor(a, op, plan);
     if (plan->type != PLAN_TXN)
         return;
-    g_autoptr(Request) r = request_new(&CreateTopicsRequest_message, !t && asked.replication_factor == 0 ? 4 : 0);
+    int min_version = !t && asked.replication_factor == 0 ? 4 : apply ? 0 : /* older ones would create it */ 1;
+    g_autoptr(Request) r = request_new(&CreateTopicsRequest_message, min_version);
     add_topic(r, &asked, t, config);
+    if (!apply) {
+        ((struct CreateTopicsRequest *)r->body)->validateOnly = true;
+        writer_validate(a, TO_CONTROLLER, r, plan);
+        return;
+    }
     for (int tries = 0; again;) {
         ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
         g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);
@@ -237,15 +273,22 @@ void topic_send_creation(const struct admin *a, const struct create_topic *op, G
 static void send_request(const struct admin *a, void *state, struct plan *plan)
 {
     const struct creation *c = state;
-    topic_send_creation(a, c->op, c->config.after, plan);
+    topic_send_creation(a, c->op, c->config.after, /* apply= */ true, plan);
+}
+
+static void rehearse(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct creation *c = state;
+    topic_send_creation(a, c->op, c->config.after, /* apply= */ false, plan);
 }
 
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret)
 {
     static const struct operation type = {.prepare = prepare,
             .guard = guard,
-            .znodes = {check_for_znodes, put_znodes},
-            .requests.execute = send_request,
+            .review = review,
+            .znodes = {.validate = check_for_znodes, .execute = put_znodes},
+            .requests = {.execute = send_request, .rehearse = rehearse},
             .undo = undo};
     g_autofree char *path = path_join("/config/topics", op->name);
     const struct alter_config alter = {.path = path, .scope = op->scope, .edits = op->config, .broker = op->broker};

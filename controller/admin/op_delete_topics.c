@@ -8,15 +8,81 @@
 
 enum { PROBE_MS = 4000 };
 
+struct deletion {
+    const char *name;
+    struct topic_assignment *topic; /* NULL: it does not exist */
+    enum { DUE, FAILED, DELETED } state;
+};
+
+struct deletions {
+    const struct delete_topics *op;
+    char *part;     /* of the tree, that has them all */
+    GPtrArray *all; /* struct deletion; only for requests */
+};
+
+static void deletion_free(void *item)
+{
+    topic_assignment_free(((struct deletion *)item)->topic);
+    g_free(item);
+}
+
 static void guard(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct delete_topics *op = state;
+    const struct delete_topics *op = ((struct deletions *)state)->op;
     for (size_t i = 0; i < op->n && plan->type == PLAN_TXN; i++)
         if (lookup_is_internal(op->names[i]))
             plan_refuse(plan, EPERM,
                     "%s is an internal topic of Kafka. To delete it, mount with -o noguard and run: mkdir "
                     "admin/delete_topics/%s",
                     op->names[i], op->names[i]);
+}
+
+static void tell_loss(const struct admin *a, const struct usage *u, const struct topic_usage *t)
+{
+    bool unread = t->groups && t->groups->len == 0;
+    g_autofree char *messages = usage_messages(u, t->messages), *readers = usage_readers(t->groups);
+    g_autofree char *of_messages = g_strdup_printf("whether topic %s has messages", t->name);
+    g_autofree char *of_groups = g_strdup_printf("whether groups use topic %s", t->name);
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_string_printf(text, "deletes %s with %s", t->name, messages);
+    if (t->bytes >= 0)
+        g_string_append_printf(text, ", %" G_GINT64_FORMAT " bytes in all replicas", t->bytes);
+    else if (!u->hosted)
+        g_string_append(text, ", size unknown");
+    if (!t->empty && !u->hosted)
+        g_string_append_printf(text, ", last write %s", t->last_write ? t->last_write : "unknown");
+    (t->empty && unread ? review_change : review_loss)(a->review, "%s, %s", text->str, readers);
+    if (!t->empty)
+        review_bind(a->review, of_messages, "yes");
+    if (!unread)
+        review_bind(a->review, of_groups, "yes");
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct deletions *d = state;
+    __attribute__((cleanup(usage_clear))) struct usage u;
+    usage_init(&u, USAGE_ALL);
+    int err = a->executor->refresh ? a->executor->refresh(a) : 0;
+    if (err != 0)
+        plan_refuse(plan, err, "cannot read the current state of the topics");
+    if (err != 0 || !admin_reread(a, d->part, plan))
+        return;
+    for (size_t i = 0; i < d->op->n; i++) {
+        const char *name = d->op->names[i];
+        g_autofree char *marker = path_join("/admin/delete_topics", name);
+        review_claim(a->review, marker, NULL);
+        review_bind(a->review, marker + 1, "marked");
+        review_bind_topic(a, name);
+        if (topic_may_have_messages(a, name))
+            usage_add(&u, name);
+        else if (!plan->carried_out)
+            review_change(a->review, "marks %s, which has no partitions, for deletion", name);
+    }
+    usage_read(a, &u);
+    for (guint i = 0; i < u.topics->len; i++)
+        tell_loss(a, &u, &g_array_index(u.topics, struct topic_usage, i));
+    usage_explain(&u, a->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -28,7 +94,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct delete_topics *op = state;
+    const struct delete_topics *op = ((struct deletions *)state)->op;
     if (!a->live)
         return;
     for (size_t i = 0; i < op->n; i++)
@@ -42,7 +108,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
 
 static void put_markers(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct delete_topics *op = state;
+    const struct delete_topics *op = ((struct deletions *)state)->op;
     plan->plan_again = false;
     plan->txn->makes_room = true;
     for (size_t i = 0; i < op->n; i++) {
@@ -52,18 +118,6 @@ static void put_markers(const struct admin *a, void *state, struct plan *plan)
 }
 
 /* ---- as DeleteTopics; by id, so that a request that arrives late spares a new topic of the same name ---- */
-
-struct deletion {
-    const char *name;
-    struct topic_assignment *topic; /* NULL: it does not exist */
-    enum { DUE, FAILED, DELETED } state;
-};
-
-static void deletion_free(void *item)
-{
-    topic_assignment_free(((struct deletion *)item)->topic);
-    g_free(item);
-}
 
 static bool is_replaced(const struct topic_assignment *old, const struct topic_assignment *now)
 {
@@ -191,17 +245,23 @@ static bool shows_deletions(struct mirror *m, const void *arg)
     return true;
 }
 
+/* Before anything reads the tree again. */
+static void note_shown(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct deletions *all = state;
+    for (size_t i = 0; i < all->op->n; i++) {
+        const char *name = all->op->names[i];
+        const struct deletion d = {name, topic_assignment_read(a->mirror, name, NULL), DUE};
+        g_ptr_array_add(all->all, g_memdup2(&d, sizeof d));
+    }
+}
+
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct delete_topics *op = state;
-    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);
+    const GPtrArray *all = ((struct deletions *)state)->all;
+    const char *path = ((struct deletions *)state)->part;
     g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
-    g_autofree char *path = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
-    for (size_t i = 0; i < op->n; i++) {
-        const struct deletion d = {op->names[i], topic_assignment_read(a->mirror, op->names[i], NULL), DUE};
-        g_ptr_array_add(all, g_memdup2(&d, sizeof d));
-    }
-    bool due = admin_reread(a, path, plan);
+    bool due = a->review || admin_reread(a, path, plan); /* only the topics that were reviewed may go */
     for (guint i = 0; due && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
         resolve(a, d, plan);
@@ -221,7 +281,12 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
 
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret)
 {
-    static const struct operation type = {
-            .guard = guard, .znodes = {check_for_znodes, put_markers}, .requests.execute = send_requests, .undo = undo};
-    admin_run(a, &type, (void *)op, ret);
+    static const struct operation type = {.guard = guard,
+            .review = review,
+            .znodes = {.validate = check_for_znodes, .execute = put_markers},
+            .requests = {.validate = note_shown, .execute = send_requests},
+            .undo = undo};
+    g_autofree char *part = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
+    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);
+    admin_run(a, &type, &(struct deletions){op, part, all}, ret);
 }

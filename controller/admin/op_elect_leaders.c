@@ -21,6 +21,20 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     }
 }
 
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const GArray *partitions = state;
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (guint i = 0; i < partitions->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
+        g_string_append_printf(names, "%s%s-%d", i > 0 ? ", " : "", e->topic, e->partition);
+    }
+    review_claim(a->review, PREFERRED_ELECTION, NULL);
+    review_bind(a->review, "the partitions of the election", "%s", names->str);
+    if (partitions->len > 0)
+        review_change(a->review, "elects the preferred leaders of %s", names->str);
+}
+
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_comment(plan, NULL, "an election cannot be reverted");
@@ -87,7 +101,10 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
 
 void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitions, struct plan *ret)
 {
-    static const struct operation type = {
-            .prepare = prepare, .znodes.execute = put_znode, .requests.execute = send_request, .undo = undo};
+    static const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes.execute = put_znode,
+            .requests.execute = send_request,
+            .undo = undo};
     admin_run(a, &type, (void *)partitions, ret);
 }

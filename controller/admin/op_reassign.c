@@ -19,10 +19,10 @@ struct batch {
     GArray *moves;            /* struct move */
     GPtrArray *missing;       /* the names of topics that do not exist */
     char *default_min_isr;    /* NULL: not asked yet */
-    unsigned rereads;
-    bool kafka4;             /* the controller may run it; known only where it matters */
-    bool lists_fenced;       /* the tree has all registered brokers; likewise */
-    const char *clean_topic; /* the last one that was found to forbid unclean elections */
+    GHashTable *reread;       /* the topics whose config has been read again */
+    bool kafka4;              /* the controller may run it; known only where it matters */
+    bool lists_fenced;        /* the tree has all registered brokers; likewise */
+    const char *clean_topic;  /* the last one that was found to forbid unclean elections */
 };
 
 static void clear_move(void *item)
@@ -62,8 +62,10 @@ static int64_t min_in_sync(const struct admin *a, struct batch *b, const char *t
 {
     enum { MAX_REREADS = 20 };
     g_autofree char *path = path_join("/config/topics", topic);
-    if (lowers && b->rereads++ < MAX_REREADS)
+    if (lowers && !g_hash_table_contains(b->reread, topic) && g_hash_table_size(b->reread) < MAX_REREADS)
         admin_refresh(a, path, NULL);
+    if (lowers)
+        g_hash_table_add(b->reread, (char *)topic);
     g_autoptr(Bytes) data = lookup_data(a->mirror, path);
     g_autoptr(GHashTable) config = config_pairs(data);
     const char *own = g_hash_table_lookup(config, MIN_ISR);
@@ -206,6 +208,54 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         guard_in_sync(a, m, partition_of(a, b, m), plan);
         if (plan->type == PLAN_TXN)
             guard_offline(a, b, m, plan);
+    }
+}
+
+/* Of the replicas that the partition had before a move, and those that it is moving to, the smaller number. */
+static uint32_t assured_factor(const struct partition_assignment *p)
+{
+    return p->replicas->n - MAX(p->adding->n, p->removing->n);
+}
+
+static void review_move(const struct admin *a, struct batch *b, const struct move *m)
+{
+    const struct partition_assignment *p = partition_of(a, b, m);
+    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
+    g_autoptr(GString) now = g_string_new(NULL), then = g_string_new(NULL);
+    g_autofree char *name = partition_name(m->topic, m->partition), *term = g_strconcat("the replicas of ", name, NULL);
+    bool lowers = !m->cancels && m->target->n < assured_factor(p);
+    json_append_ids(now, target);
+    json_append_ids(then, m->target);
+    review_bind(a->review, term, "%s %s %d", now->str, then->str, lowers);
+    if (has_target(p, m->target))
+        return;
+    if (!lowers) {
+        review_change(a->review, "%s %s -> %s", name, now->str, then->str);
+        return;
+    }
+    int64_t needed = min_in_sync(a, b, m->topic, /* lowers= */ true);
+    g_autofree char *min_isr = needed > 0 ? g_strdup_printf("%" G_GINT64_FORMAT, needed) : g_strdup("unknown");
+    g_autofree char *of_min_isr = g_strconcat(MIN_ISR " of topic ", m->topic, NULL);
+    review_bind(a->review, of_min_isr, "%s", min_isr);
+    review_loss(a->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s%s", name, now->str, then->str,
+            target->n, m->target->n, min_isr, m->target->n < needed ? ", which it cannot meet" : "");
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        if (g_hash_table_add(topics, (char *)m->topic)) {
+            review_claim(a->review, REASSIGN_PARTITIONS, m->topic);
+            review_bind_topic(a, m->topic);
+        }
+        review_move(a, b, m);
+    }
+    if (!b->asked) {
+        review_bind(a->review, "whether it cancels all moves", "yes");
+        review_change(a->review, "cancels the reassignment");
     }
 }
 
@@ -481,13 +531,15 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
 {
     static const struct operation type = {.prepare = prepare,
             .guard = guard,
-            .znodes = {check_for_znodes, put_znode},
-            .requests = {check_for_requests, send_requests},
+            .review = review,
+            .znodes = {.validate = check_for_znodes, .execute = put_znode, .acts_at_once = true},
+            .requests = {.validate = check_for_requests, .execute = send_requests},
             .undo = undo};
     struct batch b = {.asked = entries,
             .topics = topic_cache_new(),
             .moves = g_array_new(FALSE, FALSE, sizeof(struct move)),
-            .missing = g_ptr_array_new()};
+            .missing = g_ptr_array_new(),
+            .reread = g_hash_table_new(g_str_hash, g_str_equal)};
     g_array_set_clear_func(b.moves, clear_move);
     admin_run(a, &type, &b, ret);
     tree_node_clear(&b.listing);
@@ -495,5 +547,6 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
     g_hash_table_unref(b.topics);
     g_array_unref(b.moves);
     g_ptr_array_unref(b.missing);
+    g_hash_table_unref(b.reread);
     g_free(b.default_min_isr);
 }

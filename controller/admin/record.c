@@ -53,16 +53,17 @@ static void write_out(const struct record *r, enum txn_fate fate)
     g_autoptr(GPtrArray) lines = describe(r, fate);
     g_autoptr(GString) script = g_string_new("\n");
     const char *command = strlen(r->command) <= MAX_COMMAND ? r->command : "see .state/undo";
+    g_autofree char *consent = r->confirmed ? g_strdup_printf(", confirmed by user %u", (unsigned)r->confirmer) : NULL;
     for (guint i = 0; i < lines->len; i++) {
         bool last = i + 1 == lines->len;
         g_autofree char *heading = undo_comment_line(lines->pdata[i]);
-        g_autofree char *line = g_strdup_printf("user %u %s%s%s", (unsigned)r->user, (char *)lines->pdata[i],
-                last ? "; what undoes it: " : "", last ? command : "");
-        journal_record(r->admin->events, line);
+        g_autofree char *line = g_strdup_printf("user %u %s%s%s%s", (unsigned)r->user, (char *)lines->pdata[i],
+                consent ? consent : "", last ? "; what undoes it: " : "", last ? command : "");
+        journal_record(r->events, line);
         g_string_append(script, heading);
     }
     if (lines->len > 0)
-        undo_script_add(r->admin->undo, r->kind, g_string_append(script, r->steps)->str);
+        undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str);
 }
 
 static void end(struct plan_record *base, enum txn_fate fate)
@@ -81,7 +82,10 @@ struct record *record_begin(const struct admin *a, struct plan *plan)
 {
     struct record *r = g_new(struct record, 1);
     *r = (struct record){.base.end = end,
-            .admin = a,
+            .events = a->events,
+            .undo = a->undo,
+            .confirmed = a->review && a->review->confirmed,
+            .confirmer = a->review ? a->review->confirmer : 0,
             .changes = g_ptr_array_new_with_free_func(g_free),
             .done = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .unknown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};

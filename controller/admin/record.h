@@ -8,8 +8,11 @@
 
 struct record {
     struct plan_record base; /* first */
-    const struct admin *admin;
+    struct journal *events;
+    struct undo_script *undo;
     uid_t user;
+    bool confirmed; /* it was held */
+    uid_t confirmer;
     GPtrArray *changes;         /* char*, such as "created /brokers/topics/orders" */
     GHashTable *done, *unknown; /* sets of the names of topics or partitions */
     bool sent;                  /* the operation has worked outside the plan's transaction */

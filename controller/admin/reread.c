@@ -2,6 +2,8 @@
 
 #include "controller/admin/lookup.h"
 #include "controller/admin/record.h"
+#include "controller/client/messages.h"
+#include "controller/config/dynamic_broker.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
@@ -74,6 +76,35 @@ int admin_unknown(const struct admin *a, const char *part, const char *path, con
 {
     int err = admin_refresh(a, part, ret_why);
     return err != 0 || !a->executor->polled ? err : admin_unreadable(a->mirror, path, what, ret_why);
+}
+
+GHashTable *admin_reread_overrides(
+        const struct admin *a, const GPtrArray *topics, const char *const *keys, char **ret_why)
+{
+    const struct polled_cluster *polled = a->executor->polled;
+    if (!polled)
+        return NULL;
+    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
+    g_autoptr(Request) r = request_new(&DescribeConfigsRequest_message, /* the first with sources */ 1);
+    for (guint i = 0; i < topics->len; i++)
+        describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], keys);
+    r->question.timeout_ms = (int)MAX(polled->deadline_ms - monotonic_ms(), 1);
+    request_send_to(r, a->executor->client, a->mirror, polled->broker);
+    const struct DescribeConfigsResponse *response = request_await_response(r);
+    for (int32_t i = 0; response && i < response->Results.n; i++) {
+        const struct DescribeConfigsResponse_DescribeConfigsResult *result = &response->Results.items[i];
+        if (result->ErrorCode != KERR_NONE)
+            continue;
+        GHashTable *pairs = config_pairs(NULL);
+        WIRE_FOREACH (entry, result->Configs)
+            if (entry->ConfigSource == SOURCE_TOPIC && entry->Value)
+                g_hash_table_replace(pairs, g_strdup(entry->Name), g_strdup(entry->Value));
+        g_hash_table_replace(all, g_strdup(result->ResourceName), pairs);
+    }
+    if (g_hash_table_size(all) < topics->len)
+        explain(0, ret_why, "the cluster has not told the config of every topic%s%s", response ? "" : ": ",
+                response ? "" : r->why);
+    return all;
 }
 
 static void find_controller(const void *admin)

@@ -25,6 +25,11 @@ int admin_unreadable(struct mirror *m, const char *path, const char *what, char 
 /* The same after reading `part` of a polled tree again. Always 0 for any other tree. */
 int admin_unknown(const struct admin *a, const char *part, const char *path, const char *what, char **ret_why);
 
+/* A polled tree reads topics' configs slowly. This asks for `keys` (ended by NULL) of all `topics` (char*) at once, and
+ * returns topic -> its overrides (char* -> char*), without those that are not told. NULL: the tree is current. */
+GHashTable *admin_reread_overrides(
+        const struct admin *a, const GPtrArray *topics, const char *const *keys, char **ret_why);
+
 /* For the requests of the running operation. */
 struct route admin_route(const struct admin *a, int32_t broker);
 

@@ -22,6 +22,18 @@ static void log_warnings(const struct admin *a, const char *warnings)
         journal_error(a->errors, 0, "/", "%s", *line);
 }
 
+/* Stops what would take effect before confirm.c sees the plan. */
+static void review(const struct admin *a, const struct operation *type, const struct operation_way *way, void *op,
+        struct plan *plan)
+{
+    type->review(a, op, plan);
+    if (plan->type != PLAN_TXN || !(plan->carried_out || way->acts_at_once) || !review_stops(a->review))
+        return;
+    a->review->stopped = a->review->confirmed || run_step(way->rehearse, a, op, plan);
+    if (a->review->stopped)
+        plan_refuse_with(plan, EPERM, NULL);
+}
+
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
     bool by_requests = a->executor->polled != NULL;
@@ -32,8 +44,12 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
     plan->carried_out = by_requests;
     if (!way->execute)
         plan_refuse(plan, EPERM, "this source does not support the operation");
-    if (!way->execute || !run_step(type->prepare, a, op, plan) ||
-            !run_step(a->guard ? type->guard : NULL, a, op, plan) || !run_step(way->validate, a, op, plan))
+    if (!way->execute || !run_step(type->prepare, a, op, plan) || !run_step(a->guard ? type->guard : NULL, a, op, plan))
+        return;
+    run_step(way->validate, a, op, plan);
+    if (a->review && plan->type != PLAN_REFUSE)
+        review(a, type, way, op, plan);
+    if (plan->type != PLAN_TXN)
         return;
     if (!a->live) {
         way->execute(a, op, plan);

@@ -1,7 +1,7 @@
 #pragma once
 /*
  * Runs an admin operation, and decides its outcome: done, partly done, unknown or refused. Each operation is one
- * op_*.c file with one struct operation. Its steps run in the order of the members.
+ * op_*.c file with one struct operation. Its steps are prepare, guard, validate, review, undo and execute.
  */
 #include "controller/admin/executor.h"
 
@@ -12,11 +12,16 @@ typedef void operation_step(const struct admin *a, void *op, struct plan *plan);
 struct operation_way {
     operation_step *validate; /* what only this kind checks; may be NULL */
     operation_step *execute;  /* NULL: the operation is refused there */
+    operation_step *rehearse; /* lets the cluster validate a write that is about to be held; may be NULL */
+    bool acts_at_once;        /* `execute` may work outside the transaction, as requests always do */
 };
 
 struct operation {
     operation_step *prepare; /* reads the current state, and validates against it; may be NULL */
     operation_step *guard;   /* only with admin.guard; may be NULL */
+    /* Only with admin.review, after `validate`: tells it what would change and what would be lost. It also runs for
+     * PLAN_NOTHING, and leaves the plan as it is unless the current state cannot be read. */
+    operation_step *review;
     /* The first adds to the plan's transaction. The second sends requests (writer.h). */
     struct operation_way znodes, requests;
     /* Only with admin.live (undo.h). It runs before `execute`, and again if that has done only a part. */

@@ -10,5 +10,6 @@ void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assig
 struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment);
 guint topic_count_partitions(struct mirror *m, const char *topic);
 void topic_await_partitions(const struct admin *a, const char *topic, guint partitions, struct plan *plan);
-/* Sends CreateTopics. `config` (char* -> char*) may be NULL. */
-void topic_send_creation(const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan);
+/* Sends CreateTopics. `config` (char* -> char*) may be NULL. Without `apply` the cluster only validates it. */
+void topic_send_creation(
+        const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan);

@@ -26,7 +26,7 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
     g_autoptr(GArray) edits = config_edits_new();
     char *why = NULL;
-    int err = r->type == REQ_APPEND ? config_text_line(&a->admin.dialect, r->path, stored,
+    int err = r->type == REQ_APPEND ? config_text_appended(&a->admin.dialect, r->path, stored,
                                               a->admin.executor->judges_values, r->value, edits, &why)
                                     : config_text_whole(&a->admin.dialect, r->path, stored,
                                               a->admin.executor->judges_values, r->value, edits, &document, &why);

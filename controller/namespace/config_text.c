@@ -310,20 +310,30 @@ int config_text_whole(const struct dialect *d, const char *path, const struct by
     return err;
 }
 
-int config_text_line(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
-        const struct bytes *line, GArray *edits, char **ret_why)
+static void remove_edit(GArray *edits, const char *key)
+{
+    for (guint i = edits->len; key && i-- > 0;)
+        if (strcmp(g_array_index(edits, struct config_edit, i).key, key) == 0)
+            g_array_remove_index(edits, i);
+}
+
+int config_text_appended(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
+        const struct bytes *lines, GArray *edits, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
-    __attribute__((cleanup(line_clear))) struct line l = {0};
-    size_t len = without_newline(line);
-    if (memchr(line->data, '\n', len))
-        return explain(EINVAL, ret_why, "`>>` takes one line at a time");
+    const char *text = lines->data, *end = text + lines->len;
     int err = target_init(d, &t, path, stored, cluster_judges, ret_why);
-    if (err == 0)
-        err = split_line(line->data, len, /* ended= */ true, t.quote, &l, ret_why);
-    if (err == 0 && l.key)
-        err = check_pair(&t, &l, ret_why);
-    if (err == 0)
-        add_line(edits, &l);
+    while (err == 0 && text < end) {
+        __attribute__((cleanup(line_clear))) struct line l = {0};
+        const char *newline = memchr(text, '\n', (size_t)(end - text)), *stop = newline ? newline : end;
+        err = split_line(text, (size_t)(stop - text), /* ended= */ true, t.quote, &l, ret_why);
+        if (err == 0 && l.key)
+            err = check_pair(&t, &l, ret_why);
+        if (err == 0) {
+            remove_edit(edits, l.key);
+            add_line(edits, &l);
+        }
+        text = newline ? newline + 1 : end;
+    }
     return err;
 }

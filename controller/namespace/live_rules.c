@@ -176,6 +176,14 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     return true;
 }
 
+bool live_rules_need_noguard(const struct admin *a, const struct op *op)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    struct admin guarded = *a;
+    guarded.guard = true;
+    return !a->guard && !live_rules_is_foreign(op->path) && refuse_op(&guarded, op, &plan);
+}
+
 void live_rules_apply(const struct admin *a, struct plan *plan)
 {
     for (size_t i = 0; i < plan->txn->n_ops; i++) {

@@ -9,3 +9,5 @@
 void live_rules_apply(const struct admin *a, struct plan *plan);
 /* Is this a node that neither the brokers nor the controller read? */
 bool live_rules_is_foreign(const char *path);
+/* Is this edit accepted only because the guards are off? */
+bool live_rules_need_noguard(const struct admin *a, const struct op *op);

@@ -98,6 +98,35 @@ static void undo(const struct admin *a, void *raw, struct plan *plan)
             undo_op(a->mirror, &plan->txn->ops[i], *(bool *)raw, plan);
 }
 
+static void review_op(const struct admin *a, const struct op *op)
+{
+    static const char *const verbs[] = {[OP_CREATE] = "creates", [OP_SET] = "changes", [OP_DELETE] = "removes"};
+    g_autoptr(Bytes) old = lookup_data(a->mirror, op->path);
+    const struct bytes *sides[] = {old, op->data};
+    for (size_t i = 0; i < G_N_ELEMENTS(sides); i++) {
+        g_autofree char *digest =
+                sides[i] ? g_compute_checksum_for_data(G_CHECKSUM_SHA256, (const guchar *)sides[i]->data, sides[i]->len)
+                         : NULL;
+        review_bind(a->review, op->path + 1, "%d %s", op->type, digest ? digest : "null");
+    }
+    if (!(op->flags & CREATE_SEQUENTIAL))
+        review_claim(a->review, op->path, NULL);
+    if (op->type == OP_SET && bytes_equal(old, op->data))
+        return;
+    bool shown = op->data && op->data->len > 0 && !kafka_sensitive(NULL, op->path);
+    review_change(a->review, "%s %s%s%s", verbs[op->type], op->path + 1, shown ? ": " : "",
+            shown ? text_clip(op->data->data) : "");
+    if (live_rules_need_noguard(a, op))
+        review_loss(a->review, "its effect on Kafka is unknown");
+}
+
+static void review(const struct admin *a, void *raw, struct plan *plan)
+{
+    for (size_t i = 0; !plan->carried_out && i < plan->txn->n_ops; i++)
+        if (plan->txn->ops[i].type != OP_CHECK)
+            review_op(a, &plan->txn->ops[i]);
+}
+
 static void check_for_znodes(const struct admin *a, void *raw, struct plan *plan)
 {
     if (!*(bool *)raw)
@@ -136,8 +165,9 @@ static void keep_in_mount(const struct admin *a, void *raw, struct plan *plan)
 void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
 {
     static const struct operation type = {.prepare = bind_versions,
-            .znodes = {check_for_znodes, leave_as_it_is},
-            .requests = {check_for_requests, keep_in_mount},
+            .review = review,
+            .znodes = {.validate = check_for_znodes, .execute = leave_as_it_is},
+            .requests = {.validate = check_for_requests, .execute = keep_in_mount},
             .undo = undo};
     if (a->live && plan->type == PLAN_TXN && !plan->reviewed)
         admin_run(a, &type, &raw, plan);

@@ -1,7 +1,10 @@
 #include "controller/namespace/policy.h"
 #include <errno.h>
 #include <stdatomic.h>
+#include <string.h>
 #include <sys/random.h>
+#include "controller/admin/confirm.h"
+#include "controller/admin/held_writes.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
@@ -50,6 +53,46 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
 {
     struct kafka_policy *p = ctx;
     actions_plan(&p->actions, request, ret);
+}
+
+static void plan_with(void *ctx, const struct admin *a, const struct request *request, struct plan *ret)
+{
+    struct kafka_policy *p = ctx;
+    struct actions actions = p->actions;
+    actions.admin = *a;
+    actions_plan(&actions, request, ret);
+    if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
+        ret->command_ctx = &p->actions;
+}
+
+static void plan_or_hold(void *ctx, const struct request *request, struct plan *ret)
+{
+    struct kafka_policy *p = ctx;
+    confirm_plan(&p->actions.admin, &(struct request_planner){p, plan_with, kafka_sensitive}, request, ret);
+}
+
+static bool is_confirm_path(void *ctx, const char *path)
+{
+    return strcmp(path, CONFIRM_FILE) == 0 || path_is_under(path, HELD_DIRECTORY);
+}
+
+/* A held write also ages while the machine sleeps. */
+static int64_t boot_time_ms(void *unused)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_BOOTTIME, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
+{
+    struct admin *a = &p->actions.admin;
+    a->confirm = mode;
+    a->held = held_writes_new(&(struct held_config){p, boot_time_ms, next_random});
+    a->usage = (struct usage_port){p->state, state_read_usage};
+    p->table.plan = plan_or_hold;
+    p->table.plans_state = is_confirm_path;
+    p->table.appends_whole = true;
 }
 
 /* The kernel's read-only flag can be remounted away, and an executor does not go through the store. */
@@ -114,6 +157,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .controller = config->controller,
             .source = config->source,
             .client = config->client});
+    if (config->confirm != CONFIRM_NONE && !config->read_only)
+        install_confirm(p, config->confirm);
     uint64_t seed;
     if (getentropy(&seed, sizeof(seed)) != 0)
         seed = (uint64_t)g_get_real_time();
@@ -128,6 +173,7 @@ void kafka_policy_free(struct policy *table)
         state_free(p->state);
         topic_index_free(p->actions.admin.topics);
         undo_script_free(p->actions.admin.undo);
+        held_writes_free(p->actions.admin.held);
         g_free(p);
     }
 }

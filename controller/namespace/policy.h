@@ -25,9 +25,10 @@ struct kafka_policy_config {
     struct journal *events, *errors;
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
     bool read_only;
-    bool live;   /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
-    bool guard;  /* accidents are refused; only with `live` */
-    bool notify; /* -o notify: notifications.h */
+    bool live;                 /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
+    bool guard;                /* accidents are refused; only with `live` */
+    enum confirm_mode confirm; /* only with `live` */
+    bool notify;               /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);

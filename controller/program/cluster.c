@@ -100,6 +100,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .read_only = config->read_only,
             .live = config->live,
             .guard = config->guard,
+            .confirm = config->confirm,
             .notify = config->notify,
     });
     return c;

@@ -1,6 +1,7 @@
 #pragma once
 /* A whole cluster in this process: controller thread, engine and namespace policy, made from a cluster directory or a
  * list of broker files. main.c wires it between store and mount. */
+#include "controller/admin/review.h"
 #include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
@@ -24,7 +25,8 @@ struct cluster_config {
     struct source_port source;
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: none */
     bool live, guard;                /* controller/namespace/policy.h */
-    bool adopt;                      /* host log dirs that hold messages */
+    enum confirm_mode confirm;
+    bool adopt; /* host log dirs that hold messages */
     /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:
      * those that there are run here. */
     struct client *client;

@@ -99,7 +99,7 @@ static int find_mountpoint(struct app *a, const char *mountpoint, char **why)
 static int open_cluster(struct app *a, char **why)
 {
     const struct options *o = a->options;
-    bool live = a->source.can.live;
+    bool live = a->source.can.live || o->confirm != CONFIRM_NONE;
     const struct cluster_config config = {
             .store = a->source.store,
             .mirror = a->mirror,
@@ -116,6 +116,7 @@ static int open_cluster(struct app *a, char **why)
             .executor = a->source.executor,
             .live = live || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),
+            .confirm = o->confirm,
             .adopt = o->adopt,
             .client = a->client,
             .notify = o->notify,

@@ -51,6 +51,8 @@ const char options_help[] =
         "  -o OPT[,OPT...]          mount options:\n"
         "                             ro              read-only\n"
         "                             write           allow changes to a live cluster\n"
+        "                             confirm         write, but hold what cannot be taken back\n"
+        "                             confirm=all     hold every change\n"
         "                             guard           apply the rules of a live mount to a hosted cluster\n"
         "                             noguard         turn off the guards against accidents\n"
         "                             notify          notify hosted brokers of each config change\n"
@@ -254,6 +256,12 @@ static bool set_log(struct options *o, const char *value)
     return false;
 }
 
+static bool set_confirm(struct options *o, const char *value)
+{
+    o->confirm = CONFIRM_ALL;
+    return strcmp(value, "all") == 0;
+}
+
 /* Ours: those that are there or not, and those with a value. */
 static const struct {
     const char *name;
@@ -278,6 +286,7 @@ static const struct {
     const char *wanted;
 } values[] = {
         {"config_change_expiry=", set_expiry, "a number of seconds"},
+        {"confirm=", set_confirm, "confirm or confirm=all"},
         {"listen=", set_listen, "an IP address"},
         {"listener=", set_listener, "the name of a listener"},
         {"refresh=", set_refresh, "a number of seconds up to 86400"},
@@ -303,6 +312,10 @@ static int parse_fuse_option(struct options *o, const char *option, char **ret_w
             o->guard = guards[i].guard;
             return 0;
         }
+    if (strcmp(option, "confirm") == 0) {
+        o->confirm = MAX(o->confirm, CONFIRM_LOSSES);
+        return 0;
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++)
         if (g_str_has_prefix(option, values[i].name)) {
             if (values[i].set(o, option + strlen(values[i].name)))
@@ -456,6 +469,9 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         bool is_long = g_str_has_prefix(word, "--") || optopt <= 0 || optopt > 255;
         rc = parse_option(ret, c, optarg, is_long ? word : letter, ret_why);
     }
+    if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
+        return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
+    ret->write |= ret->confirm != CONFIRM_NONE;
     return rc == 0 ? take_arguments(ret, argc - optind, argv + optind, ret_why) : rc;
 }
 

@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
+#include "controller/admin/review.h"
 
 enum command { COMMAND_MOUNT, COMMAND_HELP, COMMAND_VERSION, COMMAND_CHECK, COMMAND_DUMP, COMMAND_LOAD, COMMAND_CLONE };
 
@@ -35,6 +36,7 @@ struct options {
     mode_t umask; /* of their modes; 022 */
     enum log_what log;
     enum guard_option guard;
+    enum confirm_mode confirm;
     int64_t config_change_expiry_ms;
     GPtrArray *broker_files; /* char*, -b */
     /* --check */

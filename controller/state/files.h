@@ -3,6 +3,7 @@
 #include "controller/state/query.h"
 
 query_function read_source, read_undo, read_check, read_metrics; /* mount_files.c */
+query_function read_held, read_confirm;                          /* held.c */
 query_function read_view, read_replica_states;                   /* controller_files.c */
 query_function find_topic, list_topics, find_partition, list_partitions;
 query_function read_partition_list; /* partition_lists.c */

@@ -62,7 +62,8 @@ static bool is_offered(const struct query *q, const struct state_row *row)
 {
     const struct state *s = q->state;
     unsigned has = (s->reader ? NEEDS_BROKERS | (query_is_live(q) ? NEEDS_LIVE : NEEDS_HOSTED) : 0) |
-                   (s->config.admin->undo ? NEEDS_UNDO : 0) | (atomic_load(&s->ready) ? NEEDS_READY : 0);
+                   (s->config.admin->undo ? NEEDS_UNDO : 0) | (s->config.admin->held ? NEEDS_CONFIRM : 0) |
+                   (atomic_load(&s->ready) ? NEEDS_READY : 0);
     unsigned open = row->needs & ~has;
     if ((open & NEEDS_KRAFT) && mirror_exists(q->tree, DIALECT_KRAFT))
         open &= ~(unsigned)NEEDS_KRAFT;
@@ -94,7 +95,7 @@ static enum state_kind kind_of(const struct state_row *row)
 {
     if (!row || row->list || row->below)
         return STATE_DIRECTORY;
-    return row->write ? STATE_WRITABLE_FILE : STATE_FILE;
+    return row->write || row->planned ? STATE_WRITABLE_FILE : STATE_FILE;
 }
 
 /* ---- listings ---- */

@@ -25,6 +25,9 @@ void state_free(struct state *s);
 /* The start is done: `controller/epoch` may appear. */
 void state_ready(struct state *s);
 
+/* For a struct usage_port. */
+void state_read_usage(void *state, struct usage *u);
+
 /* Does not block. Any thread. */
 void state_ask(struct state *s, struct state_question *question);
 /* The same on the caller's thread, which may have to wait for brokers. */

@@ -13,6 +13,7 @@ enum {
     NEEDS_READY = 1 << 5,   /* the start is done */
     NEEDS_TOPIC = 1 << 6,   /* T is more than a delete marker */
     NEEDS_RUNNING = 1 << 7, /* B is not fenced; otherwise the row is not listed, and fails */
+    NEEDS_CONFIRM = 1 << 8,
 };
 
 struct state_row {
@@ -28,7 +29,8 @@ struct state_row {
     query_function *list; /* of a directory: sets the query's content to the names that its last component can have */
     /* The form of the paths below the pattern, if `read` answers for all of them by setting the query's content. */
     const char *below;
-    query_function *write; /* NULL: read-only */
+    query_function *write; /* NULL: read-only, unless `planned` */
+    bool planned;          /* a write is a request to the planner (policy.plans_state) */
 };
 
 extern const struct state_row state_rows[];

@@ -106,8 +106,13 @@ static void test_scenario(void **state)
     static struct polled_cluster cluster;
     static const struct executor polled = {.polled = &cluster};
     const struct scenario *s = *state;
-    const struct operation_way way = {validate, s->no_execute ? NULL : execute}, other = {wrong_way, wrong_way};
-    const struct operation type = {prepare, guard, s->polled ? other : way, s->polled ? way : other, undo};
+    const struct operation_way way = {.validate = validate, .execute = s->no_execute ? NULL : execute};
+    const struct operation_way other = {.validate = wrong_way, .execute = wrong_way};
+    const struct operation type = {.prepare = prepare,
+            .guard = guard,
+            .znodes = s->polled ? other : way,
+            .requests = s->polled ? way : other,
+            .undo = undo};
     struct run run = {.scenario = s};
     struct plan plan = {0};
     live_begin(s->polled ? &polled : &znode_executor);

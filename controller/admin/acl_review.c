@@ -1,0 +1,109 @@
+#include "controller/admin/acl_review.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/admin/reread.h"
+#include "controller/admin/review.h"
+#include "controller/admin/settings.h"
+#include "controller/config/node_name.h"
+
+#define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
+
+/* ---- does the first entry of a resource lock others out? ---- */
+
+/* A real broker lists this key only if its file sets it, and hides the value, because the key is an authorizer's. So a
+ * missing key means false only for an authorizer of Kafka's own. A clone may lack the real brokers' files. */
+static bool broker_denies_by_default(const struct admin *a, int32_t broker)
+{
+    g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
+    int err = a->brokers.describe(
+            a->brokers.ctx, broker, (const char *[]){ALLOW_EVERYONE, NULL}, effective, in_file, NULL);
+    g_autofree char *value = g_strdup(g_hash_table_lookup(in_file, ALLOW_EVERYONE));
+    if (value)
+        return g_ascii_strcasecmp(g_strstrip(value), "false") == 0;
+    if (!a->executor->client)
+        return err == 0 && !mirror_exists(a->mirror, DIALECT_CLONE);
+    g_autofree char *class = err == EOPNOTSUPP ? settings_of_broker(a, broker, "authorizer.class.name") : NULL;
+    return class &&
+           (!*class || g_str_has_prefix(class, "kafka.security.") || g_str_has_prefix(class, "org.apache.kafka."));
+}
+
+static bool cluster_denies_by_default(const struct admin *a)
+{
+    g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
+    for (guint i = 0; i < brokers->len; i++)
+        if (!broker_denies_by_default(a, g_array_index(brokers, int32_t, i)))
+            return false;
+    return brokers->len > 0;
+}
+
+/* Does a wildcard or a prefix have entries that apply to the resource already? */
+static bool is_covered(const struct admin *a, const struct acl_resource *r, int8_t pattern)
+{
+    g_autofree char *parent = acl_parent(r->type, pattern), *name = resource_real_name(&a->dialect, r->name);
+    g_autoptr(GPtrArray) nodes = mirror_children(a->mirror, parent);
+    for (guint i = 0; nodes && i < nodes->len; i++) {
+        g_autofree char *other = resource_real_name(&a->dialect, nodes->pdata[i]);
+        bool is_wildcard = r->pattern == PATTERN_LITERAL && strcmp(name, "*") == 0;
+        if (pattern == PATTERN_LITERAL ? strcmp(other, "*") != 0 : is_wildcard || !g_str_has_prefix(name, other))
+            continue;
+        g_autofree char *path = g_strconcat(parent, "/", nodes->pdata[i], NULL);
+        g_autoptr(Bytes) data = admin_refresh(a, path, NULL) == 0 ? lookup_data(a->mirror, path) : NULL;
+        g_autoptr(GArray) acls = acls_decode(data);
+        if (acls->len > 0)
+            return true;
+    }
+    return false;
+}
+
+static bool allows_everyone(const GArray *acls)
+{
+    enum { OPERATION_ALL = 2 };
+    return acls_contain(acls, &(struct acl){(char *)"User:*", (char *)"*", OPERATION_ALL, ACL_ALLOW});
+}
+
+static bool may_lock_out(const struct admin *a, const struct acl_resource *r, const GArray *after)
+{
+    return !allows_everyone(after) && !is_covered(a, r, PATTERN_LITERAL) && !is_covered(a, r, PATTERN_PREFIXED) &&
+           !cluster_denies_by_default(a);
+}
+
+/* ---- entries ---- */
+
+static char *entry_text(const struct acl *acl, const char *verb)
+{
+    return g_strdup_printf("%s %s %s from %s%s", acl->principal, verb, acl_operation_name(acl->operation),
+            strcmp(acl->host, "*") == 0 ? "any host" : "host ", strcmp(acl->host, "*") == 0 ? "" : acl->host);
+}
+
+/* Brokers list entries in any order, so each is a term of its own. */
+static void tell_entries(struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
+{
+    for (guint i = 0; i < side->len; i++) {
+        const struct acl *acl = &g_array_index(side, struct acl, i);
+        bool denies = acl->permission == ACL_DENY, stays = acls_contain(other, acl);
+        if (stays && !is_old)
+            continue;
+        g_autofree char *entry = entry_text(acl, denies ? "is denied" : "is allowed");
+        g_autofree char *term = g_strdup_printf("whether %s in %s", entry, path + 1);
+        g_autofree char *gone = entry_text(acl, denies ? "is no longer denied" : "loses");
+        review_bind(review, term, "%d %d", is_old, stays);
+        if (!stays)
+            (is_old || denies ? review_loss : review_change)(review, "%s", is_old ? gone : entry);
+    }
+}
+
+void acl_review(const struct admin *a, const struct acl_resource *r, const GArray *before, const GArray *after)
+{
+    g_autofree char *path = acl_path(r), *term = g_strconcat("the number of entries in ", path + 1, NULL);
+    review_claim(a->review, path, NULL);
+    review_bind(a->review, term, "%u", before->len);
+    tell_entries(a->review, path, before, after, /* is_old= */ true);
+    tell_entries(a->review, path, after, before, /* is_old= */ false);
+    if (before->len == 0 && after->len > 0 && may_lock_out(a, r, after)) {
+        review_loss(a->review, "as the first ACL of this resource, it locks all other users out if " ALLOW_EVERYONE
+                               " is true, which it may be");
+        review_bind(a->review, "whether it locks other users out", "it may");
+    }
+}

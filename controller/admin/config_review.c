@@ -1,0 +1,323 @@
+/* What a config write would change and take away. */
+#include <inttypes.h>
+#include <string.h>
+#include "controller/admin/configs.h"
+#include "controller/admin/effective.h"
+#include "controller/admin/lookup.h"
+#include "controller/config/java_text.h"
+#include "fs/base/text.h"
+
+/* A write that replaces `before` of an entity with `after`. */
+struct judgement {
+    const struct admin *admin;
+    const struct entity_update *update;
+    GHashTable *after;
+    GPtrArray *changed; /* keys */
+    struct effective *effective;
+    struct usage usage; /* of the topics for which a value gets worse */
+    GArray *harms;      /* struct harm, one for each of them */
+};
+
+struct harm {
+    struct shift shifts[N_PROTECTED_KEYS];
+    bool expires;   /* a key that removes messages gets worse */
+    bool unbounded; /* any message may go: by compaction, or under a limit that is unknown */
+};
+
+static bool is_changed(const struct judgement *j, const char *key)
+{
+    return g_ptr_array_find_with_equal_func(j->changed, key, g_str_equal, NULL);
+}
+
+/* Does the write name the key, or for a broker one of its synonyms? */
+static bool concerns(const struct judgement *j, const struct protected_key *k)
+{
+    const struct config_entity *e = &j->update->entity;
+    const struct config_synonym *s = config_def_find(config_release(&e->dialect)->topic, k->name)->synonyms;
+    for (; e->kind == ENTITY_BROKER && s && s->key; s++)
+        if (is_changed(j, s->key))
+            return true;
+    return e->kind == ENTITY_TOPIC && is_changed(j, k->name);
+}
+
+/* ---- which messages could go ---- */
+
+/* The lowest limit on any of the topic's brokers. Negative: none. */
+static int64_t lowest_limit(struct judgement *j, const char *topic, const char *key, struct harm *h)
+{
+    g_autoptr(GPtrArray) values = effective_values(j->effective, topic, key);
+    int64_t lowest = -1;
+    for (guint i = 0; i < values->len; i++) {
+        g_autofree char *text = values->pdata[i] ? g_strstrip(g_strdup(values->pdata[i])) : NULL;
+        int64_t n;
+        if (!text || !java_parse_long(text, &n))
+            h->unbounded = true;
+        else if (n >= 0 && (lowest < 0 || n < lowest))
+            lowest = n;
+    }
+    return lowest;
+}
+
+static bool adds_policy(struct shift s, const char *policy)
+{
+    return (!s.then || strstr(s.then, policy)) && !(s.now && strstr(s.now, policy));
+}
+
+static void add_risk(struct judgement *j, struct topic_usage *t, enum key_risk risk, struct shift s, struct harm *h)
+{
+    if (risk == RISK_SAFETY)
+        return;
+    bool starts_deleting = risk == RISK_POLICY && adds_policy(s, "delete");
+    h->expires = true;
+    bool deletes = effective_has_policy(j->effective, t->name, "delete");
+    if (deletes && (risk == RISK_AGE || starts_deleting))
+        t->retention_ms = lowest_limit(j, t->name, "retention.ms", h);
+    if (deletes && (risk == RISK_SIZE || starts_deleting))
+        t->retention_bytes = lowest_limit(j, t->name, "retention.bytes", h);
+    h->unbounded |= risk == RISK_ALL || (risk == RISK_POLICY && adds_policy(s, "compact")) ||
+                    (risk == RISK_COMPACTION && effective_has_policy(j->effective, t->name, "compact"));
+}
+
+static void add_if_harmed(struct judgement *j, const char *topic, const bool *concerned)
+{
+    struct harm h = {0};
+    struct topic_usage *t = NULL;
+    if (!topic_may_have_messages(j->admin, topic))
+        return;
+    for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
+        if (concerned[k])
+            h.shifts[k] = effective_shift(j->effective, topic, &protected_keys[k]);
+        if (!h.shifts[k].worse)
+            continue;
+        t = t ? t : usage_add(&j->usage, topic);
+        add_risk(j, t, protected_keys[k].risk, h.shifts[k], &h);
+    }
+    if (t)
+        g_array_append_val(j->harms, h);
+}
+
+static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
+{
+    g_autoptr(GPtrArray) keys = g_ptr_array_new();
+    for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
+        enum key_risk risk = protected_keys[k].risk;
+        if (concerned[k])
+            j->usage.find_hidden |= effective_default_shift(j->effective, &protected_keys[k]).worse;
+        if (concerned[k] || risk == RISK_POLICY || risk == RISK_AGE || risk == RISK_SIZE)
+            g_ptr_array_add(keys, (char *)protected_keys[k].name);
+    }
+    g_ptr_array_add(keys, NULL);
+    if (j->usage.find_hidden)
+        admin_refresh(j->admin, "/config/topics", &j->usage.hidden); /* which topics there are */
+    g_autoptr(GPtrArray) topics = mirror_children(j->admin->mirror, "/brokers/topics") ?: g_ptr_array_new();
+    g_ptr_array_sort(topics, text_compare);
+    if (j->usage.find_hidden && topics->len > 0)
+        effective_reread(j->effective, topics, (const char *const *)keys->pdata);
+    for (guint i = 0; i < topics->len; i++)
+        add_if_harmed(j, topics->pdata[i], concerned);
+}
+
+/* Fills in the usage and the harms. */
+static void find_harmed(struct judgement *j)
+{
+    const struct config_entity *e = &j->update->entity;
+    bool concerned[N_PROTECTED_KEYS], any = false;
+    for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
+        concerned[k] = concerns(j, &protected_keys[k]);
+        any |= concerned[k];
+    }
+    if (any && e->kind == ENTITY_BROKER)
+        add_harmed_by_broker(j, concerned);
+    else if (any)
+        add_if_harmed(j, e->name, concerned);
+    usage_read(j->admin, &j->usage);
+}
+
+/* ---- the text ---- */
+
+static char *shift_text(const struct protected_key *k, struct shift s, bool of_topic)
+{
+    return g_strdup_printf("%s %s%s -> %s%s", k->name, s.now ? text_clip(s.now) : "unknown",
+            of_topic && s.now_inherited ? " (default)" : "", s.then ? text_clip(s.then) : "unknown",
+            of_topic && s.then_inherited ? " (default)" : "");
+}
+
+static void free_text(void *text)
+{
+    g_string_free(text, TRUE);
+}
+
+/* Names each worse value once, with its topics. Takes the keys that it has shown out of `j->changed`. */
+static void tell_shifts(struct judgement *j)
+{
+    bool of_topic = j->update->entity.kind == ENTITY_TOPIC;
+    g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_text);
+    for (guint i = 0; i < j->harms->len; i++) {
+        const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
+        const struct harm *h = &g_array_index(j->harms, struct harm, i);
+        g_autofree char *term = g_strdup_printf("the messages or the effective settings of topic %s", t->name);
+        if (t->empty)
+            continue;
+        if (!of_topic)
+            review_bind_topic(j->admin, t->name);
+        review_bind(
+                j->admin->review, term, "%d %" PRId64 " %" PRId64, h->unbounded, t->retention_ms, t->retention_bytes);
+        for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
+            if (!h->shifts[k].worse)
+                continue;
+            g_autofree char *text = shift_text(&protected_keys[k], h->shifts[k], of_topic);
+            GString *names = g_hash_table_lookup(topics, text);
+            guint at;
+            if (!names)
+                g_hash_table_insert(topics, g_strdup(text), names = g_string_new(NULL));
+            if (!of_topic)
+                g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : " for ", t->name);
+            else if (g_ptr_array_find_with_equal_func(j->changed, protected_keys[k].name, g_str_equal, &at))
+                g_ptr_array_remove_index(j->changed, at);
+            review_bind(j->admin->review, term, "%s", text);
+        }
+    }
+    g_autoptr(GPtrArray) texts = text_sorted_keys(topics);
+    for (guint i = 0; i < texts->len; i++)
+        review_loss(j->admin->review, "%s%s", (char *)texts->pdata[i],
+                ((GString *)g_hash_table_lookup(topics, texts->pdata[i]))->str);
+}
+
+static int64_t sum(int64_t a, int64_t b)
+{
+    return a < 0 || b < 0 || a > INT64_MAX - b ? -1 : a + b;
+}
+
+static void tell_messages(const struct judgement *j)
+{
+    struct review *r = j->admin->review;
+    g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
+    int64_t messages = 0, expiring = 0;
+    bool any = false, expires = false, groups_known = true;
+    for (guint i = 0; i < j->harms->len; i++) {
+        const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
+        const struct harm *h = &g_array_index(j->harms, struct harm, i);
+        if (t->empty)
+            continue;
+        any = true;
+        expires |= h->expires;
+        messages = sum(messages, t->messages);
+        expiring = sum(expiring, h->unbounded ? t->messages : t->expiring);
+        groups_known &= t->groups != NULL;
+        for (guint k = 0; t->groups && k < t->groups->len; k++)
+            g_hash_table_add(readers, t->groups->pdata[k]);
+    }
+    if (!any)
+        return;
+    g_autofree char *all = usage_messages(&j->usage, messages);
+    if (!expires || messages < 0 || expiring < 0)
+        review_loss(r, "%s %s", all, expires ? "may expire" : "would be kept less safely");
+    else
+        review_loss(r, "up to %" PRId64 " of %" PRId64 " messages expire%s", expiring, messages,
+                expiring < messages ? " now" : "");
+    g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
+    g_autofree char *read_by = usage_readers(groups);
+    review_loss(r, "%s", read_by);
+    if (effective_unknown(j->effective))
+        review_loss(r, "not every value is known: %s", effective_unknown(j->effective));
+    usage_explain(&j->usage, r);
+}
+
+/* Nothing can restore an old secret, because neither the record nor the undo script has it. */
+static void tell_keys(const struct judgement *j)
+{
+    const struct config_entity *e = &j->update->entity;
+    struct review *r = j->admin->review;
+    for (guint i = 0; i < j->changed->len; i++) {
+        const char *key = j->changed->pdata[i];
+        const char *old = g_hash_table_lookup(j->update->before, key), *value = g_hash_table_lookup(j->after, key);
+        if (!protected_is_secret(e, key))
+            review_change(r, "%s %s -> %s", text_clip(key), old ? text_clip(old) : "unset",
+                    value ? text_clip(value) : "unset");
+        else if (!old)
+            review_change(r, "sets the secret %s", text_clip(key));
+        else
+            review_loss(r, "%s %s loses its %s %s%s", e->kind == ENTITY_BROKER ? "broker" : "user", e->name,
+                    e->kind == ENTITY_BROKER ? "secret" : "credential", text_clip(key), value ? " for a new one" : "");
+    }
+}
+
+static void judge(const struct admin *a, const struct entity_update *u, GHashTable *after)
+{
+    g_autoptr(GPtrArray) changed = config_changed_keys(u->before, after);
+    g_autoptr(Effective) effective = effective_new(a, &u->entity, after);
+    g_autoptr(GArray) harms = g_array_new(FALSE, FALSE, sizeof(struct harm));
+    struct judgement j = {
+            .admin = a, .update = u, .after = after, .changed = changed, .effective = effective, .harms = harms};
+    usage_init(&j.usage, USAGE_READERS);
+    find_harmed(&j);
+    if (u->entity.kind != ENTITY_TOPIC)
+        tell_keys(&j);
+    tell_shifts(&j);
+    if (u->entity.kind == ENTITY_TOPIC)
+        tell_keys(&j);
+    tell_messages(&j);
+    if (j.usage.hidden) {
+        review_loss(a->review, "other topics may lose messages too: %s", j.usage.hidden);
+        review_bind(a->review, "whether all topics are known", "no");
+    }
+    usage_clear(&j.usage);
+}
+
+/* ---- the step ---- */
+
+static void bind_key(const struct entity_update *u, const char *key, struct review *r)
+{
+    const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
+    g_autofree char *name = g_strdup_printf("the value of %s in %s", text_clip(key), u->path + 1);
+    review_bind(r, name, "%s %zd %s %s", key, old ? (ssize_t)strlen(old) : -1, old ? old : "", value ? value : "\n");
+}
+
+static void copy_pair(void *key, void *value, void *pairs)
+{
+    g_hash_table_replace(pairs, key, value);
+}
+
+static GHashTable *both_sides(const struct entity_update *u)
+{
+    GHashTable *pairs = g_hash_table_new(g_str_hash, g_str_equal);
+    g_hash_table_foreach(u->before, copy_pair, pairs);
+    g_hash_table_foreach(u->after, copy_pair, pairs);
+    return pairs;
+}
+
+/* The first lines of a value lack the keys of its later lines. That alone is no reason to hold them. */
+static bool lines_stop(const struct admin *a, const struct entity_update *u, GHashTable *without_removals)
+{
+    __attribute__((cleanup(review_clear))) struct review trial;
+    struct admin trying = *a;
+    review_init(&trial, a->review->mode);
+    trying.review = &trial;
+    judge(&trying, u, without_removals);
+    return review_stops(&trial);
+}
+
+void config_review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct entity_update *u = state;
+    const struct alter_config *op = u->op;
+    g_autoptr(GHashTable) all = both_sides(u);
+    g_autoptr(GPtrArray) keys = text_sorted_keys(all);
+    if (op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after) && !lines_stop(a, u, all))
+        return;
+    for (guint i = 0; op->scope == SCOPE_KEYS && i < op->edits->len; i++) {
+        review_claim(a->review, u->path, g_array_index(op->edits, struct config_edit, i).key);
+        bind_key(u, g_array_index(op->edits, struct config_edit, i).key, a->review);
+    }
+    for (guint i = 0; op->scope != SCOPE_KEYS && i < keys->len; i++)
+        bind_key(u, keys->pdata[i], a->review);
+    if (op->scope != SCOPE_KEYS)
+        review_claim(a->review, u->path, NULL);
+    if (u->entity.kind == ENTITY_TOPIC)
+        review_bind_topic(a, u->entity.name);
+    if (op->scope == SCOPE_NODE || (!u->node.exists && op->scope != SCOPE_KEYS && keys->len == 0)) {
+        review_change(a->review, "%s %s", op->scope == SCOPE_NODE ? "removes" : "creates", u->path + 1);
+        review_bind(a->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
+    }
+    judge(a, u, u->after);
+}

@@ -1,0 +1,226 @@
+#include "controller/admin/confirm.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/held_writes.h"
+#include "fs/base/encoding.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+static const char *path_of(const struct request *r)
+{
+    return r->new_path ? r->new_path : r->path;
+}
+
+/* False: the review has stopped the request, and the plan is empty. */
+static bool plan_reviewed(const struct admin *a, const struct request_planner *planner, const struct request *request,
+        struct review *review, struct plan *ret)
+{
+    struct admin reviewing = *a;
+    reviewing.review = review;
+    planner->plan(planner->ctx, &reviewing, request, ret);
+    /* A transaction can be made of several operations, so it is judged when it is complete. */
+    bool stopped = review->stopped || (ret->type != PLAN_REFUSE && review_stops(review));
+    if (stopped)
+        plan_clear(ret);
+    return !stopped;
+}
+
+/* ---- a new request ---- */
+
+static void supersede(const struct admin *a, const struct review *review, bool except_same)
+{
+    g_autoptr(GPtrArray) discarded = held_writes_supersede(a->held, review, except_same);
+    for (guint i = 0; i < discarded->len; i++) {
+        const struct held_write *w = discarded->pdata[i];
+        journal_error(a->errors, 0, path_of(&w->request), "the held write %s was discarded for a newer write", w->id);
+    }
+}
+
+/* Lines are judged as they arrive, and their writer may have had more. */
+static void note_lines(const struct request *request, struct review *review)
+{
+    if (request->type != REQ_APPEND && !request->dry_run)
+        return;
+    size_t n = 0;
+    for (size_t i = 0; i < request->value->len; i++)
+        n += request->value->data[i] == '\n' || i + 1 == request->value->len;
+    review_change(review, "covers %zu line%s, later ones were not received", n, n == 1 ? "" : "s");
+}
+
+static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
+{
+    enum { SHOWN_CHARACTERS = 1000 };
+    note_lines(request, review);
+    supersede(a, review, /* except_same= */ true);
+    g_autoptr(HeldWrite) w = held_writes_add(a->held, request, review);
+    ret->final = ret->held = true;
+    if (!w) {
+        plan_refuse(ret, ENOSPC,
+                "this write needs a confirmation, but a mount holds at most %d writes and %d MiB: nothing was held or "
+                "sent. Confirm or remove some of .state/held",
+                MAX_HELD, MAX_HELD_BYTES >> 20);
+        return;
+    }
+    const char *text = w->review.text->str;
+    bool cut = g_utf8_strlen(text, -1) > SHOWN_CHARACTERS;
+    g_autofree char *shown = cut ? g_utf8_substring(text, 0, SHOWN_CHARACTERS) : g_strdup(text);
+    plan_refuse(ret, EPERM, "held as %s: %s%s%s. To apply it: echo %s > .state/confirm", w->id, shown,
+            cut ? "... The rest is in .state/held/" : "", cut ? w->id : "", w->id);
+}
+
+static void plan_new(
+        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+{
+    __attribute__((cleanup(review_clear))) struct review review;
+    review_init(&review, a->confirm);
+    if (!plan_reviewed(a, planner, request, &review, ret))
+        hold(a, request, &review, ret);
+    else if (!request->dry_run)
+        supersede(a, &review, /* except_same= */ false);
+}
+
+/* ---- a confirmation: one step of the request for each id ---- */
+
+/* The set of ids. NULL: the plan is a refusal. */
+static GHashTable *parse_ids(const struct bytes *value, struct plan *ret)
+{
+    g_autoptr(GHashTable) ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_auto(GStrv) words = g_strsplit_set(value->data + encoding_mark(value->data, value->len), " \t\r\n", -1);
+    if (strlen(value->data) != value->len) {
+        plan_refuse(ret, EINVAL, "the text has a NUL byte, so nothing was applied: write the ids as UTF-8 text");
+        return NULL;
+    }
+    for (char **word = words; *word; word++) {
+        if (held_is_id(*word)) {
+            g_hash_table_add(ids, g_strdup(*word));
+        } else if (**word) {
+            plan_refuse(ret, EINVAL,
+                    "\"%s\" is not an id, so nothing was applied. The ids are the names in .state/held",
+                    text_clip(*word));
+            return NULL;
+        }
+    }
+    if (g_hash_table_size(ids) == 0)
+        plan_refuse(ret, EINVAL, "no id was written. The ids are the names in .state/held");
+    return g_hash_table_size(ids) > 0 ? g_steal_pointer(&ids) : NULL;
+}
+
+/* Those of the writes that are still held, oldest first. NULL: the plan is a refusal. */
+static GPtrArray *find_due(
+        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+{
+    g_autoptr(GHashTable) ids = parse_ids(request->value, ret);
+    g_autoptr(GPtrArray) due = ids ? held_writes_list(a->held) : NULL;
+    if (!ids)
+        return NULL;
+    for (guint i = due->len; i-- > 0;) {
+        const struct held_write *w = due->pdata[i];
+        if (!g_hash_table_remove(ids, w->id)) {
+            g_ptr_array_remove_index(due, i);
+        } else if (!request->by_owner && planner->sensitive(planner->ctx, path_of(&w->request))) {
+            plan_refuse(ret, EACCES, "only the mount's owner may confirm %s, so nothing was applied", w->id);
+            return NULL;
+        }
+    }
+    if (g_hash_table_size(ids) == request->step && due->len > 0) /* each earlier step has removed one */
+        return g_steal_pointer(&due);
+    g_autoptr(GPtrArray) missing = text_sorted_keys(ids);
+    if (request->step == 0)
+        plan_refuse(ret, ENOENT,
+                "%s is not held, so nothing was applied. It was confirmed, discarded or replaced, or is older than %d "
+                "minutes",
+                (char *)missing->pdata[0], HELD_MINUTES);
+    else
+        plan_refuse(ret, ENOENT, "after %u of the writes were applied, another was no longer held: see .state/held",
+                request->step);
+    return NULL;
+}
+
+/* A write stays held until its transaction ends, because a conflict makes the same step run again. */
+struct release {
+    struct plan_record base; /* first */
+    struct plan_record *inner;
+    struct held_writes *held;
+    char id[HELD_ID_LEN + 1];
+};
+
+static void release_end(struct plan_record *base, enum txn_fate fate)
+{
+    g_autofree struct release *r = (struct release *)base;
+    if (r->inner)
+        r->inner->end(r->inner, fate);
+    if (fate != TXN_NOT_COMMITTED)
+        held_writes_remove(r->held, r->id);
+}
+
+static void release(const struct admin *a, const struct held_write *w, struct plan *plan)
+{
+    if (plan->type == PLAN_TXN) {
+        struct release *r = g_new(struct release, 1);
+        *r = (struct release){.base.end = release_end, .inner = plan->record, .held = a->held};
+        memcpy(r->id, w->id, sizeof r->id);
+        plan->record = &r->base;
+    } else if (plan->err != ETIMEDOUT || plan->final) { /* otherwise nothing was sent, and it may work later */
+        held_writes_remove(a->held, w->id);
+    }
+}
+
+/* The reasons appear under the path of `.state/confirm`. */
+static void name_write(const struct held_write *w, guint later, struct plan *plan)
+{
+    bool refused = plan->type == PLAN_REFUSE;
+    g_autofree char *reason = refused && !plan->reason ? g_strdup(g_strerror(plan->err)) : plan->reason;
+    g_auto(GStrv) lines = g_strsplit(reason ? reason : "", "\n", refused ? 1 : -1);
+    GString *text = g_string_new(NULL);
+    for (char **line = lines; *line; line++)
+        g_string_append_printf(text, "%s%s (%s): %s", text->len > 0 ? "\n" : "", w->id, path_of(&w->request), *line);
+    if (refused && later > 0)
+        g_string_append_printf(text, " (later writes stay held: %u)", later);
+    plan->reason = g_string_free(text, text->len == 0);
+}
+
+static void plan_confirmation(
+        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+{
+    g_autoptr(GPtrArray) due = find_due(a, planner, request, ret);
+    if (!due)
+        return;
+    const struct held_write *w = due->pdata[0];
+    struct request again = w->request;
+    __attribute__((cleanup(review_clear))) struct review review;
+    review_init(&review, a->confirm);
+    review.confirmed = &w->review;
+    review.confirmer = request->user;
+    again.arrived_ms = request->arrived_ms;
+    if (!plan_reviewed(a, planner, &again, &review, ret))
+        plan_refuse(ret, EBUSY,
+                "not applied, and discarded, because this has changed since it was held: %s. To see what it would do "
+                "now, repeat the write",
+                review_new_term(&review, &w->review));
+    release(a, w, ret);
+    name_write(w, due->len - 1, ret);
+    ret->more = due->len > 1;
+}
+
+void confirm_plan(
+        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+{
+    const char *id = path_child_of(path_of(request), HELD_DIRECTORY);
+    *ret = (struct plan){0};
+    if (request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
+        plan_confirmation(a, planner, request, ret);
+        ret->final = true; /* later lines may count on the earlier ones */
+    } else if (request->type == REQ_UNLINK && id) {
+        if (held_writes_remove(a->held, id))
+            ret->type = PLAN_NOTHING;
+        else
+            plan_refuse_with(ret, ENOENT, NULL);
+    } else if (path_is_under(path_of(request), "/.state")) {
+        plan_refuse_with(ret, EPERM, NULL);
+    } else if (request->temporary) { /* it must not stay on the cluster */
+        planner->plan(planner->ctx, a, request, ret);
+    } else {
+        plan_new(a, planner, request, ret);
+    }
+}

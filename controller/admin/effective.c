@@ -1,0 +1,257 @@
+#include "controller/admin/effective.h"
+
+#include <string.h>
+#include "controller/admin/fallback.h"
+#include "controller/admin/lookup.h"
+#include "controller/admin/reread.h"
+#include "fs/tree/path.h"
+
+/* Of one key on one broker. NULL: unknown. */
+struct inherited {
+    char *stored, *running, *then;
+    bool changes; /* the write may change it */
+    char *why;
+};
+
+struct topic {
+    GHashTable *before, *after; /* its overrides; NULL: unknown */
+    GArray *hosts;              /* int32_t, each once */
+};
+
+struct effective {
+    const struct admin *admin;
+    const struct config_entity *changed;
+    GHashTable *after;
+    GHashTable *topics;    /* name -> struct topic */
+    GHashTable *overrides; /* admin_reread_overrides() */
+    GHashTable *inherited; /* "BROKER KEY" -> struct inherited */
+    GHashTable *silent;    /* broker -> why it did not answer; it is not asked again */
+    bool has_defaults;     /* the tree's broker settings have been read again */
+    char *no_defaults;     /* why that has failed */
+    char *unknown;
+};
+
+static void inherited_free(void *item)
+{
+    struct inherited *i = item;
+    g_free(i->stored);
+    g_free(i->running);
+    g_free(i->then);
+    g_free(i->why);
+    g_free(i);
+}
+
+static void topic_free(void *item)
+{
+    struct topic *t = item;
+    g_clear_pointer(&t->before, g_hash_table_unref);
+    g_clear_pointer(&t->after, g_hash_table_unref);
+    g_array_unref(t->hosts);
+    g_free(t);
+}
+
+struct effective *effective_new(const struct admin *a, const struct config_entity *changed, GHashTable *after)
+{
+    struct effective *e = g_new(struct effective, 1);
+    *e = (struct effective){.admin = a,
+            .changed = changed,
+            .after = after,
+            .topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, topic_free),
+            .inherited = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, inherited_free),
+            .silent = g_hash_table_new(NULL, NULL)};
+    return e;
+}
+
+void effective_free(struct effective *e)
+{
+    g_hash_table_unref(e->topics);
+    g_hash_table_unref(e->inherited);
+    g_hash_table_unref(e->silent);
+    g_clear_pointer(&e->overrides, g_hash_table_unref);
+    g_free(e->no_defaults);
+    g_free(e->unknown);
+    g_free(e);
+}
+
+const char *effective_unknown(const struct effective *e)
+{
+    return e->unknown;
+}
+
+static void note_unknown(struct effective *e, const char *why)
+{
+    if (!e->unknown)
+        e->unknown = g_strdup(why);
+}
+
+/* ---- brokers ---- */
+
+/* N_LEVELS: the write does not concern this broker. */
+static enum settings_level changed_level(const struct effective *e, int32_t broker)
+{
+    int32_t id;
+    if (!e->changed || e->changed->kind != ENTITY_BROKER)
+        return N_LEVELS;
+    return !path_number(e->changed->name, &id) ? LEVEL_DEFAULT : id == broker ? LEVEL_OWN : N_LEVELS;
+}
+
+static void read_inherited(struct effective *e, const struct config_def *def, int32_t broker, struct inherited *ret)
+{
+    __attribute__((cleanup(fallback_clear))) struct fallback f = {0};
+    enum settings_level level = changed_level(e, broker);
+    if (!e->has_defaults && def->synonyms)
+        admin_unknown(
+                e->admin, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &e->no_defaults);
+    e->has_defaults |= def->synonyms != NULL;
+    ret->changes = level != N_LEVELS;
+    if (e->no_defaults && def->synonyms) {
+        ret->why = g_strdup(e->no_defaults);
+        return;
+    }
+    fallback_read(e->admin, def, broker, g_hash_table_lookup(e->silent, GINT_TO_POINTER(broker)), &f);
+    ret->stored = fallback_stored(&f, LEVEL_OWN);
+    ret->running = fallback_running(&f) ?: g_strdup(ret->stored);
+    if (level != N_LEVELS) {
+        g_clear_pointer(&f.levels[level], g_hash_table_unref);
+        f.levels[level] = g_hash_table_ref(e->after);
+    }
+    ret->then = fallback_stored(&f, LEVEL_OWN);
+    ret->changes &= !ret->then || g_strcmp0(ret->stored, ret->then) != 0;
+    if (f.why) {
+        g_autofree char *prefix = g_strdup_printf("broker %d has not told its settings: ", broker);
+        ret->why = g_strconcat(prefix, f.why, NULL);
+        g_hash_table_insert(e->silent, GINT_TO_POINTER(broker), ret->why + strlen(prefix));
+    }
+}
+
+static const struct inherited *find_inherited(struct effective *e, const char *key, int32_t broker)
+{
+    g_autofree char *name = g_strdup_printf("%d %s", broker, key);
+    struct inherited *i = g_hash_table_lookup(e->inherited, name);
+    if (!i) {
+        i = g_new0(struct inherited, 1);
+        read_inherited(e, config_def_find(config_release(&e->admin->dialect)->topic, key), broker, i);
+        g_hash_table_insert(e->inherited, g_steal_pointer(&name), i);
+    }
+    if (!i->stored || !i->then)
+        note_unknown(e, i->why);
+    return i;
+}
+
+/* ---- topics ---- */
+
+void effective_reread(struct effective *e, const GPtrArray *topics, const char *const *keys)
+{
+    g_autofree char *why = NULL;
+    e->overrides = admin_reread_overrides(e->admin, topics, keys, &why);
+    note_unknown(e, why);
+}
+
+/* NULL: unknown. */
+static GHashTable *read_overrides(struct effective *e, const char *topic)
+{
+    if (e->overrides) {
+        GHashTable *told = g_hash_table_lookup(e->overrides, topic);
+        return told ? g_hash_table_ref(told) : NULL;
+    }
+    g_autofree char *path = path_join("/config/topics", topic), *why = NULL;
+    g_autoptr(Bytes) data = lookup_data(e->admin->mirror, path);
+    int err = admin_unreadable(e->admin->mirror, path, "topic configs", &why);
+    note_unknown(e, why);
+    return err == 0 ? config_pairs(data) : NULL;
+}
+
+static const struct topic *find_topic(struct effective *e, const char *name)
+{
+    struct mirror *m = e->admin->mirror;
+    struct topic *t = g_hash_table_lookup(e->topics, name);
+    if (t)
+        return t;
+    t = g_new0(struct topic, 1);
+    g_hash_table_insert(e->topics, g_strdup(name), t);
+    bool written = e->changed && e->changed->kind == ENTITY_TOPIC && strcmp(e->changed->name, name) == 0;
+    t->before = read_overrides(e, name);
+    t->after = t->before ? g_hash_table_ref(written ? e->after : t->before) : NULL;
+
+    g_autoptr(GArray) hosts = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    fallback_add_hosts(hosts, m, name);
+    g_array_sort(hosts, id_compare);
+    t->hosts = hosts->len > 0 ? g_array_new(FALSE, FALSE, sizeof(int32_t)) : lookup_brokers(m);
+    for (guint i = 0; i < hosts->len; i++)
+        if (i == 0 || g_array_index(hosts, int32_t, i) != g_array_index(hosts, int32_t, i - 1))
+            g_array_append_val(t->hosts, g_array_index(hosts, int32_t, i));
+    return t;
+}
+
+static struct shift judge(const struct effective *e, const struct protected_key *k, struct shift s)
+{
+    s.worse = protected_is_worse(&e->admin->dialect, k, s.now, s.then);
+    return s;
+}
+
+/* `now` and `then`: the topic's overrides. */
+static struct shift shift_on(
+        struct effective *e, const struct protected_key *k, const GArray *brokers, const char *now, const char *then)
+{
+    const struct shift own = {.now = now, .then = then, .now_inherited = !now, .then_inherited = !then};
+    bool by_broker = e->changed->kind == ENTITY_BROKER;
+    if (!by_broker && !now && !then)
+        return own;
+    if (now && then)
+        return strcmp(now, then) == 0 ? own : judge(e, k, own);
+    if (then && !protected_is_worse(&e->admin->dialect, k, NULL, then)) /* no broker needs to be asked */
+        return own;
+    if (brokers->len == 0) {
+        note_unknown(e, "no broker is registered");
+        return judge(e, k, own);
+    }
+    struct shift s = own;
+    for (guint b = 0; !s.worse && b < brokers->len; b++) {
+        const struct inherited *i = find_inherited(e, k->name, g_array_index(brokers, int32_t, b));
+        const char *values[] = {i->stored, i->running};
+        for (size_t v = 0; !s.worse && v < G_N_ELEMENTS(values) && (i->changes || !by_broker); v++) {
+            s.now = now ? now : values[v];
+            s.then = then ? then : by_broker ? i->then : values[v];
+            s = judge(e, k, s);
+        }
+    }
+    return s;
+}
+
+struct shift effective_shift(struct effective *e, const char *topic, const struct protected_key *k)
+{
+    const struct topic *t = find_topic(e, topic);
+    return shift_on(e, k, t->hosts, t->before ? g_hash_table_lookup(t->before, k->name) : NULL,
+            t->after ? g_hash_table_lookup(t->after, k->name) : NULL);
+}
+
+struct shift effective_default_shift(struct effective *e, const struct protected_key *k)
+{
+    g_autoptr(GArray) brokers = lookup_brokers(e->admin->mirror);
+    return shift_on(e, k, brokers, NULL, NULL);
+}
+
+GPtrArray *effective_values(struct effective *e, const char *topic, const char *key)
+{
+    const struct topic *t = find_topic(e, topic);
+    GPtrArray *values = g_ptr_array_new();
+    char *own = t->after ? g_hash_table_lookup(t->after, key) : NULL;
+    for (guint b = 0; t->after && !own && b < t->hosts->len; b++) {
+        const struct inherited *i = find_inherited(e, key, g_array_index(t->hosts, int32_t, b));
+        g_ptr_array_add(values, i->then);
+        if (!i->changes)
+            g_ptr_array_add(values, i->running);
+    }
+    if (values->len == 0)
+        g_ptr_array_add(values, own);
+    return values;
+}
+
+bool effective_has_policy(struct effective *e, const char *topic, const char *policy)
+{
+    g_autoptr(GPtrArray) values = effective_values(e, topic, "cleanup.policy");
+    for (guint i = 0; i < values->len; i++)
+        if (!values->pdata[i] || strstr(values->pdata[i], policy))
+            return true;
+    return false;
+}

@@ -1,0 +1,168 @@
+#include "controller/admin/held_writes.h"
+
+#include <pthread.h>
+#include <string.h>
+#include "fs/tree/file_name.h"
+
+struct held_writes {
+    struct held_config config;
+    pthread_mutex_t lock;
+    GPtrArray *all; /* struct held_write */
+};
+
+static void clear_write(void *item)
+{
+    struct held_write *w = item;
+    g_free((char *)w->request.path);
+    g_free((char *)w->request.new_path);
+    bytes_unref((struct bytes *)w->request.value);
+    review_clear(&w->review);
+}
+
+void held_write_unref(struct held_write *w)
+{
+    g_atomic_rc_box_release_full(w, clear_write);
+}
+
+char *held_write_line(const struct held_write *w)
+{
+    g_autofree char *file = name_encode_path((w->request.new_path ? w->request.new_path : w->request.path) + 1);
+    return g_strdup_printf("%s %s: %s", w->id, file, w->review.text->str);
+}
+
+bool held_is_id(const char *text)
+{
+    return strlen(text) == HELD_ID_LEN && strspn(text, "0123456789abcdef") == HELD_ID_LEN;
+}
+
+static GPtrArray *list_new(void)
+{
+    return g_ptr_array_new_with_free_func((GDestroyNotify)held_write_unref);
+}
+
+struct held_writes *held_writes_new(const struct held_config *config)
+{
+    struct held_writes *h = g_new(struct held_writes, 1);
+    *h = (struct held_writes){.config = *config, .all = list_new()};
+    pthread_mutex_init(&h->lock, NULL);
+    return h;
+}
+
+void held_writes_free(struct held_writes *h)
+{
+    if (!h)
+        return;
+    g_ptr_array_unref(h->all);
+    pthread_mutex_destroy(&h->lock);
+    g_free(h);
+}
+
+static struct held_write *write_at(const struct held_writes *h, guint i)
+{
+    return h->all->pdata[i];
+}
+
+/* Takes the lock, and drops what has expired. Returns the time. */
+static int64_t enter(struct held_writes *h)
+{
+    int64_t now_ms = h->config.now_ms(h->config.ctx);
+    pthread_mutex_lock(&h->lock);
+    for (guint i = h->all->len; i-- > 0;)
+        if (write_at(h, i)->expires_ms <= now_ms)
+            g_ptr_array_remove_index(h->all, i);
+    return now_ms;
+}
+
+/* The length of the list if there is none. */
+static guint index_of(const struct held_writes *h, const char *id)
+{
+    guint i = 0;
+    while (i < h->all->len && strcmp(write_at(h, i)->id, id) != 0)
+        i++;
+    return i;
+}
+
+static struct held_write *write_new(const struct request *request, struct review *review)
+{
+    struct held_write *w = g_atomic_rc_box_new0(struct held_write);
+    w->request = *request;
+    w->request.path = g_strdup(request->path);
+    w->request.new_path = g_strdup(request->new_path);
+    w->request.value = bytes_ref((struct bytes *)request->value);
+    w->request.seen = NULL; /* the terms take its place */
+    w->request.dry_run = false;
+    w->review = *review;
+    w->size = sizeof *w + review_size(review) + (request->value ? request->value->len : 0);
+    *review = (struct review){0};
+    return w;
+}
+
+struct held_write *held_writes_add(struct held_writes *h, const struct request *request, struct review *review)
+{
+    g_autoptr(HeldWrite) w = write_new(request, review);
+    w->expires_ms = enter(h) + HELD_MINUTES * INT64_C(60000);
+    guint place = h->all->len;
+    size_t size = w->size;
+    for (guint i = 0; i < h->all->len; i++) {
+        if (place == h->all->len && review_same(&w->review, &write_at(h, i)->review))
+            place = i;
+        else
+            size += write_at(h, i)->size;
+    }
+    bool fits = place < MAX_HELD && size <= MAX_HELD_BYTES;
+    if (fits && place < h->all->len) {
+        memcpy(w->id, write_at(h, place)->id, sizeof w->id);
+        g_ptr_array_remove_index(h->all, place);
+    }
+    while (fits && (!w->id[0] || index_of(h, w->id) < h->all->len))
+        g_snprintf(w->id, sizeof w->id, "%06x", h->config.random(h->config.ctx) & 0xffffff);
+    if (fits)
+        g_ptr_array_insert(h->all, (gint)place, g_atomic_rc_box_acquire(w));
+    pthread_mutex_unlock(&h->lock);
+    return fits ? g_steal_pointer(&w) : NULL;
+}
+
+GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *review, bool except_same)
+{
+    GPtrArray *removed = list_new();
+    enter(h);
+    for (guint i = 0; i < h->all->len;) {
+        const struct review *old = &write_at(h, i)->review;
+        if (review_overlaps(old, review) && !(except_same && review_same(old, review)))
+            g_ptr_array_add(removed, g_ptr_array_steal_index(h->all, i));
+        else
+            i++;
+    }
+    pthread_mutex_unlock(&h->lock);
+    return removed;
+}
+
+bool held_writes_remove(struct held_writes *h, const char *id)
+{
+    enter(h);
+    guint i = index_of(h, id);
+    bool found = i < h->all->len;
+    if (found)
+        g_ptr_array_remove_index(h->all, i);
+    pthread_mutex_unlock(&h->lock);
+    return found;
+}
+
+struct held_write *held_writes_find(struct held_writes *h, const char *id)
+{
+    enter(h);
+    guint i = index_of(h, id);
+    struct held_write *w = i < h->all->len ? g_atomic_rc_box_acquire(write_at(h, i)) : NULL;
+    pthread_mutex_unlock(&h->lock);
+    return w;
+}
+
+GPtrArray *held_writes_list(struct held_writes *h)
+{
+    GPtrArray *list = list_new();
+    enter(h);
+    for (guint i = 0; i < h->all->len; i++)
+        g_ptr_array_add(list, g_atomic_rc_box_acquire(write_at(h, i)));
+    pthread_mutex_unlock(&h->lock);
+    return list;
+}

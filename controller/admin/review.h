@@ -1,0 +1,44 @@
+#pragma once
+/* What one request would do, as its operations tell it for -o confirm (confirm.h). Pure. */
+#include <glib.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+enum confirm_mode { CONFIRM_NONE, CONFIRM_LOSSES, CONFIRM_ALL };
+
+struct review {
+    enum confirm_mode mode;
+    const struct review *confirmed; /* the review that the user has seen; NULL: the request is new */
+    uid_t confirmer;
+
+    GString *text;
+    bool changes, takes; /* it changes something; it takes something away, or that is unknown */
+    GHashTable *terms;   /* name -> digest of the facts that the text rests on */
+    GHashTable *entities, *keys;
+    bool stopped; /* the runner has not let it through */
+};
+
+void review_init(struct review *r, enum confirm_mode mode);
+void review_clear(struct review *r);
+
+/* ---- what an operation tells ---- */
+
+/* It writes this key of an entity, even if the value stays. `key` NULL: the whole entity. */
+void review_claim(struct review *r, const char *entity, const char *key);
+/* A confirmation fails if this fact is new or different then. `name` is shown in that error; the fact never is. */
+void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
+/* Each adds a clause to the text, which must hold no secret. */
+void review_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+
+/* ---- the verdict ---- */
+
+/* Must the request be held, or its confirmation fail? */
+bool review_stops(const struct review *r);
+/* The first name, in byte order, of a term that `other` lacks or has differently. NULL: there is none. */
+const char *review_new_term(const struct review *r, const struct review *other);
+bool review_same(const struct review *a, const struct review *b);
+/* Do both write the same key, or one of them the whole entity? */
+bool review_overlaps(const struct review *a, const struct review *b);
+/* An estimate of its memory. */
+size_t review_size(const struct review *r);
