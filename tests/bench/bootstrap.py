@@ -1,6 +1,7 @@
 """The benchmarks of a kafka:// mount: one broker, and topics of three partitions. tests/bench/run lends its tools."""
 import contextlib
 import itertools
+import json
 import os
 import select
 import shutil
@@ -115,6 +116,25 @@ def create_groups(bare, names):
         while code := int.from_bytes(bare.exchange(commit)[-2:], 'big'):
             assert time.monotonic() < deadline, f'OffsetCommit fails with error {code}'
             time.sleep(0.1)
+
+
+def crc32c(data):
+    crc = 0xffffffff
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
+    return crc ^ 0xffffffff
+
+
+def produce(bare, names):
+    """One message for each partition, with Produce v3, which kafka_wire lacks."""
+    now = int(time.time() * 1000)
+    body = struct.pack('>hiqqqhii', 0, 0, now, now, -1, -1, -1, 1) + b'\x0e\0\0\0\x01\x02m\0'
+    batch = struct.pack('>qiibI', 0, len(body) + 9, -1, 2, crc32c(body)) + body
+    partitions = struct.pack('>i', PARTITIONS) + b''.join(struct.pack('>ii', p, len(batch)) + batch for p in range(PARTITIONS))
+    bare.exchange(struct.pack('>hhihhhii', 0, 3, 7, -1, -1, -1, 60000, len(names))
+                  + b''.join(struct.pack('>h', len(name)) + name.encode() + partitions for name in names))
 
 
 def mounting(tools, label, port, bare, names):
@@ -254,6 +274,32 @@ def whole_cluster(tools, label, port, names):
         tools.row(f'{label}: ls -l .state', [fresh_seconds(root, 'ls -l .state', 1) for _ in tools.rounds(5)], 's', 1, 'lower')
 
 
+def judging(tools, label, port, bare, names):
+    """The whole time of a write that -o confirm holds, which is more than its judgement adds."""
+    def hold(path, mode, text, shown):
+        start = time.monotonic()
+        with contextlib.suppress(PermissionError), open(f'{root}/{path}', mode, buffering=0) as f:
+            f.write(text.encode())
+        seconds = time.monotonic() - start
+        line = mounts.sh('sh', '-c', 'cat .state/held/* && rm .state/held/*', cwd=root)
+        assert shown in line and 'unknown' not in line, line
+        return seconds
+
+    produce(bare, names)
+    some, messages = names[:100], PARTITIONS * len(names)
+    writes = (('a retention', 0.2, f'config/topics/{names[0]}', 'ab', 'retention.ms=7\n', f'{PARTITIONS} of {PARTITIONS} messages'),
+              ('a deletion', 0.2, f'admin/delete_topics/{names[0]}', 'wb', '', f'up to {PARTITIONS} messages'),
+              ('the default retention', 0.2, 'config/brokers/<default>', 'ab', 'log.retention.ms=7\n', f'up to {messages} of'),
+              (f'{len(some)} deletions', 0.5, 'admin/delete_topics/.data', 'wb', json.dumps({'version': 1, 'topics': some}),
+               f'deletes {some[-1]} with up to'))
+    with mounted(port, '-o', 'confirm') as (root, _):
+        for what, goal, *write in writes:
+            ours, table = zip(*[(hold(*write), fresh_seconds(root, 'cat .state/tables/topics', len(names)))
+                                for _ in tools.rounds(15)])
+            tools.row(f'{label}: holding {what}', ours, 's', goal, 'lower',
+                      f'{statistics.median(ours) / statistics.median(table):.2f} × cat .state/tables/topics')
+
+
 def idling(tools, label, port):
     period, relay = 60 / tools.SCALE, Relay(port)
     with mounted(relay.port) as (root, _), open(root + '/.state/source') as source:
@@ -302,3 +348,4 @@ def real(tools):
         compare(tools, f'{label}: cat .state/tables/topics, to a tenth of the topics', large, small, 12, 'lower')
         whole_cluster(tools, label, port, names)
         measure(tools, f'Kafka {KAFKA}', port, 1000)
+        judging(tools, label, port, bare, names)
