@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/snapshot.h"
-#include "fs/fuse/virtual.h"
 
 #define BLOCK_SIZE 131072 /* what cp and cat read and write at a time */
 
@@ -125,7 +124,7 @@ static void attr_of_virtual(const struct mount *m, const struct inode *i, struct
                   : v->kind == VIRTUAL_WRITABLE ? S_IFREG | 0666
                   : v->kind == VIRTUAL_LAST     ? S_IFREG | 0400
                                                 : S_IFREG | 0444;
-    begin(m, i, mode | (virtual_is_planned(m, v->path) ? 0222 : 0), st);
+    begin(m, i, mode | (policy_plans_state(m->policy, v->path) ? 0222 : 0), st);
     if (v->kind == VIRTUAL_LINK)
         st->st_mode |= 0777; /* as links everywhere */
     st->st_ino = v->shown_ino;

@@ -4,7 +4,6 @@
 #include <string.h>
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/snapshot.h"
-#include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -342,7 +341,8 @@ void edits_plan(void *unused, GPtrArray *edits)
 bool edit_plan_blocks(const struct mount *m, const char *path)
 {
     const struct policy *policy = m->policy;
-    return path && policy->plan_blocks && (policy->plan_blocks(policy->ctx, path) || virtual_is_planned(m, path));
+    return path && policy->plan_blocks &&
+           (policy->plan_blocks(policy->ctx, path) || policy_plans_state(m->policy, path));
 }
 
 static void plan_edit(struct edit *e)

@@ -8,7 +8,6 @@
 #include "fs/fuse/editor.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/temporary.h"
-#include "fs/fuse/virtual.h"
 
 /* ---- making ---- */
 
@@ -122,7 +121,7 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     struct entry entry;
     if (!entry_find_or_refuse(req, parent, name, &entry))
         return;
-    if (entry.type == ENTRY_VIRTUAL && virtual_is_planned(mount_of(req), entry.path)) {
+    if (entry.type == ENTRY_VIRTUAL && policy_plans_state(mount_of(req)->policy, entry.path)) {
         edit_submit(edit_new(req, REQ_UNLINK, entry.path, edit_reply_err));
     } else if (entry.type == ENTRY_VIRTUAL) {
         fuse_reply_err(req, EPERM);

@@ -26,8 +26,6 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
 void virtual_flush(fuse_req_t req, struct handle *h);
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus);
 void virtual_readlink(fuse_req_t req, struct inode *i);
-/* policy.plans_state */
-bool virtual_is_planned(const struct mount *m, const char *path);
 /* Is there something new in the journal for this handle? */
 bool virtual_has_news(struct handle *h);
 

@@ -167,6 +167,11 @@ struct policy {
     void (*ask)(void *ctx, struct state_question *q);
 };
 
+static inline bool policy_plans_state(const struct policy *p, const char *path)
+{
+    return p->plans_state && p->plans_state(p->ctx, path);
+}
+
 /* Plain ZooKeeper: create, set, delete; a rename is create + delete of a leaf in one transaction (EPERM for a
  * directory; EEXIST, or a set, where the target exists). fs/tree/plan.c. */
 void plan_default(struct mirror *m, const struct request *request, struct plan *ret);

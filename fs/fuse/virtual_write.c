@@ -1,0 +1,69 @@
+/* Writing to the files of `.state`: a value goes to the policy as a question, or as a request to plan. */
+#include <errno.h>
+#include "fs/fuse/virtual.h"
+#include "fs/fuse/write_value.h"
+
+#define MAX_STATE_VALUE 65536
+
+static void value_planned(struct edit *e, int err)
+{
+    value_answer(e, e->count > 0 ? ANSWER_WRITE : ANSWER_FLUSH, err);
+}
+
+static void plan_value(fuse_req_t req, struct handle *h, struct bytes *value, size_t count)
+{
+    struct edit *e = edit_new(req, REQ_SET, h->inode->virtual_file->path, value_planned);
+    e->handle = handle_ref(h);
+    e->value = bytes_ref(value);
+    e->count = count;
+    atomic_store_explicit(&h->busy, true, memory_order_relaxed);
+    edit_submit(e);
+}
+
+/* Hands the value over, with the answer to a write of `count` bytes or to a flush (0). */
+static void send_value(fuse_req_t req, struct handle *h, size_t count)
+{
+    struct bytes *value = bytes_new(staging_data(h->staging), staging_len(h->staging));
+    staging_truncate(h->staging, 0);
+    if (policy_plans_state(mount_of(req)->policy, h->inode->virtual_file->path))
+        plan_value(req, h, value, count);
+    else
+        question_ask(req, &(struct question){.query = STATE_WRITE,
+                                  .path = h->inode->virtual_file->path,
+                                  .value = value,
+                                  .h = h,
+                                  .count = count});
+    bytes_unref(value);
+}
+
+/* A value is whole with its newline, or at the close. Offsets mean nothing: each line is a value of its own. */
+void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t len)
+{
+    struct mount *m = mount_of(req);
+    if (h->inode->virtual_file->kind != VIRTUAL_WRITABLE) {
+        fuse_reply_err(req, EBADF);
+        return;
+    }
+    int err = atomic_load_explicit(&h->busy, memory_order_acquire) ? EBUSY : h->failed;
+    if (err != 0) {
+        fuse_reply_err(req, err);
+        return;
+    }
+    if (!h->staging)
+        h->staging = staging_new(&m->budget, MAX_STATE_VALUE);
+    int rc = staging_write(h->staging, staging_len(h->staging), data, len);
+    if (rc < 0)
+        fuse_reply_err(req, -rc);
+    else if (len > 0 && data[len - 1] == '\n')
+        send_value(req, h, len);
+    else
+        fuse_reply_write(req, len);
+}
+
+void virtual_flush(fuse_req_t req, struct handle *h)
+{
+    if (h->staging && staging_len(h->staging) > 0)
+        send_value(req, h, 0);
+    else
+        fuse_reply_err(req, 0);
+}
