@@ -94,8 +94,10 @@ public final class Judge {
             case "set-password" -> setPassword(name, words.pop());
             case "login" -> login(name, words.pop(), words.pop());
             case "delegation-token" -> delegationToken(name, words.pop(), words.pop());
-            case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()));
-            case "count" -> count(name);
+            case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()),
+                    words.isEmpty() ? MESSAGE_AGE : Duration.ofDays(Long.parseLong(words.pop())));
+            case "count" -> count(name, settings());
+            case "count-as" -> count(name, settingsOf(words.pop(), words.pop(), words.pop()));
             case "commit" -> commit(decode(name), words.pop(), Long.parseLong(words.pop()), decode(words.poll()));
             case "committed" -> committed(name);
             case "join" -> join(name, words.pop(), words.pop(), words.pop());
@@ -295,9 +297,13 @@ public final class Judge {
     }
 
     private Admin adminAs(String user, String password, String server) {
-        return Admin.create(settings("bootstrap.servers=" + server, "security.protocol=SASL_PLAINTEXT",
+        return Admin.create(settingsOf(user, password, server));
+    }
+
+    private Map<String, Object> settingsOf(String user, String password, String server) {
+        return settings("bootstrap.servers=" + server, "security.protocol=SASL_PLAINTEXT",
                 "sasl.mechanism=SCRAM-SHA-256", "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule"
-                        + " required username=\"" + user + "\" password=\"" + password + "\";"));
+                        + " required username=\"" + user + "\" password=\"" + password + "\";");
     }
 
     // Messages. TOPIC means partition 0, and TOPIC:N partition N.
@@ -307,9 +313,10 @@ public final class Judge {
         return new TopicPartition(parts[0], Integer.parseInt(parts[1]));
     }
 
-    private Void produce(String topic, int count, int bytes) throws Exception {
+    /** produce TOPIC COUNT BYTES [AGE_IN_DAYS] */
+    private Void produce(String topic, int count, int bytes, Duration age) throws Exception {
         var to = partition(topic);
-        long timestamp = System.currentTimeMillis() - MESSAGE_AGE.toMillis();
+        long timestamp = System.currentTimeMillis() - age.toMillis();
         var settings = settings("enable.idempotence=false", "max.in.flight.requests.per.connection=1");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             var sent = new ArrayList<Future<?>>();
@@ -321,9 +328,9 @@ public final class Judge {
         return null;
     }
 
-    private int count(String topic) {
+    private int count(String topic, Map<String, Object> settings) {
         var partition = partition(topic);
-        var settings = settings("auto.offset.reset=earliest", "fetch.max.wait.ms=5");
+        settings.putAll(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 5));
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);

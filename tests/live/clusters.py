@@ -68,19 +68,27 @@ class Real(Mounted):
         self.servers.kill(broker)
         self.connect(self.brokers)
 
-    def produce(self, topic, count=100, size=10):
-        equal(self.ask(f'produce {topic} {count} {size}'), 'none')
+    def produce(self, topic, count=100, size=10, days=30):
+        equal(self.ask(f'produce {topic} {count} {size} {days}'), 'none')
 
-    def has_messages(self, topic, count):
+    def await_retention(self, topic):
+        """Returns when the topic's leader has deleted what has expired."""
         sentinel = f'expiring{self.ask(f"leaders {topic}")[0]}'
         for _ in range(2):  # a retention check has been completed when the next one deletes a message
             self.produce(sentinel, 1)
             self.shows(f'count {sentinel}', '0', 30 + PATIENCE)  # Kafka 2.8 makes its first check after 30 seconds
+
+    def has_messages(self, topic, count):
+        self.await_retention(topic)
         self.shows(f'count {topic}', str(count))
 
     def login(self, user, expected):
         for broker in self.brokers:
             self.shows(f'login {user} secret {self.address(broker, "SASL_PLAINTEXT")}', expected)
+
+    def reads(self, user, topic, expected):
+        """`expected` is the number of messages, or an error."""
+        self.shows(f'count-as {topic} {user} secret {self.address(1, "SASL_PLAINTEXT")}', expected)
 
 
 class Bootstrap(Real):
@@ -127,8 +135,8 @@ class Bootstrap(Real):
 class Zk(Real):
     kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9'}
 
-    def start(self):
-        settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n'
+    def start(self, settings=''):
+        settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n{settings}'
         self.servers = ZooKeeperMode(self.dir, '3.9.1', settings, LISTENERS)
         self.source = self.env['SOURCE'] = f'zk://{self.servers.zookeeper}'
         self.servers.start(1, 2)
@@ -197,7 +205,7 @@ class Clone(Mounted):
             file.write_text(f'{file.read_text()}{setting}\n')
         self.mount()
 
-    def produce(self, topic):
+    def produce(self, topic, count=100, size=10, days=30):
         """Hosted brokers do not answer Produce."""
 
     def has_messages(self, topic, count):
@@ -205,3 +213,6 @@ class Clone(Mounted):
 
     def login(self, user, expected):
         """Hosted brokers have no SASL listener."""
+
+    def reads(self, user, topic, expected):
+        """Nor do they answer Fetch."""
