@@ -1,0 +1,36 @@
+"""What the stories of -o confirm are written with."""
+from story import equal, find
+
+DAY = 86400000
+
+
+def confirming(c, *options):
+    return c.mounted_with(','.join(['confirm', *options]))
+
+
+def held_ids(c):
+    return sorted(file.name for file in (c.root / '.state/held').iterdir())
+
+
+def hold(c, command):
+    """The command fails, changes nothing, and adds one held write. Returns its id and the rest of its line."""
+    before = held_ids(c)
+    reason = c.refused(command, 'EPERM', 'held as')
+    new = [name for name in held_ids(c) if name not in before]
+    assert len(new) == 1, f'`{command}` left {len(new)} held writes: {c.attempt("cat .state/held/*")[1]}'
+    find(f'held as {new[0]}: .*echo {new[0]} > .state/confirm', reason)
+    line, = c.read(f'.state/held/{new[0]}').splitlines()
+    return new[0], find(f'^{new[0]} (.*)', line)
+
+
+def confirm(c, *ids):
+    c.sh(f"printf '%s\\n' {' '.join(ids)} > .state/confirm")
+    equal(set(ids) & set(held_ids(c)), set())
+
+
+def delete(c, *topics):
+    """The clone and its cluster must end with the same topics."""
+    c.given(*(f'delete {topic}' for topic in topics))
+    for topic in topics:
+        c.shows(f'topics {topic}', 'none')
+    c.settle()
