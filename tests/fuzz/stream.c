@@ -15,8 +15,9 @@
 #define KNOWN 16
 
 static const char *const names[] = {"a", "b", "c.json", "d.num", "e.cfg", "f.dir", "g.cmd", ".data", ".state", "seq",
-        "n-", "fixed", "%2Edata", "secret", "events", "settled", "errors", "dir", "set", "link", "parked", "file"};
-static const char *const texts[] = {"{\"a\":", "1}", "{\"a\":1}\n", "k=v\n", "bad\n", "42\n"};
+        "n-", "fixed", "%2Edata", "secret", "events", "settled", "errors", "dir", "set", "link", "parked", "file",
+        "steps"};
+static const char *const texts[] = {"{\"a\":", "1}", "{\"a\":1}\n", "k=v\n", "bad\n", "42\n", "a!b\n"};
 static const char *const attributes[] = {
         "user.zk.path", "user.zk.version", "user.zk.ephemeralOwner", "security.capability", "system.posix_acl_access"};
 

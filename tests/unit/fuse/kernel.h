@@ -8,7 +8,8 @@
  * told by the names: *.json, *.num, *.cfg have a format; *.dir is always a directory; *.cmd is a command; *.mark is
  * created empty, which is an action, and a command to touch; below /seq the name `n-` makes the next node; below
  * /secret all is private; /fixed cannot be written; *.kept.json is kept by the cluster. Plans for
- * /remote* block, have a warning and an undo, and refuse the line `busy=1`.
+ * /remote* block, have a warning and an undo, and refuse the line `busy=1`. A write to /.state/steps is planned in
+ * steps.
  */
 #include <glib.h>
 #include <linux/fuse.h>

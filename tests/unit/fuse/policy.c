@@ -126,6 +126,30 @@ static void plan_remote(struct kernel *k, const struct request *r, struct plan *
     ret->record = g_memdup2(&(struct record){{end_record}, k}, sizeof(struct record));
 }
 
+static bool plans_state(void *ctx, const char *path)
+{
+    return strcmp(path, "/.state/steps") == 0;
+}
+
+/* Each byte before the last newline is a step. A letter writes the step's number to the node of that name, `!` is
+ * refused, and any other does nothing. */
+static void plan_step(struct kernel *k, const struct request *r, struct plan *ret)
+{
+    if (r->type != REQ_SET || r->value->len == 0)
+        return;
+    const char path[] = {'/', r->value->data[r->step], '\0'};
+    g_autofree char *number = g_strdup_printf("%u", r->step);
+    struct bytes *value = bytes_from_string(number);
+    enum request_type type = mirror_exists(k->mirror, path) ? REQ_SET : REQ_CREATE;
+    if (path[1] == '!')
+        plan_refuse(ret, EBUSY, "step %u is refused", r->step);
+    else if (g_ascii_isalpha(path[1]))
+        plan_default(k->mirror, &(struct request){.type = type, .path = path, .value = value}, ret);
+    ret->more = r->step + 1 < r->value->len - ends(r->value->data, "\n");
+    ret->final = true;
+    bytes_unref(value);
+}
+
 static void plan(void *ctx, const struct request *request, struct plan *ret)
 {
     struct kernel *k = ctx;
@@ -135,6 +159,10 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
     *ret = (struct plan){0};
     if (plan_blocks(k, path)) {
         plan_remote(k, request, ret);
+        return;
+    }
+    if (plans_state(k, path)) {
+        plan_step(k, request, ret);
         return;
     }
     k->user = r.user;
@@ -206,7 +234,7 @@ static void ask(void *ctx, struct state_question *q)
         state_answer_list(q, entries, G_N_ELEMENTS(entries));
     } else if (strcmp(name, "dir") == 0 || strcmp(path, "/.state") == 0) {
         state_answer_kind(q, STATE_DIRECTORY);
-    } else if (strcmp(name, "set") == 0) {
+    } else if (strcmp(name, "set") == 0 || plans_state(k, path)) {
         state_answer_kind(q, STATE_WRITABLE_FILE);
     } else if (strcmp(name, "link") == 0) {
         state_answer_kind(q, STATE_LINK);
@@ -230,5 +258,6 @@ struct policy kernel_policy(struct kernel *k)
             .check_lines = check_lines,
             .plan = plan,
             .plan_blocks = plan_blocks,
+            .plans_state = plans_state,
             .ask = ask};
 }
