@@ -34,8 +34,8 @@ rooms = {
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
-    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'notify', 'raw', 'staging', 'state', 'stream', 'tree',
-        'write']],
+    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'notify', 'raw', 'staging', 'state', 'steps', 'stream',
+        'tree', 'write']],
     'wire': [wire_dep, ['wire']],
     'kafka': [kafka_dep, ['codec', 'codec_topics', 'json', 'properties', 'requests']],
     'config': [config_fixture, ['brokers', 'manager', 'node_name', 'notification', 'quota', 'random', 'topics', 'validate',
@@ -52,7 +52,7 @@ rooms = {
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
     'state': [[state_dep, memory_tree], ['group', 'table', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
-    'admin': [namespace_dep, ['operations', 'new_target', 'runner']],
+    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'review', 'runner']],
     'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'topic_actions']],
 }
 # functions that a test puts its own in front of
@@ -84,8 +84,8 @@ recorded = {
         recordings / 'saved/3.8-gz', recordings / 'saved/3.9-snappy'],
 }
 # tests with threads: the tsan stage builds and runs only these
-threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'stream', 'table',
-    'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
+threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'steps', 'stream',
+    'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
 threaded_programs = []
 # these start first, so that no core is idle at the end
 slow = ['store/file', 'core/faults', 'saved/saved', 'fuse/stream']

@@ -31,7 +31,7 @@ static void assert_matches(const char *what, const char *got, const char *glob)
 }
 
 /* `lines`: what the record says, without time, user and command; "": there is none. `steps`: a glob of what follows
- * these lines in the undo script. */
+ * these lines in the undo script. User 7 writes, and user 8 confirms. */
 static void assert_record(const char *lines, const char *steps)
 {
     char journal[JOURNAL_BYTES] = "";
@@ -39,8 +39,10 @@ static void assert_record(const char *lines, const char *steps)
     journal_read(actions.admin.events, &position, journal, sizeof journal - 1);
     g_autoptr(GString) events = g_string_new(NULL), script = g_string_new("*\n}\n");
     g_auto(GStrv) each = g_strsplit(lines, "\n", -1);
+    bool confirmed = actions.admin.review && actions.admin.review->confirmed;
+    const char *consent = confirmed ? ", confirmed by user 8" : "";
     for (char **line = each; *line; line++) {
-        g_string_append_printf(events, "*user 7 %s%s\n", *line, line[1] ? "" : "; what undoes it: ?*");
+        g_string_append_printf(events, "*user 7 %s%s%s\n", *line, consent, line[1] ? "" : "; what undoes it: ?*");
         g_string_append_printf(script, "%s# %s\n", line == each ? "\n" : "", *line);
     }
     assert_matches("events", journal, events->str);

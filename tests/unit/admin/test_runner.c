@@ -8,7 +8,7 @@
 
 struct scenario {
     const char *name;
-    /* Steps are letters: prepare, guard, validate, undo, execute. */
+    /* Steps are letters: prepare, guard, validate, review, rehearse (h), undo, execute. */
     const char *steps;
     char refuses, finds_nothing;
     bool polled, no_execute, no_guard, not_live;
@@ -17,6 +17,8 @@ struct scenario {
     int err;
     bool final;
     const char *record, *undo;
+    enum { NO_REVIEW, HARMLESS, HARMFUL, CONFIRMED, CHANGED_SINCE } review;
+    bool acts_at_once, stopped;
 };
 
 static const struct scenario scenarios[] = {
@@ -45,6 +47,21 @@ static const struct scenario scenarios[] = {
         {"polled: partly done and unknown", "pgvue", .polled = true, .done = "a", .unknown = "b", .refuses = 'e',
                 .err = EBUSY, .final = true,
                 .record = CHANGED " in part (a)\nmay have " CHANGED " (the outcome is unknown for b)", .undo = "all\n"},
+
+        {"review: validate refuses", "pgv", .review = HARMFUL, .refuses = 'v', .err = EBUSY},
+        {"review: validate finds nothing", "pgvr", .review = HARMLESS, .finds_nothing = 'v'},
+        {"review refuses", "pgvr", .polled = true, .review = HARMFUL, .refuses = 'r', .err = EBUSY},
+        {"review: a transaction is left to the caller", "pgvrue", .review = HARMFUL, .fate = TXN_NOT_COMMITTED},
+        {"review: what acts at once is stopped", "pgvrh", .review = HARMFUL, .acts_at_once = true, .stopped = true,
+                .err = EPERM},
+        {"review: polled and harmless", "pgvrue", .polled = true, .review = HARMLESS, .done = "a",
+                .record = CHANGED " (a)", .undo = "all\n"},
+        {"review: polled and harmful", "pgvrh", .polled = true, .review = HARMFUL, .stopped = true, .err = EPERM},
+        {"review: an invalid write is not held", "pgvrh", .polled = true, .review = HARMFUL, .refuses = 'h',
+                .err = EBUSY},
+        {"review: confirmed", "pgvrue", .polled = true, .review = CONFIRMED, .done = "a", .record = CHANGED " (a)",
+                .undo = "all\n"},
+        {"review: changed since", "pgvr", .polled = true, .review = CHANGED_SINCE, .stopped = true, .err = EPERM},
 };
 
 struct run {
@@ -78,6 +95,19 @@ static void validate(const struct admin *a, void *run, struct plan *plan)
     step(run, 'v', plan);
 }
 
+static void review(const struct admin *a, void *run, struct plan *plan)
+{
+    const struct scenario *s = ((struct run *)run)->scenario;
+    (s->review == HARMLESS ? review_change : review_loss)(a->review, "scripted");
+    review_bind(a->review, "term", "%s", s->review == CHANGED_SINCE ? "new" : "old");
+    step(run, 'r', plan);
+}
+
+static void rehearse(const struct admin *a, void *run, struct plan *plan)
+{
+    step(run, 'h', plan);
+}
+
 static void undo(const struct admin *a, void *run, struct plan *plan)
 {
     undo_add(plan, "true", plan->type == PLAN_REFUSE ? "part\n" : "all\n");
@@ -106,10 +136,14 @@ static void test_scenario(void **state)
     static struct polled_cluster cluster;
     static const struct executor polled = {.polled = &cluster};
     const struct scenario *s = *state;
-    const struct operation_way way = {.validate = validate, .execute = s->no_execute ? NULL : execute};
-    const struct operation_way other = {.validate = wrong_way, .execute = wrong_way};
+    const struct operation_way way = {.validate = validate,
+            .execute = s->no_execute ? NULL : execute,
+            .rehearse = rehearse,
+            .acts_at_once = s->acts_at_once};
+    const struct operation_way other = {.validate = wrong_way, .execute = wrong_way, .rehearse = wrong_way};
     const struct operation type = {.prepare = prepare,
             .guard = guard,
+            .review = review,
             .znodes = s->polled ? other : way,
             .requests = s->polled ? way : other,
             .undo = undo};
@@ -118,6 +152,13 @@ static void test_scenario(void **state)
     live_begin(s->polled ? &polled : &znode_executor);
     actions.admin.guard = !s->no_guard;
     actions.admin.live = !s->not_live;
+    __attribute__((cleanup(review_clear))) struct review shown, now;
+    review_init(&shown, CONFIRM_LOSSES);
+    review_bind(&shown, "term", "old");
+    review_init(&now, CONFIRM_LOSSES);
+    now.confirmed = s->review >= CONFIRMED ? &shown : NULL;
+    now.confirmer = 8;
+    actions.admin.review = s->review == NO_REVIEW ? NULL : &now;
 
     admin_run(&actions.admin, &type, &run, &plan);
     record_close(&(struct request){.type = REQ_SET, .path = "/notes/file", .user = 7}, &plan);
@@ -125,6 +166,7 @@ static void test_scenario(void **state)
     assert_int_equal(plan.type, s->err != 0 ? PLAN_REFUSE : s->finds_nothing ? PLAN_NOTHING : PLAN_TXN);
     assert_int_equal(plan.err, s->err);
     assert_int_equal(plan.final, s->final);
+    assert_int_equal(now.stopped, s->stopped);
     assert_int_equal(plan.record != NULL, plan.type == PLAN_TXN && !s->polled && !s->not_live);
     if (plan.record) { /* it waits for the transaction */
         struct plan_record *record = g_steal_pointer(&plan.record);

@@ -183,6 +183,26 @@ static void the_last_guard_option_wins(void **state)
     assert_int_equal(o.guard, GUARD_ON);
 }
 
+static void confirm_implies_write(void **state)
+{
+    PARSE("c", "m", "-o", "write");
+    assert_int_equal(o.confirm, CONFIRM_NONE);
+    PARSE("c", "m", "-o", "confirm");
+    assert_int_equal(o.confirm, CONFIRM_LOSSES);
+    assert_true(o.write);
+    assert_int_equal(o.fuse_options->len, 0);
+    PARSE("c", "m", "-o", "confirm,confirm=all");
+    assert_int_equal(o.confirm, CONFIRM_ALL);
+    PARSE("c", "m", "-o", "confirm=all", "-o", "confirm,write,noguard"); /* no later option holds less */
+    assert_int_equal(o.confirm, CONFIRM_ALL);
+    assert_int_equal(o.guard, GUARD_OFF);
+    WRONG("confirm=no: expected confirm or confirm=all", "c", "m", "-o", "confirm=no", );
+    WRONG("confirm=", "c", "m", "-o", "confirm=", );
+    WRONG("confirmed", "c", "m", "-o", "confirmed", );
+    WRONG("-o raw", "c", "m", "-o", "confirm,raw", );
+    WRONG("-o raw", "c", "m", "-o", "raw", "-o", "confirm=all", );
+}
+
 static void options_of_a_bootstrap_source(void **state)
 {
     PARSE("--token-command=a, b", "c", "m");
@@ -207,6 +227,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(the_last_guard_option_wins),
+            cmocka_unit_test(confirm_implies_write),
             cmocka_unit_test(test_mount),
             cmocka_unit_test(options_of_a_bootstrap_source),
             cmocka_unit_test(test_options_anywhere),
