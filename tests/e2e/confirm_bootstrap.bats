@@ -1,0 +1,115 @@
+# -o confirm on kafka://, through a proxy in front of hosted brokers, as in bootstrap.bats. Their topics are empty.
+# shellcheck disable=SC2016 # held evaluates its script
+load ../lib/mount
+load ../lib/proxy
+load ../lib/held
+
+setup() {
+    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    H=$W/hosted P=$W/proxy
+    mkdir "$H"
+    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    M=$H topic t '{"0":[1,2]}'
+    M=$H topic u '{"0":[1,2]}'
+    echo cleanup.policy=compact >"$H/config/topics/u"
+    M=$H settle
+    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
+}
+teardown() {
+    local status=0
+    end_cluster || status=1
+    kill "$PROXY"
+    return $status
+}
+
+begin() {
+    start_kafkafs -o "$1",refresh=0
+    cd "$M" || return
+    : >"$P/requests"
+}
+# The zxid of the cluster's last change.
+zxid() { cat "$H/.state/settled"; }
+# sent REGEX: the kinds of request that match.
+sent() { grep -E "$1" "$P/requests" | sort -u | xargs; }
+
+# Each of these takes something away from a topic that has messages.
+harm_empty_topics() {
+    echo retention.ms=7 >>config/topics/t
+    echo log.retention.ms=7 >>'config/brokers/<default>'
+    mkdir brokers/topics/u/partitions/1
+    mkdir admin/delete_topics/t
+}
+
+@test "plain -o write does not ask what topics hold" {
+    begin write
+    harm_empty_topics
+    is "$(sent 'ListOffsets|Groups|OffsetFetch|DescribeLogDirs')" ''
+}
+
+@test "-o confirm asks, and passes writes to topics that are empty" {
+    begin confirm
+    harm_empty_topics
+    is "$(sent 'ListOffsets|ListGroups|DescribeLogDirs')" 'DescribeLogDirs ListGroups ListOffsets'
+    holds
+}
+
+@test "a write whose effect is unknown is held, and its line says why" {
+    local before
+    begin confirm
+    before=$(zxid)
+    echo 29 >"$P/error.ListOffsets"
+    held '*-> 7; an unknown number of messages may expire; *not everything is known: *' 'echo retention.ms=7 >>config/topics/t'
+    held '*-> 7 for t, u; an unknown number of messages *' 'echo log.retention.ms=7 >>"config/brokers/<default>"'
+    held '*is compacted and has an unknown number of messages*' 'mkdir brokers/topics/u/partitions/1'
+    held '*deletes t with an unknown number of messages*last write unknown*' 'mkdir admin/delete_topics/t'
+    rm "$P/error.ListOffsets" .state/held/*
+    echo 31 >"$P/error.ListGroups"
+    held '*deletes t with 0 messages*groups unknown; not everything is known: *' 'mkdir admin/delete_topics/t'
+    rm "$P/error.ListGroups"
+    touch "$P/hangup.ListGroups"
+    held '*deletes u with 0 messages*groups unknown; not everything is known: *' 'mkdir admin/delete_topics/u'
+    is "$(zxid)" "$before"
+    confirm "$ID"
+    M=$H settle
+    M=$H gone u
+}
+
+@test "a value that the brokers do not tell counts as worse" {
+    begin confirm
+    echo retention.ms=8 >>config/topics/t
+    echo 29 >"$P/error.ListOffsets"
+    echo 'own 2' >"$P/spoil.DescribeConfigs"
+    held '* 8 -> unknown (default); *not every value is known: broker 2 *' 'echo retention.ms= >>config/topics/t'
+    echo 'own t' >"$P/spoil.DescribeConfigs"
+    held '*the topic may be compacted *' 'mkdir brokers/topics/t/partitions/1'
+    held '*-> 7 for t, u; *not every value is known: *' 'echo log.retention.ms=7 >>"config/brokers/<default>"'
+    refused '' eval 'echo retention.ms=7 >>config/topics/t'
+    reason 'config'
+    is "$(field "$H/config/topics/t" '.config[]')" 8
+}
+
+@test "a held write is only validated, and an invalid one is not held" {
+    local before
+    plan u 0 2,1 >"$H/admin/reassign_partitions"
+    before=$(zxid)
+    begin confirm=all
+    held '*creates topic v*' 'topic v "{\"0\":[1]}"'
+    held '*partitions of t 1 -> 2' 'mkdir brokers/topics/t/partitions/1'
+    held '*segment.ms unset -> 5*' 'echo segment.ms=5 >>config/topics/t'
+    held '*producer_byte_rate unset -> 6*' 'echo producer_byte_rate=6 >>config/clients/app'
+    held '*User:a is denied*' 'acls "User:a Deny" >kafka-acl/Topic/t'
+    held '*elects *' 'plan u 0 2,1 >admin/preferred_replica_election'
+    held '*replication factor 2 -> 1*' 'plan t 0 1 >admin/reassign_partitions'
+    held '*deletes u*' 'mkdir admin/delete_topics/u'
+    is "$(zxid)" "$before"
+    # these four have a flag that makes them validate only
+    is "$(sent 'Alter|Create|Delete|Elect')" 'AlterClientQuotas CreatePartitions CreateTopics IncrementalAlterConfigs'
+    refused "$EINVAL" eval 'echo flush.ms=soon >>config/topics/t'
+    is "$(cat .state/held/* | wc -l)" 8
+    confirm "$(ls .state/held)"
+    holds
+    M=$H settle
+    M=$H gone u
+    is "$(M=$H assigned t 0) $(M=$H leader v 0) $(field "$H/config/topics/t" '.config[]')" '1 1 5'
+    cat "$H"/{config/clients/app,kafka-acl/Topic/t,brokers/topics/t/partitions/1/state}
+}
