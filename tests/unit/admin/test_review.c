@@ -8,10 +8,6 @@
 #include <string.h>
 #include "controller/admin/review.h"
 
-#define REVIEW(name, mode)                                                                                             \
-    __attribute__((cleanup(review_clear))) struct review name;                                                         \
-    review_init(&name, mode)
-
 /* `claims`: words such as `a` for a whole entity, and `a.x` for a key. */
 static void claim_all(struct review *r, const char *claims)
 {
@@ -41,8 +37,10 @@ static void writes_overlap_in_a_key_or_a_whole_entity(void **state)
             {"a", "a.x", true}, {"a", "b", false}, {"a", "ab", false}, {"a.bc", "ab.c", false}, {"a a.x", "a.y", true},
             {"a.x a", "a.y", true}, {"a.x b.y", "b.x a.y", false}, {"a.x b.y", "c b.y", true}, {"", "a", false}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
-        REVIEW(one, CONFIRM_LOSSES);
-        REVIEW(other, CONFIRM_LOSSES);
+        __attribute__((cleanup(review_clear))) struct review one;
+        review_init(&one, CONFIRM_LOSSES);
+        __attribute__((cleanup(review_clear))) struct review other;
+        review_init(&other, CONFIRM_LOSSES);
         claim_all(&one, cases[i].one);
         claim_all(&other, cases[i].other);
         if (review_overlaps(&one, &other) != cases[i].overlap || review_overlaps(&other, &one) != cases[i].overlap)
@@ -60,8 +58,10 @@ static void a_confirmation_may_do_less_but_nothing_else(void **state)
             {"a=1 a=2", "a=1 a=2", NULL, true}, {"a=1 a=2", "a=3 a=2", "a", false}, {"a=1 a=2", "a=1 a=3", "a", false},
             {"a=1 a=23", "a=12 a=3", "a", false}, {"a=1", "b=1", "b", false}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
-        REVIEW(shown, CONFIRM_LOSSES);
-        REVIEW(now, CONFIRM_LOSSES);
+        __attribute__((cleanup(review_clear))) struct review shown;
+        review_init(&shown, CONFIRM_LOSSES);
+        __attribute__((cleanup(review_clear))) struct review now;
+        review_init(&now, CONFIRM_LOSSES);
         bind_all(&shown, cases[i].shown);
         bind_all(&now, cases[i].now);
         now.confirmed = &shown;
@@ -77,7 +77,8 @@ static void a_confirmation_may_do_less_but_nothing_else(void **state)
 static void the_mode_decides_what_stops(void **state)
 {
     for (enum confirm_mode mode = CONFIRM_LOSSES; mode <= CONFIRM_ALL; mode++) {
-        REVIEW(r, mode);
+        __attribute__((cleanup(review_clear))) struct review r;
+        review_init(&r, mode);
         claim_all(&r, "a");
         bind_all(&r, "a=1");
         assert_false(review_stops(&r));
@@ -92,7 +93,8 @@ static void the_mode_decides_what_stops(void **state)
 
 static void the_text_is_one_line_without_the_facts(void **state)
 {
-    REVIEW(r, CONFIRM_LOSSES);
+    __attribute__((cleanup(review_clear))) struct review r;
+    review_init(&r, CONFIRM_LOSSES);
     review_bind(&r, "password", "hunter2");
     review_loss(&r, "%s", "a\nb\r\x1b[2J\x7f\xff");
     review_change(&r, "%s", "\tcaf\xc3\xa9 %s");
@@ -108,7 +110,8 @@ static void the_size_counts_text_terms_and_claims(void **state)
 {
     enum { LEN = 10000 };
     g_autofree char *name = g_strnfill(LEN, 'x');
-    REVIEW(r, CONFIRM_LOSSES);
+    __attribute__((cleanup(review_clear))) struct review r;
+    review_init(&r, CONFIRM_LOSSES);
     review_bind(&r, name, "fact");
     assert_true(review_size(&r) > LEN);
     review_claim(&r, name, "key");
