@@ -13,7 +13,7 @@
 /* ---- does the first entry of a resource lock others out? ---- */
 
 /* A real broker lists this key only if its file sets it, and hides the value, because the key is an authorizer's. So a
- * missing key means false only for an authorizer of Kafka's own. A clone may lack the real brokers' files. */
+ * missing key means false only for an authorizer of Kafka's own. A hosted cluster may stand for any real one. */
 static bool broker_denies_by_default(const struct admin *a, int32_t broker)
 {
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
@@ -23,7 +23,7 @@ static bool broker_denies_by_default(const struct admin *a, int32_t broker)
     if (value)
         return g_ascii_strcasecmp(g_strstrip(value), "false") == 0;
     if (!a->executor->client)
-        return err == 0 && !mirror_exists(a->mirror, DIALECT_CLONE);
+        return false;
     g_autofree char *class = err == EOPNOTSUPP ? settings_of_broker(a, broker, "authorizer.class.name") : NULL;
     return class &&
            (!*class || g_str_has_prefix(class, "kafka.security.") || g_str_has_prefix(class, "org.apache.kafka."));
