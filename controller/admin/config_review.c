@@ -147,6 +147,12 @@ static void free_text(void *text)
     g_string_free(text, TRUE);
 }
 
+/* An earlier write of the same confirmation may be deleting it. */
+static bool is_going(struct mirror *m, const char *topic)
+{
+    return lookup_topic_is_marked(m, topic) || !lookup_topic_exists(m, topic);
+}
+
 /* Names each worse value once, with its topics. Takes the keys that it has shown out of `j->changed`. */
 static void tell_shifts(struct judgement *j)
 {
@@ -156,12 +162,14 @@ static void tell_shifts(struct judgement *j)
         const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
         const struct harm *h = &g_array_index(j->harms, struct harm, i);
         g_autofree char *term = g_strdup_printf("the messages or the effective settings of topic %s", t->name);
+        bool binds = of_topic || !is_going(j->admin->mirror, t->name);
         if (t->empty)
             continue;
-        if (!of_topic)
+        if (binds && !of_topic)
             review_bind_topic(j->admin, t->name);
-        review_bind(
-                j->admin->review, term, "%d %" PRId64 " %" PRId64, h->unbounded, t->retention_ms, t->retention_bytes);
+        if (binds)
+            review_bind(j->admin->review, term, "%d %" PRId64 " %" PRId64, h->unbounded, t->retention_ms,
+                    t->retention_bytes);
         for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
             if (!h->shifts[k].worse)
                 continue;
@@ -174,7 +182,8 @@ static void tell_shifts(struct judgement *j)
                 g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : " for ", t->name);
             else if (g_ptr_array_find_with_equal_func(j->changed, protected_keys[k].name, g_str_equal, &at))
                 g_ptr_array_remove_index(j->changed, at);
-            review_bind(j->admin->review, term, "%s", text);
+            if (binds)
+                review_bind(j->admin->review, term, "%s", text);
         }
     }
     g_autoptr(GPtrArray) texts = text_sorted_keys(topics);
@@ -218,8 +227,10 @@ static void tell_messages(const struct judgement *j)
     g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
     g_autofree char *read_by = usage_readers(groups);
     review_loss(r, "%s", read_by);
-    if (effective_unknown(j->effective))
+    if (effective_unknown(j->effective)) {
         review_loss(r, "not every value is known: %s", effective_unknown(j->effective));
+        review_doubt(r, effective_unknown(j->effective));
+    }
     usage_explain(&j->usage, r);
 }
 
@@ -259,6 +270,7 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
     tell_messages(&j);
     if (j.usage.hidden) {
         review_loss(a->review, "other topics may lose messages too: %s", j.usage.hidden);
+        review_doubt(a->review, j.usage.hidden);
         review_bind(a->review, "whether all topics are known", "no");
     }
     usage_clear(&j.usage);

@@ -167,7 +167,7 @@ static void release(const struct admin *a, const struct held_write *w, struct pl
 }
 
 /* The reasons appear under the path of `.state/confirm`. */
-static void name_write(const struct held_write *w, guint later, struct plan *plan)
+static void name_write(const struct held_write *w, guint earlier, guint later, struct plan *plan)
 {
     bool refused = plan->type == PLAN_REFUSE;
     g_autofree char *reason = refused && !plan->reason ? g_strdup(g_strerror(plan->err)) : plan->reason;
@@ -175,6 +175,8 @@ static void name_write(const struct held_write *w, guint later, struct plan *pla
     GString *text = g_string_new(NULL);
     for (char **line = lines; *line; line++)
         g_string_append_printf(text, "%s%s (%s): %s", text->len > 0 ? "\n" : "", w->id, path_of(&w->request), *line);
+    if (refused && earlier > 0)
+        g_string_append_printf(text, " (earlier writes were applied: %u)", earlier);
     if (refused && later > 0)
         g_string_append_printf(text, " (later writes stay held: %u)", later);
     plan->reason = g_string_free(text, text->len == 0);
@@ -193,13 +195,18 @@ static void plan_confirmation(
     review.confirmed = &w->review;
     review.confirmer = request->user;
     again.arrived_ms = request->arrived_ms;
-    if (!plan_reviewed(a, planner, &again, &review, ret))
+    bool passed = plan_reviewed(a, planner, &again, &review, ret);
+    bool undecided = !passed && review.doubt && g_strcmp0(review.doubt, w->review.doubt) != 0;
+    if (undecided)
+        plan_refuse(ret, EBUSY, "not applied, and still held, because its effect is unknown now: %s", review.doubt);
+    else if (!passed)
         plan_refuse(ret, EBUSY,
                 "not applied, and discarded, because this has changed since it was held: %s. To see what it would do "
                 "now, repeat the write",
                 review_new_term(&review, &w->review));
-    release(a, w, ret);
-    name_write(w, due->len - 1, ret);
+    if (!undecided)
+        release(a, w, ret);
+    name_write(w, request->step, due->len - 1, ret);
     ret->more = due->len > 1;
 }
 

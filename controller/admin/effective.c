@@ -205,17 +205,21 @@ static struct shift shift_on(
         note_unknown(e, "no broker is registered");
         return judge(e, k, own);
     }
-    struct shift s = own;
-    for (guint b = 0; !s.worse && b < brokers->len; b++) {
+    struct shift worst = own;
+    for (guint b = 0; b < brokers->len; b++) {
         const struct inherited *i = find_inherited(e, k->name, g_array_index(brokers, int32_t, b));
         const char *values[] = {i->stored, i->running};
-        for (size_t v = 0; !s.worse && v < G_N_ELEMENTS(values) && (i->changes || !by_broker); v++) {
+        for (size_t v = 0; v < G_N_ELEMENTS(values) && (i->changes || !by_broker); v++) {
+            struct shift s = own;
             s.now = now ? now : values[v];
             s.then = then ? then : by_broker ? i->then : values[v];
             s = judge(e, k, s);
+            if (!worst.worse ||
+                    (s.worse && worst.then && protected_is_worse(&e->admin->dialect, k, worst.then, s.then)))
+                worst = s;
         }
     }
-    return s;
+    return worst;
 }
 
 struct shift effective_shift(struct effective *e, const char *topic, const struct protected_key *k)

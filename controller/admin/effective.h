@@ -19,7 +19,7 @@ struct shift {
     bool now_inherited, then_inherited; /* the topic does not set it */
     bool worse;
 };
-/* Brokers can differ. If the write is worse on one that holds the topic, these are its values. */
+/* Brokers can differ. These are the values of the worst one that holds the topic. */
 struct shift effective_shift(struct effective *e, const char *topic, const struct protected_key *k);
 /* The same for a topic without overrides on any broker, for topics that the tree may lack. */
 struct shift effective_default_shift(struct effective *e, const struct protected_key *k);

@@ -77,7 +77,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         if (topic_may_have_messages(a, name))
             usage_add(&u, name);
         else if (!plan->carried_out)
-            review_change(a->review, "marks %s, which has no partitions, for deletion", name);
+            review_change(a->review, "marks %s for deletion, which %s", name,
+                    lookup_topic_exists(a->mirror, name) ? "has no partitions" : "does not exist");
     }
     usage_read(a, &u);
     for (guint i = 0; i < u.topics->len; i++)

@@ -20,6 +20,7 @@ void review_clear(struct review *r)
     g_hash_table_unref(r->terms);
     g_hash_table_unref(r->entities);
     g_hash_table_unref(r->keys);
+    g_free(r->doubt);
     *r = (struct review){0};
 }
 
@@ -66,6 +67,12 @@ void review_loss(struct review *r, const char *fmt, ...)
     add_clause(r, fmt, args);
     va_end(args);
     r->takes = true;
+}
+
+void review_doubt(struct review *r, const char *why)
+{
+    if (!r->doubt)
+        r->doubt = g_strdup(why);
 }
 
 bool review_stops(const struct review *r)

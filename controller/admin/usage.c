@@ -61,8 +61,10 @@ char *usage_readers(const GPtrArray *groups)
 
 void usage_explain(const struct usage *u, struct review *r)
 {
-    if (u->unknown)
-        review_change(r, "not everything is known: %s", u->unknown);
+    if (!u->unknown)
+        return;
+    review_change(r, "not everything is known: %s", u->unknown);
+    review_doubt(r, u->unknown);
 }
 
 bool topic_may_have_messages(const struct admin *a, const char *topic)
