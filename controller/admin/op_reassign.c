@@ -239,9 +239,13 @@ static void review_move(const struct admin *a, struct batch *b, const struct mov
     review_bind(a->review, of_min_isr, "%s", min_isr);
     review_loss(a->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s%s", name, now->str, then->str,
             target->n, m->target->n, min_isr, m->target->n < needed ? ", which it cannot meet" : "");
-    for (uint32_t i = 0; i < m->target->n; i++)
-        if (!lookup_is_registered(a->mirror, m->target->id[i]))
-            review_loss(a->review, "%s keeps a replica on broker %d, which is down", name, m->target->id[i]);
+    for (uint32_t i = 0; i < m->target->n; i++) {
+        if (lookup_is_registered(a->mirror, m->target->id[i]))
+            continue;
+        g_autofree char *of_broker = g_strdup_printf("whether broker %d runs", m->target->id[i]);
+        review_bind(a->review, of_broker, "no");
+        review_loss(a->review, "%s keeps a replica on broker %d, which is down", name, m->target->id[i]);
+    }
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)

@@ -30,6 +30,9 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
                                               a->admin.executor->judges_values, r->value, edits, &why)
                                     : config_text_whole(&a->admin.dialect, r->path, stored,
                                               a->admin.executor->judges_values, r->value, edits, &document, &why);
+    /* A correction discards the held write of its key even if it is mistyped too. */
+    for (guint i = 0; a->admin.review && r->type == REQ_APPEND && i < edits->len; i++)
+        review_claim(a->admin.review, r->path, g_array_index(edits, struct config_edit, i).key);
     bool misplaced = err == 0 && document && !bytes_equal(document, stored) &&
                      check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
     if (err != 0 || (misplaced && a->admin.live)) {

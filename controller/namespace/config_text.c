@@ -327,11 +327,10 @@ int config_text_appended(const struct dialect *d, const char *path, const struct
         __attribute__((cleanup(line_clear))) struct line l = {0};
         const char *newline = memchr(text, '\n', (size_t)(end - text)), *stop = newline ? newline : end;
         err = split_line(text, (size_t)(stop - text), /* ended= */ true, t.quote, &l, ret_why);
-        if (err == 0 && l.key)
-            err = check_pair(&t, &l, ret_why);
-        if (err == 0) {
+        if (err == 0 && l.key) {
             remove_edit(edits, l.key);
             add_line(edits, &l);
+            err = check_pair(&t, &l, ret_why);
         }
         text = newline ? newline + 1 : end;
     }

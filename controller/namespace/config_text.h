@@ -21,7 +21,7 @@ int config_text_check_lines(const struct dialect *d, const char *path, const str
 /* Both add to `edits` (controller/admin/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
 int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *value, GArray *edits, struct bytes **ret_document, char **ret_why);
-/* Of two lines with the same key, the later counts. */
+/* Of two lines with the same key, the later counts. A pair that is refused is the last edit. */
 int config_text_appended(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *lines, GArray *edits, char **ret_why);
 /* The `config` object of a document that check_config() has accepted. */

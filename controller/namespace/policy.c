@@ -92,7 +92,7 @@ static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
     a->usage = (struct usage_port){p->state, state_read_usage};
     p->table.plan = plan_or_hold;
     p->table.plans_state = is_confirm_path;
-    p->table.appends_whole = true;
+    p->table.holds_writes = true;
 }
 
 /* The kernel's read-only flag can be remounted away, and an executor does not go through the store. */

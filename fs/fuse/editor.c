@@ -84,8 +84,12 @@ bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags)
 {
     struct mount *m = mount_of(req);
     const char *suffix = strrchr(path_name(entry->path), '.');
-    if (!suffix || !(flags & (O_TRUNC | O_EXCL)) || !m->policy->is_impossible ||
-            !m->policy->is_impossible(m->mirror, entry->path))
+    if (!suffix || !(flags & (O_TRUNC | O_EXCL)))
+        return false;
+    bool impossible = m->policy->is_impossible && m->policy->is_impossible(m->mirror, entry->path);
+    bool would_be_held = m->policy->holds_writes && (flags & O_EXCL) && m->policy->is_entity(entry->path) &&
+                         g_regex_match_simple("^\\.o[[:alnum:]]{6}$", suffix, 0, 0);
+    if (!impossible && !would_be_held)
         return false;
     g_autofree char *original = g_strndup(entry->path, (size_t)(suffix - entry->path)), *program = caller_program(req);
     return (strcmp(suffix, ".new") == 0 || g_strcmp0(program, "patch") == 0) && mirror_exists(m->mirror, original);

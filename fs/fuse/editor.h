@@ -16,7 +16,8 @@ enum editor_file {
 
 /* What a new file is, by its name and the flags of open(2). */
 enum editor_file editor_file(struct mount *m, const struct entry *entry, int flags);
-/* Is it `F.new` or the output of patch(1), beside a file F, where the cluster can hold no such file? */
+/* Is it `F.new` or the output of patch(1), beside a file F, where the cluster can hold no such file?
+ * See also policy.holds_writes. */
 bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags);
 void editor_refuse(fuse_req_t req, const struct entry *entry);
 /* Logs that the file is private, unless vim creates it: vim removes its files. */

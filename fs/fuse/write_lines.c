@@ -92,7 +92,7 @@ static void append_next(struct edit *e)
 {
     struct append *a = e->arg;
     struct handle *h = e->handle;
-    size_t line = finished_line(h, a->start, e->mount->policy->appends_whole);
+    size_t line = finished_line(h, a->start, e->mount->policy->holds_writes);
     if (line == 0 && a->answer == ANSWER_FLUSH)
         line = staging_len(h->staging);
     if (line == 0) {

@@ -25,7 +25,7 @@ enum request_type {
     REQ_MKDIR,  /* make `path` with null data */
     REQ_CREATE, /* make `path` with `value` (never NULL; empty for an empty file) */
     REQ_SET,    /* new value of an existing `path`; `value` NULL: null data (`rm .data`) */
-    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.appends_whole), `value`, for an existing or new
+    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.holds_writes), `value`, for an existing or new
                    `path` */
     REQ_UNLINK, /* rm of a file */
     REQ_RMDIR,
@@ -95,8 +95,10 @@ struct plan {
 
 struct policy {
     void *ctx;
-    bool guard;         /* accidents of shell tools are refused */
-    bool appends_whole; /* the finished lines of one write(2) are one REQ_APPEND */
+    bool guard; /* accidents of shell tools are refused */
+    /* plan() may hold a request, which must then be the whole write: the finished lines of one write(2) are one
+     * REQ_APPEND, and the output of patch(1) is a private file until its rename. */
+    bool holds_writes;
 
     /* ---- shape; pure functions of the path, any thread ---- */
     bool (*always_directory)(void *ctx, const char *path);

@@ -90,8 +90,11 @@ call("mkdir", "admin/delete_topics/u")'
     held '* 8 -> 7;*' 'echo retention.ms=7 >>config/topics/t'
     echo segment.ms=9 >>config/topics/t
     echo retention.ms=-1 >>config/topics/u
-    refused "$EINVAL" eval 'echo retention.ms=soon >>config/topics/t'
+    refused "$EINVAL" eval 'echo segment.ms=soon >>config/topics/t'
     holds "$other" "$ID"
+    refused "$EINVAL" eval 'echo retention.ms=7d >>config/topics/t'
+    holds "$other"
+    held '* 8 -> 7;*' 'echo retention.ms=7 >>config/topics/t'
     echo retention.ms=80 >>config/topics/t
     holds "$other"
     echo '{"version":1,"config":{"retention.ms":"80"}}' >config/topics/t
@@ -190,7 +193,7 @@ call("mkdir", "admin/delete_topics/u")'
     held "config/topics/t: segment.ms 1 -> 5$LINE" 'echo segment.ms=5 >>config/topics/t'
     held '*: log.cleaner.threads unset -> 2; *' 'echo log.cleaner.threads=2 >>config/brokers/1'
     held '*: producer_byte_rate unset -> 6; *' 'echo producer_byte_rate=6 >>config/clients/app'
-    held '*: User:a is allowed Read from any host' 'acls "User:a Allow" >kafka-acl/Topic/t'
+    held '*: User:a is allowed Read from any host; as the first ACL *' 'acls "User:a Allow" >kafka-acl/Topic/t'
     held '*: elects the preferred leaders of u-0' 'plan u 0 2,1 >admin/preferred_replica_election'
     held '*: t-0 ?1,2? -> ?1,3?' 'plan t 0 1,3 >admin/reassign_partitions'
     held '*: deletes u with *' 'mkdir admin/delete_topics/u'
@@ -303,4 +306,22 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
     refused "$ENOENT" stat .state/held
     refused '' confirm 3fa9c1
     echo retention.ms=7 >>config/topics/t
+}
+
+@test "patch is held as a write to its target, not to its temporary file" {
+    held '*' 'acls "User:bob Allow" "User:eve Deny" >kafka-acl/Topic/t'
+    confirm "$ID"
+    sed s/bob/rob/ kafka-acl/Topic/t | diff -u kafka-acl/Topic/t - >"$W/change" || true
+    run ! patch kafka-acl/Topic/t "$W/change"
+    [[ $(cat .state/held/*) == ??????" kafka-acl/Topic/t: User:bob loses Read from any host; User:rob is allowed Read from any host" ]]
+    ls .state/held >.state/confirm
+    is "$(ls kafka-acl/Topic) $(grep -c rob kafka-acl/Topic/t)" 't 1'
+}
+
+@test "a plan that lowers the factor names a remaining replica that is down" {
+    held '*replication factor 2 -> 1, min.insync.replicas 1' 'plan t 0 2 >admin/reassign_partitions'
+    kill_broker 2
+    settle
+    refused "$EBUSY" confirm "$ID"
+    held '*; t-0 keeps a replica on broker 2, which is down' 'plan t 0 2 >admin/reassign_partitions'
 }

@@ -113,3 +113,15 @@ harm_empty_topics() {
     is "$(M=$H assigned t 0) $(M=$H leader v 0) $(field "$H/config/topics/t" '.config[]')" '1 1 5'
     cat "$H"/{config/clients/app,kafka-acl/Topic/t,brokers/topics/t/partitions/1/state}
 }
+
+@test "a write stays held if its effect is unknown at the confirmation" {
+    begin confirm=all
+    held '*deletes t with 0 messages*read by no group' 'mkdir admin/delete_topics/t'
+    echo 31 >"$P/error.ListGroups"
+    refused "$EBUSY" confirm "$ID"
+    reason 'still held, because its effect is unknown now'
+    rm "$P/error.ListGroups"
+    confirm "$ID"
+    M=$H settle
+    M=$H gone t
+}

@@ -173,7 +173,7 @@ static const struct review_case cases[] = {
         {"confirm: a preview has become a loss", TOPIC, "retention.ms=7", "retention.ms unset -> 7",
                 {.empty = "a", .all = true}, .changed = "topic a"},
         {"confirm: topics are hidden now", DEFAULT, "log.retention.ms=7", "*", .later = {.hidden_topics = true},
-                .changed = "whether all topics are known"},
+                .changed = "still held*hidden"},
         {"confirm: the old secret", "/config/users/u", "SCRAM-SHA-256=", "*", {.user = CREDENTIAL("Yg==")},
                 .later = {.user = CREDENTIAL("YQ==")}, .changed = "the value of SCRAM-SHA-256"},
 };
