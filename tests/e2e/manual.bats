@@ -75,7 +75,7 @@ END
 @test "configs-in-git.md: a file from the repository reaches the brokers" {
     start_live_cluster
     mkdir mnt
-    "$KAFKAFS" -o write "$LIVE" mnt 3>&- 4>&-
+    "$KAFKAFS" -o confirm=all "$LIVE" mnt 3>&- 4>&-
     printf '[user]\nname = test\nemail = test@test.invalid\n' >"$W/gitconfig"
     GIT_CONFIG_GLOBAL=$W/gitconfig examples configs-in-git.md
     fusermount3 -u mnt

@@ -14,6 +14,7 @@ import sys
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
+ID = '3fa9c1'  # stands for the random id of any held write
 # Its warnings are dropped, because they depend on the machine: a default port may be taken.
 PRELUDE = '''
 kafkafs() { local warnings; { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { printf %s "$warnings"; return 1; }; }
@@ -41,6 +42,7 @@ def main(page, test, *replacements):
         sys.exit(f'{page} has no example for {test}')
     seen = subprocess.run(['bash', '-c', script(shown, [pair.split('=', 1) for pair in replacements])], text=True,
                           stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+    seen = re.sub(r'(?m)^[0-9a-f]{6}(?= \S+: )', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
     sys.stdout.writelines(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), page, 'actual'))
     sys.exit(seen != shown)
 
