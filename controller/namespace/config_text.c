@@ -328,9 +328,9 @@ int config_text_appended(const struct dialect *d, const char *path, const struct
         const char *newline = memchr(text, '\n', (size_t)(end - text)), *stop = newline ? newline : end;
         err = split_line(text, (size_t)(stop - text), /* ended= */ true, t.quote, &l, ret_why);
         if (err == 0 && l.key) {
+            err = check_pair(&t, &l, ret_why); /* first: it may rewrite the value */
             remove_edit(edits, l.key);
             add_line(edits, &l);
-            err = check_pair(&t, &l, ret_why);
         }
         text = newline ? newline + 1 : end;
     }
