@@ -70,14 +70,10 @@ static char *commit_record(struct plan *plan)
     char line[4096] = "";
     uint64_t position = 0;
     struct plan_record *record = g_steal_pointer(&plan->record);
-    actions.admin.events = journal_new(sizeof line);
-    actions.admin.undo = undo_script_new(1 << 16);
     g_autofree char *empty = undo_script_text(actions.admin.undo, mirror);
     record->end(record, TXN_COMMITTED);
     journal_read(actions.admin.events, &position, line, sizeof line - 1);
     g_autofree char *script = undo_script_text(actions.admin.undo, mirror);
-    journal_free(actions.admin.events);
-    undo_script_free(actions.admin.undo);
     return g_strjoin(
             " | ", strchr(g_strchomp(line), ' ') + 1, script + strlen(empty) - strlen("\nexit $status\n"), NULL);
 }
@@ -88,9 +84,13 @@ static void check_request(struct request r, const char *value, const char *want)
     g_autoptr(Bytes) bytes = value ? bytes_from_string(value) : NULL;
     __attribute__((cleanup(plan_clear))) struct plan plan = {0};
     r.value = bytes;
+    actions.admin.events = journal_new(4096);
+    actions.admin.undo = undo_script_new(1 << 16);
     actions_plan(&actions, &r, &plan);
     g_autofree char *ops = describe(&plan, r.path);
     g_autofree char *kept = plan.type == PLAN_TXN ? commit_record(&plan) : NULL;
+    g_clear_pointer(&actions.admin.events, journal_free);
+    g_clear_pointer(&actions.admin.undo, undo_script_free);
     g_autofree char *got = kept ? g_strjoin(" | ", ops, plan.reason ? plan.reason : "", kept, NULL) : g_strdup(ops);
     if (!g_pattern_match_simple(want, got))
         fail_msg("%s %s:\n got  %s\n want %s", r.path, value ? value : "", got, want);
