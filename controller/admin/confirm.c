@@ -223,8 +223,6 @@ void confirm_plan(
             ret->type = PLAN_NOTHING;
         else
             plan_refuse_with(ret, ENOENT, NULL);
-    } else if (path_is_under(path_of(request), "/.state")) {
-        plan_refuse_with(ret, EPERM, NULL);
     } else if (request->temporary) { /* it must not stay on the cluster */
         planner->plan(planner->ctx, a, request, ret);
     } else {

@@ -36,7 +36,7 @@ static void review(const struct admin *a, const struct operation *type, const st
 
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
-    bool by_requests = a->executor->polled != NULL;
+    bool by_requests = a->executor->polled || (type->in_brokers && a->executor->client);
     const struct operation_way *way = by_requests ? &type->requests : &type->znodes;
     if (!plan->txn)
         plan_txn(plan, /* plan_again= */ true);

@@ -26,6 +26,7 @@ struct operation {
     struct operation_way znodes, requests;
     /* Only with admin.live (undo.h). It runs before `execute`, and again if that has done only a part. */
     operation_step *undo;
+    bool in_brokers; /* what it changes is not in ZooKeeper, so a live cluster of znodes gets requests too */
 };
 
 /* A transaction that `plan` already has is kept. */

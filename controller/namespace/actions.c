@@ -12,6 +12,7 @@
 #include "controller/namespace/policy.h"
 #include "controller/namespace/polled_rules.h"
 #include "controller/namespace/schema.h"
+#include "controller/namespace/state_actions.h"
 #include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
@@ -440,7 +441,10 @@ static void plan_for_source(const struct actions *a, const struct request *reque
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
 {
     *ret = (struct plan){0};
-    plan_for_source(a, request, ret);
+    if (request->path && path_is_under(request->path, "/.state"))
+        plan_state_write(a, request, ret);
+    else
+        plan_for_source(a, request, ret);
     record_close(request, ret);
     if (ret->type == PLAN_TXN && !ret->carried_out && (a->external ? !request->raw : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);

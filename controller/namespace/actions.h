@@ -11,6 +11,7 @@
 struct actions {
     struct admin admin;
     struct controller_port controller;
+    struct state *state;
     bool external; /* the brokers and the controller run elsewhere, and take no commands */
     bool notify;   /* -o notify */
 };

@@ -55,6 +55,24 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
     actions_plan(&p->actions, request, ret);
 }
 
+static bool plan_blocks(void *ctx, const char *path)
+{
+    const struct kafka_policy *p = ctx;
+    return p->actions.admin.live && actions_may_block(NULL, path);
+}
+
+static bool takes_lines(void *ctx, const char *path)
+{
+    return state_has_operation(path);
+}
+
+static bool plans_state(void *ctx, const char *path)
+{
+    const struct kafka_policy *p = ctx;
+    bool of_confirm = strcmp(path, CONFIRM_FILE) == 0 || path_is_under(path, HELD_DIRECTORY);
+    return of_confirm ? p->actions.admin.held != NULL : path_is_under(path, "/.state") && state_has_operation(path);
+}
+
 static void plan_with(void *ctx, const struct admin *a, const struct request *request, struct plan *ret)
 {
     struct kafka_policy *p = ctx;
@@ -69,11 +87,6 @@ static void plan_or_hold(void *ctx, const struct request *request, struct plan *
 {
     struct kafka_policy *p = ctx;
     confirm_plan(&p->actions.admin, &(struct request_planner){p, plan_with, kafka_sensitive}, request, ret);
-}
-
-static bool is_confirm_path(void *ctx, const char *path)
-{
-    return strcmp(path, CONFIRM_FILE) == 0 || path_is_under(path, HELD_DIRECTORY);
 }
 
 /* A held write also ages while the machine sleeps. */
@@ -91,7 +104,6 @@ static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
     a->held = held_writes_new(&(struct held_config){p, boot_time_ms, next_random});
     a->usage = (struct usage_port){p->state, state_read_usage};
     p->table.plan = plan_or_hold;
-    p->table.plans_state = is_confirm_path;
     p->table.holds_writes = true;
 }
 
@@ -131,7 +143,9 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .check_lines = check_lines,
             .why_refused = written_text_why_refused,
             .plan = config->read_only ? refuse_all : plan,
-            .plan_blocks = config->live && !config->read_only ? actions_may_block : NULL,
+            .plan_blocks = config->read_only ? NULL : plan_blocks,
+            .plans_state = config->read_only ? NULL : plans_state,
+            .takes_lines = config->read_only ? NULL : takes_lines,
             .settling = settling,
             .ask = ask,
     };
@@ -156,7 +170,9 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->state = state_new(&(struct state_config){.admin = &p->actions.admin,
             .controller = config->controller,
             .source = config->source,
-            .client = config->client});
+            .client = config->client,
+            .writable = !config->read_only});
+    p->actions.state = p->state;
     if (config->confirm != CONFIRM_NONE && !config->read_only)
         install_confirm(p, config->confirm);
     uint64_t seed;

@@ -72,11 +72,17 @@ static bool is_offered(const struct query *q, const struct state_row *row)
     return row->read && (open & ~(unsigned)NEEDS_RUNNING) == 0;
 }
 
-static struct place find_place(struct query *q)
+static struct place split_path(const char *path)
 {
-    const char *below = q->question->path + strlen("/.state");
+    const char *below = path + strlen("/.state");
     struct place at = {.names = g_strsplit(below + (*below == '/'), "/", -1)};
     at.n = g_strv_length(at.names);
+    return at;
+}
+
+static struct place find_place(struct query *q)
+{
+    struct place at = split_path(q->question->path);
     for (const struct state_row *row = state_rows; !at.row && row < state_rows + n_state_rows; row++) {
         guint used;
         const char *rest = match(row->pattern, &at, &used);
@@ -91,11 +97,12 @@ static struct place find_place(struct query *q)
     return at;
 }
 
-static enum state_kind kind_of(const struct state_row *row)
+static enum state_kind kind_of(const struct query *q, const struct state_row *row)
 {
     if (!row || row->list || row->below)
         return STATE_DIRECTORY;
-    return row->write || row->planned ? STATE_WRITABLE_FILE : STATE_FILE;
+    return row->write || row->planned || (row->operation && q->state->config.writable) ? STATE_WRITABLE_FILE
+                                                                                       : STATE_FILE;
 }
 
 /* ---- listings ---- */
@@ -124,7 +131,7 @@ static void list_directory(struct query *q, const struct place *at, GArray *entr
         size_t len = strcspn(rest, "/");
         if (!is_placeholder(rest, len) && !component_matches(rest, len, last)) { /* such rows are adjacent */
             last = arena_text(q->memory, rest, len);
-            add_entry(entries, last, rest[len] ? STATE_DIRECTORY : kind_of(row));
+            add_entry(entries, last, rest[len] ? STATE_DIRECTORY : kind_of(q, row));
         } else if (row->list && strcmp(rest + 1, "/") == 0) {
             add_things(q, row, entries);
         }
@@ -173,7 +180,7 @@ static void reply(struct query *q, const struct place *at, const GArray *entries
         state_answer_done(question);
     else if (at->row && at->row->below)
         state_content_answer(question, q->content.names || q->content.text, &q->content);
-    else if (!state_wants_content(question, kind_of(at->row)))
+    else if (!state_wants_content(question, kind_of(q, at->row)))
         return;
     else if (question->query == STATE_LIST)
         state_answer_list(question, (const void *)entries->data, entries->len);
@@ -194,7 +201,7 @@ static bool answer_from_table(const struct query *q, const struct place *at, str
     /* On a live cluster the tree has the last word on topics, which spares each path below one a change of threads. */
     bool is_known_topic = at->n == 2 && q->topic && query_is_live(q) && lookup_topic_exists(q->tree, q->topic);
     bool needs_function = row && (q->n > 0 || (row->list && !is_known_topic));
-    return !needs_function && !state_wants_content(question, kind_of(row));
+    return !needs_function && !state_wants_content(question, kind_of(q, row));
 }
 
 /* False: it would have had to block. */
@@ -222,6 +229,37 @@ static bool answer(struct state *s, struct state_question *question, struct stat
 void state_answer_now(struct state *s, struct state_question *question)
 {
     answer(s, question, NULL, true);
+}
+
+/* ---- writes ---- */
+
+bool state_has_operation(const char *path)
+{
+    struct place at = split_path(path);
+    bool found = false;
+    for (const struct state_row *row = state_rows; !found && row < state_rows + n_state_rows; row++) {
+        guint used;
+        const char *rest = row->operation ? match(row->pattern, &at, &used) : NULL;
+        found = rest && used == at.n && (!*rest || (row->list && strcmp(rest + 1, "/") == 0));
+    }
+    g_strfreev(at.names);
+    return found;
+}
+
+void state_plan(struct state *s, const struct admin *a, const struct request *request, struct plan *ret)
+{
+    /* Reasons go into the plan, and not straight to `.state/errors`. */
+    const struct state_question question = {.query = STATE_READ, .path = request->path, .for_size = true};
+    struct query q;
+    query_init(&q, s, &question);
+    struct place at = find_place(&q);
+    bool of_directory = request->type == REQ_MKDIR || request->type == REQ_RMDIR;
+    if (!at.row || !at.row->operation || request->type == REQ_UNLINK || of_directory != (at.row->list != NULL))
+        plan_refuse_with(ret, EPERM, NULL);
+    else
+        at.row->operation(&(struct state_write){&q, a, request, request->value ? request->value->data : NULL}, ret);
+    query_clear(&q);
+    g_strfreev(at.names);
 }
 
 /* ---- threads ---- */

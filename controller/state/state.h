@@ -17,6 +17,7 @@ struct state_config {
     struct controller_port controller;
     struct source_port source;
     struct client *client; /* for brokers that run elsewhere; NULL: there are none */
+    bool writable;
 };
 
 struct state *state_new(const struct state_config *config);
@@ -24,6 +25,11 @@ struct state *state_new(const struct state_config *config);
 void state_free(struct state *s);
 /* The start is done: `controller/epoch` may appear. */
 void state_ready(struct state *s);
+
+/* Is it a file or directory whose changes are admin operations, or the directory that lists those? Pure. */
+bool state_has_operation(const char *path);
+/* Plans such a change. A value has no NUL, no byte order mark and no CR. Blocks. */
+void state_plan(struct state *s, const struct admin *a, const struct request *request, struct plan *ret);
 
 /* For a struct usage_port. */
 void state_read_usage(void *state, struct usage *u);

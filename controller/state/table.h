@@ -1,7 +1,7 @@
 #pragma once
 /* The one list of what `.state` holds. Listings and `.state/README` come from it. */
 #include <stddef.h>
-#include "controller/state/query.h"
+#include "controller/state/state_write.h"
 
 /* What a row needs. Without it, the file does not exist. */
 enum {
@@ -29,8 +29,10 @@ struct state_row {
     query_function *list; /* of a directory: sets the query's content to the names that its last component can have */
     /* The form of the paths below the pattern, if `read` answers for all of them by setting the query's content. */
     const char *below;
-    query_function *write; /* NULL: read-only, unless `planned` */
-    bool planned;          /* a write is a request to the planner (policy.plans_state) */
+    /* The admin operation that a write means, or the mkdir and rmdir of a thing's directory (state_write.h). */
+    state_operation *operation;
+    query_function *write; /* instead, for a switch of a hosted broker */
+    bool planned;          /* instead: admin/confirm.c plans it */
 };
 
 extern const struct state_row state_rows[];

@@ -38,6 +38,7 @@ struct handle {
     bool fresh;              /* starts from nothing: truncated, or new */
     bool appending;          /* lines of a FORMAT_CONFIG node, one by one */
     size_t checked;          /* lines: those before this offset are good */
+    pid_t written_by;        /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;        /* taken at a close: who closed the untouched handle last */
 };
 

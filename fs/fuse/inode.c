@@ -220,6 +220,13 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
     return i;
 }
 
+void inode_unlink_virtual(struct inode_table *t, const char *path)
+{
+    pthread_mutex_lock(&t->lock);
+    g_hash_table_remove(t->virtuals, path);
+    pthread_mutex_unlock(&t->lock);
+}
+
 void inode_lookup_again(struct inode_table *t, struct inode *i)
 {
     pthread_mutex_lock(&t->lock);

@@ -120,6 +120,8 @@ struct inode *inode_new_temp(struct inode_table *t, struct temp *temp);
 void temp_free(struct temp *temp); /* that has not become an inode */
 /* For the same directory, or the same view of a journal, the inode that is there. */
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v);
+/* The next lookup gives another inode: the kernel finds nothing in a directory that it has seen removed. */
+void inode_unlink_virtual(struct inode_table *t, const char *path);
 
 /* One lookup more of an inode that is held. */
 void inode_lookup_again(struct inode_table *t, struct inode *i);

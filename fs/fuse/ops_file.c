@@ -383,6 +383,8 @@ void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
     if (h) {
         if (writes_node(h) && !atomic_load_explicit(&h->busy, memory_order_acquire))
             write_release(req, h);
+        if (h->inode->type == INODE_VIRTUAL)
+            virtual_lines_release(m, h);
         if (h->created)
             atomic_store(&h->inode->creator, 0);
         notify_poll_end(m->notifier, h);

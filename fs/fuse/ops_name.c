@@ -8,6 +8,7 @@
 #include "fs/fuse/editor.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/temporary.h"
+#include "fs/fuse/virtual.h"
 
 /* ---- making ---- */
 
@@ -43,7 +44,7 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
     } else if (entry.exists) {
         fuse_reply_err(req, EEXIST);
     } else if (entry.type == ENTRY_VIRTUAL) {
-        fuse_reply_err(req, EPERM);
+        virtual_mkdir(req, entry.path);
     } else if (entry.type == ENTRY_DATA) {
         refuse(req, EINVAL, entry.path, "the name .data is reserved for the file that holds a directory's own value");
     } else if (!copy_refuses_marker(req, &entry, mode)) {
@@ -121,10 +122,8 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     struct entry entry;
     if (!entry_find_or_refuse(req, parent, name, &entry))
         return;
-    if (entry.type == ENTRY_VIRTUAL && policy_plans_state(mount_of(req)->policy, entry.path)) {
-        edit_submit(edit_new(req, REQ_UNLINK, entry.path, edit_reply_err));
-    } else if (entry.type == ENTRY_VIRTUAL) {
-        fuse_reply_err(req, EPERM);
+    if (entry.type == ENTRY_VIRTUAL) {
+        virtual_remove(req, entry.path, /* directory= */ false);
     } else if (!entry.exists) {
         fuse_reply_err(req, ENOENT);
     } else if (entry.type == ENTRY_TEMP) {
@@ -149,7 +148,7 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
     if (!entry_find_or_refuse(req, parent, name, &entry))
         return;
     if (entry.type == ENTRY_VIRTUAL) {
-        fuse_reply_err(req, EPERM);
+        virtual_remove(req, entry.path, /* directory= */ true);
     } else if (!entry.exists) {
         fuse_reply_err(req, ENOENT);
     } else if (!entry.directory) {

@@ -9,6 +9,7 @@ struct ban {
     struct process process;
     bool everything;
     GHashTable *paths;
+    int64_t expires_us; /* of the callers that cannot be identified */
 };
 
 static void ban_free(void *p)
@@ -23,9 +24,10 @@ GHashTable *removal_bans_new(void)
     return g_hash_table_new_full(g_int_hash, g_int_equal, NULL, ban_free);
 }
 
-static gboolean ban_has_ended(void *pid, void *ban, void *unused)
+static gboolean ban_has_ended(void *pid, void *item, void *unused)
 {
-    return process_has_ended(((struct ban *)ban)->process);
+    const struct ban *ban = item;
+    return ban->process.pid == 0 ? g_get_monotonic_time() > ban->expires_us : process_has_ended(ban->process);
 }
 
 /* Does the command line name each permanent directory in the root, as a glob does? */
@@ -56,23 +58,26 @@ static bool removes_root_in_name_order(fuse_req_t req)
     return g_strcmp0(program, "rm") == 0 && names_whole_root(req);
 }
 
-/* NULL: the caller cannot be identified. */
-static struct ban *ban_of_caller(fuse_req_t req)
+static struct ban *ban_of(fuse_req_t req, struct process process)
 {
     GHashTable *bans = mount_of(req)->bans;
-    struct process process = caller_process(req);
-    if (process.pid == 0)
-        return NULL;
     struct ban *ban = g_hash_table_lookup(bans, &process.pid);
-    if (ban && process_equal(ban->process, process))
+    if (ban && (process.pid == 0 ? !ban_has_ended(NULL, ban, NULL) : process_equal(ban->process, process)))
         return ban;
     g_hash_table_foreach_remove(bans, ban_has_ended, NULL);
-    ban = g_new(struct ban, 1);
+    ban = g_new0(struct ban, 1);
     ban->process = process;
-    ban->everything = removes_root_in_name_order(req);
+    ban->everything = process.pid != 0 && removes_root_in_name_order(req);
     ban->paths = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_hash_table_replace(bans, &ban->process.pid, ban);
     return ban;
+}
+
+/* NULL: the caller cannot be identified. */
+static struct ban *ban_of_caller(fuse_req_t req)
+{
+    struct process process = caller_process(req);
+    return process.pid == 0 ? NULL : ban_of(req, process);
 }
 
 /* Other permanent files do not count: tar removes each file that it replaces. */
@@ -109,4 +114,17 @@ void removal_ban_path(fuse_req_t req, const char *path)
     struct ban *ban = ban_of_caller(req);
     if (ban)
         g_hash_table_add(ban->paths, g_strdup(path));
+}
+
+void removal_note_visit(fuse_req_t req, const char *path)
+{
+    enum { UNIDENTIFIED_SECONDS = 5 };
+    struct ban *ban = ban_of(req, caller_process(req));
+    ban->expires_us = g_get_monotonic_time() + UNIDENTIFIED_SECONDS * G_TIME_SPAN_SECOND;
+    g_hash_table_add(ban->paths, g_strdup(path));
+}
+
+bool removal_has_visited(fuse_req_t req, const char *path)
+{
+    return g_hash_table_contains(ban_of(req, caller_process(req))->paths, path);
 }

@@ -16,3 +16,8 @@ GHashTable *removal_bans_new(void);
 bool removal_refused(fuse_req_t req, const struct entry *entry);
 /* The calling process is saving `path`, and may not remove it. */
 void removal_ban_path(fuse_req_t req, const char *path);
+
+/* In `.state`, with or without guards, the rmdir of a directory that has files is a command. A recursive removal shows
+ * itself by what it does before. Callers that cannot be identified count as one, for a few seconds. */
+void removal_note_visit(fuse_req_t req, const char *path);
+bool removal_has_visited(fuse_req_t req, const char *path);

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/pending.h"
+#include "fs/fuse/removal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/tree/path.h"
 
@@ -228,6 +229,8 @@ void virtual_read(fuse_req_t req, struct handle *h, struct read_range range)
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus)
 {
     struct virtual_file *v = dir->virtual_file;
+    if (off == 0 && policy_plans_state(mount_of(req)->policy, v->path))
+        removal_note_visit(req, v->path);
     if (!v->listings)
         v->listings = listings_new();
     GPtrArray *entries = off > 0 ? listings_find(v->listings, off) : NULL;

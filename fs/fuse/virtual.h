@@ -24,10 +24,19 @@ void virtual_open(fuse_req_t req, struct inode *i, int flags);
 void virtual_read(fuse_req_t req, struct handle *h, struct read_range range);
 void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
 void virtual_flush(fuse_req_t req, struct handle *h);
+void virtual_mkdir(fuse_req_t req, const char *path);
+void virtual_remove(fuse_req_t req, const char *path, bool directory);
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus);
 void virtual_readlink(fuse_req_t req, struct inode *i);
 /* Is there something new in the journal for this handle? */
 bool virtual_has_news(struct handle *h);
+
+/* ---- virtual_lines.c: policy.takes_lines ---- */
+bool virtual_takes_lines(const struct mount *m, const struct handle *h);
+void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
+void virtual_lines_flush(fuse_req_t req, struct handle *h);
+/* The last close. It answers nothing. */
+void virtual_lines_release(struct mount *m, struct handle *h);
 
 /* ---- virtual_entry.c and outage.c; any thread ---- */
 void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind);

@@ -49,6 +49,10 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
         fuse_reply_err(req, err);
         return;
     }
+    if (virtual_takes_lines(m, h)) {
+        virtual_lines_write(req, h, data, len);
+        return;
+    }
     if (!h->staging)
         h->staging = staging_new(&m->budget, MAX_STATE_VALUE);
     int rc = staging_write(h->staging, staging_len(h->staging), data, len);
@@ -62,8 +66,10 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
 
 void virtual_flush(fuse_req_t req, struct handle *h)
 {
-    if (h->staging && staging_len(h->staging) > 0)
-        send_value(req, h, 0);
-    else
+    if (atomic_load_explicit(&h->busy, memory_order_acquire) || !h->staging || staging_len(h->staging) == 0)
         fuse_reply_err(req, 0);
+    else if (virtual_takes_lines(mount_of(req), h))
+        virtual_lines_flush(req, h);
+    else
+        send_value(req, h, 0);
 }

@@ -163,9 +163,12 @@ struct policy {
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.
      * NULL: nothing does. */
     void (*settling)(void *ctx);
-    /* Are writes to this file of `.state`, and removals from this directory, requests to plan()? They come as REQ_SET
-     * and REQ_UNLINK, on the thread of plan_blocks(). NULL: none are. Any thread. */
+    /* Are writes to this file of `.state`, or changes of this directory and its entries, requests to plan()? They come
+     * on the thread of plan_blocks(). NULL: none are. Any thread. */
     bool (*plans_state)(void *ctx, const char *path);
+    /* Does such a file take only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET)?
+     * Any other takes REQ_SET, at a final newline or at the close. NULL: none does. */
+    bool (*takes_lines)(void *ctx, const char *path);
     void (*ask)(void *ctx, struct state_question *q);
 };
 

@@ -1,0 +1,104 @@
+/*
+ * Writing to the files of `.state` that take lines or a JSON object. Programs cut their output anywhere, and a cut name
+ * or number is still valid, so nothing unfinished is ever used. After a failure the handle takes nothing more.
+ */
+#include <errno.h>
+#include "fs/fuse/caller.h"
+#include "fs/fuse/virtual.h"
+#include "fs/fuse/write_value.h"
+
+#define MAX_TEXT_MIB 4U
+
+bool virtual_takes_lines(const struct mount *m, const struct handle *h)
+{
+    return m->policy->takes_lines && m->policy->takes_lines(m->policy->ctx, h->inode->virtual_file->path);
+}
+
+static int fail(struct mount *m, struct handle *h, int err, const char *why)
+{
+    journal_error(m->errors, err, h->inode->virtual_file->path, "%s", why);
+    staging_truncate(h->staging, 0);
+    h->failed = err;
+    return err;
+}
+
+static void planned(struct edit *e, int err)
+{
+    if (err != 0) {
+        staging_truncate(e->handle->staging, 0);
+        e->handle->failed = err;
+    }
+    value_answer(e, ANSWER_WRITE, err);
+}
+
+/* Plans the first `len` staged bytes, and keeps the rest. */
+static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type, size_t len, size_t count)
+{
+    struct edit *e = edit_new(req, type, h->inode->virtual_file->path, planned);
+    size_t left = staging_len(h->staging) - len;
+    g_autofree char *rest = g_memdup2(staging_data(h->staging) + len, left);
+    e->handle = handle_ref(h);
+    e->value = bytes_new(staging_data(h->staging), len);
+    e->count = count;
+    staging_set(h->staging, rest, left);
+    atomic_store_explicit(&h->busy, true, memory_order_relaxed);
+    edit_submit(e);
+}
+
+/* How much is staged up to the last line end. Only the last `added` bytes can have one. */
+static size_t finished_lines(const struct staging *s, size_t added)
+{
+    const char *text = staging_data(s);
+    for (size_t len = staging_len(s); len + added > staging_len(s); len--)
+        if (text[len - 1] == '\n' || text[len - 1] == '\r')
+            return len;
+    return 0;
+}
+
+void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len)
+{
+    struct mount *m = mount_of(req);
+    if (!h->staging)
+        h->staging = staging_new(&m->budget, MAX_TEXT_MIB << 20);
+    h->written_by = fuse_req_ctx(req)->pid;
+    int rc = staging_write(h->staging, staging_len(h->staging), data, len);
+    g_autofree char *why = rc == -EFBIG ? g_strdup_printf("a line or document may have at most %u MiB", MAX_TEXT_MIB)
+                           : rc < 0     ? g_strdup("too much data is being written to the mount at once")
+                                        : NULL;
+    bool is_json = rc == 0 && staging_begins_object(h->staging);
+    enum verdict verdict = is_json ? staging_check_json(h->staging, &why) : VERDICT_EMPTY;
+    size_t finished = is_json || rc < 0 ? 0 : finished_lines(h->staging, len);
+    if (rc < 0 || verdict == VERDICT_IMPOSSIBLE)
+        fuse_reply_err(req, fail(m, h, rc < 0 ? -rc : EINVAL, why));
+    else if (verdict == VERDICT_COMPLETE)
+        plan_staged(req, h, REQ_SET, staging_len(h->staging), len);
+    else if (finished > 0)
+        plan_staged(req, h, REQ_APPEND, finished, len);
+    else
+        fuse_reply_write(req, len);
+}
+
+static int refuse_rest(struct mount *m, struct handle *h)
+{
+    g_autofree char *why = NULL;
+    if (staging_begins_object(h->staging))
+        return fail(m, h, EINVAL, "the JSON document is incomplete, so it was not applied");
+    if (staging_check_json(h->staging, &why) == VERDICT_EMPTY) /* only white space */
+        return 0;
+    return fail(m, h, EINVAL, "the last line has no newline and may be cut, so it was not applied");
+}
+
+/* A child of the writer closes its copy of the file at any time. Several programs may write one document. */
+void virtual_lines_flush(fuse_req_t req, struct handle *h)
+{
+    if (fuse_req_ctx(req)->pid != h->written_by && !caller_is(req, h->written_by))
+        fuse_reply_err(req, 0);
+    else
+        fuse_reply_err(req, staging_begins_object(h->staging) ? EINVAL : refuse_rest(mount_of(req), h));
+}
+
+void virtual_lines_release(struct mount *m, struct handle *h)
+{
+    if (!atomic_load_explicit(&h->busy, memory_order_acquire) && h->staging && virtual_takes_lines(m, h))
+        refuse_rest(m, h);
+}

@@ -1,0 +1,45 @@
+/* mkdir, rmdir and unlink in `.state`. */
+#include <errno.h>
+#include "fs/fuse/edit.h"
+#include "fs/fuse/removal.h"
+#include "fs/fuse/virtual.h"
+
+static void made(struct edit *e, int err)
+{
+    if (err == 0)
+        virtual_reply_entry(e->req, e->path, VIRTUAL_DIRECTORY);
+    else
+        fuse_reply_err(e->req, err);
+    edit_free(e);
+}
+
+void virtual_mkdir(fuse_req_t req, const char *path)
+{
+    if (policy_plans_state(mount_of(req)->policy, path))
+        edit_submit(edit_new(req, REQ_MKDIR, path, made));
+    else
+        fuse_reply_err(req, EPERM);
+}
+
+static void removed(struct edit *e, int err)
+{
+    if (err == 0)
+        inode_unlink_virtual(e->mount->inodes, e->path);
+    edit_reply_err(e, err);
+}
+
+/* Most recursive removals list a directory before they remove it. The others try its parent first. */
+void virtual_remove(fuse_req_t req, const char *path, bool directory)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    g_autofree char *parent = g_path_get_dirname(path);
+    bool planned = policy_plans_state(policy, path), is_entry = policy_plans_state(policy, parent);
+    if (!directory || !planned || !is_entry)
+        removal_note_visit(req, STATE_ROOT);
+    if (!planned || !is_entry)
+        fuse_reply_err(req, EPERM);
+    else if (directory && (removal_has_visited(req, path) || removal_has_visited(req, STATE_ROOT)))
+        refuse(req, EPERM, path, "a recursive removal deletes nothing in .state: use a separate rmdir");
+    else
+        edit_submit(edit_new(req, directory ? REQ_RMDIR : REQ_UNLINK, path, removed));
+}
