@@ -88,11 +88,12 @@ static struct held_write *write_new(const struct request *request, struct review
     w->request = *request;
     w->request.path = g_strdup(request->path);
     w->request.new_path = g_strdup(request->new_path);
-    w->request.value = bytes_ref((struct bytes *)request->value);
+    w->request.value = review->pinned ? bytes_from_string(review->pinned) : bytes_ref((struct bytes *)request->value);
+    g_clear_pointer(&review->pinned, g_free);
     w->request.seen = NULL; /* the terms take its place */
     w->request.dry_run = false;
     w->review = *review;
-    w->size = sizeof *w + review_size(review) + (request->value ? request->value->len : 0);
+    w->size = sizeof *w + review_size(review) + (w->request.value ? w->request.value->len : 0);
     *review = (struct review){0};
     return w;
 }

@@ -121,7 +121,11 @@ void record_close(const struct request *request, struct plan *plan)
         return;
     r->user = request->user;
     if (r->sent || !waits)
-        add_change(r, request->type == REQ_UNLINK ? OP_DELETE : creates ? OP_CREATE : OP_SET, path);
+        add_change(r,
+                request->type == REQ_UNLINK || request->type == REQ_RMDIR ? OP_DELETE
+                : creates                                                 ? OP_CREATE
+                                                                          : OP_SET,
+                path);
     if (creates) { /* the path says it */
         g_hash_table_remove(r->done, path_name(path));
         g_hash_table_remove(r->unknown, path_name(path));

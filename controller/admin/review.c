@@ -21,6 +21,7 @@ void review_clear(struct review *r)
     g_hash_table_unref(r->entities);
     g_hash_table_unref(r->keys);
     g_free(r->doubt);
+    g_free(r->pinned);
     *r = (struct review){0};
 }
 
@@ -67,6 +68,12 @@ void review_loss(struct review *r, const char *fmt, ...)
     add_clause(r, fmt, args);
     va_end(args);
     r->takes = true;
+}
+
+void review_pin(struct review *r, const char *value)
+{
+    g_free(r->pinned);
+    r->pinned = g_strdup(value);
 }
 
 void review_doubt(struct review *r, const char *why)

@@ -15,6 +15,7 @@ struct review {
     bool changes, takes; /* it changes something; it takes something away, or that is unknown */
     GHashTable *terms;   /* name -> digest of the facts that the text rests on */
     GHashTable *entities, *keys;
+    char *pinned; /* held instead of the request's value; may be NULL */
     char *doubt;  /* why some of its effect is unknown; NULL: none is */
     bool stopped; /* the runner has not let it through */
 };
@@ -31,6 +32,8 @@ void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNU
 /* Each adds a clause to the text, which must hold no secret. */
 void review_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* The same write in words whose meaning cannot change, such as a number for `latest`. */
+void review_pin(struct review *r, const char *value);
 /* A term may be new only because the cluster has not answered. The first reason is kept. */
 void review_doubt(struct review *r, const char *why);
 

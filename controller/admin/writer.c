@@ -82,6 +82,48 @@ bool writer_result(const struct admin *a, Request *r, const struct result *resul
     return r->err == 0;
 }
 
+static char *name_of(const struct result *result)
+{
+    return result->partition >= 0 ? partition_name(result->topic, result->partition) : g_strdup(result->topic);
+}
+
+static void fail_alike(const struct admin *a, Request *r, const GArray *results, const struct result *first,
+        const struct error_advice *advice, struct plan *plan)
+{
+    enum { MAX_NAMED = 10 };
+    bool unknown = check(r, first);
+    g_autoptr(GString) subject = g_string_new(NULL);
+    guint n = 0;
+    for (const struct result *result = first; result < &g_array_index(results, struct result, results->len); result++) {
+        g_autofree char *name = result->code == first->code ? name_of(result) : NULL;
+        if (unknown && result->code == first->code)
+            outcome_unknown(plan, name);
+        if (name && n++ < MAX_NAMED)
+            g_string_append_printf(subject, "%s%s", n > 1 ? ", " : "", name);
+    }
+    if (n > MAX_NAMED)
+        g_string_append_printf(subject, " and %u more", n - MAX_NAMED);
+    while (advice->text && advice->code != first->code)
+        advice++;
+    g_autofree char *why = r->why;
+    r->why = g_strconcat(why, advice->text ? ": " : NULL, advice->text, NULL);
+    fail(a, r, unknown, n > 0 ? subject->str : NULL, plan);
+}
+
+void writer_results(
+        const struct admin *a, Request *r, const GArray *results, const struct error_advice *advice, struct plan *plan)
+{
+    g_autoptr(GHashTable) codes = g_hash_table_new(NULL, NULL);
+    for (guint i = 0; i < results->len; i++) {
+        const struct result *result = &g_array_index(results, struct result, i);
+        g_autofree char *name = name_of(result);
+        if (result->code == KERR_NONE)
+            outcome_done(plan, name);
+        else if (g_hash_table_add(codes, GINT_TO_POINTER(result->code)))
+            fail_alike(a, r, results, result, advice, plan);
+    }
+}
+
 void writer_send(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
 {
@@ -93,7 +135,7 @@ void writer_send(
     }
 }
 
-void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
+static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
 {
     struct route route = admin_route(a, broker);
     route.deadline_ms = MIN(route.deadline_ms, monotonic_ms() + VALIDATE_MS);
@@ -102,11 +144,31 @@ void writer_validate(const struct admin *a, int32_t broker, Request *r, struct p
         return;
     }
     g_autoptr(GArray) results = request_results(r);
-    check(r, results->len > 0 ? &g_array_index(results, struct result, 0) : &incomplete);
+    const struct result *result = &incomplete;
+    for (guint i = 0; i < results->len; i++) {
+        result = &g_array_index(results, struct result, i);
+        /* A mutation quota counts validations too, and is no verdict. */
+        if (result->code != KERR_NONE && !(named && result->code == KERR_THROTTLING_QUOTA_EXCEEDED))
+            break;
+        result = results->len < n ? &incomplete : NULL;
+    }
+    if (!result)
+        return;
+    check(r, result);
     if (r->err == EIO) /* a validator has thrown an exception */
         r->err = EINVAL;
     if (r->err != 0)
-        fail(a, r, false, NULL, plan);
+        fail(a, r, false, named ? result->topic : NULL, plan);
+}
+
+void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)
+{
+    validate(a, broker, r, 1, /* named= */ false, plan);
+}
+
+void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan)
+{
+    validate(a, broker, r, n, /* named= */ true, plan);
 }
 
 void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms)

@@ -27,8 +27,18 @@ GArray *writer_call(
 /* False: this part has failed. */
 bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
 
+struct error_advice {
+    int code;
+    const char *text;
+};
+/* Reports all results, with one reason for each error code. `advice` ends with a NULL text. */
+void writer_results(
+        const struct admin *a, Request *r, const GArray *results, const struct error_advice *advice, struct plan *plan);
+
 /* Sends a request with ValidateOnly. */
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
+/* The same for `n` topics. A refusal names the topic. */
+void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
 
 /* Sends a request that changes nothing, without waiting. Any thread. */
 void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms);

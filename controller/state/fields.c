@@ -27,6 +27,21 @@ void append_encoded(GString *out, const char *text, const char *reserved)
     }
 }
 
+char *decode_percent(const char *text)
+{
+    g_auto(GStrv) parts = g_strsplit(text, "%00", -1);
+    for (char **part = parts; *part; part++) {
+        char *decoded = g_uri_unescape_string(*part, NULL);
+        if (!decoded)
+            return NULL;
+        g_free(*part);
+        *part = decoded;
+        if (!g_utf8_validate(decoded, -1, NULL))
+            return NULL;
+    }
+    return g_strjoinv(TEXT_NUL, parts);
+}
+
 void append_field(GString *out, const char *text, const char *after)
 {
     append_encoded(out, *text ? text : "-", "% ");

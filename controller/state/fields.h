@@ -8,6 +8,8 @@ enum { UNKNOWN = -1 };
 
 /* Percent-encodes the ASCII characters in `reserved`, and those that no name in a mount may have. */
 void append_encoded(GString *out, const char *text, const char *reserved);
+/* The reverse. To be freed; NULL: a `%` lacks its digits, or the result is not UTF-8. */
+char *decode_percent(const char *text);
 /* Others choose these texts, which must not shift columns or forge lines. An empty one is `-`. */
 void append_field(GString *out, const char *text, const char *after);
 void append_number(GString *out, int64_t number, const char *after);

@@ -1,6 +1,6 @@
 #pragma once
 /* The functions that table.c names. */
-#include "controller/state/query.h"
+#include "controller/state/state_write.h"
 
 query_function read_source, read_undo, read_check, read_metrics; /* mount_files.c */
 query_function read_held, read_confirm;                          /* held.c */
@@ -19,6 +19,11 @@ query_function read_acls_table;                                         /* acls_
 
 query_function find_group, list_groups, read_topic_groups; /* groups.c */
 query_function read_group_state, read_group_members, read_group_offsets, read_group_lag;
+state_operation set_offsets;          /* op_set_offsets.c */
+state_operation make_or_delete_group; /* op_delete_group.c */
+
+state_operation delete_records; /* op_delete_records.c */
+query_function read_delete_records;
 
 query_function find_broker, list_brokers, read_bootstrap; /* brokers.c */
 query_function read_broker_state, write_broker_state, read_replication, write_replication;

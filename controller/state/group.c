@@ -18,6 +18,13 @@ char *group_file_name(const char *id)
     return g_string_free(name, FALSE);
 }
 
+char *group_id_of(const char *name)
+{
+    g_autofree char *id = strcmp(name, "%") == 0 ? g_strdup("") : decode_percent(name);
+    g_autofree char *again = id ? group_file_name(id) : NULL;
+    return g_strcmp0(again, name) == 0 ? g_steal_pointer(&id) : NULL;
+}
+
 struct group *groups_add(struct arena *memory, group_list *groups, const char *id)
 {
     g_autofree char *name = group_file_name(id);
@@ -47,7 +54,7 @@ struct group_partition *group_partitions_add(
         struct arena *memory, group_partitions *list, const char *topic, int32_t partition)
 {
     struct group_partition *p = wire_add(memory, *list);
-    *p = (struct group_partition){topic, partition, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN};
+    *p = (struct group_partition){topic, partition, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, NULL};
     return p;
 }
 

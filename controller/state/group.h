@@ -10,6 +10,7 @@ struct group_partition {
     int32_t partition;
     int64_t committed, start, end; /* negative: unknown */
     int64_t lag;                   /* only a share group tells it */
+    const char *metadata;          /* of the commit; may be NULL */
 };
 typedef WIRE_ARRAY(struct group_partition) group_partitions;
 
@@ -28,6 +29,7 @@ struct group {
     WIRE_ARRAY(const char *) subscribed;
     bool assignments_hidden; /* a classic group reveals neither them nor its subscriptions during a rebalance */
     bool offsets_fetched;
+    bool is_new; /* mkdir has made it, and only this mount knows it */
     group_partitions offsets;
 };
 
@@ -35,6 +37,8 @@ typedef WIRE_ARRAY(struct group) group_list;
 
 /* A valid file name, different for each id. Newly allocated. */
 char *group_file_name(const char *id);
+/* The reverse. NULL: no id has this name, or it is shortened. */
+char *group_id_of(const char *name);
 
 struct group *groups_add(struct arena *memory, group_list *groups, const char *id);
 void groups_sort(const group_list *groups);

@@ -16,6 +16,14 @@ static struct group *fetched_group(
     return group;
 }
 
+static void add_offset(struct query *q, struct group *group, const char *topic, int32_t partition, int64_t committed,
+        const char *metadata)
+{
+    struct group_partition *p = group_partitions_add(q->memory, &group->offsets, topic, partition);
+    p->committed = committed;
+    p->metadata = metadata;
+}
+
 static void read_single(struct query *q, const group_list *groups, const Request *i)
 {
     const struct OffsetFetchRequest *request = i->question.body;
@@ -24,8 +32,7 @@ static void read_single(struct query *q, const group_list *groups, const Request
     WIRE_FOREACH (t, r->Topics) {
         WIRE_FOREACH (p, t->Partitions) {
             if (group && query_check(q, i, p->ErrorCode, "group", group->name))
-                group_partitions_add(q->memory, &group->offsets, t->Name, p->PartitionIndex)->committed =
-                        p->CommittedOffset;
+                add_offset(q, group, t->Name, p->PartitionIndex, p->CommittedOffset, p->Metadata);
         }
     }
 }
@@ -37,8 +44,7 @@ static void read_batched(
     WIRE_FOREACH (t, r->Topics) {
         WIRE_FOREACH (p, t->Partitions) {
             if (group && query_check(q, i, p->ErrorCode, "group", group->name))
-                group_partitions_add(q->memory, &group->offsets, t->Name, p->PartitionIndex)->committed =
-                        p->CommittedOffset;
+                add_offset(q, group, t->Name, p->PartitionIndex, p->CommittedOffset, p->Metadata);
         }
     }
 }
@@ -130,4 +136,20 @@ void live_fetch_offsets(struct query *q, const group_list *groups)
         if (!group->offsets_fetched)
             query_fail(q, EPROTO, "broker %d did not return the offsets of group %s", group->coordinator, group->name);
     }
+}
+
+bool live_find_coordinator(struct query *q, struct group *g)
+{
+    Request *r = request_new(&FindCoordinatorRequest_message, 0);
+    struct FindCoordinatorRequest *body = r->body;
+    body->Key = *wire_add(q->memory, body->CoordinatorKeys) = g->id;
+    const struct FindCoordinatorResponse *response = query_ask_any(q, r, -1);
+    if (!response)
+        return false;
+    const struct FindCoordinatorResponse_Coordinator *batched =
+            response->Coordinators.n > 0 ? response->Coordinators.items : NULL;
+    g->coordinator = batched ? batched->NodeId : response->NodeId;
+    if (query_check(q, r, batched ? batched->ErrorCode : response->ErrorCode, "group", g->name))
+        live_fetch_offsets(q, &(group_list){.items = g, .n = 1});
+    return q->failure.err == 0;
 }

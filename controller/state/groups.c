@@ -6,13 +6,33 @@
 #include <string.h>
 #include "controller/state/files.h"
 #include "controller/state/live.h"
+#include "fs/tree/path.h"
 
 /* ---- all groups ---- */
+
+/* A new group that the cluster lists is new no more. If the list may be incomplete, that is unknown. */
+static void list_with_new_groups(struct query *q, group_list *groups)
+{
+    struct state *s = q->state;
+    s->reader->list_groups(q, groups);
+    pthread_mutex_lock(&s->lock);
+    WIRE_FOREACH (g, *groups)
+        g_hash_table_remove(s->new_groups, g->id);
+    g_autoptr(GList) ids = q->failure.err == 0 ? g_hash_table_get_keys(s->new_groups) : NULL;
+    for (const GList *id = ids; id; id = id->next) {
+        struct group *g = groups_add(q->memory, groups, id->data);
+        g->is_new = true;
+        g->state = "Empty";
+    }
+    pthread_mutex_unlock(&s->lock);
+    if (ids)
+        groups_sort(groups);
+}
 
 void list_groups(struct query *q)
 {
     group_list groups;
-    q->state->reader->list_groups(q, &groups);
+    list_with_new_groups(q, &groups);
     state_directory(&q->content, NULL, STATE_DIRECTORY);
     WIRE_FOREACH (g, groups)
         g_ptr_array_add(q->content.names, g_strdup(g->name));
@@ -56,7 +76,7 @@ void read_topic_groups(struct query *q)
 /* An incomplete list can show that a group exists, but not that it is absent. */
 static bool select_group(struct query *q, group_list *groups)
 {
-    q->state->reader->list_groups(q, groups);
+    list_with_new_groups(q, groups);
     WIRE_FOREACH (g, *groups) {
         if (strcmp(g->name, q->group) == 0) {
             *groups = (group_list){.items = g, .n = 1};
@@ -75,17 +95,48 @@ void find_group(struct query *q)
         select_group(q, &groups);
 }
 
-/* NULL after failing the query. It starts again, once, if the failure may come from a change since the listing. */
-static struct group *read_group(struct query *q, bool offsets)
+void add_new_group(struct query *q)
+{
+    struct state *s = q->state;
+    group_list groups;
+    g_autofree char *id = group_id_of(q->group);
+    if (!id)
+        query_fail(q, EINVAL, "the name is a group id in UTF-8, with %%25 for %% and %%2F for /, and is not shortened");
+    else if (!query_is_live(q) && !path_valid_name(id))
+        query_fail(q, EINVAL, "a hosted group is a znode, which cannot have this name");
+    else if (select_group(q, &groups))
+        query_fail(q, EEXIST, "the group exists");
+    if (q->failure.err != ENOENT)
+        return;
+    query_take_failure(q);
+    pthread_mutex_lock(&s->lock);
+    g_hash_table_add(s->new_groups, g_steal_pointer(&id));
+    pthread_mutex_unlock(&s->lock);
+}
+
+void forget_group(struct query *q)
+{
+    struct state *s = q->state;
+    g_autofree char *id = group_id_of(q->group);
+    pthread_mutex_lock(&s->lock);
+    g_hash_table_remove(s->recent_groups, q->group);
+    if (id)
+        g_hash_table_remove(s->new_groups, id);
+    pthread_mutex_unlock(&s->lock);
+}
+
+/* It starts again, once, if the failure may come from a change since the listing. */
+struct group *read_own_group(struct query *q, bool offsets)
 {
     group_list groups = {0};
     bool recalled = query_is_live(q) && live_recall_group(q, &groups);
     if (!recalled && !select_group(q, &groups))
         return NULL;
-    q->state->reader->describe_groups(q, &groups, offsets);
+    if (!groups.items->is_new)
+        q->state->reader->describe_groups(q, &groups, offsets);
     if (q->failure.err == EBUSY || (q->failure.err == ETIMEDOUT && recalled)) {
         query_take_failure(q);
-        if (select_group(q, &groups))
+        if (select_group(q, &groups) && !groups.items->is_new)
             q->state->reader->describe_groups(q, &groups, offsets);
     }
     return q->failure.err == 0 ? groups.items : NULL;
@@ -93,14 +144,14 @@ static struct group *read_group(struct query *q, bool offsets)
 
 void read_group_state(struct query *q)
 {
-    const struct group *g = read_group(q, false);
+    const struct group *g = read_own_group(q, false);
     if (g)
         append_field(q->text, g->state, "\n");
 }
 
 void read_group_members(struct query *q)
 {
-    const struct group *g = read_group(q, false);
+    const struct group *g = read_own_group(q, false);
     if (g)
         group_append_members(g, q->text);
 }
@@ -152,10 +203,10 @@ static void read_ends(struct query *q, struct group *g)
 /* No line at all would say that the group has nothing to read. NULL after failing the query. */
 static struct group *read_with_ends(struct query *q)
 {
-    struct group *g = read_group(q, true);
+    struct group *g = read_own_group(q, true);
     if (g)
         read_ends(q, g);
-    if (!g || g->offsets.n > 0)
+    if (!g || g->offsets.n > 0 || g->is_new)
         return g;
     check_topics_known(q, g);
     if (q->failure.err == 0 && query_is_live(q) && live_hides_topics(q))

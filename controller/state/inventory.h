@@ -19,14 +19,14 @@ struct partition_info {
     bool moving;
     int32_t min_isr;
     int64_t start, end, last_write_ms;
-    int64_t at_time; /* the first offset that is not older than the topic's `time_ms`; the end if there is none */
+    int64_t time_ms; /* asked for with OFFSET_AT_TIME; 0: none */
+    int64_t at_time; /* the first offset that is not older than that; the end if there is none */
 };
 
 struct topic_info {
     const char *name;
     struct failure unknown; /* why it is not described; it may then lack partitions and replicas */
     bool gone;              /* the broker does not know it */
-    int64_t time_ms;        /* asked for with OFFSET_AT_TIME; 0: none */
     WIRE_ARRAY(struct partition_info) partitions;
 };
 

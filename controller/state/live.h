@@ -41,3 +41,6 @@ GPtrArray *live_send_batches(
 void live_describe_groups(struct query *q, group_list *groups, bool offsets);
 /* group_offsets.c: a group that no longer exists has none. */
 void live_fetch_offsets(struct query *q, const group_list *groups);
+/* For a group that is about to be created: finds its coordinator, and fetches its offsets there. False after failing
+ * the query. */
+bool live_find_coordinator(struct query *q, struct group *g);

@@ -27,7 +27,7 @@ static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArra
 
 /* ---- offsets ---- */
 
-/* AT_TIME stands for each topic's own time. */
+/* AT_TIME stands for each partition's own time. */
 enum {
     AT_TIME = 0,
     LATEST = -1,
@@ -42,7 +42,7 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
     g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
     FOREACH_PARTITION (t, p, v) {
         if (t->unknown.err != 0 || (timestamp == MAX_TIMESTAMP && p->end <= 0) ||
-                (timestamp == AT_TIME && (t->time_ms == 0 || p->end <= p->start)))
+                (timestamp == AT_TIME && (p->time_ms == 0 || p->end <= p->start)))
             continue;
         if (p->leader < 0) {
             query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
@@ -56,7 +56,7 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
         struct ListOffsetsRequest_ListOffsetsPartition *wanted =
                 wire_add(q->memory, body->Topics.items[body->Topics.n - 1].Partitions);
         wanted->PartitionIndex = p->id;
-        wanted->Timestamp = timestamp == AT_TIME ? t->time_ms : timestamp;
+        wanted->Timestamp = timestamp == AT_TIME ? p->time_ms : timestamp;
     }
     send_all(q, requests, v->whole, sent);
 }

@@ -19,9 +19,10 @@ struct state {
     atomic_bool ready;
     struct state_thread threads[STATE_THREADS];
 
-    pthread_mutex_t lock;      /* protects the next four */
+    pthread_mutex_t lock;      /* protects the next five */
     GHashTable *faults;        /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */
     GHashTable *recent_groups; /* file name -> struct recent_group (group_list.c) */
+    GHashTable *new_groups;    /* the set of the ids that mkdir has named, until they have an offset */
     GArray *down;              /* brokers_down() at `down_zxid`; it reads every assignment */
     int64_t down_zxid;
 

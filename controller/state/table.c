@@ -36,6 +36,9 @@ const struct state_row state_rows[] = {
     {"bootstrap", "the addresses of the running brokers, for --bootstrap-server", .read = read_bootstrap,
         .needs = NEEDS_BROKERS},
 
+    {"admin/delete_records", "write TOPIC PARTITION POSITION to delete the messages before it",
+        .read = read_delete_records, .needs = NEEDS_BROKERS, .operation = delete_records},
+
     {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .needs = NEEDS_BROKERS},
     {"tables/replicas", "TOPIC PARTITION BROKER BYTES", .read = read_replicas_table, .needs = NEEDS_BROKERS},
     {"tables/disks", "BROKER BYTES FREE TOTAL PATH", .read = read_disks_table, .needs = NEEDS_BROKERS},
@@ -70,10 +73,11 @@ const struct state_row state_rows[] = {
     {"topics/T/P/replicas", "the state of its replica on broker B", .read = read_replica_states, .below = "B",
         .tells_health = true},
 
-    {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS},
+    {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS, .operation = make_or_delete_group},
     {"groups/G/state", "the state of consumer group G", .read = read_group_state, .needs = NEEDS_BROKERS},
     {"groups/G/members", "MEMBER CLIENT HOST T-P,...", .read = read_group_members, .needs = NEEDS_BROKERS},
-    {"groups/G/offsets", "TOPIC PARTITION COMMITTED END LAG", .read = read_group_offsets, .needs = NEEDS_BROKERS},
+    {"groups/G/offsets", "TOPIC PARTITION COMMITTED END LAG; write TOPIC PARTITION POSITION",
+        .read = read_group_offsets, .needs = NEEDS_BROKERS, .operation = set_offsets},
     {"groups/G/lag", "the sum of the lags", .read = read_group_lag, .needs = NEEDS_BROKERS},
 
     {"brokers/B/", .read = find_broker, .list = list_brokers},

@@ -93,7 +93,8 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_info *t = inventory_topic(v, wanted_at(u, k)->name);
         if (t && wanted_at(u, k)->retention_ms >= 0)
-            t->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
+            WIRE_FOREACH (p, t->partitions)
+                p->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
     }
     live_offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
     for (guint k = 0; k < u->topics->len; k++) {

@@ -1,0 +1,188 @@
+/* Setting and deleting the committed offsets of a group. */
+#include <inttypes.h>
+#include <string.h>
+#include "controller/admin/record.h"
+#include "controller/admin/undo.h"
+#include "controller/admin/znodes.h"
+#include "controller/state/files.h"
+#include "controller/state/group_change.h"
+#include "controller/state/groups.h"
+#include "controller/state/live.h"
+#include "fs/base/text.h"
+
+struct setting {
+    struct group_change change; /* its targets are those that change */
+    target_list named;
+};
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct setting *s = state;
+    struct group_change *c = &s->change;
+    position_list positions;
+    char *why = NULL;
+    int32_t cleared = 0;
+    if (!positions_from_lines(c->query->memory, c->write->text, &positions, &why)) {
+        plan_refuse_with(plan, EINVAL, why);
+        return;
+    }
+    if (!group_change_begin(c, plan) || !targets_resolve(c->write, &positions, c->group, &s->named, plan))
+        return;
+    WIRE_FOREACH (t, s->named) {
+        if (t->unchanged || writer_refuse_overlong(t->position->metadata, "the metadata", plan))
+            continue;
+        *wire_add(c->query->memory, c->targets) = *t;
+        cleared += t->committed_metadata && *t->committed_metadata && !t->position->metadata;
+    }
+    /* It describes the old offset, and could make a consumer skip messages after the new one. */
+    if (cleared > 0 && plan->type == PLAN_TXN)
+        plan_warn(plan, "the metadata string of %d offset%s was cleared; .state/undo has it", cleared,
+                cleared == 1 ? "" : "s");
+}
+
+static void validate(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    if (s->change.targets.n == 0)
+        plan->type = PLAN_NOTHING;
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    struct setting *s = state;
+    struct group_change *c = &s->change;
+    struct query *q = c->query;
+    WIRE_FOREACH (t, s->named)
+        review_claim(a->review, c->directory, target_name(q, t));
+    if (c->targets.n == 0)
+        return;
+    WIRE_FOREACH (t, c->targets)
+        review_bind(a->review, query_format(q, "the offset of group %s in %s", c->group->name, target_name(q, t)),
+                "%" PRId64 " %" PRId64 " %s", t->committed, t->offset, t->position->metadata ?: "");
+    targets_pin(a, &c->targets);
+    const char *skips = group_change_skips(c);
+    if (skips)
+        review_loss(a->review, "%s", skips);
+    review_change(a->review, "%s", targets_describe(q, &c->targets, /* from_start= */ false));
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    group_change_undo(&s->change, /* recreates= */ false, plan);
+    if (!s->change.group->is_new)
+        return;
+    g_autofree char *directory = text_shell_word(s->change.directory);
+    const char *command = query_format(s->change.query, "rmdir %s", directory);
+    undo_add(plan, command,
+            query_format(s->change.query, "[ ! -e %s ] || [ -s %s/offsets ] || %s || failed %s\n", directory, directory,
+                    command, directory));
+}
+
+/* ---- as znodes ---- */
+
+static void put_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct group_change *c = &((struct setting *)state)->change;
+    struct query *q = c->query;
+    g_autoptr(GHashTable) made = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (t, c->targets) {
+        const char *path = query_format(q, "/consumers/%s/offsets/%s/%d", c->group->id, t->topic, t->partition);
+        struct zstat seen;
+        bool exists = mirror_get(a->mirror, path, NULL, &seen) == ZOK;
+        for (const char *slash = path; !exists && (slash = strchr(slash + 1, '/'));) {
+            char *parent = arena_text(q->memory, path, (size_t)(slash - path));
+            if (!mirror_exists(a->mirror, parent) && g_hash_table_add(made, parent))
+                txn_create(plan->txn, parent, NULL, 0);
+        }
+        if (t->offset >= 0)
+            znode_put(
+                    plan->txn, path, bytes_from_string(query_format(q, "%" PRId64, t->offset)), exists ? &seen : NULL);
+        else if (exists)
+            txn_expect(plan->txn, txn_delete(plan->txn, path, -1), &seen);
+    }
+    if (!a->review || !review_stops(a->review))
+        forget_group(q);
+}
+
+/* ---- as OffsetCommit and OffsetDelete ---- */
+
+/* The first lookup on a cluster creates __consumer_offsets, whose leaders then need a moment. No event tells when. */
+static bool await_coordinator(const struct admin *a, const struct group_change *c, struct plan *plan)
+{
+    enum { PAUSE_US = 50000 };
+    struct query *q = c->query;
+    int64_t end_ms = admin_route(a, TO_CONTROLLER).deadline_ms - 3L * MIN_WRITE_MS;
+    struct group probe = *c->group;
+    while (!live_find_coordinator(q, &probe) && q->failure.err == EBUSY && monotonic_ms() < end_ms) {
+        query_take_failure(q);
+        g_usleep(PAUSE_US);
+    }
+    c->group->coordinator = probe.coordinator;
+    if (probe.offsets.n > 0)
+        query_fail(q, EBUSY, "another client has just created group %s; try again", probe.name);
+    return !query_refuses(q, plan);
+}
+
+static void add_commit(Request *r, const struct target *t)
+{
+    struct OffsetCommitRequest *body = r->body;
+    if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->topic)
+        wire_add(r->memory, body->Topics)->Name = t->topic;
+    struct OffsetCommitRequestPartition *p = wire_add(r->memory, body->Topics.items[body->Topics.n - 1].Partitions);
+    p->PartitionIndex = t->partition;
+    p->CommittedOffset = t->offset;
+    p->CommittedMetadata = t->position->metadata ?: "";
+}
+
+static void add_deletion(Request *r, const struct target *t)
+{
+    struct OffsetDeleteRequest *body = r->body;
+    if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->topic)
+        wire_add(r->memory, body->Topics)->Name = t->topic;
+    wire_add(r->memory, body->Topics.items[body->Topics.n - 1].Partitions)->PartitionIndex = t->partition;
+}
+
+static void send_one(const struct admin *a, const struct group_change *c, Request *r, const GPtrArray *names,
+        const char *denied, struct plan *plan)
+{
+    const struct error_advice advice[] = {{KERR_UNKNOWN_MEMBER_ID, ACTIVE_GROUP_ADVICE},
+            {KERR_GROUP_SUBSCRIBED_TO_TOPIC, ACTIVE_GROUP_ADVICE}, {KERR_GROUP_AUTHORIZATION_FAILED, denied},
+            {KERR_TOPIC_AUTHORIZATION_FAILED, "this user needs the Read permission on the topic"}, {0, NULL}};
+    if (names->len == 0 || plan->type != PLAN_TXN)
+        return;
+    g_autoptr(GArray) results =
+            writer_call(a, c->group->coordinator, r, names->len, (const char *const *)names->pdata, plan);
+    writer_results(a, r, results, advice, plan);
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct group_change *c = &((struct setting *)state)->change;
+    g_autoptr(Request) commit = request_new(&OffsetCommitRequest_message, /* older ones expire or go to ZooKeeper */ 2);
+    g_autoptr(Request) deletion = request_new(&OffsetDeleteRequest_message, 0);
+    g_autoptr(GPtrArray) committed = g_ptr_array_new(), deleted = g_ptr_array_new();
+    if (c->group->is_new && !await_coordinator(a, c, plan))
+        return;
+    ((struct OffsetCommitRequest *)commit->body)->GroupId = c->group->id;
+    ((struct OffsetDeleteRequest *)deletion->body)->GroupId = c->group->id;
+    WIRE_FOREACH (t, c->targets) {
+        t->offset >= 0 ? add_commit(commit, t) : add_deletion(deletion, t);
+        g_ptr_array_add(t->offset >= 0 ? committed : deleted, (char *)target_name(c->query, t));
+    }
+    send_one(a, c, commit, committed, "this user needs the Read permission on the group", plan);
+    send_one(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
+    if (c->group->is_new && record_of(plan)->applied)
+        forget_group(c->query);
+}
+
+void set_offsets(const struct state_write *w, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes = {.validate = validate, .execute = put_znodes},
+            .requests = {.validate = validate, .execute = send_requests},
+            .undo = undo,
+            .in_brokers = true};
+    admin_run(w->admin, &type, &(struct setting){.change = {.write = w, .query = w->query}}, ret);
+}

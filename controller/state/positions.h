@@ -1,0 +1,26 @@
+#pragma once
+/* The text that names positions in partitions: for a group's offsets, and for deleting records. Pure. */
+#include "controller/wire/codec.h"
+
+enum position_kind { POSITION_OFFSET, POSITION_EARLIEST, POSITION_LATEST, POSITION_TIME, POSITION_NONE };
+enum { ALL_PARTITIONS = -1 };
+
+/* The one further field that is not ignored. Its value is percent-encoded. */
+#define METADATA_FIELD "metadata="
+
+struct position {
+    const char *topic;
+    int32_t partition; /* or ALL_PARTITIONS */
+    enum position_kind kind;
+    int64_t value;        /* an offset, which may be negative; or milliseconds since 1970 */
+    const char *metadata; /* of a committed offset; NULL: none */
+};
+typedef WIRE_ARRAY(struct position) position_list;
+
+/* Lines of TOPIC PARTITION POSITION, or of those fields with commas. Blank lines, comments and lines with the position
+ * `-` are left out. False with a reason, to be freed. */
+bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why);
+/* The JSON of kafka-delete-records.sh. */
+bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why);
+/* Appends the line for an offset. A negative one is `none`. */
+void position_append(GString *out, const char *topic, int32_t partition, int64_t offset, const char *metadata);
