@@ -49,6 +49,9 @@ struct create_topic {
 };
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 
+/* Each is given by counts. None is created unless all are valid. */
+void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
+
 struct add_partitions {
     const char *topic;
     struct bytes *assignment; /* the whole new TopicZNode value; existing partitions are unchanged */

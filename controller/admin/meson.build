@@ -1,7 +1,7 @@
 # typed admin operations, shared by the mount and the server
 admin_deps = [client_dep, config_dep, kafka_dep]
 libadmin = static_library('kafka_admin', files(
-    'op_add_partitions.c', 'op_alter_acls.c', 'op_alter_config.c', 'op_create_topic.c', 'op_delete_topics.c',
+    'op_add_partitions.c', 'op_alter_acls.c', 'op_alter_config.c', 'op_create_topic.c', 'op_create_topics.c', 'op_delete_topics.c',
     'op_elect_leaders.c', 'op_reassign.c',
     'acl_advice.c', 'acl_review.c', 'assign.c', 'config_edit.c', 'config_requests.c', 'config_review.c', 'config_undo.c',
     'confirm.c', 'document.c', 'drain.c', 'effective.c', 'fallback.c', 'held_writes.c', 'hosted_rules.c', 'live_brokers.c',

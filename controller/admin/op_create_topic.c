@@ -9,12 +9,6 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-struct creation {
-    const struct create_topic *op;
-    struct entity_update config; /* unused without op->config */
-    struct bytes *assignment;    /* for the znode */
-};
-
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan)
 {
     bool too_large = assignment && assignment->len > ZNODE_MAX_DATA;
@@ -209,7 +203,7 @@ static bool outwaits_deletion(const struct admin *a, const char *topic, int erro
     return true;
 }
 
-static void add_topic(
+void topic_add_to_request(
         Request *r, const struct create_topic *op, const struct topic_assignment *assignment, GHashTable *config)
 {
     struct CreateTopicsRequest *body = r->body;
@@ -226,6 +220,14 @@ static void add_topic(
     for (const GList *k = keys; k; k = k->next)
         *wire_add(r->memory, topic->Configs) =
                 (struct CreateTopicsRequest_CreatableTopicConfig){k->data, g_hash_table_lookup(config, k->data)};
+}
+
+int32_t topic_default_factor(const struct admin *a, struct plan *plan)
+{
+    g_autoptr(Request) versions = writer_api_versions(a);
+    if (!versions || api_versions_offer(versions->response, &CreateTopicsRequest_message, DEFAULT_FACTOR_VERSION))
+        return 0;
+    return replication_factor(a, &(struct create_topic){0}, plan);
 }
 
 void topic_send_creation(
@@ -246,14 +248,13 @@ void topic_send_creation(
     }
     struct create_topic asked = *op;
     bool again = true;
-    g_autoptr(Request) versions = !t && op->replication_factor == 0 ? writer_api_versions(a) : NULL;
-    if (versions && !api_versions_offer(versions->response, &CreateTopicsRequest_message, /* has defaults */ 4))
-        asked.replication_factor = replication_factor(a, op, plan);
+    if (!t && op->replication_factor == 0)
+        asked.replication_factor = topic_default_factor(a, plan);
     if (plan->type != PLAN_TXN)
         return;
-    int min_version = !t && asked.replication_factor == 0 ? 4 : apply ? 0 : /* older ones would create it */ 1;
+    int min_version = !t && asked.replication_factor == 0 ? DEFAULT_FACTOR_VERSION : apply ? 0 : VALIDATE_VERSION;
     g_autoptr(Request) r = request_new(&CreateTopicsRequest_message, min_version);
-    add_topic(r, &asked, t, config);
+    topic_add_to_request(r, &asked, t, config);
     if (!apply) {
         ((struct CreateTopicsRequest *)r->body)->validateOnly = true;
         writer_validate(a, TO_CONTROLLER, r, plan);
@@ -282,18 +283,34 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
     topic_send_creation(a, c->op, c->config.after, /* apply= */ false, plan);
 }
 
+const struct operation topic_creation = {.prepare = prepare,
+        .guard = guard,
+        .review = review,
+        .znodes = {.validate = check_for_znodes, .execute = put_znodes},
+        .requests = {.execute = send_request, .rehearse = rehearse},
+        .undo = undo};
+
+void creation_init(struct creation *c, const struct create_topic *op)
+{
+    *c = (struct creation){.op = op,
+            .alter = {.path = path_join("/config/topics", op->name),
+                    .scope = op->scope,
+                    .edits = op->config,
+                    .broker = op->broker},
+            .config.op = &c->alter};
+}
+
+void creation_clear(struct creation *c)
+{
+    entity_update_clear(&c->config);
+    bytes_unref(c->assignment);
+    g_free((char *)c->alter.path);
+}
+
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret)
 {
-    static const struct operation type = {.prepare = prepare,
-            .guard = guard,
-            .review = review,
-            .znodes = {.validate = check_for_znodes, .execute = put_znodes},
-            .requests = {.execute = send_request, .rehearse = rehearse},
-            .undo = undo};
-    g_autofree char *path = path_join("/config/topics", op->name);
-    const struct alter_config alter = {.path = path, .scope = op->scope, .edits = op->config, .broker = op->broker};
-    struct creation c = {.op = op, .config.op = &alter};
-    admin_run(a, &type, &c, ret);
-    entity_update_clear(&c.config);
-    bytes_unref(c.assignment);
+    struct creation c;
+    creation_init(&c, op);
+    admin_run(a, &topic_creation, &c, ret);
+    creation_clear(&c);
 }

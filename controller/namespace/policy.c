@@ -10,6 +10,7 @@
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/shell_tools.h"
+#include "controller/namespace/topic_actions.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/state.h"
 
@@ -171,7 +172,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .controller = config->controller,
             .source = config->source,
             .client = config->client,
-            .writable = !config->read_only});
+            .writable = !config->read_only,
+            .parse_counts = topic_parse_counts});
     p->actions.state = p->state;
     if (config->confirm != CONFIRM_NONE && !config->read_only)
         install_confirm(p, config->confirm);

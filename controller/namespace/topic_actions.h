@@ -11,3 +11,5 @@ void plan_topic_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);
 /* REQ_MKDIR of a partition: its replicas are placed, and it joins the assignment in the same transaction. */
 void plan_new_partition(const struct actions *a, const struct request *r, struct plan *ret);
+/* For state_config. */
+int topic_parse_counts(const char *name, cJSON *doc, GArray *config, struct create_topic *ret, char **ret_why);

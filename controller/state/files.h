@@ -23,7 +23,8 @@ state_operation set_offsets;          /* op_set_offsets.c */
 state_operation make_or_delete_group; /* op_delete_group.c */
 
 state_operation delete_records; /* op_delete_records.c */
-query_function read_delete_records;
+state_operation create_topics;  /* create_topics.c */
+query_function read_delete_records, read_create_topics;
 
 query_function find_broker, list_brokers, read_bootstrap; /* brokers.c */
 query_function read_broker_state, write_broker_state, read_replication, write_replication;

@@ -18,6 +18,9 @@ struct state_config {
     struct source_port source;
     struct client *client; /* for brokers that run elsewhere; NULL: there are none */
     bool writable;
+    /* Reads the form by counts, as a write to brokers/topics/NAME does. It adds to `config`, which becomes that of
+     * `ret`. 0, or an errno with a reason. */
+    int (*parse_counts)(const char *name, cJSON *doc, GArray *config, struct create_topic *ret, char **ret_why);
 };
 
 struct state *state_new(const struct state_config *config);

@@ -36,6 +36,8 @@ const struct state_row state_rows[] = {
     {"bootstrap", "the addresses of the running brokers, for --bootstrap-server", .read = read_bootstrap,
         .needs = NEEDS_BROKERS},
 
+    {"admin/create_topics", "write {\"version\":1,\"topics\":{T:{\"partitions\":N},...}} to create many topics",
+        .read = read_create_topics, .needs = NEEDS_BROKERS, .operation = create_topics},
     {"admin/delete_records", "write TOPIC PARTITION POSITION to delete the messages before it",
         .read = read_delete_records, .needs = NEEDS_BROKERS, .operation = delete_records},
 

@@ -1,0 +1,206 @@
+/* Creating many topics. Each takes the steps of op_create_topic.c, but they share their requests. */
+#include <string.h>
+#include "controller/admin/record.h"
+#include "controller/admin/topics.h"
+#include "controller/admin/undo.h"
+
+/* KRaft refuses a request that needs more metadata records: one for each topic, partition and config key. */
+enum { MAX_RECORDS = 10000 };
+
+struct batch {
+    struct creation *topics;
+    size_t n;
+    int32_t default_factor; /* 0: the cluster fills it in */
+};
+
+static void for_each_topic(operation_step *step, const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    for (size_t i = 0; i < b->n && plan->type == PLAN_TXN; i++) {
+        step(a, &b->topics[i], plan);
+        if (plan->type == PLAN_REFUSE)
+            plan_refuse(plan, plan->err, "%s: %s. No topic was created", b->topics[i].op->name, plan->reason);
+    }
+}
+
+static bool is_taken(const struct admin *a, const char *topic)
+{
+    g_autofree char *other = topic_index_colliding(a->topics, topic);
+    return other || lookup_topic_exists(a->mirror, topic);
+}
+
+static void refuse_existing(const struct admin *a, void *state, struct plan *plan)
+{
+    const char *topic = ((struct creation *)state)->op->name;
+    if (a->executor->polled ? topic_count_partitions(a->mirror, topic) > 0 : lookup_topic_exists(a->mirror, topic))
+        plan_refuse(plan, EEXIST, "the topic already exists");
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    g_autoptr(GHashTable) metric_names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    bool taken = false;
+    for (size_t i = 0; i < b->n && plan->type == PLAN_TXN; i++) {
+        char *name = (char *)b->topics[i].op->name, *key = g_strdelimit(g_strdup(name), ".", '_');
+        const char *other = g_hash_table_lookup(metric_names, key);
+        if (other)
+            plan_refuse(plan, EINVAL, "%s collides with %s (`.` and `_` are the same in metric names)", name, other);
+        g_hash_table_replace(metric_names, key, name);
+        taken = taken || is_taken(a, name);
+    }
+    /* A stale tree must not refuse a free name. The cluster itself refuses one that the tree lacks. */
+    if (plan->type == PLAN_TXN && (taken || a->review))
+        admin_reread(a, "/brokers/topics", plan);
+    for_each_topic(topic_creation.prepare, a, b, plan);
+    for_each_topic(refuse_existing, a, b, plan);
+}
+
+static void guard(const struct admin *a, void *state, struct plan *plan)
+{
+    for_each_topic(topic_creation.guard, a, state, plan);
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    for_each_topic(topic_creation.review, a, state, plan);
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    GHashTable *done = record_of(plan)->done;
+    g_autoptr(GString) command = g_string_new("mkdir");
+    for (size_t i = 0; i < b->n; i++)
+        if (g_hash_table_size(done) == 0 || g_hash_table_contains(done, b->topics[i].op->name))
+            g_string_append_printf(command, " admin/delete_topics/%s", b->topics[i].op->name);
+    undo_comment(plan, command->str, "it would delete topics");
+}
+
+/* ---- as znodes, in one transaction ---- */
+
+static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    for_each_topic(topic_creation.znodes.validate, a, state, plan);
+}
+
+static void put_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    for_each_topic(topic_creation.znodes.execute, a, state, plan);
+}
+
+/* ---- as CreateTopics ---- */
+
+/* Moves the first of the waiting topics (struct creation) into a request, and into `taken`. */
+static Request *take_request(const struct admin *a, const struct batch *b, GQueue *waiting, GPtrArray *taken)
+{
+    Request *r = request_new(&CreateTopicsRequest_message, VALIDATE_VERSION);
+    int64_t records = 0;
+    for (const struct creation *c; (c = g_queue_peek_head(waiting));) {
+        struct create_topic op = *c->op;
+        records += 1 + (int64_t)op.partitions + g_hash_table_size(c->config.after);
+        if (records > MAX_RECORDS && taken->len > 0)
+            break;
+        op.replication_factor = op.replication_factor ?: b->default_factor;
+        if (op.replication_factor == 0)
+            r->question.min_version = DEFAULT_FACTOR_VERSION;
+        topic_add_to_request(r, &op, NULL, c->config.after);
+        g_ptr_array_add(taken, g_queue_pop_head(waiting));
+    }
+    ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
+    return r;
+}
+
+static GQueue *all_waiting(const struct batch *b)
+{
+    GQueue *waiting = g_queue_new();
+    for (size_t i = 0; i < b->n; i++)
+        g_queue_push_tail(waiting, &b->topics[i]);
+    return waiting;
+}
+
+/* Kafka creates the valid topics of a request even if it refuses others. */
+static void let_cluster_validate(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    g_autoptr(GQueue) waiting = all_waiting(b);
+    bool needs_default = false;
+    for (size_t i = 0; i < b->n; i++)
+        needs_default |= b->topics[i].op->replication_factor == 0;
+    b->default_factor = needs_default ? topic_default_factor(a, plan) : 0;
+    while (waiting->length > 0 && plan->type == PLAN_TXN) {
+        g_autoptr(GPtrArray) taken = g_ptr_array_new();
+        g_autoptr(Request) r = take_request(a, b, waiting, taken);
+        ((struct CreateTopicsRequest *)r->body)->validateOnly = true;
+        writer_validate_each(a, TO_CONTROLLER, r, taken->len, plan);
+    }
+    if (plan->type == PLAN_REFUSE)
+        plan_refuse(plan, plan->err, "%s. No topic was created", plan->reason);
+}
+
+/* A mutation quota lets only some topics of a request pass. The others wait again. */
+static void requeue_throttled(
+        const struct admin *a, const Request *r, GArray *results, const GPtrArray *taken, GQueue *waiting)
+{
+    g_autoptr(GHashTable) throttled = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < results->len; i++)
+        if (g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED)
+            g_hash_table_add(throttled, (char *)g_array_index(results, struct result, i).topic);
+    if (g_hash_table_size(throttled) == 0 || !request_outwait_throttle(r, admin_route(a, TO_CONTROLLER).deadline_ms))
+        return;
+    for (guint i = results->len; i-- > 0;)
+        if (g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED)
+            g_array_remove_index_fast(results, i);
+    for (guint i = taken->len; i-- > 0;)
+        if (g_hash_table_contains(throttled, ((const struct creation *)taken->pdata[i])->op->name))
+            g_queue_push_head(waiting, taken->pdata[i]);
+}
+
+static bool shows_all(struct mirror *m, const void *done)
+{
+    GHashTableIter it;
+    gpointer topic;
+    g_hash_table_iter_init(&it, (GHashTable *)done);
+    while (g_hash_table_iter_next(&it, &topic, NULL))
+        if (topic_count_partitions(m, topic) == 0)
+            return false;
+    return true;
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    static const struct error_advice advice[] = {
+            {KERR_TOPIC_AUTHORIZATION_FAILED, "this user needs the Create permission on the topic or the cluster"},
+            {0, NULL}};
+    const struct batch *b = state;
+    g_autoptr(GQueue) waiting = all_waiting(b);
+    while (waiting->length > 0 && plan->type == PLAN_TXN) {
+        g_autoptr(GPtrArray) taken = g_ptr_array_new(), names = g_ptr_array_new();
+        g_autoptr(Request) r = take_request(a, b, waiting, taken);
+        for (guint i = 0; i < taken->len; i++)
+            g_ptr_array_add(names, (char *)((const struct creation *)taken->pdata[i])->op->name);
+        g_autoptr(GArray) results =
+                writer_call(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
+        requeue_throttled(a, r, results, taken, waiting);
+        writer_results(a, r, results, advice, plan);
+    }
+    if (waiting->length > 0)
+        plan_refuse(plan, plan->err, "%s; %u later topics were not sent", plan->reason, waiting->length);
+    admin_await_shown(a, "/brokers/topics", shows_all, record_of(plan)->done, plan);
+}
+
+void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .guard = guard,
+            .review = review,
+            .znodes = {.validate = check_for_znodes, .execute = put_znodes},
+            .requests = {.validate = let_cluster_validate, .execute = send_requests},
+            .undo = undo};
+    struct batch b = {.topics = g_new(struct creation, n), .n = n};
+    for (size_t i = 0; i < n; i++)
+        creation_init(&b.topics[i], &ops[i]);
+    admin_run(a, &type, &b, ret);
+    for (size_t i = 0; i < n; i++)
+        creation_clear(&b.topics[i]);
+    g_free(b.topics);
+}
