@@ -213,9 +213,9 @@ static void plan_confirmation(
 void confirm_plan(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
-    const char *id = path_child_of(path_of(request), HELD_DIRECTORY);
+    const char *id = request->in_state ? path_child_of(request->path, HELD_DIRECTORY) : NULL;
     *ret = (struct plan){0};
-    if (request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
+    if (request->in_state && request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
         plan_confirmation(a, planner, request, ret);
         ret->final = true; /* later lines may count on the earlier ones */
     } else if (request->type == REQ_UNLINK && id) {

@@ -26,7 +26,8 @@ void held_write_unref(struct held_write *w)
 
 char *held_write_line(const struct held_write *w)
 {
-    g_autofree char *file = name_encode_path((w->request.new_path ? w->request.new_path : w->request.path) + 1);
+    const char *path = (w->request.new_path ? w->request.new_path : w->request.path) + 1;
+    g_autofree char *file = w->request.in_state ? g_strdup(path) : name_encode_path(path);
     return g_strdup_printf("%s %s: %s", w->id, file, w->review.text->str);
 }
 

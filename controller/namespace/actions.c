@@ -441,7 +441,7 @@ static void plan_for_source(const struct actions *a, const struct request *reque
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
 {
     *ret = (struct plan){0};
-    if (request->path && path_is_under(request->path, "/.state"))
+    if (request->in_state)
         plan_state_write(a, request, ret);
     else
         plan_for_source(a, request, ret);

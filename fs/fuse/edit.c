@@ -285,6 +285,7 @@ static bool plan_once(struct edit *e)
             .new_path = e->new_path,
             .value = e->patch ? e->patched : e->value,
             .seen = (e->patch || e->node) && e->type == REQ_SET ? &e->seen : NULL,
+            .in_state = e->in_state,
             .replace = e->replace,
             .raw = m->raw,
             .copy = e->copy,

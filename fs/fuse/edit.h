@@ -21,7 +21,7 @@ struct edit {
     enum request_type type;
     char *path, *new_path; /* owned */
     struct bytes *value;   /* a reference */
-    bool replace, copy, temporary;
+    bool in_state, replace, copy, temporary;
     int64_t arrived_ms;
     bool dry_run; /* only planned: the outcome is a refusal or 0 */
     mode_t mode;

@@ -3,7 +3,7 @@
  * The subtree `.state`: the policy's answers as files, and the three files that fs/ serves itself: `settled` (a read of
  * it is the barrier), `errors` and `events` (journals). Found by name in the root, never listed there.
  */
-#include "fs/fuse/fusefs.h"
+#include "fs/fuse/edit.h"
 
 #define STATE_ROOT "/.state"
 
@@ -30,6 +30,10 @@ void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, 
 void virtual_readlink(fuse_req_t req, struct inode *i);
 /* Is there something new in the journal for this handle? */
 bool virtual_has_news(struct handle *h);
+
+/* ---- virtual_names.c: edit_new() for a path in `.state` ---- */
+struct edit *virtual_edit(
+        fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err));
 
 /* ---- virtual_lines.c: policy.takes_lines ---- */
 bool virtual_takes_lines(const struct mount *m, const struct handle *h);

@@ -34,7 +34,7 @@ static void planned(struct edit *e, int err)
 /* Plans the first `len` staged bytes, and keeps the rest. */
 static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type, size_t len, size_t count)
 {
-    struct edit *e = edit_new(req, type, h->inode->virtual_file->path, planned);
+    struct edit *e = virtual_edit(req, type, h->inode->virtual_file->path, planned);
     size_t left = staging_len(h->staging) - len;
     g_autofree char *rest = g_memdup2(staging_data(h->staging) + len, left);
     e->handle = handle_ref(h);

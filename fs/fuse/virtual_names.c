@@ -1,8 +1,15 @@
 /* mkdir, rmdir and unlink in `.state`. */
 #include <errno.h>
-#include "fs/fuse/edit.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/virtual.h"
+
+struct edit *virtual_edit(
+        fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
+{
+    struct edit *e = edit_new(req, type, path, finish);
+    e->in_state = true;
+    return e;
+}
 
 static void made(struct edit *e, int err)
 {
@@ -16,7 +23,7 @@ static void made(struct edit *e, int err)
 void virtual_mkdir(fuse_req_t req, const char *path)
 {
     if (policy_plans_state(mount_of(req)->policy, path))
-        edit_submit(edit_new(req, REQ_MKDIR, path, made));
+        edit_submit(virtual_edit(req, REQ_MKDIR, path, made));
     else
         fuse_reply_err(req, EPERM);
 }
@@ -41,5 +48,5 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory)
     else if (directory && (removal_has_visited(req, path) || removal_has_visited(req, STATE_ROOT)))
         refuse(req, EPERM, path, "a recursive removal deletes nothing in .state: use a separate rmdir");
     else
-        edit_submit(edit_new(req, directory ? REQ_RMDIR : REQ_UNLINK, path, removed));
+        edit_submit(virtual_edit(req, directory ? REQ_RMDIR : REQ_UNLINK, path, removed));
 }

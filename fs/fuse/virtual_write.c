@@ -12,7 +12,7 @@ static void value_planned(struct edit *e, int err)
 
 static void plan_value(fuse_req_t req, struct handle *h, struct bytes *value, size_t count)
 {
-    struct edit *e = edit_new(req, REQ_SET, h->inode->virtual_file->path, value_planned);
+    struct edit *e = virtual_edit(req, REQ_SET, h->inode->virtual_file->path, value_planned);
     e->handle = handle_ref(h);
     e->value = bytes_ref(value);
     e->count = count;

@@ -40,6 +40,7 @@ struct request {
     const char *new_path;
     const struct bytes *value; /* as written, whole; the policy strips a final newline where the format says so */
     const struct zstat *seen;  /* REQ_SET: `value` was made from this version of the node; NULL: it stands by itself */
+    bool in_state;             /* `path` is of `.state`, and not of a znode that has that name */
     bool replace;
     bool raw; /* the mount is `-o raw` */
     /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */

@@ -283,7 +283,12 @@ static char *write_lines(enum request_type type, const char *path, const char *l
     g_autofree char *text = g_strconcat(lines, "\n", NULL);
     g_autoptr(Bytes) value = bytes_from_string(text);
     confirm_plan(&actions.admin, &(struct request_planner){NULL, plan_with, kafka_sensitive},
-            &(struct request){.type = type, .path = path, .value = value, .by_owner = true}, &plan);
+            &(struct request){.type = type,
+                    .path = path,
+                    .in_state = g_str_has_prefix(path, "/.state"),
+                    .value = value,
+                    .by_owner = true},
+            &plan);
     if (plan.type == PLAN_TXN)
         return g_strdup("applied");
     assert_null(strstr(plan.reason ? plan.reason : "", SECRET));
