@@ -11,6 +11,7 @@ fuzz_targets = {
     'kraft': [kraft_dep],
     'load': [store_dep],
     'path': [fusefs_dep],
+    'positions': [state_dep],
     'properties': [engine_dep],
     'record': [store_dep],
     'saved': [saved_dep],

@@ -99,6 +99,9 @@ public final class Judge {
             case "count" -> count(name, settings());
             case "count-as" -> count(name, settingsOf(words.pop(), words.pop(), words.pop()));
             case "commit" -> commit(decode(name), words.pop(), Long.parseLong(words.pop()), decode(words.poll()));
+            case "commit-metadata" -> commitMetadata(name);
+            case "resume" -> count(words.pop(), settings("group.id=" + name, "enable.auto.commit=false",
+                    "auto.offset.reset=latest"));
             case "committed" -> committed(name);
             case "join" -> join(name, words.pop(), words.pop(), words.pop());
             case "leave" -> members.remove(name + " " + words.pop()).leave();
@@ -330,7 +333,8 @@ public final class Judge {
 
     private int count(String topic, Map<String, Object> settings) {
         var partition = partition(topic);
-        settings.putAll(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 5));
+        settings.putIfAbsent("auto.offset.reset", "earliest");
+        settings.put("fetch.max.wait.ms", 5);
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);
@@ -463,6 +467,11 @@ public final class Judge {
     private String commitRows(String group) throws Exception {
         return rows(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().entrySet().stream()
                 .map(commit -> List.of(commit.getKey().topic(), commit.getKey().partition(), commit.getValue().offset())));
+    }
+
+    private String commitMetadata(String group) throws Exception {
+        var offsets = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
+        return sorted(offsets.values().stream().map(o -> URLEncoder.encode(o.metadata(), StandardCharsets.UTF_8)));
     }
 
     private String committed(String group) throws Exception {

@@ -50,7 +50,7 @@ rooms = {
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
     'engine': [[engine_dep, state_dep], ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
-    'state': [[state_dep, memory_tree], ['group', 'table', 'views']],
+    'state': [[state_dep, memory_tree], ['group', 'positions', 'table', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'review', 'runner']],
     'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'topic_actions']],

@@ -1,0 +1,74 @@
+# .state/admin/create_topics. H is a hosted cluster, and M mounts it as kafka:// through a proxy that counts requests.
+load ../lib/mount
+load ../lib/proxy
+load ../lib/held
+
+FILE=.state/admin/create_topics
+
+setup() {
+    new_cluster
+    H=$W/hosted P=$W/proxy
+    mkdir "$H"
+    "$KAFKAFS" "$C" "$H" 3>&- 4>&-
+    M=$H topic old.one '{"0":[1]}'
+    cat "$H/.state/settled"
+    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
+}
+teardown() {
+    local status=0
+    end_cluster || status=1
+    kill "$PROXY"
+    return $status
+}
+create() { echo "{\"version\":1,\"topics\":{$1}}" >$FILE; }
+topics() { find "$H/brokers/topics" -mindepth 1 -maxdepth 1 | wc -l; }
+
+@test "all topics are created, or none" {
+    local root errno entry why n=1
+    start_kafkafs -o write,refresh=0
+    for root in "$H" "$M"; do
+        cd "$root"
+        while IFS='|' read -r errno entry why; do
+            refused "${!errno}" create "\"good\":{\"partitions\":1},\"a.b\":{\"partitions\":1},$entry"
+            M=$root reason "$why"
+        done <<'END'
+EEXIST|"old.one":{"partitions":1}|old.one: the topic already exists
+EEXIST|"old_one":{"partitions":1}|collides with topic old.one
+EINVAL|"a_b":{"partitions":1}|a_b collides with a.b
+EINVAL|"good":{"partitions":2}|good
+EINVAL|"a/b":{"partitions":1}|topic "a/b"
+EINVAL|"bad":{"partitions":{"0":[1]}}|a number of partitions
+EINVAL|"bad":{"partitions":1,"replicas":2}|replicas: expected
+EINVAL|"bad":{"partitions":1,"replication_factor":9}|bad: 
+EINVAL|"bad":{"partitions":1,"config":{"retention.ms":"soon"}}|bad: 
+END
+        is "$(topics)" $n
+        jq -n --arg n $n '{topics: [range(20) | {key: "t\($n)-\(.)", value: {partitions: 2, config: {"retention.ms": "-1"}}}]
+            | from_entries}' | dd bs=100 of=$FILE
+        is "$(field "brokers/topics/t$n-19/.data" '.partitions | length') $(field "$H/config/topics/t$n-0" .config[])" "2 -1"
+        n=$((n + 20))
+    done
+    is "$(topics)" 41
+    grep -F 'mkdir admin/delete_topics/t21-0 admin/delete_topics/t21-1 ' .state/undo
+}
+
+@test "a batch is validated once, sent once, and recorded by name" {
+    start_kafkafs -o write,refresh=0
+    cd "$M"
+    create '"a":{"partitions":1},"b":{"partitions":1},"c":{"partitions":1}'
+    is "$(grep -cx CreateTopics "$P/requests")" 2
+    refused "$EINVAL" eval "echo '{\"topics\":{\"d\":{\"partitions\":1}}' | cat >$FILE"
+    until_says '*is incomplete*' tail -n 1 .state/errors
+    grep -F "changed /$FILE (a, b, c)" .state/events
+    is "$(topics)" 4
+}
+
+@test "-o confirm=all holds the document as a whole" {
+    start_kafkafs -o confirm=all,refresh=0
+    cd "$M"
+    held "$FILE: creates topic a with 1 partition; creates topic b with 2 partitions" \
+        "create '\"a\":{\"partitions\":1},\"b\":{\"partitions\":2}'"
+    is "$(topics)" 1
+    confirm "$ID"
+    is "$(topics)" 3
+}

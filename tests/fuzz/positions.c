@@ -1,0 +1,30 @@
+/* The text that is written to a group's offsets and to delete_records. */
+#include "controller/state/positions.h"
+#include <string.h>
+#include "controller/kafka/znodes.h"
+#include "tests/fuzz/fuzz.h"
+
+static void check_position(struct arena *memory, const struct position *p)
+{
+    FUZZ_CHECK(!topic_name_why_bad(p->topic) && p->partition >= ALL_PARTITIONS);
+    if (p->kind != POSITION_OFFSET || p->value < 0 || p->partition < 0)
+        return;
+    g_autoptr(GString) line = g_string_new(NULL);
+    position_list again;
+    position_append(line, p->topic, p->partition, p->value, p->metadata);
+    FUZZ_CHECK(positions_from_lines(memory, line->str, &again, NULL) && again.n == 1);
+    FUZZ_CHECK(again.items->value == p->value && strcmp(again.items->metadata ?: "", p->metadata ?: "") == 0);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
+{
+    g_autofree char *text = g_strndup(size > 0 ? (const char *)input : "", size), *why = NULL;
+    struct arena *memory = arena_new();
+    position_list list;
+    bool valid = (*text == '{' ? positions_from_json : positions_from_lines)(memory, text, &list, &why);
+    FUZZ_CHECK(valid == !why);
+    for (int32_t k = 0; valid && k < list.n; k++)
+        check_position(memory, &list.items[k]);
+    arena_free(memory);
+    return 0;
+}
