@@ -102,7 +102,9 @@ static struct reading read_once(struct reader *r, const struct part *part, bool 
         return ret;
     if (!mirror_exists(r->config.mirror, c->kraft ? "/kraft" : "/brokers"))
         read_roots(r);
+    int64_t before_us = c->busy_us;
     ask_controller(r, part->path, current, &ret);
+    int64_t controller_us = c->busy_us - before_us;
     char *why = NULL;
     int err = read_part(r, part, &why); /* brokers answer without the controller */
     update_publish(&r->update);
@@ -113,7 +115,10 @@ static struct reading read_once(struct reader *r, const struct part *part, bool 
         ret.why = why;
     }
     ret.broker = c->broker;
-    ret.busy_us = c->busy_us;
+    /* The controller's responses are small. If they take longer than the rest, the broker has waited for an election or
+     * a restart, which must not postpone the next poll. */
+    int64_t broker_us = c->busy_us - controller_us;
+    ret.busy_us = broker_us + MIN(controller_us, broker_us);
     return ret;
 }
 

@@ -12,8 +12,8 @@ static int64_t scaled(const struct schedule *s, int64_t idle_us)
 int64_t schedule_topics_pause(struct schedule *s, int64_t busy_us)
 {
     s->costs_us[s->polls++ % G_N_ELEMENTS(s->costs_us)] = busy_us;
-    /* The cheapest counts: a broker's hiccup is when fresh data matters most. */
-    for (unsigned i = 0; i < MIN(s->polls, G_N_ELEMENTS(s->costs_us)); i++)
+    /* The cheapest counts, and one not made yet is free: a broker's hiccup is when fresh data matters most. */
+    for (unsigned i = 0; i < G_N_ELEMENTS(s->costs_us); i++)
         busy_us = MIN(busy_us, s->costs_us[i]);
     return MAX(s->refresh_ms, scaled(s, busy_us * TOPICS_IDLE_FACTOR));
 }

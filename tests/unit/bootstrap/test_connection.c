@@ -5,11 +5,14 @@
 #include <stddef.h>
 #include <cmocka.h>
 #include "controller/bootstrap/connection.h"
+#include "controller/bootstrap/reader.h"
 #include "controller/bootstrap/schedule.h"
+#include "fs/tree/mirror.h"
 
 enum { BROKERS = 3, DEAD = -1 };
 
 static int64_t offsets[BROKERS + 1], growth, now_us;
+static int64_t metadata_us, controller_us; /* how long these responses take */
 static struct connection c;
 
 gint64 __wrap_g_get_monotonic_time(void);
@@ -33,7 +36,13 @@ void __wrap_client_ask(struct client *client, struct client_question *q)
         struct MetadataResponse *m = wire_new(q->memory, &MetadataResponse_message);
         for (int32_t id = 1; id <= BROKERS; id++)
             *wire_add(q->memory, m->Brokers) = (struct MetadataResponseBroker){.NodeId = id, .Host = "b", .Port = id};
+        now_us += metadata_us;
         q->answer(q, m, 0, NULL);
+    } else if (q->request == &ListPartitionReassignmentsRequest_message) {
+        now_us += controller_us;
+        q->answer(q, wire_new(q->memory, &ListPartitionReassignmentsResponse_message), 0, NULL);
+    } else if (q->request != &ApiVersionsRequest_message) {
+        q->answer(q, NULL, EOPNOTSUPP, "not offered");
     } else {
         struct ApiVersionsResponse *v = wire_new(q->memory, &ApiVersionsResponse_message);
         wire_add(q->memory, v->FinalizedFeatures)->Name = "metadata.version";
@@ -88,6 +97,8 @@ static void polls_take_under_two_percent(void **state)
 {
     for (int64_t us = 1000; us < 1000000; us *= 2) {
         struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
+        while (s.polls < G_N_ELEMENTS(s.costs_us))
+            schedule_topics_pause(&s, us);
         int64_t per_mille = us / schedule_topics_pause(&s, us) + us / schedule_settings_pause(&s, us, 200);
         assert_in_range(per_mille, 0, 18);
     }
@@ -102,6 +113,55 @@ static void only_lasting_slowness_delays_polls(void **state)
     assert_true(schedule_topics_pause(&s, 900000) > 10 * DEFAULT_REFRESH_MS);
 }
 
+static void a_slow_first_poll_delays_none(void **state)
+{
+    struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
+    assert_int_equal(schedule_topics_pause(&s, 900000), DEFAULT_REFRESH_MS);
+    assert_int_equal(schedule_topics_pause(&s, 900000), DEFAULT_REFRESH_MS);
+}
+
+static void publish(void *mirror, struct commit *commit)
+{
+    mirror_apply(mirror, commit);
+}
+
+static bool is_directory(void *arg, const char *path)
+{
+    return false;
+}
+
+static int64_t pause_after_ten_polls(void)
+{
+    struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
+    struct mirror *mirror = mirror_new(is_directory, NULL);
+    struct reader_config config = {.servers = "b:1", .mirror = mirror, .ctx = mirror, .publish = publish};
+    struct reader *reader;
+    int64_t pause_ms = 0;
+    assert_int_equal(client_new(&(struct client_config){0}, &config.client, NULL), 0);
+    assert_int_equal(reader_open(&config, &reader, NULL), 0);
+    while (s.polls < 10) {
+        struct reading r = reader_read(reader, &(struct part){.path = (char *)PART_TOPICS}, false);
+        assert_int_equal(r.err, 0);
+        pause_ms = schedule_topics_pause(&s, r.busy_us);
+    }
+    reader_close(reader);
+    client_free(config.client);
+    mirror_free(mirror);
+    metadata_us = controller_us = 0;
+    return pause_ms;
+}
+
+static void waiting_for_the_controller_delays_no_poll(void **state)
+{
+    controller_us = 4000000;
+    assert_int_equal(pause_after_ten_polls(), DEFAULT_REFRESH_MS);
+    metadata_us = 100000; /* the controls: a large cluster, and a distant one */
+    int64_t large_ms = pause_after_ten_polls();
+    assert_true(large_ms > DEFAULT_REFRESH_MS);
+    metadata_us = controller_us = 100000;
+    assert_true(pause_after_ten_polls() > large_ms * 3 / 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -110,6 +170,8 @@ int main(void)
             cmocka_unit_test_setup_teardown(the_barrier_waits_for_the_offset, connect_to_broker_2, disconnect),
             cmocka_unit_test(polls_take_under_two_percent),
             cmocka_unit_test(only_lasting_slowness_delays_polls),
+            cmocka_unit_test(a_slow_first_poll_delays_none),
+            cmocka_unit_test_setup_teardown(waiting_for_the_controller_delays_no_poll, connect_to_broker_2, disconnect),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
