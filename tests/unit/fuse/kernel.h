@@ -38,7 +38,7 @@ struct kernel {
     pthread_mutex_t lock;
     int command_err;
     unsigned commands;
-    uid_t user;                                 /* who has asked for the latest plan */
+    _Atomic uid_t user;                         /* who has asked for the latest plan, on either thread */
     void (*command_answer)(void *arg, int err); /* the last command's, if it is not answered at once */
     void *command_arg;
     bool hold_commands;

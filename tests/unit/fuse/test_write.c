@@ -429,6 +429,50 @@ static void test_failed_commit_is_not_remembered(void **state)
     assert_calls("[create ]");
 }
 
+/* ---- plans on two threads ---- */
+
+static void (*plain_plan)(void *ctx, const struct request *request, struct plan *ret);
+static uint64_t meanwhile;
+static atomic_bool planned; /* relaxed, so that ThreadSanitizer sees no order between the two plans */
+
+static uint64_t send_rename(char from, char to)
+{
+    const struct fuse_rename2_in in = {.newdir = 1};
+    const char names[] = {from, '\0', to, '\0'};
+    return kernel_send(k, FUSE_RENAME2, 1, &in, sizeof in, names, sizeof names);
+}
+
+static void plan_beside_another(void *ctx, const struct request *request, struct plan *ret)
+{
+    bool on_store_thread = !pthread_equal(pthread_self(), k->loop);
+    if (on_store_thread)
+        meanwhile = send_rename('x', 'y');
+    plain_plan(ctx, request, ret);
+    if (strcmp(request->path, "/x") == 0)
+        atomic_store_explicit(&planned, true, memory_order_relaxed);
+    while (on_store_thread && !atomic_load_explicit(&planned, memory_order_relaxed))
+        g_thread_yield();
+}
+
+/* The second rename conflicts with the first, so the store thread plans it again. */
+static void test_both_threads_plan_at_once(void **state)
+{
+    other_create(k, "/a", "1");
+    other_create(k, "/x", "2");
+    plain_plan = k->policy.plan;
+    k->policy.plan = plan_beside_another;
+    k->hold = true;
+    uint64_t first = send_rename('a', 'b'), second = send_rename('a', 'c');
+    kernel_sync(k);
+    k->hold = false;
+    g_autofree struct answer *made = kernel_wait(k, first), *refused = kernel_wait(k, second);
+    assert_int_equal(made->err, 0);
+    assert_int_equal(refused->err, ENOENT);
+    assert_int_not_equal(meanwhile, 0);
+    g_autofree struct answer *other = kernel_wait(k, meanwhile);
+    assert_int_equal(other->err, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -451,6 +495,7 @@ int main(void)
             TEST(test_refused_dry_run_spoils_the_value),
             TEST(test_blocked_plan_stops_no_other_request),
             TEST(test_failed_commit_is_not_remembered),
+            TEST(test_both_threads_plan_at_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
