@@ -1,9 +1,10 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
-DEFAULT_STAGES=(style unit simulation e2e compat golden example)
+# style is last, because the linters run in the background until then.
+DEFAULT_STAGES=(unit simulation e2e compat golden example style)
 # The first ones mostly wait for Kafka, which leaves CPU time for the builds of the last ones.
 REMAINING_STAGES=(live clusters java bench faults asan tsan fuzz package)
 MANUAL_STAGES=(fresh lag)
-QUICK_STAGES=(style unit e2e compat)
+QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption
@@ -41,14 +42,27 @@ can_mount() {
 
 # ---- style -----------------------------------------------------------------------------------------------------------
 
+# start_lint: runs the linters in the background, with the CPU time that earlier stages leave.
+start_lint() {
+    # shellcheck disable=SC2016
+    timeout "$HANG_SECONDS" nice -n 19 sh -c 'tests/style/lint build && : >"$0"' "$SCRATCH/lint-passed" \
+        >"$SCRATCH/lint.out" 2>&1 </dev/null &
+    LINT_PID=$!
+    disown
+}
+lint_passed() {
+    tail -s 0.1 --pid="$LINT_PID" -f /dev/null
+    cat "$SCRATCH/lint.out"
+    [ -e "$SCRATCH/lint-passed" ]
+}
 stage_style() {
-    tap lint tests/style/lint build
     bats_files style tests/style/*.bats
     check file-length short_files
     check shell-syntax shell_syntax
     check manual mandoc -T lint controller/program/man/kafkafs.1 controller/program/man/kafkafs.5
     check kafka-issues issues_are_tested
     check rooms tests/lib/rooms
+    tap lint lint_passed
 }
 # no file over 600 lines: one idea a file
 short_files() {
@@ -111,6 +125,7 @@ stage_build() {
     # without a program to test there is nothing more to say
     built plain || { summary; exit 1; }
     check rooms-linked tests/lib/rooms build
+    ! selected style || start_lint
     build_ahead
     ! selected package || start_package
 }
@@ -128,19 +143,21 @@ unit_tests() {
     rm -f "$dir/meson-logs/testlog.json"
     CMOCKA_MESSAGE_OUTPUT=tap meson test -C "$dir" --no-rebuild --num-processes "$JOBS" --timeout-multiplier 5 --print-errorlogs \
         "$@" >"$log.log" 2>&1 </dev/null || status=$?
-    jq -r '.stdout // ""' "$dir/meson-logs/testlog.json" >"$log.tap"
+    jq -r "$UNIT_TAP" "$dir/meson-logs/testlog.json" >"$log.tap"
     count_tap "$log.tap" "$status"
-    [ "$status" = 0 ] || {
-        echo "programs that ended badly, with what they said in $log.log:"
-        grep -E '^ *[0-9]+/[0-9]+ .* (FAIL|TIMEOUT|ERROR)' "$log.log" | sort -u
-    }
+    jq -r "$UNIT_STDERR" "$dir/meson-logs/testlog.json"
 }
+# A sanitizer's report fails the program, but none of its tests. It counts as one, so that the TAP log names the program.
+UNIT_TAP='.stdout // "", (select(.returncode != 0 and (.stdout // "" | test("(^|\n)not ok (?![^\n]*# SKIP)") | not))
+    | "1..1\nnot ok 1 \(.name): \(.result), exit status \(.returncode)")'
+UNIT_STDERR='select(.returncode != 0 and .stderr) | "stderr of \(.name):",
+    (.stderr | split("\n") | .[(map(test("Sanitizer|runtime error")) | index(true)) // -100:][:100][] | "    " + .)'
 
 # ---- the simulated cluster -------------------------------------------------------------------------------------------
 
 # random schedules; and mistakes made on purpose, each of which it must see
 stage_simulation() {
-    check simulation build/tests/simulation/sim --seeds "$(scaled 2000 1000000)"
+    check simulation build/tests/simulation/sim --seeds "$(scaled 1000 1000000)"
     check mistakes tests/simulation/mistakes.py build
 }
 

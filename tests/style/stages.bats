@@ -26,3 +26,35 @@ ci() {
     [ "${lines[*]}" = '[] [remaining]' ]
     run -1 ci 0 1
 }
+
+# unit_summary PROGRAM...: the end of a unit stage whose programs are these shell commands, named p1, p2 and so on.
+unit_summary() {
+    local n
+    cd "$BATS_TEST_TMPDIR" || return
+    echo "project('p')" >meson.build
+    for ((n = 1; n <= $#; n++)); do
+        echo "${!n}" >"p$n"
+        echo "test('p$n', find_program('sh'), args: files('p$n'))" >>meson.build
+    done
+    meson setup build >/dev/null
+    # shellcheck disable=SC2016 # the inner shell expands it
+    LOGS=. JOBS=1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; unit_tests build; summary' "$BATS_TEST_DIRNAME/../lib"
+}
+
+@test "a unit test that a sanitizer fails shows the report, and nothing of the programs that passed" {
+    run -1 unit_summary 'printf "1..2\nok 1\nnot ok 2 # SKIP a\n"; seq 200 >&2; echo "ThreadSanitizer: data race" >&2; seq 200 >&2; exit 66' \
+        'printf "1..1\nnot ok 1 broken\n"; exit 1' 'printf "1..1\nok 1 innocent\n"; echo innocent >&2'
+    [[ $output == *'p1: FAIL, exit status 66'*broken*'ThreadSanitizer: data race'* && $output != *innocent* ]]
+    [ "${lines[-1]}" = '2 passed, 2 failed, 1 skipped' ]
+}
+
+@test "the linters in the background fail the run by their status, also after a clean log" {
+    cd "$BATS_TEST_TMPDIR"
+    mkdir -p tests/style
+    for code in 1 0; do
+        install <(printf '#!/bin/sh\necho 1..1; echo ok 1; exit %s\n' $code) tests/style/lint
+        # shellcheck disable=SC2016 # the inner shell expands it
+        LOGS=. SCRATCH=. run -$code bash -c '. "$0/report.bash"; . "$0/stages.bash"; start_lint; tap lint lint_passed; summary' \
+            "$BATS_TEST_DIRNAME/../lib"
+    done
+}
