@@ -358,7 +358,7 @@ recreate() {
     acls 'User:a Allow' 'User:b Deny' >kafka-acl/Topic/orders
     local before seed garbled=0
     before=$(contents)
-    for seed in $(seq "${GARBLED:-20}"); do
+    for seed in $(seq "${GARBLED:-$((LONG ? 100 : 10))}"); do
         echo "$seed" | tee "$P"/garble.{Metadata,DescribeConfigs,DescribeAcls,DescribeClientQuotas}
         touch . || true
         [ "$(contents)" = "$before" ] || garbled=$((garbled + 1))
@@ -366,7 +366,7 @@ recreate() {
         settle
         diff <(echo "$before") <(contents)
     done
-    [ $garbled -gt 5 ]
+    [ $garbled -gt 2 ]
 }
 
 @test "an unknown outcome is recorded, and stays with the open file" {

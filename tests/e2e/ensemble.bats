@@ -315,4 +315,5 @@ LIST
     python3 -c 'import os, sys; os.close(os.open(sys.argv[1], os.O_WRONLY | os.O_TRUNC))' "$M/config/topics/x"
     cat "$M/.state/source"
     is "$(grep -c config/topics/x "$M/.state/errors")" 0 'failures that the read has waited for'
+    zk back # or the unmount waits for the write's timeout
 }
