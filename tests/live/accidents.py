@@ -3,6 +3,7 @@ from story import find, story
 from topics import start_endless_deletion
 
 ORDER = 1  # the controls drop the settings of other topics
+NEEDS = 'primary',
 
 
 def loses_messages_without_guards(c, topic, command, config='none'):

@@ -8,12 +8,13 @@ kafka     a kafka:// mount
 kraft     a kafka:// mount of a cluster in KRaft mode
 kafka4    the same with Kafka 4
 broker9   replicas can be assigned to broker 9, which does not run
+primary   zk, clone or kafka4; with --long, any. For stories that older Kafka versions would only repeat
 """
 import re
 
 from mounted import Mounted
 from servers import Kraft, ZooKeeperMode
-from story import PATIENCE, equal, eventually
+from story import PATIENCE, equal, eventually, scaled
 
 LISTENERS = 'PLAINTEXT', 'SASL_PLAINTEXT'
 SETTINGS = '''\
@@ -97,7 +98,8 @@ class Bootstrap(Real):
     def start(self, version, settings=''):
         """Kafka 2 runs in ZooKeeper mode, later versions in KRaft mode. Brokers create unknown topics on request."""
         major = int(version.split('.')[0])
-        traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3}
+        traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3,
+                  'primary': scaled(major > 3, True)}
         self.traits = {trait for trait, present in traits.items() if present}
         mode = Kraft if major > 2 else ZooKeeperMode
         self.servers = mode(self.dir, version, f'{SETTINGS}{mode.AUTHORIZER}{settings}', LISTENERS)
@@ -133,7 +135,7 @@ class Bootstrap(Real):
 
 
 class Zk(Real):
-    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9'}
+    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9', 'primary'}
 
     def start(self, settings=''):
         settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n{settings}'
@@ -168,7 +170,7 @@ class Zk(Real):
 
 
 class Clone(Mounted):
-    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9'}
+    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9', 'primary'}
     ready_file = '.state/controller/epoch'  # waits for the hosted brokers
 
     def start(self, real):

@@ -2,6 +2,8 @@
 from held import confirm, confirming, delete, held_ids, hold
 from story import equal, find, story, write_acls, write_plan
 
+NEEDS = 'primary',
+
 
 def unaware(c):
     """A kafka:// mount with refresh=0 learns of another client's change only if the confirmation asks."""

@@ -5,7 +5,7 @@ import itertools
 import re
 import sys
 
-from confirm_rows import ROWS
+from confirm_rows import ROWS, DeletionOfMessages
 from held import confirm, confirming, held_ids, hold
 from story import Story, equal, scaled
 
@@ -111,8 +111,10 @@ def control(kind, c):
 
 def stories_of(kind, turn=0):
     name = 'confirm_tools: ' + re.sub('(?<=.)(?=[A-Z])', ' ', kind.__name__).lower()
-    return [Story(f'{name}: held until it is confirmed', functools.partial(held_and_confirmed, kind, turn), kind.needs),
-            Story(f'{name}: control, done at once without -o confirm', functools.partial(control, kind), kind.needs)]
+    # what brokers tell about messages depends on their version
+    needs = kind.needs if kind is DeletionOfMessages else (*kind.needs, 'primary')
+    return [Story(f'{name}: held until it is confirmed', functools.partial(held_and_confirmed, kind, turn), needs),
+            Story(f'{name}: control, done at once without -o confirm', functools.partial(control, kind), needs)]
 
 
 STORIES = [story for turn, kind in enumerate(ROWS) for story in stories_of(kind, turn)]

@@ -15,10 +15,10 @@ from admin_requests import ABSENT, APIS, BROKER, NO_ID, TIMEOUT, TOPIC, Generato
 from kafka_wire import NAMES, Broker
 from mounted import Mounted
 from servers import Servers, ZooKeeperMode
-from story import equal, eventually
+from story import equal, eventually, scaled
 from suite import suite
 
-ROUNDS, LENGTH = 20, 100
+ROUNDS, LENGTH = scaled(8, 20), 100
 BROKERS = 1, 2
 PERMANENT = '__consumer_offsets', '__transaction_state', 'doomed'
 SETTINGS = ZooKeeperMode.AUTHORIZER + '''\

@@ -116,7 +116,7 @@ def an_offline_partition_gets_no_empty_leader(c):
         c.has_messages('given_up', 0)
 
 
-@story_on('kraft')
+@story_on('kraft', 'primary')
 def without_a_controller_a_write_times_out_and_never_hits_a_later_topic(c):
     c.topic('undecided')
     c.servers.kill(c.servers.controller)
@@ -144,7 +144,7 @@ def writes_go_on_after_the_controller_has_changed(c):
     c.mount()
 
 
-@story_on('kafka')
+@story_on('kafka', 'primary')
 def without_brokers_reads_fail_until_they_are_back(c):
     c.mount('refresh=1')
     for broker in c.brokers:

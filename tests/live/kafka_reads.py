@@ -41,7 +41,7 @@ def reading_creates_no_topic(c):
     c.shows('topics', ' '.join(sorted([*before, 'placed_on_request'])))
 
 
-@story_on('kafka')
+@story_on('kafka', 'primary')
 def the_mount_follows_other_clients_by_itself(c):
     with c.mounted_with('refresh=1'):
         c.shows('create followed 1 segment.ms=800000', 'none')

@@ -19,7 +19,7 @@ def names_like(c, directory, name):
     return [path.name for path in (c.root / directory).iterdir() if name in path.name or 'goutput' in path.name]
 
 
-@story
+@story_on('primary')
 def a_save_through_a_temporary_file_works_and_leaves_nothing(c):
     c.topic('saved_by')
     c.sh('echo segment.ms=800000 >> config/topics/saved_by; echo producer_byte_rate=800000 >> config/clients/saved_by')
@@ -33,7 +33,7 @@ def a_save_through_a_temporary_file_works_and_leaves_nothing(c):
         c.shows('config topics/saved_by', f'segment.ms={n + 1}')
 
 
-@story
+@story_on('primary')
 def a_refused_save_leaves_no_temporary_file_but_rm_stays_guarded(c):
     c.sh(write_acls('kept_deny', anna='Allow', eve='Deny'))
     status, _ = c.attempt(save('mv', 'kafka-acl/Topic/kept_deny', 'Deny', 'Allow'))

@@ -7,6 +7,7 @@ from pathlib import Path
 from story import Story, equal, eventually, find
 
 ORDER = 2
+NEEDS = 'primary',
 HERE = Path(__file__).resolve().parent
 OPERATIONS = 'create', 'overwrite', 'append', 'rename', 'remove'
 

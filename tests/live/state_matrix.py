@@ -221,7 +221,8 @@ class Steps:
             list(pool.map(lambda column: self.test(f'every file of .state: {column}', holds, mounts[column], column, truth), mounts))
 
 
-@suite('state-combined')
+# These two mostly wait for timeouts, so they run beside kafka-4.4, after zk.
+@suite('state-combined', stage='live')
 def three_combined_nodes(run):
     steps = Steps(run, 'state-combined', Kraft, '4.4.0', controller=3, standbys=(1, 2))
     c, test, check = steps.cluster, steps.test, steps.check
@@ -262,7 +263,7 @@ def three_combined_nodes(run):
     check(c.truth(controlled=False), lost=c, log_lost=log)
 
 
-@suite('state-dedicated')
+@suite('state-dedicated', stage='live')
 def dedicated_controllers(run):
     steps = Steps(run, 'state-dedicated', Kraft, '3.9.1', standbys=(101, 3))
     c, test, check = steps.cluster, steps.test, steps.check

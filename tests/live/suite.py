@@ -10,7 +10,7 @@ import tempfile
 import threading
 import time
 import traceback
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Callable
 
@@ -20,6 +20,8 @@ from story import Story
 
 # Story modules run in the order of their ORDER (default: 0). From this value on, they may wreck the cluster.
 OUTAGES = 100
+# These suites start first, so that none of them runs alone at the end of its stage.
+LONGEST = 'kafka-4.4', 'zk', 'kafka-3.9', 'kafka-2.8'
 
 
 @dataclass
@@ -38,13 +40,16 @@ def modules():
 
 
 def all_suites():
-    return {value.name: value for module in modules() for value in vars(module).values() if isinstance(value, Suite)}
+    found = {value.name: value for module in modules() for value in vars(module).values() if isinstance(value, Suite)}
+    return {name: found[name] for name in (*LONGEST, *found)}
 
 
 def all_stories(outages=False):
+    """A module's NEEDS are traits that all its stories need."""
     def order(module):
         return getattr(module, 'ORDER', 0)
-    return [value for module in sorted(modules(), key=order) if (order(module) >= OUTAGES) == outages
+    return [replace(value, needs=(*value.needs, *getattr(module, 'NEEDS', ())))
+            for module in sorted(modules(), key=order) if (order(module) >= OUTAGES) == outages
             for value in getattr(module, 'STORIES', vars(module).values()) if isinstance(value, Story)]
 
 

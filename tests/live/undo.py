@@ -52,7 +52,7 @@ def the_script_reverts_a_move_in_progress(c):
     c.has_messages('undone_early', 100)
 
 
-@story
+@story_on('primary')
 def the_script_skips_what_has_changed_since(c):
     c.full_topic('contested')
     c.topic('uncontested')
@@ -70,7 +70,7 @@ def the_script_skips_what_has_changed_since(c):
     c.shows('replicas contested', '2,1')
 
 
-@story
+@story_on('primary')
 def the_script_refuses_another_cluster(c):
     c.topic('foreign')
     c.mount()
@@ -124,7 +124,7 @@ def harmful_steps_are_comments(c):
     c.intact('extended')
 
 
-@story
+@story_on('primary')
 def the_commands_in_the_event_log_work_when_pasted(c):
     c.topic('pasted', '1', 'segment.ms=800000')
     c.given('add-acl pasted LITERAL kim ALLOW', 'set-password pasted@corp secret')
