@@ -72,10 +72,11 @@ static void append_words(GString *out, const GString *lines)
 }
 
 /* Each topic has its own step, because a write is refused as a whole if retention has passed one of its offsets. */
-static void undo_topic(const struct group_change *c, const target_list *targets, bool recreates, struct plan *plan)
+static void undo_topic(const struct group_change *c, const target_list *targets, struct plan *plan)
 {
     struct query *q = c->query;
     const struct record *record = record_of(plan);
+    bool recreates = false; /* a group may go with its last offset */
     g_autoptr(GString) before = g_string_new(NULL), after = g_string_new(NULL), invalid = g_string_new(NULL);
     WIRE_FOREACH (t, *targets) {
         if (g_hash_table_size(record->done) > 0 && !g_hash_table_contains(record->done, target_name(q, t)))
@@ -86,6 +87,7 @@ static void undo_topic(const struct group_change *c, const target_list *targets,
             continue;
         }
         position_append(before, t->topic, t->partition, t->committed, t->committed_metadata);
+        recreates |= t->offset < 0;
         position_append(after, t->topic, t->partition, t->offset, NULL);
     }
     if (invalid->len > 0)
@@ -104,12 +106,8 @@ static void undo_topic(const struct group_change *c, const target_list *targets,
     undo_step(plan, condition->str, command->str);
 }
 
-void group_change_undo(const struct group_change *c, bool recreates, struct plan *plan)
+void group_change_undo(const struct group_change *c, struct plan *plan)
 {
-    g_autofree char *id = group_id_of(c->group->name);
-    if (recreates && !id)
-        undo_comment(plan, NULL, "the name %s is shortened, so mkdir cannot create it; its id is %s", c->group->name,
-                c->group->id);
     FOREACH_TOPIC_OF (of_topic, &c->targets)
-        undo_topic(c, &of_topic, recreates, plan);
+        undo_topic(c, &of_topic, plan);
 }

@@ -16,7 +16,7 @@ bool group_change_begin(struct group_change *c, struct plan *plan);
 /* How many messages the group can miss through the targets, in words. NULL: none. */
 const char *group_change_skips(const struct group_change *c);
 /* Adds the steps that restore the targets that the record names, or all if it names none. */
-void group_change_undo(const struct group_change *c, bool recreates, struct plan *plan);
+void group_change_undo(const struct group_change *c, struct plan *plan);
 
 /* For writer_results(). */
 #define ACTIVE_GROUP_ADVICE "the group has members: stop its consumers first"

@@ -61,7 +61,11 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_comment(plan, NULL, HIDDEN);
     else if (d->change.targets.n == 0)
         undo_nothing(plan, "the group had no offsets");
-    group_change_undo(&d->change, /* recreates= */ true, plan);
+    g_autofree char *id = group_id_of(d->change.group->name);
+    if (!id)
+        undo_comment(plan, NULL, "mkdir cannot take this shortened name: first create the group %s with Kafka's tools",
+                d->change.group->id);
+    group_change_undo(&d->change, plan);
 }
 
 static void delete_subtree(struct query *q, const char *path, struct txn *txn)

@@ -69,7 +69,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    group_change_undo(&s->change, /* recreates= */ false, plan);
+    group_change_undo(&s->change, plan);
     if (!s->change.group->is_new)
         return;
     g_autofree char *directory = text_shell_word(s->change.directory);
@@ -172,7 +172,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     }
     send_one(a, c, commit, committed, "this user needs the Read permission on the group", plan);
     send_one(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
-    if (c->group->is_new && record_of(plan)->applied)
+    /* Before Kafka 4, a group goes with its last offset. */
+    if ((c->group->is_new || deleted->len > 0) && record_of(plan)->applied)
         forget_group(c->query);
 }
 
