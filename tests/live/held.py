@@ -1,5 +1,5 @@
 """What the stories of -o confirm are written with."""
-from story import equal, find
+from story import equal, eventually, find
 
 DAY = 86400000
 
@@ -33,4 +33,6 @@ def delete(c, *topics):
     c.given(*(f'delete {topic}' for topic in topics))
     for topic in topics:
         c.shows(f'topics {topic}', 'none')
+        # in ZooKeeper mode a topic leaves Metadata before its znodes go
+        eventually(lambda: equal('zk' in c.traits and c.exists(f'admin/delete_topics/{topic}'), False))
     c.settle()
