@@ -349,3 +349,59 @@ def real(tools):
         whole_cluster(tools, label, port, names)
         measure(tools, f'Kafka {KAFKA}', port, 1000)
         judging(tools, label, port, bare, names)
+
+
+def creating(tools, port, bare):
+    """Each round begins when the broker has made the logs of the one before."""
+    count, serial = max(100 // tools.SCALE, 2), itertools.count()
+
+    def batch():
+        return [f'new{next(serial)}' for _ in range(count)]
+
+    def by_request(names):
+        topics = [{'Name': name, 'NumPartitions': 1, 'ReplicationFactor': 1} for name in names]
+        assert not any(t['ErrorCode'] for t in bare.ask('CreateTopics', 7, Topics=topics)['Topics'])
+
+    def by_file(names):
+        with open(f'{root}/.state/admin/create_topics', 'w') as f:
+            f.write(json.dumps({'topics': {name: {'partitions': 1, 'replication_factor': 1} for name in names}}))
+
+    def seconds(clock, create):
+        names = batch()
+        result = clock(lambda: create(names))
+        while not set(names) <= {t['Name'] for d in bare.ask('DescribeLogDirs', 2, Topics=None)['Results'] for t in d['Topics']}:
+            time.sleep(0.05)
+        return result
+
+    with mounted(port, '-o', 'write') as (root, _):
+        pairs = [(seconds(tools.timed, by_file), seconds(bare.time, by_request)) for _ in tools.rounds(9)]
+    compare(tools, f'Kafka {KAFKA}: create_topics with {count} topics, to the bare request', *zip(*pairs), 1.5, 'lower')
+
+
+def resetting(tools, port, bare):
+    partitions = 1000 // tools.SCALE
+    tool = kafka_tool(port, 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand')[:-1] + [
+        '--group', 'wide', '--topic', 'wide', '--reset-offsets', '--to-earliest', '--execute']
+    bare.ask('CreateTopics', 7, Topics=[{'Name': 'wide', 'NumPartitions': partitions, 'ReplicationFactor': 1}])
+    with mounted(port, '-o', 'write') as (root, _):
+        while subprocess.run(['grep', '-qx', f'wide {partitions - 1} 0 0 -', f'{root}/.state/topics/wide/offsets']).returncode:
+            time.sleep(0.2)
+
+        def reset(position):
+            return shell_seconds(root, f"mkdir -p .state/groups/wide; echo 'wide * {position}' >> .state/groups/wide/offsets", 0)
+
+        pairs = []
+        for _ in tools.rounds(5):
+            reset('none')  # an offset that stays is not sent
+            ours = reset('earliest')
+            assert mounts.sh('cat', f'{root}/.state/groups/wide/offsets').count(' 0 0 0\n') == partitions
+            pairs.append((tools.timed(lambda: mounts.sh(*tool)), ours))
+    compare(tools, f'Kafka {KAFKA}: kafka-consumer-groups to a reset of {partitions} offsets', *zip(*pairs), 20, 'higher')
+
+
+def writes(tools):
+    with servers.Kraft(tools.W + '/kafka-writes', KAFKA, java_options=['-XX:TieredStopAtLevel=4'], controller=1) as kafka:
+        kafka.start(1)
+        port = kafka.port(1, 'PLAINTEXT')
+        creating(tools, port, Bare(port))
+        resetting(tools, port, Bare(port))
