@@ -94,13 +94,13 @@ END
     echo '{"version":1,"partitions":[{"topic":"T","partition":0,"replicas":[3,2]}]}' >"$W/F"
     cd "$M"
     # shellcheck disable=SC2016 # Markdown
-    commands=$(sed -nE 's/^\|.*\| `([^`]+)` \|$/\1/p' "$DOCS/commands.md")
-    is "$(wc -l <<<"$commands")" "$(grep -c '^|.*`' "$DOCS/commands.md")" "commands in the tables"
+    commands=$(sed -nE 's/^\|.*\|.*\| `([^`]+)` \|$/\1/p' "$DOCS/commands.md")
+    is "$(wc -l <<<"$commands")" "$(grep -c '^|.*|.*|.*`' "$DOCS/commands.md")" "commands in the tables"
     while read -r command; do
         before=$(cat .state/settled)
         output=$(eval "${command/ F / $W/F }") || fail "$command: $(tail -n 1 .state/errors)"
-        # a read prints something, and a write changes the tree
-        [[ -n $output || $command == *under_replicated || $(cat .state/settled) -gt $before ]] || fail "no effect: $command"
+        # a read prints something, and a write changes the tree; hosted brokers have no records to delete
+        [[ -n $output || $command == *@(under_replicated|delete_records) || $(cat .state/settled) -gt $before ]] || fail "no effect: $command"
     done <<<"$commands"
 }
 
