@@ -40,10 +40,10 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory)
 {
     const struct policy *policy = mount_of(req)->policy;
     g_autofree char *parent = g_path_get_dirname(path);
-    bool planned = policy_plans_state(policy, path), is_entry = policy_plans_state(policy, parent);
-    if (!directory || !planned || !is_entry)
+    bool planned = policy_plans_state(policy, path) && (!directory || policy_plans_state(policy, parent));
+    if (!directory || !planned)
         removal_note_visit(req, STATE_ROOT);
-    if (!planned || !is_entry)
+    if (!planned)
         fuse_reply_err(req, EPERM);
     else if (directory && (removal_has_visited(req, path) || removal_has_visited(req, STATE_ROOT)))
         refuse(req, EPERM, path, "a recursive removal deletes nothing in .state: use a separate rmdir");
