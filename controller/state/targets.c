@@ -133,7 +133,8 @@ static void set_number(
         t->unchanged = t->committed < 0;
         return;
     }
-    if (t->start < 0 || t->end < 0 || (t->position->kind == POSITION_TIME && t->start < t->end && p->at_time < 0)) {
+    if (!p || t->start < 0 || t->end < 0 ||
+            (t->position->kind == POSITION_TIME && t->start < t->end && p->at_time < 0)) {
         query_fail_with(q, unread);
         query_fail(q, EPROTO, "the offsets of %s are unknown", target_name(q, t));
         return;

@@ -94,7 +94,7 @@ END
     reason "cat $G/members"
     rm consumers/g/ids/member
     rmdir $G
-    is "$(ls .state/groups consumers | xargs)" ".state/groups: consumers:"
+    is "$(ls .state/groups)$(ls consumers)" ""
 }
 
 @test "mkdir makes a group that only the mount has until its first offset" {
