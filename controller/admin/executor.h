@@ -33,6 +33,8 @@ struct polled_cluster {
     int32_t broker; /* the last one that was read; -1: none yet */
 };
 
+enum { SEARCH_ALL = -1, SEARCH_NONE = -2 }; /* in place of a broker */
+
 /* All members are optional. */
 struct executor {
     void *ctx;
@@ -45,9 +47,9 @@ struct executor {
     void (*reassign)(const struct admin *a, const GArray *moves, bool all, struct plan *plan);
     /* `.state/settled` waits for these moves from now on. */
     void (*await_moves)(void *ctx, const GArray *moves);
-    /* Does the tree have all that a drain plan of this broker needs? Adds the brokers (int32_t) that take no
-     * new replicas. 0, or an errno with a reason. Any thread. */
-    int (*check_drain)(const struct admin *a, int32_t broker, GArray *cordoned, char **ret_why);
+    /* Does the tree have all that the plan at `path` needs, and all topics of broker `searched`? Adds the brokers
+     * (int32_t) that take no new replicas, unless `cordoned` is NULL. 0, or an errno with a reason. Any thread. */
+    int (*check_plan)(const struct admin *a, const char *path, int32_t searched, GArray *cordoned, char **ret_why);
 };
 
 /* For a hosted controller, which notices every change of a znode. */

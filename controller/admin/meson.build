@@ -6,6 +6,7 @@ libadmin = static_library('kafka_admin', files(
     'acl_advice.c', 'acl_review.c', 'assign.c', 'config_edit.c', 'config_requests.c', 'config_review.c', 'config_undo.c',
     'confirm.c', 'document.c', 'drain.c', 'effective.c', 'fallback.c', 'held_writes.c', 'hosted_rules.c', 'live_brokers.c',
     'lookup.c', 'moves.c', 'notifications.c', 'placement.c', 'protected_keys.c', 'record.c', 'reread.c', 'review.c',
-    'runner.c', 'settings.c', 'topic_index.c', 'undo.c', 'undo_script.c', 'usage.c', 'writer.c', 'znodes.c'),
+    'runner.c', 'settings.c', 'topic_index.c', 'undo.c', 'undo_script.c', 'usage.c', 'writer.c', 'znodes.c',
+    'balance.c', 'draft.c', 'leveling.c', 'preferred_leaders.c', 'replica_map.c', 'replication_factor.c'),
     include_directories: root, dependencies: admin_deps)
 admin_dep = declare_dependency(link_with: libadmin, dependencies: admin_deps)

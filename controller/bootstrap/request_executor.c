@@ -34,7 +34,8 @@ static bool is_cordoned(const struct DescribeLogDirsResponse *response)
 }
 
 /* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
-static void find_cordoned(const struct admin *a, const GArray *live, int32_t drained, GArray *cordoned)
+static void find_cordoned(
+        const struct admin *a, const char *path, const GArray *live, int32_t drained, GArray *cordoned)
 {
     g_autoptr(GPtrArray) requests = request_list_new();
     for (guint i = 0; i < live->len; i++) {
@@ -44,7 +45,6 @@ static void find_cordoned(const struct admin *a, const GArray *live, int32_t dra
         g_ptr_array_add(requests, r);
         writer_ask(a, g_array_index(live, int32_t, i), r, SMALL_TIMEOUT_MS);
     }
-    g_autofree char *path = g_strdup_printf("/.state/plans/drain/%d", drained);
     for (guint i = 0; i < requests->len; i++) {
         Request *r = requests->pdata[i];
         const struct DescribeLogDirsResponse *response = request_await_response(r);
@@ -57,7 +57,7 @@ static void find_cordoned(const struct admin *a, const GArray *live, int32_t dra
 }
 
 /* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
-static int check_drain(const struct admin *a, int32_t broker, GArray *cordoned, char **ret_why)
+static int check_plan(const struct admin *a, const char *path, int32_t broker, GArray *cordoned, char **ret_why)
 {
     struct reading r = poller_read(a->executor->ctx, PART_TOPICS, monotonic_ms() + OPERATION_MS);
     g_autoptr(Bytes) moves = lookup_data(a->mirror, REASSIGN_PARTITIONS);
@@ -67,11 +67,11 @@ static int check_drain(const struct admin *a, int32_t broker, GArray *cordoned, 
     if (err == 0 && bytes_error(moves))
         err = explain(bytes_error(moves), ret_why,
                 "the cluster does not report to this user which partitions are being reassigned");
-    for (guint i = 0; err == 0 && i < live->len; i++)
+    for (guint i = 0; err == 0 && broker != SEARCH_NONE && i < live->len; i++)
         if (g_array_index(live, int32_t, i) == broker || !lookup_is_registered(a->mirror, broker))
             err = check_log_dirs(a, g_array_index(live, int32_t, i), ret_why);
-    if (err == 0)
-        find_cordoned(a, live, broker, cordoned);
+    if (err == 0 && cordoned)
+        find_cordoned(a, path, live, broker, cordoned);
     return err;
 }
 
@@ -97,6 +97,6 @@ struct executor *request_executor_new(struct poller *poller, struct client *clie
             .polled = &e->polled,
             .judges_values = true,
             .await_moves = await_moves,
-            .check_drain = check_drain};
+            .check_plan = check_plan};
     return &e->executor;
 }

@@ -7,7 +7,8 @@ query_function read_held, read_confirm;                          /* held.c */
 query_function read_view, read_replica_states;                   /* controller_files.c */
 query_function find_topic, list_topics, find_partition, list_partitions;
 query_function read_partition_list; /* partition_lists.c */
-query_function read_drain_plans;    /* drain_plans.c */
+query_function read_drain_plans;    /* plans.c */
+query_function read_balance_plan, read_election_plan, read_replication_factor_plans;
 
 query_function read_deletion;                                           /* deletion.c */
 query_function read_topic_size;                                         /* topic_size.c */

@@ -60,6 +60,10 @@ const struct state_row state_rows[] = {
     PARTITION_LIST("at_min_isr", VIEW_AT_MIN_ISR, "those with exactly that many"),
     PARTITION_LIST("reassigning", VIEW_REASSIGNING, "those that are being moved"),
     {"plans/drain", "a reassignment plan that moves all replicas off broker B", .read = read_drain_plans, .below = "B"},
+    {"plans/balance", "one that evens out replicas and preferred leaders", .read = read_balance_plan},
+    {"plans/replicas", "one that gives topic T the replication factor N", .read = read_replication_factor_plans,
+        .below = "T/N"},
+    {"plans/preferred_leaders", "the partitions for admin/preferred_replica_election", .read = read_election_plan},
 
     {"topics/T/", .read = find_topic, .list = list_topics},
     {"topics/T/deletion", "whether topic T is being deleted, and what that waits for", .read = read_deletion},

@@ -1,0 +1,116 @@
+/* The plan that evens out replicas and preferred leaders. */
+#include "controller/admin/leveling.h"
+
+static int leave_stopped_brokers(struct replica_map *map)
+{
+    for (uint32_t b = map->n_up; b < map->n_brokers; b++)
+        draft_warn(map->draft,
+                "broker %d is down, so the plan moves all its replicas (%u) away. If it will return, read the plan "
+                "again then",
+                map->brokers[b].id, map->brokers[b].replicas);
+    FOREACH_PLACED (p, map)
+        for (uint32_t k = 0; k < p->n; k++) {
+            int err = p->on[k] >= map->n_up ? map_place(map, p, k, NULL) : 0;
+            if (err != 0)
+                return err;
+        }
+    return 0;
+}
+
+/* The replica that should leave a shared rack: of the fullest rack, then of the fullest broker. NOBODY: none. */
+static uint32_t find_crowded(const struct replica_map *map, const struct map_partition *p)
+{
+    uint32_t best = NOBODY;
+    uint64_t highest = UINT64_C(2) << 32;
+    for (uint32_t k = 0; k < p->n; k++) {
+        const struct map_broker *b = &map->brokers[p->on[k]];
+        uint64_t crowding = (uint64_t)map_in_rack(map, p, p->on[k]) << 32 | b->replicas;
+        if (b->usable && crowding >= highest) {
+            highest = crowding;
+            best = k;
+        }
+    }
+    return best;
+}
+
+/* Is there a rack with at least two replicas fewer than that of `from`? `racks`: one broker of each. */
+static bool has_emptier_rack(
+        const struct replica_map *map, const struct map_partition *p, uint32_t from, const GArray *racks)
+{
+    for (guint i = 0; i < racks->len; i++)
+        if (map_in_rack(map, p, g_array_index(racks, uint32_t, i)) + 2 <= map_in_rack(map, p, from))
+            return true;
+    return false;
+}
+
+static void spread_over_racks(struct replica_map *map)
+{
+    g_autoptr(GArray) racks = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    for (uint32_t b = 0; b < map->n_up; b++)
+        if (map->brokers[b].rack == b)
+            g_array_append_val(racks, b);
+    FOREACH_PLACED (p, map)
+        for (uint32_t k; (k = find_crowded(map, p)) != NOBODY && has_emptier_rack(map, p, p->on[k], racks);) {
+            uint32_t to = map_choose(map, p, k, NULL);
+            if (to == NOBODY || map_in_rack(map, p, to) + 2 > map_in_rack(map, p, p->on[k]))
+                break;
+            map_put(map, p, k, to);
+        }
+}
+
+struct range {
+    uint32_t least, most;
+};
+
+static struct range range_of(const struct replica_map *map, bool leaders)
+{
+    struct range r = {UINT32_MAX, 0};
+    for (const struct map_broker *b = map->brokers; b && b < map->brokers + map->n_up; b++)
+        if (b->usable) {
+            r.least = MIN(r.least, leaders ? b->leaders : b->replicas);
+            r.most = MAX(r.most, leaders ? b->leaders : b->replicas);
+        }
+    return r;
+}
+
+static bool is_even(struct range r)
+{
+    return r.most <= (uint64_t)r.least + 1;
+}
+
+static void warn_of_rest(const struct replica_map *map)
+{
+    struct range replicas = range_of(map, false), leaders = range_of(map, true);
+    if (!is_even(replicas) || !is_even(leaders))
+        draft_warn(map->draft,
+                "because of racks, brokers are left with %u to %u replicas and %u to %u preferred leaders",
+                replicas.least, replicas.most, leaders.least, leaders.most);
+    for (uint32_t b = 0; b < map->n_up; b++)
+        if (!map->brokers[b].usable && map->brokers[b].replicas > 0)
+            draft_warn(map->draft,
+                    "broker %d is cordoned, and keeps its replicas. To move them, use .state/plans/drain/%d",
+                    map->brokers[b].id, map->brokers[b].id);
+}
+
+int balance_plan(struct draft *d)
+{
+    AUTO_MAP map;
+    int err = map_read(&map, d, (struct map_scope){.broker = -1, .skips_deleted = true});
+    if (err == 0)
+        err = map_require_all_movable(&map);
+    if (err == 0)
+        err = leave_stopped_brokers(&map);
+    if (err != 0)
+        return err;
+    spread_over_racks(&map);
+    if (!is_even(range_of(&map, false)))
+        level_out(&map, (struct leveling_rules){.unit = UNIT_REPLICA});
+    if (!is_even(range_of(&map, true)))
+        do
+            level_out(&map, (struct leveling_rules){.unit = UNIT_LEADERSHIP});
+        while (!is_even(range_of(&map, true)) && level_by_exchange(&map));
+    map_finish(&map);
+    map_warn(&map);
+    warn_of_rest(&map);
+    return 0;
+}

@@ -1,0 +1,28 @@
+#pragma once
+/* The plans of `.state/plans`. Each returns 0, or an errno with the reason why no complete plan exists. Pure. */
+#include "fs/tree/mirror.h"
+
+struct draft {
+    struct mirror *tree;
+    GArray *cordoned;    /* brokers (int32_t) that take no new replicas, besides those that the tree shows */
+    GArray *entries;     /* struct reassignment_entry: the plan */
+    GPtrArray *warnings; /* char *: what its reader should know before applying it */
+    char *why;
+};
+
+struct draft draft_new(struct mirror *tree);
+void draft_clear(struct draft *d);
+void draft_warn(struct draft *d, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* The JSON for admin/reassign_partitions or, if `election`, for admin/preferred_replica_election, with a newline. Warns
+ * if one write cannot apply it. */
+char *draft_text(struct draft *d, bool election);
+
+/* The brokers (int32_t, ascending) that are registered or hold a replica. */
+GArray *drain_brokers(struct mirror *m);
+/* Moves all replicas of one broker to the other usable brokers. */
+int drain_plan(struct draft *d, int32_t broker);
+/* Evens out the numbers of replicas, and of preferred leaders, as far as racks allow. */
+int balance_plan(struct draft *d);
+int replication_factor_plan(struct draft *d, const char *topic, uint32_t factor);
+/* The partitions whose preferred replica is in sync but does not lead. */
+int election_plan(struct draft *d);

@@ -1,0 +1,159 @@
+/* The plan that gives a topic another replication factor. */
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/leveling.h"
+#include "fs/base/explain.h"
+
+/* The lowest is dropped first. */
+enum rank { RANK_DOWN, RANK_OUT_OF_SYNC, RANK_IN_SYNC, RANK_PREFERRED, RANK_LEADER };
+
+struct resizing {
+    struct replica_map *map;
+    struct leader_and_isr *states; /* by partition; read once, so that all choices rest on the same */
+    uint32_t *of_topic;            /* by broker: the topic's replicas */
+};
+
+static enum rank rank_of(const struct resizing *r, const struct map_partition *p, uint32_t broker)
+{
+    const struct leader_and_isr *state = &r->states[p - r->map->partitions];
+    int32_t id = r->map->brokers[broker].id;
+    return broker >= r->map->n_up                ? RANK_DOWN
+           : id == state->leader                 ? RANK_LEADER
+           : !broker_ids_contain(state->isr, id) ? RANK_OUT_OF_SYNC
+           : id == p->was->replicas->id[0]       ? RANK_PREFERRED
+                                                 : RANK_IN_SYNC;
+}
+
+/* Of the lowest rank, then in the fullest rack, then cordoned, then with the most of the topic, and of all topics. */
+static uint32_t choose_dropped(const struct resizing *r, const struct map_partition *p)
+{
+    enum { KEYS = 5 };
+    const struct replica_map *map = r->map;
+    uint32_t best = 0, highest[KEYS] = {0};
+    for (uint32_t k = 0; k < p->n; k++) {
+        uint32_t b = p->on[k], i = 0;
+        const uint32_t key[KEYS] = {RANK_LEADER - rank_of(r, p, b), map_in_rack(map, p, b), !map->brokers[b].usable,
+                r->of_topic[b], map->brokers[b].replicas};
+        while (i < KEYS - 1 && key[i] == highest[i])
+            i++;
+        if (key[i] >= highest[i]) {
+            memcpy(highest, key, sizeof key);
+            best = k;
+        }
+    }
+    return best;
+}
+
+/* A move to a broker that is down may never end, so such a replica is replaced too. */
+static int resize(const struct resizing *r, struct map_partition *p, uint32_t factor)
+{
+    struct replica_map *map = r->map;
+    struct leader_and_isr *state = &r->states[p - map->partitions];
+    if (!lookup_partition_state(map->draft->tree, p->topic, p->was->partition, state) ||
+            map_index(map, state->leader) >= map->n_up || !broker_ids_contain(p->was->replicas, state->leader))
+        return explain(EBUSY, &map->draft->why, "%s-%d has no leader to copy from", p->topic, p->was->partition);
+    for (uint32_t k; k = choose_dropped(r, p), p->n > factor || p->on[k] >= map->n_up;) {
+        r->of_topic[p->on[k]]--;
+        map_put(map, p, k, NOBODY);
+    }
+    while (p->n < factor) {
+        int err = map_place(map, p, p->n, r->of_topic);
+        if (err != 0)
+            return err;
+        r->of_topic[p->on[p->n - 1]]++;
+    }
+    return 0;
+}
+
+/* Only the choices of resize() are open: another broker for an added replica, or another replica of the same rank. */
+static bool is_open(void *resizing, const struct map_partition *p, uint32_t from, uint32_t to)
+{
+    const struct resizing *r = resizing;
+    if (!map_was_on(r->map, p, from))
+        return true;
+    return map_was_on(r->map, p, to) && rank_of(r, p, from) == rank_of(r, p, to);
+}
+
+/* The kept replicas come first, as they were. If the preferred one is gone, the leader takes its place. */
+static void restore_order(const struct resizing *r, struct map_partition *p)
+{
+    struct replica_map *map = r->map;
+    const struct broker_ids *was = p->was->replicas;
+    uint32_t next = 0;
+    if (map_position(p, map_index(map, was->id[0])) == NOBODY)
+        map_put(map, p, next++, map_index(map, r->states[p - map->partitions].leader));
+    for (uint32_t k = 0; k < was->n; k++) {
+        uint32_t b = map_index(map, was->id[k]), position = map_position(p, b);
+        if (position != NOBODY && position >= next)
+            map_put(map, p, next++, b);
+    }
+}
+
+static bool loses_rack(const struct replica_map *map, const struct map_partition *p)
+{
+    bool shares = false, leaves = false;
+    for (uint32_t k = 0; k < p->n; k++)
+        shares |= map_in_rack(map, p, p->on[k]) > 1;
+    for (uint32_t k = 0; k < p->was->replicas->n; k++) {
+        uint32_t b = map_index(map, p->was->replicas->id[k]);
+        leaves |= b < map->n_up && map_in_rack(map, p, b) == 0;
+    }
+    return shares && leaves;
+}
+
+static void warn_of_racks(const struct replica_map *map)
+{
+    FOREACH_PLACED (p, map)
+        if (loses_rack(map, p)) {
+            draft_warn(map->draft,
+                    "%s-%d keeps its leaders and in-sync replicas, although they share a rack. To spread them "
+                    "afterwards, use .state/plans/balance",
+                    p->topic, p->was->partition);
+            return;
+        }
+}
+
+static int resize_all(struct resizing *r, uint32_t factor)
+{
+    struct replica_map *map = r->map;
+    FOREACH_PLACED (p, map)
+        for (uint32_t k = 0; k < p->n; k++)
+            r->of_topic[p->on[k]]++;
+    FOREACH_PLACED (p, map) {
+        int err = p->n == factor ? 0 : resize(r, p, factor);
+        if (err != 0)
+            return err;
+    }
+    level_out(map, (struct leveling_rules){.unit = UNIT_REPLICA, .allows = is_open, .ctx = r});
+    FOREACH_PLACED (p, map)
+        restore_order(r, p);
+    map_finish(map);
+    if (map->draft->entries->len > 0)
+        map_warn(map);
+    warn_of_racks(map);
+    return 0;
+}
+
+int replication_factor_plan(struct draft *d, const char *topic, uint32_t factor)
+{
+    AUTO_MAP map;
+    int err = map_read(&map, d, (struct map_scope){.topic = topic, .broker = -1});
+    if (err == 0 && factor == 0)
+        err = explain(EINVAL, &d->why, "a partition needs at least one replica");
+    if (err == 0 && map.n_partitions == 0)
+        err = explain(EINVAL, &d->why, "it has no partitions");
+    if (err == 0)
+        err = map_require_all_movable(&map);
+    FOREACH_PLACED (p, &map)
+        if (err == 0 && p->n != factor && factor > map.n_up)
+            err = explain(EINVAL, &d->why, "that needs %u live brokers, and there are %u", factor, map.n_up);
+    if (err != 0)
+        return err;
+    struct resizing r = {&map, g_new0(struct leader_and_isr, map.n_partitions), g_new0(uint32_t, map.n_brokers)};
+    err = resize_all(&r, factor);
+    for (uint32_t i = 0; i < map.n_partitions; i++)
+        leader_and_isr_clear(&r.states[i]);
+    g_free(r.states);
+    g_free(r.of_topic);
+    return err;
+}

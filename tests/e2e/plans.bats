@@ -1,0 +1,142 @@
+# .state/plans/balance, replicas/T/N and preferred_leaders. tests/unit/admin/test_plans.c has the properties of the plans.
+load ../lib/mount
+load ../lib/proxy
+load ../lib/ensemble
+
+setup() {
+    new_cluster
+    PLANS=$M/.state/plans PROXY='' ENSEMBLE_PID=''
+}
+teardown() {
+    local status=0 pid
+    end_cluster || status=1
+    for pid in $PROXY $ENSEMBLE_PID; do kill "$pid"; done
+    return $status
+}
+
+# apply PLAN [FILE]
+apply() {
+    cat "$PLANS/$1" >"$M/admin/${2:-reassign_partitions}"
+    settle
+}
+planned() { field "$PLANS/$1" '[.partitions[] | "\(.topic)-\(.partition):\(.replicas // [] | map(tostring) | join(""))"]'; }
+# counts T INDEX: for each broker that has any, its replicas (no INDEX) or its preferred leaders (0).
+counts() { field "$M/brokers/topics/$1/.data" "[.partitions[][${2-}]] | group_by(.) | map(length)"; }
+
+# The hosted cluster is at H, and M is left for another mount of it.
+host() {
+    H=$W/hosted
+    mkdir "$H"
+    "$KAFKAFS" "$C" "$H" 3>&- 4>&-
+    M=$H topic t '{"0":[1,2],"1":[1,2]}'
+    M=$H settle
+}
+
+@test "balance and an election even out a cluster, and then have nothing to do" {
+    start_kafkafs -o guard
+    topic t '{"0":[1,2],"1":[1,2],"2":[1,2],"3":[1,2],"4":[1,2],"5":[1,2]}'
+    settle
+    is "$(stat -c %s "$PLANS/balance")" "$(wc -c < <(cat "$PLANS/balance"))"
+    apply balance
+    is "$(counts t) $(counts t 0)" '4,4,4 2,2,2'
+    [ -n "$(planned preferred_leaders)" ]
+    apply preferred_leaders preferred_replica_election
+    is "$(cat "$M"/brokers/topics/t/partitions/*/state | grep -o '"leader":.' | sort | uniq -c | awk '{print $1}' | xargs)" '2 2 2'
+    is "$(cat "$PLANS"/{balance,preferred_leaders,replicas/t/2} | uniq)" '{"version":1,"partitions":[]}'
+    is "$(cat "$M/.state/errors")" ''
+}
+
+@test "a new replication factor keeps the leaders, and drops what is out of sync" {
+    start_kafkafs
+    topic t '{"0":[1],"1":[2],"2":[3]}'
+    settle
+    apply replicas/t/3
+    is "$(counts t) $(counts t 0)" '3,3,3 1,1,1'
+    echo paused >"$M/.state/brokers/1/replication"
+    stop_broker 1
+    start_broker 1
+    is "$(field "$PLANS/replicas/t/2" '[.partitions[].replicas | sort[]]')" 2,3,2,3,2,3
+    is "$(planned replicas/t/1)" "t-0:$(leader t 0),t-1:2,t-2:3"
+    is "$(planned preferred_leaders)" ''
+    reason 'out of sync, such as t-0'
+}
+
+@test "every number is a file of a topic, but none is listed" {
+    local name
+    start_kafkafs
+    topic t '{"0":[1]}'
+    settle
+    is "$(cd "$PLANS" && find balance replicas)" $'balance\nreplicas\nreplicas/t'
+    for name in t/two t/02 t/-1 t/4294967297 u/1; do refused "$ENOENT" cat "$PLANS/replicas/$name"; done
+    refused "$EINVAL" cat "$PLANS/replicas/t/0"
+    reason 'at least one replica'
+    refused "$EINVAL" cat "$PLANS/replicas/t/2147483647"
+    reason 'and there are 3'
+    [ -s "$PLANS/replicas/t/4" ]
+    delete_topic t
+    topic u '{"0":[1]}'
+    settle
+    is "$(ls "$PLANS/replicas") $(planned replicas/u/2)" 'u u-0:12'
+    refused "$ENOENT" ls "$PLANS/replicas/t"
+}
+
+@test "a plan names no broker that is down, and is never silently partial" {
+    start_kafkafs
+    topic t '{"0":[1,3]}'
+    topic solo '{"0":[3]}'
+    settle
+    kill_broker 3
+    for plan in balance replicas/solo/2; do
+        refused "$EBUSY" cat "$PLANS/$plan"
+        reason 'solo-0 has no leader'
+    done
+    delete_topic solo
+    settle
+    refused "$EBUSY" cat "$PLANS/replicas/solo/2"
+    reason 'being deleted'
+    is "$(planned balance)" t-0:12
+    reason 'broker 3 is down'
+    grep 'leaves out the topics that are being deleted, such as solo' "$M/.state/errors"
+    echo 'cordoned.log.dirs=*' >>"$M/config/brokers/2"
+    refused "$EINVAL" cat "$PLANS/balance"
+    reason 't-0 has no spare broker'
+    echo '{"partitions":[{"topic":"t","partition":0,"replicas":[9]}]}' >"$M/admin/reassign_partitions"
+    settle
+    for plan in balance replicas/t/1; do
+        refused "$EBUSY" cat "$PLANS/$plan"
+        reason 't-0 is moving'
+    done
+}
+
+@test "kafka:// reads the cluster anew, and needs to know that no topic is hidden" {
+    host
+    start_proxy "$W/proxy" "$(field "$H/brokers/ids/1" .port)"
+    start_kafkafs -o refresh=0
+    is "$(planned preferred_leaders) $(planned replicas/t/1)" ' t-0:1,t-1:1'
+    M=$H kill_broker 1
+    M=$H start_broker 1
+    is "$(planned preferred_leaders)" t-0:,t-1:
+    echo 31 >"$W/proxy/error.DescribeLogDirs"
+    refused "$EACCES" cat "$PLANS/balance"
+    refused "$EACCES" cat "$PLANS/preferred_leaders"
+    is "$(planned replicas/t/1)" t-0:2,t-1:2
+}
+
+@test "zk:// drops no replica in favour of a crashed broker, and a dump has the plans too" {
+    local path
+    host
+    start_ensemble
+    for path in cluster cluster/id brokers/ids/{1,2,3} brokers/topics/t{,/partitions{,/{0,1}{,/state}}}; do
+        zk create "/$path" "$(cat "$H/$path" 2>/dev/null || cat "$H/$path/.data" 2>/dev/null)"
+    done
+    C=zk://$Z
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    start_kafkafs
+    is "$(planned replicas/t/1)" t-0:1,t-1:1
+    M=$H kill_broker 1
+    refused 'timed out' cat "$PLANS/replicas/t/1"
+    reason 'broker 1, which does not respond'
+    stop_kafkafs
+    C=$W/dump start_kafkafs
+    is "$(planned replicas/t/3) $(field "$PLANS/balance" '[.partitions[].replicas[] | select(. == 3)]')" 't-0:123,t-1:123 3'
+}

@@ -1,0 +1,472 @@
+/* The plans of `.state/plans`, on random clusters and on chosen ones. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include <errno.h>
+#include "tests/fixture/seed.h"
+#include "tests/unit/admin/plans_fixture.h"
+
+static GRand *generator;
+static int rounds;
+
+/* ---- random clusters ---- */
+
+static int below(int n)
+{
+    return g_rand_int_range(generator, 0, n);
+}
+
+static int count_in(const struct cluster *c, enum condition condition)
+{
+    int n = 0;
+    EACH_BROKER (b, c)
+        n += c->condition[b] == condition;
+    return n;
+}
+
+static bool same_rack(const struct cluster *c, int a, int b)
+{
+    return a == b || (c->rack[a] && c->rack[a] == c->rack[b] && c->condition[a] != DOWN && c->condition[b] != DOWN);
+}
+
+static int in_rack(const struct cluster *c, const struct partition *p, int broker)
+{
+    int n = 0;
+    for (int k = 0; k < p->n; k++)
+        n += same_rack(c, p->on[k], broker);
+    return n;
+}
+
+static bool racks_are_equal(const struct cluster *c)
+{
+    int size[MAX_BROKERS] = {0}, last = 0;
+    EACH_BROKER (a, c) {
+        if (c->condition[a] != USABLE)
+            continue;
+        EACH_BROKER (b, c)
+            size[a] += c->condition[b] == USABLE && same_rack(c, a, b);
+        if (last && size[a] != last)
+            return false;
+        last = size[a];
+    }
+    return true;
+}
+
+/* Some brokers are new and empty. The leader runs, and other replicas may lag. */
+static void add_random_partition(struct cluster *c, int topic, int factor, int used, bool respects_racks)
+{
+    struct partition p = {0};
+    for (int tries = 0; p.n < factor; tries++) {
+        int b = p.n == 0 && below(2) ? 0 : below(used);
+        if (!holds(&p, b) && (!respects_racks || in_rack(c, &p, b) <= tries / 50))
+            p.on[p.n++] = b;
+    }
+    int leader = p.on[below(3) ? 0 : below(factor)];
+    if (c->condition[leader] == DOWN)
+        return;
+    struct partition *added = add(c, topic, factor, p.on);
+    added->leader = leader;
+    EACH_BROKER (b, c)
+        if (b != leader && (c->condition[b] == DOWN || below(8) == 0))
+            added->isr &= ~(1U << b);
+}
+
+static struct cluster random_cluster(void)
+{
+    struct cluster c = {0};
+    int racks = 2 + below(3), kind = below(5), factor = below(2) ? 1 + below(4) : 0;
+    c.n_brokers = kind == 1 || kind == 2 ? racks * (1 + below(3)) : 2 + below(MAX_BROKERS - 1);
+    EACH_BROKER (b, &c)
+        c.rack[b] = kind == 0 ? 0 : kind <= 2 ? 1 + b % racks : below(racks) + (kind == 3);
+    for (int n = below(3) ? 0 : 1 + below(2); n > 0; n--)
+        c.condition[1 + below(c.n_brokers - 1)] = below(2) ? CORDONED : DOWN;
+    int used = below(2) ? c.n_brokers : 1 + below(c.n_brokers);
+    bool respects_racks = below(4) > 0;
+    for (int topic = 0, n = 1 + below(6); topic < n; topic++) {
+        int its_factor = factor ? factor : 1 + below(4);
+        for (int left = 1 + below(20); left > 0; left--)
+            add_random_partition(&c, topic, MIN(its_factor, used), used, respects_racks);
+    }
+    return c;
+}
+
+/* ---- what every plan must keep ---- */
+
+static int count_racks(const struct cluster *c, const struct partition *p)
+{
+    int n = 0;
+    for (int k = 0; k < p->n; k++) {
+        bool is_first = c->condition[p->on[k]] != DOWN;
+        for (int before = 0; before < k; before++)
+            is_first &= !same_rack(c, p->on[before], p->on[k]);
+        n += is_first;
+    }
+    return n;
+}
+
+static void assert_valid(const struct cluster *c, const struct partition *was, const struct partition *p, int factor)
+{
+    assert_int_equal(p->n, factor);
+    assert_int_equal(__builtin_popcount(set_of(p)), factor);
+    for (int k = 0; k < p->n; k++)
+        assert_true(c->condition[p->on[k]] == USABLE || (c->condition[p->on[k]] == CORDONED && holds(was, p->on[k])));
+}
+
+/* No replica that is free to move (a bit for its broker) has an emptier rack to go to. */
+static void assert_spread(const struct cluster *c, const struct partition *p, unsigned free)
+{
+    EACH_BROKER (from, c)
+        EACH_BROKER (to, c)
+            if (holds(p, from) && free >> from & 1 && c->condition[from] == USABLE && !holds(p, to) &&
+                    c->condition[to] == USABLE)
+                assert_true(in_rack(c, p, from) <= in_rack(c, p, to) + 1);
+}
+
+/* Can these many replicas stand on brokers that run? */
+static bool has_room(const struct cluster *c, const struct partition *p, int factor)
+{
+    int room = 0;
+    EACH_BROKER (b, c)
+        room += c->condition[b] == USABLE || (c->condition[b] == CORDONED && holds(p, b));
+    return room >= factor;
+}
+
+/* ---- balance ---- */
+
+static void assert_even(const struct cluster *c)
+{
+    int replicas[MAX_BROKERS], leaders[MAX_BROKERS];
+    bool racks_allow = racks_are_equal(c) && count_in(c, CORDONED) == 0;
+    EACH_BROKER (b, c) {
+        replicas[b] = count_on(c, -1, b, false);
+        leaders[b] = count_on(c, -1, b, true);
+    }
+    EACH_BROKER (a, c)
+        EACH_BROKER (b, c) {
+            if (c->condition[a] != USABLE || c->condition[b] != USABLE)
+                continue;
+            if (racks_allow || same_rack(c, a, b)) {
+                assert_true(replicas[a] <= replicas[b] + 1);
+                assert_true(leaders[a] <= leaders[b] + 1);
+            }
+            if (replicas[a] > replicas[b] + 1)
+                EACH_PARTITION (p, c)
+                    assert_true(!holds(p, a) || holds(p, b) || in_rack(c, p, b) >= in_rack(c, p, a));
+        }
+}
+
+static int descending(const void *a, const void *b)
+{
+    return *(const int *)b - *(const int *)a;
+}
+
+/* No plan copies less that gives these counts, to whichever brokers, and uses as many racks. */
+static int lower_bound(const struct cluster *before, const struct cluster *after)
+{
+    int had[MAX_BROKERS], has[MAX_BROKERS], n = 0, for_counts = 0, for_racks = 0;
+    EACH_BROKER (b, before)
+        if (before->condition[b] == USABLE) {
+            had[n] = count_on(before, -1, b, false);
+            has[n++] = count_on(after, -1, b, false);
+        }
+    qsort(had, n, sizeof(int), descending);
+    qsort(has, n, sizeof(int), descending);
+    for (int i = 0; i < n; i++)
+        for_counts += MAX(has[i] - had[i], 0);
+    for (int i = 0; i < before->n_partitions; i++)
+        for_racks += count_racks(after, &after->partitions[i]) - count_racks(before, &before->partitions[i]);
+    return MAX(for_counts, for_racks);
+}
+
+static int balance(const struct cluster *c, struct cluster *ret, guint *ret_entries)
+{
+    g_autoptr(Mirror) tree = tree_of(c);
+    AUTO_DRAFT d = draft_new(tree);
+    int err = balance_plan(&d);
+    *ret = applied(c, d.entries);
+    *ret_entries = d.entries->len;
+    return err;
+}
+
+/* One factor, no racks and no unusable broker. */
+static bool is_plain(const struct cluster *c)
+{
+    EACH_PARTITION (p, c)
+        if (p->n != c->partitions[0].n)
+            return false;
+    EACH_BROKER (b, c)
+        if (c->rack[b] || c->condition[b] != USABLE)
+            return false;
+    return true;
+}
+
+static void balance_evens_out_any_cluster(void **state)
+{
+    long copies[2] = {0}, bounds[2] = {0};
+    for (int round = 0; round < rounds; round++) {
+        struct cluster before = random_cluster(), after, again;
+        guint entries;
+        bool possible = true;
+        EACH_PARTITION (p, &before)
+            possible &= has_room(&before, p, p->n);
+        assert_int_equal(balance(&before, &after, &entries), possible ? 0 : EINVAL);
+        if (!possible)
+            continue;
+        for (int i = 0; i < before.n_partitions; i++) {
+            const struct partition *was = &before.partitions[i], *p = &after.partitions[i];
+            assert_valid(&after, was, p, was->n);
+            assert_true(count_racks(&after, p) >= count_racks(&before, was));
+            assert_spread(&after, p, ~0U);
+        }
+        assert_even(&after);
+        assert_int_equal(balance(&after, &again, &entries), 0);
+        assert_int_equal(entries, 0);
+        copies[is_plain(&before)] += count_copies(&before, &after);
+        bounds[is_plain(&before)] += lower_bound(&before, &after);
+    }
+    printf("# copies against the lower bound: %ld to %ld on plain clusters, %ld to %ld on the others\n", copies[1],
+            bounds[1], copies[0], bounds[0]);
+    assert_true(copies[1] <= bounds[1] * 21 / 20 && copies[0] <= bounds[0] * 5 / 4);
+}
+
+static void a_new_broker_gets_its_share_of_each_topic(void **state)
+{
+    struct cluster c = {.n_brokers = 4}, after;
+    guint entries;
+    for (int topic = 0; topic < 5; topic++)
+        for (int i = 0; i < 12; i++)
+            ADD(&c, topic, i % 3, (i + 1) % 3);
+    assert_int_equal(balance(&c, &after, &entries), 0);
+    assert_int_equal(count_copies(&c, &after), 30);
+    for (int topic = 0; topic < 5; topic++)
+        EACH_BROKER (b, &c) {
+            assert_in_range(count_on(&after, topic, b, false), 5, 7);
+            assert_in_range(count_on(&after, topic, b, true), 2, 4);
+        }
+}
+
+static void uneven_leaders_cost_no_copy(void **state)
+{
+    struct cluster c = {.n_brokers = 3}, after;
+    guint entries;
+    for (int i = 0; i < 6; i++)
+        ADD(&c, 0, 0, 1, 2);
+    assert_int_equal(balance(&c, &after, &entries), 0);
+    assert_int_equal(entries, 4);
+    assert_int_equal(count_copies(&c, &after), 0);
+}
+
+/* Broker 0 can give only to 1, since its partitions have a pinned replica in the rack of 2. */
+static void replicas_and_leaders_pass_along_a_chain(void **state)
+{
+    struct cluster c = {.n_brokers = 4, .rack = {1, 2, 3, 3}, .condition[3] = CORDONED}, after;
+    guint entries;
+    ADD(&c, 0, 3, 0);
+    ADD(&c, 0, 3, 0);
+    ADD(&c, 1, 1);
+    assert_int_equal(balance(&c, &after, &entries), 0);
+    for (int b = 0; b < 3; b++)
+        assert_int_equal(count_on(&after, -1, b, false), 1);
+
+    c = (struct cluster){.n_brokers = 3};
+    ADD(&c, 0, 0, 1);
+    ADD(&c, 1, 0);
+    ADD(&c, 2, 1, 2);
+    assert_int_equal(balance(&c, &after, &entries), 0);
+    assert_int_equal(count_copies(&c, &after), 0);
+    assert_even(&after);
+}
+
+/* ---- replication factor ---- */
+
+static int resize(const struct cluster *c, int topic, int factor, struct cluster *ret, guint *ret_entries)
+{
+    g_autoptr(Mirror) tree = tree_of(c);
+    g_autofree char *name = g_strdup_printf("t%d", topic);
+    AUTO_DRAFT d = draft_new(tree);
+    int err = replication_factor_plan(&d, name, factor);
+    *ret = applied(c, d.entries);
+    *ret_entries = d.entries->len;
+    return err;
+}
+
+static void assert_resized(const struct cluster *c, const struct partition *was, const struct partition *p, int factor)
+{
+    unsigned kept = set_of(p) & set_of(was), up = 0;
+    EACH_BROKER (b, c)
+        up |= (unsigned)(c->condition[b] != DOWN) << b;
+    assert_valid(c, was, p, factor);
+    assert_true(holds(p, was->leader));
+    assert_int_equal(__builtin_popcount(kept), MIN(factor, __builtin_popcount(set_of(was) & up)));
+    assert_int_equal(__builtin_popcount(kept & was->isr), MIN(factor, __builtin_popcount(was->isr)));
+    assert_true(holds(p, was->on[0]) || factor == 1 || !(was->isr >> was->on[0] & 1));
+    assert_int_equal(p->on[0], holds(p, was->on[0]) ? was->on[0] : was->leader);
+    assert_spread(c, p, ~set_of(was));
+    EACH_BROKER (gone, c) /* of two in-sync followers, the one in the fuller rack is dropped */
+        for (int k = 1; was->isr >> gone & 1 && !holds(p, gone) && k < p->n; k++)
+            assert_true(p->on[k] == was->leader || in_rack(c, p, p->on[k]) <= in_rack(c, p, gone) + 1);
+}
+
+static void a_topic_gets_any_factor_that_fits(void **state)
+{
+    for (int round = 0; round < rounds; round++) {
+        struct cluster before = random_cluster(), after, again;
+        if (before.n_partitions == 0)
+            continue;
+        int topic = before.partitions[below(before.n_partitions)].topic, factor = below(6);
+        guint entries;
+        bool possible = factor > 0;
+        EACH_PARTITION (p, &before)
+            possible &= p->topic != topic || p->n == factor || has_room(&before, p, factor);
+        assert_int_equal(resize(&before, topic, factor, &after, &entries), possible ? 0 : EINVAL);
+        if (!possible)
+            continue;
+        for (int i = 0; i < before.n_partitions; i++) {
+            const struct partition *was = &before.partitions[i], *p = &after.partitions[i];
+            if (was->topic == topic && was->n != factor)
+                assert_resized(&before, was, p, factor);
+            else
+                assert_memory_equal(was, p, sizeof *p);
+        }
+        assert_int_equal(resize(&after, topic, factor, &again, &entries), 0);
+        assert_int_equal(entries, 0);
+    }
+}
+
+static void an_even_topic_stays_even(void **state)
+{
+    for (int brokers = 3; brokers <= 7; brokers++)
+        for (int factor = 1; factor <= brokers; factor++) {
+            struct cluster c = {.n_brokers = brokers}, after;
+            guint entries;
+            for (int i = 0; i < 2 * brokers; i++)
+                ADD(&c, 0, i % brokers, (i + 1) % brokers, (i + 2) % brokers);
+            for (int i = 0; i < 20; i++)
+                ADD(&c, 1, 0);
+            assert_int_equal(resize(&c, 0, factor, &after, &entries), 0);
+            EACH_BROKER (b, &c)
+                assert_int_equal(count_on(&after, 0, b, false), 2 * factor);
+        }
+}
+
+/* ---- elections ---- */
+
+static void an_election_names_only_what_can_be_elected(void **state)
+{
+    struct cluster c = {.n_brokers = 3, .condition[2] = DOWN};
+    ADD(&c, 0, 0, 1);
+    ADD(&c, 0, 0, 1)->leader = 1;
+    ADD(&c, 0, 2, 1)->leader = 1;
+    ADD(&c, 0, 0, 1)->leader = -1;
+    struct partition *lagging = ADD(&c, 0, 0, 1);
+    lagging->leader = 1;
+    lagging->isr = 1U << 1;
+    ADD(&c, 1, 0, 1)->leader = 1;
+    g_autoptr(Mirror) tree = tree_of(&c);
+    put(tree, NULL, "/admin/delete_topics/t1");
+    AUTO_DRAFT d = draft_new(tree);
+    assert_int_equal(election_plan(&d), 0);
+    g_autofree char *text = draft_text(&d, /* election= */ true);
+    assert_string_equal(text, "{\"version\":1,\"partitions\":[{\"topic\":\"t0\",\"partition\":1}]}\n");
+    assert_int_equal(d.warnings->len, 2);
+    assert_non_null(strstr(d.warnings->pdata[1], "(3)"));
+}
+
+/* ---- obstacles and warnings ---- */
+
+/* `want`: a glob for the reason, or for the warnings. */
+static void expect_balance(struct mirror *tree, int err, const char *want)
+{
+    AUTO_DRAFT d = draft_new(tree);
+    assert_int_equal(balance_plan(&d), err);
+    g_ptr_array_add(d.warnings, NULL);
+    g_autofree char *got = err ? g_strdup(d.why) : g_strjoinv("\n", (char **)d.warnings->pdata);
+    mirror_free(tree);
+    if (!g_pattern_match_simple(want, got))
+        fail_msg("got '%s', want '%s'", got, want);
+}
+
+static struct mirror *tree_with(const struct cluster *c, const char *path, const char *text)
+{
+    struct mirror *tree = tree_of(c);
+    put(tree, text, "%s", path);
+    return tree;
+}
+
+static void balance_tells_what_stands_in_its_way(void **state)
+{
+    struct cluster c = {.n_brokers = 3};
+    expect_balance(tree_of(&(struct cluster){0}), 0, "");
+    ADD(&c, 0, 0, 1);
+    ADD(&c, 0, 0, 1);
+    expect_balance(tree_of(&c), 0, "");
+    expect_balance(tree_with(&c, "/brokers/topics/u", "{"), EINVAL, "cannot read the assignment of u");
+    expect_balance(tree_with(&c, "/brokers/topics/u", "{\"partitions\":{\"0\":[0]}}"), EBUSY, "u-0 has no leader*");
+    expect_balance(tree_with(&c, REASSIGN_PARTITIONS,
+                           "{\"partitions\":[{\"topic\":\"t0\",\"partition\":1,\"replicas\":[2]}]}"),
+            EBUSY, "t0-1 is moving");
+    expect_balance(tree_with(&c, "/admin/delete_topics/t0", NULL), 0, "*being deleted, such as t0");
+    c.partitions[0].isr = c.partitions[1].isr = 1;
+    c.n_brokers = 2;
+    expect_balance(tree_of(&c), 0, "a move can wait * on broker 1 is not*");
+    c.n_brokers = 3;
+    c.condition[1] = DOWN;
+    expect_balance(tree_of(&c), 0, "broker 1 is down*(2)*");
+
+    c = (struct cluster){.n_brokers = 3, .rack = {1, 2, 2}};
+    for (int i = 0; i < 6; i++)
+        ADD(&c, 0, 0, 1);
+    expect_balance(tree_of(&c), 0, "because of racks*3 to 6 replicas and 2 to 2*");
+    c.rack[2] = 0;
+    expect_balance(tree_of(&c), 0, "broker 2 has no rack*");
+    c.condition[0] = CORDONED;
+    expect_balance(tree_of(&c), 0, "*broker 0 is cordoned*");
+    c.partitions[5].on[1] = 0;
+    expect_balance(tree_of(&c), EINVAL, "*t0*");
+}
+
+/* The number that the warning names; 0: there is none. */
+static guint count_advised(struct mirror *tree, guint entries, size_t *ret_len)
+{
+    AUTO_DRAFT d = draft_new(tree);
+    g_autoptr(BrokerIds) replicas = broker_ids_new((int32_t[]){1, 2, 3}, 3);
+    for (guint i = 0; i < entries; i++)
+        reassignment_add(d.entries, "a-topic", (int32_t)i, replicas);
+    g_autofree char *text = draft_text(&d, /* election= */ false);
+    *ret_len = strlen(text);
+    return d.warnings->len > 0 ? (guint)g_ascii_strtoull(strstr(d.warnings->pdata[0], ".[:") + 3, NULL, 10) : 0;
+}
+
+static void a_plan_that_no_write_takes_says_how_much_fits(void **state)
+{
+    g_autoptr(Mirror) tree = tree_of(&(struct cluster){0});
+    size_t len;
+    guint fitting = count_advised(tree, 20000, &len);
+    assert_int_equal(count_advised(tree, fitting, &len), 0);
+    assert_in_range(len, ZNODE_MAX_DATA - 100, ZNODE_MAX_DATA);
+    put(tree, NULL, "/kraft");
+    assert_int_equal(count_advised(tree, 10001, &len), 10000);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            cmocka_unit_test(balance_evens_out_any_cluster),
+            cmocka_unit_test(a_new_broker_gets_its_share_of_each_topic),
+            cmocka_unit_test(uneven_leaders_cost_no_copy),
+            cmocka_unit_test(replicas_and_leaders_pass_along_a_chain),
+            cmocka_unit_test(a_topic_gets_any_factor_that_fits),
+            cmocka_unit_test(an_even_topic_stays_even),
+            cmocka_unit_test(an_election_names_only_what_can_be_elected),
+            cmocka_unit_test(balance_tells_what_stands_in_its_way),
+            cmocka_unit_test(a_plan_that_no_write_takes_says_how_much_fits),
+    };
+    generator = g_rand_new_with_seed(test_seed());
+    rounds = g_strcmp0(getenv("LONG"), "1") == 0 ? 30000 : 600;
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    g_rand_free(generator);
+    return failed;
+}
