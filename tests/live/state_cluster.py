@@ -126,6 +126,10 @@ class Trio(Real):
             return ({name: sorted(replicas) for name, replicas in plan.items()}
                     == {name: [1, 2] for name, (_, replicas, _) in partitions.items() if 3 in replicas})
 
+        def planned(wanted):
+            return lambda text: wanted == {f'{entry["topic"]}-{entry["partition"]}': entry.get('replicas')
+                                           for entry in json.loads(text)['partitions']}
+
         def shows_partition(text):
             entry = json.loads(text)
             return (entry['leader'], entry['replicas'], sorted(entry['isr'])) == partitions['shared-0']
@@ -148,6 +152,9 @@ class Trio(Real):
             'partitions/under_min_isr': listed(lambda leader, in_sync, wanted, least: leader < 0 or in_sync < least),
             'partitions/at_min_isr': listed(lambda leader, in_sync, wanted, least: in_sync == least),
             'partitions/reassigning': 'moving-0', 'plans/drain/3': drains_3,
+            'plans/replicas/orders/1': planned({name: [partitions[name][0]] for name in ('orders-0', 'orders-1')}),
+            'plans/preferred_leaders': planned({name: None for name, (leader, replicas, isr) in partitions.items()
+                                                if leader >= 0 and leader != replicas[0] and replicas[0] in isr}),
             'topics/moving/0/adding': '1', 'topics/moving/0/removing': '2',
             'groups/billing/state': 'Stable', 'groups/audit/state': 'Empty',
             'groups/billing/members': has(r'\A\S+ app /?127.0.0.1 orders-0,orders-1\n\Z'),
