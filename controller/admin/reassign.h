@@ -1,0 +1,35 @@
+#pragma once
+/* What the files of admin_reassign() share. */
+#include "controller/admin/moves.h"
+
+struct batch {
+    const GArray *asked;      /* struct reassignment_entry; NULL: cancel all that admin/reassign_partitions lists */
+    struct tree_node listing; /* admin/reassign_partitions */
+    GArray *listed;           /* its entries, for a cancellation of all */
+    GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
+    GArray *moves;            /* struct move */
+    GPtrArray *missing;       /* the names of topics that do not exist */
+    char *default_min_isr;    /* NULL: not asked yet */
+    GHashTable *reread;       /* the topics whose config has been read again */
+    bool kafka4;              /* the controller may run it; known only where it matters */
+    bool lists_fenced;        /* the tree has all registered brokers; likewise */
+    const char *clean_topic;  /* the last one that was found to forbid unclean elections */
+};
+
+static inline const struct partition_assignment *partition_of(
+        const struct admin *a, const struct batch *b, const struct move *m)
+{
+    const struct partition_assignment *p = topic_cache_partition(b->topics, a->mirror, m->topic, m->partition, NULL);
+    g_assert(p);
+    return p;
+}
+
+static inline bool has_target(const struct partition_assignment *p, const struct broker_ids *target)
+{
+    g_autoptr(BrokerIds) now = broker_ids_without(p->replicas, p->removing);
+    return broker_ids_equal(now, target);
+}
+
+/* ---- reassign_requests.c; the state is a struct batch ---- */
+
+operation_step reassign_check_for_requests, reassign_send_requests;

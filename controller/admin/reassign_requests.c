@@ -1,0 +1,162 @@
+/* Moves on a polled cluster, as AlterPartitionReassignments. */
+#include "controller/admin/reassign.h"
+#include "controller/admin/record.h"
+
+static bool shows_moves(struct mirror *tree, const void *arg)
+{
+    const GArray *moves = arg;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, tree, m->topic, m->partition, NULL);
+        if (p && (m->cancels ? partition_is_moving(p) || p->replicas->n != m->target->n : !has_target(p, m->target)))
+            return false;
+    }
+    return true;
+}
+
+/* KRaft keeps a move's lists of added and removed replicas unless the new target gives it other ones. It would then
+ * remove a replica that the target keeps. Kafka 4 would also wait forever for an added one that the target drops. */
+static bool needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
+{
+    g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
+    g_autoptr(BrokerIds) removing = broker_ids_without(p->replicas, m->target);
+    g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
+    return (removing->n == 0 && p->removing->n > 0) || (adding->n == 0 && dropped->n > 0 && kafka4);
+}
+
+enum cancel_cost { COSTS_NOTHING, COSTS_COPY, COSTS_MESSAGES };
+
+/* A cancel deletes all added replicas, also finished ones that the new target keeps. */
+static enum cancel_cost cancel_cost(struct mirror *tree, const struct move *m, const struct partition_assignment *p)
+{
+    g_autoptr(BrokerIds) isr = lookup_in_sync(tree, m->topic, m->partition);
+    bool has_original = false, has_copy = false;
+    for (uint32_t i = 0; isr && i < isr->n; i++) {
+        if (broker_ids_contain(p->adding, isr->id[i]))
+            has_copy |= broker_ids_contain(m->target, isr->id[i]);
+        else
+            has_original |= lookup_is_registered(tree, isr->id[i]);
+    }
+    return !has_original ? COSTS_MESSAGES : has_copy ? COSTS_COPY : COSTS_NOTHING;
+}
+
+/* Before a new target on KRaft. Without a cancel, the old target's replicas count as original ones from then on. */
+static bool cancels_first(const struct admin *a, const struct batch *b, const struct move *m,
+        const struct partition_assignment *p, struct plan *plan)
+{
+    enum cancel_cost cost = cancel_cost(a->mirror, m, p);
+    if (cost == COSTS_NOTHING || !needs_cancel(b->kafka4, m, p))
+        return cost == COSTS_NOTHING;
+    if (cost == COSTS_COPY)
+        plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
+                m->topic, m->partition);
+    else
+        plan_refuse(plan, EBUSY,
+                "%s-%d: KRaft reaches this target only after a cancel, which could lose messages. Wait until the move "
+                "has ended or an original replica is in sync, or name a target that both adds a new broker and drops "
+                "one",
+                m->topic, m->partition);
+    return cost == COSTS_COPY;
+}
+
+/* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
+ * not list it before 4.0. Then the cluster judges, unless a running move would be cancelled for nothing. */
+static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
+        const struct partition_assignment *p, struct plan *plan)
+{
+    if (!m->unregistered || (writer_is_kraft(a) && !b->lists_fenced && !m->in_progress))
+        return;
+    for (uint32_t i = 0; i < m->target->n; i++) {
+        int32_t id = m->target->id[i];
+        g_autofree char *path = g_strdup_printf("/kraft/brokers/%d", id);
+        if (!lookup_is_registered(a->mirror, id) && !mirror_exists(a->mirror, path) &&
+                !broker_ids_contain(p->replicas, id)) {
+            plan_refuse(plan, EINVAL, "%s-%d: broker %d is not registered, or not running", m->topic, m->partition, id);
+            return;
+        }
+    }
+}
+
+/* Until an upgrade is finalized, metadata.version is that of the old release. */
+static void find_release(const struct admin *a, struct batch *b, struct plan *plan)
+{
+    bool matters = false;
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        matters |= m->unregistered || (m->in_progress && !m->cancels);
+    }
+    struct dialect finalized = matters ? dialect_of(a->mirror) : (struct dialect){0};
+    b->kafka4 = b->lists_fenced = finalized.kraft && dialect_is_kafka4(&finalized);
+    if (!finalized.kraft || b->kafka4)
+        return;
+    g_autoptr(Request) versions = writer_api_versions(a);
+    if (!versions) {
+        plan_refuse(plan, ETIMEDOUT,
+                "nothing was changed: this plan needs different requests on Kafka 3 and 4, and the broker did not tell "
+                "its version");
+        return;
+    }
+    b->kafka4 = api_versions_show_kafka4(versions->response);
+    b->lists_fenced = api_versions_offer(versions->response, &DescribeClusterRequest_message, 2);
+}
+
+void reassign_check_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    char *why = NULL;
+    int err = admin_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+    else if (b->missing->len > 0)
+        plan_refuse(plan, ENOENT, "topic %s does not exist, or this user may not describe it",
+                (char *)b->missing->pdata[0]);
+    else
+        find_release(a, b, plan);
+    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        refuse_unknown_broker(a, b, m, partition_of(a, b, m), plan);
+    }
+}
+
+static void send_moves(const struct admin *a, const GArray *moves, struct plan *plan)
+{
+    if (moves->len > 0 && plan->type == PLAN_TXN)
+        request_free(moves_send(a, moves, plan));
+}
+
+/* A refused target would otherwise suggest that the earlier move continues. */
+static void report_cancels(const struct admin *a, const GArray *cancels, struct plan *plan)
+{
+    g_autoptr(GPtrArray) names = moves_names(cancels);
+    for (guint i = 0; i < names->len; i++)
+        if (g_hash_table_contains(record_of(plan)->done, names->pdata[i]))
+            journal_error(a->errors, 0, REASSIGN_PARTITIONS,
+                    "%s: its earlier move was cancelled first. To see what is moving: cat admin/reassign_partitions",
+                    (char *)names->pdata[i]);
+}
+
+void reassign_send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
+    g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
+    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
+        struct move m = g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, &m);
+        if (m.cancels ? !m.in_progress : m.in_progress && has_target(p, m.target))
+            continue;
+        g_array_append_val(sent, m);
+        if (!m.cancels && m.in_progress && writer_is_kraft(a) && cancels_first(a, b, &m, p, plan)) {
+            m.cancels = true;
+            g_array_append_val(cancels, m);
+        }
+    }
+    send_moves(a, cancels, plan);
+    send_moves(a, sent, plan);
+    if (plan->type == PLAN_REFUSE)
+        report_cancels(a, cancels, plan);
+    admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
+    if (plan->type == PLAN_TXN || record_of(plan)->applied)
+        a->executor->await_moves(a->executor->ctx, b->moves);
+}
