@@ -28,6 +28,8 @@ struct reading {
 struct polled_cluster {
     /* Reads the part of the tree that has this path again. Any thread. */
     struct reading (*read)(void *ctx, const char *path, int64_t deadline_ms);
+    /* The same for the configs of these topics (char*). It may keep a reference to the array. */
+    struct reading (*read_topic_configs)(void *ctx, GPtrArray *topics, int64_t deadline_ms);
     /* Only the planner thread, which runs one operation at a time, uses these two. */
     int64_t deadline_ms;
     int32_t broker; /* the last one that was read; -1: none yet */

@@ -24,6 +24,7 @@ enum {
 /* A call of poller_read(). */
 struct job {
     const char *path;
+    GPtrArray *topics; /* as in struct part */
     struct reading result;
     bool done;
 };
@@ -298,11 +299,11 @@ static struct reading read_everything(struct poller *p)
 }
 
 /* The kernel lets one writer at a time into a file or directory. Those behind it must not each wait for a timeout. */
-static struct reading read_for_job(struct poller *p, char *path)
+static struct reading read_for_job(struct poller *p, const struct part *part)
 {
     if (p->stall && monotonic_ms() - p->stall_ms < RECONNECT_MS)
         return (struct reading){.err = ETIMEDOUT, .why = g_strdup(p->stall)};
-    return strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){.path = path}, true);
+    return strcmp(part->path, "/") == 0 ? read_everything(p) : read_part(p, part, true);
 }
 
 static void run_job(struct poller *p)
@@ -310,10 +311,11 @@ static void run_job(struct poller *p)
     pthread_mutex_lock(&p->lock);
     p->running = g_queue_pop_head(&p->jobs);
     g_autofree char *path = p->running ? g_strdup(p->running->path) : NULL;
+    g_autoptr(GPtrArray) topics = path && p->running->topics ? g_ptr_array_ref(p->running->topics) : NULL;
     pthread_mutex_unlock(&p->lock);
     if (!path)
         return;
-    struct reading r = read_for_job(p, path);
+    struct reading r = read_for_job(p, &(struct part){path, topics});
     pthread_mutex_lock(&p->lock);
     if (p->running)
         *p->running = (struct job){.result = r, .done = true};
@@ -377,9 +379,8 @@ static void *run(void *poller)
 
 /* ---- other threads ---- */
 
-struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms)
+static struct reading await_job(struct poller *p, struct job job, int64_t deadline_ms)
 {
-    struct job job = {.path = path};
     pthread_mutex_lock(&p->lock);
     g_queue_push_tail(&p->jobs, &job);
     pthread_cond_broadcast(&p->changed);
@@ -392,6 +393,16 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
         job.result.err = explain(ETIMEDOUT, &job.result.why, "%s", p->trouble ?: "the cluster did not answer in time");
     pthread_mutex_unlock(&p->lock);
     return job.result;
+}
+
+struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms)
+{
+    return await_job(p, (struct job){.path = path}, deadline_ms);
+}
+
+struct reading poller_read_topic_configs(struct poller *p, GPtrArray *topics, int64_t deadline_ms)
+{
+    return await_job(p, (struct job){.path = PART_TOPIC_CONFIGS, .topics = topics}, deadline_ms);
 }
 
 void poller_await_moves(struct poller *p, const GArray *moves)

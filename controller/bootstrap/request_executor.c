@@ -80,6 +80,11 @@ static struct reading read_part(void *poller, const char *path, int64_t deadline
     return poller_read(poller, path, deadline_ms);
 }
 
+static struct reading read_topic_configs(void *poller, GPtrArray *topics, int64_t deadline_ms)
+{
+    return poller_read_topic_configs(poller, topics, deadline_ms);
+}
+
 static void await_moves(void *poller, const GArray *moves)
 {
     poller_await_moves(poller, moves);
@@ -91,7 +96,7 @@ struct executor *request_executor_new(struct poller *poller, struct client *clie
         struct executor executor; /* first */
         struct polled_cluster polled;
     } *e = g_malloc(sizeof *e);
-    e->polled = (struct polled_cluster){.read = read_part, .broker = -1};
+    e->polled = (struct polled_cluster){.read = read_part, .read_topic_configs = read_topic_configs, .broker = -1};
     e->executor = (struct executor){.ctx = poller,
             .client = client,
             .polled = &e->polled,
