@@ -26,8 +26,9 @@ struct admin {
     void *random_ctx;
     struct journal *events, *errors; /* these three only with `live` */
     struct undo_script *undo;
-    bool live;  /* a write that cannot take effect is refused, and the others are recorded */
-    bool guard; /* accidents are refused; only with `live` */
+    struct throttle *throttle; /* throttle.h; NULL only in tests */
+    bool live;                 /* a write that cannot take effect is refused, and the others are recorded */
+    bool guard;                /* accidents are refused; only with `live` */
 
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;

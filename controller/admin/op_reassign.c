@@ -2,6 +2,7 @@
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/admin/settings.h"
+#include "controller/admin/throttle.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/znodes.h"
 #include "controller/kafka/json.h"
@@ -333,7 +334,10 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
     if (a->executor->reassign) {
-        a->executor->reassign(a, b->moves, !b->asked, plan);
+        throttle_begin_moves(a, b->moves, plan);
+        if (plan->type == PLAN_TXN)
+            a->executor->reassign(a, b->moves, !b->asked, plan);
+        throttle_end_moves(a, plan);
         return;
     }
     g_autoptr(GPtrArray) names = a->live ? moves_names(b->moves) : NULL;

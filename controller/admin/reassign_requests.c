@@ -1,6 +1,7 @@
 /* Moves on a polled cluster, as AlterPartitionReassignments. */
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
+#include "controller/admin/throttle.h"
 
 static bool shows_moves(struct mirror *tree, const void *arg)
 {
@@ -152,11 +153,15 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
             g_array_append_val(cancels, m);
         }
     }
+    if (plan->type != PLAN_TXN)
+        return;
+    throttle_begin_moves(a, b->moves, plan);
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);
     if (plan->type == PLAN_REFUSE)
         report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
+    throttle_end_moves(a, plan);
     if (plan->type == PLAN_TXN || record_of(plan)->applied)
         a->executor->await_moves(a->executor->ctx, b->moves);
 }

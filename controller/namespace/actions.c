@@ -5,6 +5,7 @@
 #include "controller/admin/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
+#include "controller/admin/throttle.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
 #include "controller/namespace/deletion_marks.h"
@@ -448,4 +449,5 @@ void actions_plan(const struct actions *a, const struct request *request, struct
     record_close(request, ret);
     if (ret->type == PLAN_TXN && !ret->carried_out && (a->external ? !request->raw : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);
+    throttle_join(a->admin.throttle, ret);
 }

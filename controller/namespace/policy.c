@@ -5,6 +5,7 @@
 #include <sys/random.h>
 #include "controller/admin/confirm.h"
 #include "controller/admin/held_writes.h"
+#include "controller/admin/throttle.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
@@ -126,6 +127,7 @@ static void settling(void *ctx)
     const struct brokers_port *brokers = &p->actions.admin.brokers;
     if (brokers->look)
         brokers->look(brokers->ctx);
+    throttle_settling(p->actions.admin.throttle);
 }
 
 struct policy *kafka_policy_new(const struct kafka_policy_config *config)
@@ -161,6 +163,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .events = config->events,
                     .errors = config->errors,
                     .undo = config->live ? undo_script_new(UNDO_BYTES) : NULL,
+                    .throttle = config->throttle,
                     .live = config->live,
                     .guard = config->guard},
             .external = config->executor != NULL,

@@ -24,6 +24,7 @@ struct kafka_policy_config {
     struct client *client; /* for brokers that run elsewhere; NULL: there are none */
     struct journal *events, *errors;
     const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
+    struct throttle *throttle;
     bool read_only;
     bool live;                 /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
     bool guard;                /* accidents are refused; only with `live` */

@@ -1,6 +1,7 @@
 #include "controller/program/cluster.h"
 #include <pthread.h>
 #include "controller/admin/live_brokers.h"
+#include "controller/admin/throttle.h"
 #include "controller/engine/broker_files.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/engine.h"
@@ -14,6 +15,7 @@ struct cluster {
     struct settle *settle;
     struct full_logs *full_logs;
     struct controller_thread *controller;
+    struct throttle *throttle;
     struct policy *policy;
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
@@ -63,6 +65,11 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
     });
 }
 
+static void submit(void *store, struct txn *txn)
+{
+    store_submit(store, txn);
+}
+
 /* Takes `known` over; NULL: no broker is hosted. */
 static struct cluster *new_cluster(const struct cluster_config *config, struct known_brokers *known)
 {
@@ -86,6 +93,15 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     else
         controller_thread_connect(c->controller, &no_brokers_link);
     c->live = (struct live_brokers){config->client, config->mirror};
+    c->throttle = throttle_new(&(struct throttle_config){
+            .mirror = config->mirror,
+            .settle = config->settle,
+            .events = config->events,
+            .errors = config->errors,
+            .executor = config->executor ? config->executor : &znode_executor,
+            .submit = submit,
+            .store = config->store,
+    });
     c->policy = kafka_policy_new(&(struct kafka_policy_config){
             .mirror = config->mirror,
             .controller = controller_thread_port(c->controller),
@@ -97,6 +113,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .events = config->events,
             .errors = config->errors,
             .executor = config->executor,
+            .throttle = c->throttle,
             .read_only = config->read_only,
             .live = config->live,
             .guard = config->guard,
@@ -133,6 +150,7 @@ const struct policy *cluster_policy(struct cluster *c)
 void cluster_feed(struct cluster *c, const struct commit *commit)
 {
     kafka_policy_feed(c->policy, commit);
+    throttle_feed(c->throttle, commit);
     controller_thread_feed(c->controller, commit);
     if (c->engine)
         engine_feed(c->engine, commit);
@@ -202,6 +220,7 @@ void cluster_stop(struct cluster *c)
     c->stopping = true;
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
+    throttle_stop(c->throttle);
     if (c->server)
         server_stop(c->server);
     /* The controller first: it must not take the brokers' end for their death. */
@@ -215,6 +234,7 @@ void cluster_free(struct cluster *c)
     if (!c)
         return;
     kafka_policy_free(c->policy);
+    throttle_free(c->throttle);
     engine_free(c->engine);
     server_free(c->server);
     controller_thread_free(c->controller);

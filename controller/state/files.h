@@ -40,3 +40,6 @@ struct inventory;
 bool read_logs_of_all(struct query *q, struct inventory *v);
 /* controller_files.c: appends a view of the controller for the query's path. False: the query has failed. */
 bool show_view(struct query *q, struct view_request request, GString *out);
+/* throttle_file.c */
+query_function read_throttle;
+state_operation write_throttle;

@@ -6,7 +6,7 @@ libstate = static_library('kafka_state', files(
     'group_members.c', 'group_offsets.c', 'groups.c', 'held.c', 'hosted_groups.c', 'hosted_reader.c', 'inventory.c',
     'live_logs.c', 'live_partitions.c', 'live_reader.c', 'live_topics.c', 'log_tables.c', 'mount_files.c',
     'op_delete_group.c', 'op_delete_records.c', 'op_set_offsets.c', 'partition_lists.c', 'plans.c', 'positions.c',
-    'query.c', 'quorum.c', 'safe_to_stop.c', 'state.c', 'table.c', 'targets.c', 'topic_offsets.c', 'topic_size.c',
-    'topics_table.c', 'usage.c'),
+    'query.c', 'quorum.c', 'safe_to_stop.c', 'state.c', 'table.c', 'targets.c', 'throttle_file.c', 'topic_offsets.c',
+    'topic_size.c', 'topics_table.c', 'usage.c'),
     include_directories: root, dependencies: state_uses)
 state_dep = declare_dependency(link_with: libstate, dependencies: state_uses)

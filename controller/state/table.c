@@ -40,6 +40,8 @@ const struct state_row state_rows[] = {
         .read = read_create_topics, .needs = NEEDS_BROKERS, .operation = create_topics},
     {"admin/delete_records", "write TOPIC PARTITION POSITION to delete the messages before it",
         .read = read_delete_records, .needs = NEEDS_BROKERS, .operation = delete_records},
+    {"admin/throttle", "bytes a second for this mount's moves, such as 50M, or none", .read = read_throttle,
+        .operation = write_throttle, .needs = NEEDS_BROKERS},
 
     {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .needs = NEEDS_BROKERS},
     {"tables/replicas", "TOPIC PARTITION BROKER BYTES", .read = read_replicas_table, .needs = NEEDS_BROKERS},

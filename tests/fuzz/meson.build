@@ -19,6 +19,7 @@ fuzz_targets = {
     'server': [memory_cluster],
     'stream': [fusefs_dep, fuse_kernel_dep],
     'text': [namespace_dep],
+    'throttle': [admin_dep],
     'wire': [wire_dep],
     'zookeeper': [zookeeper_dep],
 }

@@ -52,7 +52,8 @@ rooms = {
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
     'state': [[state_dep, memory_tree], ['group', 'positions', 'table', 'views']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
-    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'review', 'runner']],
+    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'review', 'runner',
+        'throttle']],
     'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'topic_actions']],
 }
 # functions that a test puts its own in front of

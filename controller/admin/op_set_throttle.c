@@ -1,0 +1,73 @@
+/* Setting the throttle of this mount's moves. */
+#include <string.h>
+#include "controller/admin/lookup.h"
+#include "controller/admin/record.h"
+#include "controller/admin/runner.h"
+#include "controller/admin/throttle.h"
+#include "controller/admin/undo.h"
+
+struct setting {
+    const char *text;
+    struct throttle_rate before, after;
+};
+
+static bool changes(const struct setting *s)
+{
+    return strcmp(s->before.word, s->after.word) != 0;
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct setting *s = state;
+    char *why = NULL;
+    int err = throttle_rate_parse(s->text, &s->after, &why);
+    s->before = throttle_get(a->throttle);
+    if (err != 0)
+        plan_refuse_with(plan, err, why);
+    else if (changes(s) && s->after.bytes > 0 && s->after.bytes < 1000)
+        plan_warn(
+                plan, "the rate is in bytes a second, so moves will hardly advance. Did you mean %sM?", s->after.word);
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    review_claim(a->review, THROTTLE_FILE, NULL);
+    review_bind(a->review, "the throttle", "%s %s", s->before.word, s->after.word);
+    if (changes(s))
+        review_change(a->review, "%s -> %s", s->before.word, s->after.word);
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    const char *file = &THROTTLE_FILE[1];
+    if (!changes(s)) {
+        undo_nothing(plan, "the throttle did not change");
+        return;
+    }
+    bool late = s->before.bytes == 0 && mirror_exists(a->mirror, REASSIGN_PARTITIONS);
+    g_autofree char *command = g_strdup_printf("echo %s > %s", s->before.word, file);
+    g_autofree char *condition =
+            g_strdup_printf("%s[ \"$(cat %s)\" = %s ]", s->after.bytes > 0 ? "moves_end && " : "", file, s->after.word);
+    record_of(plan)->kind = late ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
+    undo_step(plan, condition, command);
+}
+
+static void execute(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    plan->carried_out = true;
+    if (throttle_set(a, s->after, plan) && a->live)
+        outcome_done(plan, NULL);
+}
+
+void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes = {.execute = execute, .acts_at_once = true},
+            .requests = {.execute = execute},
+            .undo = undo};
+    admin_run(a, &type, &(struct setting){.text = text}, ret);
+}
