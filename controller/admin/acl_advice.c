@@ -57,9 +57,8 @@ void acl_warn_of_dropped(const GArray *before, const GArray *after, struct plan 
 {
     for (guint i = 0; i < before->len; i++) {
         const struct acl *acl = &g_array_index(before, struct acl, i);
-        if (!acls_contain(after, acl))
-            plan_warn(plan, "the new value lacks this entry, so it is dropped: %s %s %s %s",
-                    acl->permission == ACL_DENY ? "Deny" : "Allow", acl_operation_name(acl->operation), acl->host,
-                    acl->principal);
+        g_autofree char *line = acls_contain(after, acl) ? NULL : acl_line(acl);
+        if (line)
+            plan_warn(plan, "the new value lacks this entry, so it is dropped: %s", line);
     }
 }

@@ -34,24 +34,51 @@ bool acl_is_principal(const char *text)
 
 bool acl_is_operation(const struct dialect *d, const char *text)
 {
-    int8_t number = find_number(operations, G_N_ELEMENTS(operations), text);
+    int8_t number = acl_operation_number(text);
     return number == TWO_PHASE_COMMIT ? d->kraft || dialect_is_kafka4(d) : number != 0;
 }
 
 bool acl_is_permission(const char *text)
 {
-    return find_number(permissions, G_N_ELEMENTS(permissions), text) != 0;
+    return acl_permission_number(text) != 0;
+}
+
+int8_t acl_operation_number(const char *text)
+{
+    return find_number(operations, G_N_ELEMENTS(operations), text);
+}
+
+int8_t acl_permission_number(const char *text)
+{
+    return find_number(permissions, G_N_ELEMENTS(permissions), text);
+}
+
+char *acl_line(const struct acl *acl)
+{
+    return g_strjoin(" ", permissions[acl->permission], operations[acl->operation], acl->host, acl->principal, NULL);
+}
+
+/* The length of the list if it is not there. */
+static guint index_of(const GArray *acls, const struct acl *acl)
+{
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *a = &g_array_index(acls, struct acl, i);
+        if (a->operation == acl->operation && a->permission == acl->permission &&
+                strcmp(a->principal, acl->principal) == 0 && strcmp(a->host, acl->host) == 0)
+            return i;
+    }
+    return acls->len;
 }
 
 bool acls_contain(const GArray *acls, const struct acl *acl)
 {
-    for (guint i = 0; acls && i < acls->len; i++) {
-        const struct acl *a = &g_array_index(acls, struct acl, i);
-        if (a->operation == acl->operation && a->permission == acl->permission &&
-                strcmp(a->principal, acl->principal) == 0 && strcmp(a->host, acl->host) == 0)
-            return true;
-    }
-    return false;
+    return acls && index_of(acls, acl) < acls->len;
+}
+
+bool acls_remove(GArray *acls, const struct acl *acl)
+{
+    guint i = index_of(acls, acl);
+    return i < acls->len && g_array_remove_index(acls, i);
 }
 
 void acls_add(GArray *acls, const struct acl *acl)
@@ -78,9 +105,9 @@ GArray *acls_decode(const struct bytes *data)
         const char *principal = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "principal"));
         const char *host = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "host"));
         struct acl a = {
-                .operation = find_number(operations, G_N_ELEMENTS(operations),
-                        cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "operation"))),
-                .permission = find_number(permissions, G_N_ELEMENTS(permissions),
+                .operation =
+                        acl_operation_number(cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "operation"))),
+                .permission = acl_permission_number(
                         cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "permissionType"))),
         };
         if (!principal || !host || !a.operation || !a.permission)
@@ -91,6 +118,17 @@ GArray *acls_decode(const struct bytes *data)
     }
     cJSON_Delete(doc);
     return acls;
+}
+
+bool acls_are_all(const GArray *acls, const struct bytes *data)
+{
+    if (!data || data->len == 0)
+        return true;
+    cJSON *doc = json_parse_as_kafka(data->data, data->len);
+    const cJSON *list = cJSON_GetObjectItemCaseSensitive(doc, "acls");
+    bool all = cJSON_IsArray(list) && (guint)cJSON_GetArraySize(list) == acls->len;
+    cJSON_Delete(doc);
+    return all;
 }
 
 static struct bytes *print(cJSON *doc)

@@ -29,11 +29,19 @@ struct acl_resource {
 
 /* The entries (struct acl) of a node, which may be NULL. What Kafka could not read is left out. */
 GArray *acls_decode(const struct bytes *data);
+/* Has acls_decode() left nothing of `data` out? */
+bool acls_are_all(const GArray *acls, const struct bytes *data);
 struct bytes *acls_encode(const struct dialect *d, const GArray *acls);
 bool acls_contain(const GArray *acls, const struct acl *acl); /* false for NULL */
 void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
+bool acls_remove(GArray *acls, const struct acl *acl);        /* false: it is not there */
 /* NULL: there is no such operation. */
 const char *acl_operation_name(int8_t operation);
+/* 0: there is no such word. */
+int8_t acl_operation_number(const char *text);
+int8_t acl_permission_number(const char *text);
+/* PERMISSION OPERATION HOST PRINCIPAL, newly allocated. */
+char *acl_line(const struct acl *acl);
 
 /* The cluster resource has one name. */
 bool acl_has_wrong_cluster_name(const struct acl_resource *r);
