@@ -92,6 +92,7 @@ void admin_alter_config(const struct admin *a, const struct alter_config *op, st
 struct alter_acls {
     struct acl_resource resource;
     const GArray *add, *remove; /* struct acl; either may be NULL */
+    const GArray *expected;     /* not NULL: the user has named each change, and these entries must exist */
     bool replace;               /* entries that are not in `add` are removed */
     bool temporary;             /* it removes a temporary file: no guard applies, and undo does not restore it */
 };

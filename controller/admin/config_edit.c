@@ -15,6 +15,7 @@ static void clear_edit(void *item)
     struct config_edit *e = item;
     g_free(e->key);
     g_free(e->value);
+    g_free(e->credential);
 }
 
 GArray *config_edits_new(void)
@@ -26,8 +27,16 @@ GArray *config_edits_new(void)
 
 void config_edits_add(GArray *edits, enum config_op op, const char *key, const char *value)
 {
-    struct config_edit e = {op, g_strdup(key), g_strdup(value)};
+    struct config_edit e = {op, g_strdup(key), g_strdup(value), NULL};
     g_array_append_val(edits, e);
+}
+
+const struct credential *config_credential(const struct alter_config *op, const char *key)
+{
+    for (guint i = 0; op->edits && credential_mechanism(key) != 0 && i < op->edits->len; i++)
+        if (strcmp(g_array_index(op->edits, struct config_edit, i).key, key) == 0)
+            return g_array_index(op->edits, struct config_edit, i).credential;
+    return NULL;
 }
 
 GHashTable *config_pairs(const struct bytes *stored)

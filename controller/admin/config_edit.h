@@ -1,5 +1,6 @@
 #pragma once
 /* Changes to the keys of one entity below /config: their validation and their result. Pure. */
+#include "controller/admin/credential.h"
 #include "controller/config/entity.h"
 #include "fs/tree/bytes.h"
 #include "fs/tree/zstat.h"
@@ -10,6 +11,7 @@ enum config_op { CONFIG_SET, CONFIG_DELETE, CONFIG_APPEND, CONFIG_SUBTRACT };
 struct config_edit {
     enum config_op op;
     char *key, *value;
+    struct credential *credential; /* owned: `value` is its stored form; NULL: the value is not made of a password */
 };
 GArray *config_edits_new(void);
 /* Copies both texts. CONFIG_DELETE needs no value. */
@@ -34,6 +36,9 @@ struct alter_config {
     bool temporary;           /* it removes a temporary file: no guard applies, and undo does not restore it */
     bool validate_only;       /* the plan is a refusal, or nothing */
 };
+
+/* What the edits make of a password for this key, or NULL. */
+const struct credential *config_credential(const struct alter_config *op, const char *key);
 
 /* The pairs (char* -> char*) of a node's data, which may be NULL. A value that is not a string is read as its JSON
  * text, so that the guard also protects a document that needs repair. */

@@ -57,3 +57,21 @@ Request *proposal_request(const struct proposal *p)
     (is_quota ? fill_alter_quotas : fill_alter_configs)(r->body, r->memory, p);
     return r;
 }
+
+Request *credential_request(const struct config_entity *user, int8_t mechanism, const struct credential *c)
+{
+    Request *r = request_new(&AlterUserScramCredentialsRequest_message, 0);
+    struct AlterUserScramCredentialsRequest *body = r->body;
+    const char *name = quota_entity_name(r->memory, user->name);
+    if (c)
+        *wire_add(r->memory, body->Upsertions) =
+                (struct AlterUserScramCredentialsRequest_ScramCredentialUpsertion){.Name = name,
+                        .Mechanism = mechanism,
+                        .Iterations = c->iterations,
+                        .Salt = {.items = (void *)c->salt, .n = sizeof c->salt},
+                        .SaltedPassword = {.items = (void *)c->salted, .n = c->salted_len}};
+    else
+        *wire_add(r->memory, body->Deletions) =
+                (struct AlterUserScramCredentialsRequest_ScramCredentialDeletion){name, mechanism};
+    return r;
+}

@@ -1,5 +1,6 @@
 #pragma once
 /* The requests that change the keys of one entity below /config. */
+#include "controller/admin/credential.h"
 #include "controller/client/messages.h"
 #include "controller/config/entity.h"
 
@@ -12,5 +13,7 @@ struct proposal {
 
 /* IncrementalAlterConfigs, or AlterClientQuotas. It borrows the keys and values. */
 Request *proposal_request(const struct proposal *p);
+/* AlterUserScramCredentials for one mechanism of a user. It borrows the credential; NULL removes it. */
+Request *credential_request(const struct config_entity *user, int8_t mechanism, const struct credential *c);
 /* The name in requests of a user, client or address of the tree; NULL for the default. */
 const char *quota_entity_name(struct arena *memory, const char *in_tree);

@@ -281,6 +281,9 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
 static void bind_key(const struct entity_update *u, const char *key, struct review *r)
 {
     const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
+    const struct credential *credential = config_credential(u->op, key);
+    if (credential) /* each plan has another salt */
+        value = credential->fingerprint;
     g_autofree char *name = g_strdup_printf("the value of %s in %s", text_clip(key), u->path + 1);
     review_bind(r, name, "%s %zd %s %s", key, old ? (ssize_t)strlen(old) : -1, old ? old : "", value ? value : "\n");
 }

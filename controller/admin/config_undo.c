@@ -77,6 +77,8 @@ static char *why_harmful(const struct admin *a, const struct entity_update *u, c
     const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
     if (controls_access(u, key))
         return g_strdup("it could widen access");
+    if (config_credential(u->op, key))
+        return g_strdup("this script cannot tell whether the password has changed since, and could not restore it");
     if (!old)
         return protected_reason(a, &u->entity, key, now);
     bool worse = now ? protected_value_is_worse(&u->entity, key, now, old)

@@ -92,6 +92,60 @@ static char *tool_commands(struct mirror *m, const struct acl_resource *r, const
     return g_string_free(out, FALSE);
 }
 
+/* ---- appended lines ---- */
+
+/* False: a line cannot hold one of the entries. */
+static bool append_lines(GString *out, const char *sign, const GArray *some, const GArray *except)
+{
+    for (guint i = 0; i < some->len; i++) {
+        const struct acl *acl = &g_array_index(some, struct acl, i);
+        if (acls_contain(except, acl))
+            continue;
+        g_autofree char *entry = acl_line(acl), *line = g_strconcat(sign, entry, NULL), *word = text_shell_word(line);
+        if (!*acl->host || strchr(acl->host, ' ') ||
+                !g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0))
+            return false;
+        g_string_append_printf(out, " %s", word);
+    }
+    return true;
+}
+
+/* The command that appends the difference, additions first; NULL: there is none. */
+static char *line_command(const char *path, const GArray *from, const GArray *to)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    g_autofree char *file = name_encode_path(path + 1), *word = text_shell_word(file);
+    bool possible = append_lines(lines, "", to, from) && append_lines(lines, "-", from, to);
+    return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
+}
+
+/* A mistyped removal would leave the access that it was meant to end. */
+static void check_named(const struct acl_update *u, struct plan *plan)
+{
+    if (!acls_are_all(u->before, u->node.now)) {
+        plan_refuse(plan, EINVAL,
+                "cannot change one entry, because the stored value is not a valid list of ACLs: replace the whole "
+                "value with >");
+        return;
+    }
+    for (guint i = 0; i < u->op->expected->len; i++) {
+        const struct acl *acl = &g_array_index(u->op->expected, struct acl, i);
+        if (acls_contain(u->before, acl))
+            continue;
+        g_autofree char *line = acl_line(acl);
+        plan_refuse(plan, ENOENT,
+                "nothing was changed, because this resource has no entry \"%s\": see .state/tables/acls",
+                text_clip(line));
+        return;
+    }
+    if (u->before->len > 0 && u->after->len == 0)
+        plan_warn(
+                plan, "the last entry was removed, which opens the resource if allow.everyone.if.no.acl.found is set");
+    if (u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
+            !has_extra(u->after, u->before, ACL_DENY))
+        plan->type = PLAN_NOTHING;
+}
+
 /* ---- the operation ---- */
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -102,8 +156,10 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         return;
     }
     const char *widens = how_dropping_widens(u->after, u->before);
-    if (widens) { /* the guard would refuse a write */
-        g_autofree char *commands = tool_commands(a->mirror, u->resource, u->after, u->before);
+    if (widens) { /* the guard would refuse a document */
+        g_autofree char *commands = u->op->expected ? line_command(u->path, u->after, u->before) : NULL;
+        if (!commands)
+            commands = tool_commands(a->mirror, u->resource, u->after, u->before);
         undo_comment(plan, commands, "it would %s", widens);
         return;
     }
@@ -152,13 +208,18 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     u->after = acls_decode(NULL);
     add_except(u->after, u->op->replace ? NULL : u->before, u->op->remove);
     add_except(u->after, u->op->add, NULL);
-    if (!admin_refuse_acl_resource(a, u->resource, u->after, plan) && !u->node.exists && u->after->len == 0)
+    if (admin_refuse_acl_resource(a, u->resource, u->after, plan))
+        return;
+    if (u->op->expected)
+        check_named(u, plan);
+    else if (!u->node.exists && u->after->len == 0)
         plan->type = PLAN_NOTHING;
-    if (!a->live || u->op->temporary || plan->type != PLAN_TXN)
+    if (!(a->live || u->op->expected) || u->op->temporary || plan->type != PLAN_TXN)
         return;
     acl_warn_of_unmatched(
             &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
-    acl_warn_of_dropped(u->before, u->after, plan);
+    if (!u->op->expected)
+        acl_warn_of_dropped(u->before, u->after, plan);
     for (guint i = 0; i < u->after->len; i++) {
         const struct acl *acl = &g_array_index(u->after, struct acl, i);
         if (!acls_contain(u->before, acl) && !writer_refuse_overlong(acl->principal, "a principal", plan))
@@ -169,6 +230,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void guard(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
+    if (u->op->expected) /* nothing is dropped by accident, or rests on an earlier read */
+        return;
     const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
@@ -199,7 +262,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
         plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
     else
         txn_expect(plan->txn, txn_delete(plan->txn, u->path, -1), seen);
-    if (znode_create_parents(a->mirror, prefix, plan))
+    if (znode_create_parents(a->mirror, prefix, plan) && a->live)
         plan_warn(plan, "no broker watches for ACL changes; they apply when brokers start with an authorizer");
     txn_create(plan->txn, prefix, notification, CREATE_SEQUENTIAL);
 }

@@ -276,9 +276,7 @@ void config_put_znode(const struct admin *a, void *state, struct plan *plan)
 /* 0: it is not a credential. */
 static int8_t scram_mechanism(const struct entity_update *u, const char *key)
 {
-    if (u->entity.kind != ENTITY_USER)
-        return 0;
-    return (int8_t)(strcmp(key, "SCRAM-SHA-256") == 0 ? 1 : strcmp(key, "SCRAM-SHA-512") == 0 ? 2 : 0);
+    return (int8_t)(u->entity.kind == ENTITY_USER ? credential_mechanism(key) : 0);
 }
 
 static GPtrArray *keys_to_send(const struct entity_update *u)
@@ -297,12 +295,12 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
     if (g_strcmp0(value, HIDDEN_VALUE) == 0) {
         plan_refuse(plan, EINVAL, "%s: " HIDDEN_VALUE " is a placeholder for a secret; write the real value",
                 text_clip(key));
-    } else if (value && scram_mechanism(u, key)) {
-        g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
+    } else if (value && scram_mechanism(u, key) && !config_credential(u->op, key)) {
+        g_autofree char *file = mirror_offer_path(a->mirror, u->path + 1), *word = text_shell_word(file);
         plan_refuse(plan, EPERM,
-                "a SCRAM credential must be derived from its password. Use: kafka-configs.sh %s --alter --user NAME "
-                "--add-config \"%s=[password=${PASSWORD:?}]\"",
-                bootstrap, key);
+                "a SCRAM credential must be derived from its password. Use: echo \"%s=[password=${PASSWORD:?}]\" >> "
+                "%s%s",
+                key, word, u->node.exists ? "/.data" : "");
     } else if (value && u->entity.kind == ENTITY_BROKER && !config_entity_def(&u->entity, key)) {
         plan_warn(plan, "unknown broker key %s (Kafka accepts any key): check its spelling", text_clip(key));
     }
@@ -364,12 +362,12 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
 }
 
 /* Kafka takes one change for each user in a request. */
-static void delete_credential(const struct admin *a, const struct entity_update *u, int8_t mechanism, struct plan *plan)
+static void send_credential(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
-    g_autoptr(Request) r = request_new(&AlterUserScramCredentialsRequest_message, 0);
-    struct AlterUserScramCredentialsRequest *body = r->body;
-    *wire_add(r->memory, body->Deletions) = (struct AlterUserScramCredentialsRequest_ScramCredentialDeletion){
-            quota_entity_name(r->memory, u->entity.name), mechanism};
+    const struct credential *credential = config_credential(u->op, key);
+    if (!credential && !g_hash_table_contains(u->before, key))
+        return;
+    g_autoptr(Request) r = credential_request(&u->entity, scram_mechanism(u, key), credential);
     writer_send(a, TO_CONTROLLER, r, 1, NULL, plan);
 }
 
@@ -382,9 +380,13 @@ static bool shows_update(struct mirror *m, const void *arg)
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *old = g_hash_table_lookup(u->before, key);
-        bool replaces_secret = g_strcmp0(old, HIDDEN_VALUE) == 0 && g_hash_table_contains(u->after, key);
+        const char *value = g_hash_table_lookup(u->after, key);
+        /* Of a credential, brokers describe only the end: its iterations. */
+        bool replaces_secret =
+                old && value &&
+                (strcmp(old, HIDDEN_VALUE) == 0 || (scram_mechanism(u, key) && g_str_has_suffix(value, old)));
         g_autofree char *parsed = old ? config_entity_stored_value(&u->entity, key, old) : NULL;
-        bool same_value = parsed && g_strcmp0(parsed, g_hash_table_lookup(u->after, key)) == 0;
+        bool same_value = parsed && g_strcmp0(parsed, value) == 0;
         if (!replaces_secret && !same_value && g_strcmp0(g_hash_table_lookup(now, key), old) == 0)
             return false;
     }
@@ -397,8 +399,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(GPtrArray) keys = keys_to_send(u);
     send_settings(a, u, /* apply= */ true, plan);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
-        if (scram_mechanism(u, keys->pdata[i]) && g_hash_table_contains(u->before, keys->pdata[i]))
-            delete_credential(a, u, scram_mechanism(u, keys->pdata[i]), plan);
+        if (scram_mechanism(u, keys->pdata[i]))
+            send_credential(a, u, keys->pdata[i], plan);
     admin_await_shown(a, u->path, shows_update, u, plan);
     /* mv, install and tar remove a file and then create it exclusively. The next poll brings an empty one back. */
     if (!u->value && u->entity.kind == ENTITY_TOPIC)

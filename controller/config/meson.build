@@ -3,7 +3,7 @@ config_tables = custom_target('config_tables',
     command: [find_program('python3'), '@INPUT0@', '@INPUT1@', '@INPUT2@', '@OUTPUT@'])
 libconfig = static_library('kafka_config', config_tables, files(
     'broker_handler.c', 'definition.c', 'describe.c', 'dynamic_broker.c', 'entity.c', 'entity_node.c', 'files.c', 'java_text.c',
-    'listener_update.c', 'manager.c', 'nearest.c', 'node_name.c',
+    'listener_update.c', 'log_level.c', 'manager.c', 'nearest.c', 'node_name.c',
     'notification.c', 'quota.c', 'quota_handler.c', 'reconfiguration.c',
     'requirements.c', 'sanitizer.c', 'throttle.c', 'topic_config.c', 'topic_handler.c', 'validate.c', 'value.c',
     'views.c'),

@@ -6,9 +6,11 @@
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/throttle.h"
+#include "controller/namespace/acl_text.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
 #include "controller/namespace/deletion_marks.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/plain_edit.h"
 #include "controller/namespace/policy.h"
 #include "controller/namespace/polled_rules.h"
@@ -266,17 +268,57 @@ static void plan_clean_write(const struct actions *a, const struct request *r, s
         plan_value(a, r, stored, ret);
 }
 
+/* The first document of a resource is stored as it is written, where nothing else needs to happen. */
+static void plan_appended_acls(const struct actions *a, const struct request *r, const struct request *clean,
+        const struct acl_resource *resource, struct plan *ret)
+{
+    g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path);
+    bool is_first = !a->admin.live && (!stored || stored->len == 0);
+    g_autoptr(cJSON) doc = is_first ? json_parse_with_nul(clean->value->data, clean->value->len, NULL) : NULL;
+    if (!doc) {
+        plan_acl_append(&a->admin, r, resource, ret);
+        return;
+    }
+    struct request whole = *clean;
+    whole.type = mirror_exists(a->admin.mirror, r->path) ? REQ_SET : REQ_CREATE;
+    plan_clean_write(a, &whole, ret);
+    ret->plan_again = true;
+}
+
+/* Such as one for config/users/U/data, without the dot. config_text.h judges configs. */
+static bool refuse_password(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    if (kafka_format(NULL, r->path) == FORMAT_CONFIG || !schema_is_kafkas(r->path) ||
+            !password_is_in(r->value->data, r->value->len))
+        return false;
+    g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path);
+    char *why = NULL;
+    if (stored && password_is_in(stored->data, stored->len))
+        return false;
+    int err = password_refuse(&why);
+    plan_refuse_with(ret, err, why);
+    return true;
+}
+
 static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
+    if (refuse_password(a, r, ret))
+        return;
     if (kafka_format(NULL, r->path) == FORMAT_OPAQUE) {
         plan_clean_write(a, r, ret);
         return;
     }
     g_autoptr(Bytes) text = written_text_clean(r->value);
     struct request clean = *r;
+    struct acl_resource resource;
     clean.value = text;
-    plan_clean_write(a, &clean, ret);
-    bool invalid = ret->type == PLAN_REFUSE && ret->err == EINVAL;
+    bool appends_acls = r->type == REQ_APPEND && acl_resource_of(r->path, &resource);
+    if (appends_acls)
+        plan_appended_acls(a, r, &clean, &resource, ret);
+    else
+        plan_clean_write(a, &clean, ret);
+    bool invalid = ret->type == PLAN_REFUSE && ret->err == EINVAL &&
+                   !(appends_acls && acl_text_is_line(r->value->data, r->value->len));
     char *better = invalid ? written_text_why_refused(r->value->data, r->value->len) : NULL;
     if (better) {
         g_free(ret->reason);

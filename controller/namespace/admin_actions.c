@@ -4,7 +4,10 @@
 #include <string.h>
 #include "controller/admin/executor.h"
 #include "controller/admin/lookup.h"
+#include "controller/config/log_level.h"
+#include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
@@ -21,6 +24,22 @@ static int check_misplaced_keys(const struct dialect *d, const struct bytes *doc
     return 0;
 }
 
+/* A line is refused, but a document may be a backup. */
+static void warn_of_log_levels(
+        const struct dialect *d, const char *path, const struct bytes *stored, const GArray *edits, struct plan *ret)
+{
+    __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
+    if (!path_is_under(path, "/config/brokers") || config_entity_parse(d, path + strlen("/config/"), &e, NULL) != 0)
+        return;
+    g_autoptr(GHashTable) old = config_pairs(stored);
+    for (guint i = 0; i < edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        g_autofree char *advice = log_level_advice(&e, edit->key, edit->value);
+        if (advice && g_strcmp0(g_hash_table_lookup(old, edit->key), edit->value) != 0)
+            plan_warn(ret, "%s", advice);
+    }
+}
+
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
@@ -33,6 +52,9 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     /* A correction discards the held write of its key even if it is mistyped too. */
     for (guint i = 0; a->admin.review && r->type == REQ_APPEND && i < edits->len; i++)
         review_claim(a->admin.review, r->path, g_array_index(edits, struct config_edit, i).key);
+    bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
+    if (err == 0 && !document && path_child_of(r->path, "/config/users"))
+        err = password_derive(edits, maybe_cut, &why);
     bool misplaced = err == 0 && document && !bytes_equal(document, stored) &&
                      check_misplaced_keys(&a->admin.dialect, document, &why) != 0;
     if (err != 0 || (misplaced && a->admin.live)) {
@@ -42,6 +64,8 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     if (misplaced)
         plan_warn(ret, "%s", why);
     g_free(why);
+    if (document)
+        warn_of_log_levels(&a->admin.dialect, r->path, stored, edits, ret);
     /* Unlike the close after `>`, a rename can report an error. */
     enum config_scope whole = document || r->replace ? SCOPE_DOCUMENT : SCOPE_LINES;
     const struct alter_config op = {.path = r->path,
@@ -49,9 +73,29 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
             .edits = edits,
             .document = document,
             .seen = r->seen,
-            .maybe_cut = !g_str_has_suffix(r->value->data, "\n"),
+            .maybe_cut = maybe_cut,
             .validate_only = r->dry_run};
     admin_alter_config(&a->admin, &op, ret);
+}
+
+void plan_acl_append(
+        const struct admin *a, const struct request *r, const struct acl_resource *resource, struct plan *ret)
+{
+    __attribute__((cleanup(acl_edits_clear))) struct acl_edits edits;
+    char *why = NULL;
+    int err = acl_text_parse(&a->dialect, r->value->data, r->value->len, &edits, &why);
+    if (err == 0 && edits.add->len + edits.remove->len == 0) {
+        ret->type = PLAN_NOTHING;
+        return;
+    }
+    if (a->review) /* a correction discards the held write even if it is mistyped too */
+        review_claim(a->review, r->path, NULL);
+    if (err != 0)
+        plan_refuse_with(ret, err, why);
+    else
+        admin_alter_acls(a,
+                &(struct alter_acls){*resource, .add = edits.add, .remove = edits.remove, .expected = edits.expected},
+                ret);
 }
 
 static bool names_log_dir(const cJSON *plan)

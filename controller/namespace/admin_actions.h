@@ -4,6 +4,9 @@
 
 /* A write or `>>` line for a FORMAT_CONFIG node. */
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret);
+/* Lines and documents that are appended to an ACL file. */
+void plan_acl_append(
+        const struct admin *a, const struct request *r, const struct acl_resource *resource, struct plan *ret);
 /* A valid JSON value, `stored`, parsed in `doc`. False: it is stored as it is; `ret` may have got a warning. */
 bool plan_admin_document(const struct actions *a, const struct request *r, const cJSON *doc, const struct bytes *stored,
         struct plan *ret);

@@ -69,9 +69,6 @@ int config_forms_read(const struct config_entity *e, const char *key, char *valu
                 text_clip(key));
     if (len < 2 || value[0] != '[' || value[len - 1] != ']' || (!def && is_json(value, len)))
         return 0;
-    if (def && def->rule == RULE_SCRAM)
-        return explain(EINVAL, ret_why,
-                "%s: only kafka-configs.sh understands [password=...]; set passwords with that tool", key);
     g_autofree char *inner = g_strstrip(g_strndup(value + 1, len - 2));
     if (!def || config_def_is_secret(def) || !*inner)
         return explain(EINVAL, ret_why,

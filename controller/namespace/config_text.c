@@ -4,7 +4,9 @@
 #include <string.h>
 #include "controller/admin/config_edit.h"
 #include "controller/admin/lookup.h"
+#include "controller/config/log_level.h"
 #include "controller/namespace/config_forms.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/values.h"
 #include "fs/base/encoding.h"
@@ -71,11 +73,33 @@ static int check_spelling(const struct target *t, const char *key, char **ret_wh
             EINVAL, ret_why, "a key cannot contain the character U+%04X (%c)", c, c < 0x7f && c > ' ' ? (char)c : '?');
 }
 
+/* As the value of another key, it would be stored in clear text, or quoted in a broker's refusal. */
+static bool has_password(const char *key, const char *value)
+{
+    g_autofree char *line = g_strconcat(key, "=", value, NULL);
+    return password_is_in(line, strlen(line));
+}
+
+/* Refuses what is meant for another file or tool. */
+static int check_meaning(const struct target *t, const char *key, const char *value, char **ret_why)
+{
+    if (has_password(key, value) || (password_key_begins(key, strlen(key)) && !config_entity_def(&t->entity, key)))
+        return password_refuse(ret_why);
+    *ret_why = log_level_advice(&t->entity, key, value);
+    return *ret_why ? EINVAL : 0;
+}
+
 /* May shorten `value`. */
 static int check_set(struct target *t, const char *key, char *value, char **ret_why)
 {
+    if (t->entity.kind == ENTITY_USER && credential_mechanism(key) != 0 && *value == '[') {
+        int err = -config_entity_check_key(&t->entity, key, ret_why);
+        return err != 0 ? err : password_parse(value, NULL, NULL, ret_why);
+    }
     g_autofree char *written = g_strdup(value), *why = NULL;
-    int err = check_spelling(t, key, &why);
+    int err = check_meaning(t, key, value, &why);
+    if (err == 0)
+        err = check_spelling(t, key, &why);
     if (err == 0)
         err = config_forms_read(&t->entity, key, value, &why);
     if ((err != 0 || strcmp(written, value) != 0) && g_strcmp0(g_hash_table_lookup(old_pairs(t), key), written) == 0) {
@@ -146,6 +170,9 @@ static int split_line(const char *text, size_t len, bool ended, bool quote, stru
         end = bad;
     }
     g_autofree char *key = trimmed(text, equals ? equals : end);
+    bool is_word = strspn(key, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_") == strlen(key);
+    if (!is_word && password_key_begins(key, strlen(key))) /* the password may be in what looks like the key */
+        return password_refuse(ret_why);
     if (!equals && (ended || !is_key(key)))
         return explain(EINVAL, ret_why, "\"%s\" is neither JSON nor key=value", quoted(key, quote));
     if (!is_key(key))
@@ -288,6 +315,12 @@ static int parse_document(struct target *t, const char *text, size_t len, GArray
     if (!cJSON_GetObjectItemCaseSensitive(doc, "config"))
         return explain(EINVAL, ret_why, "config is missing; expected {\"version\":1,\"config\":{\"key\":\"value\"}}");
     config_text_object(doc, edits);
+    for (guint i = 0; i < edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        if (has_password(edit->key, edit->value) &&
+                g_strcmp0(g_hash_table_lookup(old_pairs(t), edit->key), edit->value) != 0)
+            return password_refuse(ret_why);
+    }
     return 0;
 }
 

@@ -7,6 +7,7 @@
 #include "controller/admin/undo.h"
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/live_rules.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/policy.h"
 #include "controller/namespace/polled_rules.h"
 #include "controller/namespace/schema.h"
@@ -50,6 +51,16 @@ static char *unchanged(const char *path, const char *name, struct side old, stru
     return g_strdup_printf("[ ! -e %s%s ]", word, now.exists ? "/.data" : "");
 }
 
+static bool has_password(const struct bytes *data)
+{
+    return data && password_is_in(data->data, data->len);
+}
+
+static bool may_show(const char *path, const struct bytes *data)
+{
+    return data && data->len > 0 && !kafka_sensitive(NULL, path) && !has_password(data);
+}
+
 static const char *why_impossible(const struct op *op, const struct bytes *old, bool ephemeral, bool raw)
 {
     if (ephemeral)
@@ -58,6 +69,8 @@ static const char *why_impossible(const struct op *op, const struct bytes *old, 
         return "Kafka may have acted on it";
     if (old && (old == &bytes_denied || kafka_sensitive(NULL, op->path)))
         return "the old value may hold secrets";
+    if (has_password(old) || has_password(op->data))
+        return "the value holds a password";
     if (old && old->len > MAX_SHOWN)
         return "the old value is too long to record";
     if (strstr(op->path, "/%") || strstr(op->path, "/.data") || strstr(op->path, "/.state"))
@@ -77,7 +90,7 @@ static void undo_op(struct mirror *m, const struct op *op, bool raw, struct plan
             op->type != OP_DELETE, old.directory || !op->data || kafka_always_directory(NULL, op->path), op->data};
     const char *impossible = why_impossible(op, data, ephemeral, raw);
     if (impossible) {
-        bool shown = data && data->len > 0 && data->len <= MAX_SHOWN && !kafka_sensitive(NULL, op->path);
+        bool shown = may_show(op->path, data) && data->len <= MAX_SHOWN;
         undo_comment(plan, NULL, "%s%s%s", impossible, shown ? "; old value: " : "", shown ? data->data : "");
         return;
     }
@@ -113,7 +126,7 @@ static void review_op(const struct admin *a, const struct op *op)
         review_claim(a->review, op->path, NULL);
     if (op->type == OP_SET && bytes_equal(old, op->data))
         return;
-    bool shown = op->data && op->data->len > 0 && !kafka_sensitive(NULL, op->path);
+    bool shown = may_show(op->path, op->data);
     review_change(a->review, "%s %s%s%s", verbs[op->type], op->path + 1, shown ? ": " : "",
             shown ? text_clip(op->data->data) : "");
     if (live_rules_need_noguard(a, op))

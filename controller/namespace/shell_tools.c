@@ -1,4 +1,7 @@
 #include "controller/namespace/shell_tools.h"
+#include <string.h>
+#include "controller/namespace/acl_text.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/schema.h"
 #include "fs/tree/path.h"
 
@@ -39,10 +42,16 @@ static bool configures_no_topic(struct mirror *mirror, const char *path)
     return path_child_of(path, "/config/topics") && !names_topic(mirror, path);
 }
 
-static const char *instead_of_append(const char *path)
+/* Other lines of a config are changes of their own, and need no final newline. */
+static bool appends_batches(const char *path, const char *text, size_t len)
 {
-    return is_acl(path) ? "the file is one JSON document: to add an entry, edit its list, which keeps the others"
-                        : NULL;
+    return is_acl(path) || password_is_in(text, len);
+}
+
+static size_t finished_batch(const char *path, const char *text, size_t len)
+{
+    const char *newline = memrchr(text, '\n', len);
+    return is_acl(path) ? acl_text_finished(text, len) : newline ? (size_t)(newline + 1 - text) : 0;
 }
 
 void shell_tools_install(struct policy *table, const struct admin *a)
@@ -50,7 +59,8 @@ void shell_tools_install(struct policy *table, const struct admin *a)
     bool guard = a->guard;
     table->is_entity = a->live ? is_entity : NULL;
     table->is_impossible = a->executor->judges_values ? configures_no_topic : NULL;
-    table->instead_of_append = instead_of_append;
+    table->appends_batches = appends_batches;
+    table->finished_batch = finished_batch;
     table->guard = guard;
     table->sentinels = sentinels;
     table->permanent = schema_protected;

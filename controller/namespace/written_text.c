@@ -3,6 +3,7 @@
 #include <glib.h>
 #include <stdbool.h>
 #include <string.h>
+#include "controller/namespace/acl_text.h"
 #include "fs/base/encoding.h"
 
 struct bytes *written_text_clean(const struct bytes *text)
@@ -42,6 +43,10 @@ char *written_text_why_refused(const char *text, size_t len)
     const char *encoding = encoding_wide(text, len);
     if (encoding)
         return g_strdup_printf("the text is %s, not UTF-8. Convert it: iconv -f %s -t UTF-8 FILE", encoding, encoding);
+    if (acl_text_is_line(text, len))
+        return g_strdup("an ACL line must be appended, with >>, to kafka-acl/TYPE/NAME or "
+                        "kafka-acl-extended/prefixed/TYPE/NAME; a TYPE is Topic, Group, Cluster, TransactionalId, "
+                        "DelegationToken or User");
     if (holds(text, len, "during rollback"))
         return g_strdup(
                 "this is the output of kafka-reassign-partitions.sh --execute. To roll back, write only its line "

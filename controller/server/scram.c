@@ -1,22 +1,19 @@
 /* DescribeUserScramCredentials and AlterUserScramCredentials (ZkAdminManager): keys of config/users/<user>. */
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/credential.h"
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
 #include "controller/server/entities.h"
 #include "controller/server/resources.h"
 #include "controller/server/operation.h"
 
-#define MAX_ITERATIONS 16384
 #define MAX_CHANGES 1000 /* in one request: each is compared with the others */
 
 /* ScramMechanism; by its number in messages, 0 is none. */
 static const struct mechanism {
     const char *key;
-    GChecksumType hash;
-    size_t size;
-    int32_t min_iterations;
-} mechanisms[] = {{0}, {"SCRAM-SHA-256", G_CHECKSUM_SHA256, 32, 4096}, {"SCRAM-SHA-512", G_CHECKSUM_SHA512, 64, 4096}};
+} mechanisms[] = {{0}, {"SCRAM-SHA-256"}, {"SCRAM-SHA-512"}};
 
 static const struct mechanism *find_mechanism(int8_t number)
 {
@@ -84,31 +81,10 @@ struct user_change {
     user_result *result;
 };
 
-static void digest(const struct mechanism *m, const uint8_t *key, size_t key_len, const char *text, uint8_t ret[64])
-{
-    GHmac *h = g_hmac_new(m->hash, key, key_len);
-    gsize len = m->size;
-    g_hmac_update(h, (const guchar *)text, (gssize)strlen(text));
-    g_hmac_get_digest(h, ret, &len);
-    g_hmac_unref(h);
-}
-
-/* ScramCredentialUtils.credentialToString (RFC 5802) */
 static char *credential(const struct AlterUserScramCredentialsRequest_ScramCredentialUpsertion *u)
 {
-    const struct mechanism *m = find_mechanism(u->Mechanism);
-    const uint8_t *password = (const uint8_t *)u->SaltedPassword.items;
-    uint8_t client_key[64], stored_key[64], server_key[64];
-    gsize len = m->size;
-    digest(m, password, (size_t)u->SaltedPassword.n, "Client Key", client_key);
-    digest(m, password, (size_t)u->SaltedPassword.n, "Server Key", server_key);
-    GChecksum *sum = g_checksum_new(m->hash);
-    g_checksum_update(sum, client_key, (gssize)m->size);
-    g_checksum_get_digest(sum, stored_key, &len);
-    g_checksum_free(sum);
-    g_autofree char *salt = g_base64_encode((const guchar *)u->Salt.items, (gsize)MAX(u->Salt.n, 0)),
-                    *stored = g_base64_encode(stored_key, m->size), *server = g_base64_encode(server_key, m->size);
-    return g_strdup_printf("salt=%s,stored_key=%s,server_key=%s,iterations=%d", salt, stored, server, u->Iterations);
+    return credential_stored(u->Mechanism, u->Salt.items, (size_t)MAX(u->Salt.n, 0), u->SaltedPassword.items,
+            (size_t)u->SaltedPassword.n, u->Iterations);
 }
 
 static void plan(const struct admin *admin, void *about, struct plan *ret)
@@ -192,7 +168,7 @@ static void validate_all(struct call *call)
             refuse(r, KERR_UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
         else if (!m)
             refuse(r, KERR_UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
-        else if (u->Iterations < m->min_iterations)
+        else if (u->Iterations < MIN_ITERATIONS)
             refuse(r, KERR_UNACCEPTABLE_CREDENTIAL, "Too few iterations");
         else if (u->Iterations > MAX_ITERATIONS)
             refuse(r, KERR_UNACCEPTABLE_CREDENTIAL, "Too many iterations");

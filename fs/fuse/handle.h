@@ -37,6 +37,8 @@ struct handle {
     int failed;              /* the errno of a final failure (struct plan), with which all later changes fail */
     bool fresh;              /* starts from nothing: truncated, or new */
     bool appending;          /* lines of a FORMAT_CONFIG node, one by one */
+    bool batches;            /* with `appending`: see policy.appends_batches */
+    bool refused_line;       /* with `appending`: a write has failed */
     size_t checked;          /* lines: those before this offset are good */
     pid_t written_by;        /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;        /* taken at a close: who closed the untouched handle last */

@@ -21,10 +21,12 @@ static bool is_busy(const struct handle *h)
 
 static bool appends_lines(struct mount *m, struct handle *h, const char *data, size_t len)
 {
-    if (h->inode->format != FORMAT_CONFIG || !(h->flags & O_APPEND))
-        return false;
-    if (h->appending || h->staging)
+    if (!(h->flags & O_APPEND) || h->appending || h->staging)
         return h->appending;
+    if (h->inode->format != FORMAT_CONFIG) {
+        h->appending = (h->created || !h->fresh) && batches_begin(m, h, "", 0);
+        return h->appending;
+    }
     /* The first write decides: lines, or JSON for a node that has nothing. */
     struct znode *n = inode_node(m->inodes, h->inode);
     bool has_value = false;
@@ -132,7 +134,7 @@ void write_flush(fuse_req_t req, struct handle *h)
         fuse_reply_err(req, 0);
     } else if (line_may_continue(mount_of(req), h)) {
         fuse_reply_err(req, 0);
-    } else if (h->inode->format == FORMAT_CONFIG) {
+    } else if (h->appending || h->inode->format == FORMAT_CONFIG) {
         lines_flush(req, h);
     } else {
         value_commit(req, h, ANSWER_FLUSH, 0);
@@ -155,7 +157,7 @@ static void say_dropped(struct mount *m, struct handle *h)
 {
     g_autofree char *path = inode_path(m->inodes, h->inode), *why = NULL;
     bool abandoned = h->state == WRITE_ABANDONED;
-    bool lines = !m->raw && h->inode->format == FORMAT_CONFIG && (h->appending || !value_is_json(h));
+    bool lines = h->appending || (!m->raw && h->inode->format == FORMAT_CONFIG && !value_is_json(h));
     if (lines && !abandoned)
         lines_check_last(m, h, &why);
     if (why)

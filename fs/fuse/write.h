@@ -49,3 +49,13 @@ void lines_flush(fuse_req_t req, struct handle *h);
 int lines_check(struct mount *m, struct handle *h, char **ret_why);
 /* Checks the last line, which has no end. */
 int lines_check_last(struct mount *m, struct handle *h, char **ret_why);
+/* Drops what is staged before this offset. */
+void lines_keep_rest(struct handle *h, size_t start);
+
+/* ---- write_batch.c: policy.appends_batches ---- */
+/* Does the handle append in batches from this text on? */
+bool batches_begin(struct mount *m, struct handle *h, const char *text, size_t len);
+/* Applies the finished part of what is staged, and answers the write of `count` bytes. */
+void batches_send(fuse_req_t req, struct handle *h, size_t count);
+/* The errno and the reason for an unfinished rest. */
+int batches_refuse_rest(const struct handle *h, char **ret_why);

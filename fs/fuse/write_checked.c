@@ -21,10 +21,8 @@ static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
     staging_undo(h->staging);
     value_refused(mount_of(req), h);
     bool appends = h->flags & O_APPEND && !h->fresh && staging_len(h->staging) > 0;
-    const struct policy *policy = mount_of(req)->policy;
-    const char *instead = policy->instead_of_append ? policy->instead_of_append(path) : NULL;
     if (appends)
-        refuse(req, EINVAL, path, "%s (%s)", why, instead ? instead : "to replace the value, use > instead of >>");
+        refuse(req, EINVAL, path, "%s (to replace the value, use > instead of >>)", why);
     else
         refuse(req, EINVAL, path, "%s", why);
 }

@@ -21,6 +21,8 @@ int lines_check(struct mount *m, struct handle *h, char **ret_why)
 
 int lines_check_last(struct mount *m, struct handle *h, char **ret_why)
 {
+    if (h->batches)
+        return batches_refuse_rest(h, ret_why);
     return check(m, h, h->appending ? 0 : h->checked, /* ended= */ true, ret_why);
 }
 
@@ -44,7 +46,7 @@ static size_t finished_line(const struct handle *h, size_t start, bool all)
     return newline ? (size_t)(newline + 1 - line) : 0;
 }
 
-static void keep_rest(struct handle *h, size_t start)
+void lines_keep_rest(struct handle *h, size_t start)
 {
     size_t rest = staging_len(h->staging) - start;
     g_autofree char *text = g_memdup2(staging_data(h->staging) + start, rest);
@@ -66,6 +68,7 @@ static void refused(struct edit *e, int err)
 {
     struct append *a = e->arg;
     bool first = a->taken == 0;
+    e->handle->refused_line = true;
     staging_truncate(e->handle->staging, first && a->answer == ANSWER_WRITE ? a->before : 0);
     answer_append(e, first ? err : 0, WRITE_REFUSED);
 }
@@ -96,7 +99,7 @@ static void append_next(struct edit *e)
     if (line == 0 && a->answer == ANSWER_FLUSH)
         line = staging_len(h->staging);
     if (line == 0) {
-        keep_rest(h, a->start);
+        lines_keep_rest(h, a->start);
         begin_last(e);
         return;
     }
@@ -142,10 +145,15 @@ void lines_append(fuse_req_t req, struct handle *h, const char *data, size_t len
     }
     size_t before = staging_len(h->staging);
     int rc = staging_write(h->staging, before, data + skip, len - skip);
-    if (rc < 0)
+    if (rc < 0) {
+        h->refused_line = true;
+        h->failed = h->batches ? -rc : 0;
         value_refuse_size(req, h, rc);
-    else
+    } else if (batches_begin(m, h, staging_data(h->staging), staging_len(h->staging))) {
+        batches_send(req, h, len);
+    } else {
         begin(req, h, (struct append){.answer = ANSWER_WRITE, .before = before, .len = len, .taken = skip});
+    }
 }
 
 /* The close of a duplicate looks like any other. So a last line that is none is not the end of it: the close fails, for

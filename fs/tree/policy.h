@@ -25,8 +25,8 @@ enum request_type {
     REQ_MKDIR,  /* make `path` with null data */
     REQ_CREATE, /* make `path` with `value` (never NULL; empty for an empty file) */
     REQ_SET,    /* new value of an existing `path`; `value` NULL: null data (`rm .data`) */
-    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.holds_writes), `value`, for an existing or new
-                   `path` */
+    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.holds_writes and appends_batches), `value`, for
+                   an existing or new `path` */
     REQ_UNLINK, /* rm of a file */
     REQ_RMDIR,
     REQ_RENAME, /* `path` to `new_path`; `replace`: the target may exist. `value` is set, and `path` NULL, for a private
@@ -137,8 +137,12 @@ struct policy {
     bool (*is_entity)(const char *path);
     /* Can the cluster hold no file of this name at present? NULL: never known. */
     bool (*is_impossible)(struct mirror *mirror, const char *path);
-    /* What to do instead of `>>`, where `>` would lose something. NULL, also as the function: use `>`. */
-    const char *(*instead_of_append)(const char *path);
+    /* Is this text, which is being appended, taken in batches, with all that follows it in the open file? Then what
+     * one write(2) finishes is one REQ_APPEND, an unfinished rest is never applied, and a failure is final. A node of
+     * another format than FORMAT_CONFIG is asked without a text. NULL: none is. */
+    bool (*appends_batches)(const char *path, const char *text, size_t len);
+    /* The length of the finished part of such a text. */
+    size_t (*finished_batch)(const char *path, const char *text, size_t len);
 
     /* ---- changes ---- */
     /* Can the data of `path` be written at all (`creates`: as a new node)? Asked before the first bytes of a value are

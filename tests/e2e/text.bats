@@ -167,7 +167,7 @@ brokers/1|my.plugin.list=[a,b]|would drop the [brackets]
 brokers/1|'log.retention.ms=5'|U+0027
 topics/t|cleanup.policy=[compact],retention.ms=5|another setting follows a comma
 topics/t|cleanup.policy=[]|would drop the [brackets]
-users/anna|SCRAM-SHA-256=[iterations=8192,password=sesame]|set passwords with that tool
+users/anna|SCRAM-SHA-256=[password=sesame],SCRAM-SHA-512=[password=sesame]|one setting per line
 LINES
     run -1 grep -r sesame "$M/config" "$M/.state/errors"
     while read -r line; do

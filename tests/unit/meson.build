@@ -54,7 +54,7 @@ rooms = {
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'review', 'runner',
         'throttle']],
-    'namespace': [namespace_dep, ['actions', 'live', 'placement', 'schema', 'topic_actions']],
+    'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
 }
 # functions that a test puts its own in front of
 wrapped = {

@@ -1,0 +1,185 @@
+# ACL lines, passwords and log levels, on a hosted cluster and on kafka:// in front of one.
+# shellcheck disable=SC2016 # held evaluates its script
+load ../lib/mount
+load ../lib/proxy
+load ../lib/held
+
+F=kafka-acl/Topic/t U=config/users/u/.data
+
+setup() {
+    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    H=$M PROXY=
+}
+teardown() {
+    local status=0
+    end_cluster || status=1
+    [ -z "$PROXY" ] || kill "$PROXY"
+    return $status
+}
+
+begin() {
+    start_kafkafs "$@"
+    cd "$M" || return
+    mkdir -p kafka-acl/Topic config/users/u
+}
+# The hosted cluster is then at $H.
+begin_bootstrap() {
+    H=$W/hosted P=$W/proxy
+    mkdir "$H"
+    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    M=$H topic t '{"0":[1]}'
+    M=$H settle
+    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
+    begin "$@"
+}
+
+# add FILE LINE...: with one write(2)
+add() { at_once "${@:2}" >>"$1"; }
+entries() { is "$(cut -d ' ' -f 2- "$H/.state/tables/acls" | sort | paste -sd '|')" "$1" entries; }
+# is_password BITS ITERATIONS PASSWORD
+is_password() {
+    python3 -I - "$H/$U" "$@" <<'PYTHON'
+import base64, hashlib, hmac, json, sys
+file, bits, iterations, password = sys.argv[1:]
+stored = dict(field.split('=', 1) for field in json.load(open(file))['config'][f'SCRAM-SHA-{bits}'].split(','))
+salted = hashlib.pbkdf2_hmac(f'sha{bits}', password.encode(), base64.b64decode(stored['salt']), int(iterations))
+assert stored['iterations'] == iterations
+assert base64.b64decode(stored['server_key']) == hmac.digest(salted, b'Server Key', f'sha{bits}')
+PYTHON
+}
+keeps_secret() {
+    settle
+    run -1 grep -rlsa hunter2 .state/{errors,events} config "$H/config" "$W/cluster" "$W/daemon.log" "$@"
+}
+
+acl_lines() {
+    refused "$ENOENT" add $F '-Allow Read * User:a'
+    refused "$EINVAL" add $F 'Allow Read * User:a' 'Allow Raed * User:b'
+    is "$(ls kafka-acl/Topic)" ''
+    add $F $'\xef\xbb\xbfAllow\tRead\t*\tUser:a\r' 'deny WRITE ::1 User:CN=B c,O=d'
+    acls 'User:} Allow' | gojq . | dd bs=7 status=none >>$F
+    local all='Allow Read * User:a|Allow Read * User:}|Deny Write ::1 User:CN=B c,O=d'
+    entries "$all"
+
+    refused "$ENOENT" add $F 'Allow Read * User:new' '-Allow Write * User:a'
+    reason 'has no entry "Allow Write * User:a"'
+    refused "$EINVAL" eval '{ echo Allow; echo "Allow Read * User:later"; } >>$F'
+    refused "$EINVAL" eval 'echo Allow Read * User:unquoted >>$F'
+    refused "$EINVAL" put_line $F 'Allow Read * User:replaced'
+    reason 'must be appended, with >>'
+    printf 'Allow Read * User:cut' >>$F
+    until_says '*has no newline*' tail -n 1 .state/errors
+    entries "$all"
+
+    {
+        echo '-Deny Write ::1 User:CN=B c,O=d'
+        at_once '-Allow Read * User:a' '-Allow Read * User:}'
+        echo 'Allow All * User:again'
+    } >>$F
+    entries 'Allow All * User:again'
+    add $F '-Allow All * User:again'
+    reason 'the last entry was removed'
+    [ ! -e $F ]
+    mkdir -p kafka-acl-extended/prefixed/Group
+    add kafka-acl-extended/prefixed/Group/g 'Allow Read * User:a'
+    is "$(<"$H/.state/tables/acls")" 'kafka-acl-extended/prefixed/Group/g Allow Read * User:a'
+}
+
+passwords() {
+    local line='SCRAM-SHA-512=[password=hunter2]' file before
+    add $U "$line" producer_byte_rate=5 $'SCRAM-SHA-256 = [iterations=5000,password=hunter2 ,="]]\r'
+    is_password 512 4096 hunter2
+    is_password 256 5000 'hunter2 ,="]'
+    before=$(<"$H/$U")
+    refused "$EINVAL" add $U producer_byte_rate=6 "$line" bad
+    refused "$EINVAL" eval '{ echo bad; echo "$line"; } >>$U'
+    refused "$EINVAL" eval '{ echo "${line/512/1}"; echo producer_byte_rate=6; } >>$U'
+    printf %s "$line" >>$U
+    until_says '*has no newline*' tail -n 1 .state/errors
+    printf %s "$line" >$U
+    is "$(<"$H/$U")" "$before"
+    for file in config/{topics/t,brokers/1,clients/u,users/u/data} $F admin/reassign_partitions; do
+        run ! add $file "$line"
+    done
+    add $U SCRAM-SHA-256=
+    is "$(field "$H/$U" '.config | keys')" SCRAM-SHA-512,producer_byte_rate
+}
+
+@test "a hosted cluster takes ACL lines and passwords, and refuses log levels" {
+    begin
+    acl_lines
+    passwords
+    keeps_secret
+
+    refused "$EINVAL" add config/brokers/1 kafka.controller=DEBUG
+    reason '--entity-type broker-loggers --entity-name 1 --add-config kafka.controller=DEBUG'
+    refused "$EINVAL" put_line 'config/brokers/<default>' root=WARN
+    put_line config/brokers/1 '{"version":1,"config":{"root":"WARN"}}'
+    grep -q 'broker-loggers --entity-name 1 --add-config root=WARN' .state/errors
+    add config/brokers/1 root=
+    is "$(field config/brokers/1 .config)" '{}'
+
+    # a first document is stored as it is, and a broken one is not overwritten
+    acls 'User:a Allow' | gojq . | tee "$W/pretty" >>$F
+    cmp $F "$W/pretty"
+    cd /
+    stop_kafkafs
+    begin -o raw
+    put_line $F '{"version":1,"acls":['
+    cd /
+    stop_kafkafs
+    begin
+    refused "$EINVAL" add $F 'Allow Read * User:b'
+    reason 'replace the whole value'
+}
+
+@test "kafka:// takes ACL lines and passwords, with undo" {
+    begin_bootstrap -o write,refresh=0
+    acl_lines
+    passwords
+    keeps_secret .state/undo
+    grep -q '^# not undone: the old value of SCRAM-SHA-256 is secret' .state/undo
+
+    # a line does not rest on what the mount has seen
+    add $F 'Allow Read * User:a'
+    add "$H/$F" 'Allow Read * User:other'
+    add $F 'Allow Read * User:b'
+    sh .state/undo
+    is "$(field "$H/$F" '[.acls[].principal]')" User:a,User:other
+    add $F "Deny Read * User:it's"
+    eval "$(sed -n '$s/.*what undoes it: //p' <(grep 'what undoes it' .state/events))"
+    is "$(field "$H/$F" '[.acls[].principal]')" User:a,User:other
+}
+
+@test "-o confirm holds what takes access away" {
+    begin -o confirm
+    held '*locks all other users out*' 'add $F "Allow Read * User:a"'
+    [ ! -e $F ]
+    confirm "$ID"
+    add $F 'Allow Read * User:b'
+    held '*User:a loses Read from any host; covers 1 line*' 'add $F "-Allow Read * User:a"'
+    refused "$ENOENT" add $F '-Allow Read * User:typo'
+    holds
+    held '*User:a loses Read*User:c is denied All*' 'add $F "-Allow Read * User:a" "Deny All * User:c"'
+    confirm "$ID"
+    entries 'Allow Read * User:b|Deny All * User:c'
+
+    local first
+    add $U 'SCRAM-SHA-512=[password=hunter2-old]'
+    held '*user u loses its credential SCRAM-SHA-512 for a new one*' 'add $U "SCRAM-SHA-512=[password=hunter2-typo]"'
+    first=$ID
+    held '*' 'add $U "SCRAM-SHA-512=[password=hunter2-typo]"'
+    holds "$first"
+    held '*' 'add $U "SCRAM-SHA-512=[password=hunter2-new]"'
+    [ "$ID" != "$first" ]
+    holds "$ID"
+    keeps_secret .state/{held,undo}
+    is_password 512 4096 hunter2-old
+    confirm "$ID"
+    is_password 512 4096 hunter2-new
+    held '*user u loses its credential SCRAM-SHA-512; *' 'add $U SCRAM-SHA-512='
+
+    echo 'SCRAM-SHA-512=[password=hunter2]' >notes # a file that Kafka does not read keeps any text
+    rm notes
+    run -1 grep hunter2 .state/{events,undo}
+}
