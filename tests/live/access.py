@@ -1,6 +1,6 @@
 """Users, quotas and ACLs."""
 import jvm
-from story import find, printed_command, story, story_on, write_acls, write_json
+from story import equal, find, printed_command, story, story_on, write_acls, write_json
 
 
 def can_log_in(c, user):
@@ -107,3 +107,42 @@ def users_and_acl_files_cannot_be_removed_even_with_noguard(c):
         c.refused('rm -r config/users/cleo', 'EPERM')
         c.refused('rm kafka-acl/Topic/cloned', 'EPERM', 'kafka-acls')
     can_log_in(c, 'cleo')
+
+
+def logs_in_with(c, user, password, expected):
+    for broker in c.brokers if 'real' in c.traits else ():
+        c.shows(f'login {user} {password} {c.address(broker, "SASL_PLAINTEXT")}', expected)
+
+
+@story
+def a_password_line_replaces_the_password(c):
+    file, wrong = 'config/users/dora%40corp/.data', 'error SaslAuthenticationException'
+    old, new = 'hunter2-old', 'hunter2,=]\u00e4'
+    c.sh(f"mkdir config/users/dora%40corp; echo 'SCRAM-SHA-256=[password={old}]' >> {file}")
+    logs_in_with(c, 'dora@corp', old, 'none')
+    lines = f'SCRAM-SHA-256=[password={new}]\nSCRAM-SHA-512=[iterations=8192,password={new}]'
+    equal(c.warning(f"cat <<< '{lines}' >> {file}"), '')
+    c.shows('scram dora@corp', 'SCRAM-SHA-256 SCRAM-SHA-512')
+    logs_in_with(c, 'dora@corp', new, 'none')
+    logs_in_with(c, 'dora@corp', old, wrong)
+    c.refused(f"echo 'SCRAM-SHA-256=[password={old}]' >> config/topics/cloned", 'EINVAL', 'looks like a password')
+    equal(c.attempt(f'grep -rl hunter2 .state/errors .state/events .state/undo {file} "{c.dir}/kafkafs.log"'), (1, ''))
+    c.sh(f"printf 'SCRAM-SHA-%s=\\n' 256 512 >> {file}")
+    c.shows('scram dora@corp', 'none')
+
+
+@story
+def an_acl_line_changes_what_a_client_may_see(c):
+    file = 'kafka-acl/Topic/by_line'
+    c.topic('by_line')
+    c.given('set-password liner secret')
+    c.sh(f"echo 'Allow Read * User:liner' >> {file}")
+    c.login('liner', 'by_line')
+    c.sh(f"echo 'Deny All * User:liner' >> {file}")
+    c.login('liner', 'none')
+    c.refused(f"echo '-Deny Read * User:liner' >> {file}", 'ENOENT', 'has no entry')
+    c.sh(f"echo '-Deny All * User:liner' >> {file}")
+    c.login('liner', 'by_line')
+    c.sh(f"echo '-Allow Read * User:liner' >> {file}")
+    c.shows('acls by_line', 'none')
+    c.login('liner', 'none')
