@@ -17,8 +17,6 @@ void plan_state_write(const struct actions *a, const struct request *r, struct p
     if (text && strlen(text->data) != text->len)
         plan_refuse_with(ret, EINVAL,
                 written_text_why_refused(r->value->data, r->value->len) ?: g_strdup("the text has a NUL byte"));
-    else if (text && strspn(text->data, " \t\n") == text->len)
-        ret->type = PLAN_NOTHING;
     else
         state_plan(a->state, &a->admin, &clean, ret);
 }

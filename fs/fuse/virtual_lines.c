@@ -55,9 +55,21 @@ static size_t finished_lines(const struct staging *s, size_t added)
     return 0;
 }
 
+/* A blank first write is judged, because `echo "$UNSET"` makes one. */
+static bool is_trailing_blank(const struct handle *h, const char *data, size_t len)
+{
+    while (len > 0 && g_ascii_isspace(data[len - 1]))
+        len--;
+    return len == 0 && h->staging && staging_len(h->staging) == 0;
+}
+
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len)
 {
     struct mount *m = mount_of(req);
+    if (is_trailing_blank(h, data, len)) {
+        fuse_reply_write(req, len);
+        return;
+    }
     if (!h->staging)
         h->staging = staging_new(&m->budget, MAX_TEXT_MIB << 20);
     h->written_by = fuse_req_ctx(req)->pid;

@@ -59,7 +59,8 @@ sent() { grep -cx "$1" "$P/requests" || true; }
     hosted
     is "$(cat .state/admin/throttle)" none
     throttle 50M
-    for wrong in 0 50m 50Mi 1.5G; do refused "$EINVAL" throttle $wrong; done
+    for wrong in 0 50m 50Mi 1.5G ''; do refused "$EINVAL" throttle "$wrong"; done
+    { echo 50M && echo; } >.state/admin/throttle
     is "$(cat .state/admin/throttle)" 50M
     move 0 3
     throttled 50000000
