@@ -72,3 +72,12 @@ END
     confirm "$ID"
     is "$(topics)" 3
 }
+
+@test "a batch that needs more than 10,000 metadata records is split" {
+    start_kafkafs -o confirm=all,refresh=0
+    cd "$M"
+    held '*' "create '\"a\":{\"partitions\":4999},\"b\":{\"partitions\":4999}'"
+    is "$(grep -cx CreateTopics "$P/requests")" 1
+    held '*' "create '\"c\":{\"partitions\":4999},\"d\":{\"partitions\":5000}'"
+    is "$(grep -cx CreateTopics "$P/requests")" 3
+}

@@ -104,6 +104,7 @@ public final class Judge {
                     "auto.offset.reset=latest"));
             case "committed" -> committed(name);
             case "join" -> join(name, words.pop(), words.pop(), words.pop());
+            case "share" -> share(name, words.pop());
             case "leave" -> members.remove(name + " " + words.pop()).leave();
             case "members" -> members(name);
             case "size" -> size(name);
@@ -448,6 +449,17 @@ public final class Judge {
         thread.setDaemon(true);
         thread.start();
         members.put(group + " " + client, new Member(consumer, thread));
+        return null;
+    }
+
+    /** share GROUP TOPIC: joins a share group, and stays. It uses reflection, because older clients lack the class. */
+    private Void share(String group, String topic) throws Exception {
+        var type = Class.forName("org.apache.kafka.clients.consumer.KafkaShareConsumer");
+        var strings = StringDeserializer.class.getName();
+        var consumer = type.getConstructor(Map.class)
+                .newInstance(settings("group.id=" + group, "key.deserializer=" + strings, "value.deserializer=" + strings));
+        type.getMethod("subscribe", Collection.class).invoke(consumer, List.of(topic));
+        type.getMethod("poll", Duration.class).invoke(consumer, Duration.ofMillis(100));
         return null;
     }
 

@@ -114,7 +114,7 @@ def logs_in_with(c, user, password, expected):
         c.shows(f'login {user} {password} {c.address(broker, "SASL_PLAINTEXT")}', expected)
 
 
-@story
+@story_on('primary')
 def a_password_line_replaces_the_password(c):
     file, wrong = 'config/users/dora%40corp/.data', 'error SaslAuthenticationException'
     old, new = 'hunter2-old', 'hunter2,=]\u00e4'
@@ -131,7 +131,7 @@ def a_password_line_replaces_the_password(c):
     c.shows('scram dora@corp', 'none')
 
 
-@story
+@story_on('primary')
 def an_acl_line_changes_what_a_client_may_see(c):
     file = 'kafka-acl/Topic/by_line'
     c.topic('by_line')

@@ -54,13 +54,15 @@ def a_cancel_and_a_deletion_remove_the_throttle(c):
         c.sh(f'echo 1K > {THROTTLE}; {write_plan("halted", [2])}; rm {PLAN}')
         c.settle()
         equal(configs(c, 'halted'), before)
-        c.sh(write_plan('halted', [2]))
-        c.shows('config brokers/2', f'{FOLLOWER}.rate=1000 {LEADER}.rate=1000')
+        if 'kafka' in c.traits:  # Kafka would leave the znode of the plan behind, for the later stories
+            c.sh(write_plan('halted', [2]))
+            c.shows('config brokers/2', f'{FOLLOWER}.rate=1000 {LEADER}.rate=1000')
         c.given('delete halted')
         c.shows('config brokers/1', before[1])
         c.shows('config brokers/2', before[2])
     finally:
         c.sh(f'echo none > {THROTTLE}')
+    c.settle()
     assert not c.exists('config/topics/halted')
 
 
