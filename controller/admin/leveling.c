@@ -27,6 +27,7 @@ struct leveling {
     struct replica_map *map;
     struct leveling_rules rules;
     uint32_t n, words, sample;
+    bool rough; /* a move does not widen the reach of its partition's other brokers */
     struct holder *holders;
     word *usable, *targets, *unseen; /* the last two are scratch space, like the next two */
     uint32_t *queue, *previous;
@@ -115,6 +116,13 @@ static void extend_reach(struct leveling *v, const struct map_partition *p, uint
         v->holders[from].reach[w] |= ret_targets[w];
 }
 
+static void measure_reach(struct leveling *v, uint32_t from)
+{
+    memset(v->holders[from].reach, 0, v->words * sizeof(word));
+    for (uint32_t i = 0; i < load(v, from); i++)
+        extend_reach(v, unit_at(v, from, i)->partition, from, unit_at(v, from, i)->targets);
+}
+
 /* At a random place, with a seed that is always the same. */
 static void add_unit(struct leveling *v, struct map_partition *p, uint32_t broker)
 {
@@ -166,12 +174,9 @@ static uint32_t pick(struct leveling *v, uint32_t from, uint32_t to)
             best = h->cursor;
         }
     }
-    if (best != NOBODY)
-        return best;
-    memset(h->reach, 0, v->words * sizeof(word));
-    for (uint32_t i = 0; i < n; i++)
-        extend_reach(v, unit_at(v, from, i)->partition, from, unit_at(v, from, i)->targets);
-    return NOBODY;
+    if (best == NOBODY)
+        measure_reach(v, from);
+    return best;
 }
 
 /* It changes the places of the units of both brokers. */
@@ -182,7 +187,7 @@ static void move(struct leveling *v, uint32_t from, uint32_t place, uint32_t to)
     count_for_topic(v, p, from, -1);
     map_put(v->map, p, map_position(p, from), to);
     add_unit(v, p, to);
-    for (uint32_t k = 0; k < p->n; k++)
+    for (uint32_t k = 0; !v->rough && k < p->n; k++)
         if (p->on[k] != to && is_unit(v, p, k))
             extend_reach(v, p, p->on[k], v->targets);
 }
@@ -300,6 +305,12 @@ static void leveling_clear(struct leveling *v)
 void level_out(struct replica_map *map, struct leveling_rules rules)
 {
     AUTO_LEVELING v = leveling_new(map, rules);
+    /* Each single unit that a move frees would cost a search of its broker, so most moves are made without them. */
+    v.rough = true;
+    relieve_all(&v, /* chains= */ false);
+    v.rough = false;
+    for (uint32_t b = 0; b < v.n; b++)
+        measure_reach(&v, b);
     while (relieve_all(&v, /* chains= */ false) || relieve_all(&v, /* chains= */ true))
         ;
 }
