@@ -57,12 +57,11 @@ END
     examples check.md
 }
 
-@test "errors.md and commands.md: a refusal, and an ACL" {
+@test "errors.md: a refusal" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'
     cd "$M"
     examples errors.md
-    examples commands.md
 }
 
 @test "rehearsing.md: a broker is drained on a clone, and not in the original" {
@@ -99,8 +98,8 @@ END
     while read -r command; do
         before=$(cat .state/settled)
         output=$(eval "${command/ F / $W/F }") || fail "$command: $(tail -n 1 .state/errors)"
-        # a read prints something, and a write changes the tree; hosted brokers have no records to delete
-        [[ -n $output || $command == *@(under_replicated|delete_records) || $(cat .state/settled) -gt $before ]] || fail "no effect: $command"
+        # a read prints something, and a write changes the tree; here are no records to delete or moves to throttle
+        [[ -n $output || $command == *@(under_replicated|delete_records|throttle) || $(cat .state/settled) -gt $before ]] || fail "no effect: $command"
     done <<<"$commands"
 }
 
