@@ -38,7 +38,7 @@ static void read_brokers(struct replica_map *map)
     for (guint i = 0; i < readable->len; i++) {
         const struct placement_broker *told = &g_array_index(readable, struct placement_broker, i);
         uint32_t index = map_index(map, told->id);
-        if (index == NOBODY) /* it has only just registered */
+        if (index >= map->n_up) /* it has only just registered */
             continue;
         struct map_broker *b = &map->brokers[index];
         b->usable = !lookup_is_cordoned(d->tree, b->id);

@@ -42,7 +42,7 @@ int map_read(struct replica_map *map, struct draft *d, struct map_scope scope);
 void map_clear(struct replica_map *map);
 #define AUTO_MAP __attribute__((cleanup(map_clear))) struct replica_map
 #define FOREACH_PLACED(p, map)                                                                                         \
-    for (struct map_partition *p = (map)->partitions; p && p < (map)->partitions + (map)->n_partitions; p++)
+    for (struct map_partition * (p) = (map)->partitions; (p) && (p) < (map)->partitions + (map)->n_partitions; (p)++)
 
 /* NOBODY: it is neither registered nor holds a replica. */
 uint32_t map_index(const struct replica_map *map, int32_t id);

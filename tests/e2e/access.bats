@@ -99,7 +99,7 @@ passwords() {
     printf %s "$line" >$U
     is "$(<"$H/$U")" "$before"
     for file in config/{topics/t,brokers/1,clients/u,users/u/data} $F admin/reassign_partitions; do
-        run ! add $file "$line"
+        run ! add "$file" "$line"
     done
     add $U SCRAM-SHA-256=
     is "$(field "$H/$U" '.config | keys')" SCRAM-SHA-512,producer_byte_rate

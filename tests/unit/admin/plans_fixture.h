@@ -21,9 +21,9 @@ struct cluster {
     struct partition partitions[MAX_PARTITIONS]; /* those of a topic are adjacent */
 };
 
-#define EACH_BROKER(b, c) for (int b = 0; b < (c)->n_brokers; b++)
+#define EACH_BROKER(b, c) for (int(b) = 0; (b) < (c)->n_brokers; (b)++)
 #define EACH_PARTITION(p, c)                                                                                           \
-    for (typeof(&(c)->partitions[0]) p = (c)->partitions; p < (c)->partitions + (c)->n_partitions; p++)
+    for (typeof (&(c)->partitions[0])(p) = (c)->partitions; (p) < (c)->partitions + (c)->n_partitions; (p)++)
 
 static unsigned set_of(const struct partition *p)
 {
