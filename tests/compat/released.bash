@@ -104,7 +104,7 @@ publish_cluster() {
 # and M are for a kafka:// mount.
 # shellcheck disable=SC2034 # the tests read H
 proxy_cluster() {
-    start_proxy "$W/proxy" "$(field "$M/brokers/ids/1" .port)"
+    H=$M start_proxy
     HOSTED=$DAEMON DAEMON='' H=$M M=$W/live
     mkdir "$M"
 }

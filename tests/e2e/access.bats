@@ -8,13 +8,7 @@ F=kafka-acl/Topic/t U=config/users/u/.data
 
 setup() {
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
-    H=$M PROXY=
-}
-teardown() {
-    local status=0
-    end_cluster || status=1
-    [ -z "$PROXY" ] || kill "$PROXY"
-    return $status
+    H=$M
 }
 
 begin() {
@@ -24,12 +18,10 @@ begin() {
 }
 # The hosted cluster is then at $H.
 begin_bootstrap() {
-    H=$W/hosted P=$W/proxy
-    mkdir "$H"
-    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    start_hosted -o notify
     M=$H topic t '{"0":[1]}'
     M=$H settle
-    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
+    start_proxy
     begin "$@"
 }
 

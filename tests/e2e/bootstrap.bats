@@ -7,18 +7,10 @@ ENOTSUP='Operation not supported' ETIMEDOUT='Connection timed out'
 
 setup() {
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
-    H=$W/hosted P=$W/proxy
-    mkdir "$H"
-    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    start_hosted -o notify
     M=$H topic orders '{"0":[1,2],"1":[3,1]}'
     other 'echo retention.ms=1000 >config/topics/orders'
-    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
-}
-teardown() {
-    local status=0
-    end_cluster || status=1
-    kill "$PROXY"
-    return $status
+    start_proxy
 }
 
 writable() {

@@ -6,20 +6,12 @@ load ../lib/held
 
 setup() {
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
-    H=$W/hosted P=$W/proxy
-    mkdir "$H"
-    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    start_hosted -o notify
     M=$H topic t '{"0":[1,2]}'
     M=$H topic u '{"0":[1,2]}'
     echo cleanup.policy=compact >"$H/config/topics/u"
     M=$H settle
-    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
-}
-teardown() {
-    local status=0
-    end_cluster || status=1
-    kill "$PROXY"
-    return $status
+    start_proxy
 }
 
 begin() {

@@ -7,18 +7,10 @@ FILE=.state/admin/create_topics
 
 setup() {
     new_cluster
-    H=$W/hosted P=$W/proxy
-    mkdir "$H"
-    "$KAFKAFS" "$C" "$H" 3>&- 4>&-
+    start_hosted
     M=$H topic old.one '{"0":[1]}'
     cat "$H/.state/settled"
-    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
-}
-teardown() {
-    local status=0
-    end_cluster || status=1
-    kill "$PROXY"
-    return $status
+    start_proxy
 }
 create() { echo "{\"version\":1,\"topics\":{$1}}" >$FILE; }
 topics() { find "$H/brokers/topics" -mindepth 1 -maxdepth 1 | wc -l; }

@@ -5,13 +5,7 @@ load ../lib/ensemble
 
 setup() {
     new_cluster
-    PLANS=$M/.state/plans PROXY='' ENSEMBLE_PID=''
-}
-teardown() {
-    local status=0 pid
-    end_cluster || status=1
-    for pid in $PROXY $ENSEMBLE_PID; do kill "$pid"; done
-    return $status
+    PLANS=$M/.state/plans
 }
 
 # apply PLAN [FILE]
@@ -23,11 +17,8 @@ planned() { field "$PLANS/$1" '[.partitions[] | "\(.topic)-\(.partition):\(.repl
 # counts T INDEX: for each broker that has any, its replicas (no INDEX) or its preferred leaders (0).
 counts() { field "$M/brokers/topics/$1/.data" "[.partitions[][${2-}]] | group_by(.) | map(length)"; }
 
-# The hosted cluster is at H, and M is left for another mount of it.
 host() {
-    H=$W/hosted
-    mkdir "$H"
-    "$KAFKAFS" "$C" "$H" 3>&- 4>&-
+    start_hosted
     M=$H topic t '{"0":[1,2],"1":[1,2]}'
     M=$H settle
 }
@@ -110,7 +101,7 @@ host() {
 
 @test "kafka:// reads the cluster anew, and needs to know that no topic is hidden" {
     host
-    start_proxy "$W/proxy" "$(field "$H/brokers/ids/1" .port)"
+    start_proxy
     start_kafkafs -o refresh=0
     is "$(planned preferred_leaders) $(planned replicas/t/1)" ' t-0:1,t-1:1'
     M=$H kill_broker 1

@@ -7,13 +7,7 @@ LEADER=leader.replication.throttled FOLLOWER=follower.replication.throttled
 
 setup() {
     new_cluster
-    H=$M P=$W/proxy PROXY=
-}
-teardown() {
-    local status=0
-    end_cluster || status=1
-    [ -z "$PROXY" ] || kill "$PROXY"
-    return $status
+    H=$M
 }
 
 populate() {
@@ -28,11 +22,9 @@ hosted() {
     populate
 }
 bootstrap() {
-    H=$W/hosted
-    mkdir "$H"
-    "$KAFKAFS" -o notify "$C" "$H" 3>&- 4>&-
+    start_hosted -o notify
     populate
-    start_proxy "$P" "$(field "$H/brokers/ids/1" .port)"
+    start_proxy
     start_kafkafs -o write,refresh=0
     cd "$M" || return
 }
