@@ -280,7 +280,7 @@ static int mount_source(const struct options *o)
         rc = daemon_begin();
     if (rc == 0) {
         signals_block();
-        rc = guardian_begin();
+        rc = guardian_begin(g_ptr_array_find_with_equal_func(o->fuse_options, "auto_unmount", g_str_equal, NULL));
     }
     if (rc == 0)
         rc = log_begin(!o->foreground);

@@ -16,6 +16,7 @@
 
 /* How long a daemon that is ending may take to close its files before it counts as stuck. */
 #define GRACE_MS 50
+#define FUSERMOUNT_MS 200
 
 static pid_t guardian;
 static int to_guardian = -1; /* a pipe; carries one line: minor number, blank, mount point */
@@ -47,19 +48,32 @@ static void abort_by_force(const char *mountpoint)
     close(fd);
 }
 
-static void abort_connection(int from_daemon)
+/* fusermount3 unmounts only if it cannot open the root, which the kernel often can without the daemon. It gets the
+ * first turn, because two unmounts at once could remove a mount below. */
+static void unmount(const char *minor, const char *mountpoint)
+{
+    g_usleep(FUSERMOUNT_MS * 1000L);
+    g_autofree char *now = mounted_minor(mountpoint), *why = NULL;
+    if (g_strcmp0(now, minor) == 0)
+        (void)mountpoint_detach_dead(mountpoint, &why);
+}
+
+static void clean_up(int daemon, int from_daemon, bool unmounts)
 {
     char line[PATH_MAX + 32];
-    ssize_t n = read(from_daemon, line, sizeof line - 1);
+    bool stuck = !ended(daemon, GRACE_MS);
+    ssize_t n = stuck || unmounts ? read(from_daemon, line, sizeof line - 1) : 0;
     if (n <= 0)
-        return; /* it never mounted */
+        return; /* or it never mounted */
     line[n] = '\0';
     char *blank = strchr(line, ' ');
     if (!blank)
         return;
     *blank = '\0';
-    if (!abort_by_control(line))
+    if (stuck && !abort_by_control(line))
         abort_by_force(blank + 1);
+    if (unmounts)
+        unmount(line, blank + 1);
 }
 
 static void keep_nothing_open(int except)
@@ -73,7 +87,7 @@ static void keep_nothing_open(int except)
 }
 
 /* `death`: the signal that says so, blocked since before the fork. */
-static void guard(pid_t daemon_pid, int from_daemon, const sigset_t *death)
+static void guard(pid_t daemon_pid, int from_daemon, const sigset_t *death, bool unmounts)
 {
     siginfo_t info;
     setsid(); /* not in the way of a kill of the daemon's process group */
@@ -86,12 +100,11 @@ static void guard(pid_t daemon_pid, int from_daemon, const sigset_t *death)
      * stuck thread stays our parent. */
     while (getppid() == daemon_pid && (sigwaitinfo(death, &info) < 0 || info.si_pid != daemon_pid))
         ;
-    if (!ended(daemon, GRACE_MS))
-        abort_connection(3);
+    clean_up(daemon, 3, unmounts);
     _exit(0);
 }
 
-int guardian_begin(void)
+int guardian_begin(bool unmounts)
 {
     int fds[2];
     pid_t self = getpid();
@@ -103,7 +116,7 @@ int guardian_begin(void)
     pthread_sigmask(SIG_BLOCK, &death, &before);
     pid_t pid = fork();
     if (pid == 0)
-        guard(self, fds[0], &death);
+        guard(self, fds[0], &death, unmounts);
     int rc = pid < 0 ? -errno : 0;
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     close(fds[0]);

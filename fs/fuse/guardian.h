@@ -6,9 +6,11 @@
  * would wait for ever. The guardian is told by the kernel when the daemon's main thread dies (PR_SET_PDEATHSIG), and
  * aborts the connection of a daemon that does not end by itself.
  */
+#include <stdbool.h>
 
-/* Starts it. Main thread, while there is no other, and before the tree takes memory. 0 or -errno. */
-int guardian_begin(void);
+/* Starts it. Main thread, while there is no other, and before the tree takes memory. 0 or -errno. `unmounts`: it also
+ * detaches the mount of a daemon that has died (-o auto_unmount). */
+int guardian_begin(bool unmounts);
 /* Tells it which mount it is about: the one on top of `mountpoint` (absolute). 0 or -errno: -ENOENT (no kafkafs is
  * mounted there), -EPIPE (the guardian has died; SIGPIPE must be ignored). Once. */
 int guardian_watch(const char *mountpoint);

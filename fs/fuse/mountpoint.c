@@ -138,7 +138,7 @@ static int detach(const char *mountpoint)
     return waitpid(pid, &status, 0) == pid && status == 0 ? 0 : -EPERM;
 }
 
-static int detach_dead(const char *mountpoint, char **ret_why)
+int mountpoint_detach_dead(const char *mountpoint, char **ret_why)
 {
     for (;;) {
         g_autofree char *minor = mounted_minor(mountpoint);
@@ -190,6 +190,6 @@ char *mountpoint_resolve(const char *path)
 
 int mountpoint_prepare(const char *mountpoint, char **ret_why)
 {
-    int rc = detach_dead(mountpoint, ret_why);
+    int rc = mountpoint_detach_dead(mountpoint, ret_why);
     return rc < 0 ? rc : check_directory(mountpoint, ret_why);
 }

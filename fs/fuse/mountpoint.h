@@ -7,6 +7,8 @@ char *mountpoint_resolve(const char *path);
 /* Detaches dead kafkafs mounts from `mountpoint` (absolute, without links). 0, or -errno with one line: a live one is
  * in the way, it is no directory, it is not empty. */
 int mountpoint_prepare(const char *mountpoint, char **ret_why);
+/* Only the first part of that. */
+int mountpoint_detach_dead(const char *mountpoint, char **ret_why);
 /* Where this source (absolute) is mounted, as the mount table says, or NULL. To be freed. */
 char *mounted_at(const char *source);
 /* The minor device number of the kafkafs mount on top of `mountpoint`, as text (FUSE's connection number), or NULL. To

@@ -112,6 +112,19 @@ load ../lib/mount
     umount "$M"
 }
 
+@test "-o auto_unmount removes the mount of a killed daemon, also while the kernel has its root cached" {
+    local options g
+    for options in rw auto_unmount; do
+        [ -z "$DAEMON" ] || stop_kafkafs
+        start_kafkafs -o "$options"
+        g=$(pgrep -P "$DAEMON" -x kafkafs-guard)
+        ls -la "$M"
+        kill_kafkafs
+        until_says '' pgrep -r R,S,D -s "$g"
+        is "$(grep -c " $M " /proc/self/mountinfo)" "$([ $options = rw ] && echo 1 || echo 0)" "mounts left by -o $options"
+    done
+}
+
 @test "the guardian: one process, gone with the daemon however that ends, and the daemon does without it" {
     guardian() { pgrep -P "$DAEMON" -x kafkafs-guard; }
     g=$(guardian)

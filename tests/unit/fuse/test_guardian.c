@@ -123,7 +123,7 @@ static void end_daemon(pid_t pid)
 static void live_until_stuck(int report)
 {
     pthread_t other;
-    int rc = guardian_begin();
+    int rc = guardian_begin(false);
     if (rc == 0 && !mount_here())
         rc = 1; /* not to be tested here */
     else if (rc == 0)
@@ -174,7 +174,7 @@ static void main_thread_dies(int unused)
 
 static void live_in_order(int report)
 {
-    if (guardian_begin() == 0) {
+    if (guardian_begin(false) == 0) {
         guardian_end();
         guardian_end(); /* nothing */
     }
@@ -192,7 +192,7 @@ static void live_with_a_lock(int report)
 {
     g_autofree char *path = g_strconcat(dir, ".lock", NULL);
     int fd = open(path, O_RDWR | O_CREAT, 0600); /* without O_CLOEXEC */
-    int rc = flock(fd, LOCK_EX) < 0 ? -errno : guardian_begin();
+    int rc = flock(fd, LOCK_EX) < 0 ? -errno : guardian_begin(false);
     say(report, rc);
     wait_for_ever(NULL);
 }
@@ -232,7 +232,7 @@ static void test_keeps_nothing_open(void **state)
 static void live_without_guardian(int report)
 {
     siginfo_t info;
-    int rc = guardian_begin();
+    int rc = guardian_begin(false);
     g_autofree char *children = g_strdup_printf("/proc/%d/task/%d/children", getpid(), getpid()), *text = NULL;
     if (rc == 0 && !mount_here())
         rc = 1;
@@ -257,7 +257,7 @@ static void test_killed_alone(void **state)
 
 static void live_without_mount(int report)
 {
-    int rc = guardian_begin();
+    int rc = guardian_begin(false);
     say(report, rc == 0 ? guardian_watch(dir) : rc);
     guardian_end();
 }
