@@ -12,8 +12,8 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    bench, package         each benchmark at a tiny size; the Debian package'
 
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
-ASAN_E2E=(addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain brokers create delete delete_waits disks files values writing state raw mount dump saved)
-TSAN_E2E=(addresses bootstrap confirm ensemble remote undo brokers events create delete writing)
+ASAN_E2E=(addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved)
+TSAN_E2E=(addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing)
 
 # scaled SHORT LONG: the one for this run.
 scaled() {
