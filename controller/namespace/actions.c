@@ -285,25 +285,8 @@ static void plan_appended_acls(const struct actions *a, const struct request *r,
     ret->plan_again = true;
 }
 
-/* Such as one for config/users/U/data, without the dot. config_text.h judges configs. */
-static bool refuse_password(const struct actions *a, const struct request *r, struct plan *ret)
+static void plan_text(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (kafka_format(NULL, r->path) == FORMAT_CONFIG || !schema_is_kafkas(r->path) ||
-            !password_is_in(r->value->data, r->value->len))
-        return false;
-    g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path);
-    char *why = NULL;
-    if (stored && password_is_in(stored->data, stored->len))
-        return false;
-    int err = password_refuse(&why);
-    plan_refuse_with(ret, err, why);
-    return true;
-}
-
-static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
-{
-    if (refuse_password(a, r, ret))
-        return;
     if (kafka_format(NULL, r->path) == FORMAT_OPAQUE) {
         plan_clean_write(a, r, ret);
         return;
@@ -323,6 +306,22 @@ static void plan_write(const struct actions *a, const struct request *r, struct 
     if (better) {
         g_free(ret->reason);
         ret->reason = better;
+    }
+}
+
+/* A password can miss its file, as in config/users/U/data. config_text.h judges configs. */
+static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    plan_text(a, r, ret);
+    if (kafka_format(NULL, r->path) == FORMAT_CONFIG || !schema_is_kafkas(r->path) ||
+            !password_is_in(r->value->data, r->value->len))
+        return;
+    if (ret->type == PLAN_TXN) {
+        plan_warn(ret,
+                "this looks like a password, and is stored in clear text. A user's file is config/users/NAME/.data");
+    } else if (ret->type == PLAN_REFUSE && ret->err == EINVAL) { /* the reason could quote it */
+        g_clear_pointer(&ret->reason, g_free);
+        password_refuse(&ret->reason);
     }
 }
 

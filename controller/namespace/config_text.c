@@ -83,10 +83,13 @@ static bool has_password(const char *key, const char *value)
 /* Refuses what is meant for another file or tool. */
 static int check_meaning(const struct target *t, const char *key, const char *value, char **ret_why)
 {
+    if (t->entity.kind == ENTITY_BROKER) { /* any other key may be a plugin's, and counts as a secret */
+        *ret_why = log_level_advice(&t->entity, key, value);
+        return *ret_why ? EINVAL : 0;
+    }
     if (has_password(key, value) || (password_key_begins(key, strlen(key)) && !config_entity_def(&t->entity, key)))
         return password_refuse(ret_why);
-    *ret_why = log_level_advice(&t->entity, key, value);
-    return *ret_why ? EINVAL : 0;
+    return 0;
 }
 
 /* May shorten `value`. */
@@ -170,7 +173,7 @@ static int split_line(const char *text, size_t len, bool ended, bool quote, stru
         end = bad;
     }
     g_autofree char *key = trimmed(text, equals ? equals : end);
-    bool is_word = strspn(key, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_") == strlen(key);
+    bool is_word = strspn(key, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.") == strlen(key);
     if (!is_word && password_key_begins(key, strlen(key))) /* the password may be in what looks like the key */
         return password_refuse(ret_why);
     if (!equals && (ended || !is_key(key)))
@@ -315,7 +318,7 @@ static int parse_document(struct target *t, const char *text, size_t len, GArray
     if (!cJSON_GetObjectItemCaseSensitive(doc, "config"))
         return explain(EINVAL, ret_why, "config is missing; expected {\"version\":1,\"config\":{\"key\":\"value\"}}");
     config_text_object(doc, edits);
-    for (guint i = 0; i < edits->len; i++) {
+    for (guint i = 0; t->entity.kind != ENTITY_BROKER && i < edits->len; i++) {
         const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
         if (has_password(edit->key, edit->value) &&
                 g_strcmp0(g_hash_table_lookup(old_pairs(t), edit->key), edit->value) != 0)

@@ -90,7 +90,7 @@ passwords() {
     until_says '*has no newline*' tail -n 1 .state/errors
     printf %s "$line" >$U
     is "$(<"$H/$U")" "$before"
-    for file in config/{topics/t,brokers/1,clients/u,users/u/data} $F admin/reassign_partitions; do
+    for file in config/{topics/t,brokers/1,clients/u} $F admin/reassign_partitions; do
         run ! add "$file" "$line"
     done
     add $U SCRAM-SHA-256=
@@ -123,6 +123,17 @@ passwords() {
     begin
     refused "$EINVAL" add $F 'Allow Read * User:b'
     reason 'replace the whole value'
+}
+
+@test "text that only looks like a password is stored where it always was" {
+    begin
+    put_line config/users/u/data 'SCRAM-SHA-512=[password=hunter2]'
+    reason 'is stored in clear text'
+    put_line config/brokers/1 '{"version":1,"config":{"my.a":"[password=hunter2]"}}'
+    add config/brokers/1 'my.b=login[password=hunter2]' scram-sha-512=on scram-sha-512-plugin.enabled=true
+    is "$(field config/brokers/1 '.config | length')" 4
+    settle
+    run -1 grep hunter2 .state/{errors,events} "$W/daemon.log"
 }
 
 @test "kafka:// takes ACL lines and passwords, with undo" {

@@ -114,7 +114,7 @@ static int append(const char *path, const char *stored, const char *text, char *
 static void test_refused_passwords(void **state)
 {
     static const char *const paths[] = {"/config/users/u", "/config/users/<default>", "/config/users/u/clients/c",
-            "/config/clients/c", "/config/ips/::1", "/config/topics/t", "/config/brokers/1"};
+            "/config/clients/c", "/config/ips/::1", "/config/topics/t"};
     static const char *const lines[] = {"SCRAM-SHA-1=[password=" SECRET "]", "scram-sha-512=[password=" SECRET "]",
             "SCRAM_SHA_512=" SECRET, "SCRAM-SHA-512=" SECRET, "SCRAM-SHA-512:" SECRET "=", "SCRAM-SHA-512 " SECRET,
             "SCRAM-SHA-512=password=" SECRET, "SCRAM-SHA-512=[password=" SECRET, "SCRAM-SHA-512=[" SECRET "]",
@@ -132,6 +132,13 @@ static void test_refused_passwords(void **state)
         }
         assert_int_equal(append(paths[p], NULL, "SCRAM-SHA-512=[password=" SECRET "]\n", NULL), p == 0 ? 0 : EINVAL);
         assert_int_equal(append(paths[p], NULL, "SCRAM-SHA-512=[password=" SECRET "]", NULL), EINVAL);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(lines); i++) { /* a broker takes any key, but must not quote what it refuses */
+        g_autofree char *line = g_strconcat(lines[i], "\n", NULL), *why = NULL;
+        g_autoptr(Bytes) value = bytes_from_string(line), result = NULL;
+        if (config_write(*line == '{' ? REQ_SET : REQ_APPEND, "/config/brokers/1", NULL, value, &result, &why) != 0 &&
+                strstr(why, SECRET))
+            fail_msg("%s: %s", lines[i], why);
     }
     assert_int_equal(append("/config/brokers/1", NULL,
                              "listener.name.a.scram-sha-256.sasl.jaas.config=M required password=\"b\";\n", NULL),
