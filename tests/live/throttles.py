@@ -1,6 +1,6 @@
 """.state/admin/throttle. Its moves go from broker 1 to broker 2."""
 from kafka_users import mount_as
-from story import PLAN, equal, find, scaled, story_on, write_plan
+from story import PLAN, equal, eventually, find, scaled, story_on, write_plan
 
 NEEDS = 'primary',
 THROTTLE = '.state/admin/throttle'
@@ -62,6 +62,8 @@ def a_cancel_and_a_deletion_remove_the_throttle(c):
         c.shows('config brokers/2', before[2])
     finally:
         c.sh(f'echo none > {THROTTLE}')
+    # In ZooKeeper mode the response comes before the deletion ends. Its marker is the last znode to go.
+    eventually(lambda: equal(c.exists('admin/delete_topics/halted'), False))
     c.settle()
     assert not c.exists('config/topics/halted')
 
