@@ -6,10 +6,8 @@
 #define REASSIGN_PARTITIONS "/admin/reassign_partitions"
 #define PREFERRED_ELECTION "/admin/preferred_replica_election"
 
-typedef struct bytes Bytes;
 typedef struct broker_ids BrokerIds;
 typedef struct topic_assignment TopicAssignment;
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(Bytes, bytes_unref)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(BrokerIds, broker_ids_unref)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TopicAssignment, topic_assignment_free)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(cJSON, cJSON_Delete)

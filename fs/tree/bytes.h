@@ -6,6 +6,7 @@
  * `struct bytes` of length 0. The bytes are followed by a NUL that is not counted, so text can be handed to a parser.
  * Any thread may take and drop references; nobody changes the content.
  */
+#include <glib.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdatomic.h>
@@ -24,6 +25,8 @@ struct bytes *bytes_from_string(const char *text);
 /* Both accept NULL. bytes_unref() returns NULL. */
 struct bytes *bytes_ref(struct bytes *b);
 struct bytes *bytes_unref(struct bytes *b);
+typedef struct bytes Bytes;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Bytes, bytes_unref)
 /* Placeholders for data that could not be read: empty, and known by their address. */
 extern struct bytes bytes_denied, bytes_unsupported, bytes_unreachable;
 /* EACCES, EOPNOTSUPP or ETIMEDOUT for those three; 0 for any other data and for NULL. */
