@@ -6,6 +6,7 @@
 #include <openssl/hmac.h>
 #include <string.h>
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 
 /* No channel binding and no authorization id. Kafka compares the id without unescaping it, so `a=b` could not log in.
  */
@@ -100,7 +101,11 @@ static int take_challenge(struct scram *s, const char *message, char **ret_messa
 
 int scram_next(struct scram *s, const char *message, char **ret_message, char **ret_why)
 {
+    g_autofree char *error = take_field(&message, 'e');
     *ret_message = NULL;
+    if (error)
+        return explain(-EACCES, ret_why, "the server sent the SCRAM error %s",
+                text_clip(g_strcanon(error, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS " .:_-", '?')));
     if (!s->signature)
         return take_challenge(s, message, ret_message, ret_why);
     g_autofree char *signature = take_field(&message, 'v');

@@ -34,7 +34,8 @@ static void conversations(void **state)
     static const char *const cases[][3] = {
             {CHALLENGE, SIGNATURE, "c=biws,r=" BOTH_NONCES ",p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ="},
             {CHALLENGE, "", "has not proved"},
-            {CHALLENGE, "e=other-error", "has not proved"},
+            {CHALLENGE, "e=invalid-proof", "the server sent the SCRAM error invalid-proof"},
+            {"e=unknown-user\n", SIGNATURE, "the server sent the SCRAM error unknown-user?"},
             {"", SIGNATURE, "malformed"},
             {"m=x," CHALLENGE, SIGNATURE, "malformed"},
             {"r=" NONCE ",s=AA==,i=0", SIGNATURE, "malformed"},
