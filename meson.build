@@ -22,6 +22,7 @@ yajl = dependency('yajl')
 zlib = dependency('zlib')
 openssl = dependency('openssl', version: '>= 3')
 sasl = dependency('libsasl2')
+kerberos = [dependency('krb5-gssapi'), dependency('krb5')]
 
 subdir('fs')
 subdir('controller')

@@ -88,6 +88,7 @@ GHashTable *admin_reread_overrides(
     g_autoptr(Request) r = request_new(&DescribeConfigsRequest_message, /* the first with sources */ 1);
     for (guint i = 0; i < topics->len; i++)
         describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], keys);
+    r->question.fixed_timeout = true;
     r->question.timeout_ms = (int)MAX(polled->deadline_ms - monotonic_ms(), 1);
     request_send_to(r, a->executor->client, a->mirror, polled->broker);
     const struct DescribeConfigsResponse *response = request_await_response(r);

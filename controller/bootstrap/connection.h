@@ -9,10 +9,7 @@
 #include "controller/client/results.h"
 #include "controller/kafka/dialect.h"
 
-enum {
-    SMALL_TIMEOUT_MS = 4000,  /* for a response of a few bytes */
-    LARGE_TIMEOUT_MS = 15000, /* for one that grows with the cluster */
-};
+enum { SMALL_TIMEOUT_MS = 4000 }; /* for a response of a few bytes */
 
 struct broker_address {
     int32_t id, port;

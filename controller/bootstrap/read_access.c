@@ -80,10 +80,11 @@ int read_quotas(struct reader *r, const char *path, char **ret_why)
     g_autoptr(Request) quotas = request_new(&DescribeClientQuotasRequest_message, 0);
     /* Users stays an empty array, which means all: a broker never answers null if it refuses the request. */
     g_autoptr(Request) scram = request_new(&DescribeUserScramCredentialsRequest_message, 0);
-    const struct DescribeClientQuotasResponse *q = connection_call(&r->connection, quotas, LARGE_TIMEOUT_MS);
+    const struct DescribeClientQuotasResponse *q = connection_call(&r->connection, quotas, CLIENT_LARGE_RESPONSE);
     if (!q || request_check(quotas, q->ErrorCode, q->ErrorMessage) != 0)
         return omit_subtrees(r, tops, quotas, ret_why);
-    const struct DescribeUserScramCredentialsResponse *s = connection_call(&r->connection, scram, LARGE_TIMEOUT_MS);
+    const struct DescribeUserScramCredentialsResponse *s =
+            connection_call(&r->connection, scram, CLIENT_LARGE_RESPONSE);
     if (s)
         request_check(scram, s->ErrorCode, s->ErrorMessage);
     struct image *image = image_new(NULL, NULL);
@@ -138,7 +139,7 @@ int read_acls(struct reader *r, const char *path, char **ret_why)
             .PatternTypeFilter = filter.pattern,
             .Operation = ACL_ANY,
             .PermissionType = ACL_ANY};
-    const struct DescribeAclsResponse *response = connection_call(&r->connection, request, LARGE_TIMEOUT_MS);
+    const struct DescribeAclsResponse *response = connection_call(&r->connection, request, CLIENT_LARGE_RESPONSE);
     if (!response || request_check(request, response->ErrorCode, response->ErrorMessage) != 0)
         return omit_subtrees(r, tops, request, ret_why);
     g_autoptr(GHashTable) nodes = acl_nodes(r, response);

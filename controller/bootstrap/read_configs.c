@@ -79,7 +79,7 @@ Request *topic_configs_send(struct reader *r, const char *const *names, guint n)
     Request *request = describe_configs_request();
     for (guint i = 0; i < n; i++)
         describe_configs_add(request, RESOURCE_TOPIC, names[i], NULL);
-    connection_send(&r->connection, r->connection.broker, request, LARGE_TIMEOUT_MS);
+    connection_send(&r->connection, r->connection.broker, request, CLIENT_LARGE_RESPONSE);
     return request;
 }
 
@@ -222,7 +222,7 @@ static int read_listed(struct reader *r, int8_t type, const char *top, char **re
     WIRE_FOREACH (resource, response->ConfigResources)
         describe_configs_add(describe, type, resource->ResourceName, NULL);
     if (response->ConfigResources.n > 0) {
-        connection_send(&r->connection, r->connection.broker, describe, LARGE_TIMEOUT_MS);
+        connection_send(&r->connection, r->connection.broker, describe, CLIENT_LARGE_RESPONSE);
         add_nodes(r, describe, nodes);
     }
     update_replace(&r->update, top, nodes);

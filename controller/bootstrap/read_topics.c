@@ -225,7 +225,7 @@ static Request *ask_metadata(struct reader *r, const char *only)
         metadata_add_topic(request, r->config.mirror, only);
     else
         ((struct MetadataRequest *)request->body)->Topics.n = -1;
-    connection_call(&r->connection, request, only ? SMALL_TIMEOUT_MS : LARGE_TIMEOUT_MS);
+    connection_call(&r->connection, request, only ? SMALL_TIMEOUT_MS : CLIENT_LARGE_RESPONSE);
     return only && request->err == EOPNOTSUPP ? ask_metadata(r, NULL) : g_steal_pointer(&request);
 }
 

@@ -175,6 +175,10 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
     for (size_t i = 0; err == 0 && i <= G_N_ELEMENTS(settings); i++) {
         const struct part part = {.path = (char *)(i == 0 ? PART_TOPICS : settings[i - 1])};
         struct reading reading = reader_read(r, &part, /* current= */ i == 0);
+        if (!reading.connected && client_become_patient(config->client)) {
+            g_free(reading.why);
+            reading = reader_read(r, &part, /* current= */ i == 0);
+        }
         if (!reading.connected)
             err = explain(reading.err, ret_why, "cannot read the cluster: %s", reading.why);
         else if (i == 0 && reading.err != 0 && omission_of(r, REASSIGN_PARTITIONS) != ETIMEDOUT)

@@ -9,7 +9,7 @@ static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)
 {
     g_autoptr(Request) r = request_new(&DescribeLogDirsRequest_message, 0);
     ((struct DescribeLogDirsRequest *)r->body)->Topics.n = -1; /* all */
-    writer_ask(a, broker, r, LARGE_TIMEOUT_MS);
+    writer_ask(a, broker, r, CLIENT_LARGE_RESPONSE);
     const struct DescribeLogDirsResponse *response = request_await_response(r);
     if (response)
         request_check(r, log_dirs_error(response), NULL);

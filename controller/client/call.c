@@ -69,6 +69,7 @@ static const void *call_once(Request *r, const struct route *route)
         r->err = explain(ETIMEDOUT, &r->why, "no broker is running");
     } else {
         r->question.channel = CHANNEL_ADMIN;
+        r->question.fixed_timeout = true;
         r->question.timeout_ms = (int)MAX(left_ms, 1);
         request_send_to(r, route->client, route->tree, broker);
     }

@@ -9,7 +9,7 @@
 #include "controller/client/peer.h"
 
 struct client {
-    struct security security;
+    struct peer_context context;
     char *listener; /* NULL: any */
     pthread_t thread;
     bool runs;            /* there is a thread to be joined */
@@ -30,7 +30,7 @@ static struct peer *find_peer(struct client *c, const struct client_question *q)
         g_free(name);
         return p;
     }
-    p = peer_new(&c->security, q->host, q->port);
+    p = peer_new(&c->context, q->host, q->port);
     g_hash_table_insert(c->peers, name, p);
     return p;
 }
@@ -97,6 +97,8 @@ void client_ask(struct client *c, struct client_question *q)
     q->sent = false;
     q->err = 0;
     q->version = -1;
+    bool fixed = q->writes || q->fixed_timeout || q->timeout_ms == 0;
+    q->limit_ms = fixed ? q->timeout_ms : timeouts_response_ms(&c->context.timeouts, q->timeout_ms);
     q->deadline_ms = q->writes && q->timeout_ms > 0 ? g_get_monotonic_time() / 1000 + q->timeout_ms : 0;
     pthread_mutex_lock(&c->lock);
     bool stopping = c->stopping;
@@ -112,11 +114,26 @@ void client_ask(struct client *c, struct client_question *q)
     (void)ignored;
 }
 
+char *client_user(struct client *c)
+{
+    return peer_context_user(&c->context);
+}
+
+bool client_awaits_slow_responses(const struct client *c)
+{
+    return c->context.timeouts.request_ms > CLIENT_SILENCE_MS;
+}
+
+bool client_become_patient(struct client *c)
+{
+    return c->context.timed_out && !c->context.refused && !atomic_exchange(&c->context.timeouts.patient, true);
+}
+
 /* ---- where ---- */
 
 const char *client_protocol(const struct client *c)
 {
-    return c->security.protocol;
+    return c->context.security.protocol;
 }
 
 const struct broker_endpoint *client_endpoint(
@@ -126,12 +143,12 @@ const struct broker_endpoint *client_endpoint(
     for (size_t i = 0; i < n; i++) {
         const struct broker_endpoint *e = &endpoints[i];
         bool meant = !c->listener || g_ascii_strcasecmp(e->listener, c->listener) == 0;
-        if (meant && strcmp(e->security_protocol, c->security.protocol) == 0)
+        if (meant && strcmp(e->security_protocol, c->context.security.protocol) == 0)
             return e;
         g_string_append_printf(all, "%s%s (%s)", i > 0 ? ", " : "", e->listener, e->security_protocol);
     }
     *ret_why = g_strdup_printf("the broker has no listener%s%s for %s, only %s: see --command-config and -o listener",
-            c->listener ? " " : "", c->listener ? c->listener : "", c->security.protocol, all->str);
+            c->listener ? " " : "", c->listener ? c->listener : "", c->context.security.protocol, all->str);
     return NULL;
 }
 
@@ -145,7 +162,7 @@ static void free_peer(gpointer peer)
 int client_new(const struct client_config *config, struct client **ret, char **ret_why)
 {
     struct client *c = g_new0(struct client, 1);
-    int rc = security_read(&c->security, config->command_config, config->token_command, ret_why);
+    int rc = peer_context_read(&c->context, config->command_config, config->token_command, ret_why);
     c->listener = g_strdup(config->listener);
     c->peers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_peer);
     c->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -181,7 +198,7 @@ void client_free(struct client *c)
     if (!c)
         return;
     client_stop(c);
-    security_clear(&c->security);
+    peer_context_clear(&c->context);
     g_hash_table_unref(c->peers);
     if (c->wake >= 0)
         close(c->wake);

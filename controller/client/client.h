@@ -6,7 +6,7 @@
  * A response has the highest version that both sides know. A question that was sent on a connection which then broke
  * is asked again, unless `writes` is set.
  *
- * One that is silent is waited for once, for CLIENT_SILENCE_MS. Until it speaks again, questions fail at once.
+ * One that is silent is waited for once, usually for CLIENT_SILENCE_MS. Until it speaks again, questions fail at once.
  *
  * A connection is replaced before its SASL session expires. While a broker throttles a connection, nothing is sent on
  * it, and that time does not count towards the timeout of a read.
@@ -15,6 +15,7 @@
  *   greeting.c  versions, login and cluster id of a new connection
  *   token.c     --token-command
  *   security.c  the properties file that Kafka's own tools take as --command-config
+ *   timeouts.c  its timeouts, and how long a broker is waited for
  *   client.c    the thread
  *   address.c   where a broker is asked, by its registration in a tree
  */
@@ -24,6 +25,8 @@
 #define CLIENT_SILENCE_MS 3000
 #define CLIENT_WRITE_MS 30000
 #define CLIENT_THROTTLE_MS 20000
+/* As `timeout_ms`, for a response that grows with the cluster: all of request.timeout.ms. */
+#define CLIENT_LARGE_RESPONSE INT32_MAX
 
 struct client;
 
@@ -62,11 +65,14 @@ struct client_question {
      * that times out unsent is never sent. Only this request fails: the broker does not count as silent.
      * 0: CLIENT_SILENCE_MS or CLIENT_WRITE_MS of silence. */
     int timeout_ms;
+    /* The caller has a deadline. Otherwise the timeout of a read follows timeouts_response_ms(). */
+    bool fixed_timeout;
     /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
     bool sent;
     int err;     /* set by the client: as passed to answer() */
     int version; /* set by the client: the version sent, else -1 */
     /* private to the client */
+    int limit_ms;        /* the timeout that applies */
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
     int64_t left_ms;     /* of the timeout, while a read waits to be sent again */
 };
@@ -79,6 +85,13 @@ void client_free(struct client *c); /* accepts NULL */
 
 /* PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. */
 const char *client_protocol(const struct client *c);
+/* Who has logged in, to be freed. NULL: nobody yet, or only the broker knows. Any thread. */
+char *client_user(struct client *c);
+/* The properties file asks to wait for a slow response. Any thread. */
+bool client_awaits_slow_responses(const struct client *c);
+/* From now on brokers are waited for as long as Kafka's clients do. False, and nothing changes, if that cannot help:
+ * no wait has been cut short, or a login was refused. Any thread. */
+bool client_become_patient(struct client *c);
 /* The endpoint at which a broker is to be asked. NULL, with one line: there is none. Any thread. */
 const struct broker_endpoint *client_endpoint(
         const struct client *c, const struct broker_endpoint *endpoints, size_t n, char **ret_why);

@@ -210,6 +210,13 @@ const char *greeting_why_closed(const struct greeting *g)
                     "security.protocol=SASL_PLAINTEXT in --command-config=FILE";
 }
 
+enum wait greeting_wait(const struct greeting *g)
+{
+    if (g->request == &SaslHandshakeRequest_message || g->request == &SaslAuthenticateRequest_message)
+        return WAIT_LOGIN;
+    return g->request == &ApiVersionsRequest_message ? WAIT_FIRST_RESPONSE : WAIT_RESPONSE;
+}
+
 void greeting_reset(struct greeting *g)
 {
     g_clear_pointer(&g->talk, sasl_talk_free);

@@ -1,6 +1,7 @@
 #pragma once
 /* The first requests on a connection: ApiVersions, the SASL login, and the cluster id. The caller does the I/O. */
 #include "controller/client/security.h"
+#include "controller/client/timeouts.h"
 #include "controller/wire/codec.h"
 
 #define GREETING_MAX_KEY 128
@@ -38,3 +39,5 @@ void greeting_reset(struct greeting *g);
 int greeting_version(const struct greeting *g, const struct wire_message *request, int min);
 /* The likely cause if the broker closes a new connection instead of responding to `g->request`. */
 const char *greeting_why_closed(const struct greeting *g);
+/* The kind of response that is due; WAIT_RESPONSE once the greeting is complete. */
+enum wait greeting_wait(const struct greeting *g);

@@ -27,7 +27,7 @@ struct sent {
 };
 
 struct peer {
-    const struct security *security;
+    struct peer_context *context;
     char *host, *port;
     enum phase phase;
     struct stream *stream;
@@ -45,6 +45,7 @@ struct peer {
     int64_t heard_ms; /* CLOCK_MONOTONIC: something went on, or was asked after a pause */
     int64_t life;
     char *silent; /* it has been waited for in vain: one line */
+    bool patient; /* as the timeouts were at the last question */
     int err;      /* what ends the connection, with `why` */
     char *why;
 };
@@ -162,6 +163,8 @@ static void end_connection(struct peer *p, bool silent)
     g_autofree char *reason = g_steal_pointer(&p->why), *why = g_strdup_printf("%s:%s: %s", p->host, p->port, reason);
     int err = p->err == ECONNRESET ? ETIMEDOUT : p->err;
     bool reconnect = should_reconnect(p);
+    if (err == EACCES)
+        p->context->refused = true;
     p->err = 0;
     g_free(p->silent);
     p->silent = silent ? g_strdup(why) : NULL;
@@ -201,10 +204,12 @@ static void continue_greeting(struct peer *p)
 {
     const struct greeting *g = &p->greeting;
     p->phase = g->request ? PHASE_GREETING : PHASE_OPEN;
-    if (g->request)
+    if (g->request) {
         send_request(p, g->request, g->version, g->body, NULL);
-    else
-        g_clear_pointer(&p->silent, g_free);
+        return;
+    }
+    g_clear_pointer(&p->silent, g_free);
+    peer_context_note_login(p->context, p->stream);
 }
 
 static void send_question(struct peer *p, struct client_question *q)
@@ -221,8 +226,8 @@ static void send_question(struct peer *p, struct client_question *q)
                 "%s:%s: the broker supports no version of %s that kafkafs can use", p->host, p->port, q->request->name);
         fail(q, EOPNOTSUPP, why);
     } else {
-        if (q->timeout_ms > 0 && !q->writes)
-            q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->timeout_ms);
+        if (q->limit_ms > 0 && !q->writes)
+            q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->limit_ms);
         q->sent = true;
         q->version = version;
         send_request(p, q->request, version, q->body, q);
@@ -383,12 +388,12 @@ static void transfer(struct peer *p)
 /* The token comes first, so that a slow command does not keep the broker waiting in the middle of a login. */
 static void begin(struct peer *p)
 {
-    int rc = p->security->tokens ? token_get(p->security->tokens, &p->greeting.token, &p->why) : 1;
+    int rc = p->context->security.tokens ? token_get(p->context->security.tokens, &p->greeting.token, &p->why) : 1;
     p->old_token = p->greeting.token && p->phase == PHASE_CLOSED;
     p->heard_ms = now_ms();
     p->phase = rc == 1 ? PHASE_CONNECTING : PHASE_TOKEN;
     if (rc == 1)
-        p->stream = stream_open(p->host, p->port, p->security->tls);
+        p->stream = stream_open(p->host, p->port, p->context->security.tls);
     else
         p->err = -rc;
 }
@@ -396,7 +401,10 @@ static void begin(struct peer *p)
 static void continue_connecting(struct peer *p)
 {
     g_autofree char *why = NULL;
+    enum stream_stage before = stream_stage(p->stream);
     int rc = stream_connect(p->stream, &why);
+    if (rc == 0 && stream_stage(p->stream) != before)
+        p->heard_ms = now_ms();
     if (rc == 1) {
         greeting_begin(&p->greeting);
         continue_greeting(p);
@@ -404,7 +412,7 @@ static void continue_connecting(struct peer *p)
         give_up(p, ETIMEDOUT, "cannot connect: %s", why);
     } else if (rc < 0) {
         give_up(p, ETIMEDOUT, "the listener closed the TLS handshake; if it does not use TLS, set security.protocol=%s",
-                p->security->mechanism ? "SASL_PLAINTEXT" : "PLAINTEXT");
+                p->context->security.mechanism ? "SASL_PLAINTEXT" : "PLAINTEXT");
     }
 }
 
@@ -412,9 +420,9 @@ static const char *why_silent(const struct peer *p)
 {
     if (p->phase != PHASE_CONNECTING)
         return "the broker does not respond";
-    if (stream_fd(p->stream) < 0)
+    if (stream_stage(p->stream) == STREAM_LOOKUP)
         return "cannot connect: the host name lookup timed out";
-    return stream_events(p->stream, false) == POLLIN
+    return stream_stage(p->stream) == STREAM_CONNECTED
                    ? "the broker does not respond to the TLS handshake"
                    : "cannot connect: timed out; the host is down or unreachable, or a firewall blocks the port";
 }
@@ -428,9 +436,12 @@ static bool is_waited_for(const struct peer *p)
 static int timeout_ms(const struct peer *p)
 {
     const struct sent *s = p->sent.head ? p->sent.head->data : NULL;
-    if (s && s->question && s->question->timeout_ms > 0)
+    if (s && s->question && s->question->limit_ms > 0)
         return INT_MAX; /* expire() ends the wait */
-    return s && s->question && s->question->writes ? CLIENT_WRITE_MS : CLIENT_SILENCE_MS;
+    if (s && s->question && s->question->writes)
+        return CLIENT_WRITE_MS;
+    enum wait wait = stream_stage(p->stream) == STREAM_LOOKUP ? WAIT_LOOKUP : WAIT_CONNECTION;
+    return timeouts_silence_ms(&p->context->timeouts, p->phase > PHASE_CONNECTING ? greeting_wait(&p->greeting) : wait);
 }
 
 /* When the connection counts as silent, or as idle. */
@@ -445,8 +456,9 @@ static bool time_out(const struct peer *p, struct client_question *q)
     int64_t pause_ms = p->throttled_ms - now_ms();
     g_autofree char *why = NULL;
     if (is_late(q)) {
+        p->context->timed_out = true;
         why = g_strdup_printf("%s:%s: %s %s within %g s", p->host, p->port, q->request->name,
-                q->sent ? "got no response" : "could not be sent", q->timeout_ms / 1000.0);
+                q->sent ? "got no response" : "could not be sent", q->limit_ms / 1000.0);
         fail(q, ETIMEDOUT, why);
     } else if (pause_ms > CLIENT_THROTTLE_MS || (q->deadline_ms != 0 && q->deadline_ms <= p->throttled_ms)) {
         why = g_strdup_printf("%s:%s: a quota is exceeded: the broker throttles this client for another %.0f s",
@@ -499,12 +511,16 @@ void peer_work(struct peer *p)
         transfer(p);
     expire(p);
     bool quiet = p->stream && p->err == 0 && now_ms() >= quiet_until(p);
-    if (quiet && is_waited_for(p))
+    /* A lookup that has failed slowly is not waited for again either. */
+    bool slow = p->phase == PHASE_CONNECTING && now_ms() - p->heard_ms >= CLIENT_SILENCE_MS;
+    if (quiet && is_waited_for(p)) {
         give_up(p, ETIMEDOUT, "%s", why_silent(p));
+        p->context->timed_out |= stream_stage(p->stream) != STREAM_LOOKUP;
+    }
     if (p->err != 0 && can_move_on(p))
         move_on(p);
     else if (p->err != 0)
-        end_connection(p, quiet);
+        end_connection(p, quiet || slow);
     else if (quiet)
         close_connection(p);
 }
@@ -530,8 +546,10 @@ int peer_poll(const struct peer *p, struct pollfd *ret)
 
 void peer_ask(struct peer *p, struct client_question *q)
 {
-    if (q->life != p->life) /* it has been started again */
+    bool patient = p->context->timeouts.patient;
+    if (q->life != p->life || patient != p->patient) /* it has been started again, or gets more time */
         g_clear_pointer(&p->silent, g_free);
+    p->patient = patient;
     p->life = q->life;
     p->asked_ms = now_ms();
     if (p->silent) {
@@ -544,15 +562,15 @@ void peer_ask(struct peer *p, struct client_question *q)
 
 /* ---- life ---- */
 
-struct peer *peer_new(const struct security *security, const char *host, int32_t port)
+struct peer *peer_new(struct peer_context *context, const char *host, int32_t port)
 {
     struct peer *p = g_new0(struct peer, 1);
-    p->security = security;
+    p->context = context;
     p->host = g_strdup(host);
     p->port = g_strdup_printf("%d", port);
     p->in = g_byte_array_new();
     p->out = g_byte_array_new();
-    p->greeting = (struct greeting){.security = security, .host = p->host, .memory = arena_new()};
+    p->greeting = (struct greeting){.security = &context->security, .host = p->host, .memory = arena_new()};
     return p;
 }
 

@@ -5,12 +5,12 @@
  */
 #include <poll.h>
 #include "controller/client/client.h"
-#include "controller/client/security.h"
+#include "controller/client/peer_context.h"
 
 struct peer;
 
-/* All that it is given is copied, but for `security`, which must outlive it. */
-struct peer *peer_new(const struct security *security, const char *host, int32_t port);
+/* All that it is given is copied, but for `context`, which must outlive it. */
+struct peer *peer_new(struct peer_context *context, const char *host, int32_t port);
 /* What has not been answered gets ESHUTDOWN. */
 void peer_free(struct peer *p);
 void peer_ask(struct peer *p, struct client_question *q);

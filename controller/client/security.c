@@ -40,6 +40,8 @@ static void add_listed_extensions(GString *extensions, const char *list)
         g_auto(GStrv) pair = g_strsplit(*item, "=", 2);
         if (pair[0] && pair[1] && *g_strstrip(pair[0]))
             g_string_append_printf(extensions, "\001%s=%s", pair[0], g_strstrip(pair[1]));
+        else if (*g_strstrip(*item))
+            settings_warn(NULL, "sasl.oauthbearer.extensions", NULL, "an item that is not KEY=VALUE is left out");
     }
 }
 
@@ -67,7 +69,9 @@ static int read_credentials(
     if (jaas)
         s->login = entry ? sasl_login_new(entry, s->mechanism) : NULL;
     else if (kerberos)
-        s->login = sasl_login_kerberos(get(settings, "sasl.kerberos.keytab", NULL));
+        s->login = sasl_login_kerberos(
+                &(struct kerberos_config){.principal = get(settings, "sasl.kerberos.principal", NULL),
+                        .keytab = get(settings, "sasl.kerberos.keytab", NULL)});
     else if (user && password)
         s->login = sasl_login_password(s->mechanism, user, password);
     if (s->login && strcmp(sasl_login_mechanism(s->login), s->mechanism) == 0)
@@ -115,19 +119,17 @@ static void warn_of_unused(const char *file, GHashTable *settings, const char *p
         }
 }
 
-int security_read(struct security *ret, const char *file, const char *token_command, char **ret_why)
+int security_read(
+        struct security *ret, const char *file, GHashTable *settings, const char *token_command, char **ret_why)
 {
     static const char *const protocols[] = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL", NULL};
-    g_autoptr(GHashTable) settings = NULL;
-    int rc = file ? settings_read(file, &settings, ret_why) : 0;
     const char *protocol = settings ? g_hash_table_lookup(settings, "security.protocol") : NULL;
     *ret = (struct security){.protocol = g_ascii_strup(protocol ? protocol : "PLAINTEXT", -1)};
-    if (rc == 0 && !is_one_of(protocols, ret->protocol))
+    if (!is_one_of(protocols, ret->protocol))
         return refuse(
                 ret_why, file, "security.protocol", protocol, "expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
     warn_of_unused(file, settings, ret->protocol);
-    if (rc == 0 && g_str_has_suffix(ret->protocol, "SSL"))
-        rc = tls_new(settings, "ssl.", &ret->tls, ret_why);
+    int rc = g_str_has_suffix(ret->protocol, "SSL") ? tls_new(settings, "ssl.", &ret->tls, ret_why) : 0;
     if (rc == 0 && g_str_has_prefix(ret->protocol, "SASL"))
         rc = read_login(ret, file, settings, token_command, ret_why);
     if (rc == 0 && token_command && !ret->tokens)

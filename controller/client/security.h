@@ -1,7 +1,7 @@
 #pragma once
 /*
  * The properties file that Kafka's own tools take as `--command-config`: `security.protocol`, `ssl.*` (fs/net/tls.h),
- * and `sasl.*`, under their Java or librdkafka names (docs/logins.md). Other properties are ignored.
+ * and `sasl.*`, under their Java or librdkafka names (docs/logins.md).
  */
 #include <stdbool.h>
 #include "controller/client/token.h"
@@ -18,6 +18,7 @@ struct security {
     char *service;               /* the broker's name to Kerberos */
 };
 
-/* `file` NULL: plaintext. 0, or -errno with one line. Clear it either way. */
-int security_read(struct security *ret, const char *file, const char *token_command, char **ret_why);
+/* `settings` are those of `file`; both NULL: plaintext. 0, or -errno with one line. Clear it either way. */
+int security_read(
+        struct security *ret, const char *file, GHashTable *settings, const char *token_command, char **ret_why);
 void security_clear(struct security *s);

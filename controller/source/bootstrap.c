@@ -101,6 +101,7 @@ static int read_once(const struct source *s, const struct source_reader *visitor
 
 struct mounted {
     struct poller *poller;
+    struct client *client;
     struct executor *executor;
 };
 
@@ -119,6 +120,7 @@ static int open_mount(
             .errors = mount->errors,
             .store = *config,
     });
+    m->client = mount->client;
     s->store = poller_store(m->poller);
     s->executor = m->executor = request_executor_new(m->poller, mount->client);
     return 0;
@@ -126,7 +128,8 @@ static int open_mount(
 
 static char *status(const struct source *s)
 {
-    return poller_status(((struct mounted *)s->state)->poller);
+    const struct mounted *m = s->state;
+    return ensemble_add_user(poller_status(m->poller), "logged in as", client_user(m->client));
 }
 
 static struct source_health health(const struct source *s)

@@ -5,10 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 #include "controller/admin/lookup.h"
+#include "controller/client/client.h"
 #include "controller/namespace/schema.h"
 #include "controller/ensemble/zookeeper_executor.h"
 #include "controller/ensemble/awaited.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 #include "fs/store/zookeeper/zookeeper.h"
 
 #define SCHEME "zk://"
@@ -175,6 +177,18 @@ static int load_and_warn(struct source *s, const struct source_mount *mount, cha
     return rc;
 }
 
+char *ensemble_add_user(char *status, const char *words, char *user)
+{
+    if (!user)
+        return status;
+    GString *line = g_string_new(status);
+    g_string_append_printf(line, "; %s ", words);
+    text_append_printable(line, user, strlen(user));
+    g_free(status);
+    g_free(user);
+    return g_string_free(line, FALSE);
+}
+
 static char *status(const struct source *s)
 {
     struct ensemble *e = s->state;
@@ -184,7 +198,8 @@ static char *status(const struct source *s)
                                         e->stale ? ": " STALE : "")
                               : g_strdup_printf("%sdisconnected since %s: %s", migrating, e->since, e->why);
     pthread_mutex_unlock(&e->lock);
-    return line;
+    line = ensemble_add_user(line, "logged in as", store_zookeeper_user(s->store));
+    return ensemble_add_user(line, "logged in to the brokers as", client_user(e->mount.client));
 }
 
 static struct source_health health(const struct source *s)

@@ -5,3 +5,5 @@
 extern const struct source_kind ensemble_kind;
 /* Refuses the options that would host a cluster that is running elsewhere. */
 int ensemble_check(const struct source *s, char **ret_why);
+/* Adds `; WORDS USER` to a status, unless `user` is NULL. Takes both strings over. */
+char *ensemble_add_user(char *status, const char *words, char *user);

@@ -2,9 +2,6 @@
 /* The stages of live_reader (inventory.h), and what only a live cluster has. */
 #include "controller/state/inventory.h"
 
-/* For a response that grows with the cluster. query_send() still notices a silent broker in the usual time. */
-enum { LARGE_RESPONSE_MS = 20000 };
-
 /* ---- live_topics.c ---- */
 bool live_topics(struct query *q, struct inventory *v, const topic_names *names);
 /* A broker's cache can lag. Asks a second one, and keeps the newer state of each partition, or else the worse. */

@@ -10,7 +10,7 @@ static Request *request_logs(struct query *q, const struct inventory *v)
     struct DescribeLogDirsRequest *body = r->body;
     if (v->whole) {
         body->Topics.n = -1;
-        r->question.timeout_ms = LARGE_RESPONSE_MS;
+        r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
         return r;
     }
     WIRE_FOREACH (t, v->topics) {

@@ -20,7 +20,7 @@ static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArra
     for (guint k = 0; k < ids->len; k++) {
         int32_t broker = g_array_index(ids, int32_t, k);
         Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
-        r->question.timeout_ms = large ? LARGE_RESPONSE_MS : 0;
+        r->question.timeout_ms = large ? CLIENT_LARGE_RESPONSE : 0;
         g_ptr_array_add(sent, query_send(q, broker, r));
     }
 }

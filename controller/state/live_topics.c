@@ -10,7 +10,7 @@ static Request *request_topics(struct query *q, const topic_names *names)
             metadata_add_topic(r, q->tree, *name);
     } else {
         ((struct MetadataRequest *)r->body)->Topics.n = -1;
-        r->question.timeout_ms = LARGE_RESPONSE_MS;
+        r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
     }
     return r;
 }

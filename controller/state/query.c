@@ -194,6 +194,8 @@ static void send_once(struct query *q, int32_t broker, Request *r)
 /* A request with a long timeout goes behind a small one. A silent broker fails both when the small one is due. */
 static void send_to(struct query *q, int32_t broker, Request *r)
 {
+    if (r->question.timeout_ms == 0 && client_awaits_slow_responses(q->state->config.client))
+        r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
     if (r->question.timeout_ms > CLIENT_SILENCE_MS) {
         Request *ping = metadata_request();
         g_ptr_array_add(q->requests, ping);

@@ -108,10 +108,10 @@ static void take_certificate(struct reader *r, struct keys *k, bool keep)
 static void take_key(struct reader *r, struct keys *k)
 {
     struct span blob = take(r, take_number(r, 4));
-    bool chosen = k->identity && !k->key && (k->key = open_key(r, blob, k->key_password));
+    bool opened = k->identity && keys_add(k, open_key(r, blob, k->key_password));
     r->has_key = true;
     for (uint32_t i = 0, n = take_number(r, 4); i < n && !r->damaged; i++)
-        take_certificate(r, k, k->identity ? chosen : i == 0);
+        take_certificate(r, k, k->identity ? opened : i == 0);
 }
 
 static void take_entry(struct reader *r, struct keys *k)
@@ -143,5 +143,5 @@ enum keys_result jks_read(struct keys *k, const uint8_t *data, size_t len)
         if (memcmp(digest, stored.data, DIGEST_SIZE) != 0)
             return KEYS_WRONG_PASSWORD;
     }
-    return k->identity && r.has_key && !k->key ? KEYS_WRONG_KEY_PASSWORD : KEYS_OK;
+    return k->identity && r.has_key && k->keys->len == 0 ? KEYS_WRONG_KEY_PASSWORD : KEYS_OK;
 }

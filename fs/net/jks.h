@@ -5,6 +5,5 @@
 
 #define JKS_MAGIC "\xFE\xED\xFE\xED"
 
-/* As in Java, a store is not verified without its password, and the certificate of a key counts as trusted. The
- * identity is the first key that the key password opens. */
+/* As in Java, a store is not verified without its password, and the certificate of a key counts as trusted. */
 enum keys_result jks_read(struct keys *k, const uint8_t *data, size_t len);

@@ -1,12 +1,16 @@
 #include "fs/net/keys.h"
 
-#include <glib.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/pkcs12.h>
 #include <openssl/provider.h>
 #include <string.h>
 #include "fs/net/jks.h"
+#include "fs/net/pkcs12.h"
+
+static void free_key(void *key)
+{
+    EVP_PKEY_free(key);
+}
 
 static int give_password(char *buf, int size, int writes, void *password)
 {
@@ -43,9 +47,9 @@ static enum keys_result read_pem_block(struct keys *k, const char *label, const 
     if (g_str_has_suffix(label, "CERTIFICATE")) {
         X509 *cert = PEM_read_bio_X509_AUX(in, NULL, give_password, NULL);
         result = cert && sk_X509_push(k->certs, cert) ? KEYS_OK : KEYS_UNREADABLE;
-    } else if (g_str_has_suffix(label, "PRIVATE KEY") && k->identity && !k->key) {
-        k->key = PEM_read_bio_PrivateKey(in, NULL, give_password, (void *)k->key_password);
-        if (!k->key)
+    } else if (g_str_has_suffix(label, "PRIVATE KEY") && k->identity) {
+        if (!keys_add(k, PEM_read_bio_PrivateKey(in, NULL, give_password, (void *)k->key_password)) &&
+                k->keys->len == 0)
             result =
                     strstr(label, "ENCRYPTED") || strstr(body, "ENCRYPTED") ? KEYS_WRONG_KEY_PASSWORD : KEYS_UNREADABLE;
     }
@@ -69,29 +73,13 @@ static enum keys_result read_pem(struct keys *k, const char *data, size_t len)
     return result;
 }
 
-static enum keys_result read_pkcs12(struct keys *k, PKCS12 *p12)
-{
-    X509 *cert = NULL;
-    EVP_PKEY *key = NULL;
-    if (!PKCS12_parse(p12, k->password ? k->password : "", &key, &cert, &k->certs))
-        return ERR_GET_REASON(ERR_peek_last_error()) == PKCS12_R_MAC_VERIFY_FAILURE ? KEYS_WRONG_PASSWORD
-                                                                                    : KEYS_UNREADABLE;
-    if (cert)
-        sk_X509_unshift(k->certs, cert);
-    if (k->identity && !k->key)
-        k->key = key;
-    else
-        EVP_PKEY_free(key);
-    return KEYS_OK;
-}
-
 static enum keys_result read_der(struct keys *k, const char *data, size_t len)
 {
     X509 *cert = d2i_X509(NULL, &(const uint8_t *){(const uint8_t *)data}, (long)len);
     if (cert && sk_X509_push(k->certs, cert))
         return KEYS_OK;
     PKCS12 *p12 = d2i_PKCS12(NULL, &(const uint8_t *){(const uint8_t *)data}, (long)len);
-    enum keys_result result = p12 ? read_pkcs12(k, p12) : KEYS_UNREADABLE;
+    enum keys_result result = p12 ? pkcs12_read(k, p12) : KEYS_UNREADABLE;
     PKCS12_free(p12);
     return result;
 }
@@ -109,8 +97,10 @@ static enum keys_result read_with_openssl(struct keys *k, const char *data, size
 
 enum keys_result keys_read(struct keys *k, const char *data, size_t len)
 {
-    if (!k->certs)
+    if (!k->certs) {
         k->certs = sk_X509_new_null();
+        k->keys = g_ptr_array_new_with_free_func(free_key);
+    }
     if (len >= 4 && memcmp(data, "\xCE\xCE\xCE\xCE", 4) == 0)
         return KEYS_JCEKS;
     bool is_jks = len >= 4 && memcmp(data, JKS_MAGIC, 4) == 0;
@@ -121,7 +111,7 @@ enum keys_result keys_read(struct keys *k, const char *data, size_t len)
 
 void keys_clear(struct keys *k)
 {
-    EVP_PKEY_free(g_steal_pointer(&k->key));
+    g_clear_pointer(&k->keys, g_ptr_array_unref);
     sk_X509_pop_free(k->certs, X509_free);
     k->certs = NULL;
 }

@@ -1,7 +1,8 @@
 #include "fs/net/settings.h"
 
 #include <errno.h>
-#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
 #include "fs/base/explain.h"
 #include "fs/base/properties.h"
 #include "fs/base/settings_file.h"
@@ -31,4 +32,26 @@ int settings_read(const char *file, GHashTable **ret, char **ret_why)
                     (char *)g_hash_table_lookup(unresolved, keys->pdata[i]));
     *ret = g_steal_pointer(&settings);
     return 0;
+}
+
+void settings_warn(const char *file, const char *key, const char *value, const char *why)
+{
+    g_autofree char *text = g_strdup_printf("%s%s%s%s%s: %s", file ? file : "", file ? ": " : "", key, value ? "=" : "",
+            value ? text_clip(value) : "", why);
+    g_autoptr(GString) line = g_string_new(NULL);
+    text_append_printable(line, text, strlen(text));
+    fprintf(stderr, "kafkafs: %s\n", line->str);
+}
+
+bool settings_boolean(const char *key, const char *value, bool unset)
+{
+    static const char *const spellings[] = {"false", "true", "f", "t", "0", "1"};
+    for (size_t i = 0; value && i < G_N_ELEMENTS(spellings); i++)
+        if (g_ascii_strcasecmp(value, spellings[i]) == 0)
+            return i % 2 == 1;
+    if (value)
+        settings_warn(NULL, key, value,
+                unset ? "expected true or false; the default, true, is used"
+                      : "expected true or false; the default, false, is used");
+    return unset;
 }

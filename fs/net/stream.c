@@ -208,6 +208,11 @@ static int connect_tls(struct stream *s, char **ret_why)
     return rc == 1 ? 1 : after_ssl(s, rc, ret_why);
 }
 
+enum stream_stage stream_stage(const struct stream *s)
+{
+    return s->lookup ? STREAM_LOOKUP : s->connected ? STREAM_CONNECTED : STREAM_CONNECTING;
+}
+
 int stream_connect(struct stream *s, char **ret_why)
 {
     int rc = 1;
@@ -234,6 +239,11 @@ short stream_events(const struct stream *s, bool writes)
     if (!s->open)
         return s->ssl_wants ? s->ssl_wants : POLLOUT;
     return writes ? POLLIN | POLLOUT : POLLIN;
+}
+
+char *stream_own_subject(const struct stream *s)
+{
+    return s->ssl ? tls_own_subject(s->ssl) : NULL;
 }
 
 static int result_of(ssize_t n)

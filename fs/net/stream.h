@@ -4,6 +4,9 @@
 #include <stdbool.h>
 #include "fs/net/tls.h"
 
+/* The resolver's own default limit: two attempts of 5 seconds at each of three name servers. */
+#define STREAM_LOOKUP_MS 30000
+
 struct stream;
 
 /* Begins to connect. What it is given is kept by the caller until stream_close(); `tls` may be NULL. */
@@ -14,9 +17,13 @@ void stream_close(struct stream *s);
 bool stream_has_next(const struct stream *s);
 /* Closes the connection, and begins one to the next address, or to the `same`. */
 void stream_reopen(struct stream *s, bool same);
+enum stream_stage { STREAM_LOOKUP, STREAM_CONNECTING, STREAM_CONNECTED /* by TCP */ };
+enum stream_stage stream_stage(const struct stream *s);
 /* What to poll for; -1 while the name is looked up (ask again in a moment). `writes`: there is something to send. */
 int stream_fd(const struct stream *s);
 short stream_events(const struct stream *s, bool writes);
+/* As tls_own_subject(); NULL without TLS. */
+char *stream_own_subject(const struct stream *s);
 
 /* Goes on connecting. 1: it is open, 0: not yet, -errno: it cannot be, with one line, or without if the other side has
  * closed the connection or speaks no TLS (-ECONNRESET). */

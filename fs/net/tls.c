@@ -8,12 +8,15 @@
 #include <string.h>
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
-#include "fs/net/keys.h"
+#include "fs/net/host_name.h"
+#include "fs/net/identities.h"
+#include "fs/net/settings.h"
 
 struct tls {
     SSL_CTX *ctx;
     char *prefix; /* of the settings that messages name */
     bool any_host;
+    GPtrArray *identities; /* NULL: no client certificate */
 };
 
 struct settings {
@@ -61,6 +64,9 @@ static bool refused_without_certificate(const SSL *ssl, int what)
                    what == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED);
 }
 
+#define WEAK_KEY "this system's OpenSSL refuses short keys, such as RSA-1024; the certificate needs a longer one"
+#define WEAK_SIGNATURE "this system's OpenSSL refuses SHA-1 and MD5; the certificate needs a signature with SHA-256"
+
 static char *refuse_certificate(long error, const char *prefix)
 {
     g_autofree char *line =
@@ -71,6 +77,11 @@ static char *refuse_certificate(long error, const char *prefix)
         return g_strdup_printf("%s; use a host name that is in the certificate, or set "
                                "%sendpoint.identification.algorithm to an empty value",
                 line, prefix);
+    case X509_V_ERR_EE_KEY_TOO_SMALL:
+    case X509_V_ERR_CA_KEY_TOO_SMALL:
+        return g_strdup_printf("%s: " WEAK_KEY, line);
+    case X509_V_ERR_CA_MD_TOO_WEAK:
+        return g_strdup_printf("%s: " WEAK_SIGNATURE, line);
     case X509_V_ERR_CERT_HAS_EXPIRED:
     case X509_V_ERR_CERT_NOT_YET_VALID:
     case X509_V_ERR_CERT_REVOKED:
@@ -185,25 +196,42 @@ static int use_trust(SSL_CTX *ctx, const struct settings *s, struct keys *k, cha
     return sk_X509_num(k->certs) > 0 ? 0 : fail(ret_why, where, "there is no certificate in it");
 }
 
-static int use_identity(SSL_CTX *ctx, const struct settings *s, struct keys *k, char **ret_why)
+static int offer_certificate(SSL *ssl, void *identities)
+{
+    return identities_offer(identities, ssl);
+}
+
+static int refuse_identity(const char *where, char **ret_why)
+{
+    int what = ERR_GET_REASON(ERR_peek_error());
+    if (what == SSL_R_EE_KEY_TOO_SMALL || what == SSL_R_CA_KEY_TOO_SMALL || what == SSL_R_CA_MD_TOO_WEAK)
+        return explain(-EINVAL, ret_why, "%s: %s: %s", where, reason(),
+                what == SSL_R_CA_MD_TOO_WEAK ? WEAK_SIGNATURE : WEAK_KEY);
+    return fail(ret_why, where, reason());
+}
+
+static int use_identity(struct tls *t, const struct settings *s, struct keys *k, char **ret_why)
 {
     static const char *const chains[] = {
             "keystore.location", "keystore.certificate.chain", "certificate.pem", "certificate.location", NULL};
     static const char *const keys[] = {"keystore.key", "key.pem", "key.location", NULL};
     g_autofree char *where = NULL;
     int rc = load(s, chains, k, &where, ret_why);
-    if (rc == 0 && !k->key)
+    if (rc == 0 && (!where || k->keys->len == 0))
         rc = load(s, keys, k, &where, ret_why);
     if (rc < 0 || !where)
         return rc;
-    if (!k->key)
+    if (k->keys->len == 0)
         return fail(ret_why, where, "there is no private key in it");
-    X509 *own = sk_X509_shift(k->certs);
-    if (!own)
+    if (sk_X509_num(k->certs) == 0)
         return fail(ret_why, where, "there is no certificate for this key");
-    rc = SSL_CTX_use_cert_and_key(ctx, own, k->key, k->certs, 1) == 1 ? 0 : fail(ret_why, where, reason());
-    X509_free(own);
-    return rc;
+    t->identities = identities_new(k);
+    if (t->identities->len == 0)
+        return fail(ret_why, where, "private key mismatch");
+    if (!identities_keep_usable(t->identities, t->ctx))
+        return refuse_identity(where, ret_why);
+    SSL_CTX_set_cert_cb(t->ctx, offer_certificate, t->identities);
+    return 0;
 }
 
 static int use_revocations(SSL_CTX *ctx, const struct settings *s, char **ret_why)
@@ -226,30 +254,65 @@ static int use_revocations(SSL_CTX *ctx, const struct settings *s, char **ret_wh
     return 0;
 }
 
+/* ---- the checks ---- */
+
+static bool accepts_any_host(const struct settings *s)
+{
+    static const char *const off[] = {"", "none", NULL}, *const on[] = {"https", "ldap", "ldaps", NULL};
+    g_autofree char *key = g_strconcat(s->prefix, "endpoint.identification.algorithm", NULL);
+    const char *value = g_hash_table_lookup(s->table, key);
+    g_autofree char *algorithm = g_ascii_strdown(value ? value : "https", -1);
+    if (!g_strv_contains(off, algorithm) && !g_strv_contains(on, algorithm))
+        settings_warn(NULL, key, value, "expected https, none or an empty value; host names are checked");
+    return g_strv_contains(off, algorithm);
+}
+
+/* Java accepts more wildcards than OpenSSL. */
+static int verify(int ok, X509_STORE_CTX *check)
+{
+    if (ok || X509_STORE_CTX_get_error(check) != X509_V_ERR_HOSTNAME_MISMATCH ||
+            !host_name_is_in(
+                    X509_VERIFY_PARAM_get0_host(X509_STORE_CTX_get0_param(check), 0), X509_STORE_CTX_get0_cert(check)))
+        return ok;
+    X509_STORE_CTX_set_error(check, X509_V_OK);
+    return 1;
+}
+
+/* These would make a connection stricter than it is. */
+static void warn_of_ignored(const struct settings *s)
+{
+    static const char *const names[] = {"enabled.protocols", "cipher.suites", "crl.enable", "ocsp.enable"};
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        g_autofree char *key = g_strconcat(s->prefix, names[i], NULL);
+        const char *value = get(s, names[i]);
+        if (value && !strstr(value, "TLSv1.2") && g_ascii_strcasecmp(value, "false") != 0)
+            settings_warn(NULL, key, value, "not supported; kafkafs uses TLS 1.2 or later with OpenSSL's defaults");
+    }
+}
+
 /* ---- life ---- */
 
 int tls_new(GHashTable *table, const char *prefix, struct tls **ret, char **ret_why)
 {
+    static const char verification[] = "enable.ssl.certificate.verification";
     const struct settings settings = {table, prefix};
-    g_autofree char *identification = g_strconcat(prefix, "endpoint.identification.algorithm", NULL);
-    const char *algorithm = g_hash_table_lookup(table, identification);
-    const char *verify = g_hash_table_lookup(table, "enable.ssl.certificate.verification");
+    bool verifies = settings_boolean(verification, g_hash_table_lookup(table, verification), true);
+    warn_of_ignored(&settings);
     struct tls *t = g_new0(struct tls, 1);
     t->ctx = SSL_CTX_new(TLS_client_method());
     t->prefix = g_strdup(prefix);
     SSL_CTX_set_app_data(t->ctx, t);
-    t->any_host = algorithm && (*algorithm == '\0' || g_ascii_strcasecmp(algorithm, "none") == 0);
+    t->any_host = accepts_any_host(&settings);
     SSL_CTX_set_min_proto_version(t->ctx, TLS1_2_VERSION);
     SSL_CTX_set_mode(t->ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-    SSL_CTX_set_verify(
-            t->ctx, verify && g_ascii_strcasecmp(verify, "false") == 0 ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, NULL);
+    SSL_CTX_set_verify(t->ctx, verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, verify);
     SSL_CTX_set_client_cert_cb(t->ctx, no_client_certificate);
     /* Java trusts each certificate of its store, not only those that have signed themselves. */
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(t->ctx), X509_V_FLAG_PARTIAL_CHAIN);
     struct keys trusted = {0}, own = {.identity = true};
     int rc = use_trust(t->ctx, &settings, &trusted, ret_why);
     if (rc == 0)
-        rc = use_identity(t->ctx, &settings, &own, ret_why);
+        rc = use_identity(t, &settings, &own, ret_why);
     if (rc == 0 && get(&settings, "crl.location"))
         rc = use_revocations(t->ctx, &settings, ret_why);
     keys_clear(&trusted);
@@ -266,6 +329,7 @@ void tls_free(struct tls *t)
     if (!t)
         return;
     SSL_CTX_free(t->ctx);
+    g_clear_pointer(&t->identities, g_ptr_array_unref);
     g_free(t->prefix);
     g_free(t);
 }
@@ -283,14 +347,29 @@ SSL *tls_begin(const struct tls *t, const char *host, int fd)
         SSL_free(ssl);
         return NULL;
     }
-    if (is_address(host)) {
-        if (!t->any_host)
-            X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host);
-    } else {
-        SSL_set_tlsext_host_name(ssl, host);
-        if (!t->any_host)
-            SSL_set1_host(ssl, host);
+    g_autofree char *name = g_strndup(host, strlen(host) - g_str_has_suffix(host, "."));
+    if (!is_address(name) && host_name_is_standard(name))
+        SSL_set_tlsext_host_name(ssl, name);
+    X509_VERIFY_PARAM *check = SSL_get0_param(ssl);
+    if (!t->any_host && is_address(name)) {
+        X509_VERIFY_PARAM_set1_ip_asc(check, name);
+    } else if (!t->any_host) {
+        X509_VERIFY_PARAM_set1_host(check, name, 0);
+        X509_VERIFY_PARAM_add1_host(check, host, 0);
     }
     SSL_set_connect_state(ssl);
     return ssl;
+}
+
+char *tls_own_subject(const SSL *ssl)
+{
+    const X509 *cert = SSL_get_certificate(ssl);
+    BIO *out = cert ? BIO_new(BIO_s_mem()) : NULL;
+    char *text = NULL;
+    if (out && X509_NAME_print_ex(out, X509_get_subject_name(cert), 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB) > 0) {
+        long len = BIO_get_mem_data(out, &text);
+        text = g_strndup(text, (gsize)len);
+    }
+    BIO_free(out);
+    return text;
 }

@@ -19,3 +19,5 @@ SSL *tls_begin(const struct tls *t, const char *host, int fd);
 /* Why the last call on `ssl`, which returned `rc`, failed, to be freed. NULL: the other side speaks no TLS, or has just
  * ended it. */
 char *tls_why(SSL *ssl, int rc);
+/* The subject of the certificate that the client has sent, to be freed; NULL: it has sent none. */
+char *tls_own_subject(const SSL *ssl);

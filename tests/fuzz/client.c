@@ -31,6 +31,16 @@ void stream_reopen(struct stream *s, bool same)
 {
 }
 
+enum stream_stage stream_stage(const struct stream *s)
+{
+    return STREAM_CONNECTED;
+}
+
+char *stream_own_subject(const struct stream *s)
+{
+    return NULL;
+}
+
 int stream_fd(const struct stream *s)
 {
     return -1;
@@ -77,10 +87,10 @@ static void answered(struct client_question *q, const void *response, int err, c
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
-    const struct security security = {.protocol = "PLAINTEXT"};
+    static struct peer_context context = {.security.protocol = (char *)"PLAINTEXT"};
     struct arena *memory = arena_new();
     struct client_question q = {.host = "b", .port = 1, .cluster = "c", .memory = memory, .answer = answered};
-    struct peer *p = peer_new(&security, "b", 1);
+    struct peer *p = peer_new(&context, "b", 1);
     broker.at = input;
     broker.end = input + size;
     broker.answered = answers = 0;

@@ -9,7 +9,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     struct keys k = {
             .identity = input[0] & 1, .password = input[0] & 2 ? "store-secret" : NULL, .key_password = "ca-secret"};
     keys_read(&k, (const char *)input + 1, size - 1);
-    FUZZ_CHECK(k.identity || !k.key);
+    FUZZ_CHECK(k.identity || k.keys->len == 0);
     keys_clear(&k);
     return 0;
 }

@@ -67,10 +67,9 @@ reads_secret() {
 
 @test "Kerberos" {
     local word
-    for word in krb5kdc kadmin.local; do
-        command -v $word >/dev/null || skip "no $word (Debian: krb5-kdc krb5-admin-server)"
+    for word in krb5kdc kadmin.local kinit; do
+        command -v $word >/dev/null || skip "no $word (Debian: krb5-kdc krb5-admin-server krb5-user)"
     done
-    [ -n "$(find /usr/lib -path '*sasl2/libgssapiv2.so')" ] || skip "no libsasl2-modules-gssapi-mit"
     port=$(reserve_ports 1)
     export KRB5_CONFIG=$W/krb5.conf KRB5_KDC_PROFILE=$W/kdc.conf
     printf '%s\n' '[libdefaults]' default_realm=TEST dns_canonicalize_hostname=false udp_preference_limit=1 \
@@ -78,7 +77,7 @@ reads_secret() {
     printf '%s\n' '[kdcdefaults]' "kdc_listen = 127.0.0.1:$port" "kdc_tcp_listen = 127.0.0.1:$port" '[realms]' 'TEST = {' \
         "database_name = $W/principal" "key_stash_file = $W/stash" '}' >"$KRB5_KDC_PROFILE"
     kdb5_util -P master create -s -r TEST
-    for word in zookeeper/localhost kafka/localhost anna; do
+    for word in zookeeper/localhost kafka/localhost anna boss; do
         kadmin.local -q "addprinc -randkey $word"
         kadmin.local -q "ktadd -k $W/${word%/*}.keytab $word"
     done
@@ -93,7 +92,9 @@ reads_secret() {
         authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
     secret_of "sasl:anna@TEST:r"
     C=zk://localhost:${Z#*:}
-    reads_secret --zk-auth-file="$W/jaas"
+    kinit -c "$W/tickets" -kt "$W/boss.keytab" boss
+    KRB5CCNAME=FILE:$W/tickets reads_secret --zk-auth-file="$W/jaas" # the file decides, not the caller's tickets
+    [[ $(cat "$M/.state/source") == *"; logged in as anna@TEST" ]]
     stop_kafkafs
     # a broker of that cluster, too
     login() { # login KEYTAB PRINCIPAL
@@ -103,10 +104,11 @@ reads_secret() {
         sasl.enabled.mechanisms=GSSAPI sasl.kerberos.service.name=kafka \
         "listener.name.sasl_plaintext.gssapi.sasl.jaas.config=$(login kafka.keytab kafka/localhost)" >"$W/server-1.properties"
     JVM_OPTIONS=-Djava.security.krb5.conf=$KRB5_CONFIG start_kafka 1
-    printf '%s\n' security.protocol=SASL_PLAINTEXT sasl.mechanism=GSSAPI "sasl.jaas.config=$(login anna.keytab anna)" >"$W/client"
+    printf '%s\n' security.protocol=SASL_PLAINTEXT sasl.mechanism=GSSAPI "sasl.jaas.config=$(login boss.keytab boss)" >"$W/client"
     C=zk://localhost:${Z#*:}/kafka
-    start_kafkafs --command-config="$W/client"
+    start_kafkafs --zk-auth-file="$W/jaas" --command-config="$W/client"
     is "$(cat "$M/.state/brokers/1/log_dirs/0")" "localhost:$W/1"
+    [[ $(cat "$M/.state/source") == *"; logged in as anna@TEST; logged in to the brokers as boss@TEST" ]]
     stop_kafkafs
     C=zk://localhost:${Z#*:}
     kill $KDC

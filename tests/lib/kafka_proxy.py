@@ -10,6 +10,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     throttle.REQUEST   the next topic creation or deletion is refused as over the quota
     hangup.REQUEST     the request is applied, but the connection closes
     late.REQUEST       the connection closes, and the request is applied before the first one after the file has gone
+    slow.REQUEST       the first such request of each connection waits for 3.5 seconds
     stale.REQUEST      each response is given three more times
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
     set.REQUEST        a JSON object of values for the fields of these names
@@ -26,6 +27,7 @@ import socket
 import struct
 import sys
 import threading
+import time
 
 import kafka_wire as wire
 
@@ -91,7 +93,7 @@ def distort(name, request, response):
     return response
 
 
-def answer(broker, request):
+def answer(broker, seen, request):
     """None closes the connection."""
     key, version, correlation = struct.unpack_from('>hhi', request)
     name = wire.NAMES[key]
@@ -100,6 +102,9 @@ def answer(broker, request):
         dump.write(request)
         if LATE and not fault('late', LATE[0][0]):
             broker.exchange(LATE.pop()[1])
+    if fault('slow', name) and name not in seen:
+        time.sleep(3.5)
+    seen.add(name)
     if fault('late', name):
         LATE.append((name, request))
         return None
@@ -122,8 +127,8 @@ def answer(broker, request):
 
 def serve(client, port):
     with client, client.makefile('rb') as stream, contextlib.suppress(OSError, EOFError):
-        broker = wire.Broker(port)
-        while (size := stream.read(4)) and (response := answer(broker, stream.read(int.from_bytes(size, 'big')))):
+        broker, seen = wire.Broker(port), set()
+        while (size := stream.read(4)) and (response := answer(broker, seen, stream.read(int.from_bytes(size, 'big')))):
             client.sendall(struct.pack('>i', len(response)) + response)
 
 

@@ -29,6 +29,7 @@ import org.apache.kafka.common.quota.*;
 import org.apache.kafka.common.resource.*;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Kafka's own clients behind a pipe. A request is one line: CLUSTER COMMAND ARGUMENT... The response is one line:
@@ -67,6 +68,7 @@ public final class Judge {
         String name = words.poll();
         return switch (command) {
             case "connect" -> connect(name, pairs(words));
+            case "topics-with" -> topicsWith(name, words.pop());
             case "brokers" -> sorted(admin.describeCluster().nodes().get().stream().map(Node::id));
             case "unregister" -> admin.unregisterBroker(Integer.parseInt(name)).all().get();
             case "create" -> create(name, words.pop(), pairs(words));
@@ -171,6 +173,16 @@ public final class Judge {
 
     private static Stream<String> topics(Admin client) throws Exception {
         return client.listTopics(new ListTopicsOptions().listInternal(true)).names().get().stream();
+    }
+
+    private static String topicsWith(String propertiesFile, String servers) throws Exception {
+        Properties properties = Utils.loadProps(propertiesFile);
+        properties.put("bootstrap.servers", servers);
+        properties.put("request.timeout.ms", "10000");
+        properties.put("default.api.timeout.ms", "10000");
+        try (Admin client = Admin.create(properties)) {
+            return topics(client).collect(Collectors.joining(" "));
+        }
     }
 
     private String partitions(String topic, Function<TopicPartitionInfo, Stream<Integer>> field) throws Exception {

@@ -7,11 +7,11 @@ import jvm
 
 
 class Judge:
-    def __init__(self, scratch, version=jvm.KAFKA):
+    def __init__(self, scratch, version=jvm.KAFKA, **process):
         self.log, self.lock = scratch / 'judge.log', threading.Lock()
         command = jvm.command(str(self.log), str(Path(__file__).with_name('Judge.java')), kafka=version)
         with self.log.open('w') as log:
-            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, bufsize=0)
+            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, bufsize=0, **process)
 
     def ask(self, request):
         with self.lock:

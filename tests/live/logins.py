@@ -6,6 +6,7 @@ import socket
 import subprocess
 from pathlib import Path
 
+import logins_as_java
 from ports import reserve_ports
 from servers import Kraft
 from story import PATIENCE, equal, eventually, find
@@ -25,7 +26,7 @@ new='openssl req -x509 -newkey rsa:2048 -nodes -days 2'
 $new -keyout ca.key -out ca.pem -subj /CN=authority
 $new -keyout stranger.key -out stranger.pem -subj /CN=stranger
 for name in broker anna; do
-    $new -keyout $name.key -out $name.pem -subj /CN=$name -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1
+    $new -keyout $name.key -out $name.pem -subj /CN=$name -CA ca.pem -CAkey ca.key -addext "subjectAltName=IP:127.0.0.1,DNS:broker.test,DNS:*.kafka"
     openssl pkcs12 -export -in $name.pem -inkey $name.key -name $name -passout pass:secret -out $name.p12
 done
 openssl pkcs8 -topk8 -in anna.key -passout pass:another -out anna.locked
@@ -35,7 +36,7 @@ for type in jks pkcs12; do keytool -importcert -noprompt -file ca.pem -keystore 
 '''
 MAKE_REALM = '''
 kdb5_util -P master create -s -r TEST
-for name in kafka/127.0.0.1 anna; do
+for name in kafka/127.0.0.1 anna boss; do
     kadmin.local -q "addprinc -randkey $name"
     kadmin.local -q "ktadd -k ${name%/*}.keytab $name"
 done
@@ -86,8 +87,8 @@ class Site:
         return judge.ask(f'site delegation-token anna secret {self.kafka.address(1, "SASL_PLAINTEXT")}').split()
 
     def start_kdc(self, run):
-        assert shutil.which('krb5kdc') and shutil.which('kadmin.local') and any(Path('/usr/lib').glob('*/sasl2/libgssapiv2.so')), \
-            'run: apt-get install krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit'
+        assert shutil.which('krb5kdc') and shutil.which('kadmin.local') and shutil.which('kinit'), \
+            'run: apt-get install krb5-kdc krb5-admin-server krb5-user'
         address = f'127.0.0.1:{reserve_ports(1)[0]}'
         (self.dir / 'krb5.conf').write_text('\n'.join([
             '[libdefaults]', 'default_realm=TEST', 'dns_canonicalize_hostname=false', 'dns_lookup_kdc=false', 'udp_preference_limit=1',
@@ -105,6 +106,7 @@ class Site:
         lines = [f'ssl.keystore.location={self.dir}/broker.p12', 'ssl.keystore.password=secret',
                  f'ssl.truststore.location={self.dir}/ca.jks', 'listener.name.ssl.ssl.client.auth=required',
                  'sasl.kerberos.service.name=kafka', 'delegation.token.secret.key=secret',
+                 Kraft.AUTHORIZER, 'allow.everyone.if.no.acl.found=true', 'super.users=User:ANONYMOUS',
                  'listener.name.expiring.scram-sha-256.connections.max.reauth.ms=1000',
                  'listener.name.expiring.oauthbearer.connections.max.reauth.ms=3600000']
         for listener, mechanisms in (('sasl_ssl', entries), ('sasl_plaintext', ['PLAIN', 'SCRAM-SHA-256']),
@@ -162,7 +164,7 @@ class Site:
                 cat mnt/.state/settled >/dev/null
                 grep -q $ms {config}
             done''')
-            equal(self.sh('sed /SECURITY_DISABLED/d mnt/.state/errors'), '')  # there is no authorizer
+            equal(self.sh('cat mnt/.state/errors'), '')
 
     def runs_the_manual(self):
         equal(self.judge.ask('site create orders 1'), 'none')
@@ -249,3 +251,6 @@ def logins(run):
     run.test('logins: the manual changes a retention and undoes it', site.runs_the_manual)
     run.test('logins: sessions expire under writes', site.outlives_sessions, 'EXPIRING', password('SCRAM-SHA-256'))
     run.test('logins: tokens expire under writes', site.renews_tokens)
+    comparison = logins_as_java.Comparison(run, site)  # last, because it adds ACLs
+    for name, case in logins_as_java.cases(JKS, SASL).items():
+        run.test(f'logins: as Java with {name}', comparison.agree, *case)

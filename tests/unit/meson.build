@@ -29,8 +29,8 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
 rooms = {
     'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle', 'worker']],
     'tree': [memory_tree, ['file_name', 'mirror', 'path', 'plan', 'txn']],
-    'net': [net_dep, ['jaas', 'jks', 'scram', 'tls']],
-    'client': [mock_broker, ['addresses', 'client', 'token']],
+    'net': [net_dep, ['host_name', 'jaas', 'jks', 'scram', 'tls']],
+    'client': [mock_broker, ['addresses', 'client', 'timeouts', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
@@ -65,6 +65,7 @@ wrapped = {
     'store/zookeeper': ['clock_gettime', 'poll'],
     'store/zookeeper_acls': ['clock_gettime', 'poll'],
     'store/zookeeper_servers': ['clock_gettime', 'getaddrinfo', 'poll'],
+    'client/timeouts': ['g_get_monotonic_time', 'getaddrinfo'],
     'client/token': ['g_get_monotonic_time'],
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],

@@ -241,6 +241,7 @@ static void begin_sasl(struct session *s)
     /* The digest is over a name that Java's server makes up. */
     bool digest = strcmp(sasl_login_mechanism(login), "DIGEST-MD5") == 0;
     s->talk = sasl_talk_begin(login, "zookeeper", digest ? "zk-sasl-md5" : server_of(s)->host, &token, &why);
+    s->begun_ms = monotonic_ms(); /* the KDC may have taken long */
     if (!s->talk) {
         session_give_up(s, why);
         return;
@@ -411,6 +412,8 @@ static int connect_ms(const struct session *s)
 /* When silence is the end, or the next ping is due. */
 static int64_t silent_at(const struct session *s)
 {
+    if (s->phase == PHASE_CONNECTING && stream_stage(s->stream) == STREAM_LOOKUP)
+        return s->begun_ms + STREAM_LOOKUP_MS;
     return s->phase == PHASE_CONNECTED ? s->heard_ms + s->timeout_ms * 2 / 3 : s->begun_ms + connect_ms(s);
 }
 
@@ -469,7 +472,10 @@ void session_work(struct session *s)
     if (s->phase == PHASE_WAITING && monotonic_ms() >= s->next_ms)
         begin(s);
     if (s->phase == PHASE_CONNECTING) {
+        bool looks_up = stream_stage(s->stream) == STREAM_LOOKUP;
         rc = stream_connect(s->stream, &why);
+        if (looks_up && stream_stage(s->stream) != STREAM_LOOKUP) /* a slow name server is not this server's fault */
+            s->begun_ms = monotonic_ms();
         if (rc == 1)
             greet(s);
     }
@@ -483,6 +489,8 @@ void session_work(struct session *s)
         disconnect(s, why);
     } else if (rc < 0) {
         disconnect(s, why ? why : guess_why(s));
+    } else if (monotonic_ms() >= silent_at(s) && stream_stage(s->stream) == STREAM_LOOKUP) {
+        disconnect(s, "the host name lookup timed out");
     } else if (monotonic_ms() >= silent_at(s)) {
         disconnect(s, s->phase == PHASE_GREETING ? "the server does not respond; is it a Kafka listener?"
                                                  : "the server does not respond");
@@ -545,6 +553,14 @@ void session_free(struct session *s)
 bool session_is_connected(const struct session *s)
 {
     return s->phase == PHASE_CONNECTED;
+}
+
+char *session_user(const struct session *s)
+{
+    const struct sasl_login *login = login_sasl(s->config.login);
+    if (s->config.login) /* the server accepts a digest with any password */
+        return login ? g_strdup(sasl_login_user(login)) : NULL;
+    return stream_own_subject(s->stream);
 }
 
 bool session_is_stale(const struct session *s)

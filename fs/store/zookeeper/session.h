@@ -72,6 +72,8 @@ void session_free(struct session *s);
 /* Sends a request; `record` is copied. Answered once, in the order of the requests. Only while connected. */
 void session_request(struct session *s, enum zookeeper_op type, const GByteArray *record, reply_fn *answer, void *arg);
 bool session_is_connected(const struct session *s);
+/* While connected: who has logged in, to be freed; NULL: not known. */
+char *session_user(const struct session *s);
 /* Is its server in read-only mode? Then that is cut off from the quorum, and its tree may be old. */
 bool session_is_stale(const struct session *s);
 /* HOST:PORT of the server that it is connected to, or tries. */

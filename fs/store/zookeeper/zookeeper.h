@@ -28,3 +28,5 @@ struct zookeeper_config {
 /* 0, or -errno with one clear line in `*ret_why` (to be freed). The connection is made by store_load(). */
 int store_open_zookeeper(const struct zookeeper_config *zookeeper, const struct store_config *config,
         struct store **ret, char **ret_why);
+/* Who has logged in, to be freed; NULL: not known. Any thread. */
+char *store_zookeeper_user(struct store *store);

@@ -37,7 +37,8 @@ struct zookeeper_store {
     size_t taken;         /* transactions, ever */
     size_t answered;      /* rounds through transactions_work() */
     int wake;             /* eventfd */
-    pthread_mutex_t lock; /* protects the two below */
+    pthread_mutex_t lock; /* protects the members below */
+    char *user;
     GPtrArray *submitted; /* struct txn */
     bool closing;
 };
@@ -55,6 +56,10 @@ static void on_connected(void *ctx)
 {
     struct zookeeper_store *s = ctx;
     atomic_store(&s->timeout_ms, session_timeout(s->session));
+    pthread_mutex_lock(&s->lock);
+    g_free(s->user);
+    s->user = session_user(s->session);
+    pthread_mutex_unlock(&s->lock);
     transactions_connected(s->transactions);
     follower_connected(s->follower);
 }
@@ -318,6 +323,7 @@ static void zookeeper_close(struct store *base)
     servers_clear(&s->servers);
     tls_free(s->tls);
     login_free(s->login);
+    g_free(s->user);
     g_ptr_array_unref(s->submitted);
     pthread_mutex_destroy(&s->lock);
     close(s->wake);
@@ -407,4 +413,13 @@ int store_open_zookeeper(
     make_parts(s, zookeeper);
     *ret = &s->base;
     return 0;
+}
+
+char *store_zookeeper_user(struct store *store)
+{
+    struct zookeeper_store *s = (struct zookeeper_store *)store;
+    pthread_mutex_lock(&s->lock);
+    char *user = g_strdup(s->user);
+    pthread_mutex_unlock(&s->lock);
+    return user;
 }

@@ -86,7 +86,9 @@ static bool answer(struct connection *c, const uint8_t *data, size_t len, int n)
     const void *body = wire_decode(h.request, h.version, &in, memory);
     assert_non_null(body);
     bool goes_on = true;
-    if (h.request == &ApiVersionsRequest_message) {
+    if (h.request == b->ignores) {
+        b->ignored++;
+    } else if (h.request == &ApiVersionsRequest_message) {
         answer_versions(b, fd, &h, memory);
     } else if (h.request == &SaslHandshakeRequest_message || h.request == &SaslAuthenticateRequest_message) {
         c->expires_us = b->session_ms ? g_get_monotonic_time() + b->session_ms * 1000LL : 0;

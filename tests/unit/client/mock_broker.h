@@ -32,7 +32,9 @@ struct broker {
     atomic_int connections;
     atomic_int deletions; /* DeleteTopics requests received */
     atomic_int drops;     /* how many of them close the connection instead of getting a response */
-    atomic_bool deaf;     /* it answers nothing more, until it is told otherwise */
+    const struct wire_message *_Atomic ignores;
+    atomic_int ignored; /* requests of that kind */
+    atomic_bool deaf;   /* it answers nothing more, until it is told otherwise */
 };
 
 void broker_start(struct broker *b, enum behaviour behaviour);

@@ -262,7 +262,7 @@ static void a_write_waits_longer_than_a_read(void **state)
 {
     for (int writes = 0; writes < 2; writes++) {
         struct broker b;
-        const struct security plaintext = {0};
+        static struct peer_context plaintext;
         broker_start(&b, IGNORES_DELETIONS);
         struct client_question q = deletion(&b, writes);
         struct peer *p = peer_new(&plaintext, q.host, q.port);
@@ -331,7 +331,8 @@ static void submit(struct world *w, struct pending *p, enum kind kind, int timeo
             .answer = post,
             .writes = kind == WRITE,
             .channel = CHANNEL_ADMIN,
-            .timeout_ms = timeout_ms};
+            .timeout_ms = timeout_ms,
+            .fixed_timeout = true};
     sem_init(&p->answered, 0, 0);
     client_ask(w->client, &p->q);
 }

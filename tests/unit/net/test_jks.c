@@ -38,7 +38,8 @@ static void passwords_select_what_is_read(void **state)
         assert_int_equal(keys_read(&k, store, store_len), cases[i].result);
         if (cases[i].result == KEYS_OK) {
             assert_int_equal(sk_X509_num(k.certs), cases[i].certs);
-            assert_true(k.identity ? X509_check_private_key(sk_X509_value(k.certs, 0), k.key) : !k.key);
+            assert_true(k.identity ? X509_check_private_key(sk_X509_value(k.certs, 0), k.keys->pdata[0])
+                                   : k.keys->len == 0);
         }
         keys_clear(&k);
     }

@@ -14,6 +14,9 @@
 #include "fs/net/tls.h"
 
 #define CA "openssl ca -config ca.conf -name c -cert ca.pem -keyfile ca.key "
+#define ISSUE "openssl req -x509 -nodes -CA ca.pem -CAkey ca.key "
+/* A store with the client's key in second place. */
+#define TWO(first, name) "sh -c 'cat " first " client.key client.crt > two." name "'"
 
 /* One authority; a server `localhost` and a client that it has signed; each as PEM and PKCS12, also as keytool wrote
  * that for long. */
@@ -33,6 +36,18 @@ static const char *const make_files[] = {
         "openssl rsa -in client.key -traditional -aes256 -passout pass:secret -out client.traditional",
         "sh -c 'mkdir cas; cp ca.pem cas; openssl rehash cas'",
         "sh -c 'printf \"[c]\\ndatabase=index\\ndefault_md=sha256\\n\" > ca.conf; : > index'",
+        "openssl pkcs12 -export -nokeys -nomac -certpbe NONE -in ca.pem -passout pass: -out ca.unsealed",
+        "openssl pkcs12 -export -nokeys -certpbe NONE -in ca.pem -passout pass:secret -out ca.clear",
+        "openssl pkcs12 -export -nomac -in client.crt -inkey client.key -passout pass:secret -out client.unsealed",
+        "openssl pkcs12 -export -in client.crt -inkey client.key -passout pass: -out client.open",
+        ISSUE "-newkey rsa:1024 -subj /CN=short -out short.pem -keyout short.pem",
+        ISSUE "-key server.key -sha1 -subj /CN=sha1 -out sha1.crt",
+        ISSUE "-key server.key -addext extendedKeyUsage=serverAuth -subj /CN=server -out only_server.crt",
+        "openssl req -x509 -key server.key -subj /CN=stranger -out stranger.crt",
+        TWO("stranger.crt server.key", "stranger"),
+        TWO("only_server.crt server.key", "server"),
+        TWO("short.pem", "short"),
+        TWO("server.pem server.key", "equals"),
         CA "-gencrl -crldays 2 -out empty.crl",
         CA "-revoke server.pem",
         CA "-gencrl -crldays 2 -out server.crl",
@@ -81,6 +96,7 @@ static SSL *new_server(int fd)
     assert_int_equal(SSL_CTX_use_PrivateKey_file(ctx, "server.key", SSL_FILETYPE_PEM), 1);
     assert_int_equal(SSL_CTX_load_verify_locations(ctx, "ca.pem", NULL), 1);
     SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER, NULL);
+    SSL_CTX_set_client_CA_list(ctx, SSL_load_client_CA_file("ca.pem"));
     SSL *server = SSL_new(ctx);
     SSL_set_fd(server, fd);
     SSL_set_accept_state(server);
@@ -160,6 +176,27 @@ static void files_of_every_kind(void **state)
                     "anna"},
             {"truststore.location=ca.pem keystore.location=client.pem key.password=wrong", "",
                     "client.pem: ssl.key.password is wrong"},
+            {"truststore.location=ca.unsealed truststore.password=changeit", "localhost", "nobody"},
+            {"truststore.location=ca.clear", "localhost", "nobody"},
+            {"truststore.location=ca.clear truststore.password=wrong", "",
+                    "ca.clear: ssl.truststore.password is wrong"},
+            {"ca.location=ca.pem keystore.location=client.unsealed keystore.password=secret", "localhost", "anna"},
+            {"ca.location=ca.pem keystore.location=client.unsealed keystore.password=wrong", "",
+                    "client.unsealed: ssl.keystore.password is wrong"},
+            {"ca.location=ca.pem keystore.location=client.open", "localhost", "anna"},
+            {"ca.location=ca.pem keystore.location=client.p12 keystore.password=secret key.password=unused",
+                    "localhost", "anna"},
+            {"ca.location=ca.pem keystore.location=two.stranger", "localhost", "anna"},
+            {"ca.location=ca.pem keystore.location=two.server", "localhost", "anna"},
+            {"ca.location=ca.pem keystore.location=two.short", "localhost", "anna"},
+            {"ca.location=ca.pem keystore.location=two.equals", "localhost", "localhost"},
+            {"ca.location=ca.pem keystore.location=short.pem", "",
+                    "short.pem: ee key too small: this system's OpenSSL refuses short keys, such as RSA-1024; the "
+                    "certificate needs a longer one"},
+            {"ca.location=ca.pem certificate.location=sha1.crt key.location=server.key", "",
+                    "server.key: ca md too weak: this system's OpenSSL refuses SHA-1 and MD5; the certificate needs a "
+                    "signature with SHA-256"},
+            {"ca.location=ca.pem", "localhost.", "nobody"},
             {"truststore.location=ca.pem keystore.location=client.crt", "",
                     "client.crt: there is no private key in it"},
     };

@@ -131,11 +131,25 @@ static void test_causes(void **state)
     }
 }
 
+static void outlast_the_session_timeout(void)
+{
+    for (int64_t end_ms = virtual_ms + 1000; virtual_ms < end_ms;)
+        g_usleep(1000);
+}
+
+static void test_slow_name_server(void **state)
+{
+    several_delay = outlast_the_session_timeout;
+    g_autofree char *why = load(0, 0, true);
+    several_delay = NULL;
+    assert_null(why);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-            TEST(test_choice), TEST(test_quorum_goes_and_returns_elsewhere), TEST(test_causes)};
+    const struct CMUnitTest tests[] = {TEST(test_choice), TEST(test_quorum_goes_and_returns_elsewhere),
+            TEST(test_causes), TEST(test_slow_name_server)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,24 @@
+#pragma once
+/* What the peers of a client have in common: the properties file, and what they have learned. */
+#include "controller/client/security.h"
+#include "controller/client/timeouts.h"
+#include "fs/net/stream.h"
+
+struct peer_context {
+    struct security security;
+    struct timeouts timeouts;
+    atomic_bool timed_out; /* a broker has been waited for in vain */
+    atomic_bool refused;   /* a login has been */
+    /* private */
+    GMutex lock;
+    char *user;
+};
+
+/* For a zeroed context. `file` may be NULL. 0, or -errno with one line. Clear it either way. */
+int peer_context_read(struct peer_context *c, const char *file, const char *token_command, char **ret_why);
+void peer_context_clear(struct peer_context *c);
+
+/* A login on `stream` has succeeded. */
+void peer_context_note_login(struct peer_context *c, const struct stream *stream);
+/* As client_user(). */
+char *peer_context_user(struct peer_context *c);

@@ -1,0 +1,180 @@
+/* How long each step of a connection is waited for. The clock stands still unless a test moves it. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include <netinet/in.h>
+#include <unistd.h>
+#include "controller/client/peer.h"
+#include "controller/wire/messages.h"
+#include "fs/base/properties.h"
+#include "tests/fixture/addresses.h"
+#include "tests/unit/client/mock_broker.h"
+
+#define SETUP "socket.connection.setup.timeout"
+#define PLAIN "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=a\nsasl.password=b\n"
+
+static _Atomic int64_t now_ms = 1;
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's name
+gint64 __wrap_g_get_monotonic_time(void);
+gint64 __wrap_g_get_monotonic_time(void)
+{
+    return now_ms * 1000;
+}
+// NOLINTEND(bugprone-reserved-identifier)
+
+struct attempt {
+    struct client_question q; /* first */
+    struct peer_context context;
+    struct peer *peer;
+    char *said; /* NULL: the question is open */
+};
+
+static void note(struct client_question *q, const void *response, int err, const char *why)
+{
+    ((struct attempt *)q)->said = g_strdup(response ? "a response" : why);
+}
+
+static void begin(struct attempt *a, const char *properties, bool patient, const char *host, int32_t port)
+{
+    g_autoptr(GHashTable) settings = properties_new();
+    char *why = NULL;
+    *a = (struct attempt){.q = {.request = &MetadataRequest_message, .memory = arena_new(), .answer = note}};
+    a->q.body = wire_new(a->q.memory, a->q.request);
+    assert_int_equal(properties_parse(properties, strlen(properties), settings, &why), 0);
+    assert_int_equal(security_read(&a->context.security, "file", settings, NULL, &why), 0);
+    timeouts_read(&a->context.timeouts, "file", settings);
+    a->context.timeouts.patient = patient;
+    a->peer = peer_new(&a->context, host, port);
+    peer_ask(a->peer, &a->q);
+}
+
+static void end(struct attempt *a)
+{
+    peer_free(a->peer);
+    security_clear(&a->context.security);
+    arena_free(a->q.memory);
+    g_free(a->said);
+}
+
+static void step(struct attempt *a)
+{
+    struct pollfd fd;
+    peer_poll(a->peer, &fd);
+    poll(&fd, 1, 1);
+    peer_work(a->peer);
+}
+
+static void gives_up_after(struct attempt *a, int ms, const char *reason)
+{
+    now_ms += ms - 1;
+    peer_work(a->peer);
+    if (a->said)
+        fail_msg("before %d ms: %s", ms, a->said);
+    now_ms++;
+    peer_work(a->peer);
+    if (!a->said || !strstr(a->said, reason))
+        fail_msg("after %d ms: %s", ms, a->said ? a->said : "it still waits");
+}
+
+static void a_broker_that_ignores_a_request(void **state)
+{
+    static const struct {
+        const struct wire_message *ignored;
+        const char *properties;
+        int ms, patient_ms;
+    } cases[] = {
+            {&ApiVersionsRequest_message, "", 3000, 10000},
+            {&ApiVersionsRequest_message, SETUP ".ms=20000", 3000, 20000},
+            {&ApiVersionsRequest_message, "request.timeout.ms=60000", 3000, 60000},
+            {&ApiVersionsRequest_message, "request.timeout.ms=500", 500, 500},
+            {&SaslHandshakeRequest_message, PLAIN, 30000, 30000},
+            {&SaslAuthenticateRequest_message, PLAIN, 30000, 30000},
+            {&SaslAuthenticateRequest_message, PLAIN "socket.timeout.ms=7000", 7000, 7000},
+            {&MetadataRequest_message, "", 3000, 30000},
+            {&MetadataRequest_message, "request.timeout.ms=soon", 3000, 30000},
+            {&MetadataRequest_message, "request.timeout.ms=0", 3000, 30000},
+    };
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(cases); i++) {
+        struct broker b;
+        struct attempt a;
+        broker_start(&b, GOOD);
+        b.ignores = cases[i / 2].ignored;
+        b.mechanism = strstr(cases[i / 2].properties, "PLAIN") ? "PLAIN" : NULL;
+        begin(&a, cases[i / 2].properties, i % 2, "127.0.0.1", b.port);
+        while (b.ignored == 0 && !a.said)
+            step(&a);
+        gives_up_after(&a, i % 2 ? cases[i / 2].patient_ms : cases[i / 2].ms, "does not respond");
+        assert_true(a.context.timed_out);
+        end(&a);
+        broker_stop(&b);
+    }
+}
+
+static void a_connection_that_does_not_open(void **state)
+{
+    static const struct {
+        const char *properties;
+        int ms, patient_ms;
+    } cases[] = {{"", 3000, 10000}, {SETUP ".ms=500", 500, 500}, {SETUP ".ms=20000", 20000, 20000},
+            {SETUP ".max.ms=25000", 3000, 25000}};
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(cases); i++) {
+        struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+        int fd = socket(AF_INET, SOCK_STREAM, 0);
+        assert_int_equal(bind(fd, (struct sockaddr *)&at, sizeof at) + listen(fd, 1), 0);
+        assert_int_equal(getsockname(fd, (struct sockaddr *)&at, &(socklen_t){sizeof at}), 0);
+        g_autofree char *properties = g_strconcat("security.protocol=SSL\n", cases[i / 2].properties, NULL);
+        struct attempt a;
+        struct pollfd waits = {0};
+        begin(&a, properties, i % 2, "127.0.0.1", ntohs(at.sin_port));
+        for (; waits.events != POLLIN; peer_poll(a.peer, &waits))
+            step(&a);
+        gives_up_after(&a, i % 2 ? cases[i / 2].patient_ms : cases[i / 2].ms, "TLS handshake");
+        end(&a);
+        close(fd);
+    }
+}
+
+static GMutex name_server; /* it does not respond while the test holds this */
+
+static void await_name_server(void)
+{
+    g_mutex_lock(&name_server);
+    g_mutex_unlock(&name_server);
+}
+
+static void a_slow_lookup_is_not_the_brokers_silence(void **state)
+{
+    struct broker b;
+    struct attempt a;
+    broker_start(&b, GOOD);
+    several_ports[0] = several_ports[1] = b.port;
+    several_delay = await_name_server;
+    g_mutex_lock(&name_server);
+    begin(&a, "", false, SEVERAL, 1);
+    peer_work(a.peer);
+    now_ms += STREAM_LOOKUP_MS - 1;
+    peer_work(a.peer);
+    g_mutex_unlock(&name_server);
+    while (!a.said)
+        step(&a);
+    assert_string_equal(a.said, "a response");
+    end(&a);
+
+    g_mutex_lock(&name_server); /* control */
+    begin(&a, "", false, SEVERAL, 1);
+    peer_work(a.peer);
+    gives_up_after(&a, STREAM_LOOKUP_MS, "lookup timed out");
+    assert_false(a.context.timed_out); /* patience would not help */
+    end(&a);
+    g_mutex_unlock(&name_server);
+    broker_stop(&b);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(a_slow_lookup_is_not_the_brokers_silence),
+            cmocka_unit_test(a_broker_that_ignores_a_request), cmocka_unit_test(a_connection_that_does_not_open)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
