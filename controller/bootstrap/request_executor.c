@@ -48,7 +48,7 @@ static void find_cordoned(
     for (guint i = 0; i < requests->len; i++) {
         Request *r = requests->pdata[i];
         const struct DescribeLogDirsResponse *response = request_await_response(r);
-        if (response && request_check(r, log_dirs_error(response), NULL) == 0 && is_cordoned(response))
+        if (response && request_check(r, response->ErrorCode, NULL) == 0 && is_cordoned(response))
             g_array_append_val(cordoned, r->broker);
         else if (r->err != 0 && r->err != EOPNOTSUPP)
             journal_error(a->errors, 0, path, "the plan may use broker %d, which may be down or cordoned: %s",

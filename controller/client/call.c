@@ -1,5 +1,6 @@
 #include "controller/client/call.h"
 
+#include "controller/client/messages.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
 #include "fs/base/explain.h"
@@ -76,15 +77,29 @@ static const void *call_once(Request *r, const struct route *route)
     return request_await_response(r);
 }
 
-const void *request_call(Request *r, const struct route *route)
+/* Some servers look like KRaft but forward nothing. Java's client always uses the controller that Metadata names. */
+static void follow_metadata(struct route *route, int32_t refuser)
 {
+    g_autoptr(Request) r = metadata_request();
+    struct route same = *route;
+    same.broker = refuser;
+    const struct MetadataResponse *m = mirror_exists(route->tree, DIALECT_KRAFT) ? call_once(r, &same) : NULL;
+    if (m && m->ControllerId >= 0)
+        route->forwarder = m->ControllerId;
+}
+
+const void *request_call(Request *r, const struct route *given)
+{
+    struct route route = *given;
     int64_t elected_ms = monotonic_ms() + ELECTION_MS;
-    while (call_once(r, route)) {
+    while (call_once(r, &route)) {
         int code = why_not_yet(r);
-        if (code == KERR_NOT_CONTROLLER && monotonic_ms() < elected_ms && pause_for(PAUSE_MS, route->deadline_ms))
-            route->refresh(route->ctx);
-        else if (code != KERR_THROTTLING_QUOTA_EXCEEDED || !request_outwait_throttle(r, route->deadline_ms))
+        if (code == KERR_NOT_CONTROLLER && monotonic_ms() < elected_ms && pause_for(PAUSE_MS, route.deadline_ms)) {
+            route.refresh(route.ctx);
+            follow_metadata(&route, r->broker);
+        } else if (code != KERR_THROTTLING_QUOTA_EXCEEDED || !request_outwait_throttle(r, route.deadline_ms)) {
             break;
+        }
     }
     return r->response;
 }

@@ -10,6 +10,8 @@ static struct group *fetched_group(
         struct query *q, const group_list *groups, const Request *i, int code, const char *id)
 {
     struct group *group = groups_find(groups, id);
+    if (group && group->is_new && code == KERR_GROUP_ID_NOT_FOUND) /* Kafka itself returns no offsets and no error */
+        code = KERR_NONE;
     if (!group || !query_check(q, i, code, "group", group->name))
         return NULL;
     group->offsets_fetched = true;

@@ -14,6 +14,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     stale.REQUEST      each response is given three more times
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
     set.REQUEST        a JSON object of values for the fields of these names
+    add.REQUEST        a JSON object of fields that the response gains
     spoil.DescribeConfigs     holds HOW and topics. A request that names one gets: `own`, an error for it; `unknown`, that it
                        does not exist; `missing`, no result for it; `all`, an error for every topic; `hangup`, no response
     garble.REQUEST     holds a seed: values in the response change at random
@@ -74,6 +75,7 @@ def distort(name, request, response):
     if code := fault('error', name):
         values['ErrorCode'] = int(code)
     response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
+    response.update(json.loads(fault('add', name) or '{}'))
     if offered := fault('only', name):
         response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES.get(api['ApiKey']) in offered.split()]
     if highest := json.loads(fault('max', name) or '{}'):

@@ -151,7 +151,16 @@ class Writer:
             if has(f.versions, self.version) and f.tag is None:
                 self.value(f, f.array, values[f.name] if f.name in values else default(f))
         if self.flexible:
-            self.varint(0)
+            self.tags([f for f in fields if has(f.versions, self.version) and f.tag is not None and f.name in values], values)
+
+    def tags(self, fields, values):
+        self.varint(len(fields))
+        for f in sorted(fields, key=lambda f: f.tag):
+            inner = Writer(self.version, True)
+            inner.value(f, f.array, values[f.name])
+            self.varint(f.tag)
+            self.varint(len(inner.out))
+            self.out += inner.out
 
 
 def default(f):
