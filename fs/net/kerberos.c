@@ -5,7 +5,6 @@
 #include <gssapi/gssapi_krb5.h>
 #include <stdatomic.h>
 #include <string.h>
-#include <time.h>
 #include "fs/base/explain.h"
 
 enum { NO_SECURITY_LAYER = 1 };
@@ -31,7 +30,7 @@ static char *absolute(const char *name)
 struct kerberos *kerberos_new(const struct kerberos_config *config)
 {
     struct kerberos *k = g_new0(struct kerberos, 1);
-    k->wanted = g_strdup(config->principal);
+    k->wanted = config->principal && *config->principal ? g_strdup(config->principal) : NULL;
     k->keytab = absolute(config->keytab);
     k->ticket_cache = absolute(config->ticket_cache);
     k->use_keytab = config->use_keytab;
@@ -78,6 +77,15 @@ static char *name_of(krb5_context c, krb5_const_principal principal)
     return name;
 }
 
+/* By the KDC's clock, as far as that is known. */
+static int64_t kdc_time_s(const struct kerberos *k)
+{
+    krb5_timestamp now = 0;
+    if (k->context)
+        krb5_timeofday(k->context, &now);
+    return (uint32_t)now;
+}
+
 static bool succeeded(struct search *s, krb5_error_code code)
 {
     if (code == 0)
@@ -104,7 +112,7 @@ static krb5_error_code copy_tickets(struct search *s, krb5_ccache cache, krb5_co
     if (code != 0)
         return code;
     for (krb5_creds t; code == 0 && krb5_cc_next_cred(c, cache, &at, &t) == 0; krb5_free_cred_contents(c, &t))
-        if ((uint32_t)t.times.endtime > time(NULL) && krb5_principal_compare(c, t.client, owner))
+        if ((uint32_t)t.times.endtime > kdc_time_s(s->k) && krb5_principal_compare(c, t.client, owner))
             code = keep(s, &t);
     krb5_cc_end_seq_get(c, cache, &at);
     return code;
@@ -214,29 +222,38 @@ static bool prepare(struct search *s)
            succeeded(s, krb5_cc_new_unique(k->context, "MEMORY", NULL, &s->found));
 }
 
+/* Takes the tickets that were found, and leaves the old ones in their place. */
+static void adopt(struct search *s)
+{
+    struct kerberos *k = s->k;
+    krb5_principal owner; /* the KDC may have spelled the name differently */
+    if (!succeeded(s, krb5_cc_get_principal(k->context, s->found, &owner)))
+        return;
+    if (!k->name)
+        k->name = name_of(k->context, owner);
+    if (k->principal)
+        krb5_free_principal(k->context, owner);
+    else
+        k->principal = owner;
+    krb5_ccache old = k->tickets;
+    k->tickets = s->found;
+    s->found = old;
+    k->end_s = s->end_s;
+    k->renew_s = k->end_s - (k->end_s - kdc_time_s(k)) / 5;
+}
+
 /* Renews at 80 % of the lifetime, as Kafka does. Until they end, the old tickets serve if that fails. */
 static bool ensure_tickets(struct kerberos *k, char **ret_why)
 {
-    int64_t now_s = time(NULL);
-    if (now_s < k->renew_s)
+    if (kdc_time_s(k) < k->renew_s)
         return true;
     g_autoptr(GString) causes = g_string_new(NULL);
     struct search s = {.k = k, .causes = causes};
-    krb5_ccache unused = NULL;
-    if (prepare(&s) && find_tickets(&s) &&
-            (k->principal || succeeded(&s, krb5_cc_get_principal(k->context, s.found, &k->principal)))) {
-        unused = k->tickets;
-        k->tickets = s.found;
-        k->end_s = s.end_s;
-        k->renew_s = now_s + (s.end_s - now_s) * 4 / 5;
-        if (!k->name)
-            k->name = name_of(k->context, k->principal);
-    } else {
-        unused = s.found;
-    }
-    if (unused)
-        krb5_cc_destroy(k->context, unused);
-    if (now_s < k->end_s)
+    if (prepare(&s) && find_tickets(&s))
+        adopt(&s);
+    if (s.found)
+        krb5_cc_destroy(k->context, s.found);
+    if (kdc_time_s(k) < k->end_s)
         return true;
     const char *who = k->name ? k->name : k->wanted;
     *ret_why =
@@ -315,7 +332,7 @@ struct kerberos_talk *kerberos_talk_begin(
     struct kerberos_talk *t = g_new0(struct kerberos_talk, 1);
     g_autofree char *server = g_strconcat(service, "@", host, NULL);
     t->login = k;
-    OM_uint32 minor, major = gss_krb5_import_cred(&minor, k->tickets, k->principal, NULL, &t->credential);
+    OM_uint32 minor, major = gss_krb5_import_cred(&minor, k->tickets, NULL, NULL, &t->credential);
     if (!GSS_ERROR(major))
         major = gss_import_name(
                 &minor, &(gss_buffer_desc){strlen(server), server}, GSS_C_NT_HOSTBASED_SERVICE, &t->server);

@@ -179,6 +179,17 @@ class Site:
             self.attempt('fusermount3', '-uzq', 'mnt')
         equal(self.judge.ask('site config topics/orders'), 'none')
 
+    def renews_tickets(self):
+        """The first write opens a connection, and so needs a ticket."""
+        self.sh('kinit -l 5s -c renewed -kt anna.keytab anna; cp renewed first')
+        with self.mount('SASL_SSL', [*SASL, f'sasl.jaas.config={KERBEROS} useTicketCache=true ticketCache=renewed;']) as done:
+            assert done.returncode == 0, done.stdout
+            eventually(lambda: equal(self.attempt('klist', '-s', 'first').returncode, 1))
+            create = 'echo \'{"partitions":1}\' >mnt/brokers/topics/renewed'
+            self.sh(f'kinit -c renewed -kt boss.keytab boss; if {create}; then exit 1; fi')
+            find('no Kerberos ticket for anna@TEST: the ticket cache belongs to boss@TEST', self.sh('cat mnt/.state/errors'))
+            self.sh(f'kinit -c renewed -kt anna.keytab anna; {create}')
+
     def renews_tokens(self):
         self.sh(': >tokens')
         self.outlives_sessions('EXPIRING', OAUTH, 'sh ./token 8', goes_on='[ $(sort -u tokens | wc -l) -lt 3 ]')
@@ -251,6 +262,7 @@ def logins(run):
     run.test('logins: the manual changes a retention and undoes it', site.runs_the_manual)
     run.test('logins: sessions expire under writes', site.outlives_sessions, 'EXPIRING', password('SCRAM-SHA-256'))
     run.test('logins: tokens expire under writes', site.renews_tokens)
+    run.test('logins: tickets expire, and only those of the same user replace them', site.renews_tickets)
     comparison = logins_as_java.Comparison(run, site)  # last, because it adds ACLs
     for name, case in logins_as_java.cases(JKS, SASL).items():
         run.test(f'logins: as Java with {name}', comparison.agree, *case)

@@ -21,7 +21,7 @@ cp stranger.p12 two.p12
 keytool -importkeystore -srckeystore anna.p12 -srcstorepass secret -destkeystore two.p12 -deststorepass secret
 keytool -importkeystore -srckeystore two.p12 -srcstorepass secret -destkeystore two.jks -deststoretype JKS -deststorepass secret
 for name in anna boss; do kinit -c $name.tickets -kt $name.keytab $name; done
-cat anna.keytab >both.keytab; tail -c +3 boss.keytab >>both.keytab
+cat boss.keytab >both.keytab; tail -c +3 anna.keytab >>both.keytab
 '''
 
 
@@ -39,7 +39,7 @@ def cases(certificate, sasl):
 
     return {
         "a keytab beside another user's tickets": kerberos('useKeyTab=true keyTab="anna.keytab" principal="anna@TEST"', 'anna'),
-        'the second principal of a keytab': kerberos('useKeyTab=true keyTab="both.keytab" principal=boss', 'boss'),
+        'the second principal of a keytab': kerberos('useKeyTab=true keyTab="both.keytab" principal=anna', 'anna'),
         'a principal that the keytab lacks': kerberos('useKeyTab=true keyTab="anna.keytab" principal=boss', 'no Kerberos ticket for boss: Keytab'),
         'a missing keytab': kerberos('useKeyTab=true keyTab="absent.keytab" principal=boss', 'absent.keytab'),
         "the caller's tickets": kerberos('useTicketCache=true', 'boss'),
