@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/bootstrap/reader_core.h"
 #include "fs/base/explain.h"
+#include "fs/base/log.h"
 #include "fs/tree/path.h"
 
 static const char *const settings[] = {"/config/brokers", "/config/users", "/kafka-acl", "/config/groups"};
@@ -178,6 +179,8 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
         if (!reading.connected && client_become_patient(config->client)) {
             g_free(reading.why);
             reading = reader_read(r, &part, /* current= */ i == 0);
+            if (reading.connected)
+                log_warning("the cluster responds slowly, so Kafka's timeouts apply: a dead broker is noticed later");
         }
         if (!reading.connected)
             err = explain(reading.err, ret_why, "cannot read the cluster: %s", reading.why);

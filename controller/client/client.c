@@ -97,9 +97,9 @@ void client_ask(struct client *c, struct client_question *q)
     q->sent = false;
     q->err = 0;
     q->version = -1;
-    bool fixed = q->writes || q->fixed_timeout || q->timeout_ms == 0;
+    bool fixed = client_question_has_deadline(q) || q->timeout_ms == 0;
     q->limit_ms = fixed ? q->timeout_ms : timeouts_response_ms(&c->context.timeouts, q->timeout_ms);
-    q->deadline_ms = q->writes && q->timeout_ms > 0 ? g_get_monotonic_time() / 1000 + q->timeout_ms : 0;
+    q->deadline_ms = fixed && q->timeout_ms > 0 ? g_get_monotonic_time() / 1000 + q->timeout_ms : 0;
     pthread_mutex_lock(&c->lock);
     bool stopping = c->stopping;
     if (!stopping)

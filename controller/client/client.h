@@ -65,7 +65,8 @@ struct client_question {
      * that times out unsent is never sent. Only this request fails: the broker does not count as silent.
      * 0: CLIENT_SILENCE_MS or CLIENT_WRITE_MS of silence. */
     int timeout_ms;
-    /* The caller has a deadline. Otherwise the timeout of a read follows timeouts_response_ms(). */
+    /* The caller has a deadline, so the timeout counts from client_ask(), as for a write. Other reads get
+     * timeouts_response_ms(). */
     bool fixed_timeout;
     /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
     bool sent;
@@ -76,6 +77,11 @@ struct client_question {
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
     int64_t left_ms;     /* of the timeout, while a read waits to be sent again */
 };
+
+static inline bool client_question_has_deadline(const struct client_question *q)
+{
+    return q->writes || q->fixed_timeout;
+}
 
 /* 0, or -errno with one line. */
 int client_new(const struct client_config *config, struct client **ret, char **ret_why);

@@ -87,7 +87,7 @@ static void fail_all(struct peer *p, int err, const char *why)
 static void take_back(struct peer *p)
 {
     for (struct sent *s; (s = g_queue_pop_tail(&p->sent));) {
-        if (s->question && !s->question->writes) {
+        if (s->question && !client_question_has_deadline(s->question)) {
             /* its time stands still until the next connection is open */
             s->question->left_ms = s->question->deadline_ms - now_ms();
             s->question->deadline_ms = 0;
@@ -226,7 +226,7 @@ static void send_question(struct peer *p, struct client_question *q)
                 "%s:%s: the broker supports no version of %s that kafkafs can use", p->host, p->port, q->request->name);
         fail(q, EOPNOTSUPP, why);
     } else {
-        if (q->limit_ms > 0 && !q->writes)
+        if (q->limit_ms > 0 && !client_question_has_deadline(q))
             q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->limit_ms);
         q->sent = true;
         q->version = version;

@@ -20,6 +20,7 @@ says() {
     refused 'the broker does not respond' "$KAFKAFS" --command-config="$W/hurried" "$C" "$M"
     start_kafkafs -o refresh=0
     [ -f "$M/brokers/ids/1" ]
+    grep "Kafka's timeouts apply" "$W/daemon.log"
 }
 
 @test "request.timeout.ms lets a read of .state wait for a slow response" {

@@ -4,6 +4,7 @@ load ../lib/proxy
 
 setup() { new_cluster; }
 
+# shellcheck disable=SC2034 # the libraries read C and PROXY
 @test "librdkafka's mock cluster shows its topics, and nothing else looks empty" {
     local line address file
     mkfifo "$W/log"

@@ -302,7 +302,8 @@ struct pending {
 static void world_start(struct world *w, enum behaviour behaviour, const char *properties, const char *token_command)
 {
     broker_start(&w->broker, behaviour);
-    w->client = new_client(properties, token_command);
+    g_autofree char *all = g_strconcat("request.timeout.ms=99999999\n", properties, NULL);
+    w->client = new_client(all, token_command);
     w->memory = arena_new();
 }
 
@@ -331,8 +332,7 @@ static void submit(struct world *w, struct pending *p, enum kind kind, int timeo
             .answer = post,
             .writes = kind == WRITE,
             .channel = CHANNEL_ADMIN,
-            .timeout_ms = timeout_ms,
-            .fixed_timeout = true};
+            .timeout_ms = timeout_ms};
     sem_init(&p->answered, 0, 0);
     client_ask(w->client, &p->q);
 }
@@ -390,6 +390,23 @@ static void a_write_that_times_out_unsent_stays_unsent(void **state)
     assert_int_equal(call(&w, READ, 0), 0);
     world_stop(&w);
     assert_int_equal(w.broker.deletions, 1);
+}
+
+static void a_deadline_includes_the_login(void **state)
+{
+    struct world w;
+    struct pending p = {.q = {.host = "127.0.0.1", .request = &MetadataRequest_message, .answer = post}};
+    world_start(&w, GOOD, PLAIN, NULL);
+    w.broker.mechanism = "PLAIN";
+    w.broker.ignores = &SaslAuthenticateRequest_message;
+    p.q.port = w.broker.port;
+    p.q.timeout_ms = 50;
+    p.q.fixed_timeout = true;
+    sem_init(&p.answered, 0, 0);
+    client_ask(w.client, &p.q);
+    assert_int_equal(result(&p), ETIMEDOUT);
+    assert_false(p.q.sent);
+    world_stop(&w);
 }
 
 static void a_throttle_is_waited_out(void **state)
@@ -460,6 +477,7 @@ int main(void)
             cmocka_unit_test(logins),
             cmocka_unit_test(a_timeout_fails_only_its_request),
             cmocka_unit_test(a_write_that_times_out_unsent_stays_unsent),
+            cmocka_unit_test(a_deadline_includes_the_login),
             cmocka_unit_test(a_throttle_is_waited_out),
             cmocka_unit_test(sessions_are_replaced_before_they_expire),
             cmocka_unit_test(a_refused_token_is_replaced),

@@ -122,6 +122,7 @@ static void a_connection_that_does_not_open(void **state)
     for (size_t i = 0; i < 2 * G_N_ELEMENTS(cases); i++) {
         struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
         int fd = socket(AF_INET, SOCK_STREAM, 0);
+        g_assert(fd >= 0);
         assert_int_equal(bind(fd, (struct sockaddr *)&at, sizeof at) + listen(fd, 1), 0);
         assert_int_equal(getsockname(fd, (struct sockaddr *)&at, &(socklen_t){sizeof at}), 0);
         g_autofree char *properties = g_strconcat("security.protocol=SSL\n", cases[i / 2].properties, NULL);
