@@ -37,6 +37,16 @@ void stream_reopen(struct stream *s, bool same)
 {
 }
 
+enum stream_stage stream_stage(const struct stream *s)
+{
+    return STREAM_CONNECTED;
+}
+
+char *stream_own_subject(const struct stream *s)
+{
+    return NULL;
+}
+
 int stream_fd(const struct stream *s)
 {
     return server.fd;
