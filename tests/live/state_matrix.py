@@ -133,6 +133,8 @@ def without_requests(c, name, missing):
     faults = c.dir / f'{name}-faults'
     faults.mkdir()
     (faults / 'only.ApiVersions').write_text(' '.join(request for request in kafka_wire.NAMES.values() if not missing(request)))
+    if missing('DescribeQuorum'):  # nothing else shows KRaft either
+        (faults / 'add.ApiVersions').write_text('{"FinalizedFeatures": []}')
     command = [sys.executable, Path(kafka_wire.__file__).with_name('kafka_proxy.py'), faults, str(c.servers.port(3, 'PLAINTEXT'))]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as proxy:
         try:
