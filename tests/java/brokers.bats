@@ -94,7 +94,8 @@ SASL_SSL SCRAM-SHA-512"
 @test "a deletion that waits for a log dir, and a broker that hangs" {
     start_kafkafs -o write
     topic stuck '{"0":[1],"1":[1]}'
-    until_says 1 leader stuck 1
+    until_says '127.0.0.1:*' cat "$(B 1/logs/stuck-0)" # the znode has a leader before the broker has the log
+    until_says '127.0.0.1:*' cat "$(B 1/logs/stuck-1)"
     local dir
     dir=$(dirname "$(cat "$(B 1/logs/stuck-0)")")
     dir=${dir#127.0.0.1:}

@@ -53,6 +53,7 @@ signal() { # SIGNAL NODE...
     diff "$W/theirs" "$W/ours"
     for n in 1 2 3; do # what only brokers know
         until_says '*"leader":[123]*' cat "$M/.state/brokers/$n/metadata/orders/2"
+        until_says '127.0.0.1:*' cat "$M/.state/brokers/$n/logs/orders-2"
         is "$(cat "$M/.state/brokers/$n/log_dirs/0" "$M/.state/brokers/$n/logs/orders-2" | xargs)" "127.0.0.1:$R/$n 127.0.0.1:$R/$n/orders-2"
         grep -qx retention.ms=60000 "$M/.state/brokers/$n/config/topics/orders"
     done

@@ -55,8 +55,9 @@ def unread_messages_are_guarded_and_a_confirmation_spares_new_ones(c):
 
 @story_on('real')
 def a_deletion_that_times_out_after_it_has_deleted_is_done(c):
-    read_topic(c, 'stalled', '1,2/1,2')
-    with c.mounted_with('noguard'), c.servers.frozen(2):
+    leader, follower = (2, 1) if c.servers.controller == 2 else (1, 2)  # without the controller nothing is sent
+    read_topic(c, 'stalled', f'{leader},{follower}/{leader},{follower}')
+    with c.mounted_with('noguard'), c.servers.frozen(follower):
         find('not every follower has confirmed', c.logged('errors', lambda: c.sh(f'echo stalled 0 4 > {TRIM}')))
     equal(counts(c, 'stalled'), '16 5')
     delete(c, 'stalled')
