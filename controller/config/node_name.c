@@ -19,7 +19,7 @@ static char *decode(const char *text)
     GString *name = g_string_sized_new(len);
     for (const char *part = bytes; part <= bytes + len; part += strlen(part) + 1) {
         g_autofree char *valid = g_utf8_make_valid(part, -1);
-        g_string_append(g_string_append(name, part == bytes ? "" : TEXT_NUL), valid);
+        g_string_append_printf(name, "%s%s", part == bytes ? "" : TEXT_NUL, valid);
     }
     return g_string_free(name, FALSE);
 }
