@@ -53,7 +53,8 @@ void append_number(GString *out, int64_t number, const char *after)
     char digits[24] = "-";
     if (number >= 0)
         g_snprintf(digits, sizeof digits, "%" PRId64, number);
-    g_string_append(g_string_append(out, digits), after);
+    g_string_append(out, digits);
+    g_string_append(out, after);
 }
 
 void append_time(GString *out, int64_t ms, const char *after)
@@ -63,5 +64,6 @@ void append_time(GString *out, int64_t ms, const char *after)
     struct tm tm;
     if (ms >= 0 && ms < year_10000_ms && gmtime_r(&(time_t){ms / 1000}, &tm))
         (void)strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &tm);
-    g_string_append(g_string_append(out, text), after);
+    g_string_append(out, text);
+    g_string_append(out, after);
 }
