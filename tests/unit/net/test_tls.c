@@ -112,7 +112,10 @@ static char *shake_hands(const struct tls *tls, const char *host)
     SSL *server = new_server(fds[0]), *client = tls_begin(tls, host, fds[1]);
     bool served = false;
     char name[64] = "nobody", *why = NULL;
-    while (!why && !(rc == 1 && served)) {
+    for (int round = 0; !why && !(rc == 1 && served); round++) {
+        if (round == 10)
+            why = g_strdup_printf(
+                    "the server refuses: %s", X509_verify_cert_error_string(SSL_get_verify_result(server)));
         served = served || SSL_do_handshake(server) == 1;
         if (rc != 1)
             rc = SSL_do_handshake(client);
@@ -193,9 +196,6 @@ static void files_of_every_kind(void **state)
             {"ca.location=ca.pem keystore.location=short.pem", "",
                     "short.pem: ee key too small: this system's OpenSSL refuses short keys, such as RSA-1024; the "
                     "certificate needs a longer one"},
-            {"ca.location=ca.pem certificate.location=sha1.crt key.location=server.key", "",
-                    "server.key: ca md too weak: this system's OpenSSL refuses SHA-1 and MD5; the certificate needs a "
-                    "signature with SHA-256"},
             {"ca.location=ca.pem", "localhost.", "nobody"},
             {"truststore.location=ca.pem keystore.location=client.crt", "",
                     "client.crt: there is no private key in it"},
@@ -211,6 +211,18 @@ static void files_of_every_kind(void **state)
         tls_free(tls);
         g_free(result);
     }
+}
+
+/* OpenSSL 3.0 refuses to send it. 3.5 leaves the decision to the server. */
+static void a_client_certificate_with_sha1(void **state)
+{
+    g_autoptr(GHashTable) table = settings("ca.location=ca.pem certificate.location=sha1.crt key.location=server.key");
+    struct tls *tls = NULL;
+    g_autofree char *why = NULL;
+    if (tls_new(table, "ssl.", &tls, &why) == 0)
+        why = shake_hands(tls, "localhost");
+    assert_non_null(strstr(why, tls ? "the server refuses: CA signature digest" : "needs a signature with SHA-256"));
+    tls_free(tls);
 }
 
 static void hints_name_the_settings_of_the_file(void **state)
@@ -273,6 +285,7 @@ static void missing_client_certificate(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(files_of_every_kind),
-            cmocka_unit_test(hints_name_the_settings_of_the_file), cmocka_unit_test(missing_client_certificate)};
+            cmocka_unit_test(a_client_certificate_with_sha1), cmocka_unit_test(hints_name_the_settings_of_the_file),
+            cmocka_unit_test(missing_client_certificate)};
     return cmocka_run_group_tests(tests, make_all, remove_all);
 }
