@@ -199,7 +199,10 @@ bool live_moves(struct query *q, struct inventory *v)
     body->Topics.n = -1;
     r->question.channel = CHANNEL_FORWARDED;
     body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
-    bool forwards = mirror_exists(q->tree, DIALECT_KRAFT) || !lookup_is_registered(q->tree, q->metadata->ControllerId);
+    bool listed = false; /* the tree may not have the controller yet */
+    WIRE_FOREACH (b, q->metadata->Brokers)
+        listed |= b->NodeId == q->metadata->ControllerId;
+    bool forwards = mirror_exists(q->tree, DIALECT_KRAFT) || !listed;
     query_send(q, forwards ? v->informant : q->metadata->ControllerId, r);
     const struct ListPartitionReassignmentsResponse *response = query_response(q, r);
     if (!response || !query_check(q, r, response->ErrorCode, "all", "topics"))
