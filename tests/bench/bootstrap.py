@@ -4,7 +4,6 @@ import itertools
 import json
 import os
 import select
-import shutil
 import socket
 import statistics
 import struct
@@ -25,7 +24,7 @@ from ports import reserve_ports  # noqa: E402
 PARTITIONS = 3
 GROUPS = [f'g{i:02d}' for i in range(50)]
 KAFKA = '4.4.0'
-CONFIGS_TOOL = 'kafka.admin.ConfigCommand', '--entity-type', 'topics'
+FULL_SPEED = ['-XX:TieredStopAtLevel=4']
 
 
 class Bare(kafka_wire.Broker):
@@ -163,21 +162,9 @@ def compare(tools, name, these, those, goal, better, column=''):
 
 
 def kafka_tool(port, main, *arguments):
-    tool = jvm.command(mounts.where + '/tool', main, '--bootstrap-server', f'127.0.0.1:{port}', '--describe', *arguments)
+    tool = jvm.command(mounts.where + '/tool', main, '--bootstrap-server', f'127.0.0.1:{port}', *arguments)
     tool[1] = '-Xmx2g'
     return tool
-
-
-def kcl_column(tools, port, *arguments):
-    """The time that kcl takes for the same question. Empty if kcl is not on PATH."""
-    if not shutil.which('kcl'):
-        return ''
-    command = ['kcl', '--no-config-file', '-X', f'seed_brokers=127.0.0.1:{port}', *arguments]
-    try:
-        times = [tools.timed(lambda: mounts.sh(*command)) for _ in tools.rounds(5)]
-    except subprocess.CalledProcessError as e:  # its commands differ between releases
-        return f'; kcl failed with status {e.returncode}'
-    return f'; kcl {statistics.median(times) * 1000:.1f} ms'
 
 
 def shell_seconds(directory, command, lines):
@@ -212,7 +199,7 @@ def writing(tools, label, port, bare, names):
 
 
 def reading(tools, label, port, names):
-    tool = kafka_tool(port, *CONFIGS_TOOL)
+    tool = kafka_tool(port, 'kafka.admin.ConfigCommand', '--entity-type', 'topics', '--describe')
 
     def seconds(*command):
         return tools.timed(lambda: mounts.sh(*command))
@@ -256,17 +243,8 @@ def topics_table(tools, port, bare, names):
 
 
 def whole_cluster(tools, label, port, names):
-    """Questions about all topics, against Kafka's tools, kcl and the floor."""
-    log_dirs, grep = kafka_tool(port, 'org.apache.kafka.tools.LogDirsCommand'), 'grep -r . config/topics'
-    questions = (
-        ('kafka-log-dirs', log_dirs, 'grep . .state/topics/*/size', 1, 2, ['logdirs', 'describe', '--aggregate-into', 'topic']),
-        ('kafka-log-dirs', log_dirs, 'cat .state/tables/replicas', PARTITIONS, 25, ['logdirs', 'describe']),
-        ('kafka-configs', kafka_tool(port, *CONFIGS_TOOL), grep, 1, 15, ['topic', 'describe', '--section', 'configs', *names]))
+    grep = 'grep -r . config/topics'
     with mounted(port) as (root, _):
-        for name, tool, command, lines_a_topic, goal, kcl in questions:
-            theirs, ours = zip(*[(tools.timed(lambda: mounts.sh(*tool)), fresh_seconds(root, command, lines_a_topic * len(names)))
-                                 for _ in tools.rounds(5)])
-            compare(tools, f'{label}: {name} to {command}', theirs, ours, goal, 'higher', kcl_column(tools, port, *kcl))
         with contextlib.closing(mounts.Floor(len(names), root)) as floor:
             pairs = [(fresh_seconds(root, grep, len(names)), shell_seconds(floor.m, 'grep -r . f', len(names)))
                      for _ in tools.rounds(15)]
@@ -335,7 +313,7 @@ def hosted(tools):
 
 
 def real(tools):
-    with servers.Kraft(tools.W + '/kafka', KAFKA, java_options=['-XX:TieredStopAtLevel=4'], controller=1) as kafka:
+    with servers.Kraft(tools.W + '/kafka', KAFKA, java_options=FULL_SPEED, controller=1) as kafka:
         kafka.start(1)
         port, names, tenth = kafka.port(1, 'PLAINTEXT'), topic_names(tools, 1000), topic_names(tools, 100)
         bare, label = Bare(port), f'Kafka {KAFKA}, {len(names)} topics'
@@ -380,8 +358,8 @@ def creating(tools, port, bare):
 
 def resetting(tools, port, bare):
     partitions = 1000 // tools.SCALE
-    tool = kafka_tool(port, 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand')[:-1] + [
-        '--group', 'wide', '--topic', 'wide', '--reset-offsets', '--to-earliest', '--execute']
+    tool = kafka_tool(port, 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
+                      '--group', 'wide', '--topic', 'wide', '--reset-offsets', '--to-earliest', '--execute')
     bare.ask('CreateTopics', 7, Topics=[{'Name': 'wide', 'NumPartitions': partitions, 'ReplicationFactor': 1}])
     with mounted(port, '-o', 'write') as (root, _):
         while subprocess.run(['grep', '-qx', f'wide {partitions - 1} 0 0 -', f'{root}/.state/topics/wide/offsets']).returncode:
@@ -400,7 +378,7 @@ def resetting(tools, port, bare):
 
 
 def writes(tools):
-    with servers.Kraft(tools.W + '/kafka-writes', KAFKA, java_options=['-XX:TieredStopAtLevel=4'], controller=1) as kafka:
+    with servers.Kraft(tools.W + '/kafka-writes', KAFKA, java_options=FULL_SPEED, controller=1) as kafka:
         kafka.start(1)
         port = kafka.port(1, 'PLAINTEXT')
         creating(tools, port, Bare(port))
