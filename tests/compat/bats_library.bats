@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The released functions, arguments and variables of the bats library. See docs/compatibility.md.
+# The released functions, arguments and variables of the bats library. See README.md.
 bats_require_minimum_version 1.5.0
 
 setup() {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The released interface of kafka://, on hosted brokers behind a proxy. See docs/compatibility.md.
+# The released interface of kafka://, on hosted brokers behind a proxy. See README.md.
 load ../lib/mount
 load ../lib/proxy
 load released

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The released interface. Additions pass; a removal or a new name fails. See docs/compatibility.md.
+# The released interface. Additions pass; a removal or a new name fails. See README.md.
 load ../lib/mount
 load ../lib/ensemble
 load tree

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Data that earlier releases wrote opens whole. See docs/compatibility.md.
+# Data that earlier releases wrote opens whole. See README.md.
 load ../lib/mount
 load tree
 

@@ -28,32 +28,20 @@ start_live_cluster() {
 }
 
 @test "deletion.md: a stuck deletion" {
-    examples deletion.md
-}
-
-@test "state.md: unused topics, and a broker that must not stop" {
     start_kafkafs
+    topic payments '{"0":[1,2,3],"1":[2,3,1]}'
+    settle
     cd "$M"
-    examples state.md
-}
-
-@test "configuration.md: a config and its notification" {
-    examples configuration.md
+    examples deletion.md
 }
 
 @test "check.md: a report" {
     start_kafkafs
-    topic good '{"0":[1],"1":[1]}'
-    topic orders '{"0":[1,3]}'
-    kill_broker 3
+    topic orders '{"0":[1],"1":[1]}'
     settle
     stop_kafkafs
     "$KAFKAFS" --dump "$C" >tree.txt
-    cat >>tree.txt <<'END'
-/config/users/anna data={"version":1,"config":{"consumer_byte_rate":"10MB"}}
-/config/topics/old data={"version":1,"config":{"retention.ms":"1000"}}
-/migration data={"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":4,"kraft_metadata_offset":100,"kraft_metadata_epoch":4}
-END
+    echo '/config/users/anna data={"version":1,"config":{"consumer_byte_rate":"10MB"}}' >>tree.txt
     examples check.md
 }
 
@@ -67,6 +55,8 @@ END
 @test "rehearsing.md: a broker is drained on a clone, and not in the original" {
     start_live_cluster
     examples rehearsing.md "kafka://broker:9092=$LIVE"
+    [ -d rehearsal/broker-2/orders-1 ]
+    [ ! -e rehearsal/broker-3/orders-1 ]
     settle
     is "$(assigned orders 1)" 2,3
 }
@@ -83,8 +73,14 @@ END
 }
 
 @test "control: an example with other output, or with a failing command, fails" {
-    run -1 examples install.md 'mnt/brokers/ids=mnt/brokers' 'mkdir mnt=mkdir mnt; false'
+    run -1 examples install.md 'mnt/brokers/ids=mnt/brokers' 'cluster mnt=cluster mnt; false'
     [[ $output == *$'\n+exit status 1'*$'\n+topics'* ]]
+}
+
+@test "control: a script fails at its first failing command" {
+    PASSWORD=x run -1 "$BATS_TEST_DIRNAME/../lib/manual.py" 'recipes.md#Onboard an application' tests/live/manual_recipes.py
+    [[ $output == *'+failed: bash: '*'brokers/topics/carts: No such file'* ]]
+    [ ! -e kafka-acl ]
 }
 
 @test "commands.md: each command of the tables has an effect" {
@@ -125,7 +121,7 @@ END
     grep -F '"-1"' config/topics/t
 }
 
-@test "errors.md: writes that fail with status 0, and a failed command that changed something" {
+@test "semantics.md: writes that fail with status 0, and a failed command that changed something" {
     start_kafkafs
     topic t '{"0":[1]}'
     echo '{"version":1,"config":{"retention.ms":"1"}' >"$M/config/topics/t"

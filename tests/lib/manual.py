@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """Runs the examples of a page in docs/, in one shell in the current directory, and compares their output with the page.
 
-  tests/lib/manual.py PAGE TEST [OLD=NEW...]
+  tests/lib/manual.py PAGE[#HEADING] TEST [OLD=NEW...]
 
-An example is a `console` block that follows the comment <!-- TEST -->. OLD=NEW replaces text in its commands, such as an
-address. $KAFKAFS is the program.
+An example follows the comment <!-- TEST -->. A `console` block shows its output, in which ... stands for any text within a
+line. An `sh` block must only succeed. HEADING selects one section; an empty one, the text before the first. OLD=NEW replaces
+text in the commands, such as an address. $KAFKAFS is the program.
 """
 import difflib
 import re
@@ -14,37 +15,50 @@ import sys
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
-ID = '3fa9c1'  # stands for the random id of any held write
+ID = '3fa9c1'  # stands for the random id of a held write; in a command, for the one that was shown last
 # Its warnings are dropped, because they depend on the machine: a default port may be taken.
 PRELUDE = '''
 kafkafs() { local warnings; { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { printf %s "$warnings"; return 1; }; }
 '''
 
 
-def examples(page, test):
-    return ''.join(re.findall(rf'^<!-- {re.escape(test)} -->\n```console\n(.*?)^```$', page.read_text(), re.M | re.S))
+def section(address):
+    page, selects, heading = address.partition('#')
+    text = (DOCS / page).read_text()
+    if not selects:
+        return text
+    first, *others = re.split(r'(?m)^## ', text)
+    return ''.join(part for part in others if part.startswith(f'{heading}\n')) if heading else first
 
 
-def script(shown, replacements):
-    lines = [PRELUDE]
-    for command, output in re.findall(r'^\$ (.*)\n((?:(?!\$ ).*\n)*)', shown, re.M):
-        lines.append(f'echo {shlex.quote("$ " + command)}')
-        for old, new in replacements:
-            command = command.replace(old, new)
-        # a command that shows no output must at least succeed
-        lines.append(command if output else f'{{ {command}\n}} || echo "exit status $?"')
-    return '\n'.join(lines)
+def steps(text, test):
+    """Yields the text of each command on the page, the shell code that runs it, and the output that the page shows."""
+    for kind, block in re.findall(rf'^<!-- {re.escape(test)} -->\n```(console|sh)\n(.*?)^```$', text, re.M | re.S):
+        if kind == 'sh':
+            yield block, f'output=$(exec 2>&1; set -e\n{block}); [ $? = 0 ] || echo "failed: $output"', ''
+            continue
+        for command, output in re.findall(r'^\$ (.*\n)((?:(?!\$ ).*\n)*)', re.sub(r'(?m)^# .*\n', '', block), re.M):
+            code = command.replace(ID, '$id')
+            if held := re.match(r'cat (\S*\.state/held)/', command):
+                code = f'id=$(ls {held[1]}); {code}'
+            # a command that shows no output must at least succeed
+            yield f'$ {command}', code if output else f'{{ {code}}} || echo "exit status $?"', output
 
 
-def main(page, test, *replacements):
-    shown = examples(DOCS / page, test)
+def main(address, test, *replacements):
+    shown, script = '', [PRELUDE]
+    for text, code, output in steps(section(address), test):
+        for pair in replacements:
+            code = code.replace(*pair.split('=', 1))
+        shown += text + output
+        script += f'printf %s {shlex.quote(text)}', code
     if not shown:
-        sys.exit(f'{page} has no example for {test}')
-    seen = subprocess.run(['bash', '-c', script(shown, [pair.split('=', 1) for pair in replacements])], text=True,
+        sys.exit(f'{address} has no example for {test}')
+    seen = subprocess.run(['bash', '-c', '\n'.join(script)], text=True,
                           stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
     seen = re.sub(r'(?m)^[0-9a-f]{6}(?= \S+: )', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
-    sys.stdout.writelines(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), page, 'actual'))
-    sys.exit(seen != shown)
+    if not re.fullmatch('.*'.join(map(re.escape, shown.split('...'))), seen):
+        sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))
 
 
 if __name__ == '__main__':

@@ -1,14 +1,11 @@
 """A first ACL is held where it locks other users out, and only there."""
-from pathlib import Path
-
 from clusters import Bootstrap, Clone, Zk
 from confirm_rows import DENIED, FirstAcl
 from confirm_tools import stories_of
 from held import confirming
-from story import Story, story, write_acls
+from story import story, write_acls
 from suite import suite
 
-TESTS = Path(__file__).resolve().parents[1]
 ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found=true\n'
 
 
@@ -24,20 +21,6 @@ def a_first_acl_passes_where_brokers_deny_by_default(c):
         c.reads('newcomer', 'first_acl', '100')
 
 
-def the_readme_is_true(c):
-    c.full_topic('orders')
-    c.given('commit billing orders 0')
-    user = c.root.parent / 'readme'
-    (user / 'mnt').mkdir(parents=True)
-    (user / 'client.properties').write_text('security.protocol=PLAINTEXT\n')
-    try:
-        c.sh(f"cd {user} && KAFKAFS={c.kafkafs} {TESTS}/lib/manual.py ../README.md tests/live/confirm_lockout.py "
-             f"broker:9093={c.address(1, 'PLAINTEXT')} 'echo 3fa9c1=ls mnt/.state/held'")
-    finally:
-        c.attempt(f'fusermount3 -uzq {user}/mnt')
-    c.shows('config topics/orders', 'retention.ms=7')
-
-
 @suite('lockout')
 def brokers_allow_everyone(run):
     judge = run.judge()
@@ -46,4 +29,3 @@ def brokers_allow_everyone(run):
     zk.start(ALLOW_EVERYONE)
     clone.start(zk)
     run.stories(clusters, stories_of(FirstAcl))
-    run.stories([kafka], [Story('the example of README.md', the_readme_is_true, ())])

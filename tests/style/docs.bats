@@ -17,9 +17,13 @@ setup() {
     printf '%s\n' '\fIgone.md\fR' >>controller/program/man/kafkafs.1
     sed -i '/^| .server/s/.broker\/., //' controller/README.md
     sed -i 's|"tables/disks"|"tables/drives"|' controller/state/table.c
+    sed -i 's/query_tolerate/query_accept/' controller/state/topic_offsets.c
+    seq 26000 >>README.md
+    rm docs/limits.md
     run -1 tests/style/docs
     for expected in 'link to gone.md' 'link to install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
-        'no docs/gone.md' 'row of controller/server' 'describe .state/tables/drives' 'no row for tables/disks'; do
+        'no docs/gone.md' 'row of controller/server' 'describe .state/tables/drives' 'no row for tables/disks' \
+        'excerpt is not in controller/state/topic_offsets.c' 'the manual has' 'README.md has more' 'names docs/limits.md'; do
         grep -F "$expected" <<<"$output"
     done
 }

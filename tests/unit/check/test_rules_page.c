@@ -23,19 +23,10 @@ static const char introduction[] =
         "\n"
         "<!-- Generated from controller/check. Do not edit; run: " REGENERATE " -->\n"
         "\n"
-        "[check.md](check.md) explains the levels and how to apply a repair. Each row gives the level of a rule for\n"
-        "three kinds of source, and its message. A dash means that the rule does not apply.\n"
-        "\n"
-        "| column | source |\n"
-        "|---|---|\n"
-        "| znodes | a ZooKeeper tree: `zk://`, a ZooKeeper data directory or snapshot, or a cluster directory |\n"
-        "| `kafka://` | a cluster in ZooKeeper mode, read through its bootstrap servers |\n"
-        "| KRaft | a KRaft cluster, read from its metadata log or through `kafka://` |\n"
-        "\n"
-        "A dump counts as the source that it was taken from. In a finding, actual values replace the placeholders in\n"
-        "capitals. PROPERTIES names a broker's properties file, or the running broker that reported its settings.\n"
-        "\n"
-        "One more error, `store-damaged`, concerns the [store of a cluster directory](check.md#cluster-directories).\n";
+        "Each row gives a rule's [level](check.md#reading-the-report) for ZooKeeper's znodes, for `kafka://` in "
+        "ZooKeeper\n"
+        "mode, and for KRaft. A dash means that it does not apply. A finding adds the values, the consequence and the\n"
+        "repair. One more error, `store-damaged`, concerns the store of a cluster directory.\n";
 
 static const struct area {
     const char *title;
@@ -124,11 +115,11 @@ static int free_rules(void **state)
 
 /* ---- the page ---- */
 
-/* Escapes Markdown, and writes `{key}` as KEY. */
-static void append_message(GString *out, const char *message)
+/* A message has its consequence after a semicolon. Escapes Markdown, and writes `{key}` as KEY. */
+static void append_condition(GString *out, const char *message)
 {
     bool placeholder = false;
-    for (const char *c = message; *c; c++) {
+    for (const char *c = message; *c && *c != ';'; c++) {
         if (strchr("<|*", *c))
             g_string_append_c(out, '\\');
         if (*c == '{' || *c == '}')
@@ -147,11 +138,7 @@ static void append_rule(GString *out, const struct rule *r)
 {
     g_string_append_printf(out, "| `%s` | %s | %s | %s | ", r->name, level_if(r->words, r->level),
             level_if(r->words && r->admin_api, r->level), level_if(r->kraft.words, r->kraft.level));
-    append_message(out, r->words ? r->words : r->kraft.words);
-    if (r->words && r->kraft.words && strcmp(r->words, r->kraft.words) != 0) {
-        g_string_append(out, ". **On KRaft:** ");
-        append_message(out, r->kraft.words);
-    }
+    append_condition(out, r->words ? r->words : r->kraft.words);
     g_string_append(out, " |\n");
 }
 
@@ -165,7 +152,7 @@ static char *render_page(void)
     GString *out = g_string_new(introduction);
     for (size_t a = 0; a < G_N_ELEMENTS(areas); a++) {
         g_string_append_printf(out,
-                "\n## %s\n\n| rule | znodes | `kafka://` | KRaft | message |\n|---|---|---|---|---|\n", areas[a].title);
+                "\n## %s\n\n| rule | znodes | `kafka://` | KRaft | finds |\n|---|---|---|---|---|\n", areas[a].title);
         for (guint i = 0; i < rules->len; i++)
             if (is_in_area(rules->pdata[i], &areas[a]))
                 append_rule(out, rules->pdata[i]);

@@ -1,0 +1,169 @@
+"""The README's second example, and the recipes, as printed, on three brokers that hold only what these pages name."""
+import os
+import subprocess
+import threading
+from collections import Counter
+
+import jvm
+from clusters import LISTENERS, SETTINGS, Real
+from manual_tasks import examples
+from servers import Kraft, ZooKeeperMode
+from story import equal, find, scaled
+from suite import suite
+
+ORDERS = '1,2,3/2,3,1/3,1,2/1,3,2'
+MORE_SETTINGS = '''\
+sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512
+listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
+min.insync.replicas=2
+offsets.topic.replication.factor=3
+log.retention.ms=-1
+'''
+# the recipes' user has the ACLs that access.md lists
+RIGHTS = {'TOPIC *': 'DESCRIBE DESCRIBE_CONFIGS CREATE ALTER DELETE ALTER_CONFIGS READ', 'GROUP *': 'DESCRIBE READ DELETE',
+          'CLUSTER kafka-cluster': 'DESCRIBE DESCRIBE_CONFIGS ALTER ALTER_CONFIGS CREATE'}
+# `ssh` and `sleep` tell the test how they were called, and return when it has acted
+STAND_IN = '#!/bin/sh\necho "${0##*/} $1" >~/calls && read -r _ <~/returns\n'
+
+
+def login(user, mechanism):
+    return (f'security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\nsasl.jaas.config='
+            f'org.apache.kafka.common.security.scram.ScramLoginModule required username={user} password=secret;\n')
+
+
+class Site(Real):
+    """The user's home is $W. The recipes run in the user's own mount there."""
+    kind = 'kafka'
+
+    def start(self, mode, version):
+        self.servers = mode(self.dir, version, f'{SETTINGS}{mode.AUTHORIZER}{MORE_SETTINGS}', LISTENERS, ['-Xmx256m'])
+        self.servers.start(1, 2, 3)
+        self.source = f'kafka://{self.servers.bootstrap()}' if mode is Kraft else f'zk://{self.servers.zookeeper}'
+        self.attach()
+        self.topic('orders', ORDERS)
+        self.produce('orders:0')
+        self.given('commit billing orders:0 100', 'set-password operator secret',
+                   *(f'allow operator {operation} {resource}' for resource in RIGHTS for operation in RIGHTS[resource].split()))
+        self.catch_up()
+        self.users_source = self.source.replace(self.servers.bootstrap(), self.servers.bootstrap('SASL_PLAINTEXT'))
+        (self.dir / 'client.properties').write_text(login('operator', 'SCRAM-SHA-256'))
+        self.env.update(HOME=str(self.dir), PATH=f'{self.dir}:{os.environ["PATH"]}', PASSWORD='secret')
+
+    def follow(self, address, directory='mnt'):
+        command = examples(address, 'manual_recipes.py', f'kafka://broker:9093={self.users_source}')
+        status, output = self.attempt(f'cd ~/{directory}; {command}', 2 * jvm.LIMIT)
+        assert status == 0, f'{output}\n{self.attempt("tail -n 3 ~/*/.state/errors")[1]}'
+
+    def close(self):
+        for name in 'mnt', 'prod', 'clone':
+            subprocess.run(['fusermount3', '-uzq', self.dir / name])
+        super().close()
+
+    def balance_leaders(self):
+        self.follow('recipes.md#Balance the leaders')
+        self.shows('leaders orders', '/'.join(replicas[0] for replicas in self.ask('replicas orders').split('/')))
+
+
+def readme(c):
+    c.topic('users', '1,2,3', 'cleanup.policy=compact')
+    c.given('commit profiles users 0')
+    c.follow('../README.md', '')
+    c.catch_up()
+    c.shows('config topics/orders', 'none')
+    c.shows('count orders:0', '100')
+
+
+def unused_topics(c):
+    for topic in 'campaign-2025', 'scratch', 'recent':
+        c.topic(topic, '1,2,3')
+    c.produce('campaign-2025')
+    c.produce('recent', days=13)
+    c.follow('recipes.md#Delete unused topics')
+    c.shows('topics', '__consumer_offsets orders recent users')
+
+
+def rewind(c):
+    c.produce('orders:0', 20, days=0)
+    c.given('commit billing orders:0 120')
+    c.follow('recipes.md#Rewind a group')
+    c.shows('resume billing orders:0', '20')
+    c.follow('recipes.md#Take a rewind back')
+    c.shows('resume billing orders:0', '0')
+
+
+def rolling_restart(c):
+    """A stopped broker returns only when the recipe waits, so one that does not wait stops two."""
+    def serve():
+        while call := (c.dir / 'calls').read_text().split():
+            if call[0] == 'ssh':
+                stops.append((call[1], c.brokers))
+                c.servers.stop(int(call[1].removeprefix('kafka')))
+            else:
+                c.servers.start(*{1, 2, 3} - set(c.brokers))
+            (c.dir / 'returns').write_text('\n')
+
+    stops = []
+    for name in 'calls', 'returns':
+        os.mkfifo(c.dir / name)
+    for name in 'ssh', 'sleep':
+        (c.dir / name).write_text(STAND_IN)
+        (c.dir / name).chmod(0o755)
+    server = threading.Thread(target=serve, daemon=True)
+    server.start()
+    try:
+        c.follow('recipes.md#Restart all brokers')
+    finally:
+        c.attempt('echo >~/calls', jvm.LIMIT)
+        server.join()
+    equal(stops, [(f'kafka{broker}', [1, 2, 3]) for broker in (1, 2, 3)])
+    equal(c.brokers, [1, 2, 3])
+    assert '3' not in c.ask('leaders orders')
+    c.balance_leaders()
+    c.shows('count orders:0', '120')
+
+
+def rebalance(c):
+    c.servers.start(4)
+    c.shows('brokers', '1 2 3 4')
+    c.follow('recipes.md#Add a broker and rebalance')
+    c.shows('moves', 'none')
+    counts = Counter(broker for topic in c.ask('topics').split() for broker in c.ask(f'replicas {topic}') if broker.isdigit())
+    assert len(counts) == 4 and max(counts.values()) - min(counts.values()) <= 1, counts
+    find('changed /config/brokers/4', c.sh('cat ~/mnt/.state/events'))  # the throttle was set
+    c.shows('config brokers/4', 'none')
+    c.shows('config topics/orders', 'none')
+    c.balance_leaders()
+    c.shows('count orders:0', '120')
+
+
+def onboarding(c):
+    def client(*words, text=''):
+        command = jvm.command(str(c.dir / 'client'), *words, '--bootstrap-server', c.address(1, 'SASL_PLAINTEXT'), '--topic', 'carts')
+        return subprocess.run(command, input=text, capture_output=True, text=True, cwd=c.dir, timeout=jvm.LIMIT).stdout
+
+    c.follow('recipes.md#Onboard an application')
+    c.shows('replica-counts carts', '3/3/3/3/3/3')
+    c.shows('quotas user=shop', 'producer_byte_rate=1048576')
+    c.catch_up()
+    (c.dir / 'shop').write_text(login('shop', 'SCRAM-SHA-512'))
+    client('kafka.tools.ConsoleProducer', '--producer.config', 'shop', text='a full cart\n')
+    find('^a full cart$', client('org.apache.kafka.tools.consumer.ConsoleConsumer', '--consumer.config', 'shop', '--group', 'shop',
+                                 '--from-beginning', '--max-messages', '1'))
+
+
+def health(c):
+    try:
+        c.follow('state.md')
+    finally:
+        c.sh('echo min.insync.replicas= >> config/topics/orders')
+
+
+@suite('recipes')
+def recipes(run):
+    for mode, version in scaled([(Kraft, '4.4.0')], [(Kraft, '4.4.0'), (ZooKeeperMode, '3.9.1')]):
+        c = run.cluster(Site, run.judge(version), f'recipes-{version}')
+        c.start(mode, version)
+        c.follow('recipes.md#', '')
+        for test in readme, health, unused_topics, rewind, rolling_restart, rebalance, onboarding:
+            run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
+        c.close()

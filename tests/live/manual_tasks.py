@@ -1,0 +1,64 @@
+"""The commands that begin each task page of docs/ give the same output on every source, and Kafka's clients see their effect."""
+import shlex
+from pathlib import Path
+
+from story import story
+
+NEEDS = 'primary',
+TESTS = Path(__file__).resolve().parents[1]
+
+
+def examples(address, test, *replacements):
+    """The command that runs them. See tests/lib/manual.py."""
+    return shlex.join([f'{TESTS}/lib/manual.py', address, f'tests/live/{test}', *replacements])
+
+
+def run(c, page):
+    c.sh('PASSWORD=secret ' + examples(page, 'manual_tasks.py', 'SHA-512=SHA-256'))  # these brokers have only SHA-256
+
+
+@story
+def topics(c):
+    run(c, 'topics.md')
+    c.shows('replica-counts invoices', '2/2/2')
+    c.shows('config topics/invoices', 'retention.ms=-1')
+    c.given('delete invoices')  # its placement is random, and a clone is compared with its original
+
+
+@story
+def deletion(c):
+    c.topic('drafts')
+    run(c, 'deletion.md')
+    c.shows('topics drafts', 'none')
+
+
+@story
+def configs(c):
+    c.topic('visits')
+    run(c, 'configuration.md')
+    c.shows('quotas user=crawler', 'producer_byte_rate=1048576')
+    c.shows('config topics/visits', 'none')
+
+
+@story
+def moves(c):
+    c.full_topic('parcels')
+    with c.mounted_with(None):  # the throttle would last for later stories
+        run(c, 'reassignments.md')
+    c.shows('replicas parcels', '2')
+    c.intact('parcels')
+
+
+@story
+def groups(c):
+    c.topic('labels')
+    c.has_messages('labels', 0)  # its leader serves
+    run(c, 'groups.md')
+    assert not c.exists('.state/groups/shipping')
+
+
+@story
+def access(c):
+    run(c, 'access.md')
+    c.shows('acls ledger', 'none')
+    c.login('auditor', 'none')
