@@ -152,10 +152,7 @@ def onboarding(c):
 
 
 def health(c):
-    try:
-        c.follow('state.md')
-    finally:
-        c.sh('echo min.insync.replicas= >> config/topics/orders')
+    c.follow('state.md')
 
 
 @suite('recipes')

@@ -45,7 +45,7 @@ def moves(c):
     c.full_topic('parcels')
     with c.mounted_with(None):  # the throttle would last for later stories
         run(c, 'reassignments.md')
-    c.shows('replicas parcels', '2')
+    c.shows('replicas parcels', '2,1')
     c.intact('parcels')
 
 
