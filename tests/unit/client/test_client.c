@@ -89,6 +89,12 @@ static void what_answers_there(void **state)
     }
 }
 
+/* Whole milliseconds, as the client counts them: in microseconds its wait can be almost 1 ms short. */
+static int64_t now_ms(void)
+{
+    return g_get_monotonic_time() / 1000;
+}
+
 static void silence_is_waited_for_once(void **state)
 {
     struct broker b;
@@ -96,13 +102,13 @@ static void silence_is_waited_for_once(void **state)
     broker_start(&b, GOOD);
     assert_says(c, &b, NULL, "7");
     atomic_store(&b.deaf, true);
-    int64_t begun = g_get_monotonic_time();
+    int64_t begun = now_ms();
     assert_says(c, &b, NULL, "the broker does not respond");
-    int64_t first = g_get_monotonic_time() - begun;
+    int64_t first = now_ms() - begun;
     for (int i = 0; i < 100; i++)
         assert_says(c, &b, NULL, "the broker does not respond");
-    int64_t others = g_get_monotonic_time() - begun - first;
-    assert_true(first >= CLIENT_SILENCE_MS * 1000);
+    int64_t others = now_ms() - begun - first;
+    assert_true(first >= CLIENT_SILENCE_MS);
     assert_true(others < 10 * first); /* 100 times, if each waited */
     atomic_store(&b.deaf, false);
     skipped_ms += CLIENT_SILENCE_MS;  /* ends the attempt that the broker ignored */
