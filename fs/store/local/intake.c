@@ -78,6 +78,8 @@ bool intake_push(struct intake *in, struct store_item *item)
 
 static void wait_for_item(struct intake *in, int64_t timeout_us)
 {
+    if (timeout_us == 0) /* a deadline that has just passed still sleeps for the timer slack */
+        return;
     int64_t deadline_us = timeout_us < 0 ? -1 : g_get_monotonic_time() + timeout_us;
     while (!in->first && !in->closed && sleeper_wait(&in->store, &in->mutex, deadline_us))
         continue;

@@ -252,6 +252,18 @@ static void test_one_client_waits_for_nobody(void **state)
     assert_int_equal(n_timed_waits, 0);
 }
 
+/* store_step() ends with such a call. fixture/virtual_clock.h takes a thread that sleeps in it for an idle one. */
+static void test_no_timeout_no_sleep(void **state)
+{
+    struct intake *in = intake_new();
+    atomic_store(&n_timed_waits, 0);
+    assert_null(intake_take(in, 0, 0, 0));
+    assert_int_equal(n_timed_waits, 0);
+    assert_null(intake_take(in, 1, 0, 0));
+    assert_int_equal(n_timed_waits, 1);
+    intake_free(in);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -263,6 +275,7 @@ int main(void)
             cmocka_unit_test(test_clients_share_commits),
             cmocka_unit_test(test_internal_waits_for_client),
             cmocka_unit_test(test_one_client_waits_for_nobody),
+            cmocka_unit_test(test_no_timeout_no_sleep),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
