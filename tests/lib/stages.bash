@@ -1,15 +1,16 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
 # style is last, because the linters run in the background until then.
 DEFAULT_STAGES=(unit simulation e2e compat golden example style)
-# The first ones mostly wait for Kafka, which leaves CPU time for the builds of the last ones.
-REMAINING_STAGES=(live clusters java bench faults asan tsan fuzz package)
+# The first ones mostly wait for Kafka, which leaves CPU time for the background work of the last ones.
+REMAINING_STAGES=(live clusters java bench faults asan tsan fuzz package tidy)
 MANUAL_STAGES=(fresh lag)
 QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption
    asan, tsan, fuzz       sanitizers and fuzzers
-   bench, package         each benchmark at a tiny size; the Debian package'
+   bench, package         each benchmark at a tiny size; the Debian package
+   tidy                   static analysis with clang-tidy'
 
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
 ASAN_E2E=(addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved)
@@ -42,18 +43,23 @@ can_mount() {
 
 # ---- style -----------------------------------------------------------------------------------------------------------
 
-# start_lint: runs the linters in the background, with the CPU time that earlier stages leave.
+# start_lint NAME [OPTION...]: runs the linters in the background, with the CPU time that earlier stages leave.
 start_lint() {
     # shellcheck disable=SC2016
-    timeout "$HANG_SECONDS" nice -n 19 sh -c 'tests/style/lint build && : >"$0"' "$SCRATCH/lint-passed" \
-        >"$SCRATCH/lint.out" 2>&1 </dev/null &
-    LINT_PID=$!
+    timeout "$((HANG_SECONDS * 2))" nice -n 19 sh -c 'tests/style/lint "$@" build && : >"$0"' "$SCRATCH/$1-passed" "${@:2}" \
+        >"$SCRATCH/$1.out" 2>&1 </dev/null &
+    echo $! >"$SCRATCH/$1.pid"
     disown
 }
+# lint_passed NAME
 lint_passed() {
-    tail -s 0.1 --pid="$LINT_PID" -f /dev/null
-    cat "$SCRATCH/lint.out"
-    [ -e "$SCRATCH/lint-passed" ]
+    tail -s 0.1 --pid="$(<"$SCRATCH/$1.pid")" -f /dev/null
+    cat "$SCRATCH/$1.out"
+    [ -e "$SCRATCH/$1-passed" ]
+}
+stage_tidy() {
+    bats_files tidy tests/tidy/*.bats
+    tap tidy lint_passed tidy
 }
 stage_style() {
     bats_files style tests/style/*.bats
@@ -62,7 +68,7 @@ stage_style() {
     check manual mandoc -T lint controller/program/man/kafkafs.1 controller/program/man/kafkafs.5
     check kafka-issues issues_are_tested
     check rooms tests/lib/rooms
-    tap lint lint_passed
+    tap lint lint_passed lint
 }
 # no file over 600 lines: one idea a file
 short_files() {
@@ -125,7 +131,8 @@ stage_build() {
     # without a program to test there is nothing more to say
     built plain || { summary; exit 1; }
     check rooms-linked tests/lib/rooms build
-    ! selected style || start_lint
+    ! selected style || start_lint lint
+    ! selected tidy || start_lint tidy --tidy
     build_ahead
     ! selected package || start_package
 }

@@ -1,18 +1,13 @@
-# Controls for tests/style/lint: planted mistakes. tests/java/lint.bats has those in Java.
+# Controls for tests/style/lint: planted mistakes. Those for clang-tidy are in tests/tidy, and for javac in tests/java.
 bats_require_minimum_version 1.5.0
 load scratch_repository
-
-# c_function STATEMENT
-c_function() {
-    printf '%s\n' 'int f(int a);' 'int f(int a)' '{' "    $1" '}'
-}
 
 @test "correct new files pass, and each linter sees them" {
     c_function 'return a;' >new.c
     printf '%s\n' 'def f(a: int) -> int:' '    return a' >new.py
     echo '! false || exit' >tests/new.bats
     run -0 lint
-    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 6 ]
+    [ "$(grep -c '^ok .* (1 files)$' <<<"$output")" = 5 ]
 }
 
 @test "clang-format fails on a new file, and on an old file that was edited" {
@@ -21,19 +16,6 @@ c_function() {
     rm new.c
     echo 'int  more;' >>old.c
     fails clang-format old.c
-}
-
-@test "clang-tidy fails on a bug in a test, and in a header" {
-    c_function 'return a ? 1 : 1 / a;' >tests/new.c
-    fails clang-tidy DivideZero
-    rm tests/new.c
-    echo '#define TWICE(a) a * 2' >new.h
-    fails clang-tidy bugprone-macro-parentheses
-}
-
-@test "a compiler warning is an error with the flags of the build" {
-    c_function 'return a < sizeof(int);' >new.c
-    fails clang-tidy sign-compare
 }
 
 @test "shellcheck fails on a script without a suffix, and on a bats file" {
@@ -62,6 +44,15 @@ c_function() {
 @test "a negated command in a bats file fails" {
     printf '%s\n' '! true' 'true' >tests/new.bats
     fails negations new.bats:1
+}
+
+@test "only the named files are linted, and a mistyped name is an error" {
+    echo 'import sys' >tests/wrong.py
+    echo 'print()' >tests/right.py
+    lint tests/right.py
+    fails pyflakes wrong.py ./tests/right.py "$PWD/tests/wrong.py"
+    run -2 lint tests/right.py tests/missing.py
+    [[ $output == *tests/missing.py ]]
 }
 
 @test "old files stay exempt when they are moved, and rewritten afterwards" {

@@ -20,11 +20,16 @@ commit() {
     git -c user.name=test -c user.email=test@kafkafs.invalid commit -qm step
 }
 
-lint() {
-    "$ROOT/tests/style/lint" --release release "$@" "$ROOT/build"
+# c_function STATEMENT
+c_function() {
+    printf '%s\n' 'int f(int a);' 'int f(int a)' '{' "    $1" '}'
 }
 
-# fails LINTER TEXT [OPTION...]: that linter alone fails, and its finding contains the text.
+lint() {
+    "$ROOT/tests/style/lint" --release release "$ROOT/build" "$@"
+}
+
+# fails LINTER TEXT [ARGUMENT...]: that linter alone fails, and its finding contains the text.
 fails() {
     local report status=0
     report=$(lint "${@:3}") || status=$?

@@ -54,7 +54,20 @@ unit_summary() {
     for code in 1 0; do
         install <(printf '#!/bin/sh\necho 1..1; echo ok 1; exit %s\n' $code) tests/style/lint
         # shellcheck disable=SC2016 # the inner shell expands it
-        LOGS=. SCRATCH=. run -$code bash -c '. "$0/report.bash"; . "$0/stages.bash"; start_lint; tap lint lint_passed; summary' \
+        LOGS=. SCRATCH=. run -$code bash -c '. "$0/report.bash"; . "$0/stages.bash"; start_lint a; tap a lint_passed a; summary' \
             "$BATS_TEST_DIRNAME/../lib"
     done
+}
+
+@test "the tidy stage runs clang-tidy, and the clean result of the other linters does not hide its failure" {
+    cd "$BATS_TEST_TMPDIR"
+    mkdir -p tests/{lib,style}
+    ln -s /bin/true tests/lib/build
+    ln -s /bin/true tests/lib/rooms
+    # shellcheck disable=SC2016 # the script expands it
+    install <(printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n') tests/style/lint
+    # shellcheck disable=SC2016 # the inner shell expands it
+    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(style tidy)
+        stage_build; tap lint lint_passed lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
+    [ "$(grep ^FAILED <<<"$output")" = 'FAILED in ./tidy.tap (exit 1)' ]
 }
