@@ -229,6 +229,7 @@ stage_java() {
     # each file starts several JVMs
     JOBS=$((JOBS < 2 ? JOBS : 2)) e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
     campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
+    campaigns faults-kafka kafka_control kafka
 }
 
 # ---- sanitizers ------------------------------------------------------------------------------------------------------
