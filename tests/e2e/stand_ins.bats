@@ -6,9 +6,12 @@ setup() { new_cluster; }
 
 # shellcheck disable=SC2034 # the libraries read C and PROXY
 @test "librdkafka's mock cluster shows its topics, and nothing else looks empty" {
-    local line address file
+    local line address file version
     mkfifo "$W/log"
-    kcat -b 127.0.0.1:9092 -X test.mock.num.brokers=3 -C -t orders >/dev/null 2>"$W/log" 3>&- 4>&- &
+    # The mock of librdkafka 2.8 creates a topic only if the client allows it. Without the topic, this consumer would
+    # exit, and end the cluster that it hosts.
+    kcat -b 127.0.0.1:9092 -X test.mock.num.brokers=3 -X allow.auto.create.topics=true -C -t orders \
+        >/dev/null 2>"$W/log" 3>&- 4>&- &
     PROXY=$!
     exec 5<"$W/log"
     read -r line <&5
@@ -20,9 +23,17 @@ setup() { new_cluster; }
     is "$(echo brokers/ids/*)" 'brokers/ids/1 brokers/ids/2 brokers/ids/3'
     is "$(jq -cS .partitions brokers/topics/orders/.data)" \
         "$(kcat -b "$address" -L -J | jq -cS '.topics[0].partitions | map({"\(.partition)": [.replicas[].id]}) | add')"
-    for file in config/topics/orders .state/partitions/{under_replicated,reassigning} .state/topics/orders/{size,groups}; do
+    for file in config/topics/orders .state/partitions/reassigning .state/topics/orders/{size,groups}; do
         refused 'not supported' cat "$file"
     done
+    # Looking for hidden topics needs Metadata 4. The mock of librdkafka 2.8 has it, and that of 2.0 does not.
+    version=$(kcat -b "$address" -L -d feature 2>&1 | sed -n 's/.*ApiKey Metadata (3) Versions 0\.\.//p' | sort -u)
+    if [ "${version:?}" -ge 4 ]; then
+        run -0 cat .state/partitions/under_replicated
+        is "$output" ''
+    else
+        refused 'not supported' cat .state/partitions/under_replicated
+    fi
     refused 'not supported' mkdir admin/delete_topics/orders
 }
 
