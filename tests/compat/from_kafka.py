@@ -24,6 +24,9 @@ def store(program):
         c.topic('moving', '1')
         c.given('move moving 1,9', 'set-config brokers/1 num.io.threads=9', 'set-password anna secret',
                 'set-quota user=anna producer_byte_rate=1000')
+        # These cannot be file names, and the first is too long for a key of the store.
+        c.given(f'set-quota client-id=long{"@" * 300} consumer_byte_rate=31', 'add-acl x/y LITERAL slash DENY',
+                'add-acl x%2Fy LITERAL percent DENY')
         c.catch_up()
         with open('kafka.dump', 'w') as dump:
             subprocess.run([program, '--dump', c.source], stdout=dump, check=True)

@@ -79,6 +79,8 @@ busy_cluster() {
     echo producer_byte_rate=1000 >>"$M/config/users/anna"
     echo consumer_byte_rate=2000 >>"$M/config/clients/app"
     echo connection_creation_rate=10 >>"$M/config/ips/127.0.0.9"
+    mkdir -p "$M/kafka-acl/Topic"
+    echo 'Allow Read * User:CN=a b' >>"$M/kafka-acl/Topic/orders"
     kill_broker 3
     delete_topic payments
     put_line "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"moving","partition":0,"replicas":[3]}]}'
@@ -118,7 +120,7 @@ invent_group() {
         "ClientHost": "/127.0.0.1", "MemberAssignment": "00000000000100066f72646572730000000100000000ffffffff"}]}' \
         >proxy/set.DescribeGroups
     echo '{"Topics": [{"Name": "orders", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 10}]}]}' >proxy/set.OffsetFetch
-    echo '{"Offset": 17}' >proxy/set.ListOffsets
+    echo '{"Offset": 17, "Timestamp": 1796083200000}' >proxy/set.ListOffsets
 }
 
 # rows TABLE SOURCE: the table's rows for this source, into the file rows. Fails if there are none.

@@ -214,6 +214,42 @@ kafka_dump_is_cloned() {
     for_each restored_dump_works
 }
 
+@test "groups, ACL lines and a password of c748ae4 keep their meaning, also in a clone" {
+    local name groups=$M/.state/groups
+    for name in cluster clone; do
+        unpack c748ae4 $name
+        mount_writable -o guard
+        is "$(ls "$groups")" $'active\nbilling\nnight shift'
+        is "$(cut -d' ' -f1-3 "$groups"/{billing,'night shift'}/offsets | xargs)" 'orders 0 5 orders 1 5000000000 orders 1 7'
+        is "$(cat "$groups"/active/{state,members,lag} | xargs)" 'Stable app - - orders-1 0'
+        refused "$EBUSY" rmdir "$groups/active"
+        refused "$EBUSY" append "$M/.state/admin/delete_records" 'orders 0 6'
+        append "$groups/billing/offsets" 'orders 0 4'
+        is "$(<"$M/consumers/billing/offsets/orders/0")" 4
+        append "$M/kafka-acl/Topic/orders" '-Allow Read * User:shop'
+        is "$(<"$M/.state/tables/acls")" 'kafka-acl/Topic/orders Deny Write * User:CN=a b'
+        [ $name = clone ] || grep '"SCRAM-SHA-512":"salt=.*,iterations=4096"' "$M/config/users/shop/.data"
+        stop_kafkafs
+    done
+}
+
+@test "long and encoded names of c748ae4 keep their files" {
+    local name long short
+    long=long$(printf '%%40%.0s' {1..300})
+    short=${long:0:200}%~$(printf %s "$long" | sha256sum | cut -c1-32)
+    for name in kraft-clone kafka-clone; do
+        unpack c748ae4 $name
+        mount_writable -o guard
+        grep -x consumer_byte_rate=31 "$M/.state/brokers/1/quotas/nobody/$short"
+        grep User:slash "$M/kafka-acl/Topic/x%2Fy"
+        grep User:percent "$M/kafka-acl/Topic/x%252Fy"
+        append "$M/config/clients/$short" consumer_byte_rate=32
+        stop_kafkafs
+        "$KAFKAFS" --dump "$C" >"$W/dump"
+        is "$(sed -n "s|^/config/clients/$long .* data=||p" "$W/dump")" '{"version":1,"config":{"consumer_byte_rate":"32"}}'
+    done
+}
+
 @test "metadata/brokers of 690d6de still protects log dirs outside the directory" {
     unpack 690d6de cluster
     mount_writable
