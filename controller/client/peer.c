@@ -2,13 +2,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/client/greeting.h"
-#include "controller/wire/header.h"
+#include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
-#include "fs/net/stream.h"
 
-/* The largest answer that is taken: the metadata of a million partitions is below it. */
-#define MAX_MESSAGE (256u << 20)
 /* How often to check on a name lookup or the token command. */
 #define CHECK_MS 20
 /* Kafka itself closes a connection after ten minutes. */
@@ -17,48 +13,9 @@
 #define WATCH_MS 60000
 #define MAX_RELOGINS 3
 
-enum phase { PHASE_CLOSED, PHASE_TOKEN, PHASE_CONNECTING, PHASE_GREETING, PHASE_OPEN };
-
-/* A request that has been sent; without a question it belongs to the greeting. */
-struct sent {
-    struct request_header header;
-    struct client_question *question;
-    bool abandoned; /* its question has timed out */
-};
-
-struct peer {
-    struct peer_context *context;
-    char *host, *port;
-    enum phase phase;
-    struct stream *stream;
-    GByteArray *in, *out;
-    GQueue waiting; /* struct client_question: to be sent when it is open */
-    GQueue sent;    /* struct sent */
-    int32_t correlation_id;
-    struct greeting greeting;
-    bool old_token;       /* the token was fetched for an earlier connection */
-    int relogins;         /* since the last response to a question */
-    bool confirmed;       /* the broker has responded since the last write was queued */
-    int64_t throttled_ms; /* until when */
-    int64_t asked_ms;
-    bool used;        /* this connection has brought an answer to a question, or is reused for a write */
-    int64_t heard_ms; /* CLOCK_MONOTONIC: something went on, or was asked after a pause */
-    int64_t life;
-    char *silent; /* it has been waited for in vain: one line */
-    bool patient; /* as the timeouts were at the last question */
-    int err;      /* what ends the connection, with `why` */
-    char *why;
-};
-
-static int64_t now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
-
 /* ---- the end of a connection ---- */
 
-static void give_up(struct peer *p, int err, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-static void give_up(struct peer *p, int err, const char *fmt, ...)
+void peer_give_up(struct peer *p, int err, const char *fmt, ...)
 {
     va_list args;
     if (p->err != 0)
@@ -69,7 +26,7 @@ static void give_up(struct peer *p, int err, const char *fmt, ...)
     va_end(args);
 }
 
-static void fail(struct client_question *q, int err, const char *why)
+void question_fail(struct client_question *q, int err, const char *why)
 {
     q->err = err;
     q->answer(q, NULL, err, why);
@@ -80,7 +37,7 @@ static void fail_all(struct peer *p, int err, const char *why)
     GQueue all = p->waiting;
     p->waiting = (GQueue)G_QUEUE_INIT;
     for (struct client_question *q; (q = g_queue_pop_head(&all));)
-        fail(q, err, why);
+        question_fail(q, err, why);
 }
 
 /* What was sent waits again, in its old order. */
@@ -115,7 +72,7 @@ static void close_connection(struct peer *p)
 }
 
 /* Until the greeting is over, another address of the name may do better. A refused login would be refused there too. */
-static bool can_move_on(const struct peer *p)
+bool peer_can_move_on(const struct peer *p)
 {
     return (p->phase == PHASE_CONNECTING || p->phase == PHASE_GREETING) && !p->used && p->err != EACCES &&
            stream_has_next(p->stream);
@@ -139,7 +96,7 @@ static void fail_sent_writes(struct peer *p, int err, const char *why)
     p->waiting = (GQueue)G_QUEUE_INIT;
     for (struct client_question *q; (q = g_queue_pop_head(&all));)
         if (q->writes && q->sent)
-            fail(q, err, why);
+            question_fail(q, err, why);
         else
             g_queue_push_tail(&p->waiting, q);
 }
@@ -200,7 +157,7 @@ static void send_request(struct peer *p, const struct wire_message *request, int
         p->heard_ms = now_ms();
 }
 
-static void continue_greeting(struct peer *p)
+void peer_continue_greeting(struct peer *p)
 {
     const struct greeting *g = &p->greeting;
     p->phase = g->request ? PHASE_GREETING : PHASE_OPEN;
@@ -220,11 +177,11 @@ static void send_question(struct peer *p, struct client_question *q)
     if (q->cluster && cluster && strcmp(q->cluster, cluster) != 0) {
         why = g_strdup_printf(
                 "%s:%s: the broker belongs to another cluster (%s, not %s)", p->host, p->port, cluster, q->cluster);
-        fail(q, ETIMEDOUT, why);
+        question_fail(q, ETIMEDOUT, why);
     } else if (version < 0) {
         why = g_strdup_printf(
                 "%s:%s: the broker supports no version of %s that kafkafs can use", p->host, p->port, q->request->name);
-        fail(q, EOPNOTSUPP, why);
+        question_fail(q, EOPNOTSUPP, why);
     } else {
         if (q->limit_ms > 0 && !client_question_has_deadline(q))
             q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->limit_ms);
@@ -251,111 +208,18 @@ static void send_waiting(struct peer *p)
 {
     for (const struct client_question *q; can_send(p, q = g_queue_peek_head(&p->waiting));) {
         if (p->sent.length == 0 && session_is_ending(p)) {
-            give_up(p, ECONNRESET,
+            peer_give_up(p, ECONNRESET,
                     "the SASL session expires right after the login: check the token's lifetime and the broker's "
                     "connections.max.reauth.ms");
         } else if (q->writes && !p->confirmed) {
             /* The broker may have closed the connection. Find out with a request that can be repeated. */
             p->used = p->confirmed = true;
             greeting_ask_cluster(&p->greeting);
-            continue_greeting(p);
+            peer_continue_greeting(p);
         } else {
             send_question(p, g_queue_pop_head(&p->waiting));
         }
     }
-}
-
-/* ---- what comes ---- */
-
-/* After a response with ThrottleTimeMs, the broker does not read from the connection for that long. */
-static void note_throttle(struct peer *p, const struct wire_struct *type, const void *response)
-{
-    int32_t ms = 0;
-    if (response)
-        wire_get(type, response, "ThrottleTimeMs", WIRE_INT32, &ms);
-    if (ms <= 0)
-        return;
-    p->throttled_ms = now_ms() + ms;
-    for (const GList *l = p->sent.head; l; l = l->next) {
-        struct client_question *q = ((struct sent *)l->data)->question;
-        if (q && q->deadline_ms != 0) /* a read: writes are sent behind nothing */
-            q->deadline_ms += ms;
-    }
-}
-
-static void take_answer(struct peer *p, const struct sent *s, struct wire_reader *in)
-{
-    struct client_question *q = s->question;
-    const void *response = wire_decode(s->header.response, s->header.version, in, q->memory);
-    p->used = true;
-    p->relogins = 0;
-    note_throttle(p, s->header.response->body, response);
-    if (response) {
-        q->answer(q, response, 0, NULL);
-        return;
-    }
-    g_autofree char *why =
-            g_strdup_printf("%s:%s: malformed %s: %s", p->host, p->port, s->header.response->name, in->why);
-    fail(q, EPROTO, why);
-}
-
-static void take_greeting(struct peer *p, const struct sent *s, struct wire_reader *in)
-{
-    const void *response = NULL;
-    p->err = greeting_take(&p->greeting, in, &response, &p->why);
-    if (p->greeting.uninformed && can_move_on(p))
-        give_up(p, ETIMEDOUT, "the broker has no metadata yet");
-    if (p->err != 0)
-        return;
-    note_throttle(p, s->header.response->body, response);
-    continue_greeting(p);
-}
-
-static void take_message(struct peer *p, const uint8_t *data, size_t len)
-{
-    struct wire_reader in = wire_reader_of(data, len);
-    g_autofree struct sent *s = g_queue_pop_head(&p->sent);
-    if (s && response_header_read(&s->header, &in)) {
-        p->confirmed = true;
-        if (s->question)
-            take_answer(p, s, &in);
-        else if (!s->abandoned)
-            take_greeting(p, s, &in);
-        return;
-    }
-    if (s && s->question)
-        g_queue_push_head(&p->waiting, s->question);
-    give_up(p, EPROTO, GREETING_NOT_KAFKA);
-}
-
-/* An alert of TLS, in answer to plaintext. */
-static bool is_tls_alert(const struct peer *p)
-{
-    return p->phase == PHASE_GREETING && p->in->len >= 2 && p->in->data[0] == 0x15 && p->in->data[1] == 0x03;
-}
-
-static void take_messages(struct peer *p)
-{
-    size_t done = 0;
-    if (is_tls_alert(p))
-        give_up(p, EPROTO, "the listener uses TLS: set security.protocol=SSL or SASL_SSL in --command-config=FILE");
-    while (p->err == 0 && p->in->len - done >= 4) {
-        struct wire_reader in = wire_reader_of(p->in->data + done, 4);
-        int64_t len = wire_read_int(&in, 4);
-        if (len < 0 || (len > (int64_t)MAX_MESSAGE && p->greeting.request == &ApiVersionsRequest_message)) {
-            give_up(p, EPROTO, GREETING_NOT_KAFKA);
-        } else if (len > (int64_t)MAX_MESSAGE) {
-            give_up(p, EPROTO, "its response has %" G_GINT64_FORMAT " bytes; the limit is %u MiB", len,
-                    MAX_MESSAGE >> 20);
-        } else if (p->in->len - done - 4 < (size_t)len) {
-            break;
-        } else {
-            take_message(p, p->in->data + done + 4, (size_t)len);
-            done += 4 + (size_t)len;
-        }
-    }
-    if (done > 0)
-        g_byte_array_remove_range(p->in, 0, (guint)done);
 }
 
 /* ---- the course of things ---- */
@@ -374,7 +238,7 @@ static void transfer(struct peer *p)
         /* also after a failed write: a response or a TLS alert may have come first */
         if ((got = stream_read(p->stream, p->in, &read_why)) == 1) {
             p->heard_ms = now_ms();
-            take_messages(p);
+            peer_take_messages(p);
         }
     }
     const char *why = read_why ? read_why : write_why;
@@ -382,7 +246,7 @@ static void transfer(struct peer *p)
         why = p->phase == PHASE_GREETING && !p->used ? greeting_why_closed(&p->greeting)
                                                      : "the broker closed the connection";
     if (got < 0 || put < 0)
-        give_up(p, ECONNRESET, "%s", why);
+        peer_give_up(p, ECONNRESET, "%s", why);
 }
 
 /* The token comes first, so that a slow command does not keep the broker waiting in the middle of a login. */
@@ -407,11 +271,12 @@ static void continue_connecting(struct peer *p)
         p->heard_ms = now_ms();
     if (rc == 1) {
         greeting_begin(&p->greeting);
-        continue_greeting(p);
+        peer_continue_greeting(p);
     } else if (rc < 0 && why) {
-        give_up(p, ETIMEDOUT, "cannot connect: %s", why);
+        peer_give_up(p, ETIMEDOUT, "cannot connect: %s", why);
     } else if (rc < 0) {
-        give_up(p, ETIMEDOUT, "the listener closed the TLS handshake; if it does not use TLS, set security.protocol=%s",
+        peer_give_up(p, ETIMEDOUT,
+                "the listener closed the TLS handshake; if it does not use TLS, set security.protocol=%s",
                 p->context->security.mechanism ? "SASL_PLAINTEXT" : "PLAINTEXT");
     }
 }
@@ -459,11 +324,11 @@ static bool time_out(const struct peer *p, struct client_question *q)
         p->context->timed_out = true;
         why = g_strdup_printf("%s:%s: %s %s within %g s", p->host, p->port, q->request->name,
                 q->sent ? "got no response" : "could not be sent", q->limit_ms / 1000.0);
-        fail(q, ETIMEDOUT, why);
+        question_fail(q, ETIMEDOUT, why);
     } else if (pause_ms > CLIENT_THROTTLE_MS || (q->deadline_ms != 0 && q->deadline_ms <= p->throttled_ms)) {
         why = g_strdup_printf("%s:%s: a quota is exceeded: the broker throttles this client for another %.0f s",
                 p->host, p->port, (double)pause_ms / 1000);
-        fail(q, EAGAIN, why);
+        question_fail(q, EAGAIN, why);
     }
     return why != NULL;
 }
@@ -514,10 +379,10 @@ void peer_work(struct peer *p)
     /* A lookup that has failed slowly is not waited for again either. */
     bool slow = p->phase == PHASE_CONNECTING && now_ms() - p->heard_ms >= CLIENT_SILENCE_MS;
     if (quiet && is_waited_for(p)) {
-        give_up(p, ETIMEDOUT, "%s", why_silent(p));
+        peer_give_up(p, ETIMEDOUT, "%s", why_silent(p));
         p->context->timed_out |= stream_stage(p->stream) != STREAM_LOOKUP;
     }
-    if (p->err != 0 && can_move_on(p))
+    if (p->err != 0 && peer_can_move_on(p))
         move_on(p);
     else if (p->err != 0)
         end_connection(p, quiet || slow);
@@ -553,7 +418,7 @@ void peer_ask(struct peer *p, struct client_question *q)
     p->life = q->life;
     p->asked_ms = now_ms();
     if (p->silent) {
-        fail(q, ETIMEDOUT, p->silent);
+        question_fail(q, ETIMEDOUT, p->silent);
         return;
     }
     p->confirmed &= !q->writes;

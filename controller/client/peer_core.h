@@ -1,0 +1,53 @@
+#pragma once
+/* What peer.c and peer_receive.c share. */
+#include "controller/client/greeting.h"
+#include "controller/client/peer.h"
+#include "controller/wire/header.h"
+
+enum phase { PHASE_CLOSED, PHASE_TOKEN, PHASE_CONNECTING, PHASE_GREETING, PHASE_OPEN };
+
+/* A request that has been sent; without a question it belongs to the greeting. */
+struct sent {
+    struct request_header header;
+    struct client_question *question;
+    bool abandoned; /* its question has timed out */
+};
+
+struct peer {
+    struct peer_context *context;
+    char *host, *port;
+    enum phase phase;
+    struct stream *stream;
+    GByteArray *in, *out;
+    GQueue waiting; /* struct client_question: to be sent when it is open */
+    GQueue sent;    /* struct sent */
+    int32_t correlation_id;
+    struct greeting greeting;
+    bool old_token;       /* the token was fetched for an earlier connection */
+    int relogins;         /* since the last response to a question */
+    bool confirmed;       /* the broker has responded since the last write was queued */
+    int64_t throttled_ms; /* until when */
+    int64_t asked_ms;
+    bool used;        /* this connection has brought an answer to a question, or is reused for a write */
+    int64_t heard_ms; /* CLOCK_MONOTONIC: something went on, or was asked after a pause */
+    int64_t life;
+    char *silent; /* it has been waited for in vain: one line */
+    bool patient; /* as the timeouts were at the last question */
+    int err;      /* what ends the connection, with `why` */
+    char *why;
+};
+
+static inline int64_t now_ms(void)
+{
+    return g_get_monotonic_time() / 1000;
+}
+
+/* Makes peer_work() end the connection. The first reason is kept. */
+void peer_give_up(struct peer *p, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
+bool peer_can_move_on(const struct peer *p);
+/* Sends the greeting's next request, or opens the connection for questions. */
+void peer_continue_greeting(struct peer *p);
+void question_fail(struct client_question *q, int err, const char *why);
+
+/* Handles the complete responses in `p->in`. */
+void peer_take_messages(struct peer *p);
