@@ -72,6 +72,8 @@ static void send_to(struct connection *c, const struct broker_address *a, Reques
 {
     r->question.host = request_text(r, a->host);
     r->question.port = a->port;
+    r->question.names_node = a->id >= 0;
+    r->question.node = a->id;
     r->question.cluster = c->cluster_id;
     r->question.channel = CHANNEL_POLL;
     r->question.timeout_ms = timeout_ms;

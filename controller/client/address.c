@@ -31,6 +31,8 @@ int address_find(
     if (e) {
         q->host = arena_text(q->memory, e->host, strlen(e->host));
         q->port = e->port;
+        q->names_node = true;
+        q->node = broker;
         q->life = stat.czxid;
         q->cluster = find_cluster_id(tree, q->memory);
     }

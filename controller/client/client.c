@@ -179,6 +179,11 @@ int client_new(const struct client_config *config, struct client **ret, char **r
     return rc;
 }
 
+void client_report_to(struct client *c, struct journal *errors)
+{
+    c->context.errors = errors;
+}
+
 void client_stop(struct client *c)
 {
     const uint64_t one = 1;

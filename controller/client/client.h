@@ -13,6 +13,7 @@
  *
  *   peer.c      one of them: its connection, questions and answers in order, timeouts
  *   greeting.c  versions, login and cluster id of a new connection
+ *   node_check.c  whether it leads to the right broker
  *   token.c     --token-command
  *   security.c  the properties file that Kafka's own tools take as --command-config
  *   timeouts.c  its timeouts, and how long a broker is waited for
@@ -29,6 +30,7 @@
 #define CLIENT_LARGE_RESPONSE INT32_MAX
 
 struct client;
+struct journal;
 
 /* The strings are copied, and NULL if not given. */
 struct client_config {
@@ -48,6 +50,8 @@ struct client_question {
     /* Which life of the broker is meant (its epoch): silence in a former one says nothing. 0: not known. */
     int64_t life;
     const char *cluster; /* its id: what another cluster answers there is no answer. NULL: any */
+    bool names_node;     /* only the broker with the id `node` may answer */
+    int32_t node;
     const struct wire_message *request;
     const void *body;
     int min_version;      /* where older ones mean something else */
@@ -70,8 +74,9 @@ struct client_question {
     bool fixed_timeout;
     /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
     bool sent;
-    int err;     /* set by the client: as passed to answer() */
-    int version; /* set by the client: the version sent, else -1 */
+    int err;             /* set by the client: as passed to answer() */
+    int version;         /* set by the client: the version sent, else -1 */
+    uint64_t connection; /* set by the client: the same for requests that were last sent on the same connection */
     /* private to the client */
     int limit_ms;        /* the timeout that applies */
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
@@ -85,6 +90,8 @@ static inline bool client_question_has_deadline(const struct client_question *q)
 
 /* 0, or -errno with one line. */
 int client_new(const struct client_config *config, struct client **ret, char **ret_why);
+/* Where an address that leads to the wrong broker is reported. Call it before the first question. */
+void client_report_to(struct client *c, struct journal *errors);
 /* Answers whoever still waits; blocks for a moment. What is asked afterwards is answered at once. Accepts NULL. */
 void client_stop(struct client *c);
 void client_free(struct client *c); /* accepts NULL */

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/client/node_check.h"
 #include "controller/kafka/requests.h"
 #include "controller/wire/messages.h"
 #include "fs/base/explain.h"
@@ -171,13 +172,17 @@ int greeting_take(struct greeting *g, struct wire_reader *in, const void **ret, 
 {
     const struct wire_message *type = wire_find(&kafka_responses, g->request->number);
     struct wire_reader ahead = *in;
-    if (type == &ApiVersionsResponse_message && g->version > 0 &&
+    if (type == &ApiVersionsResponse_message && g->version > 0 && !g->node.running &&
             wire_read_int(&ahead, 2) == KERR_UNSUPPORTED_VERSION) {
         g->version = 0;
         return 0;
     }
     arena_clear(g->memory);
     const void *response = *ret = wire_decode(type, g->version, in, g->memory);
+    if (g->node.running) {
+        node_check_take(g, response);
+        return 0;
+    }
     if (type == &ApiVersionsResponse_message)
         return take_versions(g, response, ret_why);
     if (!response)
@@ -189,6 +194,10 @@ int greeting_take(struct greeting *g, struct wire_reader *in, const void **ret, 
     if (type == &MetadataResponse_message) {
         const struct MetadataResponse *m = response;
         g->uninformed = m->Brokers.n <= 0;
+        g_clear_pointer(&g->brokers, g_array_unref);
+        g->brokers = g_array_new(FALSE, FALSE, sizeof(int32_t));
+        WIRE_FOREACH (b, m->Brokers)
+            g_array_append_val(g->brokers, b->NodeId);
         return take_cluster(g, m->ClusterId);
     }
     return take_cluster(g, ((const struct DescribeClusterResponse *)response)->ClusterId);
@@ -197,6 +206,8 @@ int greeting_take(struct greeting *g, struct wire_reader *in, const void **ret, 
 const char *greeting_why_closed(const struct greeting *g)
 {
     const struct security *s = g->security;
+    if (g->node.running)
+        return "the broker closed the connection";
     if (g->request == &ApiVersionsRequest_message)
         return s->tls ? "the connection was closed after the TLS handshake: check the client certificate "
                         "(ssl.keystore.location)"
@@ -223,6 +234,8 @@ void greeting_reset(struct greeting *g)
     g_clear_pointer(&g->token, g_free);
     g_clear_pointer(&g->cluster_id, g_free);
     g->request = NULL;
+    g_clear_pointer(&g->brokers, g_array_unref);
+    g->node = (struct node_check){0};
     g->renew_ms = 0;
     g->uninformed = false;
 }

@@ -7,6 +7,15 @@
 #define GREETING_MAX_KEY 128
 #define GREETING_NOT_KAFKA "the server is not a Kafka broker"
 
+/* The state of node_check.h. */
+struct node_check {
+    bool begun, running;
+    bool wrong;               /* another node has answered */
+    int32_t expected, actual; /* `actual` is -1 if it is unknown */
+    int32_t asked;
+    guint tried; /* of the greeting's `brokers` */
+};
+
 struct greeting {
     /* set by the caller */
     const struct security *security;
@@ -21,7 +30,9 @@ struct greeting {
     char *cluster_id; /* NULL: the broker does not tell it */
     int64_t renew_ms; /* CLOCK_MONOTONIC: from then on the session is too near its end to use; 0: never */
     bool uninformed;  /* the broker has no metadata yet */
+    struct node_check node;
     /* private */
+    GArray *brokers; /* the ids (int32_t) in its Metadata; may be NULL */
     struct wire_versions versions[GREETING_MAX_KEY];
     struct sasl_talk *talk;
     int64_t login_ms;

@@ -5,7 +5,9 @@
 Request *api_versions_request(void)
 {
     Request *r = request_new(&ApiVersionsRequest_message, 0);
-    *(struct ApiVersionsRequest *)r->body = (struct ApiVersionsRequest){"kafkafs", KAFKAFS_VERSION};
+    struct ApiVersionsRequest *body = r->body;
+    body->ClientSoftwareName = "kafkafs";
+    body->ClientSoftwareVersion = KAFKAFS_VERSION;
     return r;
 }
 

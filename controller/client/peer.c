@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/client/node_check.h"
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
 
@@ -12,6 +13,8 @@
 /* How long after the last question a silent broker is still tried. */
 #define WATCH_MS 60000
 #define MAX_RELOGINS 3
+/* Some servers close the connection at a request that they do not serve. After so many tries, they are believed. */
+#define MAX_CUT_CHECKS 3
 
 /* ---- the end of a connection ---- */
 
@@ -111,6 +114,10 @@ static bool should_reconnect(struct peer *p)
 {
     if (p->err == ECONNRESET && p->used)
         return true;
+    if (p->err == ECONNRESET && p->greeting.node.running && !p->greeting.node.wrong && !session_is_ending(p)) {
+        p->cut_checks++;
+        return true;
+    }
     bool expired = p->err == ECONNRESET ? session_is_ending(p) : p->err == EACCES && p->old_token;
     return expired && p->relogins++ < MAX_RELOGINS;
 }
@@ -128,7 +135,7 @@ static void end_connection(struct peer *p, bool silent)
     close_connection(p);
     fail_sent_writes(p, err, why);
     if (!reconnect) {
-        p->relogins = 0;
+        p->relogins = p->cut_checks = 0;
         fail_all(p, err, why);
     }
 }
@@ -169,14 +176,36 @@ void peer_continue_greeting(struct peer *p)
     peer_context_note_login(p->context, p->stream);
 }
 
+static bool needs_node_check(const struct peer *p, const struct client_question *q)
+{
+    const struct node_check *check = &p->greeting.node;
+    return q->names_node && (!check->begun || check->expected != q->node);
+}
+
+static void check_node(struct peer *p, int32_t node)
+{
+    if (p->cut_checks < MAX_CUT_CHECKS)
+        node_check_begin(&p->greeting, node);
+    else
+        p->greeting.node = (struct node_check){.begun = true, .expected = node};
+    peer_continue_greeting(p);
+}
+
 static void send_question(struct peer *p, struct client_question *q)
 {
     const char *cluster = p->greeting.cluster_id;
     int version = greeting_version(&p->greeting, q->request, q->min_version);
     g_autofree char *why = NULL;
+    if (q->names_node)
+        p->cut_checks = 0;
     if (q->cluster && cluster && strcmp(q->cluster, cluster) != 0) {
         why = g_strdup_printf(
                 "%s:%s: the broker belongs to another cluster (%s, not %s)", p->host, p->port, cluster, q->cluster);
+        question_fail(q, ETIMEDOUT, why);
+    } else if (q->names_node && p->greeting.node.wrong) {
+        g_autofree char *who = node_check_describe(&p->greeting.node);
+        why = g_strdup_printf("%s:%s: %s", p->host, p->port, who);
+        peer_context_report(p->context, why);
         question_fail(q, ETIMEDOUT, why);
     } else if (version < 0) {
         why = g_strdup_printf(
@@ -187,6 +216,7 @@ static void send_question(struct peer *p, struct client_question *q)
             q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->limit_ms);
         q->sent = true;
         q->version = version;
+        q->connection = p->connection;
         send_request(p, q->request, version, q->body, q);
     }
 }
@@ -211,6 +241,8 @@ static void send_waiting(struct peer *p)
             peer_give_up(p, ECONNRESET,
                     "the SASL session expires right after the login: check the token's lifetime and the broker's "
                     "connections.max.reauth.ms");
+        } else if (needs_node_check(p, q)) {
+            check_node(p, q->node);
         } else if (q->writes && !p->confirmed) {
             /* The broker may have closed the connection. Find out with a request that can be repeated. */
             p->used = p->confirmed = true;
@@ -270,6 +302,7 @@ static void continue_connecting(struct peer *p)
     if (rc == 0 && stream_stage(p->stream) != before)
         p->heard_ms = now_ms();
     if (rc == 1) {
+        p->connection = ++p->context->connections;
         greeting_begin(&p->greeting);
         peer_continue_greeting(p);
     } else if (rc < 0 && why) {
@@ -382,11 +415,13 @@ void peer_work(struct peer *p)
         peer_give_up(p, ETIMEDOUT, "%s", why_silent(p));
         p->context->timed_out |= stream_stage(p->stream) != STREAM_LOOKUP;
     }
+    /* The next question gets a new connection, because the address may lead to the right broker by then. */
+    bool misled = p->greeting.node.wrong && p->sent.length + p->waiting.length == 0;
     if (p->err != 0 && peer_can_move_on(p))
         move_on(p);
     else if (p->err != 0)
         end_connection(p, quiet || slow);
-    else if (quiet)
+    else if (quiet || misled)
         close_connection(p);
 }
 

@@ -1,11 +1,13 @@
 #include "controller/client/peer_context.h"
 
+#include <errno.h>
 #include "fs/net/settings.h"
 
 int peer_context_read(struct peer_context *c, const char *file, const char *token_command, char **ret_why)
 {
     g_autoptr(GHashTable) settings = NULL;
     g_mutex_init(&c->lock);
+    c->reported = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     int rc = file ? settings_read(file, &settings, ret_why) : 0;
     timeouts_read(&c->timeouts, file, settings);
     return rc < 0 ? rc : security_read(&c->security, file, settings, token_command, ret_why);
@@ -15,6 +17,7 @@ void peer_context_clear(struct peer_context *c)
 {
     security_clear(&c->security);
     g_mutex_clear(&c->lock);
+    g_clear_pointer(&c->reported, g_hash_table_unref);
     g_free(c->user);
 }
 
@@ -27,6 +30,16 @@ void peer_context_note_login(struct peer_context *c, const struct stream *stream
     g_free(c->user);
     c->user = user;
     g_mutex_unlock(&c->lock);
+}
+
+void peer_context_report(struct peer_context *c, const char *line)
+{
+    enum { QUIET_SECONDS = 60 };
+    int now = (int)(g_get_monotonic_time() / G_USEC_PER_SEC);
+    if (!c->errors || now < GPOINTER_TO_INT(g_hash_table_lookup(c->reported, line)))
+        return;
+    g_hash_table_replace(c->reported, g_strdup(line), GINT_TO_POINTER(now + QUIET_SECONDS));
+    journal_error(c->errors, ETIMEDOUT, "/", "%s", line);
 }
 
 char *peer_context_user(struct peer_context *c)

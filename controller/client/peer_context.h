@@ -2,14 +2,18 @@
 /* What the peers of a client have in common: the properties file, and what they have learned. */
 #include "controller/client/security.h"
 #include "controller/client/timeouts.h"
+#include "fs/base/journal.h"
 #include "fs/net/stream.h"
 
 struct peer_context {
     struct security security;
     struct timeouts timeouts;
-    atomic_bool timed_out; /* a broker has been waited for in vain */
-    atomic_bool refused;   /* a login has been */
+    atomic_bool timed_out;  /* a broker has been waited for in vain */
+    atomic_bool refused;    /* a login has been */
+    uint64_t connections;   /* how many have been made */
+    struct journal *errors; /* may be NULL */
     /* private */
+    GHashTable *reported; /* line -> the second from which it is reported again */
     GMutex lock;
     char *user;
 };
@@ -20,5 +24,7 @@ void peer_context_clear(struct peer_context *c);
 
 /* A login on `stream` has succeeded. */
 void peer_context_note_login(struct peer_context *c, const struct stream *stream);
+/* Adds the line to `errors`, at most once a minute. */
+void peer_context_report(struct peer_context *c, const char *line);
 /* As client_user(). */
 char *peer_context_user(struct peer_context *c);

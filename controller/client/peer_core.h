@@ -25,6 +25,8 @@ struct peer {
     struct greeting greeting;
     bool old_token;       /* the token was fetched for an earlier connection */
     int relogins;         /* since the last response to a question */
+    int cut_checks;       /* how many connections in a row were closed during the check of the node id */
+    uint64_t connection;  /* as in struct client_question */
     bool confirmed;       /* the broker has responded since the last write was queued */
     int64_t throttled_ms; /* until when */
     int64_t asked_ms;

@@ -44,6 +44,8 @@ static void take_greeting(struct peer *p, const struct sent *s, struct wire_read
     p->err = greeting_take(&p->greeting, in, &response, &p->why);
     if (p->greeting.uninformed && peer_can_move_on(p))
         peer_give_up(p, ETIMEDOUT, "the broker has no metadata yet");
+    if (p->greeting.node.wrong && peer_can_move_on(p))
+        peer_give_up(p, ETIMEDOUT, "another broker answers");
     if (p->err != 0)
         return;
     note_throttle(p, s->header.response->body, response);

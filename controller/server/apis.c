@@ -130,7 +130,7 @@ void apis_handle(struct server *s, struct connection *c, const uint8_t *data, si
         unsupported_drop(call, EPROTO, "cannot decode the header: %s", in.why);
     else if (!api)
         unsupported_drop(call, EOPNOTSUPP, "hosted brokers do not support this request");
-    else if (!call->header.request && api->handle == handle_api_versions)
+    else if ((!call->header.request || call->header.version > api->max_version) && api->handle == handle_api_versions)
         refuse_version(call);
     else if (!call->header.request || call->header.version > api->max_version)
         unsupported_drop(call, EOPNOTSUPP, "hosted brokers support versions %d to %d", api->request->versions.first,

@@ -187,6 +187,8 @@ static void send_once(struct query *q, int32_t broker, Request *r)
     r->broker = broker;
     r->question.host = listed->Host;
     r->question.port = listed->Port;
+    r->question.names_node = true;
+    r->question.node = broker;
     r->question.cluster = q->metadata->ClusterId;
     request_send(r, q->state->config.client);
 }
