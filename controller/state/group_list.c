@@ -1,11 +1,9 @@
-/* Which groups exist. ListGroups silently omits the groups of a leaderless offsets partition and those that ACLs hide,
- * so other requests must show that the list is complete. */
+/* Which groups exist. */
 #include <errno.h>
 #include <string.h>
+#include "controller/state/group_proof.h"
 #include "controller/state/live.h"
 
-#define OFFSETS_TOPIC "__consumer_offsets"
-#define DESCRIBE_OPERATION (1u << 8) /* AclOperation.DESCRIBE */
 #define RECALL_US (2 * G_TIME_SPAN_SECOND)
 /* Small enough for a busy broker to respond within the client's timeout. */
 #define BATCH_SIZE 200
@@ -74,111 +72,6 @@ bool live_recall_group(struct query *q, group_list *groups)
     return groups->n > 0;
 }
 
-/* ---- is the list complete? ---- */
-
-/* `metadata`: of the offsets topic, one Request for each broker. */
-static const struct MetadataResponse *metadata_of(const GPtrArray *metadata, int32_t broker)
-{
-    for (guint k = 0; k < metadata->len; k++)
-        if (((Request *)metadata->pdata[k])->broker == broker)
-            return request_wait(metadata->pdata[k]);
-    return NULL;
-}
-
-static bool knows_that_it_leads(const GPtrArray *metadata, int32_t broker, int32_t partition)
-{
-    const struct MetadataResponse *r = metadata_of(metadata, broker);
-    if (!r || r->Topics.n != 1)
-        return false;
-    WIRE_FOREACH (p, r->Topics.items[0].Partitions) {
-        if (p->PartitionIndex == partition)
-            return p->LeaderId == broker;
-    }
-    return false;
-}
-
-static void check_leaders(struct query *q, const GPtrArray *metadata, const struct MetadataResponseTopic *t)
-{
-    WIRE_FOREACH (p, t->Partitions) {
-        if (p->LeaderId < 0)
-            query_fail(q, EIO, OFFSETS_TOPIC "-%d has no leader, so its groups are unknown", p->PartitionIndex);
-        else if (!knows_that_it_leads(metadata, p->LeaderId, p->PartitionIndex))
-            query_fail(q, EBUSY, "the leader of " OFFSETS_TOPIC "-%d is changing; read .state/settled and try again",
-                    p->PartitionIndex);
-    }
-}
-
-/* Without the leaders of the offsets topic, any broker may be a coordinator. */
-static void check_all_brokers(struct query *q, const GPtrArray *metadata, const struct MetadataResponse *r)
-{
-    g_autoptr(GArray) down = brokers_down(q);
-    if (down->len > 0)
-        query_fail(q, ETIMEDOUT, "broker %d is down and may hold groups: this user cannot describe " OFFSETS_TOPIC,
-                g_array_index(down, int32_t, 0));
-    for (int32_t k = 0; r && k < r->Brokers.n; k++)
-        if (!metadata_of(metadata, r->Brokers.items[k].NodeId))
-            query_fail(q, EBUSY, "broker %d is new; read .state/settled and try again", r->Brokers.items[k].NodeId);
-}
-
-static void check_coordinators(struct query *q, const GPtrArray *metadata, Request *i)
-{
-    const struct MetadataResponse *r = !request_wait(i) && i->err == EOPNOTSUPP ? NULL : query_response(q, i);
-    const struct MetadataResponseTopic *t = r && r->Topics.n == 1 ? r->Topics.items : NULL;
-    if (!t || t->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED) {
-        check_all_brokers(q, metadata, r);
-        return;
-    }
-    bool never_used = t->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION && !lookup_topic_exists(q->tree, OFFSETS_TOPIC);
-    if (!never_used && query_check(q, i, t->ErrorCode, "topic", OFFSETS_TOPIC))
-        check_leaders(q, metadata, t);
-}
-
-/* A partition that has a replica on a running broker, as a request to that broker. NULL: the tree shows none. */
-static Request *request_one_log(struct query *q)
-{
-    g_autoptr(GPtrArray) topics = mirror_children(q->tree, "/brokers/topics");
-    for (guint k = 0; topics && k < topics->len; k++) {
-        struct leader_and_isr state;
-        if (!lookup_partition_state(q->tree, topics->pdata[k], 0, &state))
-            continue;
-        int32_t leader = state.leader;
-        leader_and_isr_clear(&state);
-        if (!lookup_is_registered(q->tree, leader) || lookup_topic_is_marked(q->tree, topics->pdata[k]))
-            continue;
-        Request *r = request_new(&DescribeLogDirsRequest_message, 0);
-        struct DescribeLogDirsRequest *body = r->body;
-        wire_add(q->memory, body->Topics)->Topic = request_text(r, topics->pdata[k]);
-        *wire_add(q->memory, body->Topics.items->Partitions) = 0;
-        return query_send(q, leader, r);
-    }
-    return NULL;
-}
-
-/* Before Kafka 2.8, try a request that needs the same permission. Redpanda refuses it with log dirs that hold nothing.
- */
-static bool may_describe_log_dirs(struct query *q, int32_t broker)
-{
-    Request *of_one = request_one_log(q);
-    const struct DescribeLogDirsResponse *r =
-            query_response(q, of_one ? of_one : query_send(q, broker, request_new(&DescribeLogDirsRequest_message, 0)));
-    if (!r || log_dirs_error(r) != KERR_NONE)
-        return false;
-    WIRE_FOREACH (dir, r->Results)
-        if (!of_one || dir->ErrorCode != KERR_NONE || dir->Topics.n > 0)
-            return true;
-    return false;
-}
-
-static void check_permission(struct query *q, Request *i)
-{
-    const struct DescribeClusterResponse *r = request_wait(i);
-    bool told = r && r->ErrorCode == KERR_NONE && r->ClusterAuthorizedOperations != INT32_MIN;
-    if (told ? !((uint32_t)r->ClusterAuthorizedOperations & DESCRIBE_OPERATION) : !may_describe_log_dirs(q, i->broker))
-        query_fail(q, EACCES,
-                "Kafka hides groups from a user without the Describe permission on the cluster; "
-                "a group that this user may describe can be read by name: cat .state/groups/GROUP/offsets");
-}
-
 /* ---- listing ---- */
 
 static enum group_type type_of(const char *name)
@@ -202,33 +95,49 @@ static void add_listed(struct query *q, group_list *groups, Request *i, GHashTab
     }
 }
 
-void live_list_groups(struct query *q, group_list *groups)
+static void list_once(struct query *q, struct group_proof *proof, group_list *groups)
 {
-    g_autoptr(GArray) brokers = query_brokers(q);
-    g_autoptr(GPtrArray) metadata = g_ptr_array_new(), lists = g_ptr_array_new();
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     *groups = (group_list){0};
-    if (brokers->len == 0) {
-        query_fail(q, ETIMEDOUT, "no broker is running");
-        return;
-    }
-    for (guint k = 0; k < brokers->len; k++) {
-        int32_t broker = g_array_index(brokers, int32_t, k);
-        Request *r = metadata_request();
-        metadata_add_topic(r, q->tree, OFFSETS_TOPIC);
-        g_ptr_array_add(metadata, query_send(q, broker, r));
-        g_ptr_array_add(lists, query_send(q, broker, request_new(&ListGroupsRequest_message, 0)));
-    }
-    Request *cluster = request_new(&DescribeClusterRequest_message, 0);
-    ((struct DescribeClusterRequest *)cluster->body)->IncludeClusterAuthorizedOperations = true;
-    query_send(q, g_array_index(brokers, int32_t, 0), cluster);
-
-    for (guint k = 0; k < lists->len; k++)
-        add_listed(q, groups, lists->pdata[k], seen);
+    group_proof_send(q, proof);
+    WIRE_FOREACH (b, proof->brokers)
+        add_listed(q, groups, b->list, seen);
     groups_sort(groups);
     remember(q->state, groups);
-    for (guint k = 0; k < metadata->len && q->failure.err == 0; k++)
-        check_coordinators(q, metadata, metadata->pdata[k]);
     if (q->failure.err == 0)
-        check_permission(q, cluster);
+        group_proof_check(q, proof, groups);
+}
+
+/* A coordinator needs a moment to load. A refusal would only be repeated. */
+static int pauses_allowed(int err)
+{
+    if (err == EBUSY)
+        return 3;
+    return err == EIO || err == ETIMEDOUT ? 1 : 0;
+}
+
+static bool has_own_group(const struct query *q, const group_list *groups)
+{
+    WIRE_FOREACH (g, *groups)
+        if (g_strcmp0(g->name, q->group) == 0)
+            return true;
+    return false;
+}
+
+void live_list_groups(struct query *q, group_list *groups)
+{
+    enum { MAX_TRIES = 6 };
+    struct group_proof proof = group_proof_begin(q);
+    struct failure earlier = query_take_failure(q);
+    list_once(q, &proof, groups);
+    for (int tries = 1, pauses = 0; q->failure.err != 0 && tries < MAX_TRIES && !has_own_group(q, groups); tries++) {
+        if (!proof.needs_other_probes && pauses >= pauses_allowed(q->failure.err))
+            break;
+        if (!proof.needs_other_probes)
+            query_pause(pauses++);
+        query_take_failure(q);
+        list_once(q, &proof, groups);
+    }
+    if (earlier.err != 0)
+        q->failure = earlier;
 }

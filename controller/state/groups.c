@@ -43,6 +43,8 @@ bool read_all_groups(struct query *q, group_list *ret)
     for (int attempt = 0; attempt < 2 && (attempt == 0 || q->failure.err == EBUSY); attempt++) {
         query_take_failure(q); /* a group may have changed since it was listed */
         q->state->reader->list_groups(q, ret);
+        if (q->failure.err != 0) /* the listing has had its own tries */
+            return false;
         q->state->reader->describe_groups(q, ret, /* offsets= */ true);
     }
     return q->failure.err == 0;

@@ -74,6 +74,11 @@ void query_fail_with(struct query *q, struct failure failure)
         q->failure = failure;
 }
 
+void query_pause(int earlier)
+{
+    g_usleep((100 * G_TIME_SPAN_MILLISECOND) << earlier);
+}
+
 void query_log(const struct query *q, int err, const char *fmt, ...)
 {
     /* A read that follows a stat reuses its text, so the warnings about that text are written for the stat. */

@@ -54,6 +54,9 @@ void query_fail(struct query *q, int err, const char *fmt, ...) G_GNUC_PRINTF(3,
 struct failure query_take_failure(struct query *q);
 /* Puts one back, if it is one. */
 void query_fail_with(struct query *q, struct failure failure);
+/* The short wait before another try; it doubles with each `earlier` one. Kafka has no event for the end of a change of
+ * leader or coordinator. */
+void query_pause(int earlier);
 /* A line in `.state/errors`, unless the question serves a stat. `err` 0: a warning. */
 void query_log(const struct query *q, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 /* For a table, which has `-` in place of what is unknown: turns the failure, if any, into a warning. */

@@ -292,6 +292,7 @@ struct state *state_new(const struct state_config *config)
     s->reader = config->client ? &live_reader : config->admin->brokers.inspect ? &hosted_reader : NULL;
     s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     s->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    s->seen_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     s->new_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     pthread_mutex_init(&s->lock, NULL);
     pthread_mutex_init(&s->checking, NULL);
@@ -310,6 +311,7 @@ void state_free(struct state *s)
     g_hash_table_unref(s->faults);
     g_hash_table_unref(s->recent_groups);
     g_hash_table_unref(s->new_groups);
+    g_hash_table_unref(s->seen_groups);
     g_clear_pointer(&s->down, g_array_unref);
     g_clear_pointer(&s->sizes.bytes, g_hash_table_unref);
     g_free(s->sizes.topic);

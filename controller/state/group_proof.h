@@ -1,0 +1,42 @@
+#pragma once
+/*
+ * Shows that the brokers' lists of groups are complete.
+ *
+ * ListGroups omits, without an error, the groups that ACLs hide, and those of a partition of __consumer_offsets that no
+ * coordinator has. Metadata cannot rule out the second: a broker updates it before it tells its coordinator.
+ *
+ * So each ListGroups stands between two probes on the same connection. A probe is a DescribeGroups request with one
+ * made-up group id for each partition. The lists are complete if, for every id, some broker has answered both probes as
+ * a loaded coordinator. All brokers get all ids, so the requests need not wait for Metadata.
+ *
+ * A user who may not describe these ids gets a weaker check. The list is compared with one that was made just before,
+ * and the groups that it has lost are probed by their own ids.
+ */
+#include "controller/state/inventory.h"
+
+typedef WIRE_ARRAY(const char *) group_ids;
+
+struct broker_listing {
+    Request *metadata, *list;
+    Request *before, *after; /* NULL: there was nothing to probe */
+};
+
+/* It lasts for all tries of one listing, in the query's memory. */
+struct group_proof {
+    int32_t partitions;  /* of the offsets topic, as far as is known */
+    bool expects_denial; /* brokers log each denied id, so only one is sent */
+    bool compared;       /* an earlier try has met the weaker check */
+    group_ids lost;      /* the groups that it has missed */
+
+    /* These describe the last try. */
+    group_ids probed; /* one for each partition */
+    WIRE_ARRAY(struct broker_listing) brokers;
+    Request *cluster;
+    bool needs_other_probes; /* it has failed for that reason alone, so the next try need not wait */
+};
+
+struct group_proof group_proof_begin(const struct query *q);
+/* Sends the requests of one try to all brokers. */
+void group_proof_send(struct query *q, struct group_proof *p);
+/* Fails the query unless `groups`, the sorted union of the lists, is complete. */
+void group_proof_check(struct query *q, struct group_proof *p, const group_list *groups);
