@@ -94,7 +94,7 @@ GHashTable *admin_reread_overrides(
     const struct DescribeConfigsResponse *response = request_await_response(r);
     for (int32_t i = 0; response && i < response->Results.n; i++) {
         const struct DescribeConfigsResponse_DescribeConfigsResult *result = &response->Results.items[i];
-        if (result->ErrorCode != KERR_NONE)
+        if (result->ErrorCode != KERR_NONE || result->Configs.n <= 0)
             continue;
         GHashTable *pairs = config_pairs(NULL);
         WIRE_FOREACH (entry, result->Configs)

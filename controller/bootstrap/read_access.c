@@ -87,6 +87,9 @@ int read_quotas(struct reader *r, const char *path, char **ret_why)
             connection_call(&r->connection, scram, CLIENT_LARGE_RESPONSE);
     if (s)
         request_check(scram, s->ErrorCode, s->ErrorMessage);
+    for (int32_t i = 0; s && scram->err == 0 && i < s->Results.n; i++)
+        if (s->Results.items[i].ErrorCode != KERR_RESOURCE_NOT_FOUND)
+            request_check(scram, s->Results.items[i].ErrorCode, s->Results.items[i].ErrorMessage);
     struct image *image = image_new(NULL, NULL);
     add_quotas(r, image, q);
     if (s && scram->err == 0)

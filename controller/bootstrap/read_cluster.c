@@ -110,6 +110,8 @@ static bool add_fenced_brokers(struct reader *r, GHashTable *nodes)
     const struct DescribeClusterResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
     if (!response)
         return request->err == EOPNOTSUPP;
+    if (response->ErrorCode != KERR_NONE)
+        return !r->loaded; /* an earlier list may have the fenced ones */
     WIRE_FOREACH (b, response->Brokers) {
         g_hash_table_add(r->known, GINT_TO_POINTER(b->BrokerId));
         if (!connection_find(&r->connection, b->BrokerId))

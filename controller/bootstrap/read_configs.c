@@ -64,8 +64,14 @@ static const Result *find_result(Request *request, int32_t index)
     const struct DescribeConfigsResponse *response = request->response;
     for (int32_t i = 0; response && i < response->Results.n; i++) {
         const Result *result = &response->Results.items[(index + i) % response->Results.n];
-        if (result->ResourceType == resource->ResourceType && strcmp(result->ResourceName, resource->ResourceName) == 0)
-            return request_check(request, result->ErrorCode, result->ErrorMessage) == 0 ? result : NULL;
+        if (result->ResourceType != resource->ResourceType || strcmp(result->ResourceName, resource->ResourceName) != 0)
+            continue;
+        /* Kafka lists a topic's inherited keys too, so a result without any says nothing about overrides. */
+        if (result->ErrorCode == KERR_NONE && resource->ResourceType == RESOURCE_TOPIC && result->Configs.n <= 0)
+            request_check(request, KERR_UNSUPPORTED_VERSION, "the response has no key of this topic");
+        else
+            request_check(request, result->ErrorCode, result->ErrorMessage);
+        return request->err == 0 ? result : NULL;
     }
     if (response)
         request_check(request, KERR_UNKNOWN_SERVER_ERROR, "the response lacks this resource");

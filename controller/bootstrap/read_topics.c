@@ -229,6 +229,31 @@ static Request *ask_metadata(struct reader *r, const char *only)
     return only && request->err == EOPNOTSUPP ? ask_metadata(r, NULL) : g_steal_pointer(&request);
 }
 
+/* In ZooKeeper mode, a broker that has just started is told of the other brokers before it is told of any topic. So an
+ * empty list counts only if no broker has a topic a moment later. Takes `empty`, and returns the request to use. */
+static Request *confirm_no_topics(struct reader *r, Request *empty)
+{
+    enum { PAUSE_US = 100000 };
+    struct connection *c = &r->connection;
+    g_autoptr(GPtrArray) shown = mirror_children(r->config.mirror, PART_TOPIC_CONFIGS);
+    int32_t chosen = c->broker;
+    if (r->loaded && (!shown || shown->len == 0))
+        return empty;
+    if (r->loaded)
+        g_usleep(PAUSE_US);
+    for (guint i = 0; i < c->brokers->len; i++) {
+        c->broker = g_array_index(c->brokers, struct broker_address, i).id;
+        g_autoptr(Request) other = ask_metadata(r, NULL);
+        const struct MetadataResponse *m = other->response;
+        if (m && m->Topics.n > 0) {
+            request_free(empty);
+            return g_steal_pointer(&other);
+        }
+    }
+    c->broker = chosen;
+    return empty;
+}
+
 /* For the topics of the commit that begins at `from`. NULL: none needs its configuration. */
 static Request *ask_configs(struct reader *r, const struct MetadataResponse *m, int32_t from, const char *only)
 {
@@ -282,12 +307,19 @@ int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret
 {
     g_autoptr(Request) request = ask_metadata(r, only);
     const struct MetadataResponse *m = request->response;
+    if (m && !only && !r->connection.kraft && m->Topics.n <= 0 && m->Brokers.n > 0) {
+        request = confirm_no_topics(r, request);
+        m = request->response;
+    }
     if (!m || connection_learn(&r->connection, m, &request->why) != 0)
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
     bool all = ((struct MetadataRequest *)request->body)->Topics.n < 0;
     WIRE_SORT(m->Topics, compare_topics);
-    WIRE_FOREACH (t, m->Topics)
+    WIRE_FOREACH (t, m->Topics) {
         WIRE_SORT(t->Partitions, compare_partitions);
+        if (t->ErrorCode == KERR_NONE && t->Partitions.n <= 0) /* it would count as a topic without messages */
+            t->ErrorCode = KERR_LEADER_NOT_AVAILABLE;
+    }
     remove_topics(r, m, all ? NULL : only);
     if (all)
         g_hash_table_remove_all(r->known);

@@ -63,7 +63,7 @@ Request *access_probe_request(struct mirror *tree)
 
 bool access_probe_refused(const struct MetadataResponse *response)
 {
-    return response->Topics.n == 1 && response->Topics.items->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED;
+    return response->Topics.n != 1 || response->Topics.items->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED;
 }
 
 Request *describe_configs_request(void)

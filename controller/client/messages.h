@@ -17,7 +17,7 @@ Request *metadata_request(void);
 void metadata_add_topic(Request *r, struct mirror *tree, const char *topic);
 
 /* Kafka omits the topics that a user may not describe, without an error. This request names one that does not exist. If
- * the response refuses it, topics may be hidden. */
+ * the response refuses or omits it, topics may be hidden. */
 Request *access_probe_request(struct mirror *tree);
 bool access_probe_refused(const struct MetadataResponse *response);
 

@@ -77,13 +77,15 @@ static void read_live(struct query *q)
     else
         metadata_add_topic(request, q->tree, q->names[0]);
     const struct MetadataResponse *r = query_ask_broker(q, request);
-    if (r && q->n == 0) {
+    if (r && q->n > 0 && r->Topics.n != 1) {
+        query_fail(q, EPROTO, "broker %d did not describe topic %s", q->broker, q->names[0]);
+    } else if (r && q->n == 0) {
         state_directory(&q->content, NULL, STATE_DIRECTORY);
         WIRE_FOREACH (t, r->Topics)
             if (t->Name && !topic_name_why_bad(t->Name)) /* else it can be no file's */
                 g_ptr_array_add(q->content.names, g_strdup(t->Name));
         g_ptr_array_sort(q->content.names, text_compare);
-    } else if (r && r->Topics.n == 1 && r->Topics.items->Name && query_check_broker(q, r->Topics.items->ErrorCode)) {
+    } else if (r && r->Topics.items->Name && query_check_broker(q, r->Topics.items->ErrorCode)) {
         read_topic(q, r->Topics.items);
     }
 }

@@ -91,9 +91,13 @@ static void add_what_brokers_know(struct query *q, const TopicAssignment *assign
     g_autoptr(GPtrArray) requests = ask_brokers(q, assignment);
     g_autofree char *of_tree = g_strchomp(g_strdup(q->text->str));
     bool gone = false, ineligible = g_str_has_prefix(of_tree, "ineligible: ");
-    for (guint i = 0; i < requests->len; i++)
-        if (request_wait(requests->pdata[i]))
-            read_broker(q, assignment, requests->pdata[i], failed, found, &gone);
+    for (guint i = 0; i < requests->len; i++) {
+        Request *r = requests->pdata[i];
+        if (request_wait(r))
+            read_broker(q, assignment, r, failed, found, &gone);
+        else if (lookup_is_registered(q->tree, r->broker))
+            query_log(q, 0, "the log dirs of broker %d are not included: %s", r->broker, r->why);
+    }
     if (failed->len > 0)
         g_string_printf(
                 q->text, "%s%s%s\n", ineligible ? of_tree : "ineligible: ", ineligible ? "; " : "", failed->str);

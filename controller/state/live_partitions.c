@@ -101,7 +101,7 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
     }
 }
 
-void live_offsets(struct query *q, struct inventory *v, unsigned which)
+static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which)
 {
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
     if (which & OFFSET_START) /* first, so that it is never beyond the end */
@@ -117,6 +117,35 @@ void live_offsets(struct query *q, struct inventory *v, unsigned which)
         send_offset_requests(q, v, AT_TIME, sent);
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
+}
+
+/* The caller may have left only some partitions in the inventory, so it is not replaced. */
+static void update_leaders(struct query *q, const struct inventory *v)
+{
+    struct inventory now = {0};
+    topic_names names = {0};
+    WIRE_FOREACH (t, v->topics)
+        *wire_add(q->memory, names) = t->name;
+    live_topics(q, &now, v->whole ? NULL : &names);
+    query_take_failure(q);
+    FOREACH_PARTITION (t, p, v) {
+        const struct partition_info *told = topic_partition_info(inventory_topic(&now, t->name), p->id);
+        if (told)
+            p->leader = told->leader;
+        p->start = p->end = p->at_time = p->last_write_ms = UNKNOWN;
+    }
+}
+
+void live_offsets(struct query *q, struct inventory *v, unsigned which)
+{
+    bool had_failed = q->failure.err != 0;
+    ask_for_offsets(q, v, which);
+    if (had_failed || q->failure.err != EBUSY)
+        return;
+    query_take_failure(q);
+    query_pause(0);
+    update_leaders(q, v);
+    ask_for_offsets(q, v, which);
 }
 
 /* ---- min.insync.replicas ---- */

@@ -31,6 +31,8 @@ static void set_topic(struct query *q, struct topic_info *t, const Request *r, c
 {
     struct failure earlier = query_take_failure(q);
     query_check(q, r, told->ErrorCode, "topic", told->Name);
+    if (told->Partitions.n <= 0) /* it would look empty */
+        query_fail(q, EBUSY, "broker %d knows no partition of topic %s; try again", r->broker, told->Name);
     *t = (struct topic_info){.name = told->Name,
             .unknown = query_take_failure(q),
             .gone = told->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION};
@@ -39,7 +41,7 @@ static void set_topic(struct query *q, struct topic_info *t, const Request *r, c
         set_partition(q, add_partition(q, t, p->PartitionIndex), p);
 }
 
-bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
+static bool ask_for_topics(struct query *q, struct inventory *v, const topic_names *names)
 {
     Request *r = request_topics(q, names);
     const struct MetadataResponse *m = query_ask_any(q, r, -1);
@@ -89,24 +91,111 @@ static void merge_topic(struct query *q, struct topic_info *t, const struct Meta
     }
 }
 
+static void merge_response(struct query *q, struct inventory *v, const Request *r)
+{
+    const struct MetadataResponse *m = r->response;
+    const struct inventory before = *v;
+    bool by_name = ((const struct MetadataRequest *)r->body)->Topics.n >= 0;
+    WIRE_FOREACH (told, m->Topics) {
+        const struct topic_info *old = inventory_topic(&before, told->Name);
+        struct topic_info *t = old ? &v->topics.items[old - before.topics.items] : NULL;
+        if (!told->Name || (told->ErrorCode != KERR_NONE && (t || by_name)))
+            continue;
+        if (t && t->unknown.err == 0)
+            merge_topic(q, t, told);
+        else
+            set_topic(q, t ? t : wire_add(q->memory, v->topics), r, told);
+    }
+    inventory_sort(v);
+}
+
 void live_second_opinion(struct query *q, struct inventory *v)
 {
     struct failure earlier = query_take_failure(q);
     Request *r = request_topics(q, NULL);
     const struct MetadataResponse *m = query_ask_any(q, r, v->informant);
     q->failure = earlier; /* there may be no second broker */
-    if (!m)
-        return;
+    if (m)
+        merge_response(q, v, r);
+}
+
+/* ---- a broker that lags, or has just started, omits topics and partitions without an error ---- */
+
+/* Has the tree a partition of the topic that the inventory lacks? No broker is told of one that has no state. */
+static bool is_short(const struct query *q, const struct inventory *v, const char *topic)
+{
+    const struct topic_info *t = inventory_topic(v, topic);
+    int32_t first_missing = 0;
+    while (t && first_missing < t->partitions.n && t->partitions.items[first_missing].id == first_missing)
+        first_missing++;
+    g_autofree char *state = g_strdup_printf("/brokers/topics/%s/partitions/%d/state", topic, first_missing);
+    return !(t && t->unknown.err == EACCES) && mirror_exists(q->tree, state) && !lookup_topic_is_marked(q->tree, topic);
+}
+
+static topic_names find_short(struct query *q, const struct inventory *v, const topic_names *asked)
+{
+    g_autoptr(GPtrArray) all = asked ? NULL : mirror_children(q->tree, "/brokers/topics");
+    topic_names candidates = {0}, found = {0};
+    if (asked)
+        candidates = *asked;
+    else if (all)
+        candidates = (topic_names){.items = (const char **)all->pdata, .n = (int32_t)all->len};
+    WIRE_FOREACH (name, candidates)
+        if (is_short(q, v, *name))
+            *wire_add(q->memory, found) = query_format(q, "%s", *name);
+    return found;
+}
+
+/* Returns the topics that are still short, without those that ACLs hide. */
+static topic_names ask_again(struct query *q, struct inventory *v, const topic_names *names, int32_t except)
+{
+    struct failure earlier = query_take_failure(q);
+    Request *r = request_topics(q, names);
+    const struct MetadataResponse *m = query_ask_any(q, r, except);
+    topic_names visible = {0};
+    q->failure = earlier;
+    if (!m || m->Topics.n < names->n)
+        return *names;
+    merge_response(q, v, r);
+    WIRE_FOREACH (t, m->Topics)
+        if (t->Name && t->ErrorCode != KERR_TOPIC_AUTHORIZATION_FAILED && t->ErrorCode != KERR_INVALID_TOPIC_EXCEPTION)
+            *wire_add(q->memory, visible) = t->Name;
+    return find_short(q, v, &visible);
+}
+
+static void mark_unknown(struct query *q, struct inventory *v, const topic_names *names)
+{
     const struct inventory before = *v;
-    WIRE_FOREACH (told, m->Topics) {
-        const struct topic_info *t = inventory_topic(&before, told->Name);
-        if (t)
-            merge_topic(q, &v->topics.items[t - before.topics.items], told);
-        else if (told->Name)
-            set_topic(q, wire_add(q->memory, v->topics), r, told);
+    WIRE_FOREACH (name, *names) {
+        const struct topic_info *old = inventory_topic(&before, *name);
+        struct topic_info *t = old ? &v->topics.items[old - before.topics.items] : wire_add(q->memory, v->topics);
+        t->name = *name;
+        if (t->unknown.err == 0)
+            t->unknown = (struct failure){
+                    EBUSY, query_format(q, "the brokers do not know all partitions of topic %s yet; try again", *name)};
     }
     inventory_sort(v);
 }
+
+bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
+{
+    const struct source_port *source = &q->state->config.source;
+    if (!ask_for_topics(q, v, names))
+        return false;
+    topic_names short_ones = find_short(q, v, names);
+    if (short_ones.n > 0)
+        short_ones = ask_again(q, v, &short_ones, v->informant);
+    if (short_ones.n == 0)
+        return true;
+    query_pause(0);
+    short_ones = ask_again(q, v, &short_ones, -1);
+    /* Any other tree than ZooKeeper's can be the older one, and have a topic that was deleted since. */
+    if (source->live && !source->polled)
+        mark_unknown(q, v, &short_ones);
+    return true;
+}
+
+/* ---- hidden topics ---- */
 
 void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const topic_names *names)
 {

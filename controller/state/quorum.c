@@ -23,6 +23,10 @@ static const Quorum *describe(struct query *q)
                                    : NULL;
     if (!query_check(q, r, quorum ? quorum->ErrorCode : KERR_UNKNOWN_SERVER_ERROR, "the", "quorum") || !quorum)
         return NULL;
+    if (quorum->CurrentVoters.n <= 0) {
+        query_fail(q, EPROTO, "broker %d described a quorum without voters", r->broker);
+        return NULL;
+    }
     WIRE_SORT(quorum->CurrentVoters, id_compare);
     WIRE_SORT(quorum->Observers, id_compare);
     return quorum;
