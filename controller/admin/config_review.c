@@ -202,13 +202,14 @@ static void tell_messages(const struct judgement *j)
     struct review *r = j->admin->review;
     g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
     int64_t messages = 0, expiring = 0;
-    bool any = false, expires = false, groups_known = true;
+    bool any = false, expires = false, at_least = false, groups_known = true;
     for (guint i = 0; i < j->harms->len; i++) {
         const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
         const struct harm *h = &g_array_index(j->harms, struct harm, i);
         if (t->empty)
             continue;
         any = true;
+        at_least |= t->at_least;
         expires |= h->expires;
         messages = sum(messages, t->messages);
         expiring = sum(expiring, h->unbounded ? t->messages : t->expiring);
@@ -218,12 +219,12 @@ static void tell_messages(const struct judgement *j)
     }
     if (!any)
         return;
-    g_autofree char *all = usage_messages(&j->usage, messages);
+    g_autofree char *all = usage_messages(&j->usage, messages, at_least);
     if (!expires || messages < 0 || expiring < 0)
         review_loss(r, "%s %s", all, expires ? "may expire" : "would be kept less safely");
     else
-        review_loss(r, "up to %" PRId64 " of %" PRId64 " messages expire%s", expiring, messages,
-                expiring < messages ? " now" : "");
+        review_loss(r, "%s %" PRId64 " of %" PRId64 " messages expire%s", at_least ? "at least" : "up to", expiring,
+                messages, expiring < messages ? " now" : "");
     g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
     g_autofree char *read_by = usage_readers(groups);
     review_loss(r, "%s", read_by);

@@ -40,7 +40,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
 static void tell_loss(const struct admin *a, const struct usage *u, const struct topic_usage *t)
 {
     bool unread = t->groups && t->groups->len == 0;
-    g_autofree char *messages = usage_messages(u, t->messages), *readers = usage_readers(t->groups);
+    g_autofree char *messages = usage_messages(u, t->messages, t->at_least), *readers = usage_readers(t->groups);
     g_autofree char *of_messages = g_strdup_printf("whether topic %s has messages", t->name);
     g_autofree char *of_groups = g_strdup_printf("whether groups use topic %s", t->name);
     g_autoptr(GString) text = g_string_new(NULL);

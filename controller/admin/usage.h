@@ -12,6 +12,7 @@ struct topic_usage {
     bool empty;       /* it is known to have no message */
     int64_t messages; /* offsets, so an upper bound */
     int64_t expiring; /* at most so many are beyond the limits now */
+    bool at_least;    /* an end offset stands still, so those two are no upper bounds */
     int64_t bytes;    /* of all replicas */
     char *last_write;
     GPtrArray *groups; /* char*; NULL: unknown */
@@ -44,8 +45,8 @@ void usage_clear(struct usage *u);
 struct topic_usage *usage_add(struct usage *u, const char *topic);
 void usage_read(const struct admin *a, struct usage *u);
 
-/* "up to N messages", or what is said instead. To be freed. */
-char *usage_messages(const struct usage *u, int64_t n);
+/* "up to N messages", "at least N messages", or what is said instead. To be freed. */
+char *usage_messages(const struct usage *u, int64_t n, bool at_least);
 /* "read by A, B", or what is said instead. `groups` (char*) may be NULL. To be freed. */
 char *usage_readers(const GPtrArray *groups);
 /* Adds the reason for what the text has called unknown. */

@@ -45,9 +45,10 @@ const char *group_change_skips(const struct group_change *c)
 {
     const struct usage usage = {.hosted = !query_is_live(c->query)};
     int64_t sum = 0;
-    bool unknown = false, loses_place = false;
+    bool unknown = false, loses_place = false, at_least = false;
     WIRE_FOREACH (t, c->targets) {
         loses_place |= t->offset < 0;
+        at_least |= t->offset < 0 && t->stalled;
         if (usage.hosted ? may_skip_on_hosted(t) : t->start < 0 || t->end < 0)
             unknown = true;
         else if (!usage.hosted)
@@ -55,7 +56,7 @@ const char *group_change_skips(const struct group_change *c)
     }
     if (sum == 0 && !unknown && !loses_place)
         return NULL;
-    g_autofree char *messages = usage_messages(&usage, unknown ? -1 : sum);
+    g_autofree char *messages = usage_messages(&usage, unknown ? -1 : sum, at_least);
     return query_format(c->query, "%s can skip %s%s", c->group->name, messages,
             loses_place && !unknown ? ", and those that arrive before it starts" : "");
 }

@@ -14,6 +14,7 @@ struct partition_info *add_partition(struct query *q, struct topic_info *t, int3
             .min_isr = UNKNOWN,
             .start = UNKNOWN,
             .end = UNKNOWN,
+            .log_end = UNKNOWN,
             .last_write_ms = UNKNOWN,
             .at_time = UNKNOWN};
     return p;

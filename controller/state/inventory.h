@@ -19,6 +19,8 @@ struct partition_info {
     bool moving;
     int32_t min_isr;
     int64_t start, end, last_write_ms;
+    int64_t log_end; /* of the leader, with the messages that are not committed */
+    bool stalled;    /* producers with acks=1 can go on while `end` stands still */
     int64_t time_ms; /* asked for with OFFSET_AT_TIME; 0: none */
     int64_t at_time; /* the first offset that is not older than that; the end if there is none */
 };

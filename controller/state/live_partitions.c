@@ -27,14 +27,16 @@ static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArra
 
 /* ---- offsets ---- */
 
-/* AT_TIME stands for each partition's own time. */
+/* AT_TIME stands for each partition's own time. LOG_END is LATEST, asked for with Kafka's replica id for debugging. */
 enum {
+    LOG_END = -100,
     AT_TIME = 0,
     LATEST = -1,
     EARLIEST = -2,
     MAX_TIMESTAMP = -3,
     MAX_TIMESTAMP_VERSION = 7,
-    CONSUMER_REPLICA_ID = -1
+    CONSUMER_REPLICA_ID = -1,
+    DEBUGGING_REPLICA_ID = -2,
 };
 
 static void send_offset_requests(struct query *q, const struct inventory *v, int64_t timestamp, GPtrArray *sent)
@@ -43,6 +45,8 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
     FOREACH_PARTITION (t, p, v) {
         if (t->unknown.err != 0 || (timestamp == MAX_TIMESTAMP && p->end <= 0) ||
                 (timestamp == AT_TIME && (p->time_ms == 0 || p->end <= p->start)))
+            continue;
+        if (timestamp == LOG_END && (p->end < 0 || p->end > p->start))
             continue;
         if (p->leader < 0) {
             query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
@@ -57,6 +61,10 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
                 wire_add(q->memory, body->Topics.items[body->Topics.n - 1].Partitions);
         wanted->PartitionIndex = p->id;
         wanted->Timestamp = timestamp == AT_TIME ? p->time_ms : timestamp;
+        if (timestamp == LOG_END) {
+            body->ReplicaId = DEBUGGING_REPLICA_ID;
+            wanted->Timestamp = LATEST;
+        }
     }
     send_all(q, requests, v->whole, sent);
 }
@@ -65,6 +73,8 @@ static int64_t *field_of(struct partition_info *p, int64_t timestamp)
 {
     if (timestamp > 0)
         return &p->at_time;
+    if (timestamp == LOG_END)
+        return &p->log_end;
     return timestamp == LATEST ? &p->end : timestamp == EARLIEST ? &p->start : &p->last_write_ms;
 }
 
@@ -81,6 +91,8 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
     const struct ListOffsetsRequest *request = r->body;
     const struct ListOffsetsResponse *response = query_response(q, r);
     int64_t timestamp = request->Topics.items->Partitions.items->Timestamp;
+    if (request->ReplicaId == DEBUGGING_REPLICA_ID)
+        timestamp = LOG_END;
     if (!response)
         return;
     WIRE_FOREACH (t, response->Topics) {
@@ -198,6 +210,44 @@ void live_min_isr(struct query *q, struct inventory *v, int32_t broker)
     FOREACH_PARTITION (t, p, v)
         if (p->min_isr == UNKNOWN && (broker < 0 || partition_replica(p, broker)))
             query_fail(q, EOPNOTSUPP, "the cluster does not tell " MIN_ISR " of topic %s", t->name);
+}
+
+/* ---- end offsets that stand still ---- */
+
+/* The end waits for a silent follower too, until that leaves the ISR. */
+static bool may_be_stalled(const struct inventory *v, const struct partition_info *p)
+{
+    int32_t in_sync = 0;
+    WIRE_FOREACH (r, p->replicas) {
+        const struct broker_info *b = inventory_broker(v, r->broker);
+        if (r->in_sync && b && !b->responds)
+            return true;
+        in_sync += r->in_sync;
+    }
+    return in_sync < p->replicas.n && (p->min_isr == UNKNOWN || in_sync < p->min_isr);
+}
+
+void live_find_stalled(struct query *q, struct inventory *v)
+{
+    struct failure earlier = query_take_failure(q);
+    g_autoptr(GPtrArray) sent = g_ptr_array_new();
+    bool needs_min_isr = false;
+    /* A partition that looks empty is not protected, so its log must be empty too. */
+    send_offset_requests(q, v, LOG_END, sent);
+    FOREACH_PARTITION (t, p, v)
+        needs_min_isr |= may_be_stalled(v, p);
+    if (needs_min_isr)
+        live_min_isr(q, v, -1);
+    for (guint k = 0; k < sent->len; k++)
+        read_offsets(q, v, sent->pdata[k]);
+    FOREACH_PARTITION (t, p, v) {
+        const struct replica_info *leader = partition_replica(p, p->leader);
+        if (p->log_end != UNKNOWN)
+            p->stalled = p->log_end > p->end;
+        else
+            p->stalled = may_be_stalled(v, p) && !(leader && leader->bytes == 0);
+    }
+    q->failure = earlier;
 }
 
 /* ---- moves ---- */

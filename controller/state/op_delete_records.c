@@ -62,7 +62,9 @@ static void check_has_read(struct query *q, struct group *g, const struct target
     g_autofree char *file = text_shell_word(query_format(q, ".state/groups/%s/offsets", g->name));
     query_fail(q, EBUSY,
             "group %s has not read up to %" PRId64 " of these messages in %s. Wait for it, delete less, or mount with "
-            "-o noguard. To see its offsets: cat %s",
+            "-o noguard. The count includes transaction markers, which some consumers never commit: then delete only "
+            "up to "
+            "the group's offset. To see its offsets: cat %s",
             g->name, t->offset - (valid ? MAX(committed, t->start) : t->start), target_name(q, t), file);
 }
 
@@ -130,9 +132,10 @@ static void review_topic(const struct admin *a, struct query *q, const target_li
     int64_t sum = 0;
     WIRE_FOREACH (t, *targets)
         sum = add_saturating(sum, t->offset - t->start);
-    g_autofree char *messages = usage_messages(usage, usage->hosted ? -1 : sum);
+    g_autofree char *messages = usage_messages(usage, usage->hosted ? -1 : sum, /* at_least= */ false);
     g_autofree char *readers = usage_readers(topic->groups);
-    const char *all = topic->messages < 0 ? "" : query_format(q, " of %" PRId64, topic->messages);
+    const char *of = topic->at_least ? "of at least" : "of";
+    const char *all = topic->messages < 0 ? "" : query_format(q, " %s %" PRId64, of, topic->messages);
     const char *bytes = topic->bytes < 0 ? "unknown" : query_format(q, "%" PRId64, topic->bytes);
     review_loss(a->review, "deletes %s%s from topic %s (%s bytes in all, last write %s); %s; start %s", messages, all,
             topic->name, bytes, topic->last_write ?: "unknown", readers, targets_describe(q, targets, true));

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/reread.h"
+#include "controller/state/live.h"
 
 const char *target_name(struct query *q, const struct target *t)
 {
@@ -38,7 +39,7 @@ static void add_target(struct expansion *e, const struct topic_info *topic, int3
 {
     const struct group_partition *old = e->group ? group_find_offset(e->group, topic->name, partition) : NULL;
     struct target t = {topic->name, partition, p, UNKNOWN, UNKNOWN, UNKNOWN, -1,
-            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false};
+            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false, false};
     if (!g_hash_table_add(e->taken, (char *)target_name(e->query, &t)))
         return;
     /* What the file shows can be written back, even if it is out of range or its topic has gone. */
@@ -128,6 +129,7 @@ static void set_number(
         t->start = p->start;
         t->end = p->end;
         t->leader = p->leader;
+        t->stalled = p->stalled;
     }
     if (t->position->kind == POSITION_NONE) {
         t->unchanged = t->committed < 0;
@@ -179,6 +181,8 @@ bool targets_resolve(const struct state_write *w, const position_list *positions
     if (!reread_topics(w, ret, plan))
         return false;
     read_ends(q, &v, ret);
+    if (group && w->admin->review && query_is_live(q))
+        live_find_stalled(q, &v);
     struct failure unread = query_take_failure(q);
     WIRE_FOREACH (t, *ret)
         if (!t->unchanged)

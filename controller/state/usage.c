@@ -83,6 +83,13 @@ static void count(struct query *q, const struct topic_info *t, struct topic_usag
             query_fail(q, EBUSY, "%s-%d is under-replicated, and may have messages that are not committed", t->name,
                     p->id);
             wanted->empty = false;
+            wanted->at_least = true;
+        }
+        if (p->stalled) {
+            query_fail(q, EBUSY, "too few replicas of %s-%d keep up, so it may have messages that are not committed",
+                    t->name, p->id);
+            wanted->empty = false;
+            wanted->at_least = true;
         }
     }
 }
@@ -97,6 +104,7 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
                 p->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
     }
     live_offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
+    live_find_stalled(q, v);
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_usage *wanted = wanted_at(u, k);
         const struct topic_info *t = inventory_topic(v, wanted->name);
