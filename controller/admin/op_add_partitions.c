@@ -115,6 +115,7 @@ static void request_partitions(const struct admin *a, const struct add_partition
         writer_validate(a, TO_CONTROLLER, r, plan);
         return;
     }
+    r->error_if_repeated = KERR_INVALID_PARTITIONS;
     writer_send(a, TO_CONTROLLER, r, 1, NULL, plan);
     topic_await_partitions(a, op->topic, count, plan);
 }

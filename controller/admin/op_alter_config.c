@@ -368,6 +368,8 @@ static void send_credential(const struct admin *a, const struct entity_update *u
     if (!credential && !g_hash_table_contains(u->before, key))
         return;
     g_autoptr(Request) r = credential_request(&u->entity, scram_mechanism(u, key), credential);
+    if (!credential)
+        r->error_if_repeated = KERR_RESOURCE_NOT_FOUND;
     writer_send(a, TO_CONTROLLER, r, 1, NULL, plan);
 }
 

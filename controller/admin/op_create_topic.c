@@ -260,6 +260,8 @@ void topic_send_creation(
         writer_validate(a, TO_CONTROLLER, r, plan);
         return;
     }
+    if (topic_count_partitions(a->mirror, op->name) == 0)
+        r->error_if_repeated = KERR_TOPIC_ALREADY_EXISTS;
     for (int tries = 0; again;) {
         ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
         g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);

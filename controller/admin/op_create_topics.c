@@ -178,6 +178,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         g_autoptr(Request) r = take_request(a, b, waiting, taken);
         for (guint i = 0; i < taken->len; i++)
             g_ptr_array_add(names, (char *)((const struct creation *)taken->pdata[i])->op->name);
+        r->error_if_repeated = KERR_TOPIC_ALREADY_EXISTS;
         g_autoptr(GArray) results =
                 writer_call(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
         requeue_throttled(a, r, results, taken, waiting);

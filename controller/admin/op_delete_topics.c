@@ -164,6 +164,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
 {
     g_autoptr(Request) r = request_new(&DeleteTopicsRequest_message, 0);
     struct DeleteTopicsRequest *body = r->body;
+    r->error_if_repeated = KERR_UNKNOWN_TOPIC_OR_PARTITION;
     body->TimeoutMs = writer_timeout_ms(a);
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];

@@ -17,6 +17,7 @@ struct record {
     GHashTable *done, *unknown; /* sets of the names of topics or partitions */
     bool sent;                  /* the operation has worked outside the plan's transaction */
     bool applied, in_doubt;     /* a part of that work has taken effect; a part may have */
+    bool contradicted;          /* if the part in doubt has taken effect, that may be the work of another client */
     enum undo_kind kind;
     char *command, *steps; /* undo.h; NULL: the change is not recorded */
 };

@@ -61,14 +61,17 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
     if (run_step(way->execute, a, op, plan))
         return;
     plan->final |= record->applied || record->in_doubt;
+    if (record->contradicted || (record->applied && !record->in_doubt)) {
+        record_forget_undo(record);
+        if (record->applied)
+            type->undo(a, op, plan);
+    }
+    if (record->contradicted)
+        undo_comment(plan, NULL, "it is unknown whether this write or another client made the change");
     if (!record->applied)
         return;
     log_warnings(a, warnings);
     plan_refuse(plan, plan->err, "%s (a part of the change was applied)", plan->reason);
-    if (!record->in_doubt) {
-        record_forget_undo(record);
-        type->undo(a, op, plan);
-    }
 }
 
 void outcome_done(struct plan *plan, const char *name)

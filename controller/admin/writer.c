@@ -34,18 +34,31 @@ Request *writer_api_versions(const struct admin *a)
 
 static void fail(const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)
 {
-    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "",
-            unknown ? "the outcome is unknown, and the cluster may still apply it: " : "", r->why);
+    const char *doubt = "";
+    if (unknown && r->err == error_meaning(r->error_if_repeated).err) {
+        doubt = "the outcome is unknown, because either this write or another client has just made the change: ";
+        record_of(plan)->contradicted = true;
+    } else if (unknown) {
+        doubt = "the outcome is unknown, and the cluster may still apply it: ";
+    }
+    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "", doubt, r->why);
 }
 
-/* True: the error leaves the outcome open. Only an exception in the broker is then not reported as a timeout. */
+/* In ZooKeeper mode a topic leaves Metadata before its name is free, so that refusal contradicts nothing. */
+static bool may_answer_repetition(const Request *r, const struct result *result)
+{
+    bool awaits_deletion = result->message && strstr(result->message, "marked for deletion");
+    return result->code != KERR_NONE && result->code == r->error_if_repeated && !awaits_deletion;
+}
+
+/* True: the error leaves the outcome open. A state that passes is then reported as a timeout. */
 static bool check(Request *r, const struct result *result)
 {
     request_check(r, result->code, result->message);
     bool unknown = error_meaning(result->code).effect == EFFECT_UNKNOWN;
     if (unknown && result->code != KERR_UNKNOWN_SERVER_ERROR)
         r->err = ETIMEDOUT;
-    return unknown;
+    return unknown || may_answer_repetition(r, result);
 }
 
 static const struct result incomplete = {.code = KERR_UNKNOWN_SERVER_ERROR, .message = "the response lacks results"};

@@ -20,6 +20,9 @@ struct kafka_request {
     /* Gets the request when it has ended, on any thread, and may free it. NULL: the caller waits. */
     void (*done)(Request *r);
     void *arg;
+    /* For a change: the error that its second delivery would get, if the state before the write rules that error out. A
+     * broker forwards a request again when the controller changes, so it does not show that nothing was done. */
+    int error_if_repeated;
 
     int32_t broker; /* of request_send_to() */
     const void *response;
