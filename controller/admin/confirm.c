@@ -156,12 +156,13 @@ static void release_end(struct plan_record *base, enum txn_fate fate)
 
 static void release(const struct admin *a, const struct held_write *w, struct plan *plan)
 {
+    bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && !plan->final;
     if (plan->type == PLAN_TXN) {
         struct release *r = g_new(struct release, 1);
         *r = (struct release){.base.end = release_end, .inner = plan->record, .held = a->held};
         memcpy(r->id, w->id, sizeof r->id);
         plan->record = &r->base;
-    } else if (plan->err != ETIMEDOUT || plan->final) { /* otherwise nothing was sent, and it may work later */
+    } else if (!may_work_later) {
         held_writes_remove(a->held, w->id);
     }
 }

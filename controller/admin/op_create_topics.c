@@ -4,7 +4,7 @@
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 
-/* KRaft refuses a request that needs more metadata records: one for each topic, partition and config key. */
+/* KRaft refuses a request that needs more metadata records. */
 enum { MAX_RECORDS = 10000 };
 
 struct batch {
@@ -35,6 +35,15 @@ static void refuse_existing(const struct admin *a, void *state, struct plan *pla
         plan_refuse(plan, EEXIST, "the topic already exists");
 }
 
+/* No validation will show that the name is free. Kafka lets a user create a topic that it may not describe. */
+static void reread_single(const struct admin *a, const char *topic, struct plan *plan)
+{
+    g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL), *why = NULL;
+    int err = admin_refresh(a, path, &why);
+    if (err != 0 && err != EACCES)
+        plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
@@ -51,6 +60,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     /* A stale tree must not refuse a free name. The cluster itself refuses one that the tree lacks. */
     if (plan->type == PLAN_TXN && (taken || a->review))
         admin_reread(a, "/brokers/topics", plan);
+    else if (plan->type == PLAN_TXN && b->n == 1)
+        reread_single(a, b->topics->op->name, plan);
     for_each_topic(topic_creation.prepare, a, b, plan);
     for_each_topic(refuse_existing, a, b, plan);
 }
@@ -90,6 +101,15 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as CreateTopics ---- */
 
+/* The topic, each partition and each key take one. With eligible leader replicas, min.insync.replicas takes a second.
+ */
+static int64_t count_records(const struct creation *c)
+{
+    GHashTable *config = c->config.after;
+    return 1 + (int64_t)c->op->partitions + g_hash_table_size(config) +
+           g_hash_table_contains(config, "min.insync.replicas");
+}
+
 /* Moves the first of the waiting topics (struct creation) into a request, and into `taken`. */
 static Request *take_request(const struct admin *a, const struct batch *b, GQueue *waiting, GPtrArray *taken)
 {
@@ -97,7 +117,7 @@ static Request *take_request(const struct admin *a, const struct batch *b, GQueu
     int64_t records = 0;
     for (const struct creation *c; (c = g_queue_peek_head(waiting));) {
         struct create_topic op = *c->op;
-        records += 1 + (int64_t)op.partitions + g_hash_table_size(c->config.after);
+        records += count_records(c);
         if (records > MAX_RECORDS && taken->len > 0)
             break;
         op.replication_factor = op.replication_factor ?: b->default_factor;
@@ -118,23 +138,50 @@ static GQueue *all_waiting(const struct batch *b)
     return waiting;
 }
 
-/* Kafka creates the valid topics of a request even if it refuses others. */
-static void let_cluster_validate(const struct admin *a, void *state, struct plan *plan)
+static void explain_failure(const struct batch *b, struct plan *plan)
 {
-    struct batch *b = state;
+    const struct record *record = record_of(plan);
+    if (plan->type != PLAN_REFUSE)
+        return;
+    if (!record || !(record->applied || record->in_doubt))
+        plan_refuse(plan, plan->err, "%s. No topic was created", plan->reason);
+    if (plan->err == EAGAIN && b->n > 1)
+        plan_refuse(plan, EAGAIN,
+                "%s. Several topics are validated first, which uses the mutation quota too: write them one at a time",
+                plan->reason);
+}
+
+static void let_cluster_validate(const struct admin *a, const struct batch *b, struct plan *plan)
+{
     g_autoptr(GQueue) waiting = all_waiting(b);
-    bool needs_default = false;
-    for (size_t i = 0; i < b->n; i++)
-        needs_default |= b->topics[i].op->replication_factor == 0;
-    b->default_factor = needs_default ? topic_default_factor(a, plan) : 0;
     while (waiting->length > 0 && plan->type == PLAN_TXN) {
         g_autoptr(GPtrArray) taken = g_ptr_array_new();
         g_autoptr(Request) r = take_request(a, b, waiting, taken);
         ((struct CreateTopicsRequest *)r->body)->validateOnly = true;
         writer_validate_each(a, TO_CONTROLLER, r, taken->len, plan);
     }
-    if (plan->type == PLAN_REFUSE)
-        plan_refuse(plan, plan->err, "%s. No topic was created", plan->reason);
+}
+
+/* Kafka creates the valid topics of a request even if it refuses others. A single topic needs no validation, which
+ * would use up a mutation quota. */
+static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    bool needs_default = false;
+    for (size_t i = 0; i < b->n; i++)
+        needs_default |= b->topics[i].op->replication_factor == 0;
+    b->default_factor = needs_default ? topic_default_factor(a, plan) : 0;
+    if (b->n > 1)
+        let_cluster_validate(a, b, plan);
+    explain_failure(b, plan);
+}
+
+static void rehearse(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    if (b->n == 1)
+        let_cluster_validate(a, b, plan);
+    explain_failure(b, plan);
 }
 
 /* A mutation quota lets only some topics of a request pass. The others wait again. */
@@ -186,6 +233,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     }
     if (waiting->length > 0)
         plan_refuse(plan, plan->err, "%s; %u later topics were not sent", plan->reason, waiting->length);
+    explain_failure(b, plan);
     admin_await_shown(a, "/brokers/topics", shows_all, record_of(plan)->done, plan);
 }
 
@@ -195,7 +243,7 @@ void admin_create_topics(const struct admin *a, const struct create_topic *ops, 
             .guard = guard,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = put_znodes},
-            .requests = {.validate = let_cluster_validate, .execute = send_requests},
+            .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
             .undo = undo};
     struct batch b = {.topics = g_new(struct creation, n), .n = n};
     for (size_t i = 0; i < n; i++)
