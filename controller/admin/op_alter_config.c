@@ -75,6 +75,16 @@ static void warn_of_unknown_keys(const struct entity_update *u, struct plan *pla
     }
 }
 
+/* Kafka stores a credential under any name, but its SCRAM messages carry only ASCII. */
+static void warn_of_unusable_password(const struct entity_update *u, struct plan *plan)
+{
+    if (!config_credential(u->op, "SCRAM-SHA-256") && !config_credential(u->op, "SCRAM-SHA-512"))
+        return;
+    g_autofree char *name = quota_real_name(u->entity.name);
+    if (name && (!*name || !g_str_is_ascii(name)))
+        plan_warn(plan, "nobody can log in with this password: Kafka's SCRAM takes only user names in ASCII");
+}
+
 static void merge(const struct admin *a, struct entity_update *u, struct plan *plan)
 {
     const struct alter_config *op = u->op;
@@ -95,6 +105,8 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     u->after = config_merge(&u->entity, u->before, op);
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
+    if (u->entity.kind == ENTITY_USER)
+        warn_of_unusable_password(u, plan);
     g_autoptr(GPtrArray) keys = a->live ? config_changed_keys(u->before, u->after) : NULL;
     for (guint i = 0; keys && i < keys->len; i++) {
         const char *key = keys->pdata[i], *value = g_hash_table_lookup(u->after, key);
