@@ -15,17 +15,34 @@ struct setting {
     target_list named;
 };
 
+/* An export can arrive in several writes, of which only some have this group's lines. False: the operation has ended.
+ */
+static bool parse(const struct state_write *w, position_list *ret, struct plan *plan)
+{
+    struct query *q = w->query;
+    const struct request *request = w->request;
+    char *why = NULL;
+    g_autofree char *own = positions_select_group(w->text, q->group, request->selection != SELECTION_NONE);
+    if (own)
+        plan->selection = *own ? SELECTION_FOUND : SELECTION_EMPTY;
+    if (own && !*own && (request->is_cut || request->selection == SELECTION_FOUND))
+        plan->type = PLAN_NOTHING;
+    else if (own && !*own)
+        plan_refuse(plan, EINVAL, "these lines have the form GROUP,TOPIC,PARTITION,OFFSET, and none is for group %s",
+                q->group);
+    else if (!positions_from_lines(q->memory, own ? own : w->text, ret, &why))
+        plan_refuse_with(plan, EINVAL, why);
+    return plan->type == PLAN_TXN;
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct setting *s = state;
     struct group_change *c = &s->change;
-    position_list positions;
-    char *why = NULL;
+    position_list positions = {0};
     int32_t cleared = 0;
-    if (!positions_from_lines(c->query->memory, c->write->text, &positions, &why)) {
-        plan_refuse_with(plan, EINVAL, why);
+    if (!parse(c->write, &positions, plan))
         return;
-    }
     if (!group_change_begin(c, plan) || !targets_resolve(c->write, &positions, c->group, &s->named, plan))
         return;
     WIRE_FOREACH (t, s->named) {

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/lookup.h"
 #include "controller/kafka/json.h"
-#include "controller/state/fields.h"
+#include "controller/state/group.h"
 #include "fs/base/text.h"
 
 #define TIME_EXAMPLE "2026-12-26T08:00:00Z"
@@ -142,6 +142,47 @@ void position_append(GString *out, const char *topic, int32_t partition, int64_t
     if (offset >= 0 && metadata && *metadata)
         append_encoded(g_string_append(out, " " METADATA_FIELD), metadata, "% '\\");
     g_string_append_c(out, '\n');
+}
+
+/* ---- an export of several groups ---- */
+
+/* A group id can have commas and quotes. Returns what follows the field and its comma, or NULL. */
+static const char *take_csv_field(const char *line, GString *field)
+{
+    bool quoted = *line == '"';
+    for (const char *c = line + quoted; *c; c++) {
+        if (*c == ',' && !quoted)
+            return c + 1;
+        if (*c == '"' && quoted && c[1] != '"') {
+            quoted = false;
+            continue;
+        }
+        c += *c == '"' && quoted;
+        g_string_append_c(field, *c);
+    }
+    return NULL;
+}
+
+char *positions_select_group(const char *text, const char *group, bool expected)
+{
+    g_autofree char *copy = g_strdup(text);
+    g_autoptr(GString) selected = g_string_new(NULL), id = g_string_new(NULL);
+    struct arena *memory = arena_new();
+    position_list unused = {0};
+    bool all_fit = true;
+    for (char *rest = copy, *line; all_fit && (line = strsep(&rest, "\n"));) {
+        line = g_strstrip(line);
+        if (!*line || *line == '#')
+            continue;
+        const char *fields = take_csv_field(line, g_string_truncate(id, 0));
+        all_fit = fields && strchr(fields, ',') && parse_line(memory, fields, &unused, NULL);
+        expected = expected || !parse_line(memory, line, &unused, NULL);
+        g_autofree char *name = group_file_name(id->str);
+        if (all_fit && strcmp(name, group) == 0)
+            g_string_append_printf(selected, "%s\n", fields);
+    }
+    arena_free(memory);
+    return all_fit && expected ? g_strdup(selected->str) : NULL;
 }
 
 /* ---- JSON ---- */

@@ -20,6 +20,10 @@ typedef WIRE_ARRAY(struct position) position_list;
 /* Lines of TOPIC PARTITION POSITION, or of those fields with commas. Blank lines, comments and lines with the position
  * `-` are left out. False with a reason, to be freed. */
 bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why);
+/* If the text is an export of several groups, with lines of GROUP,TOPIC,PARTITION,OFFSET, returns the lines of the
+ * group with this file name, without their first field, to be freed. Otherwise it returns NULL. Numeric topic names
+ * make a line fit both forms; unless `expected`, a text that has only such lines is no export. */
+char *positions_select_group(const char *text, const char *group, bool expected);
 /* The JSON of kafka-delete-records.sh. */
 bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why);
 /* Appends the line for an offset. A negative one is `none`. */

@@ -262,6 +262,8 @@ static void ask_policy(struct edit *e, const struct request *request, struct pla
     if (plan->held && plan->type == PLAN_REFUSE)
         aftermath_held(e);
     e->more = plan->more;
+    if (e->handle && plan->selection > e->handle->selection)
+        e->handle->selection = plan->selection;
     bytes_unref(shown);
 }
 
@@ -291,6 +293,8 @@ static bool plan_once(struct edit *e)
             .copy = e->copy,
             .temporary = e->temporary,
             .dry_run = e->dry_run,
+            .selection = e->handle ? e->handle->selection : SELECTION_NONE,
+            .is_cut = e->is_cut,
             .mode = e->mode,
             .user = e->user,
             .by_owner = e->user == 0 || e->user == m->config.uid,

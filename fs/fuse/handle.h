@@ -33,15 +33,16 @@ struct handle {
 
     /* ---- writing ---- */
     enum write_state state;
-    struct staging *staging; /* NULL: nothing has been written */
-    int failed;              /* the errno of a final failure (struct plan), with which all later changes fail */
-    bool fresh;              /* starts from nothing: truncated, or new */
-    bool appending;          /* lines of a FORMAT_CONFIG node, one by one */
-    bool batches;            /* with `appending`: see policy.appends_batches */
-    bool refused_line;       /* with `appending`: a write has failed */
-    size_t checked;          /* lines: those before this offset are good */
-    pid_t written_by;        /* `.state`: the thread that wrote what is staged */
-    pid_t flushed_by;        /* taken at a close: who closed the untouched handle last */
+    struct staging *staging;  /* NULL: nothing has been written */
+    int failed;               /* the errno of a final failure (struct plan), with which all later changes fail */
+    bool fresh;               /* starts from nothing: truncated, or new */
+    enum selection selection; /* as in struct request */
+    bool appending;           /* lines of a FORMAT_CONFIG node, one by one */
+    bool batches;             /* with `appending`: see policy.appends_batches */
+    bool refused_line;        /* with `appending`: a write has failed */
+    size_t checked;           /* lines: those before this offset are good */
+    pid_t written_by;         /* `.state`: the thread that wrote what is staged */
+    pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */
 };
 
 struct handle_table;

@@ -8,6 +8,8 @@
 #include "fs/fuse/write_value.h"
 
 #define MAX_TEXT_MIB 4U
+/* Programs write full buffers of a multiple of this size, and one can end at the end of a line. */
+#define BLOCK_BYTES 512
 
 bool virtual_takes_lines(const struct mount *m, const struct handle *h)
 {
@@ -40,6 +42,7 @@ static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type
     e->handle = handle_ref(h);
     e->value = bytes_new(staging_data(h->staging), len);
     e->count = count;
+    e->is_cut = left > 0 || count % BLOCK_BYTES == 0;
     staging_set(h->staging, rest, left);
     atomic_store_explicit(&h->busy, true, memory_order_relaxed);
     edit_submit(e);
@@ -95,9 +98,11 @@ static int refuse_rest(struct mount *m, struct handle *h)
     g_autofree char *why = NULL;
     if (staging_begins_object(h->staging))
         return fail(m, h, EINVAL, "the JSON document is incomplete, so it was not applied");
-    if (staging_check_json(h->staging, &why) == VERDICT_EMPTY) /* only white space */
-        return 0;
-    return fail(m, h, EINVAL, "the last line has no newline and may be cut, so it was not applied");
+    if (staging_check_json(h->staging, &why) != VERDICT_EMPTY) /* more than white space */
+        return fail(m, h, EINVAL, "the last line has no newline and may be cut, so it was not applied");
+    if (h->selection == SELECTION_EMPTY && h->failed == 0)
+        return fail(m, h, EINVAL, "none of the lines is meant for this file, so nothing was applied");
+    return 0;
 }
 
 /* A child of the writer closes its copy of the file at any time. Several programs may write one document. */

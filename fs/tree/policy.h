@@ -34,6 +34,9 @@ enum request_type {
     REQ_TOUCH,  /* touch of an existing node (utimensat to now) */
 };
 
+/* A file of `.state` can take only its own lines from a text that is meant for several files. */
+enum selection { SELECTION_NONE, SELECTION_EMPTY, SELECTION_FOUND };
+
 struct request {
     enum request_type type;
     const char *path;
@@ -45,13 +48,15 @@ struct request {
     bool raw; /* the mount is `-o raw` */
     /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */
     bool copy;
-    bool temporary;     /* REQ_UNLINK: of a temporary file, which no guard protects (fs/fuse/temporary.h) */
-    bool dry_run;       /* only a refusal counts: any other plan is dropped */
-    mode_t mode;        /* REQ_MKDIR: as asked for, before the umask */
-    uid_t user;         /* who asks */
-    bool by_owner;      /* that is the mount's owner, or root */
-    unsigned step;      /* how many plans with `more` have succeeded for it */
-    int64_t arrived_ms; /* CLOCK_MONOTONIC: when it began to wait for its plan */
+    bool temporary;           /* REQ_UNLINK: of a temporary file, which no guard protects (fs/fuse/temporary.h) */
+    bool dry_run;             /* only a refusal counts: any other plan is dropped */
+    enum selection selection; /* REQ_APPEND: the highest of the earlier plans for this open file */
+    bool is_cut;              /* REQ_APPEND: the writer seems to have more lines */
+    mode_t mode;              /* REQ_MKDIR: as asked for, before the umask */
+    uid_t user;               /* who asks */
+    bool by_owner;            /* that is the mount's owner, or root */
+    unsigned step;            /* how many plans with `more` have succeeded for it */
+    int64_t arrived_ms;       /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
 
 enum plan_type {
@@ -91,7 +96,8 @@ struct plan {
     bool carried_out; /* PLAN_TXN: the cluster has the change, so the request succeeds whatever becomes of `txn` */
     bool final;       /* PLAN_REFUSE: repeating the write would do harm, so later writes to the open file fail too */
     bool held;        /* PLAN_REFUSE: the policy keeps the request, to carry it out later */
-    bool more;        /* when it has succeeded, the request is planned again, for its next step */
+    enum selection selection; /* a file that is closed with SELECTION_EMPTY fails */
+    bool more;                /* when it has succeeded, the request is planned again, for its next step */
 };
 
 struct policy {
