@@ -4,6 +4,7 @@
 #include "controller/admin/fallback.h"
 #include "controller/admin/lookup.h"
 #include "controller/admin/reread.h"
+#include "controller/admin/unclean.h"
 #include "fs/tree/path.h"
 
 /* Of one key on one broker. NULL: unknown. */
@@ -28,6 +29,7 @@ struct effective {
     GHashTable *silent;    /* broker -> why it did not answer; it is not asked again */
     bool has_defaults;     /* the tree's broker settings have been read again */
     char *no_defaults;     /* why that has failed */
+    GArray *deciding;      /* unclean_deciding_brokers(); NULL: not read yet */
     char *unknown;
 };
 
@@ -68,6 +70,7 @@ void effective_free(struct effective *e)
     g_hash_table_unref(e->inherited);
     g_hash_table_unref(e->silent);
     g_clear_pointer(&e->overrides, g_hash_table_unref);
+    g_clear_pointer(&e->deciding, g_array_unref);
     g_free(e->no_defaults);
     g_free(e->unknown);
     g_free(e);
@@ -222,11 +225,36 @@ static struct shift shift_on(
     return worst;
 }
 
+/* The controller's value decides, wherever the topic lies. The topic's brokers stand in for controllers that cannot be
+ * asked. */
+static struct shift unclean_shift(
+        struct effective *e, const struct protected_key *k, const struct topic *t, const char *now, const char *then)
+{
+    if (!e->deciding)
+        e->deciding = unclean_deciding_brokers(e->admin);
+    g_autoptr(GArray) brokers = g_array_copy(t->hosts);
+    g_array_append_vals(brokers, e->deciding->data, e->deciding->len);
+    struct shift s = shift_on(e, k, brokers, now, then);
+    bool turns_off = then && !protected_is_worse(&e->admin->dialect, k, NULL, then);
+    if (s.worse || turns_off || e->changed->kind != ENTITY_TOPIC)
+        return s;
+    __attribute__((cleanup(unclean_default_clear))) struct unclean_default inherited;
+    unclean_default_read(e->admin, &inherited);
+    if (!then && inherited.on)
+        s.then = "true";
+    if (!now && !inherited.on && !inherited.unknown)
+        s.now = "false";
+    return judge(e, k, s);
+}
+
 struct shift effective_shift(struct effective *e, const char *topic, const struct protected_key *k)
 {
     const struct topic *t = find_topic(e, topic);
-    return shift_on(e, k, t->hosts, t->before ? g_hash_table_lookup(t->before, k->name) : NULL,
-            t->after ? g_hash_table_lookup(t->after, k->name) : NULL);
+    const char *now = t->before ? g_hash_table_lookup(t->before, k->name) : NULL;
+    const char *then = t->after ? g_hash_table_lookup(t->after, k->name) : NULL;
+    if (strcmp(k->name, UNCLEAN) == 0 && !(now && then))
+        return unclean_shift(e, k, t, now, then);
+    return shift_on(e, k, t->hosts, now, then);
 }
 
 struct shift effective_default_shift(struct effective *e, const struct protected_key *k)

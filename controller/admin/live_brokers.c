@@ -12,14 +12,17 @@
 
 /* ---- describing ---- */
 
-static int describe(
-        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+Request *live_brokers_ask(const struct live_brokers *r, int32_t id, const char *const *keys)
 {
-    const struct live_brokers *r = ctx;
-    g_autoptr(Request) request = describe_configs_request();
+    Request *request = describe_configs_request();
     g_autofree char *name = g_strdup_printf("%d", id);
     describe_configs_add(request, RESOURCE_BROKER, name, keys);
     request_send_to(request, r->client, r->mirror, id);
+    return request;
+}
+
+int live_brokers_read(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
     const struct DescribeConfigsResponse *response = request_wait(request);
     if (!response)
         return explain(request->err, ret_why, "%s", request->why);
@@ -42,22 +45,24 @@ static int describe(
     return 0;
 }
 
+static int describe(
+        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
+    g_autoptr(Request) request = live_brokers_ask(ctx, id, keys);
+    return live_brokers_read(request, effective, in_file, ret_why);
+}
+
 /* ---- validating, which changes nothing on a broker ---- */
 
 typedef Request *validator(const struct proposal *p);
 
-/* For a topic that the brokers do not know yet. */
+/* For a topic that the brokers do not know yet. Its own name may be in ZooKeeper already. */
 static Request *stand_in_request(const struct proposal *p)
 {
-    Request *r = request_new(&CreateTopicsRequest_message, /* older ones would create it */ 1);
-    struct CreateTopicsRequest *body = r->body;
-    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(r->memory, body->Topics);
+    Request *r = trial_topic_request();
+    struct CreateTopicsRequest_CreatableTopic *topic = ((struct CreateTopicsRequest *)r->body)->Topics.items;
     GHashTableIter it;
     gpointer key, value;
-    body->validateOnly = true;
-    topic->Name = "kafkafs-validate-only"; /* its own name may be in ZooKeeper already */
-    topic->NumPartitions = 1;
-    topic->ReplicationFactor = 1;
     g_hash_table_iter_init(&it, p->config);
     while (g_hash_table_iter_next(&it, &key, &value))
         *wire_add(r->memory, topic->Configs) = (struct CreateTopicsRequest_CreatableTopicConfig){key, value};

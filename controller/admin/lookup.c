@@ -123,6 +123,12 @@ struct broker_ids *lookup_in_sync(struct mirror *m, const char *topic, int32_t p
     return lookup_partition_state(m, topic, partition, &state) && state.isr->n > 0 ? broker_ids_ref(state.isr) : NULL;
 }
 
+bool lookup_is_offline(struct mirror *m, const char *topic, int32_t partition)
+{
+    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
+    return lookup_partition_state(m, topic, partition, &state) && !lookup_is_registered(m, state.leader);
+}
+
 bool partition_is_moving(const struct partition_assignment *p)
 {
     return p->adding->n > 0 || p->removing->n > 0;

@@ -36,6 +36,8 @@ char *lookup_bootstrap_option(struct mirror *m);
 bool lookup_partition_state(struct mirror *m, const char *topic, int32_t partition, struct leader_and_isr *ret);
 /* NULL: it is unknown which replicas have all messages. Kafka 4 empties the ISR of an offline partition. */
 struct broker_ids *lookup_in_sync(struct mirror *m, const char *topic, int32_t partition);
+/* Has the partition a state, and no running leader? */
+bool lookup_is_offline(struct mirror *m, const char *topic, int32_t partition);
 bool partition_is_moving(const struct partition_assignment *p);
 
 /* Decodes each topic once, for plans with thousands of partitions. */

@@ -3,6 +3,7 @@
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/protected_keys.h"
+#include "controller/admin/unclean.h"
 #include "controller/admin/writer.h"
 #include "controller/admin/znodes.h"
 #include "controller/config/dynamic_broker.h"
@@ -175,6 +176,17 @@ static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
     }
 }
 
+static void warn_of_unread_controllers(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    bool drops = g_strcmp0(g_hash_table_lookup(u->before, UNCLEAN), "false") == 0 &&
+                 !g_hash_table_contains(u->after, UNCLEAN);
+    if (!drops || u->entity.kind != ENTITY_TOPIC || u->op->validate_only)
+        return;
+    __attribute__((cleanup(unclean_default_clear))) struct unclean_default inherited;
+    unclean_default_read(a, &inherited);
+    unclean_default_warn(&inherited, plan);
+}
+
 void config_guard(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
@@ -184,6 +196,8 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
         plan_refuse_with(plan, err, why);
     else if (u->op->document && u->node.shown != u->node.now)
         refuse_stale_value(u, plan);
+    if (plan->type == PLAN_TXN)
+        warn_of_unread_controllers(a, u, plan);
 }
 
 /* ---- as a znode ---- */

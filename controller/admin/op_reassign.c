@@ -9,7 +9,6 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-#define UNCLEAN "unclean.leader.election.enable"
 #define MIN_ISR "min.insync.replicas"
 
 static void clear_move(void *item)
@@ -113,76 +112,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     }
 }
 
-/* ---- guards ---- */
-
-/* Kafka at once deletes the added replicas that the new target lacks, without looking at the ISR. */
-static void guard_in_sync(
-        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
-{
-    g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
-    if (dropped->n == 0)
-        return;
-    g_autoptr(BrokerIds) isr = lookup_in_sync(a->mirror, m->topic, m->partition);
-    bool drops = !isr, remains = false;
-    for (uint32_t i = 0; isr && i < isr->n; i++) {
-        int32_t id = isr->id[i];
-        if (broker_ids_contain(dropped, id))
-            drops = true;
-        else if (broker_ids_contain(p->replicas, id) && lookup_is_registered(a->mirror, id))
-            remains = true;
-    }
-    if (drops && !remains)
-        plan_refuse(plan, EBUSY,
-                "%s-%d: this could delete the last in-sync replica. Wait until an original replica is back in sync, "
-                "write a plan that keeps the in-sync replicas, or mount with -o noguard. To see them: cat "
-                "brokers/topics/%s/partitions/%d/state",
-                m->topic, m->partition, m->topic, m->partition);
-}
-
-static bool forbids_unclean_elections(const struct admin *a, const char *topic)
-{
-    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL), *fallback = NULL;
-    if (admin_refresh(a, path, NULL) != 0 || admin_unreadable(a->mirror, path, "configuration", NULL) != 0)
-        return false;
-    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
-    const char *own = g_hash_table_lookup(config, UNCLEAN);
-    if (!own)
-        settings_of_cluster(a, UNCLEAN, &fallback, NULL);
-    return (own || fallback) && g_ascii_strcasecmp(own ? own : fallback, "false") == 0;
-}
-
-/* An unclean election takes any live replica, even an empty one. The others then truncate their logs to match it. */
-static void guard_offline(const struct admin *a, struct batch *b, const struct move *m, struct plan *plan)
-{
-    const struct partition_assignment *p = partition_of(a, b, m);
-    g_autoptr(BrokerIds) empty = broker_ids_without(m->target, p->replicas);
-    __attribute__((cleanup(leader_and_isr_clear))) struct leader_and_isr state = {0};
-    if (empty->n == 0 || !lookup_partition_state(a->mirror, m->topic, m->partition, &state) ||
-            lookup_is_registered(a->mirror, state.leader))
-        return;
-    if (g_strcmp0(b->clean_topic, m->topic) == 0 || forbids_unclean_elections(a, m->topic)) {
-        b->clean_topic = m->topic;
-        return;
-    }
-    g_autofree char *word = text_shell_word(m->topic);
-    plan_refuse(plan, EBUSY,
-            "%s-%d is offline, and an unclean election could make broker %d its leader without any messages. Start its "
-            "brokers, or mount with -o noguard to give the messages up. To let the move wait: echo " UNCLEAN
-            "=false >> config/topics/%s",
-            m->topic, m->partition, empty->id[0], word);
-}
-
-static void guard(const struct admin *a, void *state, struct plan *plan)
-{
-    struct batch *b = state;
-    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
-        const struct move *m = &g_array_index(b->moves, struct move, i);
-        guard_in_sync(a, m, partition_of(a, b, m), plan);
-        if (plan->type == PLAN_TXN)
-            guard_offline(a, b, m, plan);
-    }
-}
+/* ---- for -o confirm, and the record ---- */
 
 /* Of the replicas that the partition had before a move, and those that it is moving to, the smaller number. */
 static uint32_t assured_factor(const struct partition_assignment *p)
@@ -233,6 +163,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         }
         review_move(a, b, m);
     }
+    if (!a->guard)
+        reassign_review_unguarded(a, b, plan);
     if (!b->asked) {
         review_bind(a->review, "whether it cancels all moves", "yes");
         review_change(a->review, "cancels the reassignment");
@@ -352,7 +284,7 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
 {
     static const struct operation type = {.prepare = prepare,
-            .guard = guard,
+            .guard = reassign_guard,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = put_znode, .acts_at_once = true},
             .requests = {.validate = reassign_check_for_requests, .execute = reassign_send_requests},
@@ -371,4 +303,5 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
     g_ptr_array_unref(b.missing);
     g_hash_table_unref(b.reread);
     g_free(b.default_min_isr);
+    unclean_default_clear(&b.unclean);
 }

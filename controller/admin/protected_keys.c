@@ -4,6 +4,7 @@
 #include "controller/admin/fallback.h"
 #include "controller/admin/lookup.h"
 #include "controller/admin/reread.h"
+#include "controller/admin/unclean.h"
 #include "controller/config/value.h"
 
 /* ---- which of two values is worse; both are as Kafka prints them ---- */
@@ -149,6 +150,11 @@ static char *find_fallbacks(
     for (guint i = 0; !why && i < brokers->len; i++)
         if (i == 0 || id[i] != id[i - 1])
             why = add_fallbacks(a, e, k, id[i], values);
+    __attribute__((cleanup(unclean_default_clear))) struct unclean_default of_controllers = {0};
+    if (!why && e->kind == ENTITY_TOPIC && strcmp(k->name, UNCLEAN) == 0)
+        unclean_default_read(a, &of_controllers);
+    if (of_controllers.on)
+        g_ptr_array_add(values, g_strdup("true"));
     return why;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 /* What the files of admin_reassign() share. */
 #include "controller/admin/moves.h"
+#include "controller/admin/unclean.h"
 
 struct batch {
     const GArray *asked;      /* struct reassignment_entry; NULL: cancel all that admin/reassign_partitions lists */
@@ -14,6 +15,7 @@ struct batch {
     bool kafka4;              /* the controller may run it; known only where it matters */
     bool lists_fenced;        /* the tree has all registered brokers; likewise */
     const char *clean_topic;  /* the last one that was found to forbid unclean elections */
+    struct unclean_default unclean;
 };
 
 static inline const struct partition_assignment *partition_of(
@@ -30,6 +32,12 @@ static inline bool has_target(const struct partition_assignment *p, const struct
     return broker_ids_equal(now, target);
 }
 
-/* ---- reassign_requests.c; the state is a struct batch ---- */
+/* ---- reassign_guards.c; the state is a struct batch ---- */
+
+operation_step reassign_guard;
+/* Holds what the guard would have refused. */
+operation_step reassign_review_unguarded;
+
+/* ---- reassign_requests.c ---- */
 
 operation_step reassign_check_for_requests, reassign_send_requests;

@@ -1,6 +1,8 @@
 #include "controller/admin/settings.h"
 
 #include <errno.h>
+#include "controller/admin/executor.h"
+#include "controller/admin/live_brokers.h"
 #include "controller/admin/lookup.h"
 #include "fs/base/explain.h"
 
@@ -32,4 +34,34 @@ int settings_of_cluster(const struct admin *a, const char *key, char **ret, char
             return explain(err, ret_why, "broker %d: %s", id, why);
     }
     return explain(ETIMEDOUT, ret_why, "no broker is registered");
+}
+
+static void clear_settings(void *item)
+{
+    struct broker_settings *s = item;
+    g_clear_pointer(&s->effective, g_hash_table_unref);
+    g_free(s->why);
+}
+
+GArray *settings_of_brokers(const struct admin *a, const GArray *ids, const char *const *keys)
+{
+    const struct live_brokers live = {.client = a->executor->client, .mirror = a->mirror};
+    g_autoptr(GPtrArray) requests = request_list_new();
+    GArray *all = g_array_new(FALSE, FALSE, sizeof(struct broker_settings));
+    g_array_set_clear_func(all, clear_settings);
+    for (guint i = 0; live.client && i < ids->len; i++)
+        g_ptr_array_add(requests, live_brokers_ask(&live, g_array_index(ids, int32_t, i), keys));
+    for (guint i = 0; i < ids->len; i++) {
+        struct broker_settings s = {.id = g_array_index(ids, int32_t, i), .effective = config_pairs(NULL)};
+        g_autoptr(GHashTable) in_file = config_pairs(NULL);
+        int err;
+        if (live.client)
+            err = live_brokers_read(requests->pdata[i], s.effective, in_file, &s.why);
+        else
+            err = a->brokers.describe(a->brokers.ctx, s.id, keys, s.effective, in_file, &s.why);
+        if (err != 0)
+            g_clear_pointer(&s.effective, g_hash_table_unref);
+        g_array_append_val(all, s);
+    }
+    return all;
 }

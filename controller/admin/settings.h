@@ -6,3 +6,11 @@
 char *settings_of_broker(const struct admin *a, int32_t broker, const char *key);
 /* The value on the first broker, by id, that tells it. 0, or the last error of brokers_port.describe(). */
 int settings_of_cluster(const struct admin *a, const char *key, char **ret, char **ret_why);
+
+struct broker_settings {
+    int32_t id;
+    GHashTable *effective; /* char* -> char*; NULL: unknown */
+    char *why;
+};
+/* Asks the brokers (int32_t) for `keys` (ended by NULL), all at once. Returns a struct broker_settings for each. */
+GArray *settings_of_brokers(const struct admin *a, const GArray *ids, const char *const *keys);

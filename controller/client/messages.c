@@ -83,6 +83,18 @@ void describe_configs_add(Request *r, int8_t type, const char *name, const char 
     body->IncludeSynonyms |= type == RESOURCE_BROKER; /* only they tell a broker's levels apart */
 }
 
+Request *trial_topic_request(void)
+{
+    Request *r = request_new(&CreateTopicsRequest_message, /* older ones would create it */ 1);
+    struct CreateTopicsRequest *body = r->body;
+    struct CreateTopicsRequest_CreatableTopic *topic = wire_add(r->memory, body->Topics);
+    body->validateOnly = true;
+    topic->Name = "kafkafs-validate-only";
+    topic->NumPartitions = 1;
+    topic->ReplicationFactor = 1;
+    return r;
+}
+
 Request *describe_quorum_request(void)
 {
     Request *r = request_new(&DescribeQuorumRequest_message, 0);

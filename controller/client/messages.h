@@ -25,6 +25,9 @@ Request *describe_configs_request(void);
 /* `keys` ends with NULL and is borrowed; NULL: all. */
 void describe_configs_add(Request *r, int8_t type, const char *name, const char *const *keys);
 
+/* Validates the creation of a topic with one replica, and creates nothing. */
+Request *trial_topic_request(void);
+
 Request *describe_quorum_request(void);
 
 /* Redpanda reports Tiered Storage as a log dir with a URL. */

@@ -1,0 +1,105 @@
+/* The moves and cancellations that could lose all messages of a partition. */
+#include "controller/admin/reassign.h"
+#include "controller/admin/settings.h"
+#include "fs/base/text.h"
+
+#define LAST_IN_SYNC "%s-%d: this could delete the last in-sync replica"
+#define EMPTY_LEADER "%s-%d is offline, and an unclean election could make broker %d its leader without any messages"
+
+/* Kafka at once deletes the added replicas that the new target lacks, without looking at the ISR. */
+static bool drops_last_in_sync(const struct admin *a, const struct batch *b, const struct move *m)
+{
+    const struct partition_assignment *p = partition_of(a, b, m);
+    g_autoptr(BrokerIds) dropped = broker_ids_without(p->adding, m->target);
+    if (dropped->n == 0)
+        return false;
+    g_autoptr(BrokerIds) isr = lookup_in_sync(a->mirror, m->topic, m->partition);
+    bool drops = !isr, remains = false;
+    for (uint32_t i = 0; isr && i < isr->n; i++) {
+        int32_t id = isr->id[i];
+        if (broker_ids_contain(dropped, id))
+            drops = true;
+        else if (broker_ids_contain(p->replicas, id) && lookup_is_registered(a->mirror, id))
+            remains = true;
+    }
+    return drops && !remains;
+}
+
+static bool forbids_unclean_elections(const struct admin *a, struct batch *b, const char *topic)
+{
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL), *of_broker = NULL;
+    if (admin_refresh(a, path, NULL) != 0 || admin_unreadable(a->mirror, path, "configuration", NULL) != 0)
+        return false;
+    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    const char *own = g_hash_table_lookup(config, UNCLEAN);
+    if (own)
+        return g_ascii_strcasecmp(own, "false") == 0;
+    if (!b->unclean.read)
+        unclean_default_read(a, &b->unclean);
+    if (b->unclean.on || !b->unclean.unknown)
+        return !b->unclean.on;
+    settings_of_cluster(a, UNCLEAN, &of_broker, NULL);
+    return of_broker && g_ascii_strcasecmp(of_broker, "false") == 0;
+}
+
+/* An unclean election takes any live replica, even an empty one. The others then truncate their logs to match it.
+ * Returns the broker of such a replica, or -1. */
+static int32_t find_empty_leader(const struct admin *a, struct batch *b, const struct move *m)
+{
+    const struct partition_assignment *p = partition_of(a, b, m);
+    g_autoptr(BrokerIds) empty = broker_ids_without(m->target, p->replicas);
+    if (empty->n == 0 || !lookup_is_offline(a->mirror, m->topic, m->partition))
+        return -1;
+    if (g_strcmp0(b->clean_topic, m->topic) != 0 && !forbids_unclean_elections(a, b, m->topic))
+        return empty->id[0];
+    b->clean_topic = m->topic;
+    return -1;
+}
+
+static void guard_move(const struct admin *a, struct batch *b, const struct move *m, struct plan *plan)
+{
+    if (drops_last_in_sync(a, b, m)) {
+        plan_refuse(plan, EBUSY,
+                LAST_IN_SYNC
+                ". Wait until an original replica is back in sync, write a plan that keeps the in-sync "
+                "replicas, or mount with -o noguard. To see them: cat brokers/topics/%s/partitions/%d/state",
+                m->topic, m->partition, m->topic, m->partition);
+        return;
+    }
+    int32_t empty = find_empty_leader(a, b, m);
+    if (empty < 0)
+        return;
+    g_autofree char *word = text_shell_word(m->topic);
+    plan_refuse(plan, EBUSY,
+            EMPTY_LEADER ". Start its brokers, or mount with -o noguard to give the messages up. To let the move "
+                         "wait: echo " UNCLEAN "=false >> config/topics/%s",
+            m->topic, m->partition, empty, word);
+}
+
+void reassign_guard(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++)
+        guard_move(a, b, &g_array_index(b->moves, struct move, i), plan);
+    if (plan->type == PLAN_TXN)
+        unclean_default_warn(&b->unclean, plan);
+}
+
+void reassign_review_unguarded(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        g_autofree char *term = g_strdup_printf("whether %s-%d could lose its messages", m->topic, m->partition);
+        bool drops = drops_last_in_sync(a, b, m);
+        int32_t empty = find_empty_leader(a, b, m);
+        if (drops)
+            review_loss(a->review, LAST_IN_SYNC, m->topic, m->partition);
+        if (empty >= 0)
+            review_loss(a->review, EMPTY_LEADER, m->topic, m->partition, empty);
+        if (drops || empty >= 0)
+            review_bind(a->review, term, "yes");
+    }
+    unclean_default_warn(&b->unclean, plan);
+}
