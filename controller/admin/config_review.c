@@ -319,7 +319,8 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     const struct alter_config *op = u->op;
     g_autoptr(GHashTable) all = both_sides(u);
     g_autoptr(GPtrArray) keys = text_sorted_keys(all);
-    if (op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after) && !lines_stop(a, u, all))
+    bool may_be_partial = op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after);
+    if (may_be_partial && !a->review->takes && !lines_stop(a, u, all))
         return;
     for (guint i = 0; op->scope == SCOPE_KEYS && i < op->edits->len; i++) {
         review_claim(a->review, u->path, g_array_index(op->edits, struct config_edit, i).key);

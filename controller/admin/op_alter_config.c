@@ -2,6 +2,7 @@
 #include "controller/admin/config_requests.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
+#include "controller/admin/min_isr.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/unclean.h"
 #include "controller/admin/writer.h"
@@ -104,6 +105,8 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     u->path = op->path;
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
+    if (a->executor->polled && min_isr_is_repeated(u)) /* it keeps its spelling, because it is not sent */
+        g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
     if (u->entity.kind == ENTITY_USER)
@@ -310,8 +313,11 @@ static GPtrArray *keys_to_send(const struct entity_update *u)
     if (u->op->scope != SCOPE_KEYS)
         return config_changed_keys(u->before, u->after);
     GPtrArray *keys = g_ptr_array_new();
-    for (guint i = 0; i < u->op->edits->len; i++)
-        g_ptr_array_add(keys, g_array_index(u->op->edits, struct config_edit, i).key);
+    for (guint i = 0; i < u->op->edits->len; i++) {
+        char *key = g_array_index(u->op->edits, struct config_edit, i).key;
+        if (strcmp(key, MIN_ISR) != 0 || !min_isr_is_repeated(u))
+            g_ptr_array_add(keys, key);
+    }
     return keys;
 }
 
@@ -381,6 +387,8 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
         plan_refuse_with(plan, err, why);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         check_key(a, u, keys->pdata[i], plan);
+    if (plan->type == PLAN_TXN)
+        min_isr_check_offline(a, u, plan);
     if (u->op->validate_only && plan->type == PLAN_TXN)
         rehearse(a, u, plan);
     if (u->op->validate_only && plan->type == PLAN_TXN)

@@ -1,5 +1,6 @@
 /* Creating many topics. Each takes the steps of op_create_topic.c, but they share their requests. */
 #include <string.h>
+#include "controller/admin/min_isr.h"
 #include "controller/admin/record.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
@@ -106,8 +107,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 static int64_t count_records(const struct creation *c)
 {
     GHashTable *config = c->config.after;
-    return 1 + (int64_t)c->op->partitions + g_hash_table_size(config) +
-           g_hash_table_contains(config, "min.insync.replicas");
+    return 1 + (int64_t)c->op->partitions + g_hash_table_size(config) + g_hash_table_contains(config, MIN_ISR);
 }
 
 /* Moves the first of the waiting topics (struct creation) into a request, and into `taken`. */

@@ -1,4 +1,5 @@
 /* Moving partitions, and cancelling moves. */
+#include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/admin/settings.h"
@@ -8,8 +9,6 @@
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
-
-#define MIN_ISR "min.insync.replicas"
 
 static void clear_move(void *item)
 {

@@ -194,6 +194,7 @@ static void read_eligible_leaders(struct reader *r, const struct MetadataRespons
 {
     g_autoptr(Request) request = request_new(&DescribeTopicPartitionsRequest_message, 0);
     g_autoptr(GHashTable) nodes = node_table_new();
+    g_autoptr(GHashTable) described = g_hash_table_new(g_str_hash, g_str_equal);
     struct DescribeTopicPartitionsRequest *body = request->body;
     struct DescribeTopicPartitionsRequest_Cursor cursor;
     int64_t pages = 0; /* at most */
@@ -204,15 +205,30 @@ static void read_eligible_leaders(struct reader *r, const struct MetadataRespons
         }
     while (pages-- > 0) {
         const struct DescribeTopicPartitionsResponse *page = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
-        if (!page)
+        if (!page && request->err == EOPNOTSUPP)
             return;
+        if (!page) {
+            g_hash_table_remove_all(described);
+            break;
+        }
         add_eligible(nodes, page);
+        WIRE_FOREACH (t, page->Topics)
+            if (t->Name && t->ErrorCode == KERR_NONE)
+                g_hash_table_add(described, (char *)t->Name);
         if (!page->NextCursor)
             break;
         cursor.TopicName = page->NextCursor->TopicName;
         cursor.PartitionIndex = page->NextCursor->PartitionIndex;
         body->Cursor = &cursor;
     }
+    int err = 0;
+    WIRE_FOREACH (t, body->Topics) {
+        if (g_hash_table_contains(described, t->Name))
+            continue;
+        err = ETIMEDOUT;
+        g_hash_table_replace(nodes, path_join("/kraft/topics", t->Name), placeholder_for(err));
+    }
+    omission_note(r, "some eligible leader replicas", err, request->why ?: "the broker did not describe their topic");
     update_replace(&r->update, "/kraft/topics", nodes);
 }
 

@@ -2,6 +2,7 @@
 #include "controller/check/topic.h"
 
 #include <string.h>
+#include "controller/kafka/eligible.h"
 
 struct partition {
     const struct topic *topic;
@@ -188,7 +189,17 @@ static bool recovery_is_unknown(struct look *l)
 static bool has_neither_leader_nor_isr(struct look *l)
 {
     const struct partition *p = l->thing;
-    return p->state.isr->n == 0 && p->state.leader < 0 && give_state(l);
+    static const char *const outlooks[] = {
+            [ELIGIBLE_NONE] = "stays offline when its brokers return, because no replica is eligible to lead it",
+            [ELIGIBLE_SOME] = "recovers when an eligible leader replica returns",
+            [ELIGIBLE_UNKNOWN] = "it is unknown whether a replica is eligible to lead it"};
+    if (p->state.isr->n > 0 || p->state.leader >= 0)
+        return false;
+    enum eligibility eligible = eligible_leaders(l->check->tree, p->topic->name, p->assignment->partition);
+    phrase(l, "outlook", outlooks[eligible]);
+    if (eligible == ELIGIBLE_NONE)
+        phrase(l, "no_eligible", "");
+    return give_state(l);
 }
 
 static bool has_empty_isr(struct look *l)
@@ -281,10 +292,15 @@ static const struct rule forms[] = {
 static const struct rule contents[] = {
         {"state-leader-none-isr-empty", CHECK_ERROR, COST_CONTROLLER, has_neither_leader_nor_isr,
                 "the partition has no leader and its ISR is empty; it stays offline", WRITE_STATE,
-                .kraft = {CHECK_ERROR, "the partition is offline, and recovers when an eligible leader replica returns",
-                        {"# wait for the brokers that are listed under Elr or LastKnownElr, or start them. An unclean "
-                         "election would lose messages\n"
-                         "# kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic={topic}\n"}}},
+                .kraft = {CHECK_ERROR, "the partition is offline, and {outlook}",
+                        {"{no_eligible}# only an unclean election helps. It takes the first running replica, and loses "
+                         "the messages "
+                         "that this one lacks\n# start its brokers, and find out which replica has the longest log:\n"
+                         "# kafka-log-dirs.sh --bootstrap-server HOST:PORT --describe --topic-list={topic}\n",
+                                "# wait for the brokers that are listed under Elr or LastKnownElr, or start them. An "
+                                "unclean "
+                                "election would lose messages\n"
+                                "# kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic={topic}\n"}}},
         {"state-isr-empty", CHECK_ERROR, COST_DATA, has_empty_isr,
                 "the ISR is empty; writes to the partition fail after the next broker restart, and a migration leaves "
                 "it permanently without a leader",

@@ -1,0 +1,116 @@
+#include "controller/admin/min_isr.h"
+
+#include "controller/admin/writer.h"
+#include "controller/config/java_text.h"
+#include "controller/kafka/eligible.h"
+#include "fs/base/text.h"
+
+bool min_isr_is_repeated(const struct entity_update *u)
+{
+    const char *old = g_hash_table_lookup(u->before, MIN_ISR), *value = g_hash_table_lookup(u->after, MIN_ISR);
+    int64_t before, after;
+    return old && value && java_parse_long(old, &before) && java_parse_long(value, &after) && before == after;
+}
+
+static bool changes_min_isr(const struct entity_update *u)
+{
+    /* The first lines of a value lack the keys of its later lines. */
+    if (!g_hash_table_contains(u->after, MIN_ISR))
+        return g_hash_table_contains(u->before, MIN_ISR) && !u->op->validate_only;
+    return !min_isr_is_repeated(u);
+}
+
+/* Brokers list only the features that are on. */
+static bool keeps_eligible_leaders(struct mirror *m)
+{
+    g_autoptr(Bytes) features = lookup_data(m, "/feature");
+    return features && strstr(features->data, "\"eligible.leader.replicas.version\"");
+}
+
+/* Returns the names of the entity's offline partitions. With `recoverable`, only those that may have an eligible
+ * leader. */
+static GPtrArray *find_offline(struct mirror *m, const struct config_entity *e, bool recoverable)
+{
+    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) topics = mirror_children(m, "/brokers/topics");
+    for (guint i = 0; topics && i < topics->len; i++) {
+        const char *topic = topics->pdata[i];
+        if (e->kind == ENTITY_TOPIC && strcmp(e->name, topic) != 0)
+            continue;
+        g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+        for (guint k = 0; t && k < t->partitions->len; k++) {
+            int32_t p = g_array_index(t->partitions, struct partition_assignment, k).partition;
+            if (lookup_is_offline(m, topic, p) && (!recoverable || eligible_leaders(m, topic, p) != ELIGIBLE_NONE))
+                g_ptr_array_add(names, partition_name(topic, p));
+        }
+    }
+    g_ptr_array_sort(names, text_compare);
+    return names;
+}
+
+static bool may_hide_offline(const struct admin *a)
+{
+    g_autoptr(GPtrArray) all = mirror_children(a->mirror, "/kraft/brokers");
+    g_autoptr(GArray) running = lookup_brokers(a->mirror);
+    if (all && all->len <= running->len)
+        return false;
+    g_autoptr(Request) probe = access_probe_request(a->mirror);
+    writer_ask(a, a->executor->polled->broker, probe, 0);
+    return !request_wait(probe) || access_probe_refused(probe->response);
+}
+
+static void tell(const struct admin *a, const char *partitions, struct plan *plan)
+{
+    g_autofree char *text =
+            g_strdup_printf("a change of " MIN_ISR " clears the eligible leader replicas of %s. Such a partition "
+                            "stays offline when its brokers return, until an unclean election, which can lose messages",
+                    partitions);
+    plan_warn(plan, "%s", text);
+    if (a->review)
+        review_loss(a->review, "%s", text);
+}
+
+static void tell_partitions(const struct admin *a, const GPtrArray *names, struct plan *plan)
+{
+    enum { MAX_NAMED = 10 };
+    g_autoptr(GString) text = g_string_new(names->len == 1 ? "the offline partition" : "the offline partitions");
+    for (guint i = 0; i < names->len; i++) {
+        g_autofree char *term = g_strdup_printf("whether %s is offline", (char *)names->pdata[i]);
+        if (i < MAX_NAMED)
+            g_string_append_printf(text, "%s %s", i > 0 ? "," : "", (char *)names->pdata[i]);
+        if (a->review)
+            review_bind(a->review, term, "yes");
+    }
+    if (names->len > MAX_NAMED)
+        g_string_append_printf(text, " and %u more", names->len - MAX_NAMED);
+    tell(a, text->str, plan);
+}
+
+static void tell_unknown(const struct admin *a, const char *why, struct plan *plan)
+{
+    g_autofree char *text = g_strdup_printf("any offline partition, and not all are known (%s)", why);
+    tell(a, text, plan);
+    if (a->review) {
+        review_bind(a->review, "whether all offline partitions are known", "no");
+        review_doubt(a->review, why);
+    }
+}
+
+void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    bool of_topic = u->entity.kind == ENTITY_TOPIC;
+    if (!changes_min_isr(u) || !keeps_eligible_leaders(a->mirror) || (u->op->validate_only && !a->review))
+        return;
+    /* A topic has just been read with its config. Only a reading of all topics has the eligible leaders. */
+    g_autoptr(GPtrArray) offline = of_topic ? find_offline(a->mirror, &u->entity, /* recoverable= */ false) : NULL;
+    g_autofree char *why = NULL;
+    if (offline && offline->len == 0)
+        return;
+    if (admin_refresh(a, "/brokers/topics", &why) != 0)
+        tell_unknown(a, why, plan);
+    else if (!of_topic && may_hide_offline(a))
+        tell_unknown(a, "a broker is down, and topics may be hidden from this user", plan);
+    g_autoptr(GPtrArray) stranded = find_offline(a->mirror, &u->entity, /* recoverable= */ true);
+    if (stranded->len > 0)
+        tell_partitions(a, stranded, plan);
+}
