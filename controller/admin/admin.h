@@ -21,6 +21,7 @@ struct admin {
     struct dialect dialect; /* of `mirror` at the start */
     struct topic_index *topics;
     struct brokers_port brokers;
+    struct usage_port usage;
     const struct executor *executor; /* executor.h */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
@@ -33,7 +34,6 @@ struct admin {
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;
     struct held_writes *held;
-    struct usage_port usage;
     struct review *review; /* of the request that is being planned; NULL: nothing is held */
 };
 

@@ -109,6 +109,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         add_move(a, b, e, b->asked ? e->replicas : NULL, plan);
     }
+    if (a->live && plan->type == PLAN_TXN)
+        reassign_check_defaults(a, b, plan);
 }
 
 /* ---- for -o confirm, and the record ---- */

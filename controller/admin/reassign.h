@@ -38,6 +38,11 @@ operation_step reassign_guard;
 /* Holds what the guard would have refused. */
 operation_step reassign_review_unguarded;
 
+/* ---- reassign_defaults.c ---- */
+
+/* Warns of the protected keys that get worse on a new broker, and tells the review. */
+void reassign_check_defaults(const struct admin *a, const struct batch *b, struct plan *plan);
+
 /* ---- reassign_requests.c ---- */
 
 operation_step reassign_check_for_requests, reassign_send_requests;

@@ -104,7 +104,6 @@ static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
     struct admin *a = &p->actions.admin;
     a->confirm = mode;
     a->held = held_writes_new(&(struct held_config){p, boot_time_ms, next_random});
-    a->usage = (struct usage_port){p->state, state_read_usage};
     p->table.plan = plan_or_hold;
     p->table.holds_writes = true;
 }
@@ -178,6 +177,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .writable = !config->read_only,
             .parse_counts = topic_parse_counts});
     p->actions.state = p->state;
+    p->actions.admin.usage = (struct usage_port){p->state, state_read_usage};
     if (config->confirm != CONFIRM_NONE && !config->read_only)
         install_confirm(p, config->confirm);
     uint64_t seed;
