@@ -109,8 +109,10 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         add_move(a, b, e, b->asked ? e->replicas : NULL, plan);
     }
-    if (a->live && plan->type == PLAN_TXN)
+    if (a->live && plan->type == PLAN_TXN) {
         reassign_check_defaults(a, b, plan);
+        reassign_check_silent(a, b, plan);
+    }
 }
 
 /* ---- for -o confirm, and the record ---- */
@@ -293,6 +295,7 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
     struct batch b = {.asked = entries,
             .topics = topic_cache_new(),
             .moves = g_array_new(FALSE, FALSE, sizeof(struct move)),
+            .silent = g_hash_table_new(NULL, NULL),
             .missing = g_ptr_array_new(),
             .reread = g_hash_table_new(g_str_hash, g_str_equal)};
     g_array_set_clear_func(b.moves, clear_move);
@@ -303,6 +306,7 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
     g_array_unref(b.moves);
     g_ptr_array_unref(b.missing);
     g_hash_table_unref(b.reread);
+    g_hash_table_unref(b.silent);
     g_free(b.default_min_isr);
     unclean_default_clear(&b.unclean);
 }

@@ -16,6 +16,7 @@ struct batch {
     bool lists_fenced;        /* the tree has all registered brokers; likewise */
     const char *clean_topic;  /* the last one that was found to forbid unclean elections */
     struct unclean_default unclean;
+    GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
 };
 
 static inline const struct partition_assignment *partition_of(
@@ -37,6 +38,8 @@ static inline bool has_target(const struct partition_assignment *p, const struct
 operation_step reassign_guard;
 /* Holds what the guard would have refused. */
 operation_step reassign_review_unguarded;
+/* Warns of the partitions that may be about to go offline, and tells the review. */
+operation_step reassign_check_silent;
 
 /* ---- reassign_defaults.c ---- */
 

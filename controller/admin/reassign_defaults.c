@@ -59,6 +59,8 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
     g_autoptr(GArray) settings = settings_of_brokers(a, ids, (const char *const *)keys->pdata);
     for (guint i = 0; i < settings->len; i++) {
         const struct broker_settings *s = &g_array_index(settings, struct broker_settings, i);
+        if (s->err == ETIMEDOUT)
+            g_hash_table_add(b->silent, GINT_TO_POINTER(s->id));
         if (!s->effective) {
             plan_warn(plan,
                     "a moved replica gets the defaults of its new broker, such as the retention, and those of "

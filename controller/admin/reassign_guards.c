@@ -44,12 +44,12 @@ static bool forbids_unclean_elections(const struct admin *a, struct batch *b, co
 }
 
 /* An unclean election takes any live replica, even an empty one. The others then truncate their logs to match it.
- * Returns the broker of such a replica, or -1. */
-static int32_t find_empty_leader(const struct admin *a, struct batch *b, const struct move *m)
+ * Returns the broker of such a replica if the partition is `leaderless`, or else -1. */
+static int32_t find_empty_leader(const struct admin *a, struct batch *b, const struct move *m, bool leaderless)
 {
     const struct partition_assignment *p = partition_of(a, b, m);
     g_autoptr(BrokerIds) empty = broker_ids_without(m->target, p->replicas);
-    if (empty->n == 0 || !lookup_is_offline(a->mirror, m->topic, m->partition))
+    if (empty->n == 0 || !leaderless)
         return -1;
     if (g_strcmp0(b->clean_topic, m->topic) != 0 && !forbids_unclean_elections(a, b, m->topic))
         return empty->id[0];
@@ -67,7 +67,7 @@ static void guard_move(const struct admin *a, struct batch *b, const struct move
                 m->topic, m->partition, m->topic, m->partition);
         return;
     }
-    int32_t empty = find_empty_leader(a, b, m);
+    int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
     if (empty < 0)
         return;
     g_autofree char *word = text_shell_word(m->topic);
@@ -93,7 +93,7 @@ void reassign_review_unguarded(const struct admin *a, void *state, struct plan *
         const struct move *m = &g_array_index(b->moves, struct move, i);
         g_autofree char *term = g_strdup_printf("whether %s-%d could lose its messages", m->topic, m->partition);
         bool drops = drops_last_in_sync(a, b, m);
-        int32_t empty = find_empty_leader(a, b, m);
+        int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
         if (drops)
             review_loss(a->review, LAST_IN_SYNC, m->topic, m->partition);
         if (empty >= 0)
@@ -102,4 +102,34 @@ void reassign_review_unguarded(const struct admin *a, void *state, struct plan *
             review_bind(a->review, term, "yes");
     }
     unclean_default_warn(&b->unclean, plan);
+}
+
+static bool has_only_silent_in_sync(const struct admin *a, const struct batch *b, const struct move *m)
+{
+    g_autoptr(BrokerIds) isr = lookup_in_sync(a->mirror, m->topic, m->partition);
+    for (uint32_t i = 0; isr && i < isr->n; i++)
+        if (!g_hash_table_contains(b->silent, GINT_TO_POINTER(isr->id[i])))
+            return false;
+    return isr && !lookup_is_offline(a->mirror, m->topic, m->partition);
+}
+
+/* A dead broker leads until its session ends. It may also be unreachable only from here, so the plan is not refused. */
+void reassign_check_silent(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    for (guint i = 0; g_hash_table_size(b->silent) > 0 && i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        int32_t empty = find_empty_leader(a, b, m, has_only_silent_in_sync(a, b, m));
+        if (empty < 0)
+            continue;
+        g_autofree char *term = g_strdup_printf("whether the replicas of %s-%d respond", m->topic, m->partition);
+        g_autofree char *text = g_strdup_printf("no in-sync replica of %s-%d responds, and an unclean election could "
+                                                "make broker %d its leader without any messages",
+                m->topic, m->partition, empty);
+        plan_warn(plan, "%s", text);
+        if (a->review) {
+            review_loss(a->review, "%s", text);
+            review_bind(a->review, term, "no");
+        }
+    }
 }

@@ -54,12 +54,11 @@ GArray *settings_of_brokers(const struct admin *a, const GArray *ids, const char
     for (guint i = 0; i < ids->len; i++) {
         struct broker_settings s = {.id = g_array_index(ids, int32_t, i), .effective = config_pairs(NULL)};
         g_autoptr(GHashTable) in_file = config_pairs(NULL);
-        int err;
         if (live.client)
-            err = live_brokers_read(requests->pdata[i], s.effective, in_file, &s.why);
+            s.err = live_brokers_read(requests->pdata[i], s.effective, in_file, &s.why);
         else
-            err = a->brokers.describe(a->brokers.ctx, s.id, keys, s.effective, in_file, &s.why);
-        if (err != 0)
+            s.err = a->brokers.describe(a->brokers.ctx, s.id, keys, s.effective, in_file, &s.why);
+        if (s.err != 0)
             g_clear_pointer(&s.effective, g_hash_table_unref);
         g_array_append_val(all, s);
     }

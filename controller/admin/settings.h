@@ -10,6 +10,7 @@ int settings_of_cluster(const struct admin *a, const char *key, char **ret, char
 struct broker_settings {
     int32_t id;
     GHashTable *effective; /* char* -> char*; NULL: unknown */
+    int err;               /* as from brokers_port.describe() */
     char *why;
 };
 /* Asks the brokers (int32_t) for `keys` (ended by NULL), all at once. Returns a struct broker_settings for each. */

@@ -242,10 +242,8 @@ void live_find_stalled(struct query *q, struct inventory *v)
         read_offsets(q, v, sent->pdata[k]);
     FOREACH_PARTITION (t, p, v) {
         const struct replica_info *leader = partition_replica(p, p->leader);
-        if (p->log_end != UNKNOWN)
-            p->stalled = p->log_end > p->end;
-        else
-            p->stalled = may_be_stalled(v, p) && !(leader && leader->bytes == 0);
+        bool has_no_bytes = leader && leader->bytes == 0;
+        p->stalled = p->log_end > p->end || (may_be_stalled(v, p) && !has_no_bytes);
     }
     q->failure = earlier;
 }
