@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -81,6 +82,7 @@ public final class Judge {
             case "leaders" -> partitions(name, p -> Stream.of(p.leader() == null ? -1 : p.leader().id()));
             case "moves" -> sorted(admin.listPartitionReassignments().reassignments().get().keySet().stream());
             case "move" -> move(name, words.pop());
+            case "elect" -> admin.electLeaders(ElectionType.PREFERRED, null).all().get();
             case "cancel-moves" -> cancelMoves();
             case "config" -> config(resource(name));
             case "set-config" -> setConfig(resource(name), pairs(words));
@@ -191,9 +193,11 @@ public final class Judge {
                 .collect(Collectors.joining("/"));
     }
 
-    private Void move(String topic, String replicas) throws Exception {
-        var target = Optional.of(new NewPartitionReassignment(ids(replicas)));
-        return admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), target)).all().get();
+    private Void move(String topic, String assignment) throws Exception {
+        var targets = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        for (String list : assignment.split("/"))
+            targets.put(new TopicPartition(topic, targets.size()), Optional.of(new NewPartitionReassignment(ids(list))));
+        return admin.alterPartitionReassignments(targets).all().get();
     }
 
     private Void cancelMoves() throws Exception {
