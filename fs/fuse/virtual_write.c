@@ -66,7 +66,8 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
 
 void virtual_flush(fuse_req_t req, struct handle *h)
 {
-    if (atomic_load_explicit(&h->busy, memory_order_acquire) || !h->staging || staging_len(h->staging) == 0)
+    if (atomic_load_explicit(&h->busy, memory_order_acquire) || !h->staging ||
+            (staging_len(h->staging) == 0 && h->selection != SELECTION_EMPTY))
         fuse_reply_err(req, 0);
     else if (virtual_takes_lines(mount_of(req), h))
         virtual_lines_flush(req, h);

@@ -39,6 +39,34 @@ write() { at_once "$@" >>$G/offsets; }
     is "$(offsets) $(cat .state/errors)" "0 0 "
 }
 
+@test "a group takes its own lines from an export of several groups" {
+    begin
+    write '' 'other,t,0,1' 'g,t,0,7' '"g,""x",t,1,2' '"g","t",1,8' 'other,123,0,1'
+    is "$(offsets)" "7 8"
+    mkdir '.state/groups/g,"x'
+    at_once '"g,""x",t,1,2' 'g,t,1,3' >'.state/groups/g,"x/offsets'
+    is "$(offsets '.state/groups/g,"x')" 2
+    refused "$EINVAL" write 'other,t,0,1'
+    reason 'none is for group g'
+    refused "$EINVAL" write 't,0,1' 't,x,1,1'
+    is "$(offsets)" "7 8"
+    write 't,0,9,500'
+    is "$(offsets)" "9 8"
+}
+
+@test "an export that arrives in blocks needs the group's lines in only one of them" {
+    local size
+    begin
+    # Each line has 16 bytes, so blocks of 4,096 end with a line, and those of 3,001 do not.
+    seq -f 'other%04g,t,0,1' 1024 >"$W/others"
+    for size in 3001 4096; do
+        { cat "$W/others"; echo "g,t,0,$size"; cat "$W/others"; } >"$W/export"
+        dd if="$W/export" of=$G/offsets bs=$size status=none
+        is "$(offsets)" "$size 6"
+        refused "$EINVAL" dd if="$W/others" of=$G/offsets bs=$size status=none
+    done
+}
+
 @test "one bad line refuses the whole write, and names its cause" {
     local errno line why
     begin
