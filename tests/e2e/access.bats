@@ -186,3 +186,23 @@ passwords() {
     rm notes
     run -1 grep hunter2 .state/{events,undo}
 }
+
+@test "access that can have no effect gets a warning" {
+    local file line why
+    begin -o guard
+    mkdir -p kafka-acl/Group config/users/j%C3%BCrgen
+    add $F 'Deny Read 0:0:0:0:0:0:0:1 User:a' 'Deny Write 192.0.2.1 User:a' 'Allow All * User:a'
+    add $U 'SCRAM-SHA-512=[password=p]'
+    run ! grep -E 'matches no|has no operation|can log in' .state/errors
+    while IFS='|' read -r file line why; do
+        add "$file" "$line"
+        grep "WARN .*$why" .state/errors
+    done <<'END'
+kafka-acl/Topic/t|Deny Read ::1 User:a|spells this one 0:0:0:0:0:0:0:1$
+kafka-acl/Topic/t|Deny Read [2001:0DB8::A] User:a|spells this one 2001:db8:0:0:0:0:0:a$
+kafka-acl/Topic/t|Deny Read ::ffff:192.0.2.1 User:a|spells this one 192.0.2.1$
+kafka-acl/Topic/t|Allow IdempotentWrite * User:a|no operation IdempotentWrite
+kafka-acl/Group/g|Deny Write * User:a|no operation Write
+config/users/j%C3%BCrgen/.data|SCRAM-SHA-512=[password=p]|nobody can log in
+END
+}

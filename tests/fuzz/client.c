@@ -89,7 +89,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
     static struct peer_context context = {.security.protocol = (char *)"PLAINTEXT"};
     struct arena *memory = arena_new();
-    struct client_question q = {.host = "b", .port = 1, .cluster = "c", .memory = memory, .answer = answered};
+    struct client_question q = {.host = "b",
+            .port = 1,
+            .cluster = "c",
+            .names_node = true,
+            .node = 1,
+            .memory = memory,
+            .answer = answered};
     struct peer *p = peer_new(&context, "b", 1);
     broker.at = input;
     broker.end = input + size;

@@ -4,6 +4,8 @@
 
 DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A file DIR/FAULT.REQUEST turns a fault on while it exists:
 
+    cross.Port         holds the port of a broker, to which all new connections lead
+    empty.Metadata     holds the port of a broker that lists no topics
     only.ApiVersions   lists the requests that are offered
     max.ApiVersions    a JSON object with the highest version that is offered of some requests
     error.REQUEST      holds an error code, which replaces all codes in the response
@@ -95,7 +97,7 @@ def distort(name, request, response):
     return response
 
 
-def answer(broker, seen, request):
+def answer(broker, port, seen, request):
     """None closes the connection."""
     key, version, correlation = struct.unpack_from('>hhi', request)
     name = wire.NAMES[key]
@@ -118,6 +120,8 @@ def answer(broker, seen, request):
         response = {'ErrorCode': 0 if accepted else 58}
     else:
         response = distort(name, request, wire.decode_response(key, version, broker.exchange(request))[1])
+    if int(fault('empty', name) or 0) == port:
+        response['Topics'] = []
     if (words := fault('spoil', name)) and not spoil(response, *words.split()):
         return None
     message = wire.MESSAGES[name + 'Response']
@@ -129,8 +133,8 @@ def answer(broker, seen, request):
 
 def serve(client, port):
     with client, client.makefile('rb') as stream, contextlib.suppress(OSError, EOFError):
-        broker, seen = wire.Broker(port), set()
-        while (size := stream.read(4)) and (response := answer(broker, seen, stream.read(int.from_bytes(size, 'big')))):
+        broker, seen = wire.Broker(int(fault('cross', 'Port') or port)), set()
+        while (size := stream.read(4)) and (response := answer(broker, port, seen, stream.read(int.from_bytes(size, 'big')))):
             client.sendall(struct.pack('>i', len(response)) + response)
 
 

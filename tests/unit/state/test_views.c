@@ -37,6 +37,9 @@ static char *request_name(const struct client_question *q)
     const struct MetadataRequest *metadata = q->request == &MetadataRequest_message ? q->body : NULL;
     const char *topic = metadata && metadata->Topics.n > 0 ? metadata->Topics.items[0].Name : "";
     const struct ListOffsetsRequest *offsets = q->request == &ListOffsetsRequest_message ? q->body : NULL;
+    const struct DescribeGroupsRequest *groups = q->request == &DescribeGroupsRequest_message ? q->body : NULL;
+    if (groups && g_str_has_prefix(groups->Groups.items[0], "_kafkafs-probe-"))
+        return g_strdup_printf("%d GroupProbe", q->port);
     if (*topic)
         assert_true(!metadata->AllowAutoTopicCreation && q->min_version >= 4);
     if (metadata && metadata->Topics.n < 0)

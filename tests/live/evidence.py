@@ -1,0 +1,130 @@
+"""What Kafka 4.4 omits or applies elsewhere. Its dedicated controller allows unclean elections, and its brokers do not."""
+import threading
+
+from clusters import LISTENERS, SETTINGS, Bootstrap
+from held import confirm, confirming, hold
+from kafka_users import mount_as
+from servers import Kraft
+from story import equal, find, scaled, write_json, write_plan
+from suite import suite
+
+UNCLEAN = 'unclean.leader.election.enable'
+DEFAULTS = "'config/brokers/<default>'"
+CLUSTER = 'DESCRIBE CLUSTER kafka-cluster'
+
+
+class Uneven(Kraft):
+    def properties(self, node):
+        own = {self.DEDICATED: {UNCLEAN: 'true'}, 1: {'log.retention.hours': -1}}
+        return {**super().properties(node), **own.get(node, {})}
+
+
+def a_move_to_a_shorter_retention_is_held(c):
+    c.full_topic('kept', '1', '')
+    with confirming(c):
+        _, line = hold(c, write_plan('kept', [2]))
+        find('default of broker 2, retention.ms -1 -> 604800000, which puts up to 100 messages', line)
+        c.sh('echo retention.ms=-1 >> config/topics/kept')
+        c.sh(write_plan('kept', [2]))
+    c.shows('replicas kept', '2')
+    c.shows('count kept', '100')
+
+
+def lists_stay_complete_for_users_with_few_acls(c):
+    """Neither user may describe the offsets topic, and the second may not send the probes."""
+    c.full_topic('ledger')
+    c.given('commit tellers ledger 5')
+    for user, group in ('prober', '*'), ('narrow', 'tellers'):
+        with mount_as(c, user, 'ledger', CLUSTER, 'DESCRIBE TOPIC ledger', f'DESCRIBE GROUP {group}') as m:
+            answers, enough = {m.read('.state/topics/ledger/groups')}, threading.Event()
+
+            def read():
+                while not enough.is_set():
+                    try:
+                        answers.add(m.read('.state/topics/ledger/groups'))
+                    except OSError:
+                        pass
+            reader = threading.Thread(target=read)
+            reader.start()
+            try:
+                for replicas in ('2,1', '1,2') * scaled(4, 30):
+                    c.given(f'move __consumer_offsets {replicas}')
+                    c.shows('moves', 'none')
+                    c.given('elect')
+                    c.shows('leaders __consumer_offsets', replicas[0])
+            finally:
+                enough.set()
+                reader.join()
+            equal(answers, {'tellers\n'})
+
+
+def a_single_topic_passes_a_mutation_quota(c):
+    c.given('set-quota user=rationed controller_mutation_rate=0.2')
+    with mount_as(c, 'rationed', 'none', 'ALL TOPIC rationed') as m:
+        m.sh(write_json({'topics': {'rationed': {'partitions': 12, 'config': {UNCLEAN: 'false'}}}}, '.state/admin/create_topics'))
+    c.shows('topics rationed', 'rationed')
+
+
+def begin_outage(c):
+    c.full_topic('exposed', '2')
+    c.full_topic('asleep', '2', f'retention.ms=-1 {UNCLEAN}=false')
+    c.full_topic('stranded', '2', f'retention.ms=-1 {UNCLEAN}=false')
+    c.topic('stalled', '1,2', 'min.insync.replicas=2')
+    c.servers.stop(2)
+    c.connect([1])
+    c.shows('brokers', '1')
+
+
+def the_controllers_unclean_elections_count(c):
+    c.shows(f'effective topics/exposed {UNCLEAN}', 'false DEFAULT_CONFIG')
+    c.refused(write_plan('exposed', [1]), 'EBUSY', 'an unclean election')
+    with confirming(c, 'noguard'):
+        find('leader without any messages', hold(c, write_plan('exposed', [1]))[1])
+        find('false -> true', hold(c, f'echo {UNCLEAN}= >> config/topics/asleep')[1])
+
+
+def uncommitted_messages_are_not_zero(c):
+    equal(c.ask(f'connect {c.address(1)} acks=1'), 'none')
+    c.produce('stalled', 30, days=0)
+    with confirming(c):
+        find('at least 0 messages.* not committed', hold(c, 'mkdir admin/delete_topics/stalled')[1])
+
+
+def only_a_confirmed_min_isr_strands_a_partition(c):
+    with confirming(c):
+        c.sh(f'echo min.insync.replicas=1 >> {DEFAULTS}')
+        find('offline partitions asleep-0, exposed-0', hold(c, f'echo min.insync.replicas=2 >> {DEFAULTS}')[1])
+        confirm(c, hold(c, 'echo min.insync.replicas=1 >> config/topics/stranded')[0])
+    find('topics/asleep/.*recovers', c.read('.state/check'))
+    find('topics/stranded/.*stays offline', c.read('.state/check'))
+
+
+def end_outage(c):
+    """Broker 2 returns with the SASL address of broker 1."""
+    c.servers.settings += f'advertised.listeners=PLAINTEXT://{c.address(2)},SASL_PLAINTEXT://{c.address(1, "SASL_PLAINTEXT")}\n'
+    c.servers.start(2)
+    c.connect(c.brokers)
+    for topic, count in ('asleep', 100), ('exposed', 100), ('stalled', 30):
+        c.shows(f'count {topic}', str(count))
+    equal(c.ask('leaders stranded'), '-1')
+
+
+def a_user_who_cannot_describe_configs_notices_the_wrong_broker(c):
+    with mount_as(c, 'tunnelled', 'none', CLUSTER) as m:
+        find(r'\A1 \d.*\n2 - - - -\n\Z', m.read('.state/tables/disks'))
+        find(f'{c.address(1, "SASL_PLAINTEXT")}: broker 1 answers at the address of broker 2', m.read('.state/errors'))
+        find('timed out', m.attempt('ls .state/groups')[1])
+
+
+@suite('evidence')
+def evidence(run):
+    c = run.cluster(Bootstrap, run.judge('4.4.0'), 'evidence')
+    c.servers = Uneven(c.dir, '4.4.0', SETTINGS + Kraft.AUTHORIZER, LISTENERS)
+    c.servers.start(1, 2)
+    c.source = f'kafka://{c.servers.bootstrap()}'
+    c.attach()
+    for step in (a_move_to_a_shorter_retention_is_held, lists_stay_complete_for_users_with_few_acls,
+                 a_single_topic_passes_a_mutation_quota, begin_outage, the_controllers_unclean_elections_count,
+                 uncommitted_messages_are_not_zero, only_a_confirmed_min_isr_strands_a_partition, end_outage,
+                 a_user_who_cannot_describe_configs_notices_the_wrong_broker):
+        run.test(f'evidence: {step.__name__.replace("_", " ")}', step, c)
