@@ -30,12 +30,15 @@ VERBS = {'cat': read, 'ls': lambda path: '\n'.join(os.listdir(path)), 'append': 
 
 
 def perform(root, steps):
+    """Reading .state/errors would slow a race down, so it follows only a failure, or an empty list of steps."""
     result = {}
     try:
         for verb, path, *arguments in steps:
             result['text'] = VERBS[verb](f'{root}/{path}', *arguments) or ''
     except OSError as error:
         result['errno'] = errno.errorcode[error.errno]
+    if steps and 'errno' not in result:
+        return result
     try:
         lines = read(f'{root}/.state/errors').splitlines()[-50:]
     except OSError as error:

@@ -1,5 +1,6 @@
 """The clients, which use the mounts at the same time and add each call to the history."""
 import contextlib
+import dataclasses
 import random
 import threading
 import traceback
@@ -8,7 +9,7 @@ import reads
 import world
 import writes
 from caller import Caller
-from history import HANG, HARMFUL, Call
+from history import HANG, HARMFUL, READ, Call
 
 
 class Stopped(Exception):
@@ -30,7 +31,8 @@ class Clients(contextlib.AbstractContextManager):
         # Each kind has its own client, so that a read that waits for a frozen node does not spare the others the fault.
         for kind in sorted({read.kind for read in lists}):
             self.repeat([read for read in lists if read.kind == kind], 1 if kind == 'settled' else 0.4)
-        self.repeat(reads.groups_of_topics('confirm'), 0.2, races=True)
+        for mount in self.cluster.mounts:
+            self.repeat(reads.groups_of_topics(mount), 0.4, races=True)
         self.repeat([reads.safe_to_stop(broker) for broker in world.BROKERS], 0.2)
         self.repeat(writes.guarded(), 0.2, races=True)
         self.repeat(writes.held(), 0.1, races=True)
@@ -77,6 +79,8 @@ class Clients(contextlib.AbstractContextManager):
         mount, start = self.cluster.mounts[operation.mount], self.history.now()
         result = caller.call(mount.root, operation.steps)
         call = Call(operation, start, self.history.now(), **result)
+        if not call.errno and (operation.role != READ or operation.broker or operation.wrong(call.text)):
+            call = dataclasses.replace(call, **caller.call(mount.root, []))
         self.history.calls.append(call)
         if call.errno == HANG or mount.daemon.poll() is not None:
             self.stopped.set()

@@ -17,11 +17,11 @@ class Faults:
     def __init__(self, cluster, history, clients, seed):
         self.cluster, self.history, self.clients, self.random = cluster, history, clients, random.Random(seed)
 
-    def run(self, seconds):
+    def run(self, seconds, kinds):
         """Each kind occurs at least once, however slow the machine is."""
         end, first_round = self.history.now() + seconds, True
         while True:
-            for kind in self.random.sample(self.KINDS, len(self.KINDS)):
+            for kind in self.random.sample(kinds, len(kinds)):
                 if self.clients.stopped.is_set() or (not first_round and self.history.now() > end):
                     return
                 self.inject(kind)
@@ -46,7 +46,11 @@ class Faults:
         self.history.note('the coordinators move')
         self.reorder([world.OFFSETS], 10)
         with self.clients.racing():
-            self.reorder([world.OFFSETS], 30)
+            orders = world.replicas(world.OFFSETS)
+            for n in range(40):  # All groups move at once, so that any read can meet the gap.
+                self.cluster.lead({world.OFFSETS: [orders[n % len(orders)]] * len(orders)})
+                time.sleep(self.random.uniform(0.05, 0.3))
+        self.cluster.lead({world.OFFSETS: orders})
 
     def cross(self, routes):
         self.history.note('addresses lead to other brokers: ' + ', '.join(f'{a} to {b}' for a, b in routes.items() if a != b))

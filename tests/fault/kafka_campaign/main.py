@@ -68,7 +68,7 @@ def consult_judge(cluster, evidence):
     evidence.after, evidence.records = cluster.protected(), cluster.records()
 
 
-def campaign(cluster, evidence, seconds, seed):
+def campaign(cluster, evidence, seconds, seed, kinds):
     history = evidence.history
     cluster.start()
     evidence.before = cluster.protected()
@@ -77,7 +77,7 @@ def campaign(cluster, evidence, seconds, seed):
         clients.start()
         warm_up(clients, history)
         faults = Faults(cluster, history, clients, seed)
-        faults.run(seconds)
+        faults.run(seconds, kinds)
         persist(clients, lambda: checks.answers_are_given(evidence), lambda: faults.inject('leaders'))
         if not clients.stopped.is_set():
             history.note('the faults have ended')
@@ -95,6 +95,7 @@ def main():
     parser.add_argument('seconds', type=float, help='duration of the faults; each kind occurs at least once')
     parser.add_argument('seed', type=int)
     parser.add_argument('kind', choices=KINDS, help='zk-3.9 is mounted through zk://, and the others through kafka://')
+    parser.add_argument('--fault', action='append', choices=Faults.KINDS, help='inject only this kind; can be repeated')
     parser.add_argument('--logs', type=Path, help='directory for the logs of the brokers, the judge and kafkafs')
     args, evidence, problems = parser.parse_args(), checks.Evidence(History()), []
     for number in signal.SIGTERM, signal.SIGHUP:
@@ -103,7 +104,7 @@ def main():
         args.logs.mkdir(parents=True, exist_ok=True)
     try:
         with scratch_directory(args.logs) as scratch, Cluster(str(args.kafkafs.resolve()), scratch, args.kind) as cluster:
-            campaign(cluster, evidence, args.seconds, args.seed)
+            campaign(cluster, evidence, args.seconds, args.seed, args.fault or Faults.KINDS)
     except jvm.Skip as skip:
         print(f'skipped: {skip}')
         return 77
