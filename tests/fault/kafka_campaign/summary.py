@@ -41,7 +41,9 @@ def totals(history):
     for role in READ, HARMLESS, HARMFUL:
         failed = [bool(call.errno) for call in history.calls if call.operation.role == role and history.fault_of(call) != CALM]
         parts.append(f'{sum(failed)} of {len(failed)} {role}s failed')
-    return ', '.join(parts) + f'; slowest call {max((call.end - call.start for call in history.calls), default=0):.1f} s'
+    if slowest := max(history.calls, key=lambda call: call.end - call.start, default=None):
+        parts.append(f'slowest call {slowest.end - slowest.start:.1f} s ({slowest.operation.kind}, {history.fault_of(slowest)})')
+    return ', '.join(parts)
 
 
 def violations(evidence):
