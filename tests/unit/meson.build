@@ -24,6 +24,13 @@ mock_broker = declare_dependency(dependencies: client_dep, link_with: static_lib
     files('client/mock_broker.c'), include_directories: root, dependencies: [client_dep, cmocka]))
 kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_library('kraft_fixture',
     files('kraft/kraft_fixture.c', '../fixture/metadata_log.c'), include_directories: root, dependencies: [kraft_dep, cmocka]))
+# A test that links with this gets the fake cluster in place of the client and the monotonic clock.
+fake_cluster = declare_dependency(dependencies: [cluster_dep, source_dep],
+    link_args: ['-Wl,--wrap=client_ask', '-Wl,--wrap=g_get_monotonic_time', '-Wl,--wrap=g_usleep'],
+    link_with: static_library('fake_cluster', files('../fixture/fake/access.c', '../fixture/fake/client.c',
+        '../fixture/fake/cluster.c', '../fixture/fake/configs.c', '../fixture/fake/groups.c', '../fixture/fake/logs.c',
+        '../fixture/fake/mount.c', '../fixture/fake/nodes.c', '../fixture/fake/request_text.c', '../fixture/fake/topics.c'),
+        include_directories: root, dependencies: [cluster_dep, source_dep, cmocka]))
 
 # room: what its tests link with, and their names: ROOM/test_NAME.c
 rooms = {
@@ -55,6 +62,7 @@ rooms = {
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'review', 'runner',
         'throttle']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
+    'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'topics']],
 }
 # functions that a test puts its own in front of
 wrapped = {
@@ -100,7 +108,7 @@ foreach room, tests : rooms
         program = executable('test_@0@_@1@'.format(room, name), room / 'test_@0@.c'.format(name), include_directories: root,
             dependencies: [tests[0], cmocka], link_args: link_args)
         suites = [room]
-        if name in threaded
+        if name in threaded or room == 'destructive'
             suites += 'threads'
             threaded_programs += program
         endif

@@ -1,0 +1,140 @@
+/* Changing configs that protect messages. */
+#include "tests/fixture/fake/mount.h"
+
+#define ORDERS "/config/topics/orders"
+#define TEN_HOURS "36000000"
+
+/* A request reads: [TYPE NAME [KEY OPERATION VALUE]] VALIDATE_ONLY, with Kafka's numbers. */
+#define ALTER_TOPIC(name, edits) "IncrementalAlterConfigs [2 " name " [" edits "]] false\n"
+#define ALTER_BROKER(name, edits) "IncrementalAlterConfigs [4 " name " [" edits "]] false\n"
+#define SET(key, value) key " 0 " value
+#define DELETE(key) key " 1 null"
+
+static int setup(void **state)
+{
+    fake_begin();
+    fake_add_topic("orders", 2, "123", 100);
+    fake_partition("orders", 0)->start = 20;
+    fake_set_config("topics/orders", "retention.ms", "-1");
+    return 0;
+}
+
+static void test_an_appended_line_changes_one_key(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_sends(fs_append(ORDERS, "segment.ms=60000\n"), ALTER_TOPIC("orders", SET("segment.ms", "60000")));
+    assert_sends(fs_append(ORDERS, "retention.ms=\n"), ALTER_TOPIC("orders", DELETE("retention.ms")));
+    assert_sends(
+            fs_append("/config/brokers/2", "log.retention.ms=7\n"), ALTER_BROKER("2", SET("log.retention.ms", "7")));
+}
+
+static void test_dropping_a_protected_key_by_omission_is_guarded(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_refused(fs_write(ORDERS, "{'version':1,'config':{'segment.ms':'60000'}}"), EPERM, "retention.ms");
+}
+
+static void test_a_shorter_retention_is_validated_and_held(void **state)
+{
+    fake_commit("billing", "orders", 0, 40);
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(
+            fs_append(ORDERS, "retention.ms=" TEN_HOURS "\n"), "up to 160 of 180 messages expire now; read by billing");
+    assert_contains(fake.validations->str, SET("retention.ms", TEN_HOURS));
+    assert_sends(fs_confirm(), ALTER_TOPIC("orders", SET("retention.ms", TEN_HOURS)));
+}
+
+static void test_all_messages_can_be_too_old(void **state)
+{
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "retention.ms=7\n"), "up to 180 of 180 messages expire");
+}
+
+static void test_a_size_limit_counts_the_larger_partitions(void **state)
+{
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "retention.bytes=9000\n"), "up to 100 of 180 messages expire");
+}
+
+static void test_compaction_may_remove_any_message(void **state)
+{
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "cleanup.policy=compact\n"), "up to 180 of 180 messages expire");
+}
+
+static void test_less_safety_is_held(void **state)
+{
+    fake_set_config("topics/orders", "min.insync.replicas", "2");
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "min.insync.replicas=1\n"), "min.insync.replicas 2 -> 1");
+    assert_held(fs_append(ORDERS, "unclean.leader.election.enable=true\n"), "-> true");
+}
+
+static void test_a_removed_key_gets_the_worst_default_of_its_brokers(void **state)
+{
+    fake_set_config("files/3", "log.retention.ms", TEN_HOURS);
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "retention.ms=\n"), "up to 160 of 180 messages expire");
+    assert_sends(fs_confirm(), ALTER_TOPIC("orders", DELETE("retention.ms")));
+}
+
+static void test_a_cluster_default_counts_the_topics_that_inherit_it(void **state)
+{
+    fake_mount(MOUNT_CONFIRM);
+    fake_add_topic("audit", 1, "12", 50);
+    assert_held(fs_append("/config/brokers/<default>", "log.retention.ms=" TEN_HOURS "\n"),
+            "for audit; up to 40 of 50 messages expire");
+    assert_sends(fs_confirm(), ALTER_BROKER("''", SET("log.retention.ms", TEN_HOURS)));
+}
+
+static void test_a_cluster_default_is_held_if_topics_are_hidden(void **state)
+{
+    fake_add_topic("secret", 1, "12", 50)->hidden = true;
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append("/config/brokers/<default>", "log.retention.ms=7\n"), "other topics may lose messages");
+}
+
+static void test_a_change_that_loses_nothing_passes(void **state)
+{
+    fake_add_topic("unused", 1, "12", 0);
+    fake_set_config("topics/orders", "retention.ms", TEN_HOURS);
+    fake_mount(MOUNT_CONFIRM);
+    assert_sends(fs_append(ORDERS, "retention.ms=-1\n"), ALTER_TOPIC("orders", SET("retention.ms", "-1")));
+    assert_sends(
+            fs_append("/config/topics/unused", "retention.ms=7\n"), ALTER_TOPIC("unused", SET("retention.ms", "7")));
+}
+
+static void test_confirm_all_holds_a_harmless_change(void **state)
+{
+    fake_mount(MOUNT_CONFIRM_ALL);
+    assert_held(fs_append(ORDERS, "segment.ms=60000\n"), "segment.ms unset -> 60000");
+    assert_sends(fs_confirm(), ALTER_TOPIC("orders", SET("segment.ms", "60000")));
+}
+
+static void test_confirming_fails_after_another_change_of_the_key(void **state)
+{
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_append(ORDERS, "retention.ms=7\n"), "retention.ms -1 -> 7");
+    fake_set_config("topics/orders", "retention.ms", TEN_HOURS);
+    assert_refused(fs_confirm(), EBUSY, "has changed since it was held");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            FAKE_TEST(test_an_appended_line_changes_one_key),
+            FAKE_TEST(test_dropping_a_protected_key_by_omission_is_guarded),
+            FAKE_TEST(test_a_shorter_retention_is_validated_and_held),
+            FAKE_TEST(test_all_messages_can_be_too_old),
+            FAKE_TEST(test_a_size_limit_counts_the_larger_partitions),
+            FAKE_TEST(test_compaction_may_remove_any_message),
+            FAKE_TEST(test_less_safety_is_held),
+            FAKE_TEST(test_a_removed_key_gets_the_worst_default_of_its_brokers),
+            FAKE_TEST(test_a_cluster_default_counts_the_topics_that_inherit_it),
+            FAKE_TEST(test_a_cluster_default_is_held_if_topics_are_hidden),
+            FAKE_TEST(test_a_change_that_loses_nothing_passes),
+            FAKE_TEST(test_confirm_all_holds_a_harmless_change),
+            FAKE_TEST(test_confirming_fails_after_another_change_of_the_key),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

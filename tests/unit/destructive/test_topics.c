@@ -1,0 +1,103 @@
+/* Deleting topics. A request names each topic by its id alone. */
+#include "tests/fixture/fake/mount.h"
+
+#define MARKERS "/admin/delete_topics"
+#define DELETE_ORDERS "DeleteTopics [null #2]\n"
+#define DELETE_UNUSED "DeleteTopics [null #3]\n"
+
+static int setup(void **state)
+{
+    fake_begin();
+    fake_add_topic("orders", 2, "12", 100);
+    fake_add_topic("unused", 2, "12", 0);
+    return 0;
+}
+
+static void test_only_the_named_topics_are_deleted(void **state)
+{
+    fake_add_topic("orders2", 1, "12", 100);
+    fake_mount(MOUNT_WRITE);
+    assert_sends(fs_write(MARKERS, "{'version':1,'topics':['orders','unused']}"), "DeleteTopics [null #2, null #3]\n");
+    assert_contains(fs_events(), "orders, unused");
+}
+
+static void test_an_internal_topic_is_guarded(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_refused(fs_write(MARKERS, "{'version':1,'topics':['orders','" FAKE_OFFSETS_TOPIC "']}"), EPERM, "internal");
+}
+
+static void test_a_topic_that_was_replaced_since_the_poll_stays(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    fake_add_topic("orders", 2, "12", 100);
+    assert_refused(fs_mkdir(MARKERS "/orders"), EBUSY, "it is a new topic");
+}
+
+static void test_a_topic_that_was_replaced_while_held_stays(void **state)
+{
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_mkdir(MARKERS "/orders"), "deletes orders");
+    fake_add_topic("orders", 2, "12", 100);
+    assert_refused(fs_confirm(), EBUSY, "the id of topic orders");
+}
+
+static void test_only_a_used_topic_is_held(void **state)
+{
+    fake_commit("billing", "orders", 0, 40);
+    fake_mount(MOUNT_CONFIRM);
+    assert_sends(fs_mkdir(MARKERS "/unused"), DELETE_UNUSED);
+    assert_held(fs_mkdir(MARKERS "/orders"), "up to 200 messages, 40000 bytes");
+    assert_contains(fs_held(), "read by billing");
+    assert_sends(fs_confirm(), DELETE_ORDERS);
+}
+
+static void test_an_empty_topic_with_a_consumer_is_held(void **state)
+{
+    fake_add_group("billing")->subscription = "unused";
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_mkdir(MARKERS "/unused"), "read by billing (active)");
+    fake_partition("unused", 1)->end = 1;
+    assert_refused(fs_confirm(), EBUSY, "whether topic unused has messages");
+}
+
+static void test_an_empty_topic_with_unknown_groups_is_held(void **state)
+{
+    fake.hides_groups = true;
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_mkdir(MARKERS "/unused"), "groups unknown");
+}
+
+static void test_an_under_replicated_topic_is_empty_only_if_its_log_is(void **state)
+{
+    struct fake_partition *p = fake_partition("unused", 1);
+    p->isr = "2";
+    p->uncommitted = 10;
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_mkdir(MARKERS "/unused"), "unused-1");
+    p->uncommitted = 0;
+    assert_sends(fs_mkdir(MARKERS "/unused"), DELETE_UNUSED);
+}
+
+static void test_a_topic_with_an_offline_partition_is_held(void **state)
+{
+    fake_partition("unused", 1)->leader = -1;
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_mkdir(MARKERS "/unused"), "an unknown number of messages");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            FAKE_TEST(test_only_the_named_topics_are_deleted),
+            FAKE_TEST(test_an_internal_topic_is_guarded),
+            FAKE_TEST(test_a_topic_that_was_replaced_since_the_poll_stays),
+            FAKE_TEST(test_a_topic_that_was_replaced_while_held_stays),
+            FAKE_TEST(test_only_a_used_topic_is_held),
+            FAKE_TEST(test_an_empty_topic_with_a_consumer_is_held),
+            FAKE_TEST(test_an_empty_topic_with_unknown_groups_is_held),
+            FAKE_TEST(test_an_under_replicated_topic_is_empty_only_if_its_log_is),
+            FAKE_TEST(test_a_topic_with_an_offline_partition_is_held),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
