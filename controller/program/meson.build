@@ -1,3 +1,4 @@
 # the whole cluster: what the program wires between store and mount
-libcluster = static_library('kafka_cluster', files('cluster.c', 'no_brokers.c'), include_directories: root, dependencies: tree_dep)
+libcluster = static_library('kafka_cluster', files('cluster.c', 'no_brokers.c'), include_directories: root,
+    dependencies: [tree_dep, client_dep])
 cluster_dep = declare_dependency(link_with: libcluster, dependencies: [namespace_dep, engine_dep, server_dep])
