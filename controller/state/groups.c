@@ -38,16 +38,35 @@ void list_groups(struct query *q)
         g_ptr_array_add(q->content.names, g_strdup(g->name));
 }
 
+static const struct group *find_rebalancing(const group_list *groups)
+{
+    WIRE_FOREACH (g, *groups)
+        if (g->assignments_hidden)
+            return g;
+    return NULL;
+}
+
+/* The listing has its own tries. The second one here is for a group that has changed since, or is rebalancing. */
 bool read_all_groups(struct query *q, group_list *ret)
 {
-    for (int attempt = 0; attempt < 2 && (attempt == 0 || q->failure.err == EBUSY); attempt++) {
-        query_take_failure(q); /* a group may have changed since it was listed */
+    for (bool is_last = false;; is_last = true) {
+        query_take_failure(q);
         q->state->reader->list_groups(q, ret);
-        if (q->failure.err != 0) /* the listing has had its own tries */
+        if (q->failure.err != 0)
             return false;
         q->state->reader->describe_groups(q, ret, /* offsets= */ true);
+        if (is_last || (q->failure.err != EBUSY && !find_rebalancing(ret)))
+            return q->failure.err == 0;
+        query_pause(0);
     }
-    return q->failure.err == 0;
+}
+
+void check_subscriptions_known(struct query *q, const group_list *groups)
+{
+    const struct group *g = find_rebalancing(groups);
+    if (g)
+        query_fail(q, EBUSY,
+                "group %s is rebalancing, and may subscribe to topics in which it has no offsets; try again", g->name);
 }
 
 void check_topics_known(struct query *q, const struct group *g)
@@ -71,6 +90,8 @@ void read_topic_groups(struct query *q)
         else
             check_topics_known(q, g);
     }
+    if (q->text->len == 0)
+        check_subscriptions_known(q, &groups);
 }
 
 /* ---- the group of the path ---- */

@@ -6,6 +6,9 @@
 bool read_all_groups(struct query *q, group_list *ret);
 /* Fails the query if the group may use topics that it does not show. */
 void check_topics_known(struct query *q, const struct group *g);
+/* The stricter check before a topic is said to have no group. A group that has offsets in other topics may be
+ * rebalancing because it has just subscribed to this one. */
+void check_subscriptions_known(struct query *q, const group_list *groups);
 
 /* ---- the group of the path ---- */
 

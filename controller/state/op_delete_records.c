@@ -85,6 +85,9 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         if (query_refuses(q, plan))
             return;
         check_topics_known(q, g);
+        FOREACH_TOPIC_OF (of_topic, &op->targets)
+            if (!g_hash_table_contains(topics, of_topic.items->topic))
+                check_subscriptions_known(q, &(group_list){.items = g, .n = 1});
     }
     struct failure failure = query_take_failure(q);
     if (failure.err != 0)

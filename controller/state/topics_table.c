@@ -2,7 +2,8 @@
 #include "controller/state/files.h"
 #include "controller/state/groups.h"
 
-/* Topic -> how many groups use it. NULL: unknown. */
+/* Topic -> how many groups use it. NULL: unknown. If the query fails although it returns them, a count of 0 is unknown.
+ */
 static GHashTable *count_groups(struct query *q)
 {
     group_list groups;
@@ -20,6 +21,7 @@ static GHashTable *count_groups(struct query *q)
     }
     if (q->failure.err != 0)
         g_clear_pointer(&counts, g_hash_table_unref);
+    check_subscriptions_known(q, &groups);
     return counts;
 }
 
@@ -31,9 +33,11 @@ void read_topics_table(struct query *q)
     q->state->reader->offsets(q, &v, OFFSET_START | OFFSET_END | OFFSET_LAST_WRITE);
     query_tolerate(q, "message counts or times");
     g_autoptr(GHashTable) groups = count_groups(q);
+    bool zero_is_known = q->failure.err == 0;
     query_tolerate(q, "group counts");
     WIRE_FOREACH (t, v.topics) {
         bool counted = groups && t->unknown.err == 0; /* the offsets of a hidden topic are hidden too */
+        counted = counted && (zero_is_known || g_hash_table_contains(groups, t->name));
         append_field(q->text, t->name, " ");
         append_number(q->text, topic_bytes(q, &v, t), " ");
         append_number(q->text, topic_messages(t), " ");

@@ -137,6 +137,13 @@ static void read_groups(struct query *q, struct usage *u)
                 g_ptr_array_add(
                         wanted_at(u, k)->groups, g_strconcat(g->name, g->members.n > 0 ? " (active)" : "", NULL));
     }
+    for (guint k = 0; k < u->topics->len; k++) {
+        if (wanted_at(u, k)->groups->len > 0)
+            continue;
+        check_subscriptions_known(q, &groups);
+        if (q->failure.err != 0)
+            g_clear_pointer(&wanted_at(u, k)->groups, g_ptr_array_unref);
+    }
 }
 
 static void keep_failure(struct query *q, struct usage *u)

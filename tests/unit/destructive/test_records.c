@@ -96,6 +96,10 @@ static void test_a_rebalancing_group_may_read_any_topic(void **state)
     group->rebalancing = true;
     fake_mount(MOUNT_WRITE);
     assert_refused(trim("orders 0 10\n"), EBUSY, "rebalancing");
+    fake_add_topic("elsewhere", 1, "12", 0);
+    fake_commit("billing", "elsewhere", 0, 0);
+    assert_refused(trim("orders 0 10\n"), EBUSY, "rebalancing");
+    assert_string_equal(fs_read("/.state/topics/orders/groups"), "EBUSY");
 }
 
 static void test_hidden_groups_stop_it(void **state)
