@@ -265,6 +265,30 @@ struct group_proof group_proof_begin(const struct query *q)
             .partitions = t ? (int32_t)t->partitions->len : 0, .expects_denial = q->state->probes_denied};
 }
 
+static void ask_for_permissions(struct query *q, struct group_proof *p)
+{
+    p->cluster = request_new(&DescribeClusterRequest_message, 0);
+    ((struct DescribeClusterRequest *)p->cluster->body)->IncludeClusterAuthorizedOperations = true;
+    query_send(q, p->brokers.items->list->broker, p->cluster);
+}
+
+static void leave_out_unreachable(struct query *q, struct group_proof *p)
+{
+    int32_t kept = 0;
+    WIRE_FOREACH (b, p->brokers) {
+        if (request_wait(b->list) || b->list->err != ETIMEDOUT)
+            p->brokers.items[kept++] = *b;
+        else
+            query_response(q, b->list);
+    }
+    p->brokers.n = kept;
+    if (kept == 0)
+        return;
+    p->unreachable = query_take_failure(q);
+    if (p->cluster->broker != p->brokers.items->list->broker)
+        ask_for_permissions(q, p);
+}
+
 void group_proof_send(struct query *q, struct group_proof *p)
 {
     g_autoptr(GArray) ids = query_brokers(q);
@@ -285,9 +309,8 @@ void group_proof_send(struct query *q, struct group_proof *p)
         b->list = query_send(q, broker, request_new(&ListGroupsRequest_message, 0));
         b->after = send_probe(q, p, broker);
     }
-    p->cluster = request_new(&DescribeClusterRequest_message, 0);
-    ((struct DescribeClusterRequest *)p->cluster->body)->IncludeClusterAuthorizedOperations = true;
-    query_send(q, g_array_index(ids, int32_t, 0), p->cluster);
+    ask_for_permissions(q, p);
+    leave_out_unreachable(q, p);
 }
 
 static void check_coordinators(struct query *q, struct group_proof *p, int32_t partitions, const group_list *groups)
@@ -325,8 +348,11 @@ void group_proof_check(struct query *q, struct group_proof *p, const group_list 
     }
     if (q->failure.err == 0)
         check_permission(q, p->cluster);
-    if (q->failure.err == 0 && partitions == UNKNOWN)
+    if (q->failure.err == 0 && partitions == UNKNOWN && p->unreachable.err == 0)
         partitions = count_in_log_dirs(q, p);
     if (q->failure.err == 0 && partitions != 0)
         check_coordinators(q, p, partitions, groups);
+    bool proved = q->failure.err == 0 && partitions > 0 && !p->expects_denial;
+    if (p->unreachable.err != 0 && !proved)
+        q->failure = p->unreachable;
 }

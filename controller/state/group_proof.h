@@ -7,7 +7,8 @@
  *
  * So each ListGroups stands between two probes on the same connection. A probe is a DescribeGroups request with one
  * made-up group id for each partition. The lists are complete if, for every id, some broker has answered both probes as
- * a loaded coordinator. All brokers get all ids, so the requests need not wait for Metadata.
+ * a loaded coordinator. All brokers get all ids, so the requests need not wait for Metadata. With this proof, a broker
+ * that does not respond has no groups.
  *
  * A user who may not describe these ids gets a weaker check. The list is compared with one that was made just before,
  * and the groups that it has lost are probed by their own ids.
@@ -31,12 +32,13 @@ struct group_proof {
     /* These describe the last try. */
     group_ids probed; /* one for each partition */
     WIRE_ARRAY(struct broker_listing) brokers;
+    struct failure unreachable; /* of the first broker that is left out of `brokers` */
     Request *cluster;
     bool needs_other_probes; /* it has failed for that reason alone, so the next try need not wait */
 };
 
 struct group_proof group_proof_begin(const struct query *q);
-/* Sends the requests of one try to all brokers. */
+/* Sends the requests of one try to all brokers, and waits for their lists. */
 void group_proof_send(struct query *q, struct group_proof *p);
 /* Fails the query unless `groups`, the sorted union of the lists, is complete. */
 void group_proof_check(struct query *q, struct group_proof *p, const group_list *groups);
