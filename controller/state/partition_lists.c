@@ -11,8 +11,8 @@ static bool depends_on_min_isr(const struct query *q)
 
 /* ---- from the tree, where that follows every change ---- */
 
-/* No tree has the default that a live broker's properties file sets. */
-static void read_default_min_isr(struct query *q, GHashTable *in_file)
+/* No tree has the default that a live broker's properties file sets. Returns why it is unknown, or NULL. */
+static const char *read_default_min_isr(struct query *q, GHashTable *in_file)
 {
     const struct brokers_port *brokers = &q->state->config.admin->brokers;
     g_autoptr(GHashTable) effective = config_pairs(NULL);
@@ -21,18 +21,29 @@ static void read_default_min_isr(struct query *q, GHashTable *in_file)
         brokers->describe(
                 brokers->ctx, q->responder, (const char *[]){"min.insync.replicas", NULL}, effective, in_file, &why);
     struct failure failure = query_take_failure(q);
-    if (why || failure.why)
-        query_log(q, 0, "this assumes that no properties file sets min.insync.replicas: %s", why ? why : failure.why);
+    return why ? query_format(q, "%s", why) : failure.why;
+}
+
+static bool lacks_replicas(struct query *q)
+{
+    g_autoptr(GString) list = g_string_new(NULL);
+    return show_view(q, (struct view_request){.view = VIEW_UNDER_REPLICATED}, list) && list->len > 0;
 }
 
 static void read_from_tree(struct query *q)
 {
     g_autoptr(GHashTable) in_file = config_pairs(NULL);
+    const char *unknown = NULL;
     if (query_is_live(q) && depends_on_min_isr(q))
-        read_default_min_isr(q, in_file);
+        unknown = read_default_min_isr(q, in_file);
     const struct view_request request = {.view = (enum controller_view)q->variant, .properties = in_file};
     if (show_view(q, request, q->text))
         query_require_current(q, /* reassuring= */ q->text->len == 0);
+    if (unknown && q->text->len == 0 && lacks_replicas(q))
+        query_fail(q, ETIMEDOUT,
+                "some partitions are under-replicated, and the default min.insync.replicas is unknown: %s", unknown);
+    else if (unknown)
+        query_log(q, 0, "this assumes that no properties file sets min.insync.replicas: %s", unknown);
 }
 
 /* ---- from the brokers, where the tree is as old as the last poll ---- */
