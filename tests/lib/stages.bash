@@ -322,6 +322,7 @@ campaigns() {
     while read -r _ line; do skipped "$label" "$line"; done < <(grep -E '^ *skipped:' "$LOGS/$label.log")
 }
 stage_faults() {
+    check unit-mistakes tests/simulation/mistakes.py build --unit
     campaigns faults
 }
 stage_fuzz() {

@@ -69,6 +69,7 @@ def begin_outage(c):
     c.full_topic('exposed', '2')
     c.full_topic('asleep', '2', f'retention.ms=-1 {UNCLEAN}=false')
     c.full_topic('stranded', '2', f'retention.ms=-1 {UNCLEAN}=false')
+    c.full_topic('awake', '1', f'{UNCLEAN}=false')
     c.topic('stalled', '1,2', 'min.insync.replicas=2')
     c.servers.stop(2)
     c.connect([1])
@@ -80,7 +81,7 @@ def the_controllers_unclean_elections_count(c):
     c.refused(write_plan('exposed', [1]), 'EBUSY', 'an unclean election')
     with confirming(c, 'noguard'):
         find('leader without any messages', hold(c, write_plan('exposed', [1]))[1])
-        find('false -> true', hold(c, f'echo {UNCLEAN}= >> config/topics/asleep')[1])
+        find('false -> true', hold(c, f'echo {UNCLEAN}= >> config/topics/awake')[1])
 
 
 def uncommitted_messages_are_not_zero(c):

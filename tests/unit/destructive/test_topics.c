@@ -68,11 +68,19 @@ static void test_an_empty_topic_with_unknown_groups_is_held(void **state)
     assert_held(fs_mkdir(MARKERS "/unused"), "groups unknown");
 }
 
+/* Some servers do not tell the end of the leader's log. */
+static void refuse_log_end(struct fake_call *c)
+{
+    if (c->request == &ListOffsetsRequest_message && ((const struct ListOffsetsRequest *)c->body)->ReplicaId != -1)
+        c->err = EOPNOTSUPP;
+}
+
 static void test_an_under_replicated_topic_is_empty_only_if_its_log_is(void **state)
 {
     struct fake_partition *p = fake_partition("unused", 1);
     p->isr = "2";
     p->uncommitted = 10;
+    fake.before = refuse_log_end;
     fake_mount(MOUNT_CONFIRM);
     assert_held(fs_mkdir(MARKERS "/unused"), "unused-1");
     p->uncommitted = 0;

@@ -1,0 +1,107 @@
+/* "Refused" means that nothing was done, and a validation is not free. */
+#include <string.h>
+#include "tests/fixture/fake/mount.h"
+
+#define CREATE "/.state/admin/create_topics"
+#define ONE_TOPIC "{'topics':{'a':{'partitions':1}}}"
+#define TWO_TOPICS "{'topics':{'a':{'partitions':1},'b':{'partitions':1}}}"
+
+static int setup(void **state)
+{
+    fake_begin();
+    return 0;
+}
+
+static void assert_unknown(int err, int expected)
+{
+    assert_int_equal(err, expected);
+    assert_string_not_equal(fake_take_writes(), "");
+    assert_contains(fs_events(), "the outcome is unknown");
+    assert_contains(fs_read("/.state/undo"), "this write or another client");
+    assert_null(strstr(fs_events(), "mkdir admin/delete_topics"));
+}
+
+static void test_a_credential_that_is_not_found_may_have_been_removed(void **state)
+{
+    fake.scram_user = "app";
+    fake_mount(MOUNT_WRITE);
+    fake.refusal = (struct fake_refusal){&AlterUserScramCredentialsRequest_message, NULL, KERR_RESOURCE_NOT_FOUND, 1};
+    assert_unknown(fs_append("/config/users/app", "SCRAM-SHA-512=\n"), ENOENT);
+}
+
+static void test_a_topic_that_exists_may_have_been_created(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    fake.refusal = (struct fake_refusal){&CreateTopicsRequest_message, NULL, KERR_TOPIC_ALREADY_EXISTS, 2};
+    assert_unknown(fs_write("/brokers/topics/a", "{'partitions':1}"), EEXIST);
+    assert_unknown(fs_write(CREATE, ONE_TOPIC), EEXIST);
+    assert_null(strstr(fs_errors(), "No topic was created"));
+}
+
+static void test_a_topic_that_existed_before_is_refused(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    fake_add_topic("a", 1, "1", 0);
+    assert_refused(fs_write(CREATE, ONE_TOPIC), EEXIST, "No topic was created");
+    assert_null(strstr(fs_events(), "unknown"));
+}
+
+static void test_a_single_topic_is_not_validated_first(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_int_equal(fs_write(CREATE, ONE_TOPIC), 0);
+    assert_contains(fake_take_writes(), "CreateTopics");
+    assert_string_equal(fake.validations->str, "");
+}
+
+static void test_a_quota_that_outlasts_the_deadline_gets_advice(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    fake.refusal = (struct fake_refusal){&CreateTopicsRequest_message, NULL, KERR_THROTTLING_QUOTA_EXCEEDED, INT_MAX};
+    assert_int_equal(fs_write(CREATE, TWO_TOPICS), EAGAIN);
+    assert_contains(fake_take_writes(), "CreateTopics");
+    assert_contains(fs_errors(), "one at a time");
+}
+
+static void test_a_confirmation_that_meets_a_quota_stays_held(void **state)
+{
+    fake_mount(MOUNT_CONFIRM_ALL);
+    assert_held(fs_write(CREATE, ONE_TOPIC), "creates topic a");
+    fake.refusal = (struct fake_refusal){&CreateTopicsRequest_message, NULL, KERR_THROTTLING_QUOTA_EXCEEDED, INT_MAX};
+    assert_int_equal(fs_confirm(), EAGAIN);
+    fake.refusal.times = 0;
+    assert_int_equal(fs_confirm(), 0);
+    assert_contains(fake_take_writes(), "CreateTopics");
+}
+
+/* Together, the two topics take 10,000 records if the key takes one. */
+static guint count_validations(const char *key)
+{
+    g_autofree char *document =
+            g_strdup_printf("{'topics':{'a':{'partitions':9996,'config':{'%s':'1'}},'b':{'partitions':1}}}", key);
+    g_string_truncate(fake.validations, 0);
+    assert_held(fs_write(CREATE, document), "creates topic a");
+    g_auto(GStrv) lines = g_strsplit(fake.validations->str, "\n", -1);
+    return g_strv_length(lines) - 1;
+}
+
+static void test_min_isr_takes_two_records_of_a_batch(void **state)
+{
+    fake_mount(MOUNT_CONFIRM_ALL);
+    assert_int_equal(count_validations("segment.jitter.ms"), 1);
+    assert_int_equal(count_validations("min.insync.replicas"), 2);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            FAKE_TEST(test_a_credential_that_is_not_found_may_have_been_removed),
+            FAKE_TEST(test_a_topic_that_exists_may_have_been_created),
+            FAKE_TEST(test_a_topic_that_existed_before_is_refused),
+            FAKE_TEST(test_a_single_topic_is_not_validated_first),
+            FAKE_TEST(test_a_quota_that_outlasts_the_deadline_gets_advice),
+            FAKE_TEST(test_a_confirmation_that_meets_a_quota_stays_held),
+            FAKE_TEST(test_min_isr_takes_two_records_of_a_batch),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
