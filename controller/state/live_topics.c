@@ -129,7 +129,11 @@ static bool is_short(const struct query *q, const struct inventory *v, const cha
     while (t && first_missing < t->partitions.n && t->partitions.items[first_missing].id == first_missing)
         first_missing++;
     g_autofree char *state = g_strdup_printf("/brokers/topics/%s/partitions/%d/state", topic, first_missing);
-    return !(t && t->unknown.err == EACCES) && mirror_exists(q->tree, state) && !lookup_topic_is_marked(q->tree, topic);
+    if ((t && t->unknown.err == EACCES) || !mirror_exists(q->tree, state) || lookup_topic_is_marked(q->tree, topic))
+        return false;
+    /* ZooKeeper can have a state that was left over from an earlier topic. */
+    g_autoptr(TopicAssignment) assignment = topic_assignment_read(q->tree, topic, NULL);
+    return assignment && topic_assignment_find(assignment, first_missing);
 }
 
 static topic_names find_short(struct query *q, const struct inventory *v, const topic_names *asked)
