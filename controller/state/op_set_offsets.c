@@ -22,7 +22,11 @@ static bool parse(const struct state_write *w, position_list *ret, struct plan *
     struct query *q = w->query;
     const struct request *request = w->request;
     char *why = NULL;
-    g_autofree char *own = positions_select_group(w->text, q->group, request->selection != SELECTION_NONE);
+    g_autofree char *own = NULL;
+    if (!positions_select_group(w->text, q->group, request->selection != SELECTION_NONE, &own, &why)) {
+        plan_refuse_with(plan, EINVAL, why);
+        return false;
+    }
     if (own)
         plan->selection = *own ? SELECTION_FOUND : SELECTION_EMPTY;
     if (own && !*own && (request->is_cut || request->selection == SELECTION_FOUND))

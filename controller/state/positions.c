@@ -163,26 +163,44 @@ static const char *take_csv_field(const char *line, GString *field)
     return NULL;
 }
 
-char *positions_select_group(const char *text, const char *group, bool expected)
+/* Adds the line to `selected` if it is the group's. False with a reason if it is no line of an export. */
+static bool select_line(struct arena *memory, const char *line, const char *group, GString *selected, char **ret_why)
 {
-    g_autofree char *copy = g_strdup(text);
-    g_autoptr(GString) selected = g_string_new(NULL), id = g_string_new(NULL);
+    g_autoptr(GString) id = g_string_new(NULL);
+    const char *rest = take_csv_field(line, id);
+    g_autofree char *fields = g_strchug(g_strdup(rest ? rest : ""));
+    if (strchr(fields, ',') == strrchr(fields, ','))
+        return json_fail(ret_why, "expected GROUP,TOPIC,PARTITION,OFFSET, as in the other lines");
+    if (!parse_line(memory, fields, &(position_list){0}, ret_why))
+        return false;
+    /* Kafka puts quotes around an id that has a space. */
+    g_autofree char *name = group_file_name(*line == '"' ? id->str : g_strchomp(id->str));
+    if (strcmp(name, group) == 0)
+        g_string_append_printf(selected, "%s\n", fields);
+    return true;
+}
+
+bool positions_select_group(const char *text, const char *group, bool expected, char **ret, char **ret_why)
+{
+    g_autofree char *copy = g_strdup(text), *first_fault = NULL;
+    g_autoptr(GString) selected = g_string_new(NULL);
     struct arena *memory = arena_new();
-    position_list unused = {0};
-    bool all_fit = true;
-    for (char *rest = copy, *line; all_fit && (line = strsep(&rest, "\n"));) {
+    bool is_export = expected;
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
+        g_autofree char *why = NULL;
         line = g_strstrip(line);
         if (!*line || *line == '#')
             continue;
-        const char *fields = take_csv_field(line, g_string_truncate(id, 0));
-        all_fit = fields && strchr(fields, ',') && parse_line(memory, fields, &unused, NULL);
-        expected = expected || !parse_line(memory, line, &unused, NULL);
-        g_autofree char *name = group_file_name(id->str);
-        if (all_fit && strcmp(name, group) == 0)
-            g_string_append_printf(selected, "%s\n", fields);
+        if (select_line(memory, line, group, selected, &why))
+            is_export = is_export || !parse_line(memory, line, &(position_list){0}, NULL);
+        else if (!first_fault)
+            first_fault = g_strdup_printf("\"%s\": %s", text_clip(line), why);
     }
     arena_free(memory);
-    return all_fit && expected ? g_strdup(selected->str) : NULL;
+    if (is_export && first_fault)
+        return json_fail(ret_why, "%s", first_fault);
+    *ret = is_export ? g_strdup(selected->str) : NULL;
+    return true;
 }
 
 /* ---- JSON ---- */

@@ -20,10 +20,11 @@ typedef WIRE_ARRAY(struct position) position_list;
 /* Lines of TOPIC PARTITION POSITION, or of those fields with commas. Blank lines, comments and lines with the position
  * `-` are left out. False with a reason, to be freed. */
 bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why);
-/* If the text is an export of several groups, with lines of GROUP,TOPIC,PARTITION,OFFSET, returns the lines of the
- * group with this file name, without their first field, to be freed. Otherwise it returns NULL. Numeric topic names
- * make a line fit both forms; unless `expected`, a text that has only such lines is no export. */
-char *positions_select_group(const char *text, const char *group, bool expected);
+/* An export of several groups has lines of GROUP,TOPIC,PARTITION,OFFSET. Sets `*ret` to the lines of the group with
+ * this file name, without their first field, or to NULL if the text is no export. A numeric topic name makes a line fit
+ * both forms; unless `expected`, a text that has only such lines is no export. False with a reason if an export has a
+ * bad line. The caller frees both results. */
+bool positions_select_group(const char *text, const char *group, bool expected, char **ret, char **ret_why);
 /* The JSON of kafka-delete-records.sh. */
 bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why);
 /* Appends the line for an offset. A negative one is `none`. */

@@ -41,7 +41,7 @@ write() { at_once "$@" >>$G/offsets; }
 
 @test "a group takes its own lines from an export of several groups" {
     begin
-    write '' 'other,t,0,1' 'g,t,0,7' '"g,""x",t,1,2' '"g","t",1,8' 'other,123,0,1'
+    write '' 'other,t,0,1' 'g , t, 0, 7' '"g,""x",t,1,2' '"g","t",1,8' 'other,123,0,1'
     is "$(offsets)" "7 8"
     mkdir '.state/groups/g,"x'
     at_once '"g,""x",t,1,2' 'g,t,1,3' >'.state/groups/g,"x/offsets'
@@ -49,6 +49,8 @@ write() { at_once "$@" >>$G/offsets; }
     refused "$EINVAL" write 'other,t,0,1'
     reason 'none is for group g'
     refused "$EINVAL" write 't,0,1' 't,x,1,1'
+    refused "$EINVAL" write 'g,t,0,1' 'g,t,1,soon'
+    reason '"soon" is not an offset'
     is "$(offsets)" "7 8"
     write 't,0,9,500'
     is "$(offsets)" "9 8"

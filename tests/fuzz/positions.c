@@ -25,8 +25,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     FUZZ_CHECK(valid == !why);
     for (int32_t k = 0; valid && k < list.n; k++)
         check_position(memory, &list.items[k]);
-    g_autofree char *selected = positions_select_group(text, "g", /* expected= */ false);
-    if (selected) /* No text is an export that is also valid as lines of one group. */
+    /* A text that is valid as lines of one group is never taken for an export. */
+    g_autofree char *selected = NULL;
+    if (!positions_select_group(text, "g", /* expected= */ false, &selected, NULL) || selected)
         FUZZ_CHECK(!positions_from_lines(memory, text, &list, NULL));
     arena_free(memory);
     return 0;
