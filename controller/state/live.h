@@ -8,6 +8,8 @@ bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
 void live_second_opinion(struct query *q, struct inventory *v);
 /* Adds those of the topics that exist, as `broker` describes them. */
 void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const topic_names *names);
+/* Drops those of the topics that some responding broker does not know. */
+void live_drop_unknown_topics(struct query *q, struct inventory *v, const topic_names *names);
 /* May this user not describe a topic of an arbitrary name? Then Kafka may omit topics without a word. */
 bool live_hides_topics(struct query *q);
 /* Fails the query unless it can show that no topic is missing. After `logs`. */

@@ -90,6 +90,37 @@ static void read_broker(struct query *q, struct inventory *v, struct broker_info
     q->failure = earlier;
 }
 
+/* Has every broker of the topic searched all its disks, and found no log of it? */
+static bool has_no_log(const struct inventory *v, const struct topic_info *t)
+{
+    WIRE_FOREACH (p, t->partitions) {
+        if (p->replicas.n == 0)
+            return false;
+        WIRE_FOREACH (r, p->replicas) {
+            const struct broker_info *b = inventory_broker(v, r->broker);
+            if (r->bytes != UNKNOWN || !b || b->no_logs.err != 0 || !b->has_logs)
+                return false;
+            WIRE_FOREACH (disk, b->disks)
+                if (disk->offline)
+                    return false;
+        }
+    }
+    return t->unknown.err == 0;
+}
+
+/* In ZooKeeper mode, a broker that has lost its session during a deletion lists the topic until it restarts. */
+static void drop_deleted_topics(struct query *q, struct inventory *v)
+{
+    topic_names names = {0};
+    WIRE_FOREACH (t, v->topics) {
+        bool in_zookeeper = !q->state->config.source.polled && lookup_topic_exists(q->tree, t->name);
+        if (!in_zookeeper && has_no_log(v, t))
+            *wire_add(q->memory, names) = t->name;
+    }
+    if (names.n > 0)
+        live_drop_unknown_topics(q, v, &names);
+}
+
 void live_logs(struct query *q, struct inventory *v)
 {
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
@@ -98,4 +129,6 @@ void live_logs(struct query *q, struct inventory *v)
         g_ptr_array_add(requests, query_send(q, b->id, request_logs(q, v)));
     for (guint k = 0; k < requests->len; k++)
         read_broker(q, v, &v->brokers.items[k], requests->pdata[k]);
+    if (v->whole && !mirror_exists(q->tree, DIALECT_KRAFT))
+        drop_deleted_topics(q, v);
 }

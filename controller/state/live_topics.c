@@ -199,6 +199,28 @@ bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
     return true;
 }
 
+void live_drop_unknown_topics(struct query *q, struct inventory *v, const topic_names *names)
+{
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    g_autoptr(GHashTable) unknown = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (b, v->brokers)
+        if (b->responds)
+            g_ptr_array_add(requests, query_send(q, b->id, request_topics(q, names)));
+    for (guint k = 0; k < requests->len; k++) {
+        const struct MetadataResponse *m = request_wait(requests->pdata[k]);
+        if (!m || m->Brokers.n <= 0)
+            continue;
+        WIRE_FOREACH (t, m->Topics)
+            if (t->Name && t->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION)
+                g_hash_table_add(unknown, (char *)t->Name);
+    }
+    int32_t kept = 0;
+    WIRE_FOREACH (t, v->topics)
+        if (!g_hash_table_contains(unknown, t->name))
+            v->topics.items[kept++] = *t;
+    v->topics.n = kept;
+}
+
 /* ---- hidden topics ---- */
 
 void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const topic_names *names)
