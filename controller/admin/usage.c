@@ -39,6 +39,8 @@ struct topic_usage *usage_add(struct usage *u, const char *topic)
 
 void usage_read(const struct admin *a, struct usage *u)
 {
+    if (a->executor->polled)
+        u->deadline_ms = a->executor->polled->deadline_ms;
     if (u->topics->len > 0 || u->find_hidden)
         a->usage.read(a->usage.ctx, u);
 }

@@ -28,6 +28,7 @@ struct usage {
     GArray *topics; /* struct topic_usage */
     enum usage_detail detail;
     bool find_hidden;
+    int64_t deadline_ms; /* usage_read() sets it; 0: none */
 
     bool hosted;   /* every topic counts as having messages */
     char *unknown; /* the first reason why something is unknown */

@@ -72,6 +72,8 @@ struct client_question {
     /* The caller has a deadline, so the timeout counts from client_ask(), as for a write. Other reads get
      * timeouts_response_ms(). */
     bool fixed_timeout;
+    /* A read fails at this time (CLOCK_MONOTONIC) at the latest, also behind the slow response to another. 0: none. */
+    int64_t cutoff_ms;
     /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
     bool sent;
     int err;             /* set by the client: as passed to answer() */

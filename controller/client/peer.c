@@ -221,6 +221,11 @@ static void send_question(struct peer *p, struct client_question *q)
     }
 }
 
+static bool is_cut_off(const struct client_question *q)
+{
+    return q->cutoff_ms != 0 && now_ms() >= q->cutoff_ms;
+}
+
 static bool is_late(const struct client_question *q)
 {
     return q->deadline_ms != 0 && now_ms() >= q->deadline_ms;
@@ -228,7 +233,7 @@ static bool is_late(const struct client_question *q)
 
 static bool can_send(const struct peer *p, const struct client_question *q)
 {
-    if (!q || p->phase != PHASE_OPEN || p->err != 0 || is_late(q) || now_ms() < p->throttled_ms)
+    if (!q || p->phase != PHASE_OPEN || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
         return false;
     /* A write is not queued behind a request that may hang: the broker could apply it long after its timeout. */
     return p->sent.length == 0 || !(q->writes || session_is_ending(p));
@@ -353,7 +358,11 @@ static bool time_out(const struct peer *p, struct client_question *q)
 {
     int64_t pause_ms = p->throttled_ms - now_ms();
     g_autofree char *why = NULL;
-    if (is_late(q)) {
+    if (is_cut_off(q)) {
+        why = g_strdup_printf(
+                "%s:%s: no response to %s came within the time of this write", p->host, p->port, q->request->name);
+        question_fail(q, ETIMEDOUT, why);
+    } else if (is_late(q)) {
         p->context->timed_out = true;
         why = g_strdup_printf("%s:%s: %s %s within %g s", p->host, p->port, q->request->name,
                 q->sent ? "got no response" : "could not be sent", q->limit_ms / 1000.0);
@@ -388,6 +397,8 @@ static void expire(struct peer *p)
 
 static int64_t earlier(int64_t due, const struct client_question *q)
 {
+    if (q && q->cutoff_ms != 0)
+        due = MIN(due, q->cutoff_ms);
     return q && q->deadline_ms != 0 ? MIN(due, q->deadline_ms) : due;
 }
 

@@ -185,6 +185,7 @@ bool broker_is_fenced(const struct query *q, int32_t broker)
 static void send_once(struct query *q, int32_t broker, Request *r)
 {
     const struct MetadataResponseBroker *listed = lookup_is_registered(q->tree, broker) ? NULL : find_listed(q, broker);
+    r->question.cutoff_ms = q->deadline_ms;
     if (!listed) {
         request_send_to(r, q->state->config.client, q->tree, broker);
         return;

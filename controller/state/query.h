@@ -14,7 +14,8 @@ struct query {
     struct state *state;
     struct mirror *tree;
     const struct state_question *question;
-    int variant; /* of the row */
+    int variant;         /* of the row */
+    int64_t deadline_ms; /* of the write that it serves; 0: none */
 
     /* What the path names: NULL or -1 if it does not. */
     const char *topic, *group;

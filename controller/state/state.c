@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/executor.h"
 #include "controller/state/inventory.h"
 #include "controller/state/table.h"
 #include "fs/tree/path.h"
@@ -253,6 +254,8 @@ void state_plan(struct state *s, const struct admin *a, const struct request *re
     struct query q;
     query_init(&q, s, &question);
     struct place at = find_place(&q);
+    if (a->executor->polled)
+        q.deadline_ms = a->executor->polled->deadline_ms;
     bool of_directory = request->type == REQ_MKDIR || request->type == REQ_RMDIR;
     if (!at.row || !at.row->operation || request->type == REQ_UNLINK || of_directory != (at.row->list != NULL))
         plan_refuse_with(ret, EPERM, NULL);

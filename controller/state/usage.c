@@ -160,6 +160,7 @@ void state_read_usage(void *state, struct usage *u)
     struct query q;
     struct inventory v;
     query_init(&q, state, &question);
+    q.deadline_ms = u->deadline_ms;
     u->hosted = !query_is_live(&q);
     bool described = !u->hosted && read_topics(&q, u, &v), wants_groups = u->detail == USAGE_ALL;
     if (described)

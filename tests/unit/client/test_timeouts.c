@@ -112,6 +112,21 @@ static void a_broker_that_ignores_a_request(void **state)
     }
 }
 
+static void a_read_ends_with_the_write_that_it_serves(void **state)
+{
+    struct broker b;
+    struct attempt a;
+    broker_start(&b, GOOD);
+    b.ignores = &MetadataRequest_message;
+    begin(&a, "", /* patient= */ true, "127.0.0.1", b.port);
+    a.q.cutoff_ms = now_ms + 5000;
+    while (b.ignored == 0 && !a.said)
+        step(&a);
+    gives_up_after(&a, 5000, "the time of this write");
+    end(&a);
+    broker_stop(&b);
+}
+
 static void a_connection_that_does_not_open(void **state)
 {
     static const struct {
@@ -176,6 +191,7 @@ static void a_slow_lookup_is_not_the_brokers_silence(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_slow_lookup_is_not_the_brokers_silence),
+            cmocka_unit_test(a_read_ends_with_the_write_that_it_serves),
             cmocka_unit_test(a_broker_that_ignores_a_request), cmocka_unit_test(a_connection_that_does_not_open)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
