@@ -10,6 +10,8 @@
  * a loaded coordinator. All brokers get all ids, so the requests need not wait for Metadata. With this proof, a broker
  * that does not respond has no groups.
  *
+ * This can still miss a group whose first commit came just before its coordinator changed.
+ *
  * A user who may not describe these ids gets a weaker check. The list is compared with one that was made just before,
  * and the groups that it has lost are probed by their own ids.
  */
