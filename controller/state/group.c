@@ -25,6 +25,20 @@ char *group_id_of(const char *name)
     return g_strcmp0(again, name) == 0 ? g_steal_pointer(&id) : NULL;
 }
 
+/* Kafka takes the absolute value of Java's String.hashCode(), and 0 for the one hash that has none. */
+int32_t group_offsets_partition(const char *id, int32_t partitions)
+{
+    g_autofree gunichar2 *units = g_utf8_to_utf16(id, -1, NULL, NULL, NULL);
+    if (!units)
+        return -1;
+    uint32_t hash = 0;
+    for (const gunichar2 *unit = units; *unit; unit++)
+        hash = 31 * hash + *unit;
+    if ((int32_t)hash == INT32_MIN)
+        return 0;
+    return abs((int32_t)hash) % partitions;
+}
+
 struct group *groups_add(struct arena *memory, group_list *groups, const char *id)
 {
     g_autofree char *name = group_file_name(id);

@@ -5,6 +5,9 @@
 
 enum group_type { GROUP_CLASSIC, GROUP_CONSUMER, GROUP_SHARE, GROUP_STREAMS, GROUP_UNKNOWN };
 
+/* Whether a coordinator shows every acknowledged change to a group (group_barrier.h). */
+enum group_view { VIEW_UNCHECKED, VIEW_CURRENT, VIEW_MAY_BE_STALE };
+
 struct group_partition {
     const char *topic;
     int32_t partition;
@@ -24,6 +27,7 @@ struct group {
     const char *name; /* of its directory */
     enum group_type type;
     int32_t coordinator;
+    enum group_view view;
     const char *state; /* NULL: not described */
     WIRE_ARRAY(struct group_member) members;
     WIRE_ARRAY(const char *) subscribed;
@@ -39,6 +43,8 @@ typedef WIRE_ARRAY(struct group) group_list;
 char *group_file_name(const char *id);
 /* The reverse. NULL: no id has this name, or it is shortened. */
 char *group_id_of(const char *name);
+/* The partition of __consumer_offsets that holds the group. -1: the id is not UTF-8. */
+int32_t group_offsets_partition(const char *id, int32_t partitions);
 
 struct group *groups_add(struct arena *memory, group_list *groups, const char *id);
 void groups_sort(const group_list *groups);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
+#include "controller/state/group_barrier.h"
 #include "controller/state/groups.h"
 #include "fs/base/text.h"
 
@@ -21,6 +22,9 @@ bool group_change_begin(struct group_change *c, struct plan *plan)
     else if (g->members.n > 0)
         plan_refuse(plan, EBUSY, "group %s has %d member%s: stop its consumers first. To see them: cat %s", g->name,
                 g->members.n, g->members.n == 1 ? "" : "s", members);
+    else if (g->view == VIEW_MAY_BE_STALE)
+        plan_warn(plan, "the old offsets of group %s may be out of date, also in .state/undo: " STALE_COORDINATOR,
+                g->name, g->coordinator);
     group_merge_assignments(q->memory, g);
     return plan->type == PLAN_TXN;
 }
@@ -45,7 +49,7 @@ const char *group_change_skips(const struct group_change *c)
 {
     const struct usage usage = {.hosted = !query_is_live(c->query)};
     int64_t sum = 0;
-    bool unknown = false, loses_place = false, at_least = false;
+    bool unknown = c->group->view == VIEW_MAY_BE_STALE, loses_place = false, at_least = false;
     WIRE_FOREACH (t, c->targets) {
         loses_place |= t->offset < 0;
         at_least |= t->offset < 0 && t->stalled;

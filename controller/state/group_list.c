@@ -131,9 +131,10 @@ void live_list_groups(struct query *q, group_list *groups)
     struct failure earlier = query_take_failure(q);
     list_once(q, &proof, groups);
     for (int tries = 1, pauses = 0; q->failure.err != 0 && tries < MAX_TRIES && !has_own_group(q, groups); tries++) {
-        if (!proof.needs_other_probes && pauses >= pauses_allowed(q->failure.err))
+        bool needs_pause = proof.retry == RETRY_AFTER_PAUSE;
+        if (proof.retry == RETRY_NEVER || (needs_pause && pauses >= pauses_allowed(q->failure.err)))
             break;
-        if (!proof.needs_other_probes)
+        if (needs_pause)
             query_pause(pauses++);
         query_take_failure(q);
         list_once(q, &proof, groups);

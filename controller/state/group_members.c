@@ -1,6 +1,7 @@
 /* The state and the members of groups. Each type of group has its own request. */
 #include <errno.h>
 #include <string.h>
+#include "controller/state/group_barrier.h"
 #include "controller/state/live.h"
 
 /* Before version 6, DescribeGroups calls an unknown group, and a live group of another type, Dead. */
@@ -175,6 +176,7 @@ static Request *make_request(struct query *q, const GPtrArray *batch)
 
 void live_describe_groups(struct query *q, group_list *groups, bool offsets)
 {
+    const barrier_list barriers = barriers_send(q, groups);
     if (offsets) /* first, so that the description shows that the group still existed then */
         live_fetch_offsets(q, groups);
     g_autoptr(GPtrArray) requests = live_send_batches(q, groups, make_request);
@@ -188,4 +190,5 @@ void live_describe_groups(struct query *q, group_list *groups, bool offsets)
         if (!group->state)
             query_fail(q, EPROTO, "broker %d did not describe group %s", group->coordinator, group->name);
     }
+    barriers_set_views(q, &barriers, groups);
 }

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <string.h>
 
-#define OFFSETS_TOPIC "__consumer_offsets"
 #define DESCRIBE_OPERATION (1U << 8) /* AclOperation.DESCRIBE */
 
 /* ---- probes ---- */
@@ -21,23 +20,32 @@ static group_ids make_probe_ids(struct query *q, int32_t partitions)
     return ids;
 }
 
-static Request *send_probe(struct query *q, const struct group_proof *p, int32_t broker)
+static group_ids all_probe_ids(struct query *q, const struct group_proof *p)
 {
-    if (p->probed.n + p->lost.n == 0)
+    group_ids ids = {0};
+    WIRE_FOREACH (id, p->probed)
+        *wire_add(q->memory, ids) = *id;
+    WIRE_FOREACH (id, p->lost)
+        *wire_add(q->memory, ids) = *id;
+    return ids;
+}
+
+static Request *send_probe(struct query *q, const group_ids *ids, int32_t broker)
+{
+    if (ids->n == 0)
         return NULL;
     Request *r = request_new(&DescribeGroupsRequest_message, 0);
     struct DescribeGroupsRequest *body = r->body;
-    WIRE_FOREACH (id, p->probed)
-        *wire_add(r->memory, body->Groups) = *id;
-    WIRE_FOREACH (id, p->lost)
+    WIRE_FOREACH (id, *ids)
         *wire_add(r->memory, body->Groups) = *id;
     return query_send(q, broker, r);
 }
 
 /* What the probes have shown, as sets of group ids. */
 struct probed {
-    GHashTable *covered; /* a broker was their loaded coordinator while it made its list */
-    GHashTable *denied;  /* they cannot be asked about */
+    GHashTable *covered;           /* a broker was their loaded and current coordinator while it made its list */
+    GHashTable *denied;            /* they cannot be asked about */
+    const struct barrier *stalled; /* a loaded coordinator has not passed it; NULL: there is none */
 };
 
 /* Returns the set of the ids that the broker coordinates. */
@@ -61,15 +69,19 @@ static GHashTable *read_probe(struct query *q, Request *probe, GHashTable *denie
     return loaded;
 }
 
-static void read_probes(struct query *q, const struct broker_listing *b, const struct probed *ret)
+static void read_probes(struct query *q, const struct broker_listing *b, struct probed *ret)
 {
     g_autoptr(GHashTable) before = read_probe(q, b->before, ret->denied), after = read_probe(q, b->after, ret->denied);
+    g_autoptr(GHashTable) passed = barrier_passed(&b->barrier);
     /* After a broken connection, the list may come from a broker that has just started again. */
-    if (b->before->question.connection != b->after->question.connection)
-        return;
-    WIRE_FOREACH (id, ((struct DescribeGroupsRequest *)b->before->body)->Groups)
-        if (g_hash_table_contains(before, *id) && g_hash_table_contains(after, *id))
+    bool same_connection = b->before->question.connection == b->after->question.connection;
+    WIRE_FOREACH (id, ((struct DescribeGroupsRequest *)b->before->body)->Groups) {
+        bool loaded = g_hash_table_contains(before, *id) && g_hash_table_contains(after, *id);
+        if (loaded && !g_hash_table_contains(passed, *id))
+            ret->stalled = &b->barrier;
+        else if (loaded && same_connection)
             g_hash_table_add(ret->covered, (char *)*id);
+    }
 }
 
 /* ---- the offsets topic ---- */
@@ -293,21 +305,25 @@ void group_proof_send(struct query *q, struct group_proof *p)
 {
     g_autoptr(GArray) ids = query_brokers(q);
     p->probed = make_probe_ids(q, p->expects_denial ? 1 : p->partitions);
-    p->needs_other_probes = false;
+    p->retry = RETRY_AFTER_PAUSE;
     memset(&p->brokers, 0, sizeof p->brokers);
     if (ids->len == 0) {
         query_fail(q, ETIMEDOUT, "no broker is running");
         return;
     }
+    const group_ids probes = all_probe_ids(q, p);
+    const struct barrier_bypass bypass = barrier_read_bypass(q);
+    p->has_bypass = bypass.was_read;
     for (guint k = 0; k < ids->len; k++) {
         int32_t broker = g_array_index(ids, int32_t, k);
         struct broker_listing *b = wire_add(q->memory, p->brokers);
         b->metadata = metadata_request();
         metadata_add_topic(b->metadata, q->tree, OFFSETS_TOPIC);
         query_send(q, broker, b->metadata);
-        b->before = send_probe(q, p, broker);
+        b->before = send_probe(q, &probes, broker);
+        b->barrier = barrier_send(q, &bypass, broker, &probes);
         b->list = query_send(q, broker, request_new(&ListGroupsRequest_message, 0));
-        b->after = send_probe(q, p, broker);
+        b->after = send_probe(q, &probes, broker);
     }
     ask_for_permissions(q, p);
     leave_out_unreachable(q, p);
@@ -317,13 +333,23 @@ static void check_coordinators(struct query *q, struct group_proof *p, int32_t p
 {
     g_autoptr(GHashTable) covered = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) denied = g_hash_table_new(g_str_hash, g_str_equal);
-    const struct probed probed = {covered, denied};
+    struct probed probed = {covered, denied, NULL};
     WIRE_FOREACH (b, p->brokers)
         if (b->before)
             read_probes(q, b, &probed);
     if (q->failure.err != 0)
         return;
     q->state->probes_denied = p->expects_denial = g_hash_table_size(denied) > 0;
+    if (probed.stalled) {
+        int err = barrier_errno(probed.stalled);
+        barrier_note_stall(q);
+        if (!p->has_bypass)
+            p->retry = RETRY_AT_ONCE;
+        else if (err == ETIMEDOUT)
+            p->retry = RETRY_NEVER;
+        query_fail(q, err, "groups may be missing: " STALE_COORDINATOR, probed.stalled->broker);
+        return;
+    }
     if (p->expects_denial && partitions > 0)
         check_listed_once(q, p, groups);
     if (p->expects_denial || partitions == UNKNOWN) {
@@ -332,9 +358,11 @@ static void check_coordinators(struct query *q, struct group_proof *p, int32_t p
     }
     /* A broker that is catching up can know fewer partitions than the tree. */
     p->partitions = MAX(p->partitions, partitions);
-    p->needs_other_probes = p->probed.n != p->partitions;
+    bool needs_other_probes = p->probed.n != p->partitions;
+    if (needs_other_probes)
+        p->retry = RETRY_AT_ONCE;
     for (int32_t k = 0; k < p->partitions; k++)
-        if (p->needs_other_probes || !g_hash_table_contains(covered, p->probed.items[k]))
+        if (needs_other_probes || !g_hash_table_contains(covered, p->probed.items[k]))
             query_fail(q, EBUSY,
                     "a partition of " OFFSETS_TOPIC " has no loaded coordinator, so its groups are unknown; try again");
 }
@@ -355,4 +383,7 @@ void group_proof_check(struct query *q, struct group_proof *p, const group_list 
     bool proved = q->failure.err == 0 && partitions > 0 && !p->expects_denial;
     if (p->unreachable.err != 0 && !proved)
         q->failure = p->unreachable;
+    if (proved)
+        WIRE_FOREACH (g, *groups)
+            g->view = VIEW_CURRENT;
 }

@@ -10,18 +10,24 @@
  * a loaded coordinator. All brokers get all ids, so the requests need not wait for Metadata. With this proof, a broker
  * that does not respond has no groups.
  *
- * This can still miss a group whose first commit came just before its coordinator changed.
+ * A coordinator that is loaded can still hide the latest commits, so a barrier (group_barrier.h) precedes the list.
  *
  * A user who may not describe these ids gets a weaker check. The list is compared with one that was made just before,
  * and the groups that it has lost are probed by their own ids.
  */
-#include "controller/state/inventory.h"
-
-typedef WIRE_ARRAY(const char *) group_ids;
+#include "controller/state/group_barrier.h"
 
 struct broker_listing {
     Request *metadata, *list;
     Request *before, *after; /* NULL: there was nothing to probe */
+    struct barrier barrier;
+};
+
+/* What can help after a try has failed. */
+enum proof_retry {
+    RETRY_AFTER_PAUSE,
+    RETRY_AT_ONCE, /* the next try sends other requests */
+    RETRY_NEVER,   /* the coordinator has already been waited for */
 };
 
 /* It lasts for all tries of one listing, in the query's memory. */
@@ -36,7 +42,8 @@ struct group_proof {
     WIRE_ARRAY(struct broker_listing) brokers;
     struct failure unreachable; /* of the first broker that is left out of `brokers` */
     Request *cluster;
-    bool needs_other_probes; /* it has failed for that reason alone, so the next try need not wait */
+    bool has_bypass; /* group_barrier.h */
+    enum proof_retry retry;
 };
 
 struct group_proof group_proof_begin(const struct query *q);

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/state/files.h"
+#include "controller/state/group_barrier.h"
 #include "controller/state/live.h"
 #include "fs/tree/path.h"
 
@@ -46,6 +47,17 @@ static const struct group *find_rebalancing(const group_list *groups)
     return NULL;
 }
 
+/* What is shown may be stale, which needs a warning. An answer of "none" or 0 is `reassuring`, and fails instead. */
+static void require_current(struct query *q, const struct group *g, bool reassuring)
+{
+    if (g->view != VIEW_MAY_BE_STALE)
+        return;
+    if (reassuring)
+        query_fail(q, EBUSY, "the present state of group %s is unknown: " STALE_COORDINATOR, g->name, g->coordinator);
+    else
+        query_log(q, 0, "this may be out of date: " STALE_COORDINATOR, g->coordinator);
+}
+
 /* The listing has its own tries. The second one here is for a group that has changed since, or is rebalancing. */
 bool read_all_groups(struct query *q, group_list *ret)
 {
@@ -55,6 +67,8 @@ bool read_all_groups(struct query *q, group_list *ret)
         if (q->failure.err != 0)
             return false;
         q->state->reader->describe_groups(q, ret, /* offsets= */ true);
+        WIRE_FOREACH (g, *ret)
+            require_current(q, g, /* reassuring= */ true);
         if (is_last || (q->failure.err != EBUSY && !find_rebalancing(ret)))
             return q->failure.err == 0;
         query_pause(0);
@@ -157,7 +171,8 @@ struct group *read_own_group(struct query *q, bool offsets)
         return NULL;
     if (!groups.items->is_new)
         q->state->reader->describe_groups(q, &groups, offsets);
-    if (q->failure.err == EBUSY || (q->failure.err == ETIMEDOUT && recalled)) {
+    bool stale = groups.items->view == VIEW_MAY_BE_STALE;
+    if (stale || q->failure.err == EBUSY || (q->failure.err == ETIMEDOUT && recalled)) {
         query_take_failure(q);
         if (select_group(q, &groups) && !groups.items->is_new)
             q->state->reader->describe_groups(q, &groups, offsets);
@@ -168,15 +183,19 @@ struct group *read_own_group(struct query *q, bool offsets)
 void read_group_state(struct query *q)
 {
     const struct group *g = read_own_group(q, false);
-    if (g)
-        append_field(q->text, g->state, "\n");
+    if (!g)
+        return;
+    require_current(q, g, g->members.n == 0);
+    append_field(q->text, g->state, "\n");
 }
 
 void read_group_members(struct query *q)
 {
     const struct group *g = read_own_group(q, false);
-    if (g)
-        group_append_members(g, q->text);
+    if (!g)
+        return;
+    require_current(q, g, g->members.n == 0);
+    group_append_members(g, q->text);
 }
 
 /* ---- its offsets ---- */
@@ -243,6 +262,7 @@ void read_group_offsets(struct query *q)
     if (!g)
         return;
     query_tolerate(q, "end offsets");
+    require_current(q, g, g->offsets.n == 0);
     group_append_offsets(g, q->text);
 }
 
@@ -266,5 +286,6 @@ void read_group_lag(struct query *q)
     if (sum == 0 && unread)
         query_fail(q, ENODATA, "group %s has committed no offset in %s-%d, which has messages, so its lag is unknown",
                 g->name, unread->topic, unread->partition);
+    require_current(q, g, sum == 0);
     append_number(q->text, sum, "\n");
 }

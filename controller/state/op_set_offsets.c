@@ -50,7 +50,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (!group_change_begin(c, plan) || !targets_resolve(c->write, &positions, c->group, &s->named, plan))
         return;
     WIRE_FOREACH (t, s->named) {
-        if (t->unchanged || writer_refuse_overlong(t->position->metadata, "the metadata", plan))
+        bool unchanged = t->unchanged && c->group->view != VIEW_MAY_BE_STALE;
+        if (unchanged || writer_refuse_overlong(t->position->metadata, "the metadata", plan))
             continue;
         *wire_add(c->query->memory, c->targets) = *t;
         cleared += t->committed_metadata && *t->committed_metadata && !t->position->metadata;

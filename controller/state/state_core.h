@@ -17,7 +17,8 @@ struct state {
     struct state_config config;
     const struct cluster_reader *reader; /* inventory.h; NULL: there are no brokers */
     atomic_bool ready;
-    atomic_bool probes_denied; /* at the last listing of groups */
+    atomic_bool probes_denied;               /* at the last listing of groups */
+    _Atomic int64_t barriers_stall_until_us; /* group_barrier.c */
     struct state_thread threads[STATE_THREADS];
 
     pthread_mutex_t lock;      /* protects the next seven */

@@ -63,7 +63,7 @@ rooms = {
         'throttle']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'topics']],
-    'evidence': [fake_cluster, ['group_lists', 'outcomes', 'settings', 'short_responses']],
+    'evidence': [fake_cluster, ['group_lists', 'outcomes', 'settings', 'short_responses', 'stale_coordinators']],
 }
 # functions that a test puts its own in front of
 wrapped = {

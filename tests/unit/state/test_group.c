@@ -87,11 +87,22 @@ static void file_names_are_valid_and_distinct(void **state)
     }
 }
 
+/* Kafka's client library computed these. The second id has the hash INT32_MIN, and the last two need UTF-16. */
+static void ids_hash_to_the_partitions_of_kafka(void **state)
+{
+    assert_int_equal(group_offsets_partition("billing", 50), 9);
+    assert_int_equal(group_offsets_partition("polygenelubricants", 50), 0);
+    assert_int_equal(group_offsets_partition("grüße", 50), 23);
+    assert_int_equal(group_offsets_partition("\U0001F600-app", 50), 49);
+    assert_int_equal(group_offsets_partition("\xff", 50), -1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(assignments_are_parsed_whole_or_not_at_all),
             cmocka_unit_test(file_names_are_valid_and_distinct),
+            cmocka_unit_test(ids_hash_to_the_partitions_of_kafka),
     };
     const char *seed = g_getenv("SEED");
     dice = g_rand_new_with_seed(seed ? (guint32)g_ascii_strtoull(seed, NULL, 10) : 1);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include "controller/admin/live_brokers.h"
 #include "controller/client/request.h"
+#include "controller/state/state_core.h"
 #include "tests/fixture/memory_tree.h"
 #include "tests/fixture/state_text.h"
 
@@ -40,6 +41,8 @@ static char *request_name(const struct client_question *q)
     const struct DescribeGroupsRequest *groups = q->request == &DescribeGroupsRequest_message ? q->body : NULL;
     if (groups && g_str_has_prefix(groups->Groups.items[0], "_kafkafs-probe-"))
         return g_strdup_printf("%d GroupProbe", q->port);
+    if (q->request == &OffsetFetchRequest_message && ((const struct OffsetFetchRequest *)q->body)->RequireStable)
+        return g_strdup_printf("%d Barrier", q->port);
     if (*topic)
         assert_true(!metadata->AllowAutoTopicCreation && q->min_version >= 4);
     if (metadata && metadata->Topics.n < 0)
@@ -77,11 +80,13 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
     fail_msg("unexpected request: %s", name);
 }
 
-/* The observer, to whom every topic is queued for deletion. */
+/* The observer, to whom every topic is queued for deletion, and t-0 lacks a replica if broker 2 is not registered. */
 static int show(void *ctx, const struct view_request *request, GString *out)
 {
     if (request->view == VIEW_DELETION)
         g_string_append(out, "queued\n");
+    if (request->view == VIEW_UNDER_REPLICATED && !mirror_exists(tree.mirror, "/brokers/ids/2"))
+        g_string_append(out, "t-0\n");
     return 0;
 }
 
@@ -127,6 +132,8 @@ static void run_line(const char *line)
         epoch++;
     } else if (strcmp(command, "down") == 0) {
         health.up = false;
+    } else if (strcmp(command, "followed") == 0) {
+        files->config.source.polled = false;
     } else if (strcmp(command, "requests") == 0) {
         if (words[1])
             assert_int_equal(requests, g_ascii_strtoll(words[1], NULL, 10));
