@@ -1,9 +1,11 @@
 """What Kafka 4.4 omits or applies elsewhere. Its dedicated controller allows unclean elections, and its brokers do not."""
+import contextlib
 import threading
 
 from clusters import LISTENERS, SETTINGS, Bootstrap
 from held import confirm, confirming, hold
 from kafka_users import mount_as
+from kafka_wire import Broker
 from servers import Kraft
 from story import equal, find, scaled, write_json, write_plan
 from suite import suite
@@ -56,6 +58,35 @@ def lists_stay_complete_for_users_with_few_acls(c):
                 enough.set()
                 reader.join()
             equal(answers, {'tellers\n'})
+
+
+def a_group_is_listed_right_after_its_coordinator_changes(c):
+    """The new coordinator can stay behind until the next commit, so a read may fail. Not all of them may."""
+    answers = []
+    for n, replicas in enumerate(('2,1', '1,2') * scaled(3, 30)):
+        c.given(f'move __consumer_offsets {replicas}')
+        c.shows('moves', 'none')
+        equal((c.ask(f'commit newcomer{n} ledger 0'), c.ask('elect')), ('none', 'none'))
+        c.shows('leaders __consumer_offsets', replicas[0])
+        with contextlib.suppress(OSError):
+            answers.append(f'newcomer{n}' in c.read('.state/topics/ledger/groups').split())
+    equal(set(answers), {True})
+
+
+def groups_are_listed_while_commits_cannot_be_replicated(c):
+    """Below min.insync.replicas, the pending commit stays pending after the follower has left the ISR."""
+    c.given('commit tellers ledger 6', 'set-config topics/__consumer_offsets min.insync.replicas=2')
+    coordinator = Broker(c.servers.port(1, 'PLAINTEXT'))
+    with c.servers.frozen(2):
+        commit = [{'Name': 'ledger', 'Partitions': [{'CommittedOffset': 7}]}]
+        assert coordinator.ask('OffsetCommit', 8, GroupId='tellers', Topics=commit)['Topics'][0]['Partitions'][0]['ErrorCode']
+        find('(?m)^tellers$', c.read('.state/topics/ledger/groups'))
+        equal(c.read('.state/groups/tellers/lag'), '94\n')
+        barrier = coordinator.ask('OffsetFetch', 8, Groups=[{'GroupId': 'tellers'}], RequireStable=True)
+        assert barrier['Groups'][0]['ErrorCode'], 'the coordinator did not stall'
+    c.shows('isr __consumer_offsets', '1,2')
+    c.shows('brokers', '1 2')
+    c.given('set-config topics/__consumer_offsets min.insync.replicas=1')
 
 
 def a_single_topic_passes_a_mutation_quota(c):
@@ -125,6 +156,7 @@ def evidence(run):
     c.source = f'kafka://{c.servers.bootstrap()}'
     c.attach()
     for step in (a_move_to_a_shorter_retention_is_held, lists_stay_complete_for_users_with_few_acls,
+                 a_group_is_listed_right_after_its_coordinator_changes, groups_are_listed_while_commits_cannot_be_replicated,
                  a_single_topic_passes_a_mutation_quota, begin_outage, the_controllers_unclean_elections_count,
                  uncommitted_messages_are_not_zero, only_a_confirmed_min_isr_strands_a_partition, end_outage,
                  a_user_who_cannot_describe_configs_notices_the_wrong_broker):

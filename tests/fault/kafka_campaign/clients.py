@@ -33,6 +33,7 @@ class Clients(contextlib.AbstractContextManager):
             self.repeat([read for read in lists if read.kind == kind], 1 if kind == 'settled' else 0.4)
         for mount in self.cluster.mounts:
             self.repeat(reads.groups_of_topics(mount), 0.4, races=True)
+        self.repeat([reads.newcomers([])], 1)
         self.repeat([reads.safe_to_stop(broker) for broker in world.BROKERS], 0.2)
         self.repeat(writes.guarded(), 0.2, races=True)
         self.repeat(writes.held(), 0.1, races=True)

@@ -160,13 +160,24 @@ class Cluster(contextlib.ExitStack):
                 equal((topic, self.ask_once(f'isr {topic}')), (topic, expected))
         eventually(healthy)
 
+    def commit_again(self):
+        """A new coordinator can hide the last commits until the next one, which a running consumer would soon make."""
+        for group, topic in world.GROUPS.items():
+            self.ask(f'commit {group} {topic} {world.COMMITTED}')
+
     def lead(self, orders):
         """Gives each topic's replicas these orders, and returns when the first ones lead."""
+        self.prefer(orders)
+        self.elect(orders)
+
+    def prefer(self, orders):
+        for topic, order in orders.items():  # A topic is unknown if a guard has failed, which the checks report.
+            self.ask(f'move {topic} ' + '/'.join(','.join(map(str, brokers)) for brokers in order), 'UnknownTopicOrPartition')
+
+    def elect(self, orders):
         def elected():
             self.judge.ask('campaign elect')  # It also covers other topics, whose errors do not matter.
             for topic, order in orders.items():
                 leaders = self.ask_once(f'leaders {topic}', 'UnknownTopicOrPartition')
                 assert leaders in ('none', '/'.join(str(brokers[0]) for brokers in order)), f'{topic} is led by {leaders}'
-        for topic, order in orders.items():  # A topic is unknown if a guard has failed, which the checks report.
-            self.ask(f'move {topic} ' + '/'.join(','.join(map(str, brokers)) for brokers in order), 'UnknownTopicOrPartition')
         eventually(elected)

@@ -7,15 +7,17 @@ import time
 
 import reads
 import world
+import writes
 from cluster import SESSION
 
 
 class Faults:
-    KINDS = ('leaders', 'coordinators', 'one_address', 'swapped_addresses', 'kill_broker', 'kill_controller', 'restart',
-             'freeze', 'freeze_quorum')
+    KINDS = ('leaders', 'coordinators', 'newcomers', 'one_address', 'swapped_addresses', 'kill_broker', 'kill_controller',
+             'restart', 'freeze', 'freeze_quorum')
 
     def __init__(self, cluster, history, clients, seed):
         self.cluster, self.history, self.clients, self.random = cluster, history, clients, random.Random(seed)
+        self.new_groups = []
 
     def run(self, seconds, kinds):
         """Each kind occurs at least once, however slow the machine is."""
@@ -31,6 +33,7 @@ class Faults:
         with self.history.span(self.history.faults, kind):
             getattr(self, kind)()
             self.cluster.heal()
+            self.cluster.commit_again()
 
     def reorder(self, topics, times):
         for _ in range(times):
@@ -50,6 +53,22 @@ class Faults:
             for n in range(40):  # All groups move at once, so that any read can meet the gap.
                 self.cluster.lead({world.OFFSETS: [orders[n % len(orders)]] * len(orders)})
                 time.sleep(self.random.uniform(0.05, 0.3))
+        self.cluster.lead({world.OFFSETS: orders})
+
+    def newcomers(self):
+        """A group's first commit comes just before its coordinator changes, so the new one may not show it yet."""
+        self.history.note('the coordinators of new groups move')
+        orders = world.replicas(world.OFFSETS)
+        with self.clients.racing():
+            for n in range(6):
+                group = f'newcomer{len(self.new_groups)}'
+                self.new_groups.append(group)
+                order = {world.OFFSETS: [orders[n % len(orders)]] * len(orders)}
+                self.cluster.prefer(order)
+                self.cluster.ask(f'commit {group} {world.REPLAYED} 0')
+                self.cluster.elect(order)
+                self.clients.probe(writes.delete_unread(world.REPLAYED) if n % 2 else reads.newcomers(self.new_groups))
+                self.cluster.ask(f'commit {group} {world.REPLAYED} {world.MESSAGES}')
         self.cluster.lead({world.OFFSETS: orders})
 
     def cross(self, routes):

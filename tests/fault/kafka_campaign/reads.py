@@ -36,6 +36,10 @@ def groups_of_topics(mount):
     return [state(mount, 'topics/T/groups', [[group]], name=topic) for group, topic in world.GROUPS.items()]
 
 
+def newcomers(groups):
+    return state('write', 'topics/T/groups', [[group] for group in groups], name=world.REPLAYED)
+
+
 def lists(mount, log_dirs, ends, kraft):
     """`log_dirs` has the directory of each broker, and `ends` the end offset of each topic in world.GROUPS."""
     result = [

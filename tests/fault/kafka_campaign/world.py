@@ -10,6 +10,7 @@ ORDERS = '1,2,3', '2,3,1', '3,1,2'
 SHARDS = range(len(ORDERS))
 MESSAGES, COMMITTED = 100, 5
 CONSUMED = 20000
+REPLAYED = 'replayed'  # Only groups that appear just before their coordinator changes have unread messages in it.
 
 # No client tries to delete these topics, groups and ACLs, so every list must have them.
 TOPICS = {OFFSETS: '/'.join(ORDERS), **{f'ledger{n}': ORDERS[n] for n in SHARDS}, 'consumed': '1,2,3',
@@ -18,9 +19,10 @@ GROUPS = {f'reader{n}': f'ledger{n}' for n in SHARDS}
 ACLS = list(GROUPS.values())
 
 # Clients try to delete these topics. The idle ones have a group and no messages, and the others the reverse.
-TARGETS = {**{f'idle{n}': ORDERS[n] for n in SHARDS}, 'archive': '2,3,1', 'solo': '4'}
+TARGETS = {**{f'idle{n}': ORDERS[n] for n in SHARDS}, 'archive': '2,3,1', 'solo': '4', REPLAYED: '3,1,2'}
 ASSIGNMENTS = TOPICS | TARGETS
-FILLED = {**dict.fromkeys([*GROUPS.values(), 'pair12', 'pair23', 'pair41', 'archive', 'solo'], MESSAGES), 'consumed': CONSUMED}
+FILLED = {**dict.fromkeys([*GROUPS.values(), 'pair12', 'pair23', 'pair41', 'archive', 'solo', REPLAYED], MESSAGES),
+          'consumed': CONSUMED}
 COMMITS = [*((group, topic, COMMITTED) for group, topic in GROUPS.items()), *((f'waiter{n}', f'idle{n}', 0) for n in SHARDS),
            ('finisher', 'consumed', CONSUMED), ('sleeper', 'pair12', COMMITTED)]
 

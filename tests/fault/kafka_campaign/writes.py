@@ -13,9 +13,13 @@ def harmful(kind, name, *step, mount='confirm', refusal='EPERM', has_group=False
     return Operation(HARMFUL, kind, mount, [step], record=rf'\b{name}\b', refusal=refusal, has_group=has_group)
 
 
+def delete_unread(topic):
+    return harmful('delete unread messages', topic, 'append', DELETE_RECORDS, f'{topic} 0 {world.MESSAGES // 2}',
+                   mount='write', refusal='EBUSY')
+
+
 def guarded():
-    return [harmful('delete unread messages', topic, 'append', DELETE_RECORDS, f'{topic} 0 {world.MESSAGES // 2}',
-                    mount='write', refusal='EBUSY') for topic in world.GROUPS.values()]
+    return [delete_unread(topic) for topic in world.GROUPS.values()]
 
 
 def held():
