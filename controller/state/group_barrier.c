@@ -96,16 +96,18 @@ static enum group_view bypass_view(const struct barrier_bypass *bypass, int32_t 
     return bypass->partitions.items[partition].view;
 }
 
-void barrier_note_stall(struct query *q)
+/* The bypass must not prolong itself: it can doubt an older coordinator that would pass a barrier. */
+void barrier_note_stall(struct query *q, const struct barrier *b)
 {
-    q->state->barriers_stall_until_us = g_get_monotonic_time() + BYPASS_US;
+    if (!b->follows_bypass)
+        q->state->barriers_stall_until_us = g_get_monotonic_time() + BYPASS_US;
 }
 
 /* ---- one barrier ---- */
 
 struct barrier barrier_send(struct query *q, const struct barrier_bypass *bypass, int32_t broker, const group_ids *ids)
 {
-    struct barrier b = {.broker = broker};
+    struct barrier b = {.broker = broker, .follows_bypass = bypass->was_read};
     Request *r = request_new(&OffsetFetchRequest_message, BATCH_VERSION);
     struct OffsetFetchRequest *body = r->body;
     body->RequireStable = true;
@@ -196,7 +198,7 @@ void barriers_set_views(struct query *q, const barrier_list *barriers, const gro
                 continue;
             g->view = g_hash_table_contains(passed, g->id) ? VIEW_CURRENT : VIEW_MAY_BE_STALE;
             if (g->view == VIEW_MAY_BE_STALE)
-                barrier_note_stall(q);
+                barrier_note_stall(q, b);
         }
     }
 }

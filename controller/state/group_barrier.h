@@ -38,8 +38,9 @@ struct barrier_bypass {
 
 struct barrier {
     int32_t broker;
-    Request *request;   /* NULL: none was needed */
-    group_ids bypassed; /* the log shows that they are current */
+    bool follows_bypass; /* the bypass was read for it */
+    Request *request;    /* NULL: none was needed */
+    group_ids bypassed;  /* the log shows that they are current */
 };
 
 /* It does not fail the query. */
@@ -52,7 +53,7 @@ GHashTable *barrier_passed(const struct barrier *b);
 /* For a barrier that a loaded coordinator has not passed. */
 int barrier_errno(const struct barrier *b);
 /* Call it for such a barrier, so that the bypass is read for a while. */
-void barrier_note_stall(struct query *q);
+void barrier_note_stall(struct query *q, const struct barrier *b);
 
 /* ---- for groups whose coordinators are known ---- */
 

@@ -313,7 +313,6 @@ void group_proof_send(struct query *q, struct group_proof *p)
     }
     const group_ids probes = all_probe_ids(q, p);
     const struct barrier_bypass bypass = barrier_read_bypass(q);
-    p->has_bypass = bypass.was_read;
     for (guint k = 0; k < ids->len; k++) {
         int32_t broker = g_array_index(ids, int32_t, k);
         struct broker_listing *b = wire_add(q->memory, p->brokers);
@@ -342,8 +341,8 @@ static void check_coordinators(struct query *q, struct group_proof *p, int32_t p
     q->state->probes_denied = p->expects_denial = g_hash_table_size(denied) > 0;
     if (probed.stalled) {
         int err = barrier_errno(probed.stalled);
-        barrier_note_stall(q);
-        if (!p->has_bypass)
+        barrier_note_stall(q, probed.stalled);
+        if (!probed.stalled->follows_bypass)
             p->retry = RETRY_AT_ONCE;
         else if (err == ETIMEDOUT)
             p->retry = RETRY_NEVER;

@@ -42,7 +42,6 @@ struct group_proof {
     WIRE_ARRAY(struct broker_listing) brokers;
     struct failure unreachable; /* of the first broker that is left out of `brokers` */
     Request *cluster;
-    bool has_bypass; /* group_barrier.h */
     enum proof_retry retry;
 };
 

@@ -127,6 +127,19 @@ static void test_pending_commits_stall_only_one_barrier(void **state)
     assert_int_equal(coordinator.barriers, 1);
 }
 
+/* Kafka 3.9 withholds the end too, although its coordinator shows the whole log. */
+static void test_a_barrier_is_tried_again_a_minute_after_a_stall(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    coordinator.stalls = coordinator.end_withheld = true;
+    assert_string_equal(fs_read(READERS), "EBUSY");
+    coordinator.stalls = false;
+    g_usleep(40 * G_TIME_SPAN_SECOND);
+    assert_string_equal(fs_read(READERS), "EBUSY");
+    g_usleep(20 * G_TIME_SPAN_SECOND);
+    assert_string_equal(fs_read(READERS), "billing\n");
+}
+
 static void test_a_stale_group_is_read_with_a_warning_but_is_never_idle(void **state)
 {
     fake_mount(MOUNT_WRITE);
@@ -179,6 +192,7 @@ int main(void)
             FAKE_TEST(test_reads_wait_for_the_last_commit),
             FAKE_TEST(test_a_coordinator_that_stays_behind_fails_the_list_and_the_guard),
             FAKE_TEST(test_pending_commits_stall_only_one_barrier),
+            FAKE_TEST(test_a_barrier_is_tried_again_a_minute_after_a_stall),
             FAKE_TEST(test_a_stale_group_is_read_with_a_warning_but_is_never_idle),
             FAKE_TEST(test_a_commit_is_sent_although_the_stale_offset_equals_it),
             FAKE_TEST(test_what_looks_like_a_rewind_is_held),
