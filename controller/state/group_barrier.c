@@ -37,7 +37,7 @@ static Request *request_epoch_starts(struct query *q, const struct topic_info *t
 static void read_epoch_starts(Request *r, const struct topic_info *t, const struct barrier_bypass *bypass)
 {
     const struct OffsetForLeaderEpochResponse *response = request_wait(r);
-    if (!response || response->Topics.n != 1)
+    if (!response || response->Topics.n != 1 || !bypass->partitions.items)
         return;
     WIRE_FOREACH (told, response->Topics.items->Partitions) {
         const struct partition_info *p = topic_partition_info(t, told->Partition);

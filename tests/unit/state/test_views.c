@@ -41,7 +41,8 @@ static char *request_name(const struct client_question *q)
     const struct DescribeGroupsRequest *groups = q->request == &DescribeGroupsRequest_message ? q->body : NULL;
     if (groups && g_str_has_prefix(groups->Groups.items[0], "_kafkafs-probe-"))
         return g_strdup_printf("%d GroupProbe", q->port);
-    if (q->request == &OffsetFetchRequest_message && ((const struct OffsetFetchRequest *)q->body)->RequireStable)
+    const struct OffsetFetchRequest *fetch = q->request == &OffsetFetchRequest_message ? q->body : NULL;
+    if (fetch && fetch->RequireStable)
         return g_strdup_printf("%d Barrier", q->port);
     if (*topic)
         assert_true(!metadata->AllowAutoTopicCreation && q->min_version >= 4);
