@@ -11,6 +11,7 @@
 #include "controller/config/value.h"
 #include "controller/kafka/znodes.h"
 #include "controller/namespace/config_text.h"
+#include "fs/base/text.h"
 #include "tests/fixture/config_write.h"
 #include "tests/fixture/dialects.h"
 #include "tests/fuzz/fuzz.h"
@@ -83,7 +84,17 @@ static void names(uint8_t which, const uint8_t *input, size_t size)
 
     quoted = sanitizer_sanitize((const char *)input, size);
     FUZZ_CHECK(sanitizer_desanitize(quoted, &meant, &len));
-    FUZZ_CHECK(len == size && (size == 0 || memcmp(meant, input, size) == 0));
+    size_t decoded = 0;
+    for (size_t i = 0; i < size; i++) {
+        char expected = (char)input[i];
+        if (i + 1 < size && text_at_nul((const char *)input + i)) { /* These two bytes stand for one NUL. */
+            expected = '\0';
+            i++;
+        }
+        FUZZ_CHECK(decoded < len && meant[decoded] == expected);
+        decoded++;
+    }
+    FUZZ_CHECK(decoded == len);
     one = sanitizer_canonical(text);
     if (one) {
         two = sanitizer_canonical(one);
