@@ -240,7 +240,10 @@ class Lost(LogDir):
         """The failure that is played may be the other log dir's, and with both the broker ends; one that says nothing about a
         disk may not do that."""
         where = self.cluster.path('.state/brokers/2/offline_log_dirs')
-        failed = self.cluster.broker_faults() + [os.readlink(os.path.join(where, x)) for x in os.listdir(where)]
+        try:
+            failed = self.cluster.broker_faults() + [os.readlink(os.path.join(where, x)) for x in os.listdir(where)]
+        except FileNotFoundError:  # The broker has ended since the listing, which the next look will show.
+            return []
         others = [x for x in failed if x != self.second]
         if others and self.kind in ('EMFILE', 'ENOMEM', 'EINTR'):
             raise lib.Stuck(f'failed, but not lost: {others}')
