@@ -256,13 +256,23 @@ static struct group *read_with_ends(struct query *q)
     return q->failure.err == 0 ? g : NULL;
 }
 
+static bool looks_caught_up(const struct group *g)
+{
+    WIRE_FOREACH (p, g->offsets) {
+        int64_t lag;
+        if (!group_partition_lag(p, &lag) || lag != 0)
+            return false;
+    }
+    return true;
+}
+
 void read_group_offsets(struct query *q)
 {
     const struct group *g = read_with_ends(q);
     if (!g)
         return;
     query_tolerate(q, "end offsets");
-    require_current(q, g, g->offsets.n == 0);
+    require_current(q, g, looks_caught_up(g));
     group_append_offsets(g, q->text);
 }
 

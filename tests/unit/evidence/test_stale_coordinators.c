@@ -148,6 +148,7 @@ static void test_a_stale_group_is_read_with_a_warning_but_is_never_idle(void **s
     assert_string_equal(fs_read(BILLING "/lag"), "EBUSY");
     assert_string_equal(fs_read(BILLING "/state"), "EBUSY");
     assert_string_equal(fs_read(BILLING "/members"), "EBUSY");
+    assert_string_equal(fs_read(BILLING "/offsets"), "EBUSY");
     coordinator.old_offset = 90;
     assert_string_equal(fs_read(BILLING "/lag"), "10\n");
     assert_string_equal(fs_read(BILLING "/offsets"), "orders 0 90 100 10\n");
