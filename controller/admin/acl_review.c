@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/admin/review.h"
 #include "controller/admin/settings.h"

@@ -6,7 +6,7 @@
  * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. Without `live` they do no I/O. With it they
  * wait for brokers.
  */
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/admin/topic_index.h"
 #include "controller/admin/usage.h"
 #include "controller/kafka/acl.h"

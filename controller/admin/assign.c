@@ -1,6 +1,6 @@
 /* Choosing the replicas of new partitions. */
 #include <errno.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/placement.h"
 #include "controller/admin/settings.h"
 #include "fs/base/explain.h"

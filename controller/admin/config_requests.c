@@ -1,7 +1,7 @@
 #include "controller/admin/config_requests.h"
 
 #include <string.h>
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/config/node_name.h"
 
 static void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)

@@ -1,6 +1,6 @@
 #pragma once
 /* The requests that change the keys of one entity below /config. */
-#include "controller/admin/credential.h"
+#include "controller/config/credential.h"
 #include "controller/client/messages.h"
 #include "controller/config/entity.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/configs.h"
 #include "controller/admin/effective.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/config/java_text.h"
 #include "fs/base/text.h"
 

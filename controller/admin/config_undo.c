@@ -1,7 +1,7 @@
 /* Undoing a configuration change key by key, so that other keys, secrets among them, are neither shown nor touched. */
 #include <string.h>
 #include "controller/admin/configs.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"

@@ -1,5 +1,5 @@
 /* A plan on its way to its reader. */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/plans.h"
 #include "controller/kafka/dialect.h"
 

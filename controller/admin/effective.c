@@ -2,7 +2,7 @@
 
 #include <string.h>
 #include "controller/admin/fallback.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/admin/unclean.h"
 #include "fs/tree/path.h"

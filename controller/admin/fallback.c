@@ -1,6 +1,6 @@
 #include "controller/admin/fallback.h"
 
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/config/java_text.h"
 

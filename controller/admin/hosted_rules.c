@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/config/java_text.h"
 #include "controller/config/requirements.h"
 #include "controller/kafka/dialect.h"

@@ -2,9 +2,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/admin/config_requests.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/client/messages.h"
 #include "controller/client/results.h"
 #include "controller/config/dynamic_broker.h"

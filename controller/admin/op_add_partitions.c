@@ -2,7 +2,7 @@
 #include "controller/admin/effective.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
 
 /* As Kafka does: the controller rewrites the topic's node during a move, and would lose new partitions. */

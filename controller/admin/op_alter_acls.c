@@ -5,7 +5,7 @@
 #include "controller/admin/acl_review.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "controller/config/node_name.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"

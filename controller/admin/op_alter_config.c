@@ -6,7 +6,7 @@
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/unclean.h"
 #include "controller/admin/writer.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/nearest.h"
 #include "controller/config/node_name.h"

@@ -4,7 +4,7 @@
 #include "controller/admin/settings.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "controller/config/value.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -3,7 +3,7 @@
 #include "controller/admin/settings.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
 
 enum { PROBE_MS = 4000 };

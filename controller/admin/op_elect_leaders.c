@@ -2,7 +2,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {

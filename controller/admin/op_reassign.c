@@ -5,7 +5,7 @@
 #include "controller/admin/settings.h"
 #include "controller/admin/throttle.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -1,6 +1,6 @@
 /* Setting the throttle of this mount's moves. */
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/throttle.h"

@@ -1,6 +1,6 @@
 #pragma once
 /* Where the replicas are, in a form that a plan can rearrange. Brokers are named by their index in `brokers`. Pure. */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/plans.h"
 
 #define NOBODY UINT32_MAX

@@ -1,6 +1,6 @@
 #include "controller/admin/reread.h"
 
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
 #include "controller/client/messages.h"
 #include "controller/config/dynamic_broker.h"

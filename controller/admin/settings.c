@@ -3,7 +3,7 @@
 #include <errno.h>
 #include "controller/admin/executor.h"
 #include "controller/admin/live_brokers.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
 
 static int describe(const struct admin *a, int32_t broker, const char *key, char **ret, char **ret_why)

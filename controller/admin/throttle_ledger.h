@@ -6,7 +6,7 @@
  * A value counts as ours from the moment when its edit is made, and until a reading lacks it. So an edit may fail, or
  * have an unknown outcome, and nothing is forgotten.
  */
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/kafka/requests.h"
 
 enum { THROTTLE_SIDES = 2 }; /* leader and follower */

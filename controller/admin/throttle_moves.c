@@ -1,6 +1,6 @@
 #include "controller/admin/throttle_moves.h"
 
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 struct own_move {
     char *topic;

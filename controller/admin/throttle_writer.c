@@ -1,9 +1,9 @@
 /* Makes the edits of the throttle's ledger, as znodes or as IncrementalAlterConfigs. */
 #include <string.h>
-#include "controller/admin/notifications.h"
+#include "controller/config/notifications.h"
 #include "controller/admin/throttle_core.h"
 #include "controller/admin/writer.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -1,7 +1,7 @@
 #include "controller/admin/undo.h"
 
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
 #include "fs/base/text.h"
 

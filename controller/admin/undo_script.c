@@ -2,7 +2,7 @@
 
 #include <pthread.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/dialect.h"
 

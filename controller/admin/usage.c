@@ -2,7 +2,7 @@
 
 #include <inttypes.h>
 #include "controller/admin/executor.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 static void clear_topic(void *item)
 {

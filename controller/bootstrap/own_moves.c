@@ -1,6 +1,6 @@
 #include "controller/bootstrap/own_moves.h"
 
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 /* How long the controller may take to end a move whose target is in sync. */
 enum { GRACE_MS = 10000 };

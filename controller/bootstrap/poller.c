@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <string.h>
 #include "controller/admin/executor.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/bootstrap/own_moves.h"
 #include "controller/client/request.h"
 #include "controller/bootstrap/schedule.h"

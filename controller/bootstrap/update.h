@@ -3,7 +3,7 @@
  * The differences between responses and the mirror, which holds the only copy of the cluster's state. They are
  * collected, then published as one commit. One thread.
  */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 struct update {
     struct mirror *mirror;

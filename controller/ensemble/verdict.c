@@ -1,6 +1,6 @@
 #include "controller/ensemble/verdict.h"
 
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 static uint32_t count_registered(struct mirror *m, const struct broker_ids *ids)
 {

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/namespace/values.h"
 #include "fs/base/encoding.h"
 #include "fs/base/explain.h"

@@ -1,8 +1,8 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
-#include "controller/admin/notifications.h"
+#include "controller/kafka/lookup.h"
+#include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/throttle.h"

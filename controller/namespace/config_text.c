@@ -2,8 +2,8 @@
 #include <cjson/cJSON.h>
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/config_edit.h"
-#include "controller/admin/lookup.h"
+#include "controller/config/config_edit.h"
+#include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/password_text.h"

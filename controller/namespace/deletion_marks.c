@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <stdint.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "fs/tree/path.h"
 
 #define DELETE_TOPICS "/admin/delete_topics"

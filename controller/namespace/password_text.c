@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "fs/base/explain.h"
 
 #define BLANKS " \t"

@@ -18,6 +18,6 @@ int password_refuse(char **ret_why);
 
 /* `value` has its brackets. The outputs may be NULL. */
 int password_parse(const char *value, char **ret_password, int32_t *ret_iterations, char **ret_why);
-/* Replaces the passwords among the edits (admin/config_edit.h) of a user with credentials. `cut`: the text had no final
- * newline. */
+/* Replaces the passwords among the edits (config/config_edit.h) of a user with credentials. `cut`: the text had no
+ * final newline. */
 int password_derive(GArray *edits, bool cut, char **ret_why);

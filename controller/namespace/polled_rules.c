@@ -1,7 +1,7 @@
 #include "controller/namespace/polled_rules.h"
 
 #include <errno.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/schema.h"

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/executor.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/state.h"
 

@@ -1,8 +1,8 @@
 #include "controller/namespace/topic_actions.h"
 #include <errno.h>
 #include <inttypes.h>
-#include "controller/admin/document.h"
-#include "controller/admin/lookup.h"
+#include "controller/config/document.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/runner.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/values.h"

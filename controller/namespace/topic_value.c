@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include "controller/admin/document.h"
+#include "controller/config/document.h"
 #include "controller/kafka/json.h"
 #include "controller/namespace/values.h"
 #include "fs/tree/path.h"

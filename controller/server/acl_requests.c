@@ -2,7 +2,7 @@
  * what it would decide is nobody's matter here. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/config/node_name.h"
 #include "controller/server/apis.h"
 #include "controller/server/operation.h"

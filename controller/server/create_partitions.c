@@ -1,7 +1,7 @@
 /* CreatePartitions (ZkAdminManager.createPartitions): a longer assignment in the topic's node. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"

@@ -2,7 +2,7 @@
  * configuration in the same transaction. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
 #include "controller/server/operation.h"
 #include "controller/server/new_topic.h"

@@ -2,7 +2,7 @@
  * broker has forgotten the topics, which may be long before their logs are gone. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"

@@ -1,7 +1,7 @@
 #include "controller/server/operation.h"
 
 #include <errno.h>
-#include "controller/admin/notifications.h"
+#include "controller/config/notifications.h"
 
 #define MAX_ROUNDS 100
 

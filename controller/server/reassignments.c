@@ -3,7 +3,7 @@
  * nodes say, and what is still only asked for. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/server/apis.h"
 #include "controller/server/operation.h"
 #include "fs/tree/path.h"

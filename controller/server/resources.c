@@ -1,5 +1,5 @@
 #include "controller/server/resources.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 bool resource_type_is_known(int8_t type)
 {

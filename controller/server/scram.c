@@ -1,7 +1,7 @@
 /* DescribeUserScramCredentials and AlterUserScramCredentials (ZkAdminManager): keys of config/users/<user>. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/credential.h"
+#include "controller/config/credential.h"
 #include "controller/kafka/znodes.h"
 #include "controller/server/apis.h"
 #include "controller/server/entities.h"

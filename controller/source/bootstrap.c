@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/bootstrap/request_executor.h"
 #include "controller/bootstrap/schedule.h"
 #include "controller/client/client.h"

@@ -4,7 +4,7 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/client/client.h"
 #include "controller/namespace/schema.h"
 #include "controller/ensemble/zookeeper_executor.h"

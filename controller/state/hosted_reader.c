@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/broker/broker.h"
 #include "controller/kafka/full_logs.h"
 #include "controller/state/hosted_groups.h"

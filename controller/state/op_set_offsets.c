@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 #include "controller/state/files.h"
 #include "controller/state/group_change.h"
 #include "controller/state/groups.h"

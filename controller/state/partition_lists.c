@@ -1,6 +1,6 @@
 /* `partitions/LIST`. People restart the next broker when one is empty, so it is empty only if that is known now. */
 #include <errno.h>
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/state/files.h"
 #include "controller/state/live.h"
 

@@ -1,7 +1,7 @@
 #include "controller/state/positions.h"
 
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/kafka/json.h"
 #include "controller/state/group.h"
 #include "fs/base/text.h"

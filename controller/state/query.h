@@ -1,6 +1,6 @@
 #pragma once
 /* One question about `.state` while it is being answered. Its functions may block. */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/client/messages.h"
 #include "controller/state/state_core.h"
 #include "fs/tree/state_content.h"

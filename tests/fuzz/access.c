@@ -1,7 +1,7 @@
 /* What is appended to an ACL file, and a password line. Each input is read as both. */
 #include <string.h>
-#include "controller/admin/credential.h"
-#include "controller/admin/lookup.h"
+#include "controller/config/credential.h"
+#include "controller/kafka/lookup.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/password_text.h"
 #include "tests/fixture/dialects.h"

@@ -1,7 +1,7 @@
 #pragma once
 /* A small cluster as plain numbers, its tree, and what a plan does to it. */
 #include <string.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/plans.h"
 
 enum { MAX_BROKERS = 12, MAX_PARTITIONS = 400 };

@@ -7,7 +7,7 @@
 
 #include <string.h>
 #include "controller/admin/held_writes.h"
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "tests/fixture/seed.h"
 
 enum { LIFETIME_MS = 15 * 60 * 1000 };

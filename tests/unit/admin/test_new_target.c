@@ -1,5 +1,5 @@
 /* A new target for a running move on KRaft: the release and the ISR decide whether a cancellation is sent first. */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "tests/unit/admin/scripted_broker.h"
 
 #define CREATE_TOPICS_FROM(version) "{'ApiKeys':[{'ApiKey':19,'MinVersion':" version ",'MaxVersion':7}]}"

@@ -1,5 +1,5 @@
 /* The real operations on a polled cluster. Each request fails in each way; the outcome, record and undo are checked. */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "tests/unit/admin/scripted_broker.h"
 
 /* JSON has ' for " in this file. */

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include <cmocka.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/throttle_ledger.h"
 #include "controller/admin/throttle_rate.h"
 #include "tests/fixture/seed.h"

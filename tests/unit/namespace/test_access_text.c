@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/password_text.h"
 #include "tests/fixture/config_write.h"

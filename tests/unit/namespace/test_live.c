@@ -1,5 +1,5 @@
 /* Writes under the rules of a live cluster, with scripted brokers. Each guard has a control without it. */
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 #include "controller/admin/undo_script.h"
 #include "tests/unit/namespace/actions_fixture.h"
 

@@ -1,4 +1,4 @@
-#include "controller/admin/znodes.h"
+#include "controller/kafka/znode_edits.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 #pragma once
 /* Changes to the keys of one entity below /config: their validation and their result. Pure. */
-#include "controller/admin/credential.h"
+#include "controller/config/credential.h"
 #include "controller/config/entity.h"
 #include "fs/tree/bytes.h"
 #include "fs/tree/zstat.h"

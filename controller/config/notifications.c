@@ -1,6 +1,6 @@
-#include "controller/admin/notifications.h"
+#include "controller/config/notifications.h"
 #include <string.h>
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 #include "controller/kafka/json.h"
 #include "fs/tree/path.h"
 

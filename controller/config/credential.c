@@ -1,4 +1,4 @@
-#include "controller/admin/credential.h"
+#include "controller/config/credential.h"
 
 #include <glib.h>
 #include <openssl/evp.h>

@@ -1,4 +1,4 @@
-#include "controller/admin/document.h"
+#include "controller/config/document.h"
 
 /* json_parse() keeps the text of a number that a double cannot hold. Recursion is bounded by its depth limit. */
 static void keep_digits(cJSON *item)

@@ -1,4 +1,4 @@
-#include "controller/admin/lookup.h"
+#include "controller/kafka/lookup.h"
 
 #include <string.h>
 #include "fs/base/text.h"

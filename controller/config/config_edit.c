@@ -1,9 +1,9 @@
-#include "controller/admin/config_edit.h"
+#include "controller/config/config_edit.h"
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/document.h"
-#include "controller/admin/lookup.h"
+#include "controller/config/document.h"
+#include "controller/kafka/lookup.h"
 #include "controller/config/requirements.h"
 #include "controller/config/node_name.h"
 #include "fs/base/explain.h"

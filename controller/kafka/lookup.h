@@ -1,5 +1,5 @@
 #pragma once
-/* What admin operations read from the tree. Pure. */
+/* What operations, plans and readers look up in the tree. Pure. */
 #include "controller/kafka/znodes.h"
 #include "fs/tree/mirror.h"
 
