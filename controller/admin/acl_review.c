@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 #include "controller/admin/settings.h"
 #include "controller/config/node_name.h"
 

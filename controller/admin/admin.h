@@ -73,10 +73,6 @@ void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitio
 
 /* ---- assign.c ---- */
 
-/* As struct placement_broker: all registered brokers. */
-GArray *admin_registered_brokers(struct mirror *m);
-/* Those that are not cordoned, or all if fewer than `needed` remain: a cluster of znodes accepts replicas on any. */
-GArray *admin_placement_brokers(struct mirror *m, int64_t needed);
 /* default.replication.factor. 0, or an errno with a reason: EAGAIN if a broker may tell it later. */
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why);
 /* Adds partitions to `topic` until it has `n`, placed as Kafka places them. The reason is in Kafka's words. */

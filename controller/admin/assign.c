@@ -1,43 +1,13 @@
 /* Choosing the replicas of new partitions. */
 #include <errno.h>
 #include "controller/kafka/lookup.h"
-#include "controller/admin/placement.h"
+#include "controller/plans/placement.h"
 #include "controller/admin/settings.h"
+#include "controller/plans/usable_brokers.h"
 #include "fs/base/explain.h"
 
 /* More do not fit in a znode, at 8 bytes each: `"0":[1],` */
 #define MAX_PARTITIONS 125000
-
-static void clear_broker(void *item)
-{
-    g_free((char *)((struct placement_broker *)item)->rack);
-}
-
-GArray *admin_registered_brokers(struct mirror *m)
-{
-    GArray *brokers = g_array_new(FALSE, FALSE, sizeof(struct placement_broker));
-    g_autoptr(GArray) ids = lookup_brokers(m);
-    g_array_set_clear_func(brokers, clear_broker);
-    for (guint i = 0; i < ids->len; i++) {
-        struct placement_broker b = {.id = g_array_index(ids, int32_t, i)};
-        struct broker_registration *registration = lookup_registration(m, b.id);
-        if (!registration)
-            continue;
-        b.rack = g_steal_pointer(&registration->rack);
-        g_array_append_val(brokers, b);
-        broker_registration_free(registration);
-    }
-    return brokers;
-}
-
-GArray *admin_placement_brokers(struct mirror *m, int64_t needed)
-{
-    g_autoptr(GArray) brokers = admin_registered_brokers(m);
-    for (guint i = brokers->len; i-- > 0;)
-        if (lookup_is_cordoned(m, g_array_index(brokers, struct placement_broker, i).id))
-            g_array_remove_index(brokers, i);
-    return brokers->len >= needed ? g_steal_pointer(&brokers) : admin_registered_brokers(m);
-}
 
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why)
 {
@@ -59,7 +29,7 @@ int admin_default_replication_factor(const struct admin *a, int64_t *ret, char *
 enum kafka_error admin_assign_replicas(
         const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why)
 {
-    g_autoptr(GArray) brokers = admin_placement_brokers(a->mirror, factor);
+    g_autoptr(GArray) brokers = usable_brokers(a->mirror, factor);
     if (n <= 0)
         return explain(KERR_INVALID_PARTITIONS, ret_why, "Number of partitions must be larger than 0.");
     if (n > MAX_PARTITIONS)

@@ -1,13 +1,13 @@
 # typed admin operations, shared by the mount and the server
-admin_deps = [client_dep, config_dep, kafka_dep]
+admin_deps = [plans_dep, client_dep, config_dep, kafka_dep]
 libadmin = static_library('kafka_admin', files(
-    'acl_advice.c', 'acl_review.c', 'assign.c', 'balance.c', 'config_requests.c', 'config_review.c', 'config_undo.c',
-    'confirm.c', 'draft.c', 'drain.c', 'effective.c', 'fallback.c', 'held_writes.c', 'hosted_rules.c', 'leveling.c',
+    'acl_advice.c', 'acl_review.c', 'assign.c', 'config_requests.c', 'config_review.c', 'config_undo.c',
+    'confirm/confirm.c', 'confirm/held_writes.c', 'confirm/review.c', 'effective.c', 'fallback.c', 'hosted_rules.c',
     'live_brokers.c', 'min_isr.c', 'moves.c', 'op_add_partitions.c', 'op_alter_acls.c', 'op_alter_config.c',
     'op_create_topic.c', 'op_create_topics.c', 'op_delete_topics.c', 'op_elect_leaders.c', 'op_reassign.c',
-    'op_set_throttle.c', 'placement.c', 'preferred_leaders.c', 'protected_keys.c', 'reassign_defaults.c',
-    'reassign_guards.c', 'reassign_requests.c', 'record.c', 'replica_map.c', 'replication_factor.c', 'reread.c',
-    'review.c', 'runner.c', 'settings.c', 'throttle.c', 'throttle_ledger.c', 'throttle_moves.c', 'throttle_rate.c',
-    'throttle_writer.c', 'topic_index.c', 'unclean.c', 'undo.c', 'undo_script.c', 'usage.c', 'writer.c'),
+    'op_set_throttle.c', 'protected_keys.c', 'reassign_defaults.c', 'reassign_guards.c', 'reassign_requests.c',
+    'record.c', 'reread.c', 'runner.c', 'settings.c', 'throttle.c', 'throttle_ledger.c', 'throttle_moves.c',
+    'throttle_rate.c', 'throttle_writer.c', 'topic_index.c', 'unclean.c', 'undo.c', 'undo_script.c', 'usage.c',
+    'writer.c'),
     include_directories: root, dependencies: admin_deps)
 admin_dep = declare_dependency(link_with: libadmin, dependencies: admin_deps)

@@ -1,6 +1,6 @@
 #pragma once
 /* What topics hold and who reads them, for the review of a write. The files of `.state` have the same source. */
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 
 struct admin;
 

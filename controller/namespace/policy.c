@@ -3,8 +3,8 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/random.h>
-#include "controller/admin/confirm.h"
-#include "controller/admin/held_writes.h"
+#include "controller/admin/confirm/confirm.h"
+#include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/throttle.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"

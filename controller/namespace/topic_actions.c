@@ -6,6 +6,7 @@
 #include "controller/admin/runner.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/values.h"
+#include "controller/plans/usable_brokers.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
@@ -149,7 +150,7 @@ static int place_partition(const struct actions *a, const char *topic, const str
                 "%s. To name the replicas yourself: echo '{\"version\":1,\"partitions\":{\"0\":[BROKERS]}}' > "
                 "brokers/topics/%s/.data",
                 why, topic);
-    g_autoptr(GArray) brokers = admin_placement_brokers(a->admin.mirror, zero ? MAX(zero->replicas->n, 1) : factor);
+    g_autoptr(GArray) brokers = usable_brokers(a->admin.mirror, zero ? MAX(zero->replicas->n, 1) : factor);
     return topic_value_place(
             &a->admin, old, factor, (struct placement_broker *)brokers->data, brokers->len, ret, ret_why);
 }

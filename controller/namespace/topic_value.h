@@ -6,7 +6,7 @@
  */
 #include <cjson/cJSON.h>
 #include "controller/kafka/znodes.h"
-#include "controller/admin/placement.h"
+#include "controller/plans/placement.h"
 #include "controller/admin/admin.h"
 
 /* A first assignment. `doc` has passed check_topic() and belongs to the caller, `text` is what it was parsed from. An

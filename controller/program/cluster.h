@@ -1,7 +1,7 @@
 #pragma once
 /* A whole cluster in this process: controller thread, engine and namespace policy, made from a cluster directory or a
  * list of broker files. main.c wires it between store and mount. */
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 #include "controller/kafka/ports.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"

@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 
 enum command { COMMAND_MOUNT, COMMAND_HELP, COMMAND_VERSION, COMMAND_CHECK, COMMAND_DUMP, COMMAND_LOAD, COMMAND_CLONE };
 

@@ -1,5 +1,5 @@
-/* `held` and `confirm`, for reading. admin/confirm.c plans what is done to them. */
-#include "controller/admin/held_writes.h"
+/* `held` and `confirm`, for reading. admin/confirm/confirm.c plans what is done to them. */
+#include "controller/admin/confirm/held_writes.h"
 #include "controller/state/files.h"
 
 void read_held(struct query *q)

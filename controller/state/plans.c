@@ -1,7 +1,7 @@
 /* `plans`. */
 #include <errno.h>
 #include "controller/admin/executor.h"
-#include "controller/admin/plans.h"
+#include "controller/plans/plans.h"
 #include "controller/state/files.h"
 #include "fs/tree/path.h"
 

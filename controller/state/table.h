@@ -32,7 +32,7 @@ struct state_row {
     /* The admin operation that a write means, or the mkdir and rmdir of a thing's directory (state_write.h). */
     state_operation *operation;
     query_function *write; /* instead, for a switch of a hosted broker */
-    bool planned;          /* instead: admin/confirm.c plans it */
+    bool planned;          /* instead: admin/confirm/confirm.c plans it */
 };
 
 extern const struct state_row state_rows[];

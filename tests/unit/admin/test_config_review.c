@@ -1,6 +1,6 @@
 /* What -o confirm says of a config write, with brokers and a usage port that answer from a table. */
-#include "controller/admin/confirm.h"
-#include "controller/admin/held_writes.h"
+#include "controller/admin/confirm/confirm.h"
+#include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/namespace/schema.h"

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/admin/held_writes.h"
+#include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
 #include "tests/fixture/seed.h"
 

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 
 /* `claims`: words such as `a` for a whole entity, and `a.x` for a key. */
 static void claim_all(struct review *r, const char *claims)

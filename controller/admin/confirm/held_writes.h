@@ -1,6 +1,6 @@
 #pragma once
 /* The writes that wait for a confirmation, oldest first. Thread-safe; the clock and the randomness are passed in. */
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 #include "fs/tree/policy.h"
 
 enum { HELD_ID_LEN = 6, HELD_MINUTES = 15, MAX_HELD = 4096, MAX_HELD_BYTES = 64 << 20 };

@@ -1,5 +1,5 @@
 /* The plan that evens out replicas and preferred leaders. */
-#include "controller/admin/leveling.h"
+#include "controller/plans/leveling.h"
 
 static int leave_stopped_brokers(struct replica_map *map)
 {

@@ -5,7 +5,7 @@
  * left, no arrangement is more even. A replica never moves to a rack that would then have more of its partition than
  * its own had. Pure.
  */
-#include "controller/admin/replica_map.h"
+#include "controller/plans/replica_map.h"
 
 enum unit {
     UNIT_REPLICA,

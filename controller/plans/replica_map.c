@@ -1,9 +1,10 @@
-#include "controller/admin/replica_map.h"
+#include "controller/plans/replica_map.h"
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/admin.h"
-#include "controller/admin/placement.h"
+#include "controller/kafka/dialect.h"
+#include "controller/plans/placement.h"
+#include "controller/plans/usable_brokers.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 
@@ -30,7 +31,7 @@ static uint32_t add_broker(struct replica_map *map, int32_t id)
 static void read_brokers(struct replica_map *map)
 {
     const struct draft *d = map->draft;
-    g_autoptr(GArray) ids = lookup_brokers(d->tree), readable = admin_registered_brokers(d->tree);
+    g_autoptr(GArray) ids = lookup_brokers(d->tree), readable = registered_brokers(d->tree);
     g_autoptr(GHashTable) racks = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < ids->len; i++)
         add_broker(map, g_array_index(ids, int32_t, i));

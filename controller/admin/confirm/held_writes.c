@@ -1,4 +1,4 @@
-#include "controller/admin/held_writes.h"
+#include "controller/admin/confirm/held_writes.h"
 
 #include <pthread.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The plan for an election of preferred leaders. */
 #include <errno.h>
-#include "controller/admin/replica_map.h"
+#include "controller/plans/replica_map.h"
 #include "fs/base/explain.h"
 
 int election_plan(struct draft *d)

@@ -1,4 +1,4 @@
-#include "controller/admin/leveling.h"
+#include "controller/plans/leveling.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
-#include "controller/admin/confirm.h"
+#include "controller/admin/confirm/confirm.h"
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/held_writes.h"
+#include "controller/admin/confirm/held_writes.h"
 #include "fs/base/encoding.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

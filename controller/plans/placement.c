@@ -1,4 +1,4 @@
-#include "controller/admin/placement.h"
+#include "controller/plans/placement.h"
 #include <glib.h>
 #include <string.h>
 #include "controller/kafka/requests.h"

@@ -1,7 +1,7 @@
 #pragma once
 /* Where the replicas are, in a form that a plan can rearrange. Brokers are named by their index in `brokers`. Pure. */
 #include "controller/kafka/lookup.h"
-#include "controller/admin/plans.h"
+#include "controller/plans/plans.h"
 
 #define NOBODY UINT32_MAX
 

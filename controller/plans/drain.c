@@ -1,5 +1,5 @@
 /* The plan that moves all replicas of one broker to the other live brokers. */
-#include "controller/admin/replica_map.h"
+#include "controller/plans/replica_map.h"
 
 GArray *drain_brokers(struct mirror *m)
 {

@@ -1,6 +1,6 @@
 /* A plan on its way to its reader. */
 #include "controller/kafka/lookup.h"
-#include "controller/admin/plans.h"
+#include "controller/plans/plans.h"
 #include "controller/kafka/dialect.h"
 
 /* The controller's MAX_RECORDS_PER_USER_OP. */

@@ -1,7 +1,7 @@
 /* The plan that gives a topic another replication factor. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/leveling.h"
+#include "controller/plans/leveling.h"
 #include "fs/base/explain.h"
 
 /* The lowest is dropped first. */

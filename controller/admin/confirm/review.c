@@ -1,4 +1,4 @@
-#include "controller/admin/review.h"
+#include "controller/admin/confirm/review.h"
 
 #include <string.h>
 #include "fs/base/text.h"
