@@ -168,7 +168,7 @@ void config_undo(const struct admin *a, void *state, struct plan *plan)
         throttles |= is_throttle(keys->pdata[i]);
         only_adds_throttle &= is_throttle(keys->pdata[i]) && g_hash_table_contains(u->after, keys->pdata[i]);
     }
-    record_of(plan)->kind = !throttles ? UNDO_OTHER : only_adds_throttle ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
+    plan->record->kind = !throttles ? UNDO_OTHER : only_adds_throttle ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
     if (u->op->temporary)
         g_ptr_array_set_size(keys, 0);
     if (keys->len == 0)

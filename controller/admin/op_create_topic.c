@@ -243,7 +243,7 @@ void topic_send_creation(
             plan_refuse(plan, EEXIST, "topic %s already exists", op->name);
         else
             plan->result_op = txn_create(plan->txn, path, NULL, 0);
-        record_forget_undo(record_of(plan));
+        record_forget_undo(plan->record);
         return;
     }
     struct create_topic asked = *op;

@@ -80,7 +80,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
-    GHashTable *done = record_of(plan)->done;
+    GHashTable *done = plan->record->done;
     g_autoptr(GString) command = g_string_new("mkdir");
     for (size_t i = 0; i < b->n; i++)
         if (g_hash_table_size(done) == 0 || g_hash_table_contains(done, b->topics[i].op->name))
@@ -140,7 +140,7 @@ static GQueue *all_waiting(const struct batch *b)
 
 static void explain_failure(const struct batch *b, struct plan *plan)
 {
-    const struct record *record = record_of(plan);
+    const struct record *record = plan->record;
     if (plan->type != PLAN_REFUSE)
         return;
     if (!record || !(record->applied || record->in_doubt))
@@ -234,7 +234,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     if (waiting->length > 0)
         plan_refuse(plan, plan->err, "%s; %u later topics were not sent", plan->reason, waiting->length);
     explain_failure(b, plan);
-    admin_await_shown(a, "/brokers/topics", shows_all, record_of(plan)->done, plan);
+    admin_await_shown(a, "/brokers/topics", shows_all, plan->record->done, plan);
 }
 
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret)

@@ -274,7 +274,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         due = send_due(a, all, plan);
     for (guint i = 0; i < all->len; i++) {
         const struct deletion *d = all->pdata[i];
-        if (d->state == DELETED || (d->topic && g_hash_table_contains(record_of(plan)->unknown, d->name)))
+        if (d->state == DELETED || (d->topic && g_hash_table_contains(plan->record->unknown, d->name)))
             report_dead_holders(a, d, probes);
     }
     plan->result_op = SIZE_MAX;

@@ -183,7 +183,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         g_autofree char *name = partition_name(m->topic, m->partition);
-        bool failed = plan->type == PLAN_REFUSE && !g_hash_table_contains(record_of(plan)->done, name);
+        bool failed = plan->type == PLAN_REFUSE && !g_hash_table_contains(plan->record->done, name);
         if (failed || has_target(p, m->target))
             continue;
         g_autoptr(BrokerIds) previous = broker_ids_without(p->replicas, p->removing);
@@ -203,7 +203,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(Bytes) document = reassignment_encode(way_back, NULL);
     g_autofree char *line = g_strconcat(document->data, "\n", NULL);
     g_autofree char *command = undo_write_command(line, strlen(line), ">", "admin/reassign_partitions");
-    record_of(plan)->kind = UNDO_MOVES;
+    plan->record->kind = UNDO_MOVES;
     undo_add(plan, command, g_string_append(script, "reassign\n")->str);
 }
 

@@ -50,7 +50,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *command = g_strdup_printf("echo %s > %s", s->before.word, file);
     g_autofree char *condition =
             g_strdup_printf("%s[ \"$(cat %s)\" = %s ]", s->after.bytes > 0 ? "moves_end && " : "", file, s->after.word);
-    record_of(plan)->kind = late ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
+    plan->record->kind = late ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
     undo_step(plan, condition, command);
 }
 

@@ -131,7 +131,7 @@ static void report_cancels(const struct admin *a, const GArray *cancels, struct 
 {
     g_autoptr(GPtrArray) names = moves_names(cancels);
     for (guint i = 0; i < names->len; i++)
-        if (g_hash_table_contains(record_of(plan)->done, names->pdata[i]))
+        if (g_hash_table_contains(plan->record->done, names->pdata[i]))
             journal_error(a->errors, 0, REASSIGN_PARTITIONS,
                     "%s: its earlier move was cancelled first. To see what is moving: cat admin/reassign_partitions",
                     (char *)names->pdata[i]);
@@ -162,6 +162,6 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
         report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
     throttle_end_moves(a, plan);
-    if (plan->type == PLAN_TXN || record_of(plan)->applied)
+    if (plan->type == PLAN_TXN || plan->record->applied)
         a->executor->await_moves(a->executor->ctx, b->moves);
 }

@@ -66,9 +66,9 @@ static void write_out(const struct record *r, enum txn_fate fate)
         undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str);
 }
 
-static void end(struct plan_record *base, enum txn_fate fate)
+static void end(void *record, enum txn_fate fate)
 {
-    struct record *r = (struct record *)base;
+    struct record *r = record;
     if (r->command)
         write_out(r, fate);
     record_forget_undo(r);
@@ -81,22 +81,22 @@ static void end(struct plan_record *base, enum txn_fate fate)
 struct record *record_begin(const struct admin *a, struct plan *plan)
 {
     struct record *r = g_new(struct record, 1);
-    *r = (struct record){.base.end = end,
-            .events = a->events,
+    *r = (struct record){.events = a->events,
             .undo = a->undo,
             .confirmed = a->review && a->review->confirmed,
             .confirmer = a->review ? a->review->confirmer : 0,
             .changes = g_ptr_array_new_with_free_func(g_free),
             .done = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .unknown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
-    plan->record = &r->base;
+    plan->record = r;
+    plan_on_end(plan, end, r);
     return r;
 }
 
 void record_name(struct plan *plan, const char *name)
 {
     if (plan->record && name)
-        g_hash_table_add(record_of(plan)->done, g_strdup(name));
+        g_hash_table_add(plan->record->done, g_strdup(name));
 }
 
 void record_forget_undo(struct record *r)
@@ -113,7 +113,7 @@ static void add_change(struct record *r, enum op_type type, const char *path)
 
 void record_close(const struct request *request, struct plan *plan)
 {
-    struct record *r = record_of(plan);
+    struct record *r = plan->record;
     const char *path = request->new_path ? request->new_path : request->path;
     bool creates = request->type == REQ_CREATE || request->type == REQ_MKDIR;
     bool waits = plan->type == PLAN_TXN && !plan->carried_out;
@@ -135,6 +135,7 @@ void record_close(const struct request *request, struct plan *plan)
         if (op->type != OP_CHECK && (i == 0 || !(op->flags & CREATE_SEQUENTIAL)))
             add_change(r, op->type, op->path);
     }
+    plan->record = NULL;
     if (!waits)
-        end(g_steal_pointer(&plan->record), plan->type == PLAN_TXN ? TXN_COMMITTED : TXN_NOT_COMMITTED);
+        completions_run(&plan->completions, plan->type == PLAN_TXN ? TXN_COMMITTED : TXN_NOT_COMMITTED);
 }

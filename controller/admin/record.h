@@ -7,7 +7,6 @@
 #include "controller/admin/undo_script.h"
 
 struct record {
-    struct plan_record base; /* first */
     struct journal *events;
     struct undo_script *undo;
     uid_t user;
@@ -21,11 +20,6 @@ struct record {
     enum undo_kind kind;
     char *command, *steps; /* undo.h; NULL: the change is not recorded */
 };
-
-static inline struct record *record_of(const struct plan *plan)
-{
-    return (struct record *)plan->record;
-}
 
 struct record *record_begin(const struct admin *a, struct plan *plan);
 /* Names a topic or partition that the path does not name. Accepts NULL, and a plan without a record. */

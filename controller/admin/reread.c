@@ -134,7 +134,7 @@ void admin_await_shown(const struct admin *a, const char *path, tree_shows *show
     const struct polled_cluster *polled = a->executor->polled;
     bool failed = plan->type == PLAN_REFUSE;
     int64_t end = MIN(monotonic_ms() + SHOW_MS, polled->deadline_ms);
-    if (failed ? !record_of(plan)->applied : !record_of(plan)->sent)
+    if (failed ? !plan->record->applied : !plan->record->sent)
         return;
     for (gulong pause_us = 500;; pause_us = MIN(pause_us * 2, 200000)) {
         struct reading r = polled->read(a->executor->ctx, path, polled->deadline_ms);

@@ -76,15 +76,15 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
 
 void outcome_done(struct plan *plan, const char *name)
 {
-    record_of(plan)->applied = true;
+    plan->record->applied = true;
     record_name(plan, name);
 }
 
 void outcome_unknown(struct plan *plan, const char *name)
 {
-    record_of(plan)->in_doubt = true;
+    plan->record->in_doubt = true;
     if (name)
-        g_hash_table_add(record_of(plan)->unknown, g_strdup(name));
+        g_hash_table_add(plan->record->unknown, g_strdup(name));
 }
 
 void outcome_failed(const struct admin *a, struct plan *plan, int err, const char *fmt, ...)
@@ -104,7 +104,7 @@ static void name_in(void *name, void *unused, void *plan)
 
 void admin_merge_plans(struct plan *plan, struct plan *more)
 {
-    struct record *record = record_of(more);
+    struct record *record = more->record;
     if (more->type == PLAN_REFUSE) {
         plan_refuse_with(plan, more->err, g_steal_pointer(&more->reason));
     } else if (more->type == PLAN_TXN) {

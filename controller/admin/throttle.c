@@ -343,7 +343,7 @@ void throttle_end_moves(const struct admin *a, const struct plan *plan)
     if (!t)
         return;
     pthread_mutex_lock(&t->w.lock);
-    if (record_of(plan)->in_doubt)
+    if (plan->record->in_doubt)
         throttle_moves_doubt(&t->moves, t->moves.batch, monotonic_ms() + THROTTLE_DOUBT_MS);
     t->operations--;
     wake_now(t);
@@ -391,23 +391,19 @@ bool throttle_set(const struct admin *a, struct throttle_rate rate, struct plan 
 /* ---- moves that a transaction starts ---- */
 
 struct joined {
-    struct plan_record base; /* first */
-    struct plan_record *inner;
     struct throttle *throttle;
     GPtrArray *changes; /* struct throttle_change; may be NULL */
     uint64_t batch;
 };
 
-static void joined_end(struct plan_record *base, enum txn_fate fate)
+static void joined_end(void *joined, enum txn_fate fate)
 {
-    g_autofree struct joined *j = (struct joined *)base;
+    g_autofree struct joined *j = joined;
     g_autoptr(GPtrArray) changes = j->changes;
     struct throttle *t = j->throttle;
     int64_t doubt_ms = monotonic_ms() + THROTTLE_DOUBT_MS;
     for (guint i = 0; changes && fate == TXN_COMMITTED && i < changes->len; i++)
         throttle_record(&t->w, changes->pdata[i]);
-    if (j->inner)
-        j->inner->end(j->inner, fate);
     pthread_mutex_lock(&t->w.lock);
     if (fate == TXN_IN_DOUBT)
         throttle_moves_doubt(&t->moves, j->batch, doubt_ms);
@@ -437,8 +433,8 @@ void throttle_join(struct throttle *t, struct plan *plan)
     pthread_mutex_lock(&t->w.lock);
     begin_batch(t);
     t->w.joined++;
-    *j = (struct joined){.base.end = joined_end, .inner = plan->record, .throttle = t, .batch = t->moves.batch};
-    plan->record = &j->base;
+    *j = (struct joined){.throttle = t, .batch = t->moves.batch};
+    plan_on_end(plan, joined_end, j);
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         if (!e->why)

@@ -80,7 +80,7 @@ void undo_require_same_topic(GString *condition, struct mirror *m, const char *t
 
 void undo_add(struct plan *plan, const char *command, const char *lines)
 {
-    struct record *r = record_of(plan);
+    struct record *r = plan->record;
     g_autofree char *script = r->steps, *logged = r->command;
     r->steps = g_strconcat(script ? script : "", lines, NULL);
     /* The log has either commands or a reason, so that it can be pasted. */

@@ -37,7 +37,7 @@ static void fail(const struct admin *a, const Request *r, bool unknown, const ch
     const char *doubt = "";
     if (unknown && r->err == error_meaning(r->error_if_repeated).err) {
         doubt = "the outcome is unknown, because either this write or another client has just made the change: ";
-        record_of(plan)->contradicted = true;
+        plan->record->contradicted = true;
     } else if (unknown) {
         doubt = "the outcome is unknown, and the cluster may still apply it: ";
     }
@@ -67,7 +67,7 @@ GArray *writer_call(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
 {
     const struct route route = admin_route(a, broker);
-    r->question.writes = record_of(plan)->sent = true;
+    r->question.writes = plan->record->sent = true;
     GArray *results = request_call(r, &route) ? request_results(r) : g_array_new(FALSE, FALSE, sizeof(struct result));
     const struct result *first = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
     bool of_whole = first && !first->item;

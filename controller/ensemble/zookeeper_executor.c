@@ -258,7 +258,7 @@ static void send_request(const struct admin *a, const GArray *moves, const GArra
 {
     g_autoptr(Request) r = moves_send(a, moves, plan);
     const struct AlterPartitionReassignmentsResponse *response = r->response;
-    if (!record_of(plan)->in_doubt && (!response || response->ErrorCode != KERR_NONE)) {
+    if (!plan->record->in_doubt && (!response || response->ErrorCode != KERR_NONE)) {
         refuse_unreachable(a, r->why, all, plan);
         return;
     }
@@ -293,7 +293,7 @@ static void change_plan(const struct admin *a, const GArray *moves, bool all, st
 
 static void reassign(const struct admin *a, const GArray *moves, bool all, struct plan *plan)
 {
-    plan->carried_out = record_of(plan)->sent = true;
+    plan->carried_out = plan->record->sent = true;
     if (all || mirror_exists(a->mirror, REASSIGN_PARTITIONS) || !first_plan(a, moves, plan))
         change_plan(a, moves, all, plan);
 }

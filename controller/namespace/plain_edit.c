@@ -172,7 +172,7 @@ static void check_for_requests(const struct admin *a, void *raw, struct plan *pl
 /* Only the mount changes, so there is nothing to record. */
 static void keep_in_mount(const struct admin *a, void *raw, struct plan *plan)
 {
-    record_forget_undo(record_of(plan));
+    record_forget_undo(plan->record);
 }
 
 void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)

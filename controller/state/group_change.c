@@ -80,7 +80,7 @@ static void append_words(GString *out, const GString *lines)
 static void undo_topic(const struct group_change *c, const target_list *targets, struct plan *plan)
 {
     struct query *q = c->query;
-    const struct record *record = record_of(plan);
+    const struct record *record = plan->record;
     bool recreates = false; /* a group may go with its last offset */
     g_autoptr(GString) before = g_string_new(NULL), after = g_string_new(NULL), invalid = g_string_new(NULL);
     WIRE_FOREACH (t, *targets) {

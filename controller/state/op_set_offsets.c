@@ -195,7 +195,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     send_one(a, c, commit, committed, "this user needs the Read permission on the group", plan);
     send_one(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
     /* Before Kafka 4, a group goes with its last offset. */
-    if ((c->group->is_new || deleted->len > 0) && record_of(plan)->applied)
+    if ((c->group->is_new || deleted->len > 0) && plan->record->applied)
         forget_group(c->query);
 }
 

@@ -141,9 +141,7 @@ static void committed(struct txn *txn, void *arg)
         e->result_path = g_strdup(op->result_path ? op->result_path : op->path);
     }
     txn_free(txn);
-    struct plan_record *record = g_steal_pointer(&e->record);
-    if (record)
-        record->end(record, rc == ZOK ? TXN_COMMITTED : in_doubt ? TXN_IN_DOUBT : TXN_NOT_COMMITTED);
+    completions_run(&e->completions, rc == ZOK ? TXN_COMMITTED : in_doubt ? TXN_IN_DOUBT : TXN_NOT_COMMITTED);
     if (rc != ZOK && may_plan_again(e, rc)) {
         plan_edit(e);
         return;
@@ -173,7 +171,7 @@ static void submit(struct edit *e, struct plan *plan)
     e->result_op = plan->result_op;
     g_free(e->warning);
     e->warning = g_steal_pointer(&plan->reason);
-    e->record = g_steal_pointer(&plan->record);
+    e->completions = g_steal_pointer(&plan->completions);
     e->carried_out = plan->carried_out;
     txn->origin = TXN_CLIENT;
     txn->gen = e->gen;

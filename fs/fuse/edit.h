@@ -55,9 +55,9 @@ struct edit {
     bool *again;       /* while `finish` runs: set if that submits it again */
     unsigned rounds;
     size_t result_op;
-    char *warning;              /* to be said when it is done */
-    struct plan_record *record; /* while its transaction is in the store */
-    bool carried_out, more;     /* as in struct plan */
+    char *warning;                  /* to be said when it is done */
+    struct completion *completions; /* while its transaction is in the store */
+    bool carried_out, more;         /* as in struct plan */
     unsigned step;
 };
 

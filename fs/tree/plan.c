@@ -44,11 +44,33 @@ struct txn *plan_txn(struct plan *ret, bool plan_again)
     return ret->txn = txn_new(TXN_CLIENT);
 }
 
+struct completion {
+    completion_function *function;
+    void *arg;
+    struct completion *next;
+};
+
+void plan_on_end(struct plan *plan, completion_function *function, void *arg)
+{
+    struct completion **last = &plan->completions;
+    while (*last)
+        last = &(*last)->next;
+    *last = g_memdup2(&(struct completion){function, arg, NULL}, sizeof **last);
+}
+
+void completions_run(struct completion **list, enum txn_fate fate)
+{
+    while (*list) {
+        g_autofree struct completion *c = *list;
+        *list = c->next;
+        c->function(c->arg, fate);
+    }
+}
+
 void plan_clear(struct plan *plan)
 {
     g_free(plan->reason);
-    if (plan->record)
-        plan->record->end(plan->record, TXN_NOT_COMMITTED);
+    completions_run(&plan->completions, TXN_NOT_COMMITTED);
     txn_free(plan->txn);
     *plan = (struct plan){0};
 }

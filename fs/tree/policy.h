@@ -68,11 +68,11 @@ enum plan_type {
 
 enum txn_fate { TXN_COMMITTED, TXN_IN_DOUBT, TXN_NOT_COMMITTED };
 
-/* The start of what the policy keeps of a change. */
-struct plan_record {
-    /* Called once, on any thread, before the request is answered. Frees the record. */
-    void (*end)(struct plan_record *r, enum txn_fate fate);
-};
+/* What the policy does when the outcome of a plan is known. Called once, on any thread, before the request is answered.
+ */
+typedef void completion_function(void *arg, enum txn_fate fate);
+struct completion;
+struct record;
 
 struct plan {
     enum plan_type type;
@@ -91,8 +91,9 @@ struct plan {
      * positive errno (the reason has then been written to `.state/errors`). `gen` is held by the caller until then. */
     void (*command)(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     void *command_ctx;
-    struct plan_record *record; /* PLAN_TXN; may be NULL. Owned by the plan. */
-    bool reviewed;              /* the policy's own: the transaction has met the rules of a live cluster */
+    struct completion *completions; /* plan_on_end(); owned by the plan */
+    struct record *record;          /* the policy's own: what it keeps of the change, until a completion frees it */
+    bool reviewed;                  /* the policy's own: the transaction has met the rules of a live cluster */
     bool carried_out; /* PLAN_TXN: the cluster has the change, so the request succeeds whatever becomes of `txn` */
     bool final;       /* PLAN_REFUSE: repeating the write would do harm, so later writes to the open file fail too */
     bool held;        /* PLAN_REFUSE: the policy keeps the request, to carry it out later */
@@ -198,5 +199,8 @@ void plan_refuse_with(struct plan *ret, int err, char *reason);
 void plan_warn(struct plan *ret, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Makes `ret` a PLAN_TXN, and returns its transaction, which is still empty. */
 struct txn *plan_txn(struct plan *ret, bool plan_again);
-/* Frees what the plan still owns. */
+void plan_on_end(struct plan *plan, completion_function *function, void *arg);
+/* Calls them in the order in which they were added, and empties the list. */
+void completions_run(struct completion **list, enum txn_fate fate);
+/* Frees what the plan still owns. Its completions get TXN_NOT_COMMITTED. */
 void plan_clear(struct plan *plan);

@@ -139,17 +139,13 @@ static GPtrArray *find_due(
 
 /* A write stays held until its transaction ends, because a conflict makes the same step run again. */
 struct release {
-    struct plan_record base; /* first */
-    struct plan_record *inner;
     struct held_writes *held;
     char id[HELD_ID_LEN + 1];
 };
 
-static void release_end(struct plan_record *base, enum txn_fate fate)
+static void release_end(void *arg, enum txn_fate fate)
 {
-    g_autofree struct release *r = (struct release *)base;
-    if (r->inner)
-        r->inner->end(r->inner, fate);
+    g_autofree struct release *r = arg;
     if (fate != TXN_NOT_COMMITTED)
         held_writes_remove(r->held, r->id);
 }
@@ -159,9 +155,9 @@ static void release(const struct admin *a, const struct held_write *w, struct pl
     bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && !plan->final;
     if (plan->type == PLAN_TXN) {
         struct release *r = g_new(struct release, 1);
-        *r = (struct release){.base.end = release_end, .inner = plan->record, .held = a->held};
+        r->held = a->held;
         memcpy(r->id, w->id, sizeof r->id);
-        plan->record = &r->base;
+        plan_on_end(plan, release_end, r);
     } else if (!may_work_later) {
         held_writes_remove(a->held, w->id);
     }

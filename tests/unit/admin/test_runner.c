@@ -167,11 +167,10 @@ static void test_scenario(void **state)
     assert_int_equal(plan.err, s->err);
     assert_int_equal(plan.final, s->final);
     assert_int_equal(now.stopped, s->stopped);
-    assert_int_equal(plan.record != NULL, plan.type == PLAN_TXN && !s->polled && !s->not_live);
-    if (plan.record) { /* it waits for the transaction */
-        struct plan_record *record = g_steal_pointer(&plan.record);
+    assert_int_equal(plan.completions != NULL, plan.type == PLAN_TXN && !s->polled && !s->not_live);
+    if (plan.completions) { /* it waits for the transaction */
         assert_record("", NULL);
-        record->end(record, s->fate);
+        completions_run(&plan.completions, s->fate);
     }
     plan_clear(&plan);
     assert_record(s->record ? s->record : "", s->undo);

@@ -94,19 +94,14 @@ static bool plan_blocks(void *ctx, const char *path)
     return g_str_has_prefix(path, "/remote");
 }
 
-struct record {
-    struct plan_record base; /* first */
-    struct kernel *kernel;
-};
-
-static void end_record(struct plan_record *base, enum txn_fate fate)
+static void end_record(void *kernel, enum txn_fate fate)
 {
-    g_autofree struct record *r = (struct record *)base;
+    struct kernel *k = kernel;
     if (fate == TXN_NOT_COMMITTED)
         return;
-    pthread_mutex_lock(&r->kernel->server);
-    g_string_append(r->kernel->calls, "[undo]");
-    pthread_mutex_unlock(&r->kernel->server);
+    pthread_mutex_lock(&k->server);
+    g_string_append(k->calls, "[undo]");
+    pthread_mutex_unlock(&k->server);
 }
 
 static void plan_remote(struct kernel *k, const struct request *r, struct plan *ret)
@@ -123,7 +118,7 @@ static void plan_remote(struct kernel *k, const struct request *r, struct plan *
         plan_default(k->mirror, r, ret);
         ret->reason = g_strdup("a warning");
     }
-    ret->record = g_memdup2(&(struct record){{end_record}, k}, sizeof(struct record));
+    plan_on_end(ret, end_record, k);
 }
 
 static bool plans_state(void *ctx, const char *path)

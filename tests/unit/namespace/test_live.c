@@ -69,9 +69,8 @@ static char *commit_record(struct plan *plan)
 {
     char line[4096] = "";
     uint64_t position = 0;
-    struct plan_record *record = g_steal_pointer(&plan->record);
     g_autofree char *empty = undo_script_text(actions.admin.undo, mirror);
-    record->end(record, TXN_COMMITTED);
+    completions_run(&plan->completions, TXN_COMMITTED);
     journal_read(actions.admin.events, &position, line, sizeof line - 1);
     g_autofree char *script = undo_script_text(actions.admin.undo, mirror);
     return g_strjoin(
