@@ -108,14 +108,6 @@ GHashTable *admin_reread_overrides(
     return all;
 }
 
-static void find_controller(const void *admin)
-{
-    const struct admin *a = admin;
-    if (a->executor->refresh)
-        a->executor->refresh(a);
-    admin_refresh(a, "/config/brokers/" ENTITY_DEFAULT, NULL); /* the smallest part that has the brokers */
-}
-
 struct route admin_route(const struct admin *a, int32_t broker)
 {
     const struct polled_cluster *polled = a->executor->polled;
@@ -123,9 +115,7 @@ struct route admin_route(const struct admin *a, int32_t broker)
             .tree = a->mirror,
             .broker = broker,
             .forwarder = polled ? polled->broker : -1,
-            .deadline_ms = polled ? polled->deadline_ms : monotonic_ms() + OPERATION_MS,
-            .refresh = find_controller,
-            .ctx = a};
+            .deadline_ms = polled ? polled->deadline_ms : monotonic_ms() + OPERATION_MS};
 }
 
 /* Kafka has no event for a broker's having applied a change. */

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include "controller/admin/writer.h"
-#include "controller/bootstrap/connection.h"
+#include "controller/client/connection.h"
 #include "fs/base/explain.h"
 
 static int check_log_dirs(const struct admin *a, int32_t broker, char **ret_why)

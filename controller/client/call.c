@@ -57,10 +57,22 @@ bool request_outwait_throttle(const Request *r, int64_t deadline_ms)
     return pause_for(MAX(ms, PAUSE_MS), deadline_ms);
 }
 
-static const void *call_once(Request *r, const struct route *route)
+/* `listed`: the Metadata of a broker that has denied being the controller; NULL: none has. */
+static int32_t addressee(const struct route *route, const struct MetadataResponse *listed)
+{
+    if (route->broker != TO_CONTROLLER)
+        return route->broker;
+    if (listed)
+        WIRE_FOREACH (b, listed->Brokers)
+            if (b->NodeId == listed->ControllerId)
+                return b->NodeId;
+    return find_controller(route);
+}
+
+static const void *call_once(Request *r, const struct route *route, const struct MetadataResponse *listed)
 {
     int64_t left_ms = route->deadline_ms - monotonic_ms();
-    int32_t broker = route->broker == TO_CONTROLLER ? find_controller(route) : route->broker;
+    int32_t broker = addressee(route, listed);
     r->response = NULL;
     r->question.sent = false;
     g_clear_pointer(&r->why, g_free);
@@ -72,32 +84,36 @@ static const void *call_once(Request *r, const struct route *route)
         r->question.channel = CHANNEL_ADMIN;
         r->question.fixed_timeout = true;
         r->question.timeout_ms = (int)MAX(left_ms, 1);
-        request_send_to(r, route->client, route->tree, broker);
+        request_send_to_known(r, route->client, route->tree, listed, broker);
     }
     return request_await_response(r);
 }
 
-/* Some servers look like KRaft but forward nothing. Java's client always uses the controller that Metadata names. */
-static void follow_metadata(struct route *route, int32_t refuser)
+/* The tree may not have the new controller yet, and some servers look like KRaft but forward nothing. Java's client
+ * always uses the controller that Metadata names. */
+static Request *ask_for_controller(const struct route *route, int32_t refuser, const struct MetadataResponse *listed)
 {
-    g_autoptr(Request) r = metadata_request();
+    Request *r = metadata_request();
     struct route same = *route;
     same.broker = refuser;
-    const struct MetadataResponse *m = mirror_exists(route->tree, DIALECT_KRAFT) ? call_once(r, &same) : NULL;
-    if (m && m->ControllerId >= 0)
-        route->forwarder = m->ControllerId;
+    call_once(r, &same, listed);
+    return r;
 }
 
-const void *request_call(Request *r, const struct route *given)
+const void *request_call(Request *r, const struct route *route)
 {
-    struct route route = *given;
+    g_autoptr(GPtrArray) lookups = request_list_new();
+    const struct MetadataResponse *listed = NULL;
     int64_t elected_ms = monotonic_ms() + ELECTION_MS;
-    while (call_once(r, &route)) {
+    while (call_once(r, route, listed)) {
         int code = why_not_yet(r);
-        if (code == KERR_NOT_CONTROLLER && monotonic_ms() < elected_ms && pause_for(PAUSE_MS, route.deadline_ms)) {
-            route.refresh(route.ctx);
-            follow_metadata(&route, r->broker);
-        } else if (code != KERR_THROTTLING_QUOTA_EXCEEDED || !request_outwait_throttle(r, route.deadline_ms)) {
+        if (code == KERR_NOT_CONTROLLER && monotonic_ms() < elected_ms && pause_for(PAUSE_MS, route->deadline_ms)) {
+            Request *lookup = ask_for_controller(route, r->broker, listed);
+            g_ptr_array_add(lookups, lookup);
+            listed = lookup->response;
+            if (listed && listed->ControllerId == r->broker) /* it knows no successor, but the tree may */
+                listed = NULL;
+        } else if (code != KERR_THROTTLING_QUOTA_EXCEEDED || !request_outwait_throttle(r, route->deadline_ms)) {
             break;
         }
     }

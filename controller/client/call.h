@@ -13,9 +13,6 @@ struct route {
     int32_t broker;      /* or TO_CONTROLLER */
     int32_t forwarder;   /* on KRaft any broker forwards to the controller; this one is preferred */
     int64_t deadline_ms; /* monotonic_ms() */
-    /* Brings the tree's brokers and controller up to date. */
-    void (*refresh)(const void *ctx);
-    const void *ctx;
 };
 
 /* Sends the request and waits. It is sent again only while every result says that nothing was done yet. NULL as for

@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/client/address.h"
+#include "controller/kafka/lookup.h"
 
 Request *request_new(const struct wire_message *message, int min_version)
 {
@@ -74,6 +75,32 @@ void request_send_to(Request *r, struct client *client, struct mirror *tree, int
     }
     begin(r);
     answered(&r->question, NULL, err == ENOENT ? ETIMEDOUT : err, why ? why : "it is not registered");
+}
+
+static const struct MetadataResponseBroker *find_listed(const struct MetadataResponse *listed, int32_t broker)
+{
+    if (listed)
+        WIRE_FOREACH (b, listed->Brokers)
+            if (b->NodeId == broker)
+                return b;
+    return NULL;
+}
+
+void request_send_to_known(
+        Request *r, struct client *client, struct mirror *tree, const struct MetadataResponse *listed, int32_t broker)
+{
+    const struct MetadataResponseBroker *b = find_listed(listed, broker);
+    if (!b || lookup_is_registered(tree, broker)) {
+        request_send_to(r, client, tree, broker);
+        return;
+    }
+    r->broker = broker;
+    r->question.host = request_text(r, b->Host);
+    r->question.port = b->Port;
+    r->question.names_node = true;
+    r->question.node = broker;
+    r->question.cluster = request_text(r, listed->ClusterId);
+    request_send(r, client);
 }
 
 const void *request_wait(Request *r)

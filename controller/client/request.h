@@ -47,6 +47,9 @@ const char *request_text(Request *r, const char *text);
 void request_send(Request *r, struct client *client);
 /* To a broker that is registered in the tree. */
 void request_send_to(Request *r, struct client *client, struct mirror *tree, int32_t broker);
+/* The same, or else to a broker that the tree lacks and `listed` has. `listed` may be NULL, and is borrowed. */
+void request_send_to_known(
+        Request *r, struct client *client, struct mirror *tree, const struct MetadataResponse *listed, int32_t broker);
 /* NULL: see `err`. */
 const void *request_wait(Request *r);
 /* The same with only two errors: EOPNOTSUPP, or ETIMEDOUT for any other cause. A refused login then cannot be taken

@@ -111,15 +111,6 @@ void query_require_current(struct query *q, bool reassuring)
 
 /* ---- the set of brokers ---- */
 
-static const struct MetadataResponseBroker *find_listed(const struct query *q, int32_t broker)
-{
-    if (q->metadata)
-        WIRE_FOREACH (b, q->metadata->Brokers)
-            if (b->NodeId == broker)
-                return b;
-    return NULL;
-}
-
 GArray *query_brokers(const struct query *q)
 {
     GArray *ids = lookup_brokers(q->tree);
@@ -184,19 +175,8 @@ bool broker_is_fenced(const struct query *q, int32_t broker)
 
 static void send_once(struct query *q, int32_t broker, Request *r)
 {
-    const struct MetadataResponseBroker *listed = lookup_is_registered(q->tree, broker) ? NULL : find_listed(q, broker);
     r->question.cutoff_ms = q->deadline_ms;
-    if (!listed) {
-        request_send_to(r, q->state->config.client, q->tree, broker);
-        return;
-    }
-    r->broker = broker;
-    r->question.host = listed->Host;
-    r->question.port = listed->Port;
-    r->question.names_node = true;
-    r->question.node = broker;
-    r->question.cluster = q->metadata->ClusterId;
-    request_send(r, q->state->config.client);
+    request_send_to_known(r, q->state->config.client, q->tree, q->metadata, broker);
 }
 
 /* A request with a long timeout goes behind a small one. A silent broker fails both when the small one is due. */

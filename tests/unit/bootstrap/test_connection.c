@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
-#include "controller/bootstrap/connection.h"
+#include "controller/client/connection.h"
 #include "controller/bootstrap/reader.h"
 #include "controller/bootstrap/schedule.h"
 #include "fs/tree/mirror.h"

@@ -1,4 +1,4 @@
-#include "controller/bootstrap/connection.h"
+#include "controller/client/connection.h"
 
 #include <errno.h>
 #include <string.h>
