@@ -5,7 +5,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/admin/confirm/review.h"
-#include "controller/admin/settings.h"
+#include "controller/readers/settings.h"
 #include "controller/config/node_name.h"
 
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
@@ -17,14 +17,15 @@
 static bool broker_denies_by_default(const struct admin *a, int32_t broker)
 {
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-    int err = a->brokers.describe(
-            a->brokers.ctx, broker, (const char *[]){ALLOW_EVERYONE, NULL}, effective, in_file, NULL);
+    int err = settings_describe(
+            a->write->query, broker, (const char *[]){ALLOW_EVERYONE, NULL}, effective, in_file, NULL);
     g_autofree char *value = g_strdup(g_hash_table_lookup(in_file, ALLOW_EVERYONE));
     if (value)
         return g_ascii_strcasecmp(g_strstrip(value), "false") == 0;
-    if (!a->executor->client)
+    if (!a->readers->config.client)
         return false;
-    g_autofree char *class = err == EOPNOTSUPP ? settings_of_broker(a, broker, "authorizer.class.name") : NULL;
+    g_autofree char *class =
+            err == EOPNOTSUPP ? settings_of_broker(a->write->query, broker, "authorizer.class.name") : NULL;
     return class &&
            (!*class || g_str_has_prefix(class, "kafka.security.") || g_str_has_prefix(class, "org.apache.kafka."));
 }
@@ -49,7 +50,7 @@ static bool is_covered(const struct admin *a, const struct acl_resource *r, int8
         if (pattern == PATTERN_LITERAL ? strcmp(other, "*") != 0 : is_wildcard || !g_str_has_prefix(name, other))
             continue;
         g_autofree char *path = g_strconcat(parent, "/", nodes->pdata[i], NULL);
-        g_autoptr(Bytes) data = admin_refresh(a, path, NULL) == 0 ? lookup_data(a->mirror, path) : NULL;
+        g_autoptr(Bytes) data = query_reread(a->write->query, path, NULL) == 0 ? lookup_data(a->mirror, path) : NULL;
         g_autoptr(GArray) acls = acls_decode(data);
         if (acls->len > 0)
             return true;
@@ -97,13 +98,14 @@ static void tell_entries(struct review *review, const char *path, const GArray *
 void acl_review(const struct admin *a, const struct acl_resource *r, const GArray *before, const GArray *after)
 {
     g_autofree char *path = acl_path(r), *term = g_strconcat("the number of entries in ", path + 1, NULL);
-    review_claim(a->review, path, NULL);
-    review_bind(a->review, term, "%u", before->len);
-    tell_entries(a->review, path, before, after, /* is_old= */ true);
-    tell_entries(a->review, path, after, before, /* is_old= */ false);
+    review_claim(a->write->review, path, NULL);
+    review_bind(a->write->review, term, "%u", before->len);
+    tell_entries(a->write->review, path, before, after, /* is_old= */ true);
+    tell_entries(a->write->review, path, after, before, /* is_old= */ false);
     if (before->len == 0 && after->len > 0 && may_lock_out(a, r, after)) {
-        review_loss(a->review, "as the first ACL of this resource, it locks all other users out if " ALLOW_EVERYONE
-                               " is true, which it may be");
-        review_bind(a->review, "whether it locks other users out", "it may");
+        review_loss(a->write->review,
+                "as the first ACL of this resource, it locks all other users out if " ALLOW_EVERYONE
+                " is true, which it may be");
+        review_bind(a->write->review, "whether it locks other users out", "it may");
     }
 }

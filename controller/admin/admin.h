@@ -8,11 +8,12 @@
  */
 #include "controller/config/config_edit.h"
 #include "controller/admin/topic_index.h"
-#include "controller/admin/usage.h"
+#include "controller/admin/confirm/review.h"
 #include "controller/kafka/acl.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/znodes.h"
+#include "controller/readers/readers.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 
@@ -21,8 +22,8 @@ struct admin {
     struct dialect dialect; /* of `mirror` at the start */
     struct topic_index *topics;
     struct brokers_port brokers;
-    struct usage_port usage;
-    const struct executor *executor; /* executor.h */
+    struct readers *readers;
+    const struct executor *executor; /* executor.h; NULL: transactions or requests do everything */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
     struct journal *events, *errors; /* these three only with `live` */
@@ -34,8 +35,15 @@ struct admin {
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;
     struct held_writes *held;
-    struct review *review; /* of the request that is being planned; NULL: nothing is held */
+
+    struct write_context *write; /* write.h; NULL in the one that a mount shares */
 };
+
+/* Is the tree built from responses? Then only requests change the cluster, which validates configs itself. */
+static inline bool admin_is_polled(const struct admin *a)
+{
+    return a->readers->config.poller != NULL;
+}
 
 /* ---- topics ---- */
 
@@ -50,6 +58,7 @@ struct create_topic {
 };
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 
+#define NO_TOPICS_DOCUMENT "{\"version\":1,\"topics\":{}}"
 /* Each is given by counts. None is created unless all are valid. */
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
 
@@ -99,7 +108,20 @@ bool admin_refuse_acl_resource(
 /* Kafka's own command that removes all ACLs of a resource. */
 char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 
+/* ---- groups, by the names of their directories, and records ---- */
+
+/* `text`: whole lines of positions (positions.h). */
+void admin_set_offsets(const struct admin *a, const char *group, const char *text, struct plan *ret);
+/* Only this mount knows the group until it has an offset. */
+void admin_create_group(const struct admin *a, const char *group, struct plan *ret);
+void admin_delete_group(const struct admin *a, const char *group, struct plan *ret);
+/* `text`: such lines, or the JSON of kafka-delete-records.sh. */
+void admin_delete_records(const struct admin *a, const char *text, struct plan *ret);
+
 /* ---- moves ---- */
+
+/* `text`: whole lines. */
+void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret);
 
 /* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. NULL cancels every move
  * that admin/reassign_partitions lists. */

@@ -1,8 +1,9 @@
 /* Choosing the replicas of new partitions. */
 #include <errno.h>
+#include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/plans/placement.h"
-#include "controller/admin/settings.h"
+#include "controller/readers/settings.h"
 #include "controller/plans/usable_brokers.h"
 #include "fs/base/explain.h"
 
@@ -17,7 +18,7 @@ int admin_default_replication_factor(const struct admin *a, int64_t *ret, char *
         *ret = a->brokers.default_int(a->brokers.ctx, key, 1);
         return 0;
     }
-    int err = settings_of_cluster(a, key, &value, &why);
+    int err = settings_of_cluster(a->write->query, key, &value, &why);
     if (err == ETIMEDOUT)
         return explain(EAGAIN, ret_why, "%s is not known yet (%s); try again", key, why);
     if (err != 0)

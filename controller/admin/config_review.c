@@ -108,7 +108,7 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
     }
     g_ptr_array_add(keys, NULL);
     if (j->usage.find_hidden)
-        admin_refresh(j->admin, "/config/topics", &j->usage.hidden); /* which topics there are */
+        query_reread(j->admin->write->query, "/config/topics", &j->usage.hidden); /* which topics there are */
     g_autoptr(GPtrArray) topics = mirror_children(j->admin->mirror, "/brokers/topics") ?: g_ptr_array_new();
     g_ptr_array_sort(topics, text_compare);
     if (j->usage.find_hidden && topics->len > 0)
@@ -130,7 +130,7 @@ static void find_harmed(struct judgement *j)
         add_harmed_by_broker(j, concerned);
     else if (any)
         add_if_harmed(j, e->name, concerned);
-    usage_read(j->admin, &j->usage);
+    usage_read(j->admin->write->query, &j->usage);
 }
 
 /* ---- the text ---- */
@@ -168,7 +168,7 @@ static void tell_shifts(struct judgement *j)
         if (binds && !of_topic)
             review_bind_topic(j->admin, t->name);
         if (binds)
-            review_bind(j->admin->review, term, "%d %" PRId64 " %" PRId64, h->unbounded, t->retention_ms,
+            review_bind(j->admin->write->review, term, "%d %" PRId64 " %" PRId64, h->unbounded, t->retention_ms,
                     t->retention_bytes);
         for (size_t k = 0; k < N_PROTECTED_KEYS; k++) {
             if (!h->shifts[k].worse)
@@ -183,12 +183,12 @@ static void tell_shifts(struct judgement *j)
             else if (g_ptr_array_find_with_equal_func(j->changed, protected_keys[k].name, g_str_equal, &at))
                 g_ptr_array_remove_index(j->changed, at);
             if (binds)
-                review_bind(j->admin->review, term, "%s", text);
+                review_bind(j->admin->write->review, term, "%s", text);
         }
     }
     g_autoptr(GPtrArray) texts = text_sorted_keys(topics);
     for (guint i = 0; i < texts->len; i++)
-        review_loss(j->admin->review, "%s%s", (char *)texts->pdata[i],
+        review_loss(j->admin->write->review, "%s%s", (char *)texts->pdata[i],
                 ((GString *)g_hash_table_lookup(topics, texts->pdata[i]))->str);
 }
 
@@ -199,7 +199,7 @@ static int64_t sum(int64_t a, int64_t b)
 
 static void tell_messages(const struct judgement *j)
 {
-    struct review *r = j->admin->review;
+    struct review *r = j->admin->write->review;
     g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
     int64_t messages = 0, expiring = 0;
     bool any = false, expires = false, at_least = false, groups_known = true;
@@ -239,7 +239,7 @@ static void tell_messages(const struct judgement *j)
 static void tell_keys(const struct judgement *j)
 {
     const struct config_entity *e = &j->update->entity;
-    struct review *r = j->admin->review;
+    struct review *r = j->admin->write->review;
     for (guint i = 0; i < j->changed->len; i++) {
         const char *key = j->changed->pdata[i];
         const char *old = g_hash_table_lookup(j->update->before, key), *value = g_hash_table_lookup(j->after, key);
@@ -270,9 +270,9 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
         tell_keys(&j);
     tell_messages(&j);
     if (j.usage.hidden) {
-        review_loss(a->review, "other topics may lose messages too: %s", j.usage.hidden);
-        review_doubt(a->review, j.usage.hidden);
-        review_bind(a->review, "whether all topics are known", "no");
+        review_loss(a->write->review, "other topics may lose messages too: %s", j.usage.hidden);
+        review_doubt(a->write->review, j.usage.hidden);
+        review_bind(a->write->review, "whether all topics are known", "no");
     }
     usage_clear(&j.usage);
 }
@@ -306,11 +306,12 @@ static GHashTable *both_sides(const struct entity_update *u)
 static bool lines_stop(const struct admin *a, const struct entity_update *u, GHashTable *without_removals)
 {
     __attribute__((cleanup(review_clear))) struct review trial;
-    struct admin trying = *a;
-    review_init(&trial, a->review->mode);
-    trying.review = &trial;
-    judge(&trying, u, without_removals);
-    return review_stops(&trial);
+    struct review *real = a->write->review;
+    review_init(&trial, real->mode);
+    a->write->review = &trial;
+    judge(a, u, without_removals);
+    a->write->review = real;
+    return review_holds(&trial, /* refused= */ false);
 }
 
 void config_review(const struct admin *a, void *state, struct plan *plan)
@@ -320,21 +321,21 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(GHashTable) all = both_sides(u);
     g_autoptr(GPtrArray) keys = text_sorted_keys(all);
     bool may_be_partial = op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after);
-    if (may_be_partial && !a->review->takes && !lines_stop(a, u, all))
+    if (may_be_partial && !a->write->review->takes && !lines_stop(a, u, all))
         return;
     for (guint i = 0; op->scope == SCOPE_KEYS && i < op->edits->len; i++) {
-        review_claim(a->review, u->path, g_array_index(op->edits, struct config_edit, i).key);
-        bind_key(u, g_array_index(op->edits, struct config_edit, i).key, a->review);
+        review_claim(a->write->review, u->path, g_array_index(op->edits, struct config_edit, i).key);
+        bind_key(u, g_array_index(op->edits, struct config_edit, i).key, a->write->review);
     }
     for (guint i = 0; op->scope != SCOPE_KEYS && i < keys->len; i++)
-        bind_key(u, keys->pdata[i], a->review);
+        bind_key(u, keys->pdata[i], a->write->review);
     if (op->scope != SCOPE_KEYS)
-        review_claim(a->review, u->path, NULL);
+        review_claim(a->write->review, u->path, NULL);
     if (u->entity.kind == ENTITY_TOPIC)
         review_bind_topic(a, u->entity.name);
     if (op->scope == SCOPE_NODE || (!u->node.exists && op->scope != SCOPE_KEYS && keys->len == 0)) {
-        review_change(a->review, "%s %s", op->scope == SCOPE_NODE ? "removes" : "creates", u->path + 1);
-        review_bind(a->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
+        review_change(a->write->review, "%s %s", op->scope == SCOPE_NODE ? "removes" : "creates", u->path + 1);
+        review_bind(a->write->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
     }
     judge(a, u, u->after);
 }

@@ -1,10 +1,10 @@
 #include "controller/admin/effective.h"
 
 #include <string.h>
-#include "controller/admin/fallback.h"
+#include "controller/readers/fallback.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
-#include "controller/admin/unclean.h"
+#include "controller/readers/unclean.h"
 #include "fs/tree/path.h"
 
 /* Of one key on one broker. NULL: unknown. */
@@ -24,7 +24,7 @@ struct effective {
     const struct config_entity *changed;
     GHashTable *after;
     GHashTable *topics;    /* name -> struct topic */
-    GHashTable *overrides; /* admin_reread_overrides() */
+    GHashTable *overrides; /* query_reread_overrides() */
     GHashTable *inherited; /* "BROKER KEY" -> struct inherited */
     GHashTable *silent;    /* broker -> why it did not answer; it is not asked again */
     bool has_defaults;     /* the tree's broker settings have been read again */
@@ -103,15 +103,15 @@ static void read_inherited(struct effective *e, const struct config_def *def, in
     __attribute__((cleanup(fallback_clear))) struct fallback f = {0};
     enum settings_level level = changed_level(e, broker);
     if (!e->has_defaults && def->synonyms)
-        admin_unknown(
-                e->admin, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &e->no_defaults);
+        query_reread_unknown(e->admin->write->query, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT,
+                "broker defaults", &e->no_defaults);
     e->has_defaults |= def->synonyms != NULL;
     ret->changes = level != N_LEVELS;
     if (e->no_defaults && def->synonyms) {
         ret->why = g_strdup(e->no_defaults);
         return;
     }
-    fallback_read(e->admin, def, broker, g_hash_table_lookup(e->silent, GINT_TO_POINTER(broker)), &f);
+    fallback_read(e->admin->write->query, def, broker, g_hash_table_lookup(e->silent, GINT_TO_POINTER(broker)), &f);
     ret->stored = fallback_stored(&f, LEVEL_OWN);
     ret->running = fallback_running(&f) ?: g_strdup(ret->stored);
     if (level != N_LEVELS) {
@@ -146,7 +146,7 @@ static const struct inherited *find_inherited(struct effective *e, const char *k
 void effective_reread(struct effective *e, const GPtrArray *topics, const char *const *keys)
 {
     g_autofree char *why = NULL;
-    e->overrides = admin_reread_overrides(e->admin, topics, keys, &why);
+    e->overrides = query_reread_overrides(e->admin->write->query, topics, keys, &why);
     note_unknown(e, why);
 }
 
@@ -159,7 +159,7 @@ static GHashTable *read_overrides(struct effective *e, const char *topic)
     }
     g_autofree char *path = path_join("/config/topics", topic), *why = NULL;
     g_autoptr(Bytes) data = lookup_data(e->admin->mirror, path);
-    int err = admin_unreadable(e->admin->mirror, path, "topic configs", &why);
+    int err = tree_unreadable(e->admin->mirror, path, "topic configs", &why);
     note_unknown(e, why);
     return err == 0 ? config_pairs(data) : NULL;
 }
@@ -231,7 +231,7 @@ static struct shift unclean_shift(
         struct effective *e, const struct protected_key *k, const struct topic *t, const char *now, const char *then)
 {
     if (!e->deciding)
-        e->deciding = unclean_deciding_brokers(e->admin);
+        e->deciding = unclean_deciding_brokers(e->admin->write->query);
     g_autoptr(GArray) brokers = g_array_copy(t->hosts);
     g_array_append_vals(brokers, e->deciding->data, e->deciding->len);
     struct shift s = shift_on(e, k, brokers, now, then);
@@ -239,7 +239,7 @@ static struct shift unclean_shift(
     if (s.worse || turns_off || e->changed->kind != ENTITY_TOPIC)
         return s;
     __attribute__((cleanup(unclean_default_clear))) struct unclean_default inherited;
-    unclean_default_read(e->admin, &inherited);
+    unclean_default_read(e->admin->write->query, &inherited);
     if (!then && inherited.on)
         s.then = "true";
     if (!now && !inherited.on && !inherited.unknown)

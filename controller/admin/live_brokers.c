@@ -8,48 +8,18 @@
 #include "controller/client/messages.h"
 #include "controller/client/results.h"
 #include "controller/config/dynamic_broker.h"
+#include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 
 /* ---- describing ---- */
 
-Request *live_brokers_ask(const struct live_brokers *r, int32_t id, const char *const *keys)
-{
-    Request *request = describe_configs_request();
-    g_autofree char *name = g_strdup_printf("%d", id);
-    describe_configs_add(request, RESOURCE_BROKER, name, keys);
-    request_send_to(request, r->client, r->mirror, id);
-    return request;
-}
-
-int live_brokers_read(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why)
-{
-    const struct DescribeConfigsResponse *response = request_wait(request);
-    if (!response)
-        return explain(request->err, ret_why, "%s", request->why);
-    int error = response->Results.n == 1 ? response->Results.items[0].ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
-    if (error != KERR_NONE)
-        return explain(error_meaning(error).err, ret_why, "DescribeConfigs failed with %s", kafka_error_name(error));
-    if (response->Results.items[0].Configs.n <= 0)
-        return explain(EOPNOTSUPP, ret_why, "it does not report this setting");
-    for (int32_t i = 0; i < response->Results.items[0].Configs.n; i++) {
-        const struct DescribeConfigsResponse_DescribeConfigsResourceResult *e =
-                &response->Results.items[0].Configs.items[i];
-        if (e->Value)
-            g_hash_table_replace(effective, g_strdup(e->Name), g_strdup(e->Value));
-        for (int32_t k = 0; k < e->Synonyms.n; k++) {
-            const struct DescribeConfigsResponse_DescribeConfigsSynonym *synonym = &e->Synonyms.items[k];
-            if (synonym->Source == SOURCE_STATIC_BROKER && synonym->Value)
-                g_hash_table_replace(in_file, g_strdup(synonym->Name), g_strdup(synonym->Value));
-        }
-    }
-    return 0;
-}
-
 static int describe(
         void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
 {
-    g_autoptr(Request) request = live_brokers_ask(ctx, id, keys);
-    return live_brokers_read(request, effective, in_file, ret_why);
+    const struct live_brokers *r = ctx;
+    g_autoptr(Request) request = settings_request(id, keys);
+    request_send_to(request, r->client, r->mirror, id);
+    return settings_from_response(request, effective, in_file, ret_why);
 }
 
 /* ---- validating, which changes nothing on a broker ---- */

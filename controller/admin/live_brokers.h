@@ -13,7 +13,3 @@ struct live_brokers {
 
 /* `brokers` is borrowed. */
 struct brokers_port live_brokers_port(struct live_brokers *brokers);
-
-/* The two halves of the port's describe(), so that many brokers can be asked at once. */
-Request *live_brokers_ask(const struct live_brokers *r, int32_t id, const char *const *keys);
-int live_brokers_read(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why);

@@ -55,7 +55,7 @@ static bool may_hide_offline(const struct admin *a)
     if (all && all->len <= running->len)
         return false;
     g_autoptr(Request) probe = access_probe_request(a->mirror);
-    writer_ask(a, a->executor->polled->broker, probe, 0);
+    query_send_now(a->write->query, a->readers->polled_broker, probe, 0);
     return !request_wait(probe) || access_probe_refused(probe->response);
 }
 
@@ -66,8 +66,8 @@ static void tell(const struct admin *a, const char *partitions, struct plan *pla
                             "stays offline when its brokers return, until an unclean election, which can lose messages",
                     partitions);
     plan_warn(plan, "%s", text);
-    if (a->review)
-        review_loss(a->review, "%s", text);
+    if (a->write->review)
+        review_loss(a->write->review, "%s", text);
 }
 
 static void tell_partitions(const struct admin *a, const GPtrArray *names, struct plan *plan)
@@ -78,8 +78,8 @@ static void tell_partitions(const struct admin *a, const GPtrArray *names, struc
         g_autofree char *term = g_strdup_printf("whether %s is offline", (char *)names->pdata[i]);
         if (i < MAX_NAMED)
             g_string_append_printf(text, "%s %s", i > 0 ? "," : "", (char *)names->pdata[i]);
-        if (a->review)
-            review_bind(a->review, term, "yes");
+        if (a->write->review)
+            review_bind(a->write->review, term, "yes");
     }
     if (names->len > MAX_NAMED)
         g_string_append_printf(text, " and %u more", names->len - MAX_NAMED);
@@ -90,23 +90,23 @@ static void tell_unknown(const struct admin *a, const char *why, struct plan *pl
 {
     g_autofree char *text = g_strdup_printf("any offline partition, and not all are known (%s)", why);
     tell(a, text, plan);
-    if (a->review) {
-        review_bind(a->review, "whether all offline partitions are known", "no");
-        review_doubt(a->review, why);
+    if (a->write->review) {
+        review_bind(a->write->review, "whether all offline partitions are known", "no");
+        review_doubt(a->write->review, why);
     }
 }
 
 void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     bool of_topic = u->entity.kind == ENTITY_TOPIC;
-    if (!changes_min_isr(u) || !keeps_eligible_leaders(a->mirror) || (u->op->validate_only && !a->review))
+    if (!changes_min_isr(u) || !keeps_eligible_leaders(a->mirror) || (u->op->validate_only && !a->write->review))
         return;
     /* A topic has just been read with its config. Only a reading of all topics has the eligible leaders. */
     g_autoptr(GPtrArray) offline = of_topic ? find_offline(a->mirror, &u->entity, /* recoverable= */ false) : NULL;
     g_autofree char *why = NULL;
     if (offline && offline->len == 0)
         return;
-    if (admin_refresh(a, "/brokers/topics", &why) != 0)
+    if (query_reread(a->write->query, "/brokers/topics", &why) != 0)
         tell_unknown(a, why, plan);
     else if (!of_topic && may_hide_offline(a))
         tell_unknown(a, "a broker is down, and topics may be hidden from this user", plan);

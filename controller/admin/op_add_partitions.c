@@ -41,17 +41,17 @@ static void review_compaction(const struct admin *a, const char *topic)
     g_autoptr(Effective) e = effective_new(a, NULL, NULL);
     __attribute__((cleanup(usage_clear))) struct usage u;
     usage_init(&u, USAGE_READERS);
-    if (admin_refresh(a, path, &unread) == 0 && !effective_has_policy(e, topic, "compact"))
+    if (query_reread(a->write->query, path, &unread) == 0 && !effective_has_policy(e, topic, "compact"))
         return;
     const struct topic_usage *t = usage_add(&u, topic);
-    usage_read(a, &u);
+    usage_read(a->write->query, &u);
     if (t->empty)
         return;
     g_autofree char *messages = usage_messages(&u, t->messages, t->at_least), *readers = usage_readers(t->groups);
-    review_loss(a->review, "keys will map to other partitions, and the topic %s compacted and has %s; %s",
+    review_loss(a->write->review, "keys will map to other partitions, and the topic %s compacted and has %s; %s",
             unread || effective_unknown(e) ? "may be" : "is", messages, readers);
-    usage_explain(&u, a->review);
-    review_bind(a->review, "whether the topic is compacted and has messages", "%s", topic);
+    usage_explain(&u, a->write->review);
+    review_bind(a->write->review, "whether the topic is compacted and has messages", "%s", topic);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -60,15 +60,15 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     guint present = topic_count_partitions(a->mirror, op->topic), count = count_after(op);
     g_autofree char *path = path_join("/brokers/topics", op->topic);
     g_autofree char *term = g_strconcat("the number of partitions of ", op->topic, NULL);
-    review_claim(a->review, path, NULL);
+    review_claim(a->write->review, path, NULL);
     review_bind_topic(a, op->topic);
-    review_bind(a->review, term, "%u %u", present, count);
+    review_bind(a->write->review, term, "%u %u", present, count);
     if (count <= present)
         return;
-    review_change(a->review, "partitions of %s %u -> %u", op->topic, present, count);
+    review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
     if (present > 0 && lookup_is_internal(op->topic))
-        review_loss(a->review, "keys will map to other partitions, so after a restart Kafka may no longer find "
-                               "committed offsets or transactions in this internal topic");
+        review_loss(a->write->review, "keys will map to other partitions, so after a restart Kafka may no longer find "
+                                      "committed offsets or transactions in this internal topic");
     else if (present > 0)
         review_compaction(a, op->topic);
 }

@@ -199,7 +199,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     char *why = NULL;
     if (!tree_node_reread(a, u->path, &u->node, plan))
         return;
-    int err = admin_unreadable(a->mirror, u->path, "ACLs, so entries could be lost", &why);
+    int err = tree_unreadable(a->mirror, u->path, "ACLs, so entries could be lost", &why);
     if (err != 0) {
         plan_refuse_with(plan, err, why);
         return;

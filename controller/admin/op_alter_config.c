@@ -4,7 +4,7 @@
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/min_isr.h"
 #include "controller/admin/protected_keys.h"
-#include "controller/admin/unclean.h"
+#include "controller/readers/unclean.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/config/dynamic_broker.h"
@@ -95,7 +95,7 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     if (err == 0)
         err = -config_entity_parse(&a->dialect, op->path + strlen("/config/"), &u->entity, &why);
     if (err == 0)
-        err = admin_unreadable(a->mirror, op->path, "configuration, so keys could be lost", &why);
+        err = tree_unreadable(a->mirror, op->path, "configuration, so keys could be lost", &why);
     if (err == 0 && !u->node.exists && op->scope == SCOPE_NODE)
         err = ENOENT;
     if (err != 0) {
@@ -105,7 +105,7 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     u->path = op->path;
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
-    if (a->executor->polled && min_isr_is_repeated(u)) /* it keeps its spelling, because it is not sent */
+    if (admin_is_polled(a) && min_isr_is_repeated(u)) /* it keeps its spelling, because it is not sent */
         g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
@@ -129,7 +129,7 @@ void config_prepare(const struct admin *a, void *state, struct plan *plan)
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct entity_update *u = state;
-    if (u->op->validate_only && !a->review)
+    if (u->op->validate_only && !a->write->review)
         config_prepare(a, u, plan);
     else if (tree_node_reread(a, u->op->path, &u->node, plan))
         merge(a, u, plan);
@@ -186,7 +186,7 @@ static void warn_of_unread_controllers(const struct admin *a, const struct entit
     if (!drops || u->entity.kind != ENTITY_TOPIC || u->op->validate_only)
         return;
     __attribute__((cleanup(unclean_default_clear))) struct unclean_default inherited;
-    unclean_default_read(a, &inherited);
+    unclean_default_read(a->write->query, &inherited);
     unclean_default_warn(&inherited, plan);
 }
 

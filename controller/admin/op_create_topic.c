@@ -1,7 +1,7 @@
 /* Creating a topic, with its configuration. */
 #include "controller/admin/configs.h"
 #include "controller/admin/record.h"
-#include "controller/admin/settings.h"
+#include "controller/readers/settings.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
@@ -79,10 +79,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     for (guint i = 0; i < keys->len; i++)
         g_string_append_printf(text, ", %s=%s", text_clip(keys->pdata[i]),
                 text_clip(g_hash_table_lookup(c->config.after, keys->pdata[i])));
-    review_claim(a->review, path, NULL);
+    review_claim(a->write->review, path, NULL);
     review_bind_topic(a, op->name);
-    review_bind(a->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");
-    review_change(a->review, "%s", text->str);
+    review_bind(a->write->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");
+    review_change(a->write->review, "%s", text->str);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -103,7 +103,8 @@ static bool uses_topic_ids(const struct admin *a)
         if (t && t->topic_id[0])
             return true;
     }
-    g_autofree char *protocol = settings_of_broker(a, lookup_controller(a->mirror), "inter.broker.protocol.version");
+    g_autofree char *protocol =
+            settings_of_broker(a->write->query, lookup_controller(a->mirror), "inter.broker.protocol.version");
     if (protocol)
         return config_version_order(protocol) >= config_version_order("2.8-IV0");
     g_autoptr(Bytes) feature = lookup_data(a->mirror, "/feature");

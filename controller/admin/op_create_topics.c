@@ -32,7 +32,7 @@ static bool is_taken(const struct admin *a, const char *topic)
 static void refuse_existing(const struct admin *a, void *state, struct plan *plan)
 {
     const char *topic = ((struct creation *)state)->op->name;
-    if (a->executor->polled ? topic_count_partitions(a->mirror, topic) > 0 : lookup_topic_exists(a->mirror, topic))
+    if (admin_is_polled(a) ? topic_count_partitions(a->mirror, topic) > 0 : lookup_topic_exists(a->mirror, topic))
         plan_refuse(plan, EEXIST, "the topic already exists");
 }
 
@@ -40,7 +40,7 @@ static void refuse_existing(const struct admin *a, void *state, struct plan *pla
 static void reread_single(const struct admin *a, const char *topic, struct plan *plan)
 {
     g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL), *why = NULL;
-    int err = admin_refresh(a, path, &why);
+    int err = query_reread(a->write->query, path, &why);
     if (err != 0 && err != EACCES)
         plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);
 }
@@ -59,7 +59,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         taken = taken || is_taken(a, name);
     }
     /* A stale tree must not refuse a free name. The cluster itself refuses one that the tree lacks. */
-    if (plan->type == PLAN_TXN && (taken || a->review))
+    if (plan->type == PLAN_TXN && (taken || a->write->review))
         admin_reread(a, "/brokers/topics", plan);
     else if (plan->type == PLAN_TXN && b->n == 1)
         reread_single(a, b->topics->op->name, plan);
@@ -192,7 +192,8 @@ static void requeue_throttled(
     for (guint i = 0; i < results->len; i++)
         if (g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED)
             g_hash_table_add(throttled, (char *)g_array_index(results, struct result, i).topic);
-    if (g_hash_table_size(throttled) == 0 || !request_outwait_throttle(r, admin_route(a, TO_CONTROLLER).deadline_ms))
+    if (g_hash_table_size(throttled) == 0 ||
+            !request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))
         return;
     for (guint i = results->len; i-- > 0;)
         if (g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED)

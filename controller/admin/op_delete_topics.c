@@ -1,6 +1,6 @@
 /* Deleting topics. */
 #include "controller/admin/record.h"
-#include "controller/admin/settings.h"
+#include "controller/readers/settings.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
@@ -51,11 +51,11 @@ static void tell_loss(const struct admin *a, const struct usage *u, const struct
         g_string_append(text, ", size unknown");
     if (!t->empty && !u->hosted)
         g_string_append_printf(text, ", last write %s", t->last_write ? t->last_write : "unknown");
-    (t->empty && unread ? review_change : review_loss)(a->review, "%s, %s", text->str, readers);
+    (t->empty && unread ? review_change : review_loss)(a->write->review, "%s, %s", text->str, readers);
     if (!t->empty)
-        review_bind(a->review, of_messages, "yes");
+        review_bind(a->write->review, of_messages, "yes");
     if (!unread)
-        review_bind(a->review, of_groups, "yes");
+        review_bind(a->write->review, of_groups, "yes");
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -63,7 +63,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     const struct deletions *d = state;
     __attribute__((cleanup(usage_clear))) struct usage u;
     usage_init(&u, USAGE_ALL);
-    int err = a->executor->refresh ? a->executor->refresh(a) : 0;
+    int err = query_catch_up(a->write->query);
     if (err != 0)
         plan_refuse(plan, err, "cannot read the current state of the topics");
     if (err != 0 || !admin_reread(a, d->part, plan))
@@ -71,19 +71,19 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     for (size_t i = 0; i < d->op->n; i++) {
         const char *name = d->op->names[i];
         g_autofree char *marker = path_join("/admin/delete_topics", name);
-        review_claim(a->review, marker, NULL);
-        review_bind(a->review, marker + 1, "marked");
+        review_claim(a->write->review, marker, NULL);
+        review_bind(a->write->review, marker + 1, "marked");
         review_bind_topic(a, name);
         if (topic_may_have_messages(a, name))
             usage_add(&u, name);
         else if (!plan->carried_out)
-            review_change(a->review, "marks %s for deletion, which %s", name,
+            review_change(a->write->review, "marks %s for deletion, which %s", name,
                     lookup_topic_exists(a->mirror, name) ? "has no partitions" : "does not exist");
     }
-    usage_read(a, &u);
+    usage_read(a->write->query, &u);
     for (guint i = 0; i < u.topics->len; i++)
         tell_loss(a, &u, &g_array_index(u.topics, struct topic_usage, i));
-    usage_explain(&u, a->review);
+    usage_explain(&u, a->write->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -102,7 +102,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         if (!lookup_topic_exists(a->mirror, op->names[i]))
             plan_warn(plan, "topic %s does not exist, so nothing is deleted", op->names[i]);
     int32_t controller = lookup_controller(a->mirror);
-    g_autofree char *enabled = settings_of_broker(a, controller, "delete.topic.enable");
+    g_autofree char *enabled = settings_of_broker(a->write->query, controller, "delete.topic.enable");
     if (g_strcmp0(enabled, "false") == 0)
         plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
 }
@@ -183,7 +183,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
         struct result *result = &g_array_index(results, struct result, i);
         struct deletion *d = find(all, result->item);
         if (result->code == KERR_THROTTLING_QUOTA_EXCEEDED &&
-                (again || request_outwait_throttle(r, admin_route(a, TO_CONTROLLER).deadline_ms))) {
+                (again || request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))) {
             again = true;
             continue;
         }
@@ -214,7 +214,7 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
             if (g_hash_table_contains(probes, GINT_TO_POINTER(ids->id[k])))
                 continue;
             Request *r = api_versions_request();
-            writer_ask(a, ids->id[k], r, PROBE_MS);
+            query_send_now(a->write->query, ids->id[k], r, PROBE_MS);
             g_hash_table_insert(probes, GINT_TO_POINTER(ids->id[k]), r);
         }
     }
@@ -263,7 +263,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     const GPtrArray *all = ((struct deletions *)state)->all;
     const char *path = ((struct deletions *)state)->part;
     g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
-    bool due = a->review || admin_reread(a, path, plan); /* only the topics that were reviewed may go */
+    bool due = a->write->review || admin_reread(a, path, plan); /* only the topics that were reviewed may go */
     for (guint i = 0; due && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
         resolve(a, d, plan);

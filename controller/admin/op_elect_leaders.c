@@ -29,10 +29,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
         g_string_append_printf(names, "%s%s-%d", i > 0 ? ", " : "", e->topic, e->partition);
     }
-    review_claim(a->review, PREFERRED_ELECTION, NULL);
-    review_bind(a->review, "the partitions of the election", "%s", names->str);
+    review_claim(a->write->review, PREFERRED_ELECTION, NULL);
+    review_bind(a->write->review, "the partitions of the election", "%s", names->str);
     if (partitions->len > 0)
-        review_change(a->review, "elects the preferred leaders of %s", names->str);
+        review_change(a->write->review, "elects the preferred leaders of %s", names->str);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -2,8 +2,8 @@
 #include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
-#include "controller/admin/settings.h"
-#include "controller/admin/throttle.h"
+#include "controller/readers/settings.h"
+#include "controller/moves/throttle.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/kafka/json.h"
@@ -34,13 +34,14 @@ static int64_t min_in_sync(const struct admin *a, struct batch *b, const char *t
     enum { MAX_REREADS = 20 };
     g_autofree char *path = path_join("/config/topics", topic);
     if (lowers && !g_hash_table_contains(b->reread, topic) && g_hash_table_size(b->reread) < MAX_REREADS)
-        admin_refresh(a, path, NULL);
+        query_reread(a->write->query, path, NULL);
     if (lowers)
         g_hash_table_add(b->reread, (char *)topic);
     g_autoptr(Bytes) data = lookup_data(a->mirror, path);
     g_autoptr(GHashTable) config = config_pairs(data);
     const char *own = g_hash_table_lookup(config, MIN_ISR);
-    if (!own && lowers && !b->default_min_isr && settings_of_cluster(a, MIN_ISR, &b->default_min_isr, NULL) != 0)
+    if (!own && lowers && !b->default_min_isr &&
+            settings_of_cluster(a->write->query, MIN_ISR, &b->default_min_isr, NULL) != 0)
         b->default_min_isr = g_strdup("0");
     return own || b->default_min_isr ? g_ascii_strtoll(own ? own : b->default_min_isr, NULL, 10) : 0;
 }
@@ -93,7 +94,7 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    int err = a->executor->refresh ? a->executor->refresh(a) : 0;
+    int err = query_catch_up(a->write->query);
     if (err != 0)
         plan_refuse(plan, err, "cannot read the current state of the partitions");
     if (err != 0 || !tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
@@ -132,25 +133,25 @@ static void review_move(const struct admin *a, struct batch *b, const struct mov
     bool lowers = !m->cancels && m->target->n < assured_factor(p);
     json_append_ids(now, target);
     json_append_ids(then, m->target);
-    review_bind(a->review, term, "%s %s %d", now->str, then->str, lowers);
+    review_bind(a->write->review, term, "%s %s %d", now->str, then->str, lowers);
     if (has_target(p, m->target))
         return;
     if (!lowers) {
-        review_change(a->review, "%s %s -> %s", name, now->str, then->str);
+        review_change(a->write->review, "%s %s -> %s", name, now->str, then->str);
         return;
     }
     int64_t needed = min_in_sync(a, b, m->topic, /* lowers= */ true);
     g_autofree char *min_isr = needed > 0 ? g_strdup_printf("%" G_GINT64_FORMAT, needed) : g_strdup("unknown");
     g_autofree char *of_min_isr = g_strconcat(MIN_ISR " of topic ", m->topic, NULL);
-    review_bind(a->review, of_min_isr, "%s", min_isr);
-    review_loss(a->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s%s", name, now->str, then->str,
-            target->n, m->target->n, min_isr, m->target->n < needed ? ", which it cannot meet" : "");
+    review_bind(a->write->review, of_min_isr, "%s", min_isr);
+    review_loss(a->write->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s%s", name, now->str,
+            then->str, target->n, m->target->n, min_isr, m->target->n < needed ? ", which it cannot meet" : "");
     for (uint32_t i = 0; i < m->target->n; i++) {
         if (lookup_is_registered(a->mirror, m->target->id[i]))
             continue;
         g_autofree char *of_broker = g_strdup_printf("whether broker %d runs", m->target->id[i]);
-        review_bind(a->review, of_broker, "no");
-        review_loss(a->review, "%s keeps a replica on broker %d, which is down", name, m->target->id[i]);
+        review_bind(a->write->review, of_broker, "no");
+        review_loss(a->write->review, "%s keeps a replica on broker %d, which is down", name, m->target->id[i]);
     }
 }
 
@@ -161,7 +162,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         if (g_hash_table_add(topics, (char *)m->topic)) {
-            review_claim(a->review, REASSIGN_PARTITIONS, m->topic);
+            review_claim(a->write->review, REASSIGN_PARTITIONS, m->topic);
             review_bind_topic(a, m->topic);
         }
         review_move(a, b, m);
@@ -169,8 +170,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (!a->guard)
         reassign_review_unguarded(a, b, plan);
     if (!b->asked) {
-        review_bind(a->review, "whether it cancels all moves", "yes");
-        review_change(a->review, "cancels the reassignment");
+        review_bind(a->write->review, "whether it cancels all moves", "yes");
+        review_change(a->write->review, "cancels the reassignment");
     }
 }
 
@@ -268,11 +269,11 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
 static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
-    if (a->executor->reassign) {
-        throttle_begin_moves(a, b->moves, plan);
+    if (a->executor) {
+        throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->moves, plan);
         if (plan->type == PLAN_TXN)
             a->executor->reassign(a, b->moves, !b->asked, plan);
-        throttle_end_moves(a, plan);
+        throttle_end_moves(a->throttle, plan->record->in_doubt);
         return;
     }
     g_autoptr(GPtrArray) names = a->live ? moves_names(b->moves) : NULL;

@@ -3,7 +3,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
-#include "controller/admin/throttle.h"
+#include "controller/moves/throttle.h"
 #include "controller/admin/undo.h"
 
 struct setting {
@@ -32,10 +32,10 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    review_claim(a->review, THROTTLE_FILE, NULL);
-    review_bind(a->review, "the throttle", "%s %s", s->before.word, s->after.word);
+    review_claim(a->write->review, THROTTLE_FILE, NULL);
+    review_bind(a->write->review, "the throttle", "%s %s", s->before.word, s->after.word);
     if (changes(s))
-        review_change(a->review, "%s -> %s", s->before.word, s->after.word);
+        review_change(a->write->review, "%s -> %s", s->before.word, s->after.word);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -58,7 +58,7 @@ static void execute(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
     plan->carried_out = true;
-    if (throttle_set(a, s->after, plan) && a->live)
+    if (throttle_set(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, s->after, plan) && a->live)
         outcome_done(plan, NULL);
 }
 

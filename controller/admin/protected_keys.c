@@ -1,10 +1,10 @@
 #include "controller/admin/protected_keys.h"
 
 #include <string.h>
-#include "controller/admin/fallback.h"
+#include "controller/readers/fallback.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
-#include "controller/admin/unclean.h"
+#include "controller/readers/unclean.h"
 #include "controller/config/value.h"
 
 /* ---- which of two values is worse; both are as Kafka prints them ---- */
@@ -103,7 +103,7 @@ static char *add_fallbacks(const struct admin *a, const struct config_entity *e,
 {
     __attribute__((cleanup(fallback_clear))) struct fallback f;
     bool of_topic = e->kind == ENTITY_TOPIC, of_default = !of_topic && strcmp(e->name, ENTITY_DEFAULT) == 0;
-    fallback_read(a, definition(e, k), broker, NULL, &f);
+    fallback_read(a->write->query, definition(e, k), broker, NULL, &f);
     char *stored = fallback_stored(&f, of_topic ? LEVEL_OWN : of_default ? LEVEL_FILE : LEVEL_DEFAULT);
     if (!stored)
         return g_strdup_printf("its fallback value on broker %d is unknown (%s)", broker, f.why);
@@ -142,7 +142,8 @@ static char *find_fallbacks(
         return NULL;
     }
     g_autofree char *unread = NULL;
-    if (admin_unknown(a, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &unread) != 0)
+    if (query_reread_unknown(
+                a->write->query, "/config/brokers", "/config/brokers/" ENTITY_DEFAULT, "broker defaults", &unread) != 0)
         return g_strdup_printf("its fallback value is unknown (%s)", unread);
     g_autoptr(GArray) brokers = affected_brokers(a->mirror, e);
     const int32_t *id = (const int32_t *)brokers->data;
@@ -152,7 +153,7 @@ static char *find_fallbacks(
             why = add_fallbacks(a, e, k, id[i], values);
     __attribute__((cleanup(unclean_default_clear))) struct unclean_default of_controllers = {0};
     if (!why && e->kind == ENTITY_TOPIC && strcmp(k->name, UNCLEAN) == 0)
-        unclean_default_read(a, &of_controllers);
+        unclean_default_read(a->write->query, &of_controllers);
     if (of_controllers.on)
         g_ptr_array_add(values, g_strdup("true"));
     return why;

@@ -1,7 +1,7 @@
 #pragma once
 /* What the files of admin_reassign() share. */
 #include "controller/admin/moves.h"
-#include "controller/admin/unclean.h"
+#include "controller/readers/unclean.h"
 
 struct batch {
     const GArray *asked;      /* struct reassignment_entry; NULL: cancel all that admin/reassign_partitions lists */

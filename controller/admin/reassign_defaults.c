@@ -1,8 +1,8 @@
 /* A moved replica gets the defaults of its new broker, which may keep fewer messages than those of the old ones. */
-#include "controller/admin/fallback.h"
+#include "controller/readers/fallback.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/reassign.h"
-#include "controller/admin/settings.h"
+#include "controller/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -56,7 +56,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
             g_ptr_array_add(keys, (char *)s->key);
     g_ptr_array_add(keys, NULL);
     g_autoptr(GArray) ids = find_brokers(a, b);
-    g_autoptr(GArray) settings = settings_of_brokers(a, ids, (const char *const *)keys->pdata);
+    g_autoptr(GArray) settings = settings_of_brokers(a->write->query, ids, (const char *const *)keys->pdata);
     for (guint i = 0; i < settings->len; i++) {
         const struct broker_settings *s = &g_array_index(settings, struct broker_settings, i);
         if (s->err == ETIMEDOUT)
@@ -114,7 +114,7 @@ static void drop_overridden(const struct admin *a, GHashTable *worse)
     for (size_t k = 0; k < N_PROTECTED_KEYS; k++)
         keys[k] = protected_keys[k].name;
     g_autoptr(GPtrArray) topics = text_sorted_keys(worse);
-    g_autoptr(GHashTable) reread = admin_reread_overrides(a, topics, keys, NULL);
+    g_autoptr(GHashTable) reread = query_reread_overrides(a->write->query, topics, keys, NULL);
     for (guint i = 0; i < topics->len; i++) {
         g_autofree char *path = path_join("/config/topics", topics->pdata[i]);
         g_autoptr(Bytes) data = lookup_data(a->mirror, path);
@@ -140,9 +140,9 @@ static void tell_topic(const struct admin *a, const struct usage *u, const struc
                 g_strdup_printf("topic %s gets the default of broker %d, %s %s -> %s, which puts %s at risk", t->name,
                         w->broker, w->key, w->now, w->then, messages);
         plan_warn(plan, "%s. To keep the value, set it in config/topics/%s", text, t->name);
-        if (a->review) {
-            review_loss(a->review, "%s", text);
-            review_bind(a->review, term, "%s", w->then);
+        if (a->write->review) {
+            review_loss(a->write->review, "%s", text);
+            review_bind(a->write->review, term, "%s", w->then);
         }
     }
 }
@@ -167,7 +167,7 @@ void reassign_check_defaults(const struct admin *a, const struct batch *b, struc
     usage_init(&u, USAGE_MESSAGES);
     for (guint i = 0; i < topics->len; i++)
         usage_add(&u, topics->pdata[i]);
-    usage_read(a, &u);
+    usage_read(a->write->query, &u);
     for (guint i = 0; i < u.topics->len; i++) {
         const struct topic_usage *t = &g_array_index(u.topics, struct topic_usage, i);
         if (!t->empty)

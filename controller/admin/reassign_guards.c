@@ -1,6 +1,6 @@
 /* The moves and cancellations that could lose all messages of a partition. */
 #include "controller/admin/reassign.h"
-#include "controller/admin/settings.h"
+#include "controller/readers/settings.h"
 #include "fs/base/text.h"
 
 #define LAST_IN_SYNC "%s-%d: this could delete the last in-sync replica"
@@ -28,7 +28,7 @@ static bool drops_last_in_sync(const struct admin *a, const struct batch *b, con
 static bool forbids_unclean_elections(const struct admin *a, struct batch *b, const char *topic)
 {
     g_autofree char *path = g_strconcat("/config/topics/", topic, NULL), *of_broker = NULL;
-    if (admin_refresh(a, path, NULL) != 0 || admin_unreadable(a->mirror, path, "configuration", NULL) != 0)
+    if (query_reread(a->write->query, path, NULL) != 0 || tree_unreadable(a->mirror, path, "configuration", NULL) != 0)
         return false;
     g_autoptr(Bytes) data = lookup_data(a->mirror, path);
     g_autoptr(GHashTable) config = config_pairs(data);
@@ -36,10 +36,10 @@ static bool forbids_unclean_elections(const struct admin *a, struct batch *b, co
     if (own)
         return g_ascii_strcasecmp(own, "false") == 0;
     if (!b->unclean.read)
-        unclean_default_read(a, &b->unclean);
+        unclean_default_read(a->write->query, &b->unclean);
     if (b->unclean.on || !b->unclean.unknown)
         return !b->unclean.on;
-    settings_of_cluster(a, UNCLEAN, &of_broker, NULL);
+    settings_of_cluster(a->write->query, UNCLEAN, &of_broker, NULL);
     return of_broker && g_ascii_strcasecmp(of_broker, "false") == 0;
 }
 
@@ -95,11 +95,11 @@ void reassign_review_unguarded(const struct admin *a, void *state, struct plan *
         bool drops = drops_last_in_sync(a, b, m);
         int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
         if (drops)
-            review_loss(a->review, LAST_IN_SYNC, m->topic, m->partition);
+            review_loss(a->write->review, LAST_IN_SYNC, m->topic, m->partition);
         if (empty >= 0)
-            review_loss(a->review, EMPTY_LEADER, m->topic, m->partition, empty);
+            review_loss(a->write->review, EMPTY_LEADER, m->topic, m->partition, empty);
         if (drops || empty >= 0)
-            review_bind(a->review, term, "yes");
+            review_bind(a->write->review, term, "yes");
     }
     unclean_default_warn(&b->unclean, plan);
 }
@@ -127,9 +127,9 @@ void reassign_check_silent(const struct admin *a, void *state, struct plan *plan
                                                 "make broker %d its leader without any messages",
                 m->topic, m->partition, empty);
         plan_warn(plan, "%s", text);
-        if (a->review) {
-            review_loss(a->review, "%s", text);
-            review_bind(a->review, term, "no");
+        if (a->write->review) {
+            review_loss(a->write->review, "%s", text);
+            review_bind(a->write->review, term, "no");
         }
     }
 }

@@ -1,7 +1,8 @@
 /* Moves on a polled cluster, as AlterPartitionReassignments. */
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
-#include "controller/admin/throttle.h"
+#include "controller/bootstrap/poller.h"
+#include "controller/moves/throttle.h"
 
 static bool shows_moves(struct mirror *tree, const void *arg)
 {
@@ -106,7 +107,7 @@ void reassign_check_for_requests(const struct admin *a, void *state, struct plan
 {
     struct batch *b = state;
     char *why = NULL;
-    int err = admin_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
+    int err = tree_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
     else if (b->missing->len > 0)
@@ -155,13 +156,13 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     }
     if (plan->type != PLAN_TXN)
         return;
-    throttle_begin_moves(a, b->moves, plan);
+    throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->moves, plan);
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);
     if (plan->type == PLAN_REFUSE)
         report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
-    throttle_end_moves(a, plan);
+    throttle_end_moves(a->throttle, plan->record->in_doubt);
     if (plan->type == PLAN_TXN || plan->record->applied)
-        a->executor->await_moves(a->executor->ctx, b->moves);
+        poller_await_moves(a->readers->config.poller, b->moves);
 }

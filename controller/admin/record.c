@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/undo.h"
 #include "controller/admin/undo_script.h"
+#include "controller/admin/write.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -83,8 +84,8 @@ struct record *record_begin(const struct admin *a, struct plan *plan)
     struct record *r = g_new(struct record, 1);
     *r = (struct record){.events = a->events,
             .undo = a->undo,
-            .confirmed = a->review && a->review->confirmed,
-            .confirmer = a->review ? a->review->confirmer : 0,
+            .confirmed = a->write->review && a->write->review->confirmed,
+            .confirmer = a->write->review ? a->write->review->confirmer : 0,
             .changes = g_ptr_array_new_with_free_func(g_free),
             .done = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .unknown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};

@@ -3,8 +3,7 @@
 #include <errno.h>
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-
-const struct executor znode_executor = {0};
+#include "controller/readers/reread.h"
 
 /* False: the operation has ended. */
 static bool run_step(operation_step *step, const struct admin *a, void *op, struct plan *plan)
@@ -27,16 +26,17 @@ static void review(const struct admin *a, const struct operation *type, const st
         struct plan *plan)
 {
     type->review(a, op, plan);
-    if (plan->type != PLAN_TXN || !(plan->carried_out || way->acts_at_once) || !review_stops(a->review))
+    if (plan->type != PLAN_TXN || !(plan->carried_out || way->acts_at_once))
         return;
-    a->review->stopped = a->review->confirmed || run_step(way->rehearse, a, op, plan);
-    if (a->review->stopped)
+    if (review_needs_rehearsal(a->write->review))
+        run_step(way->rehearse, a, op, plan);
+    if (review_holds(a->write->review, plan->type == PLAN_REFUSE))
         plan_refuse_with(plan, EPERM, NULL);
 }
 
-void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
+static void run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
-    bool by_requests = a->executor->polled || (type->in_brokers && a->executor->client);
+    bool by_requests = admin_is_polled(a) || (type->in_brokers && a->readers->config.client);
     const struct operation_way *way = by_requests ? &type->requests : &type->znodes;
     if (!plan->txn)
         plan_txn(plan, /* plan_again= */ true);
@@ -47,7 +47,7 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
     if (!way->execute || !run_step(type->prepare, a, op, plan) || !run_step(a->guard ? type->guard : NULL, a, op, plan))
         return;
     run_step(way->validate, a, op, plan);
-    if (a->review && plan->type != PLAN_REFUSE)
+    if (a->write->review && plan->type != PLAN_REFUSE)
         review(a, type, way, op, plan);
     if (plan->type != PLAN_TXN)
         return;
@@ -72,6 +72,25 @@ void admin_run(const struct admin *a, const struct operation *type, void *op, st
         return;
     log_warnings(a, warnings);
     plan_refuse(plan, plan->err, "%s (a part of the change was applied)", plan->reason);
+}
+
+void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
+{
+    if (a->write) {
+        run(a, type, op, plan);
+        return;
+    }
+    __attribute__((cleanup(write_end))) struct write_context w;
+    const struct admin writing = write_begin(a, &w, NULL, NULL);
+    run(&writing, type, op, plan);
+}
+
+bool query_refuses(struct query *q, struct plan *plan)
+{
+    struct failure failure = query_take_failure(q);
+    if (failure.err != 0)
+        plan_refuse_with(plan, failure.err, g_strdup(failure.why));
+    return failure.err != 0;
 }
 
 void outcome_done(struct plan *plan, const char *name)

@@ -4,6 +4,7 @@
  * op_*.c file with one struct operation. Its steps are prepare, guard, validate, review, undo and execute.
  */
 #include "controller/admin/executor.h"
+#include "controller/admin/write.h"
 
 /* `op` is the operation's own state. A step ends the operation early by making the plan a refusal or PLAN_NOTHING. */
 typedef void operation_step(const struct admin *a, void *op, struct plan *plan);
@@ -19,8 +20,8 @@ struct operation_way {
 struct operation {
     operation_step *prepare; /* reads the current state, and validates against it; may be NULL */
     operation_step *guard;   /* only with admin.guard; may be NULL */
-    /* Only with admin.review, after `validate`: tells it what would change and what would be lost. It also runs for
-     * PLAN_NOTHING, and leaves the plan as it is unless the current state cannot be read. */
+    /* Only for a write with a review, after `validate`: tells it what would change and what would be lost. It also runs
+     * for PLAN_NOTHING, and leaves the plan as it is unless the current state cannot be read. */
     operation_step *review;
     /* The first adds to the plan's transaction. The second sends requests (writer.h). */
     struct operation_way znodes, requests;
@@ -31,6 +32,9 @@ struct operation {
 
 /* A transaction that `plan` already has is kept. */
 void admin_run(const struct admin *a, const struct operation *type, void *op, struct plan *plan);
+
+/* Turns the query's failure, if any, into the plan's refusal. True: it has one. */
+bool query_refuses(struct query *q, struct plan *plan);
 
 /* Makes one change of `plan`, a PLAN_TXN, and `more`, which is cleared. If `more` is a refusal, so is the result. */
 void admin_merge_plans(struct plan *plan, struct plan *more);

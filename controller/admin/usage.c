@@ -1,49 +1,8 @@
 #include "controller/admin/usage.h"
 
 #include <inttypes.h>
-#include "controller/admin/executor.h"
+#include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
-
-static void clear_topic(void *item)
-{
-    struct topic_usage *t = item;
-    g_free(t->name);
-    g_free(t->last_write);
-    g_clear_pointer(&t->groups, g_ptr_array_unref);
-}
-
-void usage_init(struct usage *u, enum usage_detail detail)
-{
-    *u = (struct usage){.topics = g_array_new(FALSE, FALSE, sizeof(struct topic_usage)), .detail = detail};
-    g_array_set_clear_func(u->topics, clear_topic);
-}
-
-void usage_clear(struct usage *u)
-{
-    g_array_unref(u->topics);
-    g_free(u->unknown);
-    g_free(u->hidden);
-}
-
-struct topic_usage *usage_add(struct usage *u, const char *topic)
-{
-    const struct topic_usage t = {.name = g_strdup(topic),
-            .retention_ms = -1,
-            .retention_bytes = -1,
-            .messages = -1,
-            .expiring = -1,
-            .bytes = -1};
-    g_array_append_val(u->topics, t);
-    return &g_array_index(u->topics, struct topic_usage, u->topics->len - 1);
-}
-
-void usage_read(const struct admin *a, struct usage *u)
-{
-    if (a->executor->polled)
-        u->deadline_ms = a->executor->polled->deadline_ms;
-    if (u->topics->len > 0 || u->find_hidden)
-        a->usage.read(a->usage.ctx, u);
-}
 
 char *usage_messages(const struct usage *u, int64_t n, bool at_least)
 {
@@ -78,7 +37,7 @@ bool topic_may_have_messages(const struct admin *a, const char *topic)
     g_autoptr(TopicAssignment) t = NULL;
     if (mirror_get(a->mirror, path, &data, NULL) != ZOK)
         return false;
-    return !a->executor->client || (data && (!topic_assignment_decode(data, &t, NULL) || t->partitions->len > 0));
+    return !a->readers->config.client || (data && (!topic_assignment_decode(data, &t, NULL) || t->partitions->len > 0));
 }
 
 /* Before Kafka 2.8 a topic has no id, and its znode tells it from a successor. */
@@ -88,7 +47,7 @@ void review_bind_topic(const struct admin *a, const char *topic)
     g_autoptr(TopicAssignment) t = topic_assignment_read(a->mirror, topic, &stat);
     g_autofree char *name = g_strconcat("the id of topic ", topic, NULL);
     if (t && t->topic_id[0])
-        review_bind(a->review, name, "%s", t->topic_id);
+        review_bind(a->write->review, name, "%s", t->topic_id);
     else
-        review_bind(a->review, name, "%" PRId64, stat.czxid);
+        review_bind(a->write->review, name, "%" PRId64, stat.czxid);
 }

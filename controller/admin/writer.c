@@ -16,7 +16,7 @@ bool writer_refuse_overlong(const char *text, const char *what, struct plan *pla
 
 int32_t writer_timeout_ms(const struct admin *a)
 {
-    return (int32_t)MAX(admin_route(a, TO_CONTROLLER).deadline_ms - monotonic_ms(), 1);
+    return (int32_t)MAX(query_route(a->write->query, TO_CONTROLLER).deadline_ms - monotonic_ms(), 1);
 }
 
 bool writer_is_kraft(const struct admin *a)
@@ -27,7 +27,7 @@ bool writer_is_kraft(const struct admin *a)
 Request *writer_api_versions(const struct admin *a)
 {
     g_autoptr(Request) r = api_versions_request();
-    writer_ask(a, admin_route(a, TO_CONTROLLER).forwarder, r, 0);
+    query_send_now(a->write->query, query_route(a->write->query, TO_CONTROLLER).forwarder, r, 0);
     const struct ApiVersionsResponse *response = request_wait(r);
     return response && response->ErrorCode == KERR_NONE ? g_steal_pointer(&r) : NULL;
 }
@@ -66,7 +66,7 @@ static const struct result incomplete = {.code = KERR_UNKNOWN_SERVER_ERROR, .mes
 GArray *writer_call(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan)
 {
-    const struct route route = admin_route(a, broker);
+    const struct route route = query_route(a->write->query, broker);
     r->question.writes = plan->record->sent = true;
     GArray *results = request_call(r, &route) ? request_results(r) : g_array_new(FALSE, FALSE, sizeof(struct result));
     const struct result *first = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
@@ -150,7 +150,7 @@ void writer_send(
 
 static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
 {
-    struct route route = admin_route(a, broker);
+    struct route route = query_route(a->write->query, broker);
     route.deadline_ms = MIN(route.deadline_ms, monotonic_ms() + VALIDATE_MS);
     if (!request_call(r, &route)) {
         fail(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
@@ -182,10 +182,4 @@ void writer_validate(const struct admin *a, int32_t broker, Request *r, struct p
 void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan)
 {
     validate(a, broker, r, n, /* named= */ true, plan);
-}
-
-void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms)
-{
-    r->question.timeout_ms = timeout_ms;
-    request_send_to(r, a->executor->client, a->mirror, broker);
 }

@@ -5,9 +5,7 @@
 #include "controller/admin/runner.h"
 #include "controller/client/messages.h"
 
-/* In bytes. Brokers could not describe what holds a longer string. */
-enum { MAX_PROTOCOL_STRING = 32767 };
-/* True: the text is longer, and the plan is a refusal. `what` names it. */
+/* True: the text is longer than MAX_PROTOCOL_STRING, and the plan is a refusal. `what` names it. */
 bool writer_refuse_overlong(const char *text, const char *what, struct plan *plan);
 
 /* For a request's TimeoutMs. */
@@ -39,6 +37,3 @@ void writer_results(
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
 /* The same for `n` topics. A refusal names the topic. */
 void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
-
-/* Sends a request that changes nothing, without waiting. Any thread. */
-void writer_ask(const struct admin *a, int32_t broker, Request *r, int timeout_ms);

@@ -1,7 +1,7 @@
 #pragma once
 /*
  * The store of a kafka:// mount. Its thread does all reading, one part at a time, so responses are applied in the order
- * in which they were requested. Transactions change only the mirror; the cluster is changed by the executor.
+ * in which they were requested. Transactions change only the mirror; the cluster is changed by admin operations.
  */
 #include "controller/bootstrap/reader.h"
 #include "controller/kafka/ports.h"

@@ -1,9 +1,20 @@
 #pragma once
 /* Reads a cluster through admin requests, into a mirror. It changes nothing in the cluster. One thread; it blocks. */
-#include "controller/admin/executor.h"
+#include <glib.h>
+#include "fs/tree/mirror.h"
+#include "fs/tree/txn.h"
 
 struct client;
 struct reader;
+
+struct reading {
+    int err; /* 0; EACCES: the named topic is hidden; ETIMEDOUT: the tree may be stale */
+    char *why;
+    bool connected;  /* a broker answers */
+    bool confirmed;  /* it had applied all that the KRaft controller had committed */
+    int32_t broker;  /* the one that was read */
+    int64_t busy_us; /* with a request in flight */
+};
 
 /* Something that the tree lacks. */
 struct omission {

@@ -2,6 +2,9 @@
 /* Requests that more than one module sends. */
 #include "controller/client/request.h"
 
+/* In bytes. Brokers could not describe what holds a longer string. */
+enum { MAX_PROTOCOL_STRING = 32767 };
+
 /* ConfigResource.Type */
 enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_CLIENT_METRICS = 16, RESOURCE_GROUP = 32 };
 

@@ -46,11 +46,6 @@ static int commit(const struct admin *a, struct txn *txn)
     return rc == ZBADVERSION || rc == ZNODEEXISTS || rc == ZNONODE ? EAGAIN : zerr_errno(rc);
 }
 
-static int refresh(const struct admin *a)
-{
-    return commit(a, txn_new(TXN_CLIENT));
-}
-
 struct listing {
     bool exists;
     struct zstat seen;
@@ -101,7 +96,7 @@ static int write_listing(const struct admin *a, const struct listing *old, const
 static int nudge(const struct admin *a, char **ret_why)
 {
     g_autoptr(Request) r = request_new(&AlterPartitionReassignmentsRequest_message, 0);
-    const struct route route = admin_route(a, TO_CONTROLLER);
+    const struct route route = query_route(a->write->query, TO_CONTROLLER);
     if (lookup_controller(a->mirror) < 0)
         return explain(EBUSY, ret_why, "there is no controller");
     r->question.writes = true; /* the controller may take that long */
@@ -118,13 +113,13 @@ static int await_controller(const struct admin *a)
     int err = nudge(a, NULL);
     if (err == 0)
         err = nudge(a, NULL);
-    return err != 0 ? err : refresh(a);
+    return err != 0 ? err : query_catch_up(a->write->query);
 }
 
 /* Makes the node list exactly the moves in progress among its entries and `more` (struct reassignment_entry). */
 static int update_listing(const struct admin *a, const GArray *more)
 {
-    int err = refresh(a);
+    int err = query_catch_up(a->write->query);
     for (int round = 0; err == 0 && round < MAX_ROUNDS; round++) {
         __attribute__((cleanup(listing_clear))) struct listing l = read_listing(a->mirror);
         g_autoptr(GHashTable) topics = topic_cache_new();
@@ -137,7 +132,7 @@ static int update_listing(const struct admin *a, const GArray *more)
         if (!has_stale && l.moving->len == l.n)
             return 0;
         err = write_listing(a, &l, l.moving);
-        err = err == 0 ? await_controller(a) : err == EAGAIN ? refresh(a) : err;
+        err = err == 0 ? await_controller(a) : err == EAGAIN ? query_catch_up(a->write->query) : err;
     }
     return err != 0 ? err : EAGAIN;
 }
@@ -160,7 +155,7 @@ static struct hand_over hand_over(const struct admin *a, const GArray *entries)
         int err = write_listing(a, &l, l.exists ? none : entries);
         *(l.exists ? &h.emptied : &h.stored) |= err == 0 || err == EINPROGRESS;
         h.watched = err == 0 && !l.exists;
-        h.err = err == 0 ? await_controller(a) : err == EAGAIN ? refresh(a) : err;
+        h.err = err == 0 ? await_controller(a) : err == EAGAIN ? query_catch_up(a->write->query) : err;
         if (h.watched)
             return h;
     }
@@ -284,7 +279,7 @@ static void change_plan(const struct admin *a, const GArray *moves, bool all, st
     if ((by_node || lookup_controller(a->mirror) < 0) && nudge(a, &why) != 0) {
         refuse_unreachable(a, why, all, plan);
     } else if (by_node) {
-        int err = refresh(a);
+        int err = query_catch_up(a->write->query);
         report(a, moves, err != 0 ? (struct hand_over){.err = err} : hand_over(a, l.moving), plan);
     } else {
         send_request(a, moves, l.moving, all, plan);
@@ -298,10 +293,9 @@ static void reassign(const struct admin *a, const GArray *moves, bool all, struc
         change_plan(a, moves, all, plan);
 }
 
-struct executor *zookeeper_executor_new(struct client *client, struct store *store, struct settle *settle)
+struct executor *zookeeper_executor_new(struct store *store, struct settle *settle)
 {
     struct zookeeper_executor *z = g_new(struct zookeeper_executor, 1);
-    *z = (struct zookeeper_executor){
-            {.ctx = z, .client = client, .refresh = refresh, .reassign = reassign}, store, settle};
+    *z = (struct zookeeper_executor){{.ctx = z, .reassign = reassign}, store, settle};
     return &z->table;
 }

@@ -12,4 +12,4 @@
 struct client;
 
 /* Free with g_free(). */
-struct executor *zookeeper_executor_new(struct client *client, struct store *store, struct settle *settle);
+struct executor *zookeeper_executor_new(struct store *store, struct settle *settle);

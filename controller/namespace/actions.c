@@ -1,11 +1,12 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
-#include "controller/admin/throttle.h"
+#include "controller/moves/throttle.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
@@ -480,8 +481,13 @@ static void plan_for_source(const struct actions *a, const struct request *reque
     plain_edit_review(&a->admin, request->raw, ret);
 }
 
-void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
+void actions_plan_reviewed(
+        const struct actions *shared, const struct request *request, struct review *review, struct plan *ret)
 {
+    __attribute__((cleanup(write_end))) struct write_context write;
+    struct actions writing = *shared;
+    const struct actions *a = &writing;
+    writing.admin = write_begin(&shared->admin, &write, request, review);
     *ret = (struct plan){0};
     if (request->in_state)
         plan_state_write(a, request, ret);
@@ -491,4 +497,11 @@ void actions_plan(const struct actions *a, const struct request *request, struct
     if (ret->type == PLAN_TXN && !ret->carried_out && (a->external ? !request->raw : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);
     throttle_join(a->admin.throttle, ret);
+    if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
+        ret->command_ctx = (void *)shared;
+}
+
+void actions_plan(const struct actions *a, const struct request *request, struct plan *ret)
+{
+    actions_plan_reviewed(a, request, NULL, ret);
 }

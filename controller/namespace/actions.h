@@ -11,12 +11,14 @@
 struct actions {
     struct admin admin;
     struct controller_port controller;
-    struct state *state;
     bool external; /* the brokers and the controller run elsewhere, and take no commands */
     bool notify;   /* -o notify */
 };
 
 void actions_plan(const struct actions *a, const struct request *request, struct plan *ret);
+/* For -o confirm. */
+void actions_plan_reviewed(
+        const struct actions *shared, const struct request *request, struct review *review, struct plan *ret);
 /* With `admin.live`: can a request for this path make actions_plan() wait for a broker? */
 static inline bool actions_may_block(void *unused, const char *path)
 {

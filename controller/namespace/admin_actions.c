@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/executor.h"
+#include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
 #include "controller/namespace/acl_text.h"
@@ -46,12 +47,12 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
     g_autoptr(GArray) edits = config_edits_new();
     char *why = NULL;
     int err = r->type == REQ_APPEND ? config_text_appended(&a->admin.dialect, r->path, stored,
-                                              a->admin.executor->judges_values, r->value, edits, &why)
-                                    : config_text_whole(&a->admin.dialect, r->path, stored,
-                                              a->admin.executor->judges_values, r->value, edits, &document, &why);
+                                              admin_is_polled(&a->admin), r->value, edits, &why)
+                                    : config_text_whole(&a->admin.dialect, r->path, stored, admin_is_polled(&a->admin),
+                                              r->value, edits, &document, &why);
     /* A correction discards the held write of its key even if it is mistyped too. */
-    for (guint i = 0; a->admin.review && r->type == REQ_APPEND && i < edits->len; i++)
-        review_claim(a->admin.review, r->path, g_array_index(edits, struct config_edit, i).key);
+    for (guint i = 0; a->admin.write->review && r->type == REQ_APPEND && i < edits->len; i++)
+        review_claim(a->admin.write->review, r->path, g_array_index(edits, struct config_edit, i).key);
     bool maybe_cut = !g_str_has_suffix(r->value->data, "\n");
     if (err == 0 && !document && path_child_of(r->path, "/config/users"))
         err = password_derive(edits, maybe_cut, &why);
@@ -88,8 +89,8 @@ void plan_acl_append(
         ret->type = PLAN_NOTHING;
         return;
     }
-    if (a->review) /* a correction discards the held write even if it is mistyped too */
-        review_claim(a->review, r->path, NULL);
+    if (a->write->review) /* a correction discards the held write even if it is mistyped too */
+        review_claim(a->write->review, r->path, NULL);
     if (err != 0)
         plan_refuse_with(ret, err, why);
     else

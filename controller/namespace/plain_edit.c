@@ -120,17 +120,17 @@ static void review_op(const struct admin *a, const struct op *op)
         g_autofree char *digest =
                 sides[i] ? g_compute_checksum_for_data(G_CHECKSUM_SHA256, (const guchar *)sides[i]->data, sides[i]->len)
                          : NULL;
-        review_bind(a->review, op->path + 1, "%d %s", op->type, digest ? digest : "null");
+        review_bind(a->write->review, op->path + 1, "%d %s", op->type, digest ? digest : "null");
     }
     if (!(op->flags & CREATE_SEQUENTIAL))
-        review_claim(a->review, op->path, NULL);
+        review_claim(a->write->review, op->path, NULL);
     if (op->type == OP_SET && bytes_equal(old, op->data))
         return;
     bool shown = may_show(op->path, op->data);
-    review_change(a->review, "%s %s%s%s", verbs[op->type], op->path + 1, shown ? ": " : "",
+    review_change(a->write->review, "%s %s%s%s", verbs[op->type], op->path + 1, shown ? ": " : "",
             shown ? text_clip(op->data->data) : "");
     if (live_rules_need_noguard(a, op))
-        review_loss(a->review, "its effect on Kafka is unknown");
+        review_loss(a->write->review, "its effect on Kafka is unknown");
 }
 
 static void review(const struct admin *a, void *raw, struct plan *plan)

@@ -5,13 +5,13 @@
 #include <sys/random.h>
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
-#include "controller/admin/throttle.h"
+#include "controller/moves/throttle.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/shell_tools.h"
-#include "controller/namespace/topic_actions.h"
+#include "controller/namespace/state_actions.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/state.h"
 
@@ -45,8 +45,8 @@ static int check_lines(
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
     mirror_get(p->actions.admin.mirror, path, &stored, NULL);
-    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, p->actions.admin.executor->judges_values,
-            text, len, from, ended, ret_reason);
+    int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, admin_is_polled(&p->actions.admin), text,
+            len, from, ended, ret_reason);
     bytes_unref(stored);
     return err;
 }
@@ -75,14 +75,10 @@ static bool plans_state(void *ctx, const char *path)
     return of_confirm ? p->actions.admin.held != NULL : path_is_under(path, "/.state") && state_has_operation(path);
 }
 
-static void plan_with(void *ctx, const struct admin *a, const struct request *request, struct plan *ret)
+static void plan_with(void *ctx, const struct request *request, struct review *review, struct plan *ret)
 {
     struct kafka_policy *p = ctx;
-    struct actions actions = p->actions;
-    actions.admin = *a;
-    actions_plan(&actions, request, ret);
-    if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
-        ret->command_ctx = &p->actions;
+    actions_plan_reviewed(&p->actions, request, review, ret);
 }
 
 static void plan_or_hold(void *ctx, const struct request *request, struct plan *ret)
@@ -108,7 +104,7 @@ static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
     p->table.holds_writes = true;
 }
 
-/* The kernel's read-only flag can be remounted away, and an executor does not go through the store. */
+/* The kernel's read-only flag can be remounted away, and requests do not go through the store. */
 static void refuse_all(void *ctx, const struct request *request, struct plan *ret)
 {
     plan_refuse(ret, EROFS, "the source was opened read-only");
@@ -156,7 +152,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .dialect = dialect_of(config->mirror),
                     .topics = topic_index_new(config->mirror),
                     .brokers = config->brokers,
-                    .executor = config->executor ? config->executor : &znode_executor,
+                    .readers = config->readers,
+                    .executor = config->executor,
                     .random = next_random,
                     .random_ctx = p,
                     .events = config->events,
@@ -165,19 +162,13 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .throttle = config->throttle,
                     .live = config->live,
                     .guard = config->guard},
-            .external = config->executor != NULL,
+            .external = config->executor || config->readers->config.poller,
             .notify = config->notify,
             .controller = config->controller,
     };
     shell_tools_install(&p->table, &p->actions.admin);
-    p->state = state_new(&(struct state_config){.admin = &p->actions.admin,
-            .controller = config->controller,
-            .source = config->source,
-            .client = config->client,
-            .writable = !config->read_only,
-            .parse_counts = topic_parse_counts});
-    p->actions.state = p->state;
-    p->actions.admin.usage = (struct usage_port){p->state, state_read_usage};
+    p->state = state_new(&(struct state_config){
+            .admin = &p->actions.admin, .controller = config->controller, .writable = !config->read_only});
     if (config->confirm != CONFIRM_NONE && !config->read_only)
         install_confirm(p, config->confirm);
     uint64_t seed;

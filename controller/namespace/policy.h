@@ -20,10 +20,9 @@ struct kafka_policy_config {
     struct mirror *mirror;
     struct controller_port controller;
     struct brokers_port brokers;
-    struct source_port source;
-    struct client *client; /* for brokers that run elsewhere; NULL: there are none */
+    struct readers *readers;
     struct journal *events, *errors;
-    const struct executor *executor; /* of a cluster that runs elsewhere; NULL: the cluster is hosted here */
+    const struct executor *executor; /* of a cluster in ZooKeeper mode that runs elsewhere */
     struct throttle *throttle;
     bool read_only;
     bool live;                 /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */

@@ -46,8 +46,7 @@ static void refuse(const char *path, struct plan *plan)
 bool polled_rules_begin(const struct actions *actions, const struct request *r, struct plan *ret)
 {
     const struct admin *a = &actions->admin;
-    struct polled_cluster *polled = a->executor->polled;
-    if (!polled)
+    if (!admin_is_polled(a))
         return false;
     const char *path = r->new_path ? r->new_path : r->path;
     if (r->path && r->new_path) {
@@ -66,7 +65,6 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
     }
     if (!actions_may_block(NULL, path))
         return false;
-    polled->deadline_ms = r->arrived_ms + OPERATION_MS;
     if ((r->type == REQ_UNLINK || (r->type == REQ_SET && !r->value)) && plan_entity_removal(a, r, ret))
         return true;
     if (r->type == REQ_TOUCH) { /* reads it again */

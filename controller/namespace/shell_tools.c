@@ -58,7 +58,7 @@ void shell_tools_install(struct policy *table, const struct admin *a)
 {
     bool guard = a->guard;
     table->is_entity = a->live ? is_entity : NULL;
-    table->is_impossible = a->executor->judges_values ? configures_no_topic : NULL;
+    table->is_impossible = admin_is_polled(a) ? configures_no_topic : NULL;
     table->appends_batches = appends_batches;
     table->finished_batch = finished_batch;
     table->guard = guard;

@@ -2,21 +2,59 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/executor.h"
+#include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
+#include "controller/moves/throttle.h"
 #include "controller/namespace/written_text.h"
-#include "controller/state/state.h"
+
+#define GROUPS "/.state/groups"
+
+/* `text` has the finished lines of one write(2), or a JSON object, without a NUL, a byte order mark or a CR. */
+typedef void file_operation(const struct admin *a, const char *text, struct plan *ret);
+
+static void set_offsets(const struct admin *a, const char *text, struct plan *ret)
+{
+    g_autofree char *group = path_component(a->write->request->path, 2);
+    admin_set_offsets(a, group, text, ret);
+}
+
+static file_operation *operation_of(const char *path)
+{
+    static const struct {
+        const char *pattern;
+        file_operation *plan;
+    } files[] = {
+            {"/.state/admin/create_topics", plan_create_topics},
+            {"/.state/admin/delete_records", admin_delete_records},
+            {THROTTLE_FILE, admin_set_throttle},
+            {GROUPS "/*/offsets", set_offsets},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(files); i++)
+        if (path_matches(path, files[i].pattern))
+            return files[i].plan;
+    return NULL;
+}
+
+bool state_has_operation(const char *path)
+{
+    return operation_of(path) || strcmp(path, GROUPS) == 0 || path_child_of(path, GROUPS);
+}
 
 void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autoptr(Bytes) text = r->value ? written_text_clean(r->value) : NULL;
-    struct request clean = *r;
-    clean.value = text;
-    if (a->admin.executor->polled)
-        a->admin.executor->polled->deadline_ms = r->arrived_ms + OPERATION_MS;
+    bool has_brokers = a->admin.readers->reader != NULL;
+    const char *group = has_brokers ? path_child_of(r->path, GROUPS) : NULL;
+    file_operation *operation = has_brokers ? operation_of(r->path) : NULL;
     if (text && strlen(text->data) != text->len)
         plan_refuse_with(ret, EINVAL,
                 written_text_why_refused(r->value->data, r->value->len) ?: g_strdup("the text has a NUL byte"));
+    else if (group && r->type == REQ_MKDIR)
+        admin_create_group(&a->admin, group, ret);
+    else if (group && r->type == REQ_RMDIR)
+        admin_delete_group(&a->admin, group, ret);
+    else if (operation && text)
+        operation(&a->admin, text->data, ret);
     else
-        state_plan(a->state, &a->admin, &clean, ret);
+        plan_refuse_with(ret, EPERM, NULL);
 }

@@ -1,5 +1,10 @@
 #pragma once
-/* Requests on paths under `.state`. The operations are rows of state/table.c. */
+/* The writes under `.state` that are admin operations. */
 #include "controller/namespace/actions.h"
 
+/* Is it a file or directory whose changes are admin operations, or the directory that lists those? Pure. */
+bool state_has_operation(const char *path);
 void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret);
+
+/* create_topics.c */
+void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);

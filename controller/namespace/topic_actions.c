@@ -75,7 +75,7 @@ static void plan_moves(const struct actions *a, const GArray *moves, struct plan
 {
     struct admin by_znode = a->admin;
     struct plan more = {0};
-    by_znode.executor = &znode_executor;
+    by_znode.executor = NULL;
     if (a->admin.live && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
         plan_refuse(&more, EBUSY,
                 "the copy would change replicas while a reassignment is in progress: use admin/reassign_partitions");
@@ -102,8 +102,8 @@ static void plan_next_value(
     }
     /* A program that copies a topic may make the directories of its partitions first. They have been placed by then,
      * and now the copied assignment follows. Where it differs, it becomes a reassignment. */
-    g_autoptr(GArray) moves = old && r->copy && !a->admin.executor->polled ? topic_value_take_moves(topic, old, doc)
-                                                                           : reassignment_list_new();
+    g_autoptr(GArray) moves = old && r->copy && !admin_is_polled(&a->admin) ? topic_value_take_moves(topic, old, doc)
+                                                                            : reassignment_list_new();
     g_autoptr(Bytes) text = moves->len > 0 ? document_print(doc) : bytes_ref(stored);
     int err = old ? topic_value_next(&a->admin, topic, old, doc, text, &value, &why)
                   : topic_value_first(&a->admin, topic, doc, text, &value, &why);
@@ -194,7 +194,7 @@ static void plan_grown(const struct actions *a, const struct request *r, const c
 {
     struct broker_ids *replicas;
     char *why;
-    if (a->admin.executor->polled) {
+    if (admin_is_polled(&a->admin)) {
         let_cluster_place(a, r, path_name(topic_path), old, ret);
         return;
     }
@@ -234,7 +234,7 @@ static bool plan_copied_directory(const struct actions *a, const struct request 
     bool owners = (r->mode & 0077) == 0,
          cannot_be_placed = ret->type == PLAN_REFUSE && ret->err != 0 && r->mode != 0777;
     /* A polled cluster cannot move a placed partition together with the assignment, so a copy places none. */
-    if (a->admin.executor->polled ? r->mode == 0777 : next && !waiting && !owners && !cannot_be_placed)
+    if (admin_is_polled(&a->admin) ? r->mode == 0777 : next && !waiting && !owners && !cannot_be_placed)
         return false;
     if (a->admin.guard && r->mode == 0777 && !topic_assignment_find(old, number)) /* more likely mkdir than a copy */
         return false;

@@ -1,7 +1,7 @@
 #include "controller/program/cluster.h"
 #include <pthread.h>
 #include "controller/admin/live_brokers.h"
-#include "controller/admin/throttle.h"
+#include "controller/moves/throttle.h"
 #include "controller/engine/broker_files.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/engine.h"
@@ -15,6 +15,8 @@ struct cluster {
     struct settle *settle;
     struct full_logs *full_logs;
     struct controller_thread *controller;
+    struct brokers_port brokers;
+    struct readers *readers;
     struct throttle *throttle;
     struct policy *policy;
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
@@ -93,23 +95,34 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     else
         controller_thread_connect(c->controller, &no_brokers_link);
     c->live = (struct live_brokers){config->client, config->mirror};
+    if (config->client)
+        c->brokers = live_brokers_port(&c->live);
+    else
+        c->brokers = c->engine ? engine_port(c->engine) : no_brokers;
+    c->readers = readers_new(&(struct readers_config){
+            .tree = config->mirror,
+            .brokers = &c->brokers,
+            .source = config->source,
+            .client = config->client,
+            .poller = config->poller,
+            .store = config->executor ? config->store : NULL,
+            .settle = config->settle,
+            .errors = config->errors,
+    });
     c->throttle = throttle_new(&(struct throttle_config){
             .mirror = config->mirror,
             .settle = config->settle,
             .events = config->events,
             .errors = config->errors,
-            .executor = config->executor ? config->executor : &znode_executor,
+            .readers = c->readers,
             .submit = submit,
             .store = config->store,
     });
     c->policy = kafka_policy_new(&(struct kafka_policy_config){
             .mirror = config->mirror,
             .controller = controller_thread_port(c->controller),
-            .brokers = config->client ? live_brokers_port(&c->live)
-                       : c->engine    ? engine_port(c->engine)
-                                      : no_brokers,
-            .client = config->client,
-            .source = config->source,
+            .brokers = c->brokers,
+            .readers = c->readers,
             .events = config->events,
             .errors = config->errors,
             .executor = config->executor,
@@ -235,6 +248,7 @@ void cluster_free(struct cluster *c)
         return;
     kafka_policy_free(c->policy);
     throttle_free(c->throttle);
+    readers_free(c->readers);
     engine_free(c->engine);
     server_free(c->server);
     controller_thread_free(c->controller);

@@ -23,8 +23,9 @@ struct cluster_config {
     void (*warn)(const char *what); /* server_config.warn */
     int64_t config_change_expiry_ms;
     struct source_port source;
-    const struct executor *executor; /* of a cluster that runs elsewhere; NULL: none */
-    bool live, guard;                /* controller/namespace/policy.h */
+    const struct executor *executor; /* these two as in struct source */
+    struct poller *poller;
+    bool live, guard; /* controller/namespace/policy.h */
     enum confirm_mode confirm;
     bool adopt; /* host log dirs that hold messages */
     /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:

@@ -114,6 +114,7 @@ static int open_cluster(struct app *a, char **why)
             .config_change_expiry_ms = o->config_change_expiry_ms,
             .source = source_port(&a->source),
             .executor = a->source.executor,
+            .poller = a->source.poller,
             .live = live || o->guard == GUARD_ON,
             .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),
             .confirm = o->confirm,

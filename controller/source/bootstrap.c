@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "controller/kafka/lookup.h"
-#include "controller/bootstrap/request_executor.h"
+#include "controller/bootstrap/poller.h"
 #include "controller/bootstrap/schedule.h"
 #include "controller/client/client.h"
 #include "controller/source/ensemble.h"
@@ -102,7 +102,6 @@ static int read_once(const struct source *s, const struct source_reader *visitor
 struct mounted {
     struct poller *poller;
     struct client *client;
-    struct executor *executor;
 };
 
 static int open_mount(
@@ -122,7 +121,7 @@ static int open_mount(
     });
     m->client = mount->client;
     s->store = poller_store(m->poller);
-    s->executor = m->executor = request_executor_new(m->poller, mount->client);
+    s->poller = m->poller;
     return 0;
 }
 
@@ -141,7 +140,6 @@ static void free_mount(void *mounted)
 {
     struct mounted *m = mounted;
     poller_free(m->poller);
-    g_free(m->executor);
     g_free(m);
 }
 

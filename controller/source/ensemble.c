@@ -136,7 +136,7 @@ static int ensemble_open(
     if (rc < 0)
         return explain(rc, ret_why, "cannot start a thread: %s", strerror(-rc));
     rc = open_store(s, mount, config, &s->store, ret_why);
-    s->executor = e->executor = zookeeper_executor_new(mount->client, s->store, mount->settle);
+    s->executor = e->executor = zookeeper_executor_new(s->store, mount->settle);
     return rc;
 }
 

@@ -9,7 +9,7 @@ struct source_kind {
     char *(*probe)(const struct source_options *o);
     /* Refuses options that do not apply. A kind without `load` must reject SOURCE_LOAD here or in `probe`. */
     int (*check)(const struct source *s, char **ret_why);
-    /* Sets `s->store`, `s->executor` if it is live, and `s->state` if it needs one. */
+    /* Sets `s->store`, `s->executor` or `s->poller` if it is live, and `s->state` if it needs one. */
     int (*open)(struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why);
     int (*read)(const struct source *s, const struct source_reader *reader, char **ret_why);
     char *(*status)(const struct source *s);

@@ -52,7 +52,8 @@ struct source {
     char *name;                      /* as the mount table shows it: a URL, or an absolute path without links */
     const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
     struct store *store;             /* set by source_open() */
-    const struct executor *executor; /* set by source_open() if it is live (controller/admin/executor.h) */
+    const struct executor *executor; /* set by source_open() for zk:// (controller/admin/executor.h) */
+    struct poller *poller;           /* set by source_open() for kafka:// */
     struct journal *errors;          /* of the mount */
     atomic_bool incomplete;          /* after source_open(): a part of its files could not be read */
     void *state;                     /* the kind's own */

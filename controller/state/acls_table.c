@@ -1,7 +1,7 @@
 /* `tables/acls`, from the tree. */
 #include <errno.h>
 #include <string.h>
-#include "controller/state/fields.h"
+#include "controller/readers/fields.h"
 #include "controller/state/files.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
@@ -26,45 +26,45 @@ static void append_entry(GString *out, const char *path, const cJSON *entry)
     g_string_append_c(out, '\n');
 }
 
-static void append_resource(struct query *q, const char *path, const struct bytes *data)
+static void append_resource(struct state_file *f, const char *path, const struct bytes *data)
 {
     g_autoptr(cJSON) document = bytes_error(data) == 0 ? json_parse_as_kafka(data->data, data->len) : NULL;
     const cJSON *entries = cJSON_GetObjectItemCaseSensitive(document, "acls");
     if (!cJSON_IsArray(entries)) {
-        query_fail(q, EIO, "%s cannot be read", path);
-        query_tolerate(q, "entries");
-        append_entry(q->text, path, NULL);
+        query_fail(f->query, EIO, "%s cannot be read", path);
+        query_tolerate(f->query, "entries");
+        append_entry(f->text, path, NULL);
         return;
     }
     for (const cJSON *entry = entries->child; entry; entry = entry->next)
-        append_entry(q->text, path, entry);
+        append_entry(f->text, path, entry);
 }
 
 /* The resources are `depth` levels below `path`. */
-static void append_below(struct query *q, const char *path, int depth)
+static void append_below(struct state_file *f, const char *path, int depth)
 {
-    if (q->failure.err != 0)
+    if (f->query->failure.err != 0)
         return;
-    g_autoptr(Bytes) data = lookup_data(q->tree, path);
-    g_autoptr(GPtrArray) names = depth > 0 ? mirror_children(q->tree, path) : NULL;
+    g_autoptr(Bytes) data = lookup_data(f->query->tree, path);
+    g_autoptr(GPtrArray) names = depth > 0 ? mirror_children(f->query->tree, path) : NULL;
     if (depth == 0 && data && (data->len > 0 || bytes_error(data) != 0))
-        append_resource(q, path, data);
+        append_resource(f, path, data);
     else if (bytes_error(data) != 0)
-        query_fail(q, bytes_error(data), "depends on %s, which cannot be read", path);
-    else if (data && data->len == 0 && mirror_exists(q->tree, DIALECT_ORIGIN))
-        query_fail(q, EACCES, "depends on %s, which could not be read when the dump was made", path);
+        query_fail(f->query, bytes_error(data), "depends on %s, which cannot be read", path);
+    else if (data && data->len == 0 && mirror_exists(f->query->tree, DIALECT_ORIGIN))
+        query_fail(f->query, EACCES, "depends on %s, which could not be read when the dump was made", path);
     if (names)
         g_ptr_array_sort(names, text_compare);
     for (guint k = 0; names && k < names->len; k++) {
         g_autofree char *child = path_join(path, names->pdata[k]);
-        append_below(q, child, depth - 1);
+        append_below(f, child, depth - 1);
     }
 }
 
-void read_acls_table(struct query *q)
+void read_acls_table(struct state_file *f)
 {
-    if (mirror_exists(q->tree, DIALECT_ORIGIN) && !mirror_exists(q->tree, "/kafka-acl"))
-        query_fail(q, EOPNOTSUPP, "the dump has left out /kafka-acl");
-    append_below(q, "/kafka-acl", 2);
-    append_below(q, "/kafka-acl-extended", 3);
+    if (mirror_exists(f->query->tree, DIALECT_ORIGIN) && !mirror_exists(f->query->tree, "/kafka-acl"))
+        query_fail(f->query, EOPNOTSUPP, "the dump has left out /kafka-acl");
+    append_below(f, "/kafka-acl", 2);
+    append_below(f, "/kafka-acl-extended", 3);
 }

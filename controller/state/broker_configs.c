@@ -20,18 +20,18 @@ static const struct kind *find_kind(const char *name)
     return NULL;
 }
 
-static void list_entities(struct query *q)
+static void list_entities(struct state_file *f)
 {
-    if (q->n == 0) {
-        state_directory(&q->content, NULL, STATE_DIRECTORY);
+    if (f->n == 0) {
+        state_directory(&f->content, NULL, STATE_DIRECTORY);
         for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++)
-            g_ptr_array_add(q->content.names, g_strdup(kinds[k].name));
-    } else if (strcmp(q->names[0], "topics") == 0) {
-        state_directory(&q->content, mirror_children(q->tree, "/brokers/topics"), STATE_FILE);
+            g_ptr_array_add(f->content.names, g_strdup(kinds[k].name));
+    } else if (strcmp(f->names[0], "topics") == 0) {
+        state_directory(&f->content, mirror_children(f->query->tree, "/brokers/topics"), STATE_FILE);
     } else {
-        state_directory(&q->content, NULL, STATE_FILE);
-        g_ptr_array_add(q->content.names, g_strdup_printf("%d", q->broker));
-        g_ptr_array_add(q->content.names, g_strdup(CLUSTER_WIDE));
+        state_directory(&f->content, NULL, STATE_FILE);
+        g_ptr_array_add(f->content.names, g_strdup_printf("%d", f->broker));
+        g_ptr_array_add(f->content.names, g_strdup(CLUSTER_WIDE));
     }
 }
 
@@ -50,34 +50,34 @@ static int compare_entries(const void *a, const void *b)
     return strcmp(((const entry_result *)a)->Name, ((const entry_result *)b)->Name);
 }
 
-static void read_entity(struct query *q, const struct kind *kind)
+static void read_entity(struct state_file *f, const struct kind *kind)
 {
-    const char *name = q->names[1];
+    const char *name = f->names[1];
     bool of_broker = kind->type == RESOURCE_BROKER, cluster_wide = of_broker && strcmp(name, CLUSTER_WIDE) == 0;
-    bool source = strcmp(q->file, "config_source") == 0;
+    bool source = strcmp(f->file, "config_source") == 0;
     int32_t id;
-    if (of_broker && !cluster_wide && !(path_number(name, &id) && id == q->broker))
+    if (of_broker && !cluster_wide && !(path_number(name, &id) && id == f->broker))
         return;
     Request *request = describe_configs_request();
     describe_configs_add(request, kind->type, cluster_wide ? "" : name, NULL);
-    const struct DescribeConfigsResponse *r = query_ask_broker(q, request);
-    if (!r || !query_check_broker(q, r->Results.n == 1 ? r->Results.items->ErrorCode : KERR_UNKNOWN_SERVER_ERROR))
+    const struct DescribeConfigsResponse *r = ask_own_broker(f, request);
+    if (!r || !check_own_broker(f, r->Results.n == 1 ? r->Results.items->ErrorCode : KERR_UNKNOWN_SERVER_ERROR))
         return;
     WIRE_SORT(r->Results.items->Configs, compare_entries);
     WIRE_FOREACH (e, r->Results.items->Configs) {
         const char *value = e->IsSensitive ? "[hidden]" : e->Value ? e->Value : "";
-        text_append_pair(q->text, e->Name, source ? source_name(e->ConfigSource) : value);
+        text_append_pair(f->text, e->Name, source ? source_name(e->ConfigSource) : value);
     }
-    state_file(&q->content, g_strdup(q->text->str));
+    state_file(&f->content, g_strdup(f->text->str));
 }
 
-void read_config(struct query *q)
+void read_config(struct state_file *f)
 {
-    const struct kind *kind = q->n > 0 ? find_kind(q->names[0]) : NULL;
-    if (!query_is_live(q) || (kind && kind->type == 0))
-        read_tree_configs(q);
-    else if (q->n == 0 || (kind && q->n == 1))
-        list_entities(q);
-    else if (kind && q->n == 2)
-        read_entity(q, kind);
+    const struct kind *kind = f->n > 0 ? find_kind(f->names[0]) : NULL;
+    if (!query_is_live(f->query) || (kind && kind->type == 0))
+        read_tree_configs(f);
+    else if (f->n == 0 || (kind && f->n == 1))
+        list_entities(f);
+    else if (kind && f->n == 2)
+        read_entity(f, kind);
 }

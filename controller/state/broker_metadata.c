@@ -6,20 +6,20 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-static void read_hosted(void *query, const struct hosted_view *b)
+static void read_hosted(void *file, const struct hosted_view *b)
 {
-    struct query *q = query;
+    struct state_file *f = file;
     const struct metadata_cache *c = b->now.core ? broker_metadata(b->now.core) : NULL;
-    g_autoptr(GArray) ids = c && q->n == 1 ? metadata_cache_partitions(c, q->names[0]) : NULL;
-    g_autofree char *json = c && q->n == 2 ? metadata_cache_json(c, q->names[0], q->partition) : NULL;
-    if (q->n == 0)
-        state_directory(&q->content, c ? metadata_cache_topics(c) : NULL, STATE_DIRECTORY);
+    g_autoptr(GArray) ids = c && f->n == 1 ? metadata_cache_partitions(c, f->names[0]) : NULL;
+    g_autofree char *json = c && f->n == 2 ? metadata_cache_json(c, f->names[0], f->partition) : NULL;
+    if (f->n == 0)
+        state_directory(&f->content, c ? metadata_cache_topics(c) : NULL, STATE_DIRECTORY);
     else if (json)
-        state_file(&q->content, g_strconcat(json, "\n", NULL));
+        state_file(&f->content, g_strconcat(json, "\n", NULL));
     else if (ids)
-        state_directory(&q->content, NULL, STATE_FILE);
+        state_directory(&f->content, NULL, STATE_FILE);
     for (guint i = 0; ids && i < ids->len; i++)
-        g_ptr_array_add(q->content.names, g_strdup_printf("%d", g_array_index(ids, int32_t, i)));
+        g_ptr_array_add(f->content.names, g_strdup_printf("%d", g_array_index(ids, int32_t, i)));
 }
 
 static struct broker_ids *ids_of(const int32_t *ids, int32_t n)
@@ -56,46 +56,46 @@ static int compare_numbers(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static void read_topic(struct query *q, const struct MetadataResponseTopic *t)
+static void show_topic(struct state_file *f, const struct MetadataResponseTopic *t)
 {
-    if (q->n == 1)
-        state_directory(&q->content, NULL, STATE_FILE);
+    if (f->n == 1)
+        state_directory(&f->content, NULL, STATE_FILE);
     WIRE_SORT(t->Partitions, compare_numbers);
     WIRE_FOREACH (p, t->Partitions) {
-        if (q->n == 1)
-            g_ptr_array_add(q->content.names, g_strdup_printf("%d", p->PartitionIndex));
-        else if (p->PartitionIndex == q->partition && !q->content.text)
-            state_file(&q->content, partition_line(t, p));
+        if (f->n == 1)
+            g_ptr_array_add(f->content.names, g_strdup_printf("%d", p->PartitionIndex));
+        else if (p->PartitionIndex == f->partition && !f->content.text)
+            state_file(&f->content, partition_line(t, p));
     }
 }
 
-static void read_live(struct query *q)
+static void read_live(struct state_file *f)
 {
     Request *request = metadata_request();
-    if (q->n == 0)
+    if (f->n == 0)
         ((struct MetadataRequest *)request->body)->Topics.n = -1; /* all */
     else
-        metadata_add_topic(request, q->tree, q->names[0]);
-    const struct MetadataResponse *r = query_ask_broker(q, request);
-    if (r && q->n > 0 && r->Topics.n != 1) {
-        query_fail(q, EPROTO, "broker %d did not describe topic %s", q->broker, q->names[0]);
-    } else if (r && q->n == 0) {
-        state_directory(&q->content, NULL, STATE_DIRECTORY);
+        metadata_add_topic(request, f->query->tree, f->names[0]);
+    const struct MetadataResponse *r = ask_own_broker(f, request);
+    if (r && f->n > 0 && r->Topics.n != 1) {
+        query_fail(f->query, EPROTO, "broker %d did not describe topic %s", f->broker, f->names[0]);
+    } else if (r && f->n == 0) {
+        state_directory(&f->content, NULL, STATE_DIRECTORY);
         WIRE_FOREACH (t, r->Topics)
             if (t->Name && !topic_name_why_bad(t->Name)) /* else it can be no file's */
-                g_ptr_array_add(q->content.names, g_strdup(t->Name));
-        g_ptr_array_sort(q->content.names, text_compare);
-    } else if (r && r->Topics.items->Name && query_check_broker(q, r->Topics.items->ErrorCode)) {
-        read_topic(q, r->Topics.items);
+                g_ptr_array_add(f->content.names, g_strdup(t->Name));
+        g_ptr_array_sort(f->content.names, text_compare);
+    } else if (r && r->Topics.items->Name && check_own_broker(f, r->Topics.items->ErrorCode)) {
+        show_topic(f, r->Topics.items);
     }
 }
 
-void read_metadata(struct query *q)
+void read_metadata(struct state_file *f)
 {
-    if (q->n > 2 || (q->n == 2 && !path_number(q->names[1], &q->partition)))
+    if (f->n > 2 || (f->n == 2 && !path_number(f->names[1], &f->partition)))
         return;
-    if (query_is_live(q))
-        read_live(q);
+    if (query_is_live(f->query))
+        read_live(f);
     else
-        inspect_hosted(q, read_hosted);
+        inspect_hosted(f, read_hosted);
 }

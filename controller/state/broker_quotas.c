@@ -7,34 +7,34 @@
 #include "fs/tree/path.h"
 
 /* A node that could not be read would look like one without settings. `child` NULL: all nodes below `path`. */
-static void require_readable(struct query *q, const char *path, const char *child)
+static void require_readable(struct state_file *f, const char *path, const char *child)
 {
-    if (q->failure.err != 0)
+    if (f->query->failure.err != 0)
         return;
-    g_autoptr(Bytes) data = lookup_data(q->tree, path);
+    g_autoptr(Bytes) data = lookup_data(f->query->tree, path);
     if (bytes_error(data) != 0)
-        query_fail(q, bytes_error(data), "depends on %s, which cannot be read", path);
-    g_autoptr(GPtrArray) names = mirror_children(q->tree, path);
+        query_fail(f->query, bytes_error(data), "depends on %s, which cannot be read", path);
+    g_autoptr(GPtrArray) names = mirror_children(f->query->tree, path);
     for (guint k = 0; names && k < names->len; k++) {
         if (child && strcmp(child, names->pdata[k]) != 0)
             continue;
         g_autofree char *below = path_join(path, names->pdata[k]);
-        require_readable(q, below, NULL);
+        require_readable(f, below, NULL);
     }
 }
 
-static void require_sources(struct query *q)
+static void require_sources(struct state_file *f)
 {
-    const char *entity = q->n > 1 ? q->names[1] : NULL;
-    if (!entity && q->question->query == STATE_LOOKUP)
+    const char *entity = f->n > 1 ? f->names[1] : NULL;
+    if (!entity && f->question->query == STATE_LOOKUP)
         return; /* these directories always exist */
-    if (strcmp(q->file, "quotas") == 0) {
-        require_readable(q, "/config", "users");
-        require_readable(q, "/config", "clients");
-    } else if (strcmp(q->file, "throttled") != 0) {
-        require_readable(q, "/config", q->names[0]);
-    } else if (q->n > 0) {
-        require_readable(q, "/config/topics", entity);
+    if (strcmp(f->file, "quotas") == 0) {
+        require_readable(f, "/config", "users");
+        require_readable(f, "/config", "clients");
+    } else if (strcmp(f->file, "throttled") != 0) {
+        require_readable(f, "/config", f->names[0]);
+    } else if (f->n > 0) {
+        require_readable(f, "/config/topics", entity);
     }
 }
 
@@ -76,10 +76,10 @@ static void ignore_change(void *ctx)
 {
 }
 
-static void read_as_a_broker(struct query *q)
+static void read_as_a_broker(struct state_file *f)
 {
-    const struct config_manager_env env = {.ctx = q->tree,
-            .dialect = q->state->config.admin->dialect,
+    const struct config_manager_env env = {.ctx = f->query->tree,
+            .dialect = f->state->config.admin->dialect,
             .get = get,
             .children = children,
             .now_ms = now_ms,
@@ -90,33 +90,33 @@ static void read_as_a_broker(struct query *q)
             .broker_changed = ignore_change};
     GHashTable *values = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     struct broker_config *config = NULL;
-    g_hash_table_insert(values, g_strdup("broker.id"), g_strdup_printf("%d", q->broker));
+    g_hash_table_insert(values, g_strdup("broker.id"), g_strdup_printf("%d", f->broker));
     g_hash_table_insert(values, g_strdup("broker.id.generation.enable"), g_strdup("false"));
     g_hash_table_insert(values, g_strdup("log.dirs"), g_strdup("/"));
     if (broker_config_from("", values, &config, NULL) < 0) {
-        query_check_broker(q, KERR_UNKNOWN_SERVER_ERROR);
+        check_own_broker(f, KERR_UNKNOWN_SERVER_ERROR);
         return;
     }
     struct config_manager *m = config_manager_new(config, /* change_expiry_ms= */ 0, &env);
     config_manager_startup(m);
-    config_files(m, q->file, q->names, q->n, &q->content);
+    config_files(m, f->file, f->names, f->n, &f->content);
     config_manager_free(m);
     broker_config_free(config);
 }
 
-static void read_hosted(void *query, const struct hosted_view *b)
+static void read_hosted(void *file, const struct hosted_view *b)
 {
-    struct query *q = query;
-    config_files(b->now.configs, q->file, q->names, q->n, &q->content);
+    struct state_file *f = file;
+    config_files(b->now.configs, f->file, f->names, f->n, &f->content);
 }
 
-void read_tree_configs(struct query *q)
+void read_tree_configs(struct state_file *f)
 {
-    if (!query_is_live(q)) {
-        inspect_hosted(q, read_hosted);
+    if (!query_is_live(f->query)) {
+        inspect_hosted(f, read_hosted);
         return;
     }
-    require_sources(q);
-    if (q->failure.err == 0 && (q->question->query == STATE_LOOKUP || query_ask_broker(q, metadata_request())))
-        read_as_a_broker(q);
+    require_sources(f);
+    if (f->query->failure.err == 0 && (f->question->query == STATE_LOOKUP || ask_own_broker(f, metadata_request())))
+        read_as_a_broker(f);
 }

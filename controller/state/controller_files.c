@@ -4,16 +4,16 @@
 #include "controller/state/files.h"
 #include "fs/tree/path.h"
 
-bool show_view(struct query *q, struct view_request request, GString *out)
+bool show_view(struct state_file *f, struct view_request request, GString *out)
 {
-    const struct controller_port *controller = &q->state->config.controller;
-    request.topic = q->topic;
-    request.partition = q->partition;
-    request.broker = q->broker;
-    request.live = query_is_live(q);
+    const struct controller_port *controller = &f->state->config.controller;
+    request.topic = f->topic;
+    request.partition = f->partition;
+    request.broker = f->broker;
+    request.live = query_is_live(f->query);
     int err = controller->show(controller->ctx, &request, out);
     if (err != 0)
-        query_fail(q, err, "it depends on a node that cannot be read");
+        query_fail(f->query, err, "it depends on a node that cannot be read");
     return err == 0;
 }
 
@@ -25,55 +25,55 @@ static const char *polled_source_of(enum controller_view view)
     return view == VIEW_EPOCH ? "/controller_epoch" : view == VIEW_BROKER ? "/controller" : NULL;
 }
 
-void read_view(struct query *q)
+void read_view(struct state_file *f)
 {
-    enum controller_view view = (enum controller_view)q->variant;
-    const char *source = q->state->config.source.polled ? polled_source_of(view) : NULL;
-    g_autoptr(Bytes) data = source ? lookup_data(q->tree, source) : NULL;
-    if (show_view(q, (struct view_request){.view = view}, q->text) && bytes_error(data) != 0)
-        query_fail(q, bytes_error(data), "depends on %s, which cannot be read", source);
+    enum controller_view view = (enum controller_view)f->variant;
+    const char *source = f->query->readers->config.source.polled ? polled_source_of(view) : NULL;
+    g_autoptr(Bytes) data = source ? lookup_data(f->query->tree, source) : NULL;
+    if (show_view(f, (struct view_request){.view = view}, f->text) && bytes_error(data) != 0)
+        query_fail(f->query, bytes_error(data), "depends on %s, which cannot be read", source);
 }
 
-static void find(struct query *q, enum controller_view view)
+static void find(struct state_file *f, enum controller_view view)
 {
-    show_view(q, (struct view_request){.view = view, .exists = true}, NULL);
+    show_view(f, (struct view_request){.view = view, .exists = true}, NULL);
 }
 
-static void list(struct query *q, enum controller_view view, enum state_kind kind)
+static void list(struct state_file *f, enum controller_view view, enum state_kind kind)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
-    if (!show_view(q, (struct view_request){.view = view}, lines))
+    if (!show_view(f, (struct view_request){.view = view}, lines))
         return;
-    state_directory(&q->content, NULL, kind);
+    state_directory(&f->content, NULL, kind);
     for (const char *name = lines->str, *end; (end = strchr(name, '\n')); name = end + 1)
-        g_ptr_array_add(q->content.names, g_strndup(name, (gsize)(end - name)));
+        g_ptr_array_add(f->content.names, g_strndup(name, (gsize)(end - name)));
 }
 
-void find_topic(struct query *q)
+void find_topic(struct state_file *f)
 {
-    find(q, VIEW_PARTITIONS);
+    find(f, VIEW_PARTITIONS);
 }
 
-void list_topics(struct query *q)
+void list_topics(struct state_file *f)
 {
-    list(q, VIEW_TOPICS, STATE_DIRECTORY);
+    list(f, VIEW_TOPICS, STATE_DIRECTORY);
 }
 
-void find_partition(struct query *q)
+void find_partition(struct state_file *f)
 {
-    find(q, VIEW_STATE);
+    find(f, VIEW_STATE);
 }
 
-void list_partitions(struct query *q)
+void list_partitions(struct state_file *f)
 {
-    list(q, VIEW_PARTITIONS, STATE_DIRECTORY);
+    list(f, VIEW_PARTITIONS, STATE_DIRECTORY);
 }
 
-void read_replica_states(struct query *q)
+void read_replica_states(struct state_file *f)
 {
-    const struct view_request request = {.view = VIEW_REPLICA, .exists = q->question->query == STATE_LOOKUP};
-    if (q->n == 0)
-        list(q, VIEW_REPLICAS, STATE_FILE);
-    else if (q->n == 1 && path_number(q->names[0], &q->broker) && show_view(q, request, q->text))
-        state_file(&q->content, g_strdup(q->text->str));
+    const struct view_request request = {.view = VIEW_REPLICA, .exists = f->question->query == STATE_LOOKUP};
+    if (f->n == 0)
+        list(f, VIEW_REPLICAS, STATE_FILE);
+    else if (f->n == 1 && path_number(f->names[0], &f->broker) && show_view(f, request, f->text))
+        state_file(&f->content, g_strdup(f->text->str));
 }

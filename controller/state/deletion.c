@@ -27,12 +27,12 @@ static void add_path(GString *list, const char *path)
 }
 
 /* Adds to `failed` the log dirs that have, with the replicas that may lie there; to `found` those on a good disk. */
-static void read_broker(struct query *q, const TopicAssignment *assignment, const Request *i, GString *failed,
+static void read_broker(struct state_file *f, const TopicAssignment *assignment, const Request *i, GString *failed,
         GString *found, bool *gone)
 {
     const struct DescribeLogDirsResponse *r = i->response;
     if (log_dirs_error(r) != KERR_NONE) {
-        query_log(q, 0, "the log dirs of broker %d are not included: it returned %s", i->broker,
+        query_log(f->query, 0, "the log dirs of broker %d are not included: it returned %s", i->broker,
                 kafka_error_name(log_dirs_error(r)));
         return;
     }
@@ -46,8 +46,8 @@ static void read_broker(struct query *q, const TopicAssignment *assignment, cons
             continue;
         bool on_disk = false;
         for (int32_t d = 0; d < r->Results.n; d++)
-            on_disk |= has_log(&r->Results.items[d], q->topic, a->partition);
-        g_autofree char *name = g_strdup_printf("%s-%d", q->topic, a->partition);
+            on_disk |= has_log(&r->Results.items[d], f->topic, a->partition);
+        g_autofree char *name = g_strdup_printf("%s-%d", f->topic, a->partition);
         add(on_disk ? here : missing, ", ", name);
     }
     *gone |= missing->len > 0;
@@ -64,53 +64,53 @@ static void read_broker(struct query *q, const TopicAssignment *assignment, cons
 }
 
 /* One request for each broker with a replica. */
-static GPtrArray *ask_brokers(struct query *q, const TopicAssignment *assignment)
+static GPtrArray *ask_brokers(struct state_file *f, const TopicAssignment *assignment)
 {
     GPtrArray *requests = g_ptr_array_new();
     g_autoptr(GHashTable) asked = g_hash_table_new(NULL, NULL);
-    struct DescribeLogDirsRequest *all = wire_new(q->memory, &DescribeLogDirsRequest_message);
-    wire_add(q->memory, all->Topics)->Topic = q->topic;
+    struct DescribeLogDirsRequest *all = wire_new(f->query->memory, &DescribeLogDirsRequest_message);
+    wire_add(f->query->memory, all->Topics)->Topic = f->topic;
     const struct partition_assignment *first = (const void *)assignment->partitions->data;
     for (guint p = 0; p < assignment->partitions->len; p++)
-        *wire_add(q->memory, all->Topics.items->Partitions) = first[p].partition;
+        *wire_add(f->query->memory, all->Topics.items->Partitions) = first[p].partition;
     for (guint p = 0; p < assignment->partitions->len; p++) {
         for (uint32_t i = 0; i < first[p].replicas->n; i++) {
             if (!g_hash_table_add(asked, GINT_TO_POINTER(first[p].replicas->id[i])))
                 continue;
             Request *r = request_new(&DescribeLogDirsRequest_message, 0);
             *(struct DescribeLogDirsRequest *)r->body = *all;
-            g_ptr_array_add(requests, query_send(q, first[p].replicas->id[i], r));
+            g_ptr_array_add(requests, query_send(f->query, first[p].replicas->id[i], r));
         }
     }
     return requests;
 }
 
-static void add_what_brokers_know(struct query *q, const TopicAssignment *assignment)
+static void add_what_brokers_know(struct state_file *f, const TopicAssignment *assignment)
 {
     g_autoptr(GString) failed = g_string_new(NULL), found = g_string_new(NULL);
-    g_autoptr(GPtrArray) requests = ask_brokers(q, assignment);
-    g_autofree char *of_tree = g_strchomp(g_strdup(q->text->str));
+    g_autoptr(GPtrArray) requests = ask_brokers(f, assignment);
+    g_autofree char *of_tree = g_strchomp(g_strdup(f->text->str));
     bool gone = false, ineligible = g_str_has_prefix(of_tree, "ineligible: ");
     for (guint i = 0; i < requests->len; i++) {
         Request *r = requests->pdata[i];
         if (request_wait(r))
-            read_broker(q, assignment, r, failed, found, &gone);
-        else if (lookup_is_registered(q->tree, r->broker))
-            query_log(q, 0, "the log dirs of broker %d are not included: %s", r->broker, r->why);
+            read_broker(f, assignment, r, failed, found, &gone);
+        else if (lookup_is_registered(f->query->tree, r->broker))
+            query_log(f->query, 0, "the log dirs of broker %d are not included: %s", r->broker, r->why);
     }
     if (failed->len > 0)
         g_string_printf(
-                q->text, "%s%s%s\n", ineligible ? of_tree : "ineligible: ", ineligible ? "; " : "", failed->str);
+                f->text, "%s%s%s\n", ineligible ? of_tree : "ineligible: ", ineligible ? "; " : "", failed->str);
     else if (found->len > 0 && !ineligible)
-        g_string_printf(q->text, "%s: still on disk: %s\n", gone ? "started" : of_tree, found->str);
+        g_string_printf(f->text, "%s: still on disk: %s\n", gone ? "started" : of_tree, found->str);
 }
 
-void read_deletion(struct query *q)
+void read_deletion(struct state_file *f)
 {
-    if (!show_view(q, (struct view_request){.view = VIEW_DELETION}, q->text) || !query_is_live(q) ||
-            strcmp(q->text->str, "none\n") == 0)
+    if (!show_view(f, (struct view_request){.view = VIEW_DELETION}, f->text) || !query_is_live(f->query) ||
+            strcmp(f->text->str, "none\n") == 0)
         return;
-    g_autoptr(TopicAssignment) assignment = topic_assignment_read(q->tree, q->topic, NULL);
+    g_autoptr(TopicAssignment) assignment = topic_assignment_read(f->query->tree, f->topic, NULL);
     if (assignment)
-        add_what_brokers_know(q, assignment);
+        add_what_brokers_know(f, assignment);
 }

@@ -2,60 +2,60 @@
 #include <errno.h>
 #include "controller/config/config_edit.h"
 #include "controller/state/files.h"
-#include "controller/state/live.h"
+#include "controller/readers/live.h"
 
-static bool depends_on_min_isr(const struct query *q)
+static bool depends_on_min_isr(const struct state_file *f)
 {
-    return q->variant == VIEW_AT_MIN_ISR || q->variant == VIEW_UNDER_MIN_ISR;
+    return f->variant == VIEW_AT_MIN_ISR || f->variant == VIEW_UNDER_MIN_ISR;
 }
 
 /* ---- from the tree, where that follows every change ---- */
 
 /* No tree has the default that a live broker's properties file sets. Returns why it is unknown, or NULL. */
-static const char *read_default_min_isr(struct query *q, GHashTable *in_file)
+static const char *read_default_min_isr(struct state_file *f, GHashTable *in_file)
 {
-    const struct brokers_port *brokers = &q->state->config.admin->brokers;
+    const struct brokers_port *brokers = f->query->readers->config.brokers;
     g_autoptr(GHashTable) effective = config_pairs(NULL);
     g_autofree char *why = NULL;
-    if (query_ask_any(q, metadata_request(), -1))
-        brokers->describe(
-                brokers->ctx, q->responder, (const char *[]){"min.insync.replicas", NULL}, effective, in_file, &why);
-    struct failure failure = query_take_failure(q);
-    return why ? query_format(q, "%s", why) : failure.why;
+    if (query_ask_any(f->query, metadata_request(), -1))
+        brokers->describe(brokers->ctx, f->query->responder, (const char *[]){"min.insync.replicas", NULL}, effective,
+                in_file, &why);
+    struct failure failure = query_take_failure(f->query);
+    return why ? query_format(f->query, "%s", why) : failure.why;
 }
 
-static bool lacks_replicas(struct query *q)
+static bool lacks_replicas(struct state_file *f)
 {
     g_autoptr(GString) list = g_string_new(NULL);
-    return show_view(q, (struct view_request){.view = VIEW_UNDER_REPLICATED}, list) && list->len > 0;
+    return show_view(f, (struct view_request){.view = VIEW_UNDER_REPLICATED}, list) && list->len > 0;
 }
 
-static void read_from_tree(struct query *q)
+static void read_from_tree(struct state_file *f)
 {
     g_autoptr(GHashTable) in_file = config_pairs(NULL);
     const char *unknown = NULL;
-    if (query_is_live(q) && depends_on_min_isr(q))
-        unknown = read_default_min_isr(q, in_file);
-    const struct view_request request = {.view = (enum controller_view)q->variant, .properties = in_file};
-    if (show_view(q, request, q->text))
-        query_require_current(q, /* reassuring= */ q->text->len == 0);
-    if (unknown && q->text->len == 0 && lacks_replicas(q))
-        query_fail(q, ETIMEDOUT,
+    if (query_is_live(f->query) && depends_on_min_isr(f))
+        unknown = read_default_min_isr(f, in_file);
+    const struct view_request request = {.view = (enum controller_view)f->variant, .properties = in_file};
+    if (show_view(f, request, f->text))
+        query_require_current(f->query, /* reassuring= */ f->text->len == 0);
+    if (unknown && f->text->len == 0 && lacks_replicas(f))
+        query_fail(f->query, ETIMEDOUT,
                 "some partitions are under-replicated, and the default min.insync.replicas is unknown: %s", unknown);
     else if (unknown)
-        query_log(q, 0, "this assumes that no properties file sets min.insync.replicas: %s", unknown);
+        query_log(f->query, 0, "this assumes that no properties file sets min.insync.replicas: %s", unknown);
 }
 
 /* ---- from the brokers, where the tree is as old as the last poll ---- */
 
-static bool is_listed(const struct query *q, const struct partition_info *p)
+static bool is_listed(const struct state_file *f, const struct partition_info *p)
 {
     int32_t in_sync = 0, wanted = 0;
     WIRE_FOREACH (r, p->replicas) {
         in_sync += r->in_sync;
         wanted += !r->adding;
     }
-    switch (q->variant) {
+    switch (f->variant) {
     case VIEW_AT_MIN_ISR:
         return in_sync == p->min_isr;
     case VIEW_UNDER_MIN_ISR:
@@ -82,69 +82,70 @@ static const struct broker_info *find_silent(const struct inventory *v)
     return NULL;
 }
 
-static bool has_any(const struct query *q, const struct inventory *v)
+static bool has_any(const struct state_file *f, const struct inventory *v)
 {
     FOREACH_PARTITION (t, p, v)
-        if (is_listed(q, p))
+        if (is_listed(f, p))
             return true;
     return false;
 }
 
 /* Without a controller, the death of a broker is never recorded. */
-static void check_liveness(struct query *q, struct inventory *v)
+static void check_liveness(struct state_file *f, struct inventory *v)
 {
     const struct broker_info *silent = find_silent(v);
-    if (!silent || q->failure.err != 0)
+    if (!silent || f->query->failure.err != 0)
         return;
-    if (live_moves(q, v))
-        query_log(q, 0, "broker %d does not respond, but the cluster still counts it as in sync", silent->id);
+    if (live_moves(f->query, v))
+        query_log(f->query, 0, "broker %d does not respond, but the cluster still counts it as in sync", silent->id);
     else
-        q->failure.why = query_format(
-                q, "broker %d does not respond, and the controller may not know: %s", silent->id, q->failure.why);
+        f->query->failure.why = query_format(f->query,
+                "broker %d does not respond, and the controller may not know: %s", silent->id, f->query->failure.why);
 }
 
 /* If they are unknown, the list can only be too long, as that of Kafka's tool is. */
-static void find_added_replicas(struct query *q, struct inventory *v)
+static void find_added_replicas(struct state_file *f, struct inventory *v)
 {
-    if (query_health(q).up && live_moves(q, v))
+    if (query_health(f->query).up && live_moves(f->query, v))
         return;
-    query_log(q, 0, "a replica that a move is adding counts as out of sync, because the moves are unknown: %s",
-            query_take_failure(q).why ?: "see .state/source");
+    query_log(f->query, 0, "a replica that a move is adding counts as out of sync, because the moves are unknown: %s",
+            query_take_failure(f->query).why ?: "see .state/source");
 }
 
-static void read_from_brokers(struct query *q)
+static void read_from_brokers(struct state_file *f)
 {
     struct inventory v;
-    if (!live_topics(q, &v, NULL))
+    if (!live_topics(f->query, &v, NULL))
         return;
-    if (q->variant == VIEW_REASSIGNING) {
-        live_moves(q, &v);
+    if (f->variant == VIEW_REASSIGNING) {
+        live_moves(f->query, &v);
     } else {
-        live_second_opinion(q, &v);
-        live_logs(q, &v);
-        live_check_complete(q, &v);
-        check_liveness(q, &v);
+        live_second_opinion(f->query, &v);
+        live_logs(f->query, &v);
+        live_check_complete(f->query, &v);
+        check_liveness(f, &v);
     }
-    if (q->variant != VIEW_REASSIGNING && q->variant != VIEW_UNAVAILABLE)
+    if (f->variant != VIEW_REASSIGNING && f->variant != VIEW_UNAVAILABLE)
         WIRE_FOREACH (t, v.topics)
-            check_described(q, t);
-    if (q->failure.err == 0 && depends_on_min_isr(q))
-        live_min_isr(q, &v, -1);
-    if (q->failure.err == 0 && q->variant == VIEW_UNDER_REPLICATED && has_any(q, &v))
-        find_added_replicas(q, &v);
+            check_described(f->query, t);
+    if (f->query->failure.err == 0 && depends_on_min_isr(f))
+        live_min_isr(f->query, &v, -1);
+    if (f->query->failure.err == 0 && f->variant == VIEW_UNDER_REPLICATED && has_any(f, &v))
+        find_added_replicas(f, &v);
     FOREACH_PARTITION (t, p, &v)
-        if (is_listed(q, p))
-            g_string_append_printf(q->text, "%s-%d\n", t->name, p->id);
+        if (is_listed(f, p))
+            g_string_append_printf(f->text, "%s-%d\n", t->name, p->id);
 }
 
-void read_partition_list(struct query *q)
+void read_partition_list(struct state_file *f)
 {
-    const struct source_port *source = &q->state->config.source;
-    bool is_stale_log = query_is_live(q) && !source->live && !query_health(q).up; /* an idle one can look so too */
-    if (source->polled || (is_stale_log && query_ask_any(q, metadata_request(), -1))) {
-        read_from_brokers(q);
+    const struct source_port *source = &f->query->readers->config.source;
+    bool is_stale_log =
+            query_is_live(f->query) && !source->live && !query_health(f->query).up; /* an idle one can look so too */
+    if (source->polled || (is_stale_log && query_ask_any(f->query, metadata_request(), -1))) {
+        read_from_brokers(f);
         return;
     }
-    query_take_failure(q);
-    read_from_tree(q);
+    query_take_failure(f->query);
+    read_from_tree(f);
 }

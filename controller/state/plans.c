@@ -1,67 +1,53 @@
 /* `plans`. */
 #include <errno.h>
-#include "controller/admin/executor.h"
+#include "controller/readers/plan_facts.h"
 #include "controller/plans/plans.h"
 #include "controller/state/files.h"
 #include "fs/tree/path.h"
 
 #define AUTO_DRAFT __attribute__((cleanup(draft_clear))) struct draft
 
-/* Where the tree is as old as the last poll, reads the cluster anew. `searched`: see check_plan. */
-static int check(struct query *q, struct draft *d, int32_t searched, bool places)
+static void deliver(struct state_file *f, struct draft *d, bool election)
 {
-    const struct admin *a = q->state->config.admin;
-    if (!a->executor->check_plan)
-        return 0;
-    return a->executor->check_plan(a, q->question->path, searched, places ? d->cordoned : NULL, &d->why);
-}
-
-static bool is_read_anew(const struct query *q)
-{
-    return q->state->config.admin->executor->check_plan != NULL;
-}
-
-static void deliver(struct query *q, struct draft *d, bool election)
-{
-    if (q->failure.err != 0)
+    if (f->query->failure.err != 0)
         return;
     g_autofree char *text = draft_text(d, election);
     for (guint i = 0; i < d->warnings->len; i++)
-        query_log(q, 0, "%s", (char *)d->warnings->pdata[i]);
-    if (q->n > 0)
-        state_file(&q->content, g_steal_pointer(&text));
+        query_log(f->query, 0, "%s", (char *)d->warnings->pdata[i]);
+    if (f->n > 0)
+        state_file(&f->content, g_steal_pointer(&text));
     else
-        g_string_append(q->text, text);
+        g_string_append(f->text, text);
 }
 
 /* An empty plan says that all is well. */
-static void require_current(struct query *q, const struct draft *d)
+static void require_current(struct state_file *f, const struct draft *d)
 {
-    if (!is_read_anew(q))
-        query_require_current(q, /* reassuring= */ d->entries->len == 0);
+    if (!query_is_polled(f->query))
+        query_require_current(f->query, /* reassuring= */ d->entries->len == 0);
 }
 
 /* ---- drain/B ---- */
 
-static void list_brokers_to_drain(struct query *q)
+static void list_brokers_to_drain(struct state_file *f)
 {
-    g_autoptr(GArray) ids = drain_brokers(q->tree);
-    state_directory(&q->content, NULL, STATE_FILE);
+    g_autoptr(GArray) ids = drain_brokers(f->query->tree);
+    state_directory(&f->content, NULL, STATE_FILE);
     for (guint i = 0; i < ids->len; i++)
-        g_ptr_array_add(q->content.names, g_strdup_printf("%d", g_array_index(ids, int32_t, i)));
+        g_ptr_array_add(f->content.names, g_strdup_printf("%d", g_array_index(ids, int32_t, i)));
 }
 
-static void read_drain_plan(struct query *q, int32_t broker)
+static void read_drain_plan(struct state_file *f, int32_t broker)
 {
-    AUTO_DRAFT d = draft_new(q->tree);
-    int err = check(q, &d, broker, /* places= */ true);
+    AUTO_DRAFT d = draft_new(f->query->tree);
+    int err = read_plan_facts(f->query, broker, d.cordoned, &d.why);
     if (err == 0)
         err = drain_plan(&d, broker);
     if (err != 0)
-        query_fail(q, err, "cannot drain broker %d: %s", broker, d.why);
-    else if (!is_read_anew(q) && !query_health(q).up)
-        query_log(q, 0, "this may be out of date: see .state/source");
-    deliver(q, &d, /* election= */ false);
+        query_fail(f->query, err, "cannot drain broker %d: %s", broker, d.why);
+    else if (!query_is_polled(f->query) && !query_health(f->query).up)
+        query_log(f->query, 0, "this may be out of date: see .state/source");
+    deliver(f, &d, /* election= */ false);
 }
 
 static bool is_broker(struct mirror *m, int32_t id)
@@ -70,43 +56,43 @@ static bool is_broker(struct mirror *m, int32_t id)
     return !ids || g_array_binary_search(ids, &id, id_compare, NULL);
 }
 
-void read_drain_plans(struct query *q)
+void read_drain_plans(struct state_file *f)
 {
     int32_t id;
-    if (q->n == 0)
-        list_brokers_to_drain(q);
-    else if (q->n > 1 || !path_number(q->names[0], &id) || !is_broker(q->tree, id))
+    if (f->n == 0)
+        list_brokers_to_drain(f);
+    else if (f->n > 1 || !path_number(f->names[0], &id) || !is_broker(f->query->tree, id))
         return;
-    else if (q->question->query == STATE_READ)
-        read_drain_plan(q, id);
+    else if (f->question->query == STATE_READ)
+        read_drain_plan(f, id);
     else
-        state_file(&q->content, g_strdup(""));
+        state_file(&f->content, g_strdup(""));
 }
 
 /* ---- balance and preferred_leaders ---- */
 
-void read_balance_plan(struct query *q)
+void read_balance_plan(struct state_file *f)
 {
-    AUTO_DRAFT d = draft_new(q->tree);
-    int err = check(q, &d, SEARCH_ALL, /* places= */ true);
+    AUTO_DRAFT d = draft_new(f->query->tree);
+    int err = read_plan_facts(f->query, SEARCH_ALL, d.cordoned, &d.why);
     if (err == 0)
         err = balance_plan(&d);
     if (err != 0)
-        query_fail(q, err, "cannot balance the cluster: %s", d.why);
-    require_current(q, &d);
-    deliver(q, &d, /* election= */ false);
+        query_fail(f->query, err, "cannot balance the cluster: %s", d.why);
+    require_current(f, &d);
+    deliver(f, &d, /* election= */ false);
 }
 
-void read_election_plan(struct query *q)
+void read_election_plan(struct state_file *f)
 {
-    AUTO_DRAFT d = draft_new(q->tree);
-    int err = check(q, &d, SEARCH_ALL, /* places= */ false);
+    AUTO_DRAFT d = draft_new(f->query->tree);
+    int err = read_plan_facts(f->query, SEARCH_ALL, NULL, &d.why);
     if (err == 0)
         err = election_plan(&d);
     if (err != 0)
-        query_fail(q, err, "cannot plan an election: %s", d.why);
-    require_current(q, &d);
-    deliver(q, &d, /* election= */ true);
+        query_fail(f->query, err, "cannot plan an election: %s", d.why);
+    require_current(f, &d);
+    deliver(f, &d, /* election= */ true);
 }
 
 /* ---- replicas/T/N ---- */
@@ -126,13 +112,13 @@ static GHashTable *find_keepers(const struct draft *d)
 }
 
 /* A crashed broker stays in the ISR until its session ends, and Kafka would delete the other replicas at once. */
-static void require_keepers(struct query *q, struct draft *d)
+static void require_keepers(struct state_file *f, struct draft *d)
 {
     g_autoptr(GHashTable) keepers = find_keepers(d);
-    g_autoptr(GArray) brokers = query_brokers(q);
+    g_autoptr(GArray) brokers = query_brokers(f->query);
     g_autoptr(GPtrArray) pings = g_ptr_array_new();
     for (guint i = 0; g_hash_table_size(keepers) > 0 && i < brokers->len; i++)
-        g_ptr_array_add(pings, query_send(q, g_array_index(brokers, int32_t, i), metadata_request()));
+        g_ptr_array_add(pings, query_send(f->query, g_array_index(brokers, int32_t, i), metadata_request()));
     const Request *silent = NULL;
     bool reachable = false;
     for (guint i = 0; i < pings->len; i++) {
@@ -143,49 +129,50 @@ static void require_keepers(struct query *q, struct draft *d)
             silent = r;
     }
     if (silent && reachable)
-        query_fail(q, ETIMEDOUT, "the plan would drop replicas in favour of broker %d, which does not respond: %s",
-                silent->broker, silent->why);
+        query_fail(f->query, ETIMEDOUT,
+                "the plan would drop replicas in favour of broker %d, which does not respond: %s", silent->broker,
+                silent->why);
     else if (silent)
         draft_warn(d, "no broker responds to this mount, so the kept replicas may be on one that has just crashed");
 }
 
-static void read_replication_factor_plan(struct query *q, const char *topic, int32_t factor)
+static void read_replication_factor_plan(struct state_file *f, const char *topic, int32_t factor)
 {
-    AUTO_DRAFT d = draft_new(q->tree);
-    int err = check(q, &d, SEARCH_NONE, /* places= */ true);
+    AUTO_DRAFT d = draft_new(f->query->tree);
+    int err = read_plan_facts(f->query, SEARCH_NONE, d.cordoned, &d.why);
     if (err == 0)
         err = replication_factor_plan(&d, topic, (uint32_t)factor);
     if (err != 0)
-        query_fail(q, err, "cannot give %s the replication factor %d: %s", topic, factor, d.why);
-    if (!is_read_anew(q)) /* an old ISR could name replicas that lack messages */
-        query_require_current(q, /* reassuring= */ true);
-    if (q->failure.err == 0 && query_is_live(q))
-        require_keepers(q, &d);
-    deliver(q, &d, /* election= */ false);
+        query_fail(f->query, err, "cannot give %s the replication factor %d: %s", topic, factor, d.why);
+    if (!query_is_polled(f->query)) /* an old ISR could name replicas that lack messages */
+        query_require_current(f->query, /* reassuring= */ true);
+    if (f->query->failure.err == 0 && query_is_live(f->query))
+        require_keepers(f, &d);
+    deliver(f, &d, /* election= */ false);
 }
 
-static void list_topics_to_resize(struct query *q)
+static void list_topics_to_resize(struct state_file *f)
 {
-    g_autoptr(Bytes) data = lookup_data(q->tree, "/brokers/topics");
+    g_autoptr(Bytes) data = lookup_data(f->query->tree, "/brokers/topics");
     if (data == &bytes_denied)
-        query_fail(q, EACCES, "cannot list the topics");
+        query_fail(f->query, EACCES, "cannot list the topics");
     else
-        state_directory(&q->content, mirror_children(q->tree, "/brokers/topics"), STATE_DIRECTORY);
+        state_directory(&f->content, mirror_children(f->query->tree, "/brokers/topics"), STATE_DIRECTORY);
 }
 
 /* The directory of a topic lists no N: `grep -r` or `du` would read the whole cluster once for each. */
-void read_replication_factor_plans(struct query *q)
+void read_replication_factor_plans(struct state_file *f)
 {
     int32_t factor = 0;
-    if (q->n == 0)
-        list_topics_to_resize(q);
-    else if (q->n > 2 || !lookup_topic_exists(q->tree, q->names[0]) ||
-             (q->n == 2 && !path_number(q->names[1], &factor)))
+    if (f->n == 0)
+        list_topics_to_resize(f);
+    else if (f->n > 2 || !lookup_topic_exists(f->query->tree, f->names[0]) ||
+             (f->n == 2 && !path_number(f->names[1], &factor)))
         return;
-    else if (q->n == 1)
-        state_directory(&q->content, NULL, STATE_FILE);
-    else if (q->question->query == STATE_READ)
-        read_replication_factor_plan(q, q->names[0], factor);
+    else if (f->n == 1)
+        state_directory(&f->content, NULL, STATE_FILE);
+    else if (f->question->query == STATE_READ)
+        read_replication_factor_plan(f, f->names[0], factor);
     else
-        state_file(&q->content, g_strdup(""));
+        state_file(&f->content, g_strdup(""));
 }

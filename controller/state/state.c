@@ -2,8 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/executor.h"
-#include "controller/state/inventory.h"
+#include "controller/readers/inventory.h"
 #include "controller/state/table.h"
 #include "fs/tree/path.h"
 
@@ -42,33 +41,33 @@ static const char *match(const char *pattern, const struct place *at, guint *ret
 }
 
 /* Gives the query what the placeholders stand for. */
-static void bind(struct query *q, const char *pattern, const struct place *at)
+static void bind(struct state_file *f, const char *pattern, const struct place *at)
 {
     guint k = 0;
     for (; *pattern && k < at->n; k++) {
         size_t len = strcspn(pattern, "/");
         char letter = is_placeholder(pattern, len) ? *pattern : '\0';
         if (letter == 'T' || letter == 'G')
-            *(letter == 'T' ? &q->topic : &q->group) = at->names[k];
+            *(letter == 'T' ? &f->topic : &f->group) = at->names[k];
         else if (letter)
-            path_number(at->names[k], letter == 'P' ? &q->partition : &q->broker);
-        q->file = at->names[k];
+            path_number(at->names[k], letter == 'P' ? &f->partition : &f->broker);
+        f->file = at->names[k];
         pattern += len + (pattern[len] == '/');
     }
-    q->names = at->names + k;
-    q->n = at->n - k;
+    f->names = at->names + k;
+    f->n = at->n - k;
 }
 
-static bool is_offered(const struct query *q, const struct state_row *row)
+static bool is_offered(const struct state_file *f, const struct state_row *row)
 {
-    const struct state *s = q->state;
-    unsigned has = (s->reader ? NEEDS_BROKERS | (query_is_live(q) ? NEEDS_LIVE : NEEDS_HOSTED) : 0) |
+    const struct state *s = f->state;
+    unsigned has = (f->query->reader ? NEEDS_BROKERS | (query_is_live(f->query) ? NEEDS_LIVE : NEEDS_HOSTED) : 0) |
                    (s->config.admin->undo ? NEEDS_UNDO : 0) | (s->config.admin->held ? NEEDS_CONFIRM : 0) |
                    (atomic_load(&s->ready) ? NEEDS_READY : 0);
     unsigned open = row->needs & ~has;
-    if ((open & NEEDS_KRAFT) && mirror_exists(q->tree, DIALECT_KRAFT))
+    if ((open & NEEDS_KRAFT) && mirror_exists(f->query->tree, DIALECT_KRAFT))
         open &= ~(unsigned)NEEDS_KRAFT;
-    if ((open & NEEDS_TOPIC) && (!q->topic || lookup_topic_exists(q->tree, q->topic)))
+    if ((open & NEEDS_TOPIC) && (!f->topic || lookup_topic_exists(f->query->tree, f->topic)))
         open &= ~(unsigned)NEEDS_TOPIC;
     return row->read && (open & ~(unsigned)NEEDS_RUNNING) == 0;
 }
@@ -81,16 +80,16 @@ static struct place split_path(const char *path)
     return at;
 }
 
-static struct place find_place(struct query *q)
+static struct place find_place(struct state_file *f)
 {
-    struct place at = split_path(q->question->path);
+    struct place at = split_path(f->question->path);
     for (const struct state_row *row = state_rows; !at.row && row < state_rows + n_state_rows; row++) {
         guint used;
         const char *rest = match(row->pattern, &at, &used);
         if (!rest || (used < at.n && !row->below) || (*rest && at.exists))
             continue;
-        bind(q, row->pattern, &at);
-        if (!is_offered(q, row))
+        bind(f, row->pattern, &at);
+        if (!is_offered(f, row))
             continue;
         at.exists = true;
         at.row = *rest ? NULL : row;
@@ -98,12 +97,12 @@ static struct place find_place(struct query *q)
     return at;
 }
 
-static enum state_kind kind_of(const struct query *q, const struct state_row *row)
+static enum state_kind kind_of(const struct state_file *f, const struct state_row *row)
 {
     if (!row || row->list || row->below)
         return STATE_DIRECTORY;
-    return row->write || row->planned || (row->operation && q->state->config.writable) ? STATE_WRITABLE_FILE
-                                                                                       : STATE_FILE;
+    return row->write || row->planned || (row->has_operation && f->state->config.writable) ? STATE_WRITABLE_FILE
+                                                                                           : STATE_FILE;
 }
 
 /* ---- listings ---- */
@@ -113,84 +112,84 @@ static void add_entry(GArray *entries, const char *name, enum state_kind kind)
     g_array_append_vals(entries, &(struct state_entry){name, kind}, 1);
 }
 
-static void add_things(struct query *q, const struct state_row *row, GArray *entries)
+static void add_things(struct state_file *f, const struct state_row *row, GArray *entries)
 {
-    row->list(q);
-    for (guint k = 0; q->content.names && k < q->content.names->len; k++)
-        add_entry(entries, q->content.names->pdata[k], STATE_DIRECTORY);
+    row->list(f);
+    for (guint k = 0; f->content.names && k < f->content.names->len; k++)
+        add_entry(entries, f->content.names->pdata[k], STATE_DIRECTORY);
 }
 
-static void list_directory(struct query *q, const struct place *at, GArray *entries)
+static void list_directory(struct state_file *f, const struct place *at, GArray *entries)
 {
-    bool fenced = q->broker >= 0 && broker_is_fenced(q, q->broker);
+    bool fenced = f->broker >= 0 && broker_is_fenced(f->query, f->broker);
     const char *last = "";
     for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
         guint used;
         const char *rest = match(row->pattern, at, &used);
-        if (!rest || !*rest || !is_offered(q, row) || (fenced && (row->needs & NEEDS_RUNNING)))
+        if (!rest || !*rest || !is_offered(f, row) || (fenced && (row->needs & NEEDS_RUNNING)))
             continue;
         size_t len = strcspn(rest, "/");
         if (!is_placeholder(rest, len) && !component_matches(rest, len, last)) { /* such rows are adjacent */
-            last = arena_text(q->memory, rest, len);
-            add_entry(entries, last, rest[len] ? STATE_DIRECTORY : kind_of(q, row));
+            last = arena_text(f->query->memory, rest, len);
+            add_entry(entries, last, rest[len] ? STATE_DIRECTORY : kind_of(f, row));
         } else if (row->list && strcmp(rest + 1, "/") == 0) {
-            add_things(q, row, entries);
+            add_things(f, row, entries);
         }
     }
 }
 
 /* ---- answers ---- */
 
-static void run(struct query *q, const struct place *at, GArray *entries)
+static void run(struct state_file *f, const struct place *at, GArray *entries)
 {
     const struct state_row *row = at->row;
-    enum state_query asked = q->question->query;
+    enum state_query asked = f->question->query;
     if (asked == STATE_READ && row && row->tells_health)
-        query_require_current(q, /* reassuring= */ false);
-    if (row && (row->needs & NEEDS_RUNNING) && broker_is_fenced(q, q->broker))
-        query_fail(q, ETIMEDOUT, "broker %d is fenced", q->broker);
-    if (q->failure.err == 0 && row) {
-        q->variant = row->variant;
-        (asked == STATE_WRITE ? row->write : row->read)(q);
+        query_require_current(f->query, /* reassuring= */ false);
+    if (row && (row->needs & NEEDS_RUNNING) && broker_is_fenced(f->query, f->broker))
+        query_fail(f->query, ETIMEDOUT, "broker %d is fenced", f->broker);
+    if (f->query->failure.err == 0 && row) {
+        f->variant = row->variant;
+        (asked == STATE_WRITE ? row->write : row->read)(f);
     }
-    if (q->failure.err == 0 && asked == STATE_LIST && !(row && row->below))
-        list_directory(q, at, entries);
+    if (f->query->failure.err == 0 && asked == STATE_LIST && !(row && row->below))
+        list_directory(f, at, entries);
 }
 
 /* `test -s` takes a failed stat for an empty file. So a name whose existence is unknown exists, and its read fails. */
-static bool presume(const struct query *q, const struct state_row *row, struct state_question *question)
+static bool presume(const struct state_file *f, const struct state_row *row, struct state_question *question)
 {
-    int err = q->failure.err;
+    int err = f->query->failure.err;
     if (question->query != STATE_LOOKUP || err == 0 || err == ENOENT || err == ESHUTDOWN)
         return false;
-    bool is_file = row && row->below && q->n >= (strchr(row->below, '/') ? 2U : 1U);
+    bool is_file = row && row->below && f->n >= (strchr(row->below, '/') ? 2U : 1U);
     state_answer_kind(question, is_file ? STATE_FILE : STATE_DIRECTORY);
     return true;
 }
 
-static void reply(struct query *q, const struct place *at, const GArray *entries, struct state_question *question)
+static void reply(struct state_file *f, const struct place *at, const GArray *entries, struct state_question *question)
 {
-    int err = q->failure.err;
-    if (presume(q, at->row, question))
+    int err = f->query->failure.err;
+    if (presume(f, at->row, question))
         return;
-    if (err != 0 && err != ENOENT && err != ESHUTDOWN && q->failure.why)
-        query_log(q, err, "%s", q->failure.why);
+    if (err != 0 && err != ENOENT && err != ESHUTDOWN && f->query->failure.why)
+        query_log(f->query, err, "%s", f->query->failure.why);
     if (err != 0)
         state_answer_error(question, err);
     else if (question->query == STATE_WRITE)
         state_answer_done(question);
     else if (at->row && at->row->below)
-        state_content_answer(question, q->content.names || q->content.text, &q->content);
-    else if (!state_wants_content(question, kind_of(q, at->row)))
+        state_content_answer(question, f->content.names || f->content.text, &f->content);
+    else if (!state_wants_content(question, kind_of(f, at->row)))
         return;
     else if (question->query == STATE_LIST)
         state_answer_list(question, (const void *)entries->data, entries->len);
     else
-        state_answer_bytes(question, q->text->str, q->text->len);
+        state_answer_bytes(question, f->text->str, f->text->len);
 }
 
 /* Most lookups need only the table. True: the question has been answered. */
-static bool answer_from_table(const struct query *q, const struct place *at, struct state_question *question)
+static bool answer_from_table(const struct state_file *f, const struct place *at, struct state_question *question)
 {
     const struct state_row *row = at->row;
     if (question->query == STATE_WRITE && row && row->write)
@@ -200,29 +199,32 @@ static bool answer_from_table(const struct query *q, const struct place *at, str
         return true;
     }
     /* On a live cluster the tree has the last word on topics, which spares each path below one a change of threads. */
-    bool is_known_topic = at->n == 2 && q->topic && query_is_live(q) && lookup_topic_exists(q->tree, q->topic);
-    bool needs_function = row && (q->n > 0 || (row->list && !is_known_topic));
-    return !needs_function && !state_wants_content(question, kind_of(q, row));
+    bool is_known_topic =
+            at->n == 2 && f->topic && query_is_live(f->query) && lookup_topic_exists(f->query->tree, f->topic);
+    bool needs_function = row && (f->n > 0 || (row->list && !is_known_topic));
+    return !needs_function && !state_wants_content(question, kind_of(f, row));
 }
 
 /* False: it would have had to block. */
 static bool answer(struct state *s, struct state_question *question, struct state_thread *thread, bool may_block)
 {
-    struct query q;
-    query_init(&q, s, question);
-    struct place at = find_place(&q);
+    AUTO_QUERY query;
+    struct state_file file;
+    query_init(&query, s->config.admin->readers, question->path);
+    state_file_init(&file, s, question, &query);
+    struct place at = find_place(&file);
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct state_entry));
-    bool answered = !thread && answer_from_table(&q, &at, question);
+    bool answered = !thread && answer_from_table(&file, &at, question);
     if (!answered && may_block) {
         if (at.exists)
-            run(&q, &at, entries);
+            run(&file, &at, entries);
         else
-            query_fail(&q, ENOENT, "it has just gone");
+            query_fail(&query, ENOENT, "it has just gone");
         if (thread) /* before the reply, which brings the next question */
             atomic_fetch_sub(&thread->questions, 1);
-        reply(&q, &at, entries, question);
+        reply(&file, &at, entries, question);
     }
-    query_clear(&q);
+    state_file_clear(&file);
     g_strfreev(at.names);
     return answered || may_block;
 }
@@ -230,39 +232,6 @@ static bool answer(struct state *s, struct state_question *question, struct stat
 void state_answer_now(struct state *s, struct state_question *question)
 {
     answer(s, question, NULL, true);
-}
-
-/* ---- writes ---- */
-
-bool state_has_operation(const char *path)
-{
-    struct place at = split_path(path);
-    bool found = false;
-    for (const struct state_row *row = state_rows; !found && row < state_rows + n_state_rows; row++) {
-        guint used;
-        const char *rest = row->operation ? match(row->pattern, &at, &used) : NULL;
-        found = rest && used == at.n && (!*rest || (row->list && strcmp(rest + 1, "/") == 0));
-    }
-    g_strfreev(at.names);
-    return found;
-}
-
-void state_plan(struct state *s, const struct admin *a, const struct request *request, struct plan *ret)
-{
-    /* Reasons go into the plan, and not straight to `.state/errors`. */
-    const struct state_question question = {.query = STATE_READ, .path = request->path, .for_size = true};
-    struct query q;
-    query_init(&q, s, &question);
-    struct place at = find_place(&q);
-    if (a->executor->polled)
-        q.deadline_ms = a->executor->polled->deadline_ms;
-    bool of_directory = request->type == REQ_MKDIR || request->type == REQ_RMDIR;
-    if (!at.row || !at.row->operation || request->type == REQ_UNLINK || of_directory != (at.row->list != NULL))
-        plan_refuse_with(ret, EPERM, NULL);
-    else
-        at.row->operation(&(struct state_write){&q, a, request, request->value ? request->value->data : NULL}, ret);
-    query_clear(&q);
-    g_strfreev(at.names);
 }
 
 /* ---- threads ---- */
@@ -292,11 +261,7 @@ struct state *state_new(const struct state_config *config)
 {
     struct state *s = g_new0(struct state, 1);
     s->config = *config;
-    s->reader = config->client ? &live_reader : config->admin->brokers.inspect ? &hosted_reader : NULL;
     s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    s->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    s->seen_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    s->new_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     pthread_mutex_init(&s->lock, NULL);
     pthread_mutex_init(&s->checking, NULL);
     pthread_mutex_init(&s->sizing, NULL);
@@ -312,10 +277,6 @@ void state_free(struct state *s)
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)
         worker_free(t->worker);
     g_hash_table_unref(s->faults);
-    g_hash_table_unref(s->recent_groups);
-    g_hash_table_unref(s->new_groups);
-    g_hash_table_unref(s->seen_groups);
-    g_clear_pointer(&s->down, g_array_unref);
     g_clear_pointer(&s->sizes.bytes, g_hash_table_unref);
     g_free(s->sizes.topic);
     g_free(s->report);

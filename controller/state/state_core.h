@@ -15,20 +15,11 @@ struct state_thread {
 
 struct state {
     struct state_config config;
-    const struct cluster_reader *reader; /* inventory.h; NULL: there are no brokers */
     atomic_bool ready;
-    atomic_bool probes_denied;               /* at the last listing of groups */
-    _Atomic int64_t barriers_stall_until_us; /* group_barrier.c */
     struct state_thread threads[STATE_THREADS];
 
-    pthread_mutex_t lock;      /* protects the next seven */
-    GHashTable *faults;        /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */
-    GHashTable *recent_groups; /* file name -> struct recent_group (group_list.c) */
-    GHashTable *new_groups;    /* the set of the ids that mkdir has named, until they have an offset */
-    GHashTable *seen_groups;   /* the set of the ids in the lists that could not be proved (group_proof.c) */
-    int64_t seen_groups_us;    /* when the last of them was made */
-    GArray *down;              /* brokers_down() at `down_zxid`; it reads every assignment */
-    int64_t down_zxid;
+    pthread_mutex_t lock; /* protects `faults` */
+    GHashTable *faults;   /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */
 
     pthread_mutex_t checking; /* held during a check; protects the next two */
     char *report;

@@ -2,13 +2,13 @@
 
 #include "controller/state/files.h"
 
-static void read_readme(struct query *q)
+static void read_readme(struct state_file *f)
 {
-    g_string_append(q->text, "The state of the cluster. An unknown field is -. See `man 5 kafkafs`.\n\n");
+    g_string_append(f->text, "The state of the cluster. An unknown field is -. See `man 5 kafkafs`.\n\n");
     for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
         g_autofree char *path = g_strconcat(row->pattern, row->below ? "/" : NULL, row->below, NULL);
         if (row->summary)
-            g_string_append_printf(q->text, "%-34s %s\n", path, row->summary);
+            g_string_append_printf(f->text, "%-34s %s\n", path, row->summary);
     }
 }
 
@@ -37,11 +37,11 @@ const struct state_row state_rows[] = {
         .needs = NEEDS_BROKERS},
 
     {"admin/create_topics", "write {\"version\":1,\"topics\":{T:{\"partitions\":N},...}} to create many topics",
-        .read = read_create_topics, .needs = NEEDS_BROKERS, .operation = create_topics},
+        .read = read_create_topics, .needs = NEEDS_BROKERS, .has_operation = true},
     {"admin/delete_records", "write TOPIC PARTITION POSITION to delete the messages before it",
-        .read = read_delete_records, .needs = NEEDS_BROKERS, .operation = delete_records},
+        .read = read_delete_records, .needs = NEEDS_BROKERS, .has_operation = true},
     {"admin/throttle", "bytes a second for this mount's moves, such as 50M, or none", .read = read_throttle,
-        .operation = write_throttle, .needs = NEEDS_BROKERS},
+        .has_operation = true, .needs = NEEDS_BROKERS},
 
     {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .needs = NEEDS_BROKERS},
     {"tables/replicas", "TOPIC PARTITION BROKER BYTES", .read = read_replicas_table, .needs = NEEDS_BROKERS},
@@ -81,11 +81,11 @@ const struct state_row state_rows[] = {
     {"topics/T/P/replicas", "the state of its replica on broker B", .read = read_replica_states, .below = "B",
         .tells_health = true},
 
-    {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS, .operation = make_or_delete_group},
+    {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS},
     {"groups/G/state", "the state of consumer group G", .read = read_group_state, .needs = NEEDS_BROKERS},
     {"groups/G/members", "MEMBER CLIENT HOST T-P,...", .read = read_group_members, .needs = NEEDS_BROKERS},
     {"groups/G/offsets", "TOPIC PARTITION COMMITTED END LAG; write TOPIC PARTITION POSITION",
-        .read = read_group_offsets, .needs = NEEDS_BROKERS, .operation = set_offsets},
+        .read = read_group_offsets, .needs = NEEDS_BROKERS, .has_operation = true},
     {"groups/G/lag", "the sum of the lags", .read = read_group_lag, .needs = NEEDS_BROKERS},
 
     {"brokers/B/", .read = find_broker, .list = list_brokers},

@@ -1,7 +1,7 @@
 #pragma once
 /* The one list of what `.state` holds. Listings and `.state/README` come from it. */
 #include <stddef.h>
-#include "controller/state/state_write.h"
+#include "controller/state/file.h"
 
 /* What a row needs. Without it, the file does not exist. */
 enum {
@@ -22,17 +22,16 @@ struct state_row {
     const char *pattern;
     const char *summary;
     /* A file appends to the query's text. A directory only fails if it does not exist. NULL: fs/ serves the row. */
-    query_function *read;
+    file_function *read;
     unsigned needs;
-    int variant;          /* for a function that serves several rows */
-    bool tells_health;    /* from the tree, so it is wrong as soon as the tree stops following the cluster */
-    query_function *list; /* of a directory: sets the query's content to the names that its last component can have */
+    int variant;         /* for a function that serves several rows */
+    bool tells_health;   /* from the tree, so it is wrong as soon as the tree stops following the cluster */
+    file_function *list; /* of a directory: sets the query's content to the names that its last component can have */
     /* The form of the paths below the pattern, if `read` answers for all of them by setting the query's content. */
     const char *below;
-    /* The admin operation that a write means, or the mkdir and rmdir of a thing's directory (state_write.h). */
-    state_operation *operation;
-    query_function *write; /* instead, for a switch of a hosted broker */
-    bool planned;          /* instead: admin/confirm/confirm.c plans it */
+    bool has_operation;   /* namespace/state_actions.c plans a write to it */
+    file_function *write; /* instead, for a switch of a hosted broker */
+    bool planned;         /* instead: admin/confirm/confirm.c plans it */
 };
 
 extern const struct state_row state_rows[];

@@ -1,5 +1,5 @@
 /* The text that is written to a group's offsets and to delete_records. */
-#include "controller/state/positions.h"
+#include "controller/admin/positions.h"
 #include <string.h>
 #include "controller/kafka/znodes.h"
 #include "tests/fuzz/fuzz.h"

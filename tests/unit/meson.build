@@ -67,8 +67,11 @@ rooms = {
 }
 # functions that a test puts its own in front of
 wrapped = {
-    'admin/new_target': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep'],
-    'admin/operations': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep'],
+    'admin/config_review': ['usage_read'],
+    'admin/new_target': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep', 'poller_read',
+        'poller_await_moves'],
+    'admin/operations': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep', 'poller_read',
+        'poller_await_moves'],
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/addresses': ['getaddrinfo'],
     'store/zookeeper': ['clock_gettime', 'poll'],

@@ -13,14 +13,12 @@ static const char *path_of(const struct request *r)
 }
 
 /* False: the review has stopped the request, and the plan is empty. */
-static bool plan_reviewed(const struct admin *a, const struct request_planner *planner, const struct request *request,
-        struct review *review, struct plan *ret)
+static bool plan_reviewed(
+        const struct request_planner *planner, const struct request *request, struct review *review, struct plan *ret)
 {
-    struct admin reviewing = *a;
-    reviewing.review = review;
-    planner->plan(planner->ctx, &reviewing, request, ret);
+    planner->plan(planner->ctx, request, review, ret);
     /* A transaction can be made of several operations, so it is judged when it is complete. */
-    bool stopped = review->stopped || (ret->type != PLAN_REFUSE && review_stops(review));
+    bool stopped = review_holds(review, ret->type == PLAN_REFUSE);
     if (stopped)
         plan_clear(ret);
     return !stopped;
@@ -74,7 +72,7 @@ static void plan_new(
 {
     __attribute__((cleanup(review_clear))) struct review review;
     review_init(&review, a->confirm);
-    if (!plan_reviewed(a, planner, request, &review, ret))
+    if (!plan_reviewed(planner, request, &review, ret))
         hold(a, request, &review, ret);
     else if (!request->dry_run)
         supersede(a, &review, /* except_same= */ false);
@@ -192,7 +190,7 @@ static void plan_confirmation(
     review.confirmed = &w->review;
     review.confirmer = request->user;
     again.arrived_ms = request->arrived_ms;
-    bool passed = plan_reviewed(a, planner, &again, &review, ret);
+    bool passed = plan_reviewed(planner, &again, &review, ret);
     bool undecided = !passed && review.doubt && g_strcmp0(review.doubt, w->review.doubt) != 0;
     if (undecided)
         plan_refuse(ret, EBUSY, "not applied, and still held, because its effect is unknown now: %s", review.doubt);
@@ -221,7 +219,7 @@ void confirm_plan(
         else
             plan_refuse_with(ret, ENOENT, NULL);
     } else if (request->temporary) { /* it must not stay on the cluster */
-        planner->plan(planner->ctx, a, request, ret);
+        planner->plan(planner->ctx, request, NULL, ret);
     } else {
         plan_new(a, planner, request, ret);
     }

@@ -11,8 +11,8 @@
 /* What requests mean. */
 struct request_planner {
     void *ctx;
-    /* Runs the request's operations with `a`, which does not outlive the call. */
-    void (*plan)(void *ctx, const struct admin *a, const struct request *request, struct plan *ret);
+    /* Runs the request's operations in a write context with this review, which may be NULL. */
+    void (*plan)(void *ctx, const struct request *request, struct review *review, struct plan *ret);
     bool (*sensitive)(void *ctx, const char *path); /* as in struct policy */
 };
 

@@ -82,11 +82,23 @@ void review_doubt(struct review *r, const char *why)
         r->doubt = g_strdup(why);
 }
 
-bool review_stops(const struct review *r)
+static bool stops(const struct review *r)
 {
     if (r->confirmed)
         return review_new_term(r, r->confirmed) != NULL;
     return r->mode == CONFIRM_ALL ? r->changes : r->takes;
+}
+
+bool review_holds(struct review *r, bool refused)
+{
+    if (!refused && stops(r))
+        r->stopped = true;
+    return r->stopped;
+}
+
+bool review_needs_rehearsal(const struct review *r)
+{
+    return !r->confirmed && stops(r);
 }
 
 const char *review_new_term(const struct review *r, const struct review *other)

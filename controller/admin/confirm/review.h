@@ -17,7 +17,7 @@ struct review {
     GHashTable *entities, *keys;
     char *pinned; /* held instead of the request's value; may be NULL */
     char *doubt;  /* why some of its effect is unknown; NULL: none is */
-    bool stopped; /* the runner has not let it through */
+    bool stopped; /* review_holds() has said yes */
 };
 
 void review_init(struct review *r, enum confirm_mode mode);
@@ -39,8 +39,11 @@ void review_doubt(struct review *r, const char *why);
 
 /* ---- the verdict ---- */
 
-/* Must the request be held, or its confirmation fail? */
-bool review_stops(const struct review *r);
+/* Is the write held, or does its confirmation fail? Nothing else decides that. A write that is `refused` anyway is not
+ * held. Once it has said yes, it goes on saying so, because an operation has been left out. */
+bool review_holds(struct review *r, bool refused);
+/* Is a new write about to be held? Then the cluster should validate it first. */
+bool review_needs_rehearsal(const struct review *r);
 /* The first name, in byte order, of a term that `other` lacks or has differently. NULL: there is none. */
 const char *review_new_term(const struct review *r, const struct review *other);
 bool review_same(const struct review *a, const struct review *b);

@@ -1,15 +1,19 @@
 #pragma once
 /* A live admin on a tree in memory, and what it has recorded. */
-#include "controller/admin/executor.h"
+#include "controller/admin/write.h"
 #include "controller/admin/undo_script.h"
 #include "tests/unit/namespace/actions_fixture.h"
 
 enum { JOURNAL_BYTES = 1 << 14 };
 
-static void live_begin(const struct executor *executor)
+enum tree_kind { OF_ZNODES, POLLED };
+
+static void live_begin(enum tree_kind kind)
 {
     setup(NULL);
-    actions.admin.executor = executor;
+    static int poller; /* a test that reads through it wraps poller_read() */
+    if (kind == POLLED)
+        actions.admin.readers->config.poller = (struct poller *)&poller;
     actions.admin.live = actions.admin.guard = actions.external = true;
     actions.admin.events = journal_new(JOURNAL_BYTES);
     actions.admin.errors = journal_new(JOURNAL_BYTES);
@@ -39,7 +43,8 @@ static void assert_record(const char *lines, const char *steps)
     journal_read(actions.admin.events, &position, journal, sizeof journal - 1);
     g_autoptr(GString) events = g_string_new(NULL), script = g_string_new("*\n}\n");
     g_auto(GStrv) each = g_strsplit(lines, "\n", -1);
-    bool confirmed = actions.admin.review && actions.admin.review->confirmed;
+    const struct review *review = actions.admin.write ? actions.admin.write->review : NULL;
+    bool confirmed = review && review->confirmed;
     const char *consent = confirmed ? ", confirmed by user 8" : "";
     for (char **line = each; *line; line++) {
         g_string_append_printf(events, "*user 7 %s%s%s\n", *line, consent, line[1] ? "" : "; what undoes it: ?*");

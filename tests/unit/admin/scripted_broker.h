@@ -1,5 +1,6 @@
 #pragma once
 /* A clock and responses for a test that defines __wrap_client_ask(). Its JSON has ' for ". */
+#include "controller/bootstrap/poller.h"
 #include "controller/client/messages.h"
 #include "tests/fixture/wire_json.h"
 #include "tests/unit/admin/admin_fixture.h"
@@ -60,11 +61,15 @@ static int describe_broker(
     return 0;
 }
 
-static void scripted_begin(const struct executor *executor)
+/* The test defines these. */
+struct reading __wrap_poller_read(struct poller *p, const char *path, int64_t deadline_ms);
+void __wrap_poller_await_moves(struct poller *p, const GArray *moves);
+
+static void scripted_begin(void)
 {
     now_us = 0;
     documents = g_ptr_array_new_with_free_func((GDestroyNotify)cJSON_Delete);
-    live_begin(executor);
+    live_begin(POLLED);
     actions.admin.brokers.describe = describe_broker;
 }
 

@@ -220,7 +220,8 @@ static int accept_all(
     return 0;
 }
 
-static void read_usage(void *ctx, struct usage *u)
+void __wrap_usage_read(struct query *q, struct usage *u);
+void __wrap_usage_read(struct query *q, struct usage *u)
 {
     for (guint i = 0; i < u->topics->len; i++) {
         struct topic_usage *t = &g_array_index(u->topics, struct topic_usage, i);
@@ -252,6 +253,7 @@ static void enter(const struct world *w)
             "/config/changes", "/config/topics", "/config/brokers", "/config/users"};
     teardown(NULL);
     actions.admin.mirror = mirror = mirror_new(kafka_always_directory, NULL);
+    actions.admin.readers = readers_new(&(struct readers_config){.tree = mirror, .brokers = &actions.admin.brokers});
     for (size_t i = 0; i < G_N_ELEMENTS(directories); i++)
         node(directories[i], NULL, 0, 0);
     node(T "a", "{\"version\":3,\"topic_id\":\"" ID_A "\",\"partitions\":{\"0\":[1,2]}}", 0, 0);
@@ -269,11 +271,9 @@ static void enter(const struct world *w)
     world = w;
 }
 
-static void plan_with(void *ctx, const struct admin *a, const struct request *request, struct plan *ret)
+static void plan_with(void *ctx, const struct request *request, struct review *review, struct plan *ret)
 {
-    struct actions reviewing = actions;
-    reviewing.admin = *a;
-    actions_plan(&reviewing, request, ret);
+    actions_plan_reviewed(&actions, request, review, ret);
 }
 
 /* The plan as text. */
@@ -298,12 +298,11 @@ static char *write_lines(enum request_type type, const char *path, const char *l
 static void test_case(void **state)
 {
     const struct review_case *c = *state;
-    live_begin(&znode_executor);
+    live_begin(OF_ZNODES);
     enter(&c->world);
     actions.admin.dialect.canonical = true; /* ZooKeeper mode refuses two of the protected keys */
     actions.admin.confirm = c->world.all ? CONFIRM_ALL : CONFIRM_LOSSES;
     actions.admin.held = held_writes_new(&(struct held_config){NULL, no_time, no_chance});
-    actions.admin.usage.read = read_usage;
     actions.admin.brokers.describe = describe_broker;
     actions.admin.brokers.validate = accept_all;
     limits[0] = '\0';

@@ -48,24 +48,21 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
     }
 }
 
-static struct reading read_cluster(void *ctx, const char *path, int64_t deadline_ms)
+struct reading __wrap_poller_read(struct poller *poller, const char *path, int64_t deadline_ms)
 {
     if (g_str_has_suffix(sent->str, "move "))
         put(T "one", TOPIC("1,2", ""));
     return (struct reading){.connected = true, .broker = 1};
 }
 
-static void await_moves(void *ctx, const GArray *moves)
+void __wrap_poller_await_moves(struct poller *p, const GArray *moves)
 {
 }
 
 static int begin(void **state)
 {
-    static struct polled_cluster cluster;
-    static const struct executor executor = {.polled = &cluster, .await_moves = await_moves};
-    cluster = (struct polled_cluster){.read = read_cluster, .broker = -1};
     trial = *state;
-    scripted_begin(&executor);
+    scripted_begin();
     g_autofree char *leader =
             g_strdup_printf("{'leader':%c,'leader_epoch':0,'controller_epoch':1,'isr':[%s]}", *trial->isr, trial->isr);
     put(DIALECT_KRAFT, NULL);

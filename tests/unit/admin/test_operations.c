@@ -23,7 +23,7 @@ struct operation_case {
         const char *response; /* $1 and $2 are the error codes of the parts */
     } exchanges[2];
     /* Either each request has one part, or one request has both. */
-    struct part {
+    struct change_part {
         const char *path, *data; /* how the tree shows it; no data: the node is gone */
         const char *name;
     } parts[2];
@@ -126,7 +126,7 @@ static bool has_both_parts_in_one_request(const struct operation_case *op)
 void __wrap_client_ask(struct client *c, struct client_question *q);
 void __wrap_client_ask(struct client *c, struct client_question *q)
 {
-    if (q->request == &ApiVersionsRequest_message) {
+    if (q->request == &ApiVersionsRequest_message || q->request == &MetadataRequest_message) {
         respond(q, "{}", 0, 0);
         return;
     }
@@ -150,12 +150,17 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
     }
 }
 
-static struct reading read_cluster(void *ctx, const char *path, int64_t deadline_ms)
+void __wrap_poller_await_moves(struct poller *p, const GArray *moves)
+{
+    trial->awaited++;
+}
+
+struct reading __wrap_poller_read(struct poller *poller, const char *path, int64_t deadline_ms)
 {
     if (trial->fault->kind == REREAD)
         return (struct reading){.err = ETIMEDOUT, .why = g_strdup("scripted")};
     while (trial->shown < trial->applied) {
-        const struct part *p = &trial->op->parts[trial->shown++];
+        const struct change_part *p = &trial->op->parts[trial->shown++];
         struct change removal = {.type = NODE_DELETED, .path = p->path};
         if (p->data)
             put(p->path, p->data);
@@ -163,11 +168,6 @@ static struct reading read_cluster(void *ctx, const char *path, int64_t deadline
             mirror_apply(mirror, &(struct commit){.changes = &removal, .n_changes = 1});
     }
     return (struct reading){.connected = true, .broker = 1};
-}
-
-static void await_moves(void *ctx, const GArray *moves)
-{
-    trial->awaited++;
 }
 
 static int begin(void **state)
@@ -188,11 +188,8 @@ static int begin(void **state)
             {"/kafka-acl/Topic", NULL},
             {"/kafka-acl/Topic/one", ACLS(ACL("alice"))},
     };
-    static struct polled_cluster cluster;
-    static const struct executor executor = {.polled = &cluster, .judges_values = true, .await_moves = await_moves};
-    cluster = (struct polled_cluster){.read = read_cluster, .broker = -1};
     trial = *state;
-    scripted_begin(&executor);
+    scripted_begin();
     for (size_t i = 0; i < G_N_ELEMENTS(nodes); i++)
         put(nodes[i][0], nodes[i][1]);
     return 0;

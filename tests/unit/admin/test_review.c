@@ -68,8 +68,8 @@ static void a_confirmation_may_do_less_but_nothing_else(void **state)
         if (!cases[i].new_term) /* the verdict depends on the terms alone */
             review_loss(&now, "a loss");
         if (g_strcmp0(review_new_term(&now, &shown), cases[i].new_term) != 0 ||
-                review_stops(&now) != (cases[i].new_term != NULL) || review_same(&now, &shown) != cases[i].same ||
-                review_same(&shown, &now) != cases[i].same)
+                review_holds(&now, false) != (cases[i].new_term != NULL) ||
+                review_same(&now, &shown) != cases[i].same || review_same(&shown, &now) != cases[i].same)
             fail_msg("`%s`, then `%s`", cases[i].shown, cases[i].now);
     }
 }
@@ -81,12 +81,12 @@ static void the_mode_decides_what_stops(void **state)
         review_init(&r, mode);
         claim_all(&r, "a");
         bind_all(&r, "a=1");
-        assert_false(review_stops(&r));
+        assert_false(review_holds(&r, false));
         review_change(&r, "one");
-        assert_int_equal(review_stops(&r), mode == CONFIRM_ALL);
+        assert_int_equal(review_holds(&r, false), mode == CONFIRM_ALL);
         review_loss(&r, "two");
         review_change(&r, "three");
-        assert_true(review_stops(&r));
+        assert_true(review_holds(&r, false));
         assert_string_equal(r.text->str, "one; two; three");
     }
 }

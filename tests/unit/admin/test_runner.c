@@ -98,8 +98,8 @@ static void validate(const struct admin *a, void *run, struct plan *plan)
 static void review(const struct admin *a, void *run, struct plan *plan)
 {
     const struct scenario *s = ((struct run *)run)->scenario;
-    (s->review == HARMLESS ? review_change : review_loss)(a->review, "scripted");
-    review_bind(a->review, "term", "%s", s->review == CHANGED_SINCE ? "new" : "old");
+    (s->review == HARMLESS ? review_change : review_loss)(a->write->review, "scripted");
+    review_bind(a->write->review, "term", "%s", s->review == CHANGED_SINCE ? "new" : "old");
     step(run, 'r', plan);
 }
 
@@ -133,8 +133,6 @@ static void wrong_way(const struct admin *a, void *run, struct plan *plan)
 
 static void test_scenario(void **state)
 {
-    static struct polled_cluster cluster;
-    static const struct executor polled = {.polled = &cluster};
     const struct scenario *s = *state;
     const struct operation_way way = {.validate = validate,
             .execute = s->no_execute ? NULL : execute,
@@ -149,7 +147,7 @@ static void test_scenario(void **state)
             .undo = undo};
     struct run run = {.scenario = s};
     struct plan plan = {0};
-    live_begin(s->polled ? &polled : &znode_executor);
+    live_begin(s->polled ? POLLED : OF_ZNODES);
     actions.admin.guard = !s->no_guard;
     actions.admin.live = !s->not_live;
     __attribute__((cleanup(review_clear))) struct review shown, now;
@@ -158,7 +156,8 @@ static void test_scenario(void **state)
     review_init(&now, CONFIRM_LOSSES);
     now.confirmed = s->review >= CONFIRMED ? &shown : NULL;
     now.confirmer = 8;
-    actions.admin.review = s->review == NO_REVIEW ? NULL : &now;
+    __attribute__((cleanup(write_end))) struct write_context write;
+    actions.admin = write_begin(&actions.admin, &write, NULL, s->review == NO_REVIEW ? NULL : &now);
 
     admin_run(&actions.admin, &type, &run, &plan);
     record_close(&(struct request){.type = REQ_SET, .path = "/notes/file", .user = 7}, &plan);

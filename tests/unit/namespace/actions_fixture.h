@@ -119,7 +119,7 @@ static int setup(void **state)
             .admin = {.mirror = mirror,
                     .topics = topic_index_new(mirror),
                     .random = no_chance,
-                    .executor = &znode_executor,
+                    .readers = readers_new(&(struct readers_config){.tree = mirror, .brokers = &actions.admin.brokers}),
                     .brokers = {.start = start, .kill = kill_it, .default_int = default_int, .file_value = file_value}},
             .controller = {.retry_deletion = retry},
     };
@@ -128,6 +128,7 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
+    readers_free(actions.admin.readers);
     topic_index_free(actions.admin.topics);
     mirror_free(mirror);
     return 0;

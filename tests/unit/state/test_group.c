@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <limits.h>
 #include <string.h>
-#include "controller/state/group.h"
+#include "controller/readers/group.h"
 #include "fs/tree/path.h"
 
 static GRand *dice;

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <inttypes.h>
 #include <string.h>
-#include "controller/state/positions.h"
+#include "controller/admin/positions.h"
 
 enum { ROUNDS = 2000 };
 

@@ -89,6 +89,7 @@ static void post(struct state_question *q, const struct state_answer *a)
 
 static void a_waiting_read_holds_up_no_other(void **state)
 {
+    admin.readers = readers_new(&(struct readers_config){.tree = admin.mirror});
     struct state *s = state_new(&(struct state_config){.admin = &admin, .controller.show = show_slowly});
     struct state_asked slow = {.question = {.query = STATE_READ, .path = "/.state/controller/broker", .answer = post}};
     struct state_asked check = {.question = {.query = STATE_READ, .path = "/.state/check", .answer = post}};
@@ -103,6 +104,7 @@ static void a_waiting_read_holds_up_no_other(void **state)
     assert_string_equal(epoch.text, "ENOENT"); /* until state_ready() */
     sem_post(&released);
     state_free(s);
+    readers_free(admin.readers);
     assert_string_equal(slow.text, "");
     g_free(slow.text);
     g_free(check.text);

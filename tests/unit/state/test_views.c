@@ -134,7 +134,7 @@ static void run_line(const char *line)
     } else if (strcmp(command, "down") == 0) {
         health.up = false;
     } else if (strcmp(command, "followed") == 0) {
-        files->config.source.polled = false;
+        files->config.admin->readers->config.source.polled = false;
     } else if (strcmp(command, "requests") == 0) {
         if (words[1])
             assert_int_equal(requests, g_ascii_strtoll(words[1], NULL, 10));
@@ -178,11 +178,13 @@ static void run_section(void **state)
     tree_open(&tree, &(struct store_config){.now_ms = now_ms, .feed = feed});
     errors = journal_new(1 << 16);
     struct live_brokers brokers = {client, tree.mirror};
-    const struct admin admin = {.mirror = tree.mirror, .errors = errors, .brokers = live_brokers_port(&brokers)};
-    files = state_new(&(struct state_config){.admin = &admin,
-            .controller.show = show,
+    struct admin admin = {.mirror = tree.mirror, .errors = errors, .brokers = live_brokers_port(&brokers)};
+    admin.readers = readers_new(&(struct readers_config){.tree = tree.mirror,
+            .brokers = &admin.brokers,
+            .errors = errors,
             .source = {.status = get_status, .health = get_health, .live = true, .polled = true},
             .client = client});
+    files = state_new(&(struct state_config){.admin = &admin, .controller.show = show});
     health = (struct source_health){.up = true};
     rules = g_ptr_array_new_with_free_func(g_free);
     documents = g_ptr_array_new_with_free_func(free_document);
@@ -191,6 +193,7 @@ static void run_section(void **state)
     run_lines(*state);
     client_free(client);
     state_free(files);
+    readers_free(admin.readers);
     journal_free(errors);
     tree_close(&tree);
     g_ptr_array_unref(rules);

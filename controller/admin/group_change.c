@@ -1,0 +1,118 @@
+#include "controller/admin/group_change.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include "controller/admin/record.h"
+#include "controller/admin/undo.h"
+#include "controller/readers/group_barrier.h"
+#include "controller/readers/groups.h"
+#include "fs/base/text.h"
+
+bool group_change_begin(struct group_change *c, struct plan *plan)
+{
+    struct query *q = c->query;
+    struct group *g = c->group = read_group(q, c->name, /* offsets= */ true);
+    c->directory = query_format(q, ".state/groups/%s", c->name);
+    if (!g)
+        return !query_refuses(q, plan);
+    const char *type = g->type == GROUP_SHARE ? "share" : g->type == GROUP_STREAMS ? "streams" : NULL;
+    g_autofree char *members = text_shell_word(query_format(q, "%s/members", c->directory));
+    if (type)
+        plan_refuse(plan, EOPNOTSUPP, "%s is a %s group: use kafka-%s-groups.sh", g->name, type, type);
+    else if (g->members.n > 0)
+        plan_refuse(plan, EBUSY, "group %s has %d member%s: stop its consumers first. To see them: cat %s", g->name,
+                g->members.n, g->members.n == 1 ? "" : "s", members);
+    else if (g->view == VIEW_MAY_BE_STALE)
+        plan_warn(plan, "the old offsets of group %s may be out of date, also in .state/undo: " STALE_COORDINATOR,
+                g->name, g->coordinator);
+    group_merge_assignments(q->memory, g);
+    return plan->type == PLAN_TXN;
+}
+
+/* ---- for -o confirm ---- */
+
+/* Without a valid offset, auto.offset.reset decides: the group may have been about to read all, or read nothing. */
+static int64_t count_skipped(const struct target *t)
+{
+    bool valid = t->committed >= t->start && t->committed <= t->end;
+    return MAX((t->offset < 0 ? t->end : t->offset) - (valid ? t->committed : t->start), 0);
+}
+
+/* A hosted topic counts as having messages. */
+static bool may_skip_on_hosted(const struct target *t)
+{
+    return t->position->kind != POSITION_EARLIEST &&
+           (t->position->kind != POSITION_OFFSET || t->offset > MAX(t->committed, 0));
+}
+
+const char *group_change_skips(const struct group_change *c)
+{
+    const struct usage usage = {.hosted = !query_is_live(c->query)};
+    int64_t sum = 0;
+    bool unknown = c->group->view == VIEW_MAY_BE_STALE, loses_place = false, at_least = false;
+    WIRE_FOREACH (t, c->targets) {
+        loses_place |= t->offset < 0;
+        at_least |= t->offset < 0 && t->stalled;
+        if (usage.hosted ? may_skip_on_hosted(t) : t->start < 0 || t->end < 0)
+            unknown = true;
+        else if (!usage.hosted)
+            sum = add_saturating(sum, count_skipped(t));
+    }
+    if (sum == 0 && !unknown && !loses_place)
+        return NULL;
+    g_autofree char *messages = usage_messages(&usage, unknown ? -1 : sum, at_least);
+    return query_format(c->query, "%s can skip %s%s", c->group->name, messages,
+            loses_place && !unknown ? ", and those that arrive before it starts" : "");
+}
+
+/* ---- undo ---- */
+
+static void append_words(GString *out, const GString *lines)
+{
+    g_auto(GStrv) split = g_strsplit(lines->str, "\n", -1);
+    for (char **line = split; *line && **line; line++) {
+        g_autofree char *word = text_shell_word(*line);
+        g_string_append_printf(out, " %s", word);
+    }
+}
+
+/* Each topic has its own step, because a write is refused as a whole if retention has passed one of its offsets. */
+static void undo_topic(const struct group_change *c, const target_list *targets, struct plan *plan)
+{
+    struct query *q = c->query;
+    const struct record *record = plan->record;
+    bool recreates = false; /* a group may go with its last offset */
+    g_autoptr(GString) before = g_string_new(NULL), after = g_string_new(NULL), invalid = g_string_new(NULL);
+    WIRE_FOREACH (t, *targets) {
+        if (g_hash_table_size(record->done) > 0 && !g_hash_table_contains(record->done, target_name(q, t)))
+            continue;
+        if (query_is_live(q) && t->committed >= 0 && t->end >= 0 &&
+                (t->committed < t->start || t->committed > t->end)) {
+            g_string_append_printf(invalid, ", %" PRId64 " in %s", t->committed, target_name(q, t));
+            continue;
+        }
+        position_append(before, t->topic, t->partition, t->committed, t->committed_metadata);
+        recreates |= t->offset < 0;
+        position_append(after, t->topic, t->partition, t->offset, NULL);
+    }
+    if (invalid->len > 0)
+        undo_comment(plan, NULL, "these offsets of group %s were out of range: %s", c->group->name, invalid->str + 2);
+    if (before->len == 0)
+        return;
+    g_autofree char *directory = text_shell_word(c->directory);
+    g_autoptr(GString) condition = g_string_new(NULL), command = g_string_new(NULL);
+    g_string_printf(condition, "committed %s", directory);
+    append_words(condition, after);
+    undo_require_same_topic(condition, q->tree, targets->items->topic);
+    if (recreates)
+        g_string_printf(command, "mkdir -p %s && ", directory);
+    append_words(g_string_append(command, "printf '%s\\n'"), before);
+    g_string_append_printf(command, " >> %s/offsets", directory);
+    undo_step(plan, condition->str, command->str);
+}
+
+void group_change_undo(const struct group_change *c, struct plan *plan)
+{
+    FOREACH_TOPIC_OF (of_topic, &c->targets)
+        undo_topic(c, &of_topic, plan);
+}

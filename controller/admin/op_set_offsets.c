@@ -1,0 +1,227 @@
+/* Setting and deleting the committed offsets of a group. */
+#include <inttypes.h>
+#include <string.h>
+#include "controller/admin/record.h"
+#include "controller/admin/undo.h"
+#include "controller/kafka/znode_edits.h"
+#include "controller/admin/group_change.h"
+#include "controller/readers/groups.h"
+#include "controller/readers/live.h"
+#include "fs/base/text.h"
+
+struct setting {
+    struct group_change change; /* its targets are those that change */
+    const char *text;
+    target_list named;
+};
+
+/* An export can arrive in several writes, of which only some have this group's lines. False: the operation has ended.
+ */
+static bool parse(const struct admin *a, const struct setting *s, position_list *ret, struct plan *plan)
+{
+    struct query *q = a->write->query;
+    const struct request *request = a->write->request;
+    char *why = NULL;
+    g_autofree char *own = NULL;
+    if (!positions_select_group(s->text, s->change.name, request->selection != SELECTION_NONE, &own, &why)) {
+        plan_refuse_with(plan, EINVAL, why);
+        return false;
+    }
+    if (own)
+        plan->selection = *own ? SELECTION_FOUND : SELECTION_EMPTY;
+    if (own && !*own && (request->is_cut || request->selection == SELECTION_FOUND))
+        plan->type = PLAN_NOTHING;
+    else if (own && !*own)
+        plan_refuse(plan, EINVAL, "these lines have the form GROUP,TOPIC,PARTITION,OFFSET, and none is for group %s",
+                s->change.name);
+    else if (!positions_from_lines(q->memory, own ? own : s->text, ret, &why))
+        plan_refuse_with(plan, EINVAL, why);
+    return plan->type == PLAN_TXN;
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct setting *s = state;
+    struct group_change *c = &s->change;
+    position_list positions = {0};
+    int32_t cleared = 0;
+    if (!parse(a, s, &positions, plan))
+        return;
+    if (!group_change_begin(c, plan) || !targets_resolve(a, &positions, c->group, &s->named, plan))
+        return;
+    WIRE_FOREACH (t, s->named) {
+        bool unchanged = t->unchanged && c->group->view != VIEW_MAY_BE_STALE;
+        if (unchanged || writer_refuse_overlong(t->position->metadata, "the metadata", plan))
+            continue;
+        *wire_add(c->query->memory, c->targets) = *t;
+        cleared += t->committed_metadata && *t->committed_metadata && !t->position->metadata;
+    }
+    /* It describes the old offset, and could make a consumer skip messages after the new one. */
+    if (cleared > 0 && plan->type == PLAN_TXN)
+        plan_warn(plan, "the metadata string of %d offset%s was cleared; .state/undo has it", cleared,
+                cleared == 1 ? "" : "s");
+}
+
+static void validate(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    if (s->change.targets.n == 0)
+        plan->type = PLAN_NOTHING;
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    struct setting *s = state;
+    struct group_change *c = &s->change;
+    struct query *q = c->query;
+    WIRE_FOREACH (t, s->named)
+        review_claim(a->write->review, c->directory, target_name(q, t));
+    if (c->targets.n == 0)
+        return;
+    WIRE_FOREACH (t, c->targets)
+        review_bind(a->write->review,
+                query_format(q, "the offset of group %s in %s", c->group->name, target_name(q, t)),
+                "%" PRId64 " %" PRId64 " %s", t->committed, t->offset, t->position->metadata ?: "");
+    targets_pin(a, &c->targets);
+    const char *skips = group_change_skips(c);
+    if (skips)
+        review_loss(a->write->review, "%s", skips);
+    review_change(a->write->review, "%s", targets_describe(q, &c->targets, /* from_start= */ false));
+}
+
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    group_change_undo(&s->change, plan);
+    if (!s->change.group->is_new)
+        return;
+    g_autofree char *directory = text_shell_word(s->change.directory);
+    const char *command = query_format(s->change.query, "rmdir %s", directory);
+    undo_add(plan, command,
+            query_format(s->change.query, "[ ! -e %s ] || [ -s %s/offsets ] || %s || failed %s\n", directory, directory,
+                    command, directory));
+}
+
+/* ---- as znodes ---- */
+
+struct made_group {
+    struct readers *readers;
+    char *name;
+};
+
+/* From then on the tree has the group. */
+static void forget_if_committed(void *arg, enum txn_fate fate)
+{
+    g_autofree struct made_group *g = arg;
+    if (fate == TXN_COMMITTED)
+        forget_group(g->readers, g->name);
+    g_free(g->name);
+}
+
+static void put_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct group_change *c = &((struct setting *)state)->change;
+    struct query *q = c->query;
+    g_autoptr(GHashTable) made = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (t, c->targets) {
+        const char *path = query_format(q, "/consumers/%s/offsets/%s/%d", c->group->id, t->topic, t->partition);
+        struct zstat seen;
+        bool exists = mirror_get(a->mirror, path, NULL, &seen) == ZOK;
+        for (const char *slash = path; !exists && (slash = strchr(slash + 1, '/'));) {
+            char *parent = arena_text(q->memory, path, (size_t)(slash - path));
+            if (!mirror_exists(a->mirror, parent) && g_hash_table_add(made, parent))
+                txn_create(plan->txn, parent, NULL, 0);
+        }
+        if (t->offset >= 0)
+            znode_put(
+                    plan->txn, path, bytes_from_string(query_format(q, "%" PRId64, t->offset)), exists ? &seen : NULL);
+        else if (exists)
+            txn_expect(plan->txn, txn_delete(plan->txn, path, -1), &seen);
+    }
+    struct made_group *made_group = g_new(struct made_group, 1);
+    *made_group = (struct made_group){a->readers, g_strdup(c->name)};
+    plan_on_end(plan, forget_if_committed, made_group);
+}
+
+/* ---- as OffsetCommit and OffsetDelete ---- */
+
+/* The first lookup on a cluster creates __consumer_offsets, whose leaders then need a moment. No event tells when. */
+static bool await_coordinator(const struct admin *a, const struct group_change *c, struct plan *plan)
+{
+    enum { PAUSE_US = 50000 };
+    struct query *q = c->query;
+    int64_t end_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms - 3L * MIN_WRITE_MS;
+    struct group probe = *c->group;
+    while (!live_find_coordinator(q, &probe) && q->failure.err == EBUSY && monotonic_ms() < end_ms) {
+        query_take_failure(q);
+        g_usleep(PAUSE_US);
+    }
+    c->group->coordinator = probe.coordinator;
+    if (probe.offsets.n > 0)
+        query_fail(q, EBUSY, "another client has just created group %s; try again", probe.name);
+    return !query_refuses(q, plan);
+}
+
+static void add_commit(Request *r, const struct target *t)
+{
+    struct OffsetCommitRequest *body = r->body;
+    if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->topic)
+        wire_add(r->memory, body->Topics)->Name = t->topic;
+    struct OffsetCommitRequestPartition *p = wire_add(r->memory, body->Topics.items[body->Topics.n - 1].Partitions);
+    p->PartitionIndex = t->partition;
+    p->CommittedOffset = t->offset;
+    p->CommittedMetadata = t->position->metadata ?: "";
+}
+
+static void add_deletion(Request *r, const struct target *t)
+{
+    struct OffsetDeleteRequest *body = r->body;
+    if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->topic)
+        wire_add(r->memory, body->Topics)->Name = t->topic;
+    wire_add(r->memory, body->Topics.items[body->Topics.n - 1].Partitions)->PartitionIndex = t->partition;
+}
+
+static void send_one(const struct admin *a, const struct group_change *c, Request *r, const GPtrArray *names,
+        const char *denied, struct plan *plan)
+{
+    const struct error_advice advice[] = {{KERR_UNKNOWN_MEMBER_ID, ACTIVE_GROUP_ADVICE},
+            {KERR_GROUP_SUBSCRIBED_TO_TOPIC, ACTIVE_GROUP_ADVICE}, {KERR_GROUP_AUTHORIZATION_FAILED, denied},
+            {KERR_TOPIC_AUTHORIZATION_FAILED, "this user needs the Read permission on the topic"}, {0, NULL}};
+    if (names->len == 0 || plan->type != PLAN_TXN)
+        return;
+    g_autoptr(GArray) results =
+            writer_call(a, c->group->coordinator, r, names->len, (const char *const *)names->pdata, plan);
+    writer_results(a, r, results, advice, plan);
+}
+
+static void send_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct group_change *c = &((struct setting *)state)->change;
+    g_autoptr(Request) commit = request_new(&OffsetCommitRequest_message, /* older ones expire or go to ZooKeeper */ 2);
+    g_autoptr(Request) deletion = request_new(&OffsetDeleteRequest_message, 0);
+    g_autoptr(GPtrArray) committed = g_ptr_array_new(), deleted = g_ptr_array_new();
+    if (c->group->is_new && !await_coordinator(a, c, plan))
+        return;
+    ((struct OffsetCommitRequest *)commit->body)->GroupId = c->group->id;
+    ((struct OffsetDeleteRequest *)deletion->body)->GroupId = c->group->id;
+    WIRE_FOREACH (t, c->targets) {
+        t->offset >= 0 ? add_commit(commit, t) : add_deletion(deletion, t);
+        g_ptr_array_add(t->offset >= 0 ? committed : deleted, (char *)target_name(c->query, t));
+    }
+    send_one(a, c, commit, committed, "this user needs the Read permission on the group", plan);
+    send_one(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
+    /* Before Kafka 4, a group goes with its last offset. */
+    if ((c->group->is_new || deleted->len > 0) && plan->record->applied)
+        forget_group(a->readers, c->name);
+}
+
+void admin_set_offsets(const struct admin *a, const char *group, const char *text, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes = {.validate = validate, .execute = put_znodes},
+            .requests = {.validate = validate, .execute = send_requests},
+            .undo = undo,
+            .in_brokers = true};
+    admin_run(a, &type, &(struct setting){.change = {.query = a->write->query, .name = group}, .text = text}, ret);
+}

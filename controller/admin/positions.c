@@ -1,0 +1,245 @@
+#include "controller/admin/positions.h"
+
+#include <string.h>
+#include "controller/kafka/lookup.h"
+#include "controller/kafka/json.h"
+#include "controller/readers/group.h"
+#include "fs/base/text.h"
+
+#define TIME_EXAMPLE "2026-12-26T08:00:00Z"
+
+/* ---- fields ---- */
+
+static bool has_shape(const char *text, const char *shape)
+{
+    for (; *shape; shape++, text++)
+        if (*shape == '0' ? !g_ascii_isdigit(*text) : g_ascii_toupper(*text) != *shape)
+            return false;
+    return true;
+}
+
+/* GLib also takes the short forms of ISO 8601, which a cut or mistyped time could match. */
+static bool parse_time(const char *text, int64_t *ret_ms, char **ret_why)
+{
+    static const char date_and_time[] = "0000-00-00T00:00:00";
+    const char *zone = has_shape(text, date_and_time) ? text + strlen(date_and_time) : NULL;
+    if (zone && zone[0] == '.' && g_ascii_isdigit(zone[1]))
+        zone += 1 + strspn(zone + 1, "0123456789");
+    if (zone && !*zone)
+        return json_fail(
+                ret_why, "the time %s has no zone: add Z for UTC, or an offset such as +01:00", text_clip(text));
+    bool has_offset = zone && (*zone == '+' || *zone == '-') &&
+                      ((has_shape(zone + 1, "00:00") && !zone[6]) || (has_shape(zone + 1, "0000") && !zone[5]));
+    g_autofree char *upper =
+            has_offset || (zone && g_ascii_strcasecmp(zone, "Z") == 0) ? g_ascii_strup(text, -1) : NULL;
+    g_autoptr(GDateTime) time = upper ? g_date_time_new_from_iso8601(upper, NULL) : NULL;
+    if (!time)
+        return json_fail(ret_why, "\"%s\" is not a time of the form " TIME_EXAMPLE, text_clip(text));
+    *ret_ms = g_date_time_to_unix(time) * 1000 + g_date_time_get_microsecond(time) / 1000;
+    return true;
+}
+
+static bool parse_position(const char *text, struct position *p, char **ret_why)
+{
+    static const char *const words[] = {
+            [POSITION_EARLIEST] = "earliest", [POSITION_LATEST] = "latest", [POSITION_NONE] = "none"};
+    for (p->kind = 0; p->kind < G_N_ELEMENTS(words); p->kind++)
+        if (words[p->kind] && g_ascii_strcasecmp(text, words[p->kind]) == 0)
+            return true;
+    p->kind = has_shape(text, "0000-") ? POSITION_TIME : POSITION_OFFSET;
+    if (p->kind == POSITION_TIME)
+        return parse_time(text, &p->value, ret_why);
+    return json_decimal(text, strlen(text), INT64_MIN, INT64_MAX, &p->value) ||
+           json_fail(ret_why, "\"%s\" is not an offset, earliest, latest or a time such as " TIME_EXAMPLE,
+                   text_clip(text));
+}
+
+static bool parse_topic(struct arena *memory, const char *text, struct position *p, char **ret_why)
+{
+    const char *why = topic_name_why_bad(text);
+    p->topic = arena_text(memory, text, strlen(text));
+    return !why || json_fail(ret_why, "\"%s\" is not a topic name: %s", text_clip(text), why);
+}
+
+static bool parse_partition(const char *text, struct position *p, char **ret_why)
+{
+    int64_t number = ALL_PARTITIONS;
+    bool valid = strcmp(text, "*") == 0 || json_decimal(text, strlen(text), 0, INT32_MAX, &number);
+    p->partition = (int32_t)number;
+    return valid ||
+           json_fail(ret_why, "\"%s\" is not a partition number or *, which needs quotes in a shell", text_clip(text));
+}
+
+static bool parse_metadata(struct arena *memory, const char *text, struct position *p, char **ret_why)
+{
+    g_autofree char *decoded = decode_percent(text);
+    p->metadata = decoded ? arena_text(memory, decoded, strlen(decoded)) : NULL;
+    return decoded || json_fail(ret_why, "the metadata is not percent-encoded UTF-8");
+}
+
+/* ---- lines ---- */
+
+/* Kafka's --export puts quotes around a long topic name. */
+static char *unquote(char *field)
+{
+    size_t len = strlen(field);
+    if (len < 2 || field[0] != '"' || field[len - 1] != '"')
+        return field;
+    field[len - 1] = '\0';
+    return field + 1;
+}
+
+/* Cuts the line up. Commas separate only if one follows the topic, so that 1,000 is never read as 1. */
+static GPtrArray *split_fields(char *line)
+{
+    GPtrArray *fields = g_ptr_array_new();
+    bool commas = line[strcspn(line, " \t,")] == ',';
+    for (char *field; (field = strsep(&line, commas ? "," : " \t"));)
+        if (commas || *field)
+            g_ptr_array_add(fields, commas ? unquote(g_strstrip(field)) : field);
+    return fields;
+}
+
+static bool parse_line(struct arena *memory, const char *line, position_list *list, char **ret_why)
+{
+    g_autofree char *copy = g_strdup(line);
+    g_autoptr(GPtrArray) fields = split_fields(copy);
+    const char *const *field = (const char *const *)fields->pdata;
+    struct position p = {0};
+    if (fields->len < 3)
+        return json_fail(ret_why, "expected TOPIC PARTITION POSITION");
+    if (!parse_topic(memory, field[0], &p, ret_why) || !parse_partition(field[1], &p, ret_why))
+        return false;
+    if (strcmp(field[2], "-") == 0)
+        return true;
+    if (!parse_position(field[2], &p, ret_why))
+        return false;
+    if (fields->len > 3 && g_str_has_prefix(field[3], METADATA_FIELD) &&
+            !parse_metadata(memory, field[3] + strlen(METADATA_FIELD), &p, ret_why))
+        return false;
+    *wire_add(memory, *list) = p;
+    return true;
+}
+
+bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why)
+{
+    g_autofree char *copy = g_strdup(text);
+    *ret = (position_list){0};
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
+        g_autofree char *why = NULL;
+        line = g_strstrip(line);
+        if (*line && *line != '#' && !parse_line(memory, line, ret, &why))
+            return json_fail(ret_why, "\"%s\": %s", text_clip(line), why);
+    }
+    return true;
+}
+
+void position_append(GString *out, const char *topic, int32_t partition, int64_t offset, const char *metadata)
+{
+    g_string_append_printf(out, offset < 0 ? "%s %d none" : "%s %d ", topic, partition);
+    if (offset >= 0)
+        append_number(out, offset, "");
+    if (offset >= 0 && metadata && *metadata)
+        append_encoded(g_string_append(out, " " METADATA_FIELD), metadata, "% '\\");
+    g_string_append_c(out, '\n');
+}
+
+/* ---- an export of several groups ---- */
+
+/* A group id can have commas and quotes. Returns what follows the field and its comma, or NULL. */
+static const char *take_csv_field(const char *line, GString *field)
+{
+    bool quoted = *line == '"';
+    for (const char *c = line + quoted; *c; c++) {
+        if (*c == ',' && !quoted)
+            return c + 1;
+        if (*c == '"' && quoted && c[1] != '"') {
+            quoted = false;
+            continue;
+        }
+        c += *c == '"' && quoted;
+        g_string_append_c(field, *c);
+    }
+    return NULL;
+}
+
+/* Adds the line to `selected` if it is the group's. False with a reason if it is no line of an export. */
+static bool select_line(struct arena *memory, const char *line, const char *group, GString *selected, char **ret_why)
+{
+    g_autoptr(GString) id = g_string_new(NULL);
+    const char *rest = take_csv_field(line, id);
+    g_autofree char *fields = g_strchug(g_strdup(rest ? rest : ""));
+    if (strchr(fields, ',') == strrchr(fields, ','))
+        return json_fail(ret_why, "expected GROUP,TOPIC,PARTITION,OFFSET, as in the other lines");
+    if (!parse_line(memory, fields, &(position_list){0}, ret_why))
+        return false;
+    /* Kafka puts quotes around an id that has a space. */
+    g_autofree char *name = group_file_name(*line == '"' ? id->str : g_strchomp(id->str));
+    if (strcmp(name, group) == 0)
+        g_string_append_printf(selected, "%s\n", fields);
+    return true;
+}
+
+bool positions_select_group(const char *text, const char *group, bool expected, char **ret, char **ret_why)
+{
+    g_autofree char *copy = g_strdup(text), *first_fault = NULL;
+    g_autoptr(GString) selected = g_string_new(NULL);
+    struct arena *memory = arena_new();
+    bool is_export = expected;
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
+        g_autofree char *why = NULL;
+        line = g_strstrip(line);
+        if (!*line || *line == '#')
+            continue;
+        if (select_line(memory, line, group, selected, &why))
+            is_export = is_export || !parse_line(memory, line, &(position_list){0}, NULL);
+        else if (!first_fault)
+            first_fault = g_strdup_printf("\"%s\": %s", text_clip(line), why);
+    }
+    arena_free(memory);
+    if (is_export && first_fault)
+        return json_fail(ret_why, "%s", first_fault);
+    *ret = is_export ? g_strdup(selected->str) : NULL;
+    return true;
+}
+
+/* ---- JSON ---- */
+
+static bool parse_entry(struct arena *memory, const cJSON *entry, struct position *p, char **ret_why)
+{
+    const int64_t exact = (INT64_C(1) << 53) - 1; /* as a double */
+    const char *topic = NULL;
+    if (!cJSON_IsObject(entry))
+        return json_fail(ret_why, "expected an object");
+    if (!json_field_string(entry, "topic", &topic, ret_why) || !parse_topic(memory, topic, p, ret_why) ||
+            !json_field_int32(entry, "partition", &p->partition, ret_why))
+        return false;
+    if (p->partition < 0)
+        return json_fail(ret_why, "partition must not be negative");
+    if (!json_integer(cJSON_GetObjectItemCaseSensitive(entry, "offset"), -1, exact, &p->value))
+        return json_fail(ret_why, "offset must be a whole number, or -1 for the end");
+    p->kind = p->value < 0 ? POSITION_LATEST : POSITION_OFFSET;
+    return true;
+}
+
+bool positions_from_json(struct arena *memory, const char *text, position_list *ret, char **ret_why)
+{
+    g_autoptr(cJSON) doc = json_parse(text, strlen(text), ret_why);
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    const cJSON *entries = NULL, *version = cJSON_GetObjectItemCaseSensitive(doc, "version");
+    int64_t number;
+    *ret = (position_list){0};
+    if (!doc || !json_field_array(doc, "partitions", &entries, ret_why))
+        return false;
+    if (version && !json_integer(version, 1, 1, &number))
+        return json_fail(ret_why, "version must be 1");
+    for (const cJSON *entry = entries->child; entry; entry = entry->next) {
+        g_autofree char *why = NULL;
+        struct position *p = wire_add(memory, *ret);
+        if (!parse_entry(memory, entry, p, &why))
+            return json_fail(ret_why, "partitions[%d]: %s", ret->n - 1, why);
+        if (!g_hash_table_add(seen, partition_name(p->topic, p->partition)))
+            return json_fail(ret_why, "%s-%d is listed twice", p->topic, p->partition);
+    }
+    return true;
+}

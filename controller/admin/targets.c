@@ -1,0 +1,240 @@
+#include "controller/admin/targets.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include "controller/admin/reread.h"
+#include "controller/readers/live.h"
+
+const char *target_name(struct query *q, const struct target *t)
+{
+    return query_format(q, "%s-%d", t->topic, t->partition);
+}
+
+target_list targets_of_topic(const target_list *all, const struct target *first)
+{
+    target_list list = {.items = (struct target *)first};
+    while (all->n > 0 && first + list.n < all->items + all->n && first[list.n].topic == first->topic)
+        list.n++;
+    return list;
+}
+
+static int compare_targets(const void *a, const void *b)
+{
+    const struct target *x = a, *y = b;
+    int order = strcmp(x->topic, y->topic);
+    return order != 0 ? order : id_compare(&x->partition, &y->partition);
+}
+
+/* ---- from positions to partitions ---- */
+
+struct expansion {
+    struct query *query;
+    const struct group *group;
+    GHashTable *taken; /* the names of partitions, and TOPIC-* */
+    target_list *targets;
+};
+
+static void add_target(struct expansion *e, const struct topic_info *topic, int32_t partition, const struct position *p)
+{
+    const struct group_partition *old = e->group ? group_find_offset(e->group, topic->name, partition) : NULL;
+    struct target t = {topic->name, partition, p, UNKNOWN, UNKNOWN, UNKNOWN, -1,
+            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false, false};
+    if (!g_hash_table_add(e->taken, (char *)target_name(e->query, &t)))
+        return;
+    /* What the file shows can be written back, even if it is out of range or its topic has gone. */
+    if (p->kind == POSITION_OFFSET && t.committed >= 0 && p->value == t.committed && !p->metadata) {
+        t.offset = t.committed;
+        t.unchanged = true;
+    }
+    bool needs_partition = !t.unchanged && !(p->kind == POSITION_NONE && t.committed >= 0);
+    if (needs_partition && topic->gone)
+        query_fail(e->query, ENOENT, "topic %s does not exist", topic->name);
+    else if (needs_partition && topic->unknown.err != 0)
+        query_fail_with(e->query, topic->unknown);
+    else if (needs_partition && !topic_partition_info(topic, partition))
+        query_fail(e->query, ENOENT, "topic %s has no partition %d", topic->name, partition);
+    *wire_add(e->query->memory, *e->targets) = t;
+}
+
+static void add_all_partitions(struct expansion *e, const struct topic_info *topic, const struct position *p)
+{
+    int32_t before = e->targets->n;
+    if (!g_hash_table_add(e->taken, (char *)query_format(e->query, "%s-*", topic->name)))
+        return;
+    WIRE_FOREACH (partition, topic->partitions)
+        add_target(e, topic, partition->id, p);
+    for (int32_t k = 0; topic->gone && p->kind == POSITION_NONE && e->group && k < e->group->offsets.n; k++)
+        if (strcmp(e->group->offsets.items[k].topic, topic->name) == 0)
+            add_target(e, topic, e->group->offsets.items[k].partition, p);
+    if (topic->partitions.n == 0 && e->targets->n == before) /* for its error */
+        add_target(e, topic, INT32_MAX, p);
+}
+
+static bool expand(struct query *q, const position_list *positions, const struct group *group, struct inventory *v,
+        target_list *ret)
+{
+    g_autoptr(GHashTable) taken = g_hash_table_new(g_str_hash, g_str_equal);
+    struct expansion e = {q, group, taken, ret};
+    topic_names names = {0};
+    WIRE_FOREACH (p, *positions)
+        if (g_hash_table_add(taken, (char *)p->topic))
+            *wire_add(q->memory, names) = p->topic;
+    g_hash_table_remove_all(taken);
+    if (!q->reader->topics(q, v, &names))
+        return false;
+    for (int32_t k = positions->n; k-- > 0 && q->failure.err == 0;) {
+        const struct position *p = &positions->items[k];
+        if (p->partition == ALL_PARTITIONS)
+            add_all_partitions(&e, inventory_topic(v, p->topic), p);
+        else
+            add_target(&e, inventory_topic(v, p->topic), p->partition, p);
+    }
+    WIRE_SORT(*ret, compare_targets);
+    return q->failure.err == 0;
+}
+
+/* ---- from positions to numbers ---- */
+
+/* Reads only the targets' partitions, so that no other one can fail the query. */
+static void read_ends(struct query *q, struct inventory *v, const target_list *targets)
+{
+    WIRE_FOREACH (topic, v->topics) {
+        int32_t kept = 0;
+        WIRE_FOREACH (p, topic->partitions) {
+            const struct target key = {.topic = topic->name, .partition = p->id};
+            const struct target *t = WIRE_SEARCH(*targets, &key, compare_targets);
+            p->time_ms = t && t->position->kind == POSITION_TIME ? MAX(t->position->value, 1) : 0;
+            if (t && !t->unchanged)
+                topic->partitions.items[kept++] = *p;
+        }
+        topic->partitions.n = kept;
+    }
+    q->reader->offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME);
+}
+
+static int64_t number_of(const struct position *position, const struct partition_info *p)
+{
+    if (position->kind == POSITION_OFFSET)
+        return position->value;
+    if (position->kind == POSITION_TIME && p->start < p->end)
+        return CLAMP(p->at_time, p->start, p->end);
+    return position->kind == POSITION_EARLIEST ? p->start : p->end;
+}
+
+static void set_number(
+        struct query *q, struct target *t, const struct partition_info *p, bool of_group, struct failure unread)
+{
+    if (p) {
+        t->start = p->start;
+        t->end = p->end;
+        t->leader = p->leader;
+        t->stalled = p->stalled;
+    }
+    if (t->position->kind == POSITION_NONE) {
+        t->unchanged = t->committed < 0;
+        return;
+    }
+    if (!p || t->start < 0 || t->end < 0 ||
+            (t->position->kind == POSITION_TIME && t->start < t->end && p->at_time < 0)) {
+        query_fail_with(q, unread);
+        query_fail(q, EPROTO, "the offsets of %s are unknown", target_name(q, t));
+        return;
+    }
+    t->offset = number_of(t->position, p);
+    bool checked = query_is_live(q); /* a hosted partition with known ends has no messages */
+    if (t->offset < 0 || (checked && (t->offset > t->end || (of_group && t->offset < t->start))))
+        query_fail(q, ERANGE,
+                "offset %" PRId64 " is outside %s, which runs from %" PRId64 " to %" PRId64
+                ". For its ends, write earliest or latest",
+                t->offset, target_name(q, t), t->start, t->end);
+    else if (of_group)
+        t->unchanged = t->offset == t->committed &&
+                       (!t->position->metadata || g_strcmp0(t->position->metadata, t->committed_metadata) == 0);
+    else
+        t->unchanged = t->offset <= t->start && (checked || t->position->kind == POSITION_EARLIEST);
+}
+
+/* The record and a held write name the topics' ids, which the tree has. */
+static bool reread_topics(const struct admin *a, const target_list *targets, struct plan *plan)
+{
+    bool one = targets->items[0].topic == targets->items[targets->n - 1].topic;
+    int err = a->write->review ? query_catch_up(a->write->query) : 0;
+    if (err != 0)
+        plan_refuse(plan, err, "cannot read the current state of the topics");
+    return err == 0 &&
+           admin_reread(a,
+                   one ? query_format(a->write->query, "/brokers/topics/%s", targets->items->topic) : "/brokers/topics",
+                   plan);
+}
+
+bool targets_resolve(const struct admin *a, const position_list *positions, const struct group *group, target_list *ret,
+        struct plan *plan)
+{
+    struct query *q = a->write->query;
+    struct inventory v;
+    *ret = (target_list){0};
+    if (positions->n == 0)
+        return true;
+    if (!expand(q, positions, group, &v, ret))
+        return !query_refuses(q, plan);
+    if (!reread_topics(a, ret, plan))
+        return false;
+    read_ends(q, &v, ret);
+    if (group && a->write->review && query_is_live(q))
+        live_find_stalled(q, &v);
+    struct failure unread = query_take_failure(q);
+    WIRE_FOREACH (t, *ret)
+        if (!t->unchanged)
+            set_number(q, t, topic_partition_info(inventory_topic(&v, t->topic), t->partition), group != NULL, unread);
+    return !query_refuses(q, plan);
+}
+
+void targets_reread_starts(struct query *q, target_list *targets)
+{
+    struct inventory v = {0};
+    FOREACH_TOPIC_OF (of_topic, targets) {
+        struct topic_info *topic = wire_add(q->memory, v.topics);
+        topic->name = of_topic.items->topic;
+        WIRE_FOREACH (t, of_topic)
+            add_partition(q, topic, t->partition)->leader = t->leader;
+    }
+    q->reader->offsets(q, &v, OFFSET_START);
+    query_take_failure(q);
+    WIRE_FOREACH (t, *targets)
+        t->start = MAX(t->start, topic_partition_info(inventory_topic(&v, t->topic), t->partition)->start);
+}
+
+/* ---- for -o confirm ---- */
+
+void targets_pin(const struct admin *a, const target_list *targets)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    FOREACH_TOPIC_OF (of_topic, targets) {
+        review_bind_topic(a, of_topic.items->topic);
+        WIRE_FOREACH (t, of_topic)
+            position_append(lines, t->topic, t->partition, t->offset, t->position->metadata);
+    }
+    review_pin(a->write->review, lines->str);
+}
+
+static const char *shown_offset(struct query *q, int64_t offset)
+{
+    return offset < 0 ? "none" : query_format(q, "%" PRId64, offset);
+}
+
+const char *targets_describe(struct query *q, const target_list *targets, bool from_start)
+{
+    enum { MAX_LISTED = 12 };
+    g_autoptr(GString) text = g_string_new(NULL);
+    FOREACH_TOPIC_OF (of_topic, targets) {
+        for (int32_t k = 0; k < MIN(of_topic.n, MAX_LISTED); k++) {
+            const struct target *t = &of_topic.items[k];
+            g_string_append_printf(text, "%s%s %s -> %s", text->len > 0 ? ", " : "", target_name(q, t),
+                    shown_offset(q, from_start ? t->start : t->committed), shown_offset(q, t->offset));
+        }
+        if (of_topic.n > MAX_LISTED)
+            g_string_append_printf(text, " and %d more partitions", of_topic.n - MAX_LISTED);
+    }
+    return query_format(q, "%s", text->str);
+}

@@ -1,0 +1,16 @@
+#pragma once
+/* The context of one write. All its operations share it, so each fact is read once. */
+#include "controller/admin/admin.h"
+#include "controller/admin/usage.h"
+#include "controller/readers/reread.h"
+
+struct write_context {
+    const struct request *request; /* who asks, and for what; NULL: a client of the hosted brokers */
+    struct query *query;           /* its deadline, and what it has read so far */
+    struct review *review;         /* NULL: nothing is held */
+    struct query own_query;
+};
+/* Returns the admin that the write's operations run with. Its record and its completions go into the plan. */
+struct admin write_begin(
+        const struct admin *shared, struct write_context *w, const struct request *request, struct review *review);
+void write_end(struct write_context *w);

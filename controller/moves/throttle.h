@@ -1,0 +1,52 @@
+#pragma once
+/*
+ * The throttle of this mount's moves, `.state/admin/throttle`. The planner sets it before a move starts. A thread of
+ * its own, which the first rate starts, removes it when the move has ended. Without a rate, the moves are only noted.
+ *
+ *   throttle_rate.h    the value
+ *   throttle_moves.h   which moves are running
+ *   throttle_ledger.h  what they need in the configs, and what has been put there
+ *   throttle_writer.c  the edits, as znodes or requests
+ */
+#include "controller/kafka/move.h"
+#include "controller/readers/reread.h"
+#include "fs/tree/policy.h"
+#include "controller/moves/throttle_rate.h"
+#include "fs/tree/change.h"
+
+#define THROTTLE_FILE "/.state/admin/throttle"
+
+struct throttle_config {
+    struct mirror *mirror;
+    struct settle *settle;
+    struct journal *events, *errors;
+    struct readers *readers;
+    void (*submit)(void *store, struct txn *txn); /* store_submit() */
+    void *store;
+};
+
+struct throttle *throttle_new(const struct throttle_config *config);
+/* Removes what is no longer needed, and logs the rest: running moves keep their throttle. Blocks. The store and the
+ * client must still run. */
+void throttle_stop(struct throttle *t);
+void throttle_free(struct throttle *t);
+
+/* ---- any thread ---- */
+
+struct throttle_rate throttle_get(struct throttle *t);
+/* For each commit, after mirror_apply(). */
+void throttle_feed(struct throttle *t, const struct commit *commit);
+/* `.state/settled` is being opened: what has failed is tried again. */
+void throttle_settling(struct throttle *t);
+/* For every plan that is complete. If its transaction starts moves, it gets their throttle too. `t` may be NULL. */
+void throttle_join(struct throttle *t, struct plan *plan);
+
+/* ---- the planner thread; these block ---- */
+
+/* Sets the rate. False: the plan is a refusal, and the rate is unchanged. Otherwise a
+ * refusal is about running moves. */
+bool throttle_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan);
+/* Around `moves` (struct move) that an operation starts outside its transaction. The first may make the plan a refusal,
+ * and the second must follow even then. `t` may be NULL. */
+void throttle_begin_moves(struct throttle *t, int64_t deadline_ms, const GArray *moves, struct plan *plan);
+void throttle_end_moves(struct throttle *t, bool in_doubt);

@@ -1,0 +1,132 @@
+#include "controller/moves/throttle_moves.h"
+
+#include "controller/kafka/lookup.h"
+
+struct own_move {
+    char *topic;
+    int32_t partition;
+    struct broker_ids *target;
+    struct broker_ids *origin; /* NULL: not read yet */
+    enum throttle_urge urge;
+    uint64_t batch;
+    int64_t doubt_ms;
+};
+
+static void move_free(void *move)
+{
+    struct own_move *m = move;
+    g_free(m->topic);
+    broker_ids_unref(m->target);
+    broker_ids_unref(m->origin);
+    g_free(m);
+}
+
+/* The order of the replicas does not matter for what is copied. */
+static char *name_of(const char *topic, int32_t partition, const struct broker_ids *target)
+{
+    g_autoptr(GArray) ids = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(int32_t)), target->id, target->n);
+    GString *name = g_string_new(NULL);
+    g_array_sort(ids, id_compare);
+    g_string_printf(name, "%s/%d", topic, partition);
+    for (guint i = 0; i < ids->len; i++)
+        g_string_append_printf(name, ",%d", g_array_index(ids, int32_t, i));
+    return g_string_free(name, FALSE);
+}
+
+void throttle_moves_init(struct throttle_moves *o)
+{
+    *o = (struct throttle_moves){.moves = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, move_free)};
+}
+
+void throttle_moves_clear(struct throttle_moves *o)
+{
+    g_hash_table_unref(o->moves);
+}
+
+void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
+{
+    struct own_move *m = g_new(struct own_move, 1);
+    *m = (struct own_move){
+            g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START, .batch = o->batch};
+    g_hash_table_replace(o->moves, name_of(topic, partition, target), m);
+}
+
+void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
+    for (const GList *l = all; l; l = l->next)
+        if (((struct own_move *)l->data)->batch == batch)
+            ((struct own_move *)l->data)->doubt_ms = until_ms;
+}
+
+void throttle_moves_renew(struct throttle_moves *o)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
+    for (const GList *l = all; l; l = l->next)
+        ((struct own_move *)l->data)->urge = THROTTLE_SET;
+}
+
+static GHashTable *listed_names(const struct bytes *listing)
+{
+    GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GArray) entries = reassignment_entries(listing);
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        if (!e->why)
+            g_hash_table_add(names, name_of(e->topic, e->partition, e->replicas));
+    }
+    return names;
+}
+
+static bool is_moving(const char *name, const struct own_move *m, const struct partition_assignment *p)
+{
+    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
+    g_autofree char *now = name_of(m->topic, m->partition, target);
+    return partition_is_moving(p) && g_str_equal(name, now);
+}
+
+/* A move is listed before its topic shows it, so the list is read first. If the list is unknown, none has ended. */
+bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t now_ms, bool forget)
+{
+    g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
+    if (bytes_error(listing) != 0)
+        return false;
+    g_autoptr(GHashTable) listed = listed_names(listing), topics = topic_cache_new();
+    bool ended = false;
+    GHashTableIter it;
+    g_hash_table_iter_init(&it, o->moves);
+    for (void *name, *value; g_hash_table_iter_next(&it, &name, &value);) {
+        struct own_move *move = value;
+        const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
+        if (p && (g_hash_table_contains(listed, name) || is_moving(name, move, p))) {
+            move->doubt_ms = 0;
+        } else if (now_ms >= move->doubt_ms) {
+            ended = true;
+            if (forget)
+                g_hash_table_iter_remove(&it);
+        }
+    }
+    if (forget)
+        o->running = g_hash_table_size(o->moves);
+    return ended;
+}
+
+GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m)
+{
+    GArray *needs = g_array_new(FALSE, FALSE, sizeof(struct throttle_need));
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
+    for (const GList *l = all; l; l = l->next) {
+        struct own_move *move = l->data;
+        const struct partition_assignment *p =
+                move->origin ? NULL : topic_cache_partition(topics, m, move->topic, move->partition, NULL);
+        if (p)
+            move->origin = broker_ids_without(p->replicas, p->adding);
+        if (!move->origin)
+            continue;
+        struct throttle_need need = {move->topic, move->partition, move->origin, move->target, move->urge};
+        g_array_append_val(needs, need);
+        move->urge = THROTTLE_KEEP;
+    }
+    return needs;
+}

@@ -1,0 +1,24 @@
+#pragma once
+/* This mount's moves that may be running, with or without a throttle. Pure. */
+#include "controller/moves/throttle_ledger.h"
+#include "fs/tree/mirror.h"
+
+struct throttle_moves {
+    GHashTable *moves;
+    guint running;  /* how many were left when the tree was last looked at */
+    uint64_t batch; /* counts the plans */
+};
+void throttle_moves_init(struct throttle_moves *o);
+void throttle_moves_clear(struct throttle_moves *o);
+
+/* Adds a move of the current batch. One with another target stays until it has ended, since this one may be refused. */
+void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target);
+/* The moves of this batch may still start until then. */
+void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms);
+/* The rate has been written, so each move's throttle is set again. */
+void throttle_moves_renew(struct throttle_moves *o);
+
+/* Does the tree say that one has ended? With `forget`, those are removed. */
+bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t now_ms, bool forget);
+/* struct throttle_need, which borrow from the moves. An urge is told once. */
+GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m);

@@ -1,0 +1,392 @@
+/* Makes the edits of the throttle's ledger, as znodes or as IncrementalAlterConfigs. */
+#include <string.h>
+#include "controller/config/notifications.h"
+#include "controller/moves/throttle_core.h"
+#include "controller/kafka/znode_edits.h"
+#include "fs/base/explain.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+enum {
+    SLICE = 100,            /* entities in one request or transaction */
+    MAX_TXN_BYTES = 500000, /* half of ZooKeeper's packet limit */
+    MAX_ROUNDS = 50,
+    SHOW_MS = 2000,
+};
+
+/* Entities that are written together. One that is finished, or has failed, leaves `open`. */
+struct slice {
+    struct throttle_writer *w;
+    GPtrArray *open;
+    struct throttle_failures failures;
+};
+
+static const char *topic_of(const char *path)
+{
+    return path_child_of(path, "/config/topics");
+}
+
+static void finish(struct slice *s, const char *path)
+{
+    guint at;
+    if (g_ptr_array_find_with_equal_func(s->open, path, g_str_equal, &at))
+        g_ptr_array_remove_index(s->open, at);
+}
+
+static void fail(struct slice *s, const char *path, int err, const char *why)
+{
+    s->failures.failed(s->failures.ctx, path, err, why);
+    finish(s, path);
+}
+
+static void fail_all(struct slice *s, int err, const char *why)
+{
+    while (s->open->len > 0)
+        fail(s, s->open->pdata[0], err, why);
+}
+
+static void doubt(struct throttle_writer *w, const struct throttle_change *c)
+{
+    pthread_mutex_lock(&w->lock);
+    throttle_ledger_doubt(w->ledger, c->path, monotonic_ms() + THROTTLE_DOUBT_MS);
+    pthread_mutex_unlock(&w->lock);
+}
+
+void throttle_query_init(const struct throttle_writer *w, struct query *q)
+{
+    query_init(q, w->config.readers, THROTTLE_FILE);
+    q->deadline_ms = w->deadline_ms;
+}
+
+/* A replaced rate is named, so that the log can restore it after a crash. */
+void throttle_record(const struct throttle_writer *w, const struct throttle_change *c)
+{
+    g_autoptr(GString) line = g_string_new(NULL);
+    g_string_printf(line, "throttle changed %s", c->path);
+    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
+        g_string_append_printf(line, "%s %s %s -> %s", e == c->edits ? ":" : ";", e->key,
+                e->before ? text_clip(e->before) : "unset", e->after ? text_clip(e->after) : "unset");
+    journal_record(w->config.events, line->str);
+}
+
+/* ---- the next change of an entity ---- */
+
+static GArray *results_of(const struct throttle_change *c)
+{
+    GArray *edits = config_edits_new();
+    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
+        config_edits_add(edits, e->after ? CONFIG_SET : CONFIG_DELETE, e->key, e->after);
+    return edits;
+}
+
+static int put_znode(const struct throttle_writer *w, const struct throttle_change *c, const struct tree_node *node,
+        struct txn *txn, char **ret_why)
+{
+    g_autoptr(GArray) edits = results_of(c);
+    g_autoptr(GHashTable) after = config_pairs(node->now);
+    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
+        if (e->after)
+            g_hash_table_replace(after, g_strdup(e->key), g_strdup(e->after));
+        else
+            g_hash_table_remove(after, e->key);
+    struct bytes *value = NULL;
+    if (c->own_node && g_hash_table_size(after) == 0) {
+        txn_expect(txn, txn_delete(txn, c->path, -1), &node->seen);
+        return 0;
+    }
+    int err = config_encode(&w->dialect, node->now, after, &(struct alter_config){.scope = SCOPE_KEYS, .edits = edits},
+            &value, ret_why);
+    if (err != 0)
+        return err;
+    g_autofree char *topic = topic_of(c->path) ? path_join("/brokers/topics", topic_of(c->path)) : NULL;
+    if (topic && !node->exists) /* it may be the first node that a deletion has removed */
+        txn_check(txn, topic, -1);
+    znode_put(txn, c->path, value, node->exists ? &node->seen : NULL);
+    return 0;
+}
+
+static int check_edits(const struct throttle_change *c, char **ret_why)
+{
+    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++) {
+        size_t len = e->after ? strlen(e->after) : 0;
+        if (len > MAX_PROTOCOL_STRING && e->op != CONFIG_SUBTRACT)
+            return explain(EINVAL, ret_why,
+                    "%s would have %zu bytes, and Kafka's protocol carries at most %d: move fewer partitions of this "
+                    "topic at a time",
+                    e->key, len, MAX_PROTOCOL_STRING);
+    }
+    return 0;
+}
+
+static gboolean is_hidden_throttle(void *key, void *value, void *unused)
+{
+    return strstr(key, ".replication.throttled.") && strcmp(value, HIDDEN_VALUE) == 0;
+}
+
+/* With the lock. Adds the change, if there is one, to `changes`, and to `txn` unless that is NULL. */
+static int add_change(
+        struct throttle_writer *w, const char *path, bool observes, GPtrArray *changes, struct txn *txn, char **ret_why)
+{
+    struct mirror *m = w->config.mirror;
+    if (topic_of(path) && !lookup_topic_exists(m, topic_of(path))) {
+        throttle_ledger_forget(w->ledger, path);
+        return 0;
+    }
+    int err = tree_unreadable(m, path, "configuration", ret_why);
+    if (err != 0)
+        return err;
+    __attribute__((cleanup(tree_node_clear))) struct tree_node node = {0};
+    tree_node_read(m, path, &node);
+    g_autoptr(TopicAssignment) topic = topic_of(path) ? topic_assignment_read(m, topic_of(path), NULL) : NULL;
+    g_autoptr(GHashTable) config = node.exists ? config_pairs(node.now) : NULL;
+    if (config && g_hash_table_find(config, is_hidden_throttle, NULL))
+        return explain(EOPNOTSUPP, ret_why, "the broker hides the value of its rate, so it could not be restored");
+    const struct throttle_reading reading = {config, topic ? topic->topic_id : ""};
+    if (observes)
+        throttle_ledger_observe(w->ledger, path, reading, monotonic_ms());
+    struct throttle_change *c = throttle_ledger_change(w->ledger, path, reading);
+    if (!c)
+        return 0;
+    err = check_edits(c, ret_why);
+    if (err == 0 && txn)
+        err = put_znode(w, c, &node, txn, ret_why);
+    if (err == 0)
+        g_ptr_array_add(changes, c);
+    else
+        throttle_change_free(c);
+    return err;
+}
+
+static GPtrArray *next_changes(struct slice *s, struct txn *txn)
+{
+    struct throttle_writer *w = s->w;
+    GPtrArray *changes = g_ptr_array_new_with_free_func(throttle_change_free);
+    while (changes->len < s->open->len && (!txn || txn_size(txn) < MAX_TXN_BYTES)) {
+        const char *path = s->open->pdata[changes->len];
+        g_autofree char *why = NULL;
+        guint before = changes->len;
+        pthread_mutex_lock(&w->lock);
+        int err = add_change(w, path, /* observes= */ w->joined == 0, changes, txn, &why);
+        pthread_mutex_unlock(&w->lock);
+        if (err != 0)
+            fail(s, path, err, why);
+        else if (changes->len == before)
+            finish(s, path);
+    }
+    return changes;
+}
+
+/* ---- as znodes ---- */
+
+GPtrArray *throttle_write_into(
+        struct throttle_writer *w, const GPtrArray *paths, struct txn *txn, struct throttle_failures failures)
+{
+    GPtrArray *changes = g_ptr_array_new_with_free_func(throttle_change_free);
+    struct txn *own = txn_new(TXN_CLIENT);
+    for (guint i = 0; i < paths->len; i++) {
+        g_autofree char *why = NULL;
+        int err = add_change(w, paths->pdata[i], /* observes= */ false, changes, own, &why);
+        if (err != 0)
+            failures.failed(failures.ctx, paths->pdata[i], err, why);
+    }
+    notifications_add(own, /* encode= */ false);
+    txn_append(txn, own);
+    return changes;
+}
+
+static void wake(struct txn *txn, void *semaphore)
+{
+    sem_post(semaphore);
+}
+
+static void commit(const struct throttle_writer *w, struct txn *txn)
+{
+    sem_t done;
+    sem_init(&done, 0, 0);
+    txn->gen = w->gen;
+    txn->done = wake;
+    txn->arg = &done;
+    w->config.submit(w->config.store, txn);
+    while (sem_wait(&done) != 0)
+        ;
+    sem_destroy(&done);
+}
+
+/* 0, or an errno with a reason. */
+static int catch_up(const struct throttle_writer *w, char **ret_why)
+{
+    struct txn *txn = txn_new(TXN_CLIENT);
+    commit(w, txn);
+    int err = zerr_errno(txn->rc);
+    txn_free(txn);
+    return err == 0 ? 0 : explain(err, ret_why, "cannot read the tree: %s", g_strerror(err));
+}
+
+static void write_znodes(struct slice *s)
+{
+    struct txn *txn = txn_new(TXN_CLIENT);
+    g_autoptr(GPtrArray) changes = next_changes(s, txn);
+    g_autofree char *why = NULL;
+    notifications_add(txn, /* encode= */ false);
+    if (changes->len > 0)
+        commit(s->w, txn);
+    for (guint i = 0; i < changes->len; i++)
+        if (txn->rc == ZOK)
+            throttle_record(s->w, changes->pdata[i]);
+        else if (txn->in_doubt)
+            doubt(s->w, changes->pdata[i]);
+    bool conflict = txn->rc == ZBADVERSION || txn->rc == ZNODEEXISTS || txn->rc == ZNONODE;
+    int err = conflict ? catch_up(s->w, &why) : zerr_errno(txn->rc);
+    if (err != 0)
+        fail_all(s, err, why ? why : g_strerror(err));
+    txn_free(txn);
+}
+
+/* ---- as requests: a slice has either topics or one broker ---- */
+
+static int32_t addressee(const char *path)
+{
+    int32_t broker;
+    return !topic_of(path) && path_number(path_name(path), &broker) ? broker : TO_CONTROLLER;
+}
+
+static int read_configs(const struct throttle_writer *w, const GPtrArray *paths, char **ret_why)
+{
+    AUTO_QUERY q;
+    throttle_query_init(w, &q);
+    if (!topic_of(paths->pdata[0]))
+        return query_reread(&q, paths->pdata[0], ret_why);
+    g_autoptr(GPtrArray) topics = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < paths->len; i++)
+        g_ptr_array_add(topics, g_strdup(topic_of(paths->pdata[i])));
+    return query_reread_topic_configs(&q, topics, ret_why);
+}
+
+static Request *alter_request(const GPtrArray *changes)
+{
+    Request *r = request_new(&IncrementalAlterConfigsRequest_message, 0);
+    struct IncrementalAlterConfigsRequest *body = r->body;
+    r->question.writes = true;
+    for (guint i = 0; i < changes->len; i++) {
+        const struct throttle_change *c = changes->pdata[i];
+        struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(r->memory, body->Resources);
+        resource->ResourceType = topic_of(c->path) ? RESOURCE_TOPIC : RESOURCE_BROKER;
+        resource->ResourceName = path_name(c->path);
+        for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
+            *wire_add(r->memory, resource->Configs) = (struct IncrementalAlterConfigsRequest_AlterableConfig){
+                    .Name = e->key, .ConfigOperation = (int8_t)e->op, .Value = e->operand};
+    }
+    return r;
+}
+
+/* Sets the request's error to that of one change. True: the outcome is unknown. */
+static bool check_result(Request *r, const struct throttle_change *c)
+{
+    const struct IncrementalAlterConfigsResponse *response = r->response;
+    if (!response)
+        return r->question.sent;
+    WIRE_FOREACH (result, response->Responses)
+        if (strcmp(result->ResourceName, path_name(c->path)) == 0)
+            return request_check(r, result->ErrorCode, result->ErrorMessage) != 0 &&
+                   error_meaning(result->ErrorCode).effect == EFFECT_UNKNOWN;
+    request_check(r, KERR_UNKNOWN_SERVER_ERROR, "the response lacks this resource");
+    return true;
+}
+
+/* Leaves the changes that the cluster has accepted. */
+static void send_changes(struct slice *s, GPtrArray *changes)
+{
+    g_autoptr(Request) r = alter_request(changes);
+    AUTO_QUERY q;
+    throttle_query_init(s->w, &q);
+    const struct route route = query_route(&q, addressee(s->open->pdata[0]));
+    request_call(r, &route);
+    for (guint i = 0; i < changes->len;) {
+        const struct throttle_change *c = changes->pdata[i];
+        if (check_result(r, c))
+            doubt(s->w, c);
+        if (r->err == 0) {
+            throttle_record(s->w, changes->pdata[i++]);
+            continue;
+        }
+        fail(s, c->path, r->err, r->why);
+        g_ptr_array_remove_index(changes, i);
+    }
+}
+
+static bool shows(struct mirror *m, const struct throttle_change *c)
+{
+    g_autoptr(Bytes) data = lookup_data(m, c->path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
+        if (g_strcmp0(g_hash_table_lookup(config, e->key), e->before) == 0)
+            return false;
+    return bytes_error(data) == 0;
+}
+
+/* A reading from before the change would make the ledger forget it. */
+static void await_shown(struct slice *s, GPtrArray *changes)
+{
+    int64_t end_ms = monotonic_ms() + SHOW_MS;
+    for (gulong pause_us = 500; changes->len > 0; pause_us = MIN(pause_us * 2, 200000)) {
+        bool gives_up = read_configs(s->w, s->open, NULL) != 0 || monotonic_ms() >= end_ms;
+        for (guint i = changes->len; i-- > 0;) {
+            const struct throttle_change *c = changes->pdata[i];
+            bool shown = shows(s->w->config.mirror, c);
+            if (!shown && gives_up) {
+                doubt(s->w, c);
+                finish(s, c->path);
+            }
+            if (shown || gives_up)
+                g_ptr_array_remove_index(changes, i);
+        }
+        if (changes->len > 0)
+            g_usleep(pause_us);
+    }
+}
+
+static void write_requests(struct slice *s)
+{
+    g_autoptr(GPtrArray) changes = next_changes(s, NULL);
+    if (changes->len > 0)
+        send_changes(s, changes);
+    await_shown(s, changes);
+}
+
+static void prepare_requests(struct slice *s)
+{
+    g_autofree char *why = NULL;
+    int32_t broker = addressee(s->open->pdata[0]);
+    bool down = broker != TO_CONTROLLER && !lookup_is_registered(s->w->config.mirror, broker);
+    int err = down ? explain(EHOSTDOWN, &why, "broker %d is not running", broker) : read_configs(s->w, s->open, &why);
+    if (err != 0)
+        fail_all(s, err, why);
+}
+
+/* ---- both ---- */
+
+guint throttle_write(struct throttle_writer *w, const GPtrArray *paths, guint from, struct throttle_failures failures)
+{
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+    struct slice s = {w, open, failures};
+    bool polled = w->config.readers->config.poller != NULL;
+    do
+        g_ptr_array_add(open, paths->pdata[from++]);
+    while (from < paths->len && open->len < SLICE && (!polled || topic_of(open->pdata[0]))); /* topics sort last */
+    if (polled)
+        prepare_requests(&s);
+    for (int round = 0; round < MAX_ROUNDS && open->len > 0; round++)
+        (polled ? write_requests : write_znodes)(&s);
+    fail_all(&s, EAGAIN, "another client keeps changing it");
+    return from;
+}
+
+int throttle_read_moves(struct throttle_writer *w, char **ret_why)
+{
+    if (!w->config.readers->config.poller)
+        return catch_up(w, ret_why);
+    AUTO_QUERY q;
+    throttle_query_init(w, &q);
+    int err = query_reread(&q, "/brokers/topics", ret_why);
+    return err != 0 ? err : tree_unreadable(w->config.mirror, REASSIGN_PARTITIONS, "moves", ret_why);
+}

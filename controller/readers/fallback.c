@@ -1,0 +1,80 @@
+#include "controller/readers/fallback.h"
+
+#include "controller/kafka/lookup.h"
+#include "controller/readers/reread.h"
+#include "controller/readers/settings.h"
+#include "controller/config/java_text.h"
+
+static GHashTable *dynamic_level(struct mirror *m, const char *path)
+{
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    return config_pairs(data);
+}
+
+void fallback_read(
+        struct query *q, const struct config_def *def, int32_t broker, const char *why_not, struct fallback *ret)
+{
+    g_autofree char *own = g_strdup_printf("/config/brokers/%d", broker);
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GHashTable) running = config_pairs(NULL), in_file = config_pairs(NULL);
+    for (const struct config_synonym *s = def->synonyms; s && s->key; s++)
+        g_ptr_array_add(names, (char *)s->key);
+    g_ptr_array_add(names, NULL);
+    *ret = (struct fallback){.def = def, .why = def->synonyms ? g_strdup(why_not) : NULL};
+    bool told = !def->synonyms || (!why_not && settings_describe(q, broker, (const char *const *)names->pdata, running,
+                                                       in_file, &ret->why) == 0);
+    if (told || tree_unreadable(q->tree, own, "settings", NULL) == 0) {
+        ret->levels[LEVEL_OWN] = dynamic_level(q->tree, own);
+        ret->levels[LEVEL_DEFAULT] = dynamic_level(q->tree, "/config/brokers/" ENTITY_DEFAULT);
+    }
+    if (told) {
+        ret->levels[LEVEL_FILE] = g_steal_pointer(&in_file);
+        ret->running = g_steal_pointer(&running);
+    }
+}
+
+void fallback_clear(struct fallback *f)
+{
+    for (size_t i = 0; i < N_LEVELS; i++)
+        g_clear_pointer(&f->levels[i], g_hash_table_unref);
+    g_clear_pointer(&f->running, g_hash_table_unref);
+    g_free(f->why);
+}
+
+/* NULL: these settings do not have it. */
+static char *value_in(GHashTable *settings, const struct config_def *def)
+{
+    for (const struct config_synonym *s = def->synonyms; s && s->key; s++) {
+        const char *value = g_hash_table_lookup(settings, s->key);
+        int64_t n;
+        if (value && s->factor > 1 && java_parse_long(value, &n) && !__builtin_mul_overflow(n, s->factor, &n))
+            return g_strdup_printf("%" G_GINT64_FORMAT, MAX(n, -1));
+        if (value)
+            return g_strdup(value);
+    }
+    return NULL;
+}
+
+char *fallback_stored(const struct fallback *f, enum settings_level first)
+{
+    for (size_t i = first; i < N_LEVELS; i++) {
+        char *value = f->levels[i] ? value_in(f->levels[i], f->def) : NULL;
+        if (value || !f->levels[i])
+            return value;
+    }
+    return g_strdup(f->def->value);
+}
+
+char *fallback_running(const struct fallback *f)
+{
+    return f->running ? value_in(f->running, f->def) ?: g_strdup(f->def->value) : NULL;
+}
+
+void fallback_add_hosts(GArray *brokers, struct mirror *m, const char *topic)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+    for (guint i = 0; t && i < t->partitions->len; i++) {
+        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
+        g_array_append_vals(brokers, ids->id, ids->n);
+    }
+}

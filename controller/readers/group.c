@@ -1,0 +1,200 @@
+#include "controller/readers/group.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include "controller/wire/messages.h"
+#include "fs/tree/file_name.h"
+
+/* ---- names ---- */
+
+char *group_file_name(const char *id)
+{
+    GString *name = g_string_new(*id ? "" : "%");
+    append_encoded(name, id, strcmp(id, ".") == 0 || strcmp(id, "..") == 0 ? "." : "%/");
+    char shortened[NAME_MAX_BYTES + 1];
+    if (name->len > NAME_MAX_BYTES)
+        g_string_assign(name, name_shorten(name->str, id, shortened));
+    return g_string_free(name, FALSE);
+}
+
+char *group_id_of(const char *name)
+{
+    g_autofree char *id = strcmp(name, "%") == 0 ? g_strdup("") : decode_percent(name);
+    g_autofree char *again = id ? group_file_name(id) : NULL;
+    return g_strcmp0(again, name) == 0 ? g_steal_pointer(&id) : NULL;
+}
+
+/* Kafka takes the absolute value of Java's String.hashCode(), and 0 for the one hash that has none. */
+int32_t group_offsets_partition(const char *id, int32_t partitions)
+{
+    g_autofree gunichar2 *units = g_utf8_to_utf16(id, -1, NULL, NULL, NULL);
+    if (!units)
+        return -1;
+    uint32_t hash = 0;
+    for (const gunichar2 *unit = units; *unit; unit++)
+        hash = 31 * hash + *unit;
+    if ((int32_t)hash == INT32_MIN)
+        return 0;
+    return abs((int32_t)hash) % partitions;
+}
+
+struct group *groups_add(struct arena *memory, group_list *groups, const char *id)
+{
+    g_autofree char *name = group_file_name(id);
+    struct group *g = wire_add(memory, *groups);
+    *g = (struct group){.id = arena_text(memory, id, strlen(id)), .name = arena_text(memory, name, strlen(name))};
+    return g;
+}
+
+static int compare_ids(const void *a, const void *b)
+{
+    return strcmp(((const struct group *)a)->id, ((const struct group *)b)->id);
+}
+
+void groups_sort(const group_list *groups)
+{
+    WIRE_SORT(*groups, compare_ids);
+}
+
+struct group *groups_find(const group_list *groups, const char *id)
+{
+    return WIRE_SEARCH(*groups, &(struct group){.id = id}, compare_ids);
+}
+
+/* ---- partitions ---- */
+
+struct group_partition *group_partitions_add(
+        struct arena *memory, group_partitions *list, const char *topic, int32_t partition)
+{
+    struct group_partition *p = wire_add(memory, *list);
+    *p = (struct group_partition){topic, partition, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, NULL};
+    return p;
+}
+
+/* Later versions only add fields at the end. */
+static const void *decode_embedded(
+        struct arena *memory, const struct wire_message *message, const void *data, size_t len)
+{
+    struct wire_reader in = wire_reader_of(data, len);
+    int64_t version = wire_read_int(&in, 2);
+    return version < 0 || in.why ? NULL : wire_decode(message, 0, &in, memory);
+}
+
+bool group_parse_assignment(struct arena *memory, const void *data, size_t len, group_partitions *ret)
+{
+    const struct ConsumerProtocolAssignment *a =
+            decode_embedded(memory, &ConsumerProtocolAssignment_message, data, len);
+    if (!a)
+        return len == 0;
+    WIRE_FOREACH (t, a->AssignedPartitions) {
+        WIRE_FOREACH (p, t->Partitions) {
+            group_partitions_add(memory, ret, t->Topic, *p);
+        }
+    }
+    return true;
+}
+
+void group_parse_subscription(struct arena *memory, const void *data, size_t len, struct group *g)
+{
+    const struct ConsumerProtocolSubscription *s =
+            decode_embedded(memory, &ConsumerProtocolSubscription_message, data, len);
+    for (int32_t k = 0; s && k < s->Topics.n; k++)
+        *wire_add(memory, g->subscribed) = s->Topics.items[k];
+}
+
+GHashTable *group_topics(const struct group *g)
+{
+    GHashTable *topics = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (name, g->subscribed)
+        g_hash_table_add(topics, (gpointer)*name);
+    WIRE_FOREACH (m, g->members)
+        WIRE_FOREACH (p, m->assigned)
+            g_hash_table_add(topics, (gpointer)p->topic);
+    WIRE_FOREACH (p, g->offsets)
+        g_hash_table_add(topics, (gpointer)p->topic);
+    return topics;
+}
+
+static int compare_partitions(const void *a, const void *b)
+{
+    const struct group_partition *x = a, *y = b;
+    int order = strcmp(x->topic, y->topic);
+    return order != 0 ? order : (x->partition > y->partition) - (x->partition < y->partition);
+}
+
+static void sort_partitions(const group_partitions *list)
+{
+    if (list->n > 1)
+        qsort(list->items, (size_t)list->n, sizeof *list->items, compare_partitions);
+}
+
+void group_merge_assignments(struct arena *memory, struct group *g)
+{
+    WIRE_FOREACH (m, g->members) {
+        WIRE_FOREACH (p, m->assigned) {
+            group_partitions_add(memory, &g->offsets, p->topic, p->partition);
+        }
+    }
+    sort_partitions(&g->offsets);
+    int32_t kept = 0;
+    WIRE_FOREACH (p, g->offsets) {
+        if (kept == 0 || compare_partitions(&g->offsets.items[kept - 1], p) != 0)
+            g->offsets.items[kept++] = *p;
+        else if (p->committed >= 0)
+            g->offsets.items[kept - 1] = *p;
+    }
+    g->offsets.n = kept;
+}
+
+struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition)
+{
+    const struct group_partition key = {.topic = topic, .partition = partition};
+    return g->offsets.n > 0 ? bsearch(&key, g->offsets.items, (size_t)g->offsets.n, sizeof key, compare_partitions)
+                            : NULL;
+}
+
+/* ---- files ---- */
+
+static int compare_members(const void *a, const void *b)
+{
+    return strcmp(((const struct group_member *)a)->id, ((const struct group_member *)b)->id);
+}
+
+void group_append_members(const struct group *g, GString *out)
+{
+    if (g->members.n > 1)
+        qsort(g->members.items, (size_t)g->members.n, sizeof *g->members.items, compare_members);
+    WIRE_FOREACH (m, g->members) {
+        append_field(out, m->id, " ");
+        append_field(out, m->client, " ");
+        append_field(out, m->host, m->assigned.n > 0 ? " " : " -\n");
+        sort_partitions(&m->assigned);
+        for (int32_t k = 0; k < m->assigned.n; k++) {
+            append_field(out, m->assigned.items[k].topic, "-");
+            append_number(out, m->assigned.items[k].partition, k + 1 < m->assigned.n ? "," : "\n");
+        }
+    }
+}
+
+bool group_partition_lag(const struct group_partition *p, int64_t *ret)
+{
+    bool known = p->committed >= 0 && p->end >= 0;
+    *ret = p->lag < 0 && known ? p->end - p->committed : p->lag;
+    return known || p->lag >= 0;
+}
+
+void group_append_offsets(const struct group *g, GString *out)
+{
+    WIRE_FOREACH (p, g->offsets) {
+        int64_t lag;
+        append_field(out, p->topic, " ");
+        append_number(out, p->partition, " ");
+        append_number(out, p->committed, " ");
+        append_number(out, p->end, " ");
+        if (group_partition_lag(p, &lag))
+            g_string_append_printf(out, "%" PRId64 "\n", lag);
+        else
+            append_number(out, UNKNOWN, "\n");
+    }
+}

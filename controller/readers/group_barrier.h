@@ -1,0 +1,65 @@
+#pragma once
+/*
+ * Shows that a coordinator's answers include every commit that was acknowledged.
+ *
+ * Kafka 4 answers reads from the state at the high watermark of __consumer_offsets. A follower learns the high
+ * watermark late, so a new coordinator omits the last commits and their groups, although it answers as loaded. That
+ * usually lasts up to a second. If it misses the rise of the high watermark while it loads, it lasts until the
+ * partition's next commit, and ListOffsets does not show it.
+ *
+ * A barrier is an OffsetFetch with RequireStable and no topics. The coordinator holds it until all that it has loaded
+ * or written is visible. It changes nothing, and needs only Describe on the group. A read that follows it on the same
+ * connection is current. Older coordinators show their whole log, and answer at once.
+ *
+ * A barrier also waits for newer commits, so it stalls while those cannot be replicated. After a stall, the log is
+ * asked first: a coordinator that has completed a write in its own leader epoch shows all earlier ones, and is sent no
+ * barrier. Only that choice of method is remembered. The evidence is read anew each time.
+ */
+#include "controller/readers/inventory.h"
+
+#define OFFSETS_TOPIC "__consumer_offsets"
+/* It takes the broker's id. */
+#define STALE_COORDINATOR                                                                                              \
+    "coordinator %d has not confirmed that it shows the latest commits. Try again; if this lasts, see "                \
+    "whether " OFFSETS_TOPIC " is under-replicated"
+
+typedef WIRE_ARRAY(const char *) group_ids;
+
+struct offsets_partition {
+    int32_t leader;
+    enum group_view view; /* VIEW_UNCHECKED: only a barrier can tell */
+};
+
+/* What the logs of the offsets topic tell. */
+struct barrier_bypass {
+    bool was_read;                                   /* a barrier has stalled lately */
+    WIRE_ARRAY(struct offsets_partition) partitions; /* by index; empty if they tell nothing */
+};
+
+struct barrier {
+    int32_t broker;
+    bool follows_bypass; /* the bypass was read for it */
+    Request *request;    /* NULL: none was needed */
+    group_ids bypassed;  /* the log shows that they are current */
+};
+
+/* It does not fail the query. */
+struct barrier_bypass barrier_read_bypass(struct query *q);
+/* Does not wait. Send the reads that it protects after it. */
+struct barrier barrier_send(struct query *q, const struct barrier_bypass *bypass, int32_t broker, const group_ids *ids);
+/* Waits, and returns the set of the ids for which this broker is current. An id that the user may not ask about is in
+ * the set too, so that the caller's own request reports the refusal. */
+GHashTable *barrier_passed(const struct barrier *b);
+/* For a barrier that a loaded coordinator has not passed. */
+int barrier_errno(const struct barrier *b);
+/* Call it for such a barrier, so that the bypass is read for a while. */
+void barrier_note_stall(struct query *q, const struct barrier *b);
+
+/* ---- for groups whose coordinators are known ---- */
+
+typedef WIRE_ARRAY(struct barrier) barrier_list;
+
+/* Sends one barrier to each coordinator of a group whose view is unchecked. */
+barrier_list barriers_send(struct query *q, const group_list *groups);
+/* Call it after the reads. It does nothing once the query has failed. */
+void barriers_set_views(struct query *q, const barrier_list *barriers, const group_list *groups);

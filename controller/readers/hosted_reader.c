@@ -1,0 +1,235 @@
+/* The inventory of a hosted cluster: topics from the tree, sizes from the log dirs. */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+#include "controller/config/config_edit.h"
+#include "controller/broker/broker.h"
+#include "controller/kafka/full_logs.h"
+#include "controller/readers/hosted_groups.h"
+#include "fs/tree/path.h"
+
+/* ---- topics ---- */
+
+static void read_partition(struct query *q, struct topic_info *t, const struct partition_assignment *a)
+{
+    struct partition_info *p = add_partition(q, t, a->partition);
+    struct leader_and_isr state = {.leader = -1};
+    bool has_state = lookup_partition_state(q->tree, t->name, a->partition, &state);
+    p->leader = has_state && lookup_is_registered(q->tree, state.leader) ? state.leader : -1;
+    for (uint32_t k = 0; k < a->replicas->n; k++)
+        add_replica(q, p, a->replicas->id[k])->in_sync = has_state && broker_ids_contain(state.isr, a->replicas->id[k]);
+    if (has_state)
+        leader_and_isr_clear(&state);
+}
+
+static void read_hosted_topic(struct query *q, struct inventory *v, const char *name)
+{
+    g_autofree char *path = path_join("/brokers/topics", name);
+    g_autoptr(Bytes) data = lookup_data(q->tree, path);
+    g_autoptr(TopicAssignment) a = topic_assignment_read(q->tree, name, NULL);
+    if (!data && v->whole) /* a directory that is yet to get partitions */
+        return;
+    struct topic_info *t = wire_add(q->memory, v->topics);
+    *t = (struct topic_info){.name = query_format(q, "%s", name), .gone = !data};
+    if (!a)
+        t->unknown = (struct failure){data ? EIO : EBUSY, query_format(q, "topic %s has no valid assignment", name)};
+    for (guint k = 0; a && k < a->partitions->len; k++)
+        read_partition(q, t, &g_array_index(a->partitions, struct partition_assignment, k));
+}
+
+static bool hosted_topics(struct query *q, struct inventory *v, const topic_names *names)
+{
+    g_autoptr(GPtrArray) all = names ? NULL : mirror_children(q->tree, "/brokers/topics");
+    *v = (struct inventory){.whole = !names};
+    for (guint k = 0; all && k < all->len; k++)
+        read_hosted_topic(q, v, all->pdata[k]);
+    for (int32_t k = 0; names && k < names->n; k++)
+        read_hosted_topic(q, v, names->items[k]);
+    inventory_sort(v);
+    return true;
+}
+
+/* ---- logs ---- */
+
+/* The engine thread only says where the logs are, because a disk may hang. */
+struct log_place {
+    const char *topic;
+    int32_t partition;
+    int dir;
+};
+
+struct survey {
+    struct query *query;
+    const struct inventory *inventory;
+    struct broker_info *broker;
+    WIRE_ARRAY(struct log_place) logs;
+};
+
+static bool note_log(void *survey, const struct replica_view *log)
+{
+    struct survey *s = survey;
+    const struct topic_info *t = inventory_topic(s->inventory, log->topic->name);
+    if (log->dir >= 0 && (t || s->inventory->whole))
+        *wire_add(s->query->memory, s->logs) = (struct log_place){
+                t ? t->name : query_format(s->query, "%s", log->topic->name), log->partition, log->dir};
+    return true;
+}
+
+static void note_logs(void *survey, const struct hosted_view *b)
+{
+    struct survey *s = survey;
+    struct replica_view log;
+    s->broker->responds = b->now.core && lookup_is_registered(s->query->tree, b->id);
+    if (!s->broker->responds)
+        return;
+    for (size_t k = 0; k < b->now.n_log_dirs; k++)
+        *wire_add(s->query->memory, s->broker->disks) = (struct disk_info){
+                query_format(s->query, "%s", b->now.log_dirs[k]), !b->online[k], UNKNOWN, UNKNOWN, UNKNOWN};
+    if (s->inventory->whole)
+        broker_each_replica(b->now.core, note_log, s);
+    else
+        FOREACH_PARTITION (t, p, s->inventory)
+            if (broker_replica(b->now.core, t->name, p->id, &log))
+                note_log(s, &log);
+}
+
+/* As Kafka counts it: the segments, without indexes and checkpoints. */
+static int64_t measure_log(const char *dir, const struct log_place *log)
+{
+    g_autofree char *path = g_strdup_printf("%s/%s-%d", dir, log->topic, log->partition);
+    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0)
+        return UNKNOWN;
+    DIR *entries = fdopendir(fd);
+    int64_t bytes = entries ? 0 : UNKNOWN;
+    for (const struct dirent *e; bytes != UNKNOWN && (e = readdir(entries));) {
+        struct stat st;
+        if (g_str_has_suffix(e->d_name, ".log"))
+            bytes = fstatat(fd, e->d_name, &st, 0) == 0 ? bytes + st.st_size : UNKNOWN;
+    }
+    if (entries)
+        closedir(entries);
+    else
+        close(fd);
+    return bytes;
+}
+
+static void read_broker(struct query *q, const struct inventory *v, struct broker_info *b)
+{
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    struct survey s = {.query = q, .inventory = v, .broker = b};
+    brokers->inspect(brokers->ctx, b->id, note_logs, &s);
+    if (!b->responds)
+        b->no_logs = (struct failure){ETIMEDOUT, query_format(q, "broker %d is not running", b->id)};
+    WIRE_FOREACH (d, b->disks) {
+        struct statvfs fs;
+        if (!d->offline && statvfs(d->path, &fs) == 0)
+            *d = (struct disk_info){
+                    d->path, false, 0, (int64_t)(fs.f_bavail * fs.f_frsize), (int64_t)(fs.f_blocks * fs.f_frsize)};
+    }
+    WIRE_FOREACH (log, s.logs) {
+        struct disk_info *d = &b->disks.items[log->dir];
+        struct replica_info *r =
+                partition_replica(topic_partition_info(inventory_topic(v, log->topic), log->partition), b->id);
+        int64_t bytes = d->offline ? UNKNOWN : measure_log(d->path, log);
+        d->bytes = bytes == UNKNOWN || d->bytes == UNKNOWN ? UNKNOWN : d->bytes + bytes;
+        b->has_logs = true;
+        if (r)
+            r->bytes = bytes;
+    }
+}
+
+static void hosted_logs(struct query *q, struct inventory *v)
+{
+    add_brokers(q, v);
+    WIRE_FOREACH (b, v->brokers)
+        read_broker(q, v, b);
+}
+
+/* ---- offsets ---- */
+
+static void note_full_logs(void *ret, const struct hosted_view *b)
+{
+    if (b->now.full_logs)
+        *(struct full_logs **)ret = b->now.full_logs;
+}
+
+static bool may_have_messages(struct full_logs *full_logs, const char *topic, const struct partition_info *p)
+{
+    g_autofree int32_t *ids = g_new(int32_t, (gsize)p->replicas.n);
+    bool has_bytes = false;
+    for (int32_t k = 0; k < p->replicas.n; k++) {
+        ids[k] = p->replicas.items[k].broker;
+        has_bytes |= p->replicas.items[k].bytes > 0;
+    }
+    g_autoptr(BrokerIds) replicas = broker_ids_new(ids, (size_t)p->replicas.n);
+    return has_bytes || full_logs_possible(full_logs, topic, p->id, replicas);
+}
+
+static void hosted_offsets(struct query *q, struct inventory *v, unsigned which)
+{
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    struct full_logs *full_logs = NULL;
+    brokers->inspect(brokers->ctx, -1, note_full_logs, (void *)&full_logs);
+    if (v->brokers.n == 0)
+        hosted_logs(q, v);
+    FOREACH_PARTITION (t, p, v) {
+        if (p->leader < 0)
+            query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
+        else if (may_have_messages(full_logs, t->name, p))
+            query_fail(q, ENODATA, "%s-%d may hold adopted messages, which hosted brokers do not read", t->name, p->id);
+        else
+            p->start = p->end = 0;
+    }
+}
+
+/* ---- min.insync.replicas ---- */
+
+#define MIN_ISR "min.insync.replicas"
+
+static int32_t parse_min_isr(GHashTable *config)
+{
+    const char *text = g_hash_table_lookup(config, MIN_ISR);
+    gint64 value;
+    g_autofree char *trimmed = text ? g_strstrip(g_strdup(text)) : NULL;
+    return trimmed && g_ascii_string_to_signed(trimmed, 10, 1, INT32_MAX, &value, NULL) ? (int32_t)value : UNKNOWN;
+}
+
+/* The leader can change, so the strictest default counts. */
+static int32_t default_min_isr(struct query *q, const struct inventory *v)
+{
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    int32_t strictest = 1;
+    WIRE_FOREACH (b, v->brokers) {
+        g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
+        if (brokers->describe(brokers->ctx, b->id, (const char *[]){MIN_ISR, NULL}, effective, in_file, NULL) == 0)
+            strictest = MAX(strictest, parse_min_isr(effective));
+    }
+    return strictest;
+}
+
+static void hosted_min_isr(struct query *q, struct inventory *v, int32_t broker)
+{
+    int32_t inherited = default_min_isr(q, v);
+    WIRE_FOREACH (t, v->topics) {
+        g_autofree char *path = path_join("/config/topics", t->name);
+        g_autoptr(Bytes) data = lookup_data(q->tree, path);
+        g_autoptr(GHashTable) config = config_pairs(data);
+        int32_t own = parse_min_isr(config);
+        WIRE_FOREACH (p, t->partitions)
+            p->min_isr = own != UNKNOWN ? own : inherited;
+    }
+}
+
+const struct cluster_reader hosted_reader = {
+        .topics = hosted_topics,
+        .logs = hosted_logs,
+        .offsets = hosted_offsets,
+        .min_isr = hosted_min_isr,
+        .list_groups = hosted_list_groups,
+        .describe_groups = hosted_describe_groups,
+};

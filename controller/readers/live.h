@@ -1,0 +1,52 @@
+#pragma once
+/* The stages of live_reader (inventory.h), and what only a live cluster has. */
+#include "controller/readers/inventory.h"
+
+/* ---- live_topics.c ---- */
+bool live_topics(struct query *q, struct inventory *v, const topic_names *names);
+/* A broker's cache can lag. Asks a second one, and keeps the newer state of each partition, or else the worse. */
+void live_second_opinion(struct query *q, struct inventory *v);
+/* Adds those of the topics that exist, as `broker` describes them. */
+void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const topic_names *names);
+/* Drops those of the topics that some responding broker does not know. */
+void live_drop_unknown_topics(struct query *q, struct inventory *v, const topic_names *names);
+/* May this user not describe a topic of an arbitrary name? Then Kafka may omit topics without a word. */
+bool live_hides_topics(struct query *q);
+/* Fails the query unless it can show that no topic is missing. After `logs`. */
+void live_check_complete(struct query *q, const struct inventory *v);
+
+/* ---- live_logs.c ---- */
+void live_logs(struct query *q, struct inventory *v);
+
+/* ---- live_partitions.c ---- */
+void live_offsets(struct query *q, struct inventory *v, unsigned which);
+void live_min_isr(struct query *q, struct inventory *v, int32_t broker);
+/* Sets `stalled`, also where that is unknown. Call it after live_offsets(). It does not fail the query. */
+void live_find_stalled(struct query *q, struct inventory *v);
+/* Sets `moving` and `adding` as the controller has them now. False after failing the query. */
+bool live_moves(struct query *q, struct inventory *v);
+
+/* ---- quorum.c ---- */
+/* With its voters and observers sorted. NULL after failing the query. */
+const struct DescribeQuorumResponse_PartitionData *quorum_describe(struct query *q);
+/* NULL: it is no voter. */
+const struct DescribeQuorumResponse_ReplicaState *quorum_find_voter(
+        const struct DescribeQuorumResponse_PartitionData *quorum, int32_t id);
+/* Fails the query unless a majority of the voters responds without this broker. After `logs`. */
+void quorum_check_without(struct query *q, const struct inventory *v, int32_t broker);
+
+/* ---- groups. The coordinator of one is the broker that lists it: FindCoordinator creates __consumer_offsets. ---- */
+/* group_list.c */
+void live_list_groups(struct query *q, const char *wanted, group_list *groups);
+/* Sets `groups` to the group with this file name, if a very recent listing had it. */
+bool live_recall_group(struct query *q, const char *name, group_list *groups);
+/* Sends what `make` returns for each batch (struct group) of one type and one coordinator. Returns the requests. */
+GPtrArray *live_send_batches(
+        struct query *q, const group_list *groups, Request *(*make)(struct query *q, const GPtrArray *batch));
+/* group_members.c: fails for a group that no longer exists. */
+void live_describe_groups(struct query *q, group_list *groups, bool offsets);
+/* group_offsets.c: a group that no longer exists has none. */
+void live_fetch_offsets(struct query *q, const group_list *groups);
+/* For a group that is about to be created: finds its coordinator, and fetches its offsets there. False after failing
+ * the query. */
+bool live_find_coordinator(struct query *q, struct group *g);

@@ -1,0 +1,134 @@
+/* The log dirs of live brokers, from one DescribeLogDirs request to each. */
+#include <string.h>
+#include "controller/readers/live.h"
+
+typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;
+
+static Request *request_logs(struct query *q, const struct inventory *v)
+{
+    Request *r = request_new(&DescribeLogDirsRequest_message, 0);
+    struct DescribeLogDirsRequest *body = r->body;
+    if (v->whole) {
+        body->Topics.n = -1;
+        r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
+        return r;
+    }
+    WIRE_FOREACH (t, v->topics) {
+        struct DescribeLogDirsRequest_DescribableLogDirTopic *wanted = wire_add(q->memory, body->Topics);
+        wanted->Topic = t->name;
+        WIRE_FOREACH (p, t->partitions)
+            *wire_add(q->memory, wanted->Partitions) = p->id;
+    }
+    return r;
+}
+
+/* A log of a topic that Metadata has omitted is hidden by ACLs, new, or left over. Only its name can tell. */
+static void add_unlisted_topics(struct query *q, struct inventory *v, const Request *r)
+{
+    const struct DescribeLogDirsResponse *response = r->response;
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    topic_names names = {0};
+    WIRE_FOREACH (dir, response->Results)
+        WIRE_FOREACH (t, dir->Topics)
+            if (t->Partitions.n > 0 && !inventory_topic(v, t->Name) && strcmp(t->Name, "__cluster_metadata") != 0 &&
+                    g_hash_table_add(seen, (gpointer)t->Name))
+                *wire_add(q->memory, names) = t->Name;
+    if (names.n > 0)
+        live_add_topics(q, v, r->broker, &names);
+}
+
+/* Of a topic that is not described, the logs are all that is known. */
+static struct replica_info *find_replica(struct query *q, struct topic_info *t, int32_t partition, int32_t broker)
+{
+    if (!t)
+        return NULL;
+    if (t->unknown.err != 0 && !topic_partition_info(t, partition)) {
+        add_partition(q, t, partition);
+        WIRE_SORT(t->partitions, id_compare);
+    }
+    struct partition_info *p = topic_partition_info(t, partition);
+    struct replica_info *r = partition_replica(p, broker);
+    return !r && p && t->unknown.err != 0 ? add_replica(q, p, broker) : r;
+}
+
+static void read_dir(struct query *q, const struct inventory *v, struct broker_info *b, const dir_result *dir)
+{
+    bool offline = dir->ErrorCode != KERR_NONE, measured = !offline;
+    int64_t bytes = 0;
+    WIRE_FOREACH (told, dir->Topics) {
+        struct topic_info *t = inventory_topic(v, told->Name);
+        WIRE_FOREACH (log, told->Partitions) {
+            struct replica_info *r = find_replica(q, t, log->PartitionIndex, b->id);
+            b->has_logs = true;
+            measured &= log->PartitionSize >= 0;
+            bytes = add_saturating(bytes, MAX(log->PartitionSize, 0));
+            if (r && log->PartitionSize >= 0)
+                *(log->IsFutureKey ? &r->future_bytes : &r->bytes) = log->PartitionSize;
+        }
+    }
+    *wire_add(q->memory, b->disks) = (struct disk_info){.path = dir->LogDir,
+            .offline = offline,
+            .bytes = measured ? bytes : UNKNOWN,
+            .free = offline ? UNKNOWN : dir->UsableBytes,
+            .total = offline ? UNKNOWN : dir->TotalBytes};
+}
+
+static void read_broker(struct query *q, struct inventory *v, struct broker_info *b, Request *r)
+{
+    struct failure earlier = query_take_failure(q);
+    const struct DescribeLogDirsResponse *response = query_response(q, r);
+    b->responds = response || r->err == EOPNOTSUPP;
+    if (response && query_check(q, r, log_dirs_error(response), v->whole ? "its" : "topic",
+                            v->whole ? "log dirs" : v->topics.items->name)) {
+        if (v->whole)
+            add_unlisted_topics(q, v, r);
+        WIRE_FOREACH (dir, response->Results)
+            if (!log_dir_is_remote(dir->LogDir))
+                read_dir(q, v, b, dir);
+    }
+    b->no_logs = q->failure;
+    q->failure = earlier;
+}
+
+/* Has every broker of the topic searched all its disks, and found no log of it? */
+static bool has_no_log(const struct inventory *v, const struct topic_info *t)
+{
+    WIRE_FOREACH (p, t->partitions) {
+        if (p->replicas.n == 0)
+            return false;
+        WIRE_FOREACH (r, p->replicas) {
+            const struct broker_info *b = inventory_broker(v, r->broker);
+            if (r->bytes != UNKNOWN || !b || b->no_logs.err != 0 || !b->has_logs)
+                return false;
+            WIRE_FOREACH (disk, b->disks)
+                if (disk->offline)
+                    return false;
+        }
+    }
+    return t->unknown.err == 0;
+}
+
+/* In ZooKeeper mode, a broker that has lost its session during a deletion lists the topic until it restarts. */
+static void drop_deleted_topics(struct query *q, struct inventory *v)
+{
+    topic_names names = {0};
+    WIRE_FOREACH (t, v->topics) {
+        bool in_zookeeper = !q->readers->config.source.polled && lookup_topic_exists(q->tree, t->name);
+        if (!in_zookeeper && has_no_log(v, t))
+            *wire_add(q->memory, names) = t->name;
+    }
+    if (names.n > 0)
+        live_drop_unknown_topics(q, v, &names);
+}
+
+void live_logs(struct query *q, struct inventory *v)
+{
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    add_brokers(q, v);
+    WIRE_FOREACH (b, v->brokers)
+        g_ptr_array_add(requests, query_send(q, b->id, request_logs(q, v)));
+    for (guint k = 0; k < requests->len; k++)
+        read_broker(q, v, &v->brokers.items[k], requests->pdata[k]);
+    if (v->whole && !mirror_exists(q->tree, DIALECT_KRAFT))
+        drop_deleted_topics(q, v);
+}

@@ -1,0 +1,10 @@
+#include "controller/readers/live.h"
+
+const struct cluster_reader live_reader = {
+        .topics = live_topics,
+        .logs = live_logs,
+        .offsets = live_offsets,
+        .min_isr = live_min_isr,
+        .list_groups = live_list_groups,
+        .describe_groups = live_describe_groups,
+};

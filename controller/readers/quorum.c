@@ -1,0 +1,79 @@
+/* KRaft's quorum, and whether it can spare a node. */
+#include <errno.h>
+#include "controller/readers/live.h"
+
+typedef struct DescribeQuorumResponse_PartitionData Quorum;
+typedef struct DescribeQuorumResponse_ReplicaState Node;
+
+const Quorum *quorum_describe(struct query *q)
+{
+    const struct MetadataResponse *any = query_ask_any(q, metadata_request(), -1);
+    if (!any)
+        return NULL;
+    Request *r = describe_quorum_request();
+    r->question.channel = CHANNEL_FORWARDED;
+    r->question.timeout_ms = CLIENT_SILENCE_MS; /* without a leader the broker waits, and is not silent */
+    const struct DescribeQuorumResponse *response = query_response(q, query_send(q, q->responder, r));
+    if (!response || !query_check(q, r, response->ErrorCode, "the", "quorum"))
+        return NULL;
+    const Quorum *quorum = response->Topics.n == 1 && response->Topics.items->Partitions.n == 1
+                                   ? response->Topics.items->Partitions.items
+                                   : NULL;
+    if (!query_check(q, r, quorum ? quorum->ErrorCode : KERR_UNKNOWN_SERVER_ERROR, "the", "quorum") || !quorum)
+        return NULL;
+    if (quorum->CurrentVoters.n <= 0) {
+        query_fail(q, EPROTO, "broker %d described a quorum without voters", r->broker);
+        return NULL;
+    }
+    WIRE_SORT(quorum->CurrentVoters, id_compare);
+    WIRE_SORT(quorum->Observers, id_compare);
+    return quorum;
+}
+
+const Node *quorum_find_voter(const Quorum *quorum, int32_t id)
+{
+    return WIRE_SEARCH(quorum->CurrentVoters, &id, id_compare);
+}
+
+/* ---- who responds now ---- */
+
+/* A follower's fetch waits at the leader for up to 500 ms, and counts again when it ends, even if the follower has died
+ * meanwhile. So only a later time proves that it has sent a new one. */
+enum { FETCH_WAIT_MS = 600, RECENT_MS = 3000, PATIENCE_MS = 2000, POLL_MS = 100 };
+
+enum presence { PRESENT, ABSENT, UNDECIDED };
+
+/* `began_ms`: on the leader's clock. A controller that is no broker is rarely in reach, so the leader must tell. */
+static enum presence presence_of(const struct inventory *v, const Quorum *quorum, const Node *voter, int64_t began_ms)
+{
+    const struct broker_info *broker = inventory_broker(v, voter->ReplicaId);
+    if (voter->ReplicaId == quorum->LeaderId)
+        return PRESENT;
+    if (began_ms >= 0 && voter->LastFetchTimestamp < began_ms - RECENT_MS)
+        return ABSENT;
+    if (broker)
+        return broker->responds ? PRESENT : ABSENT;
+    return began_ms < 0 ? ABSENT : voter->LastFetchTimestamp > began_ms + FETCH_WAIT_MS ? PRESENT : UNDECIDED;
+}
+
+void quorum_check_without(struct query *q, const struct inventory *v, int32_t broker)
+{
+    int64_t deadline_ms = monotonic_ms() + PATIENCE_MS;
+    const Quorum *quorum = quorum_describe(q);
+    const Node *leader = quorum ? quorum_find_voter(quorum, quorum->LeaderId) : NULL;
+    int64_t began_ms = leader ? leader->LastFetchTimestamp : UNKNOWN; /* its own is the time of the response */
+    for (; quorum; quorum = quorum_describe(q)) {
+        int32_t counts[UNDECIDED + 1] = {0}, majority = quorum->CurrentVoters.n / 2 + 1;
+        WIRE_FOREACH (voter, quorum->CurrentVoters)
+            if (voter->ReplicaId != broker)
+                counts[presence_of(v, quorum, voter, began_ms)]++;
+        if (counts[PRESENT] >= majority)
+            return;
+        if (counts[PRESENT] + counts[UNDECIDED] < majority || monotonic_ms() >= deadline_ms) {
+            query_fail(q, EBUSY, "the quorum would have %d of its %d voters, and needs %d", counts[PRESENT],
+                    quorum->CurrentVoters.n, majority);
+            return;
+        }
+        g_usleep(POLL_MS * G_TIME_SPAN_MILLISECOND); /* Kafka has no event for a fetch */
+    }
+}

@@ -1,0 +1,29 @@
+#include "controller/readers/readers.h"
+
+#include "controller/readers/inventory.h"
+
+struct readers *readers_new(const struct readers_config *config)
+{
+    struct readers *r = g_new0(struct readers, 1);
+    r->config = *config;
+    if (config->client)
+        r->reader = &live_reader;
+    else if (config->brokers && config->brokers->inspect)
+        r->reader = &hosted_reader;
+    r->polled_broker = -1;
+    r->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    r->seen_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    r->new_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    pthread_mutex_init(&r->lock, NULL);
+    return r;
+}
+
+void readers_free(struct readers *r)
+{
+    g_hash_table_unref(r->recent_groups);
+    g_hash_table_unref(r->new_groups);
+    g_hash_table_unref(r->seen_groups);
+    g_clear_pointer(&r->down, g_array_unref);
+    pthread_mutex_destroy(&r->lock);
+    g_free(r);
+}

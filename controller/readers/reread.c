@@ -1,0 +1,134 @@
+#include "controller/readers/reread.h"
+
+#include "controller/config/config_edit.h"
+#include "controller/kafka/lookup.h"
+#include "controller/bootstrap/poller.h"
+#include "controller/client/messages.h"
+#include "controller/config/dynamic_broker.h"
+#include "fs/base/explain.h"
+#include "fs/tree/path.h"
+
+static int take_reading(struct query *q, struct reading r, char **ret_why)
+{
+    g_autofree char *why = r.why;
+    if (r.connected)
+        q->readers->polled_broker = r.broker;
+    return r.err == 0 ? 0 : explain(r.err, ret_why, "%s", why);
+}
+
+static int64_t deadline_of(const struct query *q)
+{
+    return q->deadline_ms != 0 ? q->deadline_ms : monotonic_ms() + OPERATION_MS;
+}
+
+int query_reread(struct query *q, const char *path, char **ret_why)
+{
+    struct poller *poller = q->readers->config.poller;
+    return poller ? take_reading(q, poller_read(poller, path, deadline_of(q)), ret_why) : 0;
+}
+
+int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why)
+{
+    return take_reading(q, poller_read_topic_configs(q->readers->config.poller, topics, deadline_of(q)), ret_why);
+}
+
+static void wake(struct txn *txn, void *semaphore)
+{
+    sem_post(semaphore);
+}
+
+int query_catch_up(struct query *q)
+{
+    const struct readers_config *config = &q->readers->config;
+    if (!config->store)
+        return 0;
+    struct txn *txn = txn_new(TXN_CLIENT);
+    sem_t done;
+    sem_init(&done, 0, 0);
+    txn->gen = settle_hold_now(config->settle);
+    txn->done = wake;
+    txn->arg = &done;
+    store_submit(config->store, txn);
+    while (sem_wait(&done) != 0)
+        ;
+    sem_destroy(&done);
+    settle_release(config->settle, txn->gen);
+    int err = zerr_errno(txn->rc);
+    txn_free(txn);
+    return err;
+}
+
+void tree_node_read(struct mirror *m, const char *path, struct tree_node *ret)
+{
+    ret->exists = mirror_get(m, path, &ret->now, &ret->seen) == ZOK;
+    ret->shown = bytes_ref(ret->now);
+}
+
+void tree_node_clear(struct tree_node *n)
+{
+    bytes_unref(n->shown);
+    bytes_unref(n->now);
+}
+
+int tree_unreadable(struct mirror *m, const char *path, const char *what, char **ret_why)
+{
+    g_autoptr(Bytes) data = NULL;
+    if (mirror_get(m, path, &data, NULL) != ZOK) {
+        g_autofree char *parent = path_parent(path);
+        return tree_unreadable(m, parent, what, ret_why);
+    }
+    int err = bytes_error(data);
+    const char *cause = err == EACCES       ? "this user may not read"
+                        : err == EOPNOTSUPP ? "the cluster does not describe"
+                                            : "no broker is available to describe";
+    return err == 0 ? 0 : explain(err, ret_why, "%s the current %s", cause, what);
+}
+
+int query_reread_unknown(struct query *q, const char *part, const char *path, const char *what, char **ret_why)
+{
+    int err = query_reread(q, part, ret_why);
+    return err != 0 || !query_is_polled(q) ? err : tree_unreadable(q->tree, path, what, ret_why);
+}
+
+GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, const char *const *keys, char **ret_why)
+{
+    if (!query_is_polled(q))
+        return NULL;
+    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
+    g_autoptr(Request) r = request_new(&DescribeConfigsRequest_message, /* the first with sources */ 1);
+    for (guint i = 0; i < topics->len; i++)
+        describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], keys);
+    r->question.fixed_timeout = true;
+    r->question.timeout_ms = (int)MAX(deadline_of(q) - monotonic_ms(), 1);
+    request_send_to(r, q->readers->config.client, q->tree, q->readers->polled_broker);
+    const struct DescribeConfigsResponse *response = request_await_response(r);
+    for (int32_t i = 0; response && i < response->Results.n; i++) {
+        const struct DescribeConfigsResponse_DescribeConfigsResult *result = &response->Results.items[i];
+        if (result->ErrorCode != KERR_NONE || result->Configs.n <= 0)
+            continue;
+        GHashTable *pairs = config_pairs(NULL);
+        WIRE_FOREACH (entry, result->Configs)
+            if (entry->ConfigSource == SOURCE_TOPIC && entry->Value)
+                g_hash_table_replace(pairs, g_strdup(entry->Name), g_strdup(entry->Value));
+        g_hash_table_replace(all, g_strdup(result->ResourceName), pairs);
+    }
+    if (g_hash_table_size(all) < topics->len)
+        explain(0, ret_why, "the cluster has not told the config of every topic%s%s", response ? "" : ": ",
+                response ? "" : r->why);
+    return all;
+}
+
+struct route query_route(const struct query *q, int32_t broker)
+{
+    return (struct route){.client = q->readers->config.client,
+            .tree = q->tree,
+            .broker = broker,
+            .forwarder = q->readers->polled_broker,
+            .deadline_ms = deadline_of(q)};
+}
+
+void query_send_now(struct query *q, int32_t broker, Request *r, int timeout_ms)
+{
+    r->question.timeout_ms = timeout_ms;
+    request_send_to(r, q->readers->config.client, q->tree, broker);
+}

@@ -1,0 +1,107 @@
+#include "controller/readers/settings.h"
+
+#include <errno.h>
+#include "controller/client/results.h"
+#include "controller/config/config_edit.h"
+#include "controller/config/dynamic_broker.h"
+#include "controller/kafka/lookup.h"
+#include "fs/base/explain.h"
+
+Request *settings_request(int32_t id, const char *const *keys)
+{
+    Request *request = describe_configs_request();
+    g_autofree char *name = g_strdup_printf("%d", id);
+    describe_configs_add(request, RESOURCE_BROKER, name, keys);
+    return request;
+}
+
+int settings_from_response(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why)
+{
+    const struct DescribeConfigsResponse *response = request_wait(request);
+    if (!response)
+        return explain(request->err, ret_why, "%s", request->why);
+    int error = response->Results.n == 1 ? response->Results.items[0].ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
+    if (error != KERR_NONE)
+        return explain(error_meaning(error).err, ret_why, "DescribeConfigs failed with %s", kafka_error_name(error));
+    if (response->Results.items[0].Configs.n <= 0)
+        return explain(EOPNOTSUPP, ret_why, "it does not report this setting");
+    for (int32_t i = 0; i < response->Results.items[0].Configs.n; i++) {
+        const struct DescribeConfigsResponse_DescribeConfigsResourceResult *e =
+                &response->Results.items[0].Configs.items[i];
+        if (e->Value)
+            g_hash_table_replace(effective, g_strdup(e->Name), g_strdup(e->Value));
+        for (int32_t k = 0; k < e->Synonyms.n; k++) {
+            const struct DescribeConfigsResponse_DescribeConfigsSynonym *synonym = &e->Synonyms.items[k];
+            if (synonym->Source == SOURCE_STATIC_BROKER && synonym->Value)
+                g_hash_table_replace(in_file, g_strdup(synonym->Name), g_strdup(synonym->Value));
+        }
+    }
+    return 0;
+}
+
+int settings_describe(struct query *q, int32_t broker, const char *const *keys, GHashTable *effective,
+        GHashTable *in_file, char **ret_why)
+{
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    return brokers->describe(brokers->ctx, broker, keys, effective, in_file, ret_why);
+}
+
+static int describe(struct query *q, int32_t broker, const char *key, char **ret, char **ret_why)
+{
+    g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
+    int err = settings_describe(q, broker, (const char *[]){key, NULL}, effective, in_file, ret_why);
+    *ret = g_strdup(g_hash_table_lookup(effective, key));
+    return err != 0 || *ret ? err : explain(EOPNOTSUPP, ret_why, "it does not report this setting");
+}
+
+char *settings_of_broker(struct query *q, int32_t broker, const char *key)
+{
+    char *value;
+    describe(q, broker, key, &value, NULL);
+    return value;
+}
+
+int settings_of_cluster(struct query *q, const char *key, char **ret, char **ret_why)
+{
+    g_autoptr(GArray) brokers = lookup_brokers(q->tree);
+    for (guint i = 0; i < brokers->len; i++) {
+        g_autofree char *why = NULL;
+        int32_t id = g_array_index(brokers, int32_t, i);
+        int err = describe(q, id, key, ret, &why);
+        if (err == 0)
+            return 0;
+        if (i + 1 == brokers->len)
+            return explain(err, ret_why, "broker %d: %s", id, why);
+    }
+    return explain(ETIMEDOUT, ret_why, "no broker is registered");
+}
+
+static void clear_settings(void *item)
+{
+    struct broker_settings *s = item;
+    g_clear_pointer(&s->effective, g_hash_table_unref);
+    g_free(s->why);
+}
+
+GArray *settings_of_brokers(struct query *q, const GArray *ids, const char *const *keys)
+{
+    g_autoptr(GPtrArray) requests = request_list_new();
+    GArray *all = g_array_new(FALSE, FALSE, sizeof(struct broker_settings));
+    g_array_set_clear_func(all, clear_settings);
+    for (guint i = 0; query_is_live(q) && i < ids->len; i++) {
+        g_ptr_array_add(requests, settings_request(g_array_index(ids, int32_t, i), keys));
+        request_send_to(requests->pdata[i], q->readers->config.client, q->tree, g_array_index(ids, int32_t, i));
+    }
+    for (guint i = 0; i < ids->len; i++) {
+        struct broker_settings s = {.id = g_array_index(ids, int32_t, i), .effective = config_pairs(NULL)};
+        g_autoptr(GHashTable) in_file = config_pairs(NULL);
+        if (query_is_live(q))
+            s.err = settings_from_response(requests->pdata[i], s.effective, in_file, &s.why);
+        else
+            s.err = settings_describe(q, s.id, keys, s.effective, in_file, &s.why);
+        if (s.err != 0)
+            g_clear_pointer(&s.effective, g_hash_table_unref);
+        g_array_append_val(all, s);
+    }
+    return all;
+}

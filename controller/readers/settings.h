@@ -1,0 +1,24 @@
+#pragma once
+/* Broker settings that the tree does not hold. These functions block, and do not fail the query. */
+#include "controller/readers/query.h"
+
+/* As brokers_port.describe(). `keys` ends with NULL. */
+int settings_describe(struct query *q, int32_t broker, const char *const *keys, GHashTable *effective,
+        GHashTable *in_file, char **ret_why);
+/* Its two halves for a live broker. */
+Request *settings_request(int32_t id, const char *const *keys);
+int settings_from_response(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why);
+
+/* The effective value on one broker, to be freed; NULL: unknown. */
+char *settings_of_broker(struct query *q, int32_t broker, const char *key);
+/* The value on the first broker, by id, that tells it. 0, or the last error of brokers_port.describe(). */
+int settings_of_cluster(struct query *q, const char *key, char **ret, char **ret_why);
+
+struct broker_settings {
+    int32_t id;
+    GHashTable *effective; /* char* -> char*; NULL: unknown */
+    int err;               /* as from brokers_port.describe() */
+    char *why;
+};
+/* Asks the brokers (int32_t) for `keys` (ended by NULL), all at once. Returns a struct broker_settings for each. */
+GArray *settings_of_brokers(struct query *q, const GArray *ids, const char *const *keys);

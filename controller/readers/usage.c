@@ -1,0 +1,176 @@
+#include "controller/readers/usage.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/config/config_edit.h"
+#include "controller/config/requirements.h"
+#include "controller/readers/groups.h"
+#include "controller/readers/live.h"
+
+static struct topic_usage *wanted_at(const struct usage *u, guint k)
+{
+    return &g_array_index(u->topics, struct topic_usage, k);
+}
+
+/* Leaves only the wanted topics in the inventory. */
+static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
+{
+    const struct cluster_reader *reader = q->reader;
+    bool whole = u->find_hidden && query_is_live(q);
+    topic_names names = {0};
+    for (guint k = 0; k < u->topics->len; k++)
+        *wire_add(q->memory, names) = wanted_at(u, k)->name;
+    bool known = reader->topics(q, v, whole ? NULL : &names);
+    if (known)
+        reader->logs(q, v);
+    if (known && whole)
+        live_check_complete(q, v);
+    if (whole && q->failure.err != 0 && !u->hidden)
+        u->hidden = g_strdup(q->failure.why);
+    if (!known)
+        return false;
+    const struct inventory all = *v;
+    memset(&v->topics, 0, sizeof v->topics);
+    WIRE_FOREACH (name, names)
+        if (inventory_topic(&all, *name))
+            *wire_add(q->memory, v->topics) = *inventory_topic(&all, *name);
+    inventory_sort(v);
+    return true;
+}
+
+/* Messages that not all replicas have may lie beyond the end offset that clients are told. */
+static bool may_hide_messages(const struct partition_info *p)
+{
+    bool in_sync = true;
+    WIRE_FOREACH (r, p->replicas)
+        in_sync &= r->in_sync;
+    const struct replica_info *leader = partition_replica(p, p->leader);
+    return !in_sync && !(leader && leader->bytes == 0);
+}
+
+/* Kafka deletes whole segments, so it deletes at most these. A size tells no offset. */
+static int64_t count_expiring(const struct topic_usage *wanted, const struct partition_info *p, bool tiered)
+{
+    const struct replica_info *leader = partition_replica(p, p->leader);
+    int64_t bytes = leader && !tiered ? leader->bytes : UNKNOWN, messages = p->end - p->start;
+    if (wanted->retention_bytes >= 0 && (bytes == UNKNOWN || bytes >= wanted->retention_bytes))
+        return messages;
+    if (wanted->retention_ms < 0)
+        return 0;
+    return p->at_time == UNKNOWN ? messages : CLAMP(p->at_time - p->start, 0, messages);
+}
+
+/* The logs of such a topic are only a part of it. */
+static bool is_tiered(const struct query *q, const char *topic)
+{
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
+    g_autoptr(Bytes) data = lookup_data(q->tree, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    return requirements_is_true(config, "remote.storage.enable");
+}
+
+static void count(struct query *q, const struct topic_info *t, struct topic_usage *wanted)
+{
+    bool tiered = wanted->retention_bytes >= 0 && is_tiered(q, t->name);
+    query_fail_with(q, t->unknown);
+    wanted->messages = topic_messages(t);
+    if (wanted->messages == UNKNOWN)
+        return;
+    wanted->empty = wanted->messages == 0;
+    wanted->expiring = 0;
+    WIRE_FOREACH (p, t->partitions) {
+        wanted->expiring = add_saturating(wanted->expiring, count_expiring(wanted, p, tiered));
+        if (wanted->empty && may_hide_messages(p)) {
+            query_fail(q, EBUSY, "%s-%d is under-replicated, and may have messages that are not committed", t->name,
+                    p->id);
+            wanted->empty = false;
+            wanted->at_least = true;
+        }
+        if (p->stalled) {
+            query_fail(q, EBUSY, "too few replicas of %s-%d keep up, so it may have messages that are not committed",
+                    t->name, p->id);
+            wanted->empty = false;
+            wanted->at_least = true;
+        }
+    }
+}
+
+static void read_messages(struct query *q, struct usage *u, struct inventory *v)
+{
+    int64_t now_ms = g_get_real_time() / 1000;
+    for (guint k = 0; k < u->topics->len; k++) {
+        struct topic_info *t = inventory_topic(v, wanted_at(u, k)->name);
+        if (t && wanted_at(u, k)->retention_ms >= 0)
+            WIRE_FOREACH (p, t->partitions)
+                p->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
+    }
+    live_offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
+    live_find_stalled(q, v);
+    for (guint k = 0; k < u->topics->len; k++) {
+        struct topic_usage *wanted = wanted_at(u, k);
+        const struct topic_info *t = inventory_topic(v, wanted->name);
+        if (!t)
+            continue;
+        count(q, t, wanted);
+        if (u->detail == USAGE_ALL && topic_last_write_ms(t) >= 0) {
+            GString *text = g_string_new(NULL);
+            append_time(text, topic_last_write_ms(t), "");
+            wanted->last_write = g_string_free(text, FALSE);
+        }
+    }
+}
+
+static void read_groups(struct query *q, struct usage *u)
+{
+    group_list groups;
+    if (!read_all_groups(q, &groups))
+        return;
+    WIRE_FOREACH (g, groups)
+        check_topics_known(q, g);
+    if (q->failure.err != 0)
+        return;
+    for (guint k = 0; k < u->topics->len; k++)
+        wanted_at(u, k)->groups = g_ptr_array_new_with_free_func(g_free);
+    WIRE_FOREACH (g, groups) {
+        g_autoptr(GHashTable) topics = group_topics(g);
+        for (guint k = 0; k < u->topics->len; k++)
+            if (g_hash_table_contains(topics, wanted_at(u, k)->name))
+                g_ptr_array_add(
+                        wanted_at(u, k)->groups, g_strconcat(g->name, g->members.n > 0 ? " (active)" : "", NULL));
+    }
+    for (guint k = 0; k < u->topics->len; k++) {
+        if (wanted_at(u, k)->groups->len > 0)
+            continue;
+        check_subscriptions_known(q, &groups);
+        if (q->failure.err != 0)
+            g_clear_pointer(&wanted_at(u, k)->groups, g_ptr_array_unref);
+    }
+}
+
+static void keep_failure(struct query *q, struct usage *u)
+{
+    struct failure failure = query_take_failure(q);
+    if (failure.err != 0 && !u->unknown)
+        u->unknown = g_strdup(failure.why ? failure.why : g_strerror(failure.err));
+}
+
+void usage_read(struct query *q, struct usage *u)
+{
+    struct inventory v;
+    if (u->topics->len == 0 && !u->find_hidden)
+        return;
+    u->hosted = !query_is_live(q);
+    bool described = !u->hosted && read_topics(q, u, &v), wants_groups = u->detail == USAGE_ALL;
+    if (described)
+        read_messages(q, u, &v);
+    for (guint k = 0; k < u->topics->len; k++) {
+        const struct topic_info *t = described ? inventory_topic(&v, wanted_at(u, k)->name) : NULL;
+        if (t && u->detail == USAGE_ALL)
+            wanted_at(u, k)->bytes = topic_bytes(q, &v, t);
+        wants_groups |= u->detail == USAGE_READERS && !wanted_at(u, k)->empty;
+    }
+    keep_failure(q, u);
+    if (wants_groups && (described || u->hosted))
+        read_groups(q, u);
+    keep_failure(q, u);
+}

@@ -1,0 +1,19 @@
+/* What the files of `admin` show. namespace/state_actions.c plans the writes to them. */
+#include "controller/moves/throttle.h"
+#include "controller/state/files.h"
+
+void read_throttle(struct state_file *f)
+{
+    const struct throttle_rate rate = throttle_get(f->state->config.admin->throttle);
+    g_string_append_printf(f->text, "%s\n", rate.word);
+}
+
+void read_create_topics(struct state_file *f)
+{
+    g_string_append(f->text, NO_TOPICS_DOCUMENT "\n");
+}
+
+void read_delete_records(struct state_file *f)
+{
+    g_string_append(f->text, "# To delete the messages before a position, write: TOPIC PARTITION POSITION\n");
+}

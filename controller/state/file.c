@@ -1,0 +1,49 @@
+#include "controller/state/file.h"
+
+#include "controller/client/results.h"
+
+void state_file_init(struct state_file *f, struct state *s, const struct state_question *question, struct query *q)
+{
+    *f = (struct state_file){
+            .state = s, .question = question, .query = q, .partition = -1, .broker = -1, .text = g_string_new(NULL)};
+    q->quiet = question->for_size;
+}
+
+void state_file_clear(struct state_file *f)
+{
+    g_string_free(f->text, TRUE);
+    g_clear_pointer(&f->content.names, g_ptr_array_unref);
+    g_free(f->content.text);
+}
+
+/* A broker has a file for each partition, so the same trouble is told once for each kind of file. */
+static bool is_news(struct state_file *f, const char *why)
+{
+    struct state *s = f->state;
+    if (why && (f->question->for_size || f->question->query == STATE_LOOKUP))
+        return false;
+    g_autofree char *key = g_strdup_printf("%d/%s", f->broker, f->file);
+    pthread_mutex_lock(&s->lock);
+    bool known = g_strcmp0(g_hash_table_lookup(s->faults, key), why) == 0;
+    if (!known)
+        g_hash_table_replace(s->faults, g_steal_pointer(&key), g_strdup(why));
+    pthread_mutex_unlock(&s->lock);
+    return !known;
+}
+
+const void *ask_own_broker(struct state_file *f, Request *r)
+{
+    request_wait(query_send(f->query, f->broker, r));
+    if (is_news(f, r->why) && !r->response)
+        query_fail(f->query, r->err, "cannot query broker %d: %s", f->broker, r->why);
+    query_fail_with(f->query, (struct failure){.err = r->err});
+    return r->response;
+}
+
+bool check_own_broker(struct state_file *f, int code)
+{
+    int err = code == KERR_INVALID_TOPIC_EXCEPTION ? ENOENT : error_meaning(code).err; /* no file has such a name */
+    if (code != KERR_NONE)
+        query_fail(f->query, err != 0 ? err : EIO, "broker %d returned %s", f->broker, kafka_error_name(code));
+    return code == KERR_NONE;
+}

@@ -1,6 +1,0 @@
-#pragma once
-/* The groups of a hosted cluster, from `consumers/G/{ids,owners,offsets}`, for struct cluster_reader. */
-#include "controller/state/inventory.h"
-
-void hosted_list_groups(struct query *q, group_list *groups);
-void hosted_describe_groups(struct query *q, group_list *groups, bool offsets);
