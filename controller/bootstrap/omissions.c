@@ -67,3 +67,9 @@ GPtrArray *reader_omissions(const struct reader *r)
         g_ptr_array_add(all, g_hash_table_lookup(r->omissions, subjects->pdata[i]));
     return all;
 }
+
+void reader_note_read(struct reader *r, const char *path)
+{
+    int64_t now_ms = monotonic_ms();
+    g_hash_table_replace(r->read_ms, g_strdup(path), g_memdup2(&now_ms, sizeof now_ms));
+}

@@ -18,6 +18,7 @@ enum {
     MOVES_POLL_MS = 200,
     POLL_SLICE = 100, /* topics in one DescribeConfigs request */
     SWEEP_SLICE = 200,
+    SWEEP_BATCH = 10, /* parts whose requests are sent together; a write waits behind them */
 };
 #define NEVER INT64_MAX
 
@@ -56,7 +57,8 @@ struct poller {
     struct own_moves own_moves;
     int64_t lost_ms;                /* NEVER: connected */
     int64_t topics_ms, settings_ms; /* when they were last read whole */
-    int64_t current_ms;             /* when the topics were last read without trouble */
+    int64_t oldest_config_ms;
+    int64_t current_ms; /* when the topics were last read without trouble */
     bool hides_topics;
     char *address, *since, *trouble;
 };
@@ -112,8 +114,17 @@ static void note_topics(struct poller *p, const char *trouble)
     pthread_mutex_unlock(&p->lock);
 }
 
+static void note_oldest_config(struct poller *p)
+{
+    int64_t oldest_ms = reader_oldest_config_ms(p->reader);
+    pthread_mutex_lock(&p->lock);
+    p->oldest_config_ms = oldest_ms;
+    pthread_mutex_unlock(&p->lock);
+}
+
 static void note_settings(struct poller *p, int64_t began_ms)
 {
+    note_oldest_config(p);
     pthread_mutex_lock(&p->lock);
     p->settings_ms = MAX(p->settings_ms, began_ms);
     p->hides_topics = reader_hides_topics(p->reader);
@@ -131,8 +142,9 @@ char *poller_status(struct poller *p)
         g_string_printf(line, "disconnected since %s", p->since);
     if (p->trouble)
         g_string_append_printf(line, ": %s", p->trouble);
-    g_string_append_printf(line, "; age of topics %d s, of settings %d s", (int)((now - p->topics_ms) / 1000),
-            (int)((now - p->settings_ms) / 1000));
+    g_string_append_printf(line, "; age of topics %d s, of settings %d s, of the oldest config %d s",
+            (int)((now - p->topics_ms) / 1000), (int)((now - p->settings_ms) / 1000),
+            (int)((now - p->oldest_config_ms) / 1000));
     pthread_mutex_unlock(&p->lock);
     return g_string_free(line, FALSE);
 }
@@ -183,10 +195,10 @@ static void log_omission(void *poller, const struct omission *o)
             "cannot read %s: %s", is_path ? "it" : o->subject, o->why);
 }
 
-static struct reading read_part(struct poller *p, const struct part *part, bool current)
+static struct reading read_parts(struct poller *p, const struct part *const *parts, guint n, bool current)
 {
     int64_t began = monotonic_ms();
-    struct reading r = reader_read(p->reader, part, current);
+    struct reading r = reader_read(p->reader, parts, n, current);
     if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS) {
         replace(&p->stall, g_strdup(r.why));
         p->stall_ms = monotonic_ms();
@@ -197,18 +209,25 @@ static struct reading read_part(struct poller *p, const struct part *part, bool 
         set_connection(p, r.why);
         g_queue_clear_full(&p->sweep, part_free);
         p->sweep_due = monotonic_ms() + g_random_int_range(RECONNECT_MS / 2, RECONNECT_MS * 3 / 2);
-    } else if (part == &all_topics) {
+    } else if (parts[0] == &all_topics) {
         note_topics(p, r.why);
     }
     return r;
 }
 
-static struct reading read_next(struct poller *p, GQueue *parts)
+static struct reading read_part(struct poller *p, const struct part *part, bool current)
 {
-    struct part *part = g_queue_pop_head(parts);
-    struct reading r = read_part(p, part, false);
-    part_free(part);
-    return r;
+    return read_parts(p, &part, 1, current);
+}
+
+/* Slices and other parts do not share a batch, because a config that a broker cannot encode ends the connection. */
+static struct reading read_next(struct poller *p, GQueue *parts, guint most)
+{
+    g_autoptr(GPtrArray) batch = g_ptr_array_new_with_free_func(part_free);
+    bool of_slices = ((const struct part *)parts->head->data)->topics != NULL;
+    while (batch->len < most && parts->head && (((const struct part *)parts->head->data)->topics != NULL) == of_slices)
+        g_ptr_array_add(batch, g_queue_pop_head(parts));
+    return read_parts(p, (const struct part *const *)batch->pdata, batch->len, false);
 }
 
 static void poll_topics(struct poller *p)
@@ -219,7 +238,7 @@ static void poll_topics(struct poller *p)
     mirror_get(p->config.mirror, "/brokers/ids", NULL, &after);
     if (after.pzxid != before.pzxid)
         g_free(read_part(p, &(struct part){.path = (char *)"/config/brokers"}, false).why);
-    p->topics_due = monotonic_ms() + schedule_topics_pause(&p->schedule, r.busy_us);
+    p->topics_due = monotonic_ms() + schedule_topics_pause(&p->schedule, r.work_us);
     g_free(r.why);
 }
 
@@ -230,10 +249,12 @@ static void poll_settings(struct poller *p)
         p->cycle_parts = p->cycle.length;
         p->cycle_began = monotonic_ms();
     }
-    struct reading r = read_next(p, &p->cycle);
+    struct reading r = read_next(p, &p->cycle, 1);
     if (p->cycle.length == 0)
         note_settings(p, p->cycle_began);
-    p->settings_due = monotonic_ms() + schedule_settings_pause(&p->schedule, r.busy_us, p->cycle_parts);
+    else
+        note_oldest_config(p);
+    p->settings_due = monotonic_ms() + schedule_settings_pause(&p->schedule, r.work_us, p->cycle_parts);
     g_free(r.why);
 }
 
@@ -258,7 +279,7 @@ static struct reading begin_sweep(struct poller *p)
     p->moving = r.err == 0 && own_moves_pending(&p->own_moves, p->config.mirror, monotonic_ms());
     pthread_mutex_unlock(&p->lock);
     if (p->moving && p->lost_ms == NEVER) {
-        p->sweep_due = monotonic_ms() + MOVES_POLL_MS + r.busy_us / 50;
+        p->sweep_due = monotonic_ms() + MOVES_POLL_MS + r.work_us / 50;
     } else {
         reader_list_settings(p->reader, SWEEP_SLICE, &p->sweep);
         p->sweep_began = monotonic_ms();
@@ -268,8 +289,9 @@ static struct reading begin_sweep(struct poller *p)
 
 static void step_sweep(struct poller *p)
 {
-    bool last = p->sweep.length == 1;
-    struct reading r = p->sweep.length == 0 ? begin_sweep(p) : read_next(p, &p->sweep);
+    bool begins = p->sweep.length == 0;
+    struct reading r = begins ? begin_sweep(p) : read_next(p, &p->sweep, SWEEP_BATCH);
+    bool last = !begins && p->sweep.length == 0;
     if (r.connected && r.err != 0 && p->settling.length > 0)
         journal_error(p->config.errors, r.err, "/.state/settled", "the tree may be stale: %s", r.why);
     if (r.connected && last) {
@@ -291,7 +313,7 @@ static struct reading read_everything(struct poller *p)
     int64_t began = monotonic_ms();
     reader_list_settings(p->reader, SWEEP_SLICE, &parts);
     while (r.err == 0 && parts.length > 0)
-        r = read_next(p, &parts);
+        r = read_next(p, &parts, SWEEP_BATCH);
     g_queue_clear_full(&parts, part_free);
     if (r.err == 0)
         note_settings(p, began);

@@ -74,17 +74,22 @@ static void keep_directories(const struct reader *r, const char *path, GHashTabl
     keep_directories(r, parent, nodes);
 }
 
-int read_quotas(struct reader *r, const char *path, char **ret_why)
+void send_quotas(struct reader *r, sent_requests *sent)
+{
+    reader_send(r, sent, request_new(&DescribeClientQuotasRequest_message, 0), CLIENT_LARGE_RESPONSE);
+    /* Users stays an empty array, which means all: a broker never answers null if it refuses the request. */
+    reader_send(r, sent, request_new(&DescribeUserScramCredentialsRequest_message, 0), CLIENT_LARGE_RESPONSE);
+}
+
+int read_quotas(struct reader *r, const char *path, const sent_requests *sent, char **ret_why)
 {
     static const char *const tops[] = {"/config/clients", "/config/ips", "/config/users", NULL};
-    g_autoptr(Request) quotas = request_new(&DescribeClientQuotasRequest_message, 0);
-    /* Users stays an empty array, which means all: a broker never answers null if it refuses the request. */
-    g_autoptr(Request) scram = request_new(&DescribeUserScramCredentialsRequest_message, 0);
-    const struct DescribeClientQuotasResponse *q = connection_call(&r->connection, quotas, CLIENT_LARGE_RESPONSE);
+    Request *quotas = sent_find(sent, &DescribeClientQuotasRequest_message);
+    Request *scram = sent_find(sent, &DescribeUserScramCredentialsRequest_message);
+    const struct DescribeClientQuotasResponse *q = connection_wait(&r->connection, quotas);
     if (!q || request_check(quotas, q->ErrorCode, q->ErrorMessage) != 0)
         return omit_subtrees(r, tops, quotas, ret_why);
-    const struct DescribeUserScramCredentialsResponse *s =
-            connection_call(&r->connection, scram, CLIENT_LARGE_RESPONSE);
+    const struct DescribeUserScramCredentialsResponse *s = connection_wait(&r->connection, scram);
     if (s)
         request_check(scram, s->ErrorCode, s->ErrorMessage);
     for (int32_t i = 0; s && scram->err == 0 && i < s->Results.n; i++)
@@ -129,37 +134,50 @@ static GHashTable *acl_nodes(struct reader *r, const struct DescribeAclsResponse
     return image_take_nodes(image);
 }
 
-int read_acls(struct reader *r, const char *path, char **ret_why)
+void send_acls(struct reader *r, const char *path, sent_requests *sent)
 {
-    static const char *const tops[] = {"/kafka-acl", "/kafka-acl-extended", NULL};
-    g_autoptr(Request) request = request_new(&DescribeAclsRequest_message, 0);
+    Request *request = request_new(&DescribeAclsRequest_message, 0);
     struct acl_resource filter;
-    bool one = acl_resource_of(path, &filter) && !strchr(filter.name, '%') && omission_of(r, tops[0]) == 0;
+    bool one = acl_resource_of(path, &filter) && !strchr(filter.name, '%') && omission_of(r, "/kafka-acl") == 0;
     if (!one)
         filter = (struct acl_resource){ACL_ANY, ACL_ANY, NULL};
     *(struct DescribeAclsRequest *)request->body = (struct DescribeAclsRequest){.ResourceTypeFilter = filter.type,
-            .ResourceNameFilter = filter.name,
+            .ResourceNameFilter = request_text(request, filter.name),
             .PatternTypeFilter = filter.pattern,
             .Operation = ACL_ANY,
             .PermissionType = ACL_ANY};
-    const struct DescribeAclsResponse *response = connection_call(&r->connection, request, CLIENT_LARGE_RESPONSE);
-    if (!response || request_check(request, response->ErrorCode, response->ErrorMessage) != 0)
-        return omit_subtrees(r, tops, request, ret_why);
-    g_autoptr(GHashTable) nodes = acl_nodes(r, response);
-    replace_subtrees(r, one ? (const char *[]){path, NULL} : tops, nodes);
-    update_set(&r->update, "/kafka-acl/Topic", NULL);
-    update_set(&r->update, "/kafka-acl-extended/prefixed/Topic", NULL);
-    return 0;
+    if (strcmp(path, "/kafka-acl") == 0)
+        reader_send(r, sent, access_probe_request(r->config.mirror), SMALL_TIMEOUT_MS);
+    reader_send(r, sent, request, CLIENT_LARGE_RESPONSE);
 }
 
-void probe_topic_access(struct reader *r)
+/* Only an authorizer hides topics. */
+static void read_access_probe(struct reader *r, Request *probe)
 {
-    if (omission_of(r, "/kafka-acl") == EOPNOTSUPP) {
+    const struct MetadataResponse *response = connection_wait(&r->connection, probe);
+    if (omission_of(r, "/kafka-acl") == EOPNOTSUPP)
         r->hides_topics = false;
-        return;
-    }
-    g_autoptr(Request) request = access_probe_request(r->config.mirror);
-    const struct MetadataResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
-    if (response)
+    else if (response)
         r->hides_topics = access_probe_refused(response);
+}
+
+int read_acls(struct reader *r, const char *path, const sent_requests *sent, char **ret_why)
+{
+    static const char *const tops[] = {"/kafka-acl", "/kafka-acl-extended", NULL};
+    Request *request = sent_find(sent, &DescribeAclsRequest_message);
+    Request *probe = sent_find(sent, &MetadataRequest_message);
+    bool one = ((const struct DescribeAclsRequest *)request->body)->ResourceNameFilter != NULL;
+    const struct DescribeAclsResponse *response = connection_wait(&r->connection, request);
+    int err = 0;
+    if (!response || request_check(request, response->ErrorCode, response->ErrorMessage) != 0) {
+        err = omit_subtrees(r, tops, request, ret_why);
+    } else {
+        g_autoptr(GHashTable) nodes = acl_nodes(r, response);
+        replace_subtrees(r, one ? (const char *[]){path, NULL} : tops, nodes);
+        update_set(&r->update, "/kafka-acl/Topic", NULL);
+        update_set(&r->update, "/kafka-acl-extended/prefixed/Topic", NULL);
+    }
+    if (err == 0 && probe)
+        read_access_probe(r, probe);
+    return err;
 }

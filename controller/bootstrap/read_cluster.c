@@ -54,7 +54,7 @@ static void set_controller(struct reader *r, int32_t id)
 
 static const struct DescribeQuorumResponse_PartitionData *describe_quorum(struct reader *r, Request *request)
 {
-    const struct DescribeQuorumResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
+    const struct DescribeQuorumResponse *response = connection_wait(&r->connection, request);
     if (!response || request_check(request, response->ErrorCode, NULL) != 0)
         return NULL;
     WIRE_FOREACH (t, response->Topics)
@@ -64,9 +64,8 @@ static const struct DescribeQuorumResponse_PartitionData *describe_quorum(struct
     return NULL;
 }
 
-int read_quorum(struct reader *r, int64_t *ret_offset, char **ret_why)
+int read_quorum(struct reader *r, Request *request, int64_t *ret_offset, char **ret_why)
 {
-    g_autoptr(Request) request = describe_quorum_request();
     const struct DescribeQuorumResponse_PartitionData *quorum = describe_quorum(r, request);
     if (!quorum) {
         omit_subtree(r, "/controller_epoch", request, NULL);
@@ -102,12 +101,18 @@ static void add_kraft_broker(GHashTable *nodes, int32_t id, const char *rack, bo
     g_hash_table_insert(nodes, g_strdup_printf("/kraft/brokers/%d", id), json_take(out));
 }
 
-/* Kafka tells them from 4.0 on. False: there is no answer. */
-static bool add_fenced_brokers(struct reader *r, GHashTable *nodes)
+/* Kafka tells them from 4.0 on. */
+void send_fenced_brokers(struct reader *r, sent_requests *sent)
 {
-    g_autoptr(Request) request = request_new(&DescribeClusterRequest_message, 2);
+    Request *request = request_new(&DescribeClusterRequest_message, 2);
     ((struct DescribeClusterRequest *)request->body)->IncludeFencedBrokers = true;
-    const struct DescribeClusterResponse *response = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
+    reader_send(r, sent, request, CLIENT_LARGE_RESPONSE); /* it waits behind the Metadata of all topics */
+}
+
+/* False: there is no answer. */
+static bool add_fenced_brokers(struct reader *r, Request *request, GHashTable *nodes)
+{
+    const struct DescribeClusterResponse *response = connection_wait(&r->connection, request);
     if (!response)
         return request->err == EOPNOTSUPP;
     if (response->ErrorCode != KERR_NONE)
@@ -120,7 +125,7 @@ static bool add_fenced_brokers(struct reader *r, GHashTable *nodes)
     return true;
 }
 
-void read_brokers(struct reader *r, const struct MetadataResponse *m, bool with_fenced)
+void read_brokers(struct reader *r, const struct MetadataResponse *m, Request *fenced)
 {
     g_autoptr(GHashTable) nodes = node_table_new();
     char *protocol = (char *)client_protocol(r->config.client);
@@ -141,17 +146,16 @@ void read_brokers(struct reader *r, const struct MetadataResponse *m, bool with_
     update_replace(&r->update, "/brokers/ids", nodes);
     if (!r->connection.kraft)
         set_controller(r, m->ControllerId);
-    else if (with_fenced && add_fenced_brokers(r, nodes))
+    else if (fenced && add_fenced_brokers(r, fenced, nodes))
         update_replace(&r->update, "/kraft/brokers", nodes);
     read_features(r);
 }
 
-int read_live_brokers(struct reader *r, char **ret_why)
+int read_live_brokers(struct reader *r, Request *request, char **ret_why)
 {
-    g_autoptr(Request) request = metadata_request();
-    const struct MetadataResponse *m = connection_call(&r->connection, request, SMALL_TIMEOUT_MS);
+    const struct MetadataResponse *m = connection_wait(&r->connection, request);
     if (!m || connection_learn(&r->connection, m, &request->why) != 0)
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
-    read_brokers(r, m, /* with_fenced= */ false);
+    read_brokers(r, m, NULL);
     return 0;
 }

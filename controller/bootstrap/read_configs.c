@@ -108,6 +108,7 @@ static void set_config(struct reader *r, const Request *request, const Resource 
     else if (mirror_exists(r->config.mirror, path) && g_hash_table_add(r->vanished, g_strdup(name)))
         return; /* if it was deleted, the next poll removes it */
     omission_note(r, path, request->err, request->why);
+    reader_note_read(r, path);
     update_set(&r->update, path, result ? overrides_of(resource, result) : placeholder_for(request->err));
 }
 
@@ -188,40 +189,73 @@ static void add_nodes(struct reader *r, Request *request, GHashTable *nodes)
     }
 }
 
-static void ask_broker(struct reader *r, int32_t broker, const char *name, GPtrArray *requests)
+/* It is sent only once, unless the broker has got another address since. */
+static Request *ask_broker(struct reader *r, int32_t broker, const char *name, sent_requests *sent)
 {
+    for (guint i = 0; i < sent->len; i++) {
+        Request *earlier = sent->pdata[i];
+        const struct DescribeConfigsRequest *body = earlier->body;
+        if (earlier->question.request == &DescribeConfigsRequest_message &&
+                strcmp(body->Resources.items->ResourceName, name) == 0 &&
+                connection_leads_to(&r->connection, broker, earlier))
+            return earlier;
+    }
     Request *request = describe_configs_request();
     describe_configs_add(request, RESOURCE_BROKER, name, NULL);
     connection_send(&r->connection, broker, request, SMALL_TIMEOUT_MS);
-    g_ptr_array_add(requests, request);
+    g_ptr_array_add(sent, request);
+    return request;
 }
 
-/* Only a broker itself describes its settings. Those of a dead one are unknown, not absent. */
-void read_broker_configs(struct reader *r, const char *only)
+/* Returns the requests that the present list of brokers needs. */
+static GPtrArray *ask_brokers(struct reader *r, const char *only, sent_requests *sent)
 {
-    g_autoptr(GPtrArray) requests = request_list_new();
-    g_autoptr(GHashTable) nodes = node_table_new();
+    GPtrArray *requests = g_ptr_array_new();
     g_autoptr(GList) ids = g_hash_table_get_keys(r->known);
     if (!only || strcmp(only, ENTITY_DEFAULT) == 0)
-        ask_broker(r, r->connection.broker, "", requests);
+        g_ptr_array_add(requests, ask_broker(r, r->connection.broker, "", sent));
     for (const GList *id = ids; id; id = id->next) {
         g_autofree char *name = g_strdup_printf("%d", GPOINTER_TO_INT(id->data));
         if (!only || strcmp(only, name) == 0)
-            ask_broker(r, GPOINTER_TO_INT(id->data), name, requests);
+            g_ptr_array_add(requests, ask_broker(r, GPOINTER_TO_INT(id->data), name, sent));
     }
+    return requests;
+}
+
+void send_broker_configs(struct reader *r, const char *only, sent_requests *sent)
+{
+    g_ptr_array_unref(ask_brokers(r, only, sent));
+}
+
+/* Only a broker itself describes its settings. Those of a dead one are unknown, not absent. */
+void read_broker_configs(struct reader *r, const char *only, sent_requests *sent)
+{
+    g_autoptr(GPtrArray) requests = ask_brokers(r, only, sent);
+    g_autoptr(GHashTable) nodes = node_table_new();
     for (guint i = 0; i < requests->len; i++)
         add_nodes(r, requests->pdata[i], nodes);
     g_autofree char *top = g_strjoin("/", "/config/brokers", only, NULL);
     update_replace(&r->update, top, nodes);
 }
 
-static int read_listed(struct reader *r, int8_t type, const char *top, char **ret_why)
+static void send_list(struct reader *r, int8_t type, sent_requests *sent)
 {
-    g_autoptr(Request) list = request_new(&ListConfigResourcesRequest_message, type == RESOURCE_GROUP ? 1 : 0);
+    Request *list = request_new(&ListConfigResourcesRequest_message, type == RESOURCE_GROUP ? 1 : 0);
+    *wire_add(list->memory, ((struct ListConfigResourcesRequest *)list->body)->ResourceTypes) = type;
+    reader_send(r, sent, list, SMALL_TIMEOUT_MS);
+}
+
+void send_config_lists(struct reader *r, sent_requests *sent)
+{
+    send_list(r, RESOURCE_GROUP, sent);
+    send_list(r, RESOURCE_CLIENT_METRICS, sent);
+}
+
+static int read_listed(struct reader *r, Request *list, int8_t type, const char *top, char **ret_why)
+{
     g_autoptr(Request) describe = describe_configs_request();
     g_autoptr(GHashTable) nodes = node_table_new();
-    *wire_add(list->memory, ((struct ListConfigResourcesRequest *)list->body)->ResourceTypes) = type;
-    const struct ListConfigResourcesResponse *response = connection_call(&r->connection, list, SMALL_TIMEOUT_MS);
+    const struct ListConfigResourcesResponse *response = connection_wait(&r->connection, list);
     if (!response || request_check(list, response->ErrorCode, NULL) != 0)
         return list->err == EOPNOTSUPP ? 0 /* older releases have none */ : omit_subtree(r, top, list, ret_why);
     omission_note(r, top, 0, NULL);
@@ -235,9 +269,10 @@ static int read_listed(struct reader *r, int8_t type, const char *top, char **re
     return 0;
 }
 
-int read_listed_configs(struct reader *r, char **ret_why)
+int read_listed_configs(struct reader *r, const sent_requests *sent, char **ret_why)
 {
-    int err = read_listed(r, RESOURCE_GROUP, "/config/groups", ret_why);
-    int more = read_listed(r, RESOURCE_CLIENT_METRICS, "/config/client-metrics", err == 0 ? ret_why : NULL);
+    int err = read_listed(r, sent->pdata[0], RESOURCE_GROUP, "/config/groups", ret_why);
+    int more = read_listed(
+            r, sent->pdata[1], RESOURCE_CLIENT_METRICS, "/config/client-metrics", err == 0 ? ret_why : NULL);
     return err != 0 ? err : more;
 }

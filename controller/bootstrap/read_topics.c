@@ -7,7 +7,7 @@
 #include "fs/tree/path.h"
 
 /* Bounds the memory of a commit, and of a DescribeConfigs response: about 1.4 KB a topic. */
-enum { TOPICS_PER_COMMIT = 250 };
+enum { TOPICS_PER_COMMIT = 250, REQUESTS_AHEAD = 8 };
 
 typedef struct MetadataResponseTopic Topic;
 typedef struct MetadataResponsePartition Partition;
@@ -38,15 +38,21 @@ static int compare_moves(const void *a, const void *b)
     return id_compare(&((const Move *)a)->PartitionIndex, &((const Move *)b)->PartitionIndex);
 }
 
-int read_moves(struct reader *r, char **ret_why)
+Request *send_moves(struct reader *r)
 {
     struct connection *c = &r->connection;
-    g_autoptr(Request) request = request_new(&ListPartitionReassignmentsRequest_message, 0);
-    g_autoptr(GArray) entries = reassignment_list_new();
+    Request *request = request_new(&ListPartitionReassignmentsRequest_message, 0);
     ((struct ListPartitionReassignmentsRequest *)request->body)->TimeoutMs = SMALL_TIMEOUT_MS;
     bool forwards = c->kraft || !connection_find(c, c->controller);
     connection_send(c, forwards ? c->broker : c->controller, request, SMALL_TIMEOUT_MS);
-    const struct ListPartitionReassignmentsResponse *response = connection_wait(c, request);
+    return request;
+}
+
+int read_moves(struct reader *r, Request *sent, char **ret_why)
+{
+    g_autoptr(Request) request = sent;
+    g_autoptr(GArray) entries = reassignment_list_new();
+    const struct ListPartitionReassignmentsResponse *response = connection_wait(&r->connection, request);
     if (!response || request_check(request, response->ErrorCode, NULL) != 0)
         return omit_subtree(r, REASSIGN_PARTITIONS, request, ret_why);
     WIRE_SORT(response->Topics, compare_moving_topics);
@@ -153,6 +159,7 @@ static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, c
     for (size_t i = 0; i < G_N_ELEMENTS(parents); i++) {
         g_autofree char *path = path_join(parents[i], name);
         update_remove(&r->update, path);
+        g_hash_table_remove(r->read_ms, path);
     }
 }
 
@@ -234,20 +241,28 @@ static void read_eligible_leaders(struct reader *r, const struct MetadataRespons
 
 /* ---- all topics ---- */
 
-static Request *ask_metadata(struct reader *r, const char *only)
+static Request *send_metadata(struct reader *r, const char *only, sent_requests *sent)
 {
-    g_autoptr(Request) request = metadata_request();
+    Request *request = metadata_request();
     if (only)
         metadata_add_topic(request, r->config.mirror, only);
     else
         ((struct MetadataRequest *)request->body)->Topics.n = -1;
-    connection_call(&r->connection, request, only ? SMALL_TIMEOUT_MS : CLIENT_LARGE_RESPONSE);
-    return only && request->err == EOPNOTSUPP ? ask_metadata(r, NULL) : g_steal_pointer(&request);
+    return reader_send(r, sent, request, only ? SMALL_TIMEOUT_MS : CLIENT_LARGE_RESPONSE);
+}
+
+void send_topics(struct reader *r, const char *only, sent_requests *sent)
+{
+    send_metadata(r, only, sent);
+    if (only)
+        g_ptr_array_add(sent, topic_configs_send(r, &only, 1));
+    else if (r->connection.kraft)
+        send_fenced_brokers(r, sent);
 }
 
 /* In ZooKeeper mode, a broker that has just started is told of the other brokers before it is told of any topic. So an
- * empty list counts only if no broker has a topic a moment later. Takes `empty`, and returns the request to use. */
-static Request *confirm_no_topics(struct reader *r, Request *empty)
+ * empty list counts only if no broker has a topic a moment later. Returns the request to use. */
+static Request *confirm_no_topics(struct reader *r, Request *empty, sent_requests *sent)
 {
     enum { PAUSE_US = 100000 };
     struct connection *c = &r->connection;
@@ -259,12 +274,10 @@ static Request *confirm_no_topics(struct reader *r, Request *empty)
         g_usleep(PAUSE_US);
     for (guint i = 0; i < c->brokers->len; i++) {
         c->broker = g_array_index(c->brokers, struct broker_address, i).id;
-        g_autoptr(Request) other = ask_metadata(r, NULL);
-        const struct MetadataResponse *m = other->response;
-        if (m && m->Topics.n > 0) {
-            request_free(empty);
-            return g_steal_pointer(&other);
-        }
+        Request *other = send_metadata(r, NULL, sent);
+        const struct MetadataResponse *m = connection_wait(c, other);
+        if (m && m->Topics.n > 0)
+            return other;
     }
     c->broker = chosen;
     return empty;
@@ -285,15 +298,16 @@ static Request *ask_configs(struct reader *r, const struct MetadataResponse *m, 
     return n > 0 ? topic_configs_send(r, names, n) : NULL;
 }
 
-/* A new topic appears together with its configuration. The broker describes one slice while the last is applied. */
+/* A new topic appears together with its configuration. The broker describes later slices while one is applied. */
 static int set_topics(
         struct reader *r, const struct MetadataResponse *m, const char *only, bool fresh_moves, char **ret_why)
 {
-    Request *next = ask_configs(r, m, 0, only);
+    GQueue ahead = G_QUEUE_INIT;
     int err = 0;
-    for (int32_t from = 0; from < m->Topics.n; from += TOPICS_PER_COMMIT) {
-        g_autoptr(Request) configs = next;
-        next = ask_configs(r, m, from + TOPICS_PER_COMMIT, only);
+    for (int32_t from = 0, asked = 0; from < m->Topics.n; from += TOPICS_PER_COMMIT) {
+        for (; asked < m->Topics.n && ahead.length < REQUESTS_AHEAD; asked += TOPICS_PER_COMMIT)
+            g_queue_push_tail(&ahead, ask_configs(r, m, asked, only));
+        g_autoptr(Request) configs = g_queue_pop_head(&ahead);
         for (int32_t i = from; i < MIN(m->Topics.n, from + TOPICS_PER_COMMIT); i++)
             if (is_described(&m->Topics.items[i]))
                 set_topic(r, &m->Topics.items[i], fresh_moves);
@@ -304,6 +318,15 @@ static int set_topics(
         update_publish(&r->update);
     }
     return err;
+}
+
+static int set_one_topic(
+        struct reader *r, const struct MetadataResponse *m, Request *configs, bool fresh_moves, char **ret_why)
+{
+    if (m->Topics.n != 1 || !is_described(m->Topics.items))
+        return 0;
+    set_topic(r, m->Topics.items, fresh_moves);
+    return topic_configs_receive(r, configs, ret_why);
 }
 
 /* In a commit of its own, so that a new topic of the same name has new nodes. */
@@ -319,12 +342,14 @@ static void remove_topics(struct reader *r, const struct MetadataResponse *m, co
         update_publish(&r->update);
 }
 
-int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret_why)
+int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fresh_moves, char **ret_why)
 {
-    g_autoptr(Request) request = ask_metadata(r, only);
+    Request *request = sent_find(sent, &MetadataRequest_message);
+    if (!connection_wait(&r->connection, request) && only && request->err == EOPNOTSUPP)
+        connection_wait(&r->connection, request = send_metadata(r, NULL, sent));
     const struct MetadataResponse *m = request->response;
     if (m && !only && !r->connection.kraft && m->Topics.n <= 0 && m->Brokers.n > 0) {
-        request = confirm_no_topics(r, request);
+        request = confirm_no_topics(r, request, sent);
         m = request->response;
     }
     if (!m || connection_learn(&r->connection, m, &request->why) != 0)
@@ -339,10 +364,16 @@ int read_topics(struct reader *r, const char *only, bool fresh_moves, char **ret
     remove_topics(r, m, all ? NULL : only);
     if (all)
         g_hash_table_remove_all(r->known);
-    read_brokers(r, m, all);
-    int64_t busy_us = r->connection.busy_us;
-    int err = set_topics(r, m, only, fresh_moves, ret_why);
-    r->connection.busy_us = busy_us; /* the next poll will not repeat the requests for new topics */
+    if (all && only && r->connection.kraft)
+        send_fenced_brokers(r, sent);
+    read_brokers(r, m, sent_find(sent, &DescribeClusterRequest_message));
+    int64_t work_us = r->connection.work_us;
+    int err = 0;
+    if (all)
+        err = set_topics(r, m, only, fresh_moves, ret_why);
+    else
+        err = set_one_topic(r, m, sent_find(sent, &DescribeConfigsRequest_message), fresh_moves, ret_why);
+    r->connection.work_us = work_us; /* the next poll will not repeat the requests for new topics */
     if (all && r->connection.kraft)
         read_eligible_leaders(r, m);
     WIRE_FOREACH (t, m->Topics) {

@@ -13,7 +13,7 @@ struct reading {
     bool connected;  /* a broker answers */
     bool confirmed;  /* it had applied all that the KRaft controller had committed */
     int32_t broker;  /* the one that was read */
-    int64_t busy_us; /* with a request in flight */
+    int64_t work_us; /* as in struct client_question, of all its requests */
 };
 
 /* Something that the tree lacks. */
@@ -46,8 +46,11 @@ void part_free(void *part);
 /* Reads the whole cluster. 0, or -errno with one line. Close the reader even after a failure. */
 int reader_open(const struct reader_config *config, struct reader **ret, char **ret_why);
 void reader_close(struct reader *r);
-/* Reads the part that has this path. `current`: first waits until the broker has caught up with the controller. */
-struct reading reader_read(struct reader *r, const struct part *part, bool current);
+/* Reads the parts that have these paths, with requests that are sent together. `current`: the broker must have caught
+ * up with the controller. The result has the first error. */
+struct reading reader_read(struct reader *r, const struct part *const *parts, guint n, bool current);
+/* When the config that has gone longest without a reading was read, as monotonic_ms(). It looks at every topic. */
+int64_t reader_oldest_config_ms(const struct reader *r);
 /* Adds all parts (struct part) but PART_TOPICS, with up to `slice` topics in each. */
 void reader_list_settings(const struct reader *r, guint slice, GQueue *parts);
 /* Applies creations and removals to the mirror alone. */

@@ -1,7 +1,8 @@
 #pragma once
 /*
- * The pauses between polls. At the default interval, topics keep a request in flight for at most 1.1 % of the time,
- * and settings for 0.5 %; a large cluster is polled less often. Another interval scales all pauses. Pure.
+ * The pauses between polls. They follow the broker's work, and not the network's delay. At the default interval, topics
+ * keep a broker busy for at most 1.1 % of the time. Settings take 0.5 %, or up to 2 % if that ends a round within 15
+ * intervals. A large cluster is polled less often. Another interval scales all pauses. Pure.
  */
 #include <stdint.h>
 
@@ -13,7 +14,7 @@ struct schedule {
     unsigned polls;
 };
 
-/* After a poll of the topics that kept the connection busy for so long. */
-int64_t schedule_topics_pause(struct schedule *s, int64_t busy_us);
+/* After a poll of the topics that kept the broker busy for so long. */
+int64_t schedule_topics_pause(struct schedule *s, int64_t work_us);
 /* After one of the `parts` parts of the settings. */
-int64_t schedule_settings_pause(const struct schedule *s, int64_t busy_us, unsigned parts);
+int64_t schedule_settings_pause(const struct schedule *s, int64_t work_us, unsigned parts);

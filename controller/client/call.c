@@ -82,6 +82,7 @@ static const void *call_once(Request *r, const struct route *route, const struct
         r->err = explain(ETIMEDOUT, &r->why, "no broker is running");
     } else {
         r->question.channel = CHANNEL_ADMIN;
+        r->question.began_ms = route->began_ms;
         r->question.fixed_timeout = true;
         r->question.timeout_ms = (int)MAX(left_ms, 1);
         request_send_to_known(r, route->client, route->tree, listed, broker);
@@ -98,6 +99,15 @@ static Request *ask_for_controller(const struct route *route, int32_t refuser, c
     same.broker = refuser;
     call_once(r, &same, listed);
     return r;
+}
+
+void route_prepare(const struct route *route)
+{
+    Request *r = metadata_request();
+    r->question.channel = CHANNEL_ADMIN;
+    r->question.timeout_ms = CLIENT_SILENCE_MS; /* a slow broker must not count as silent for the change */
+    request_detach(r);
+    request_send_to(r, route->client, route->tree, addressee(route, NULL));
 }
 
 const void *request_call(Request *r, const struct route *route)

@@ -10,11 +10,13 @@ enum {
 struct route {
     struct client *client;
     struct mirror *tree;
-    int32_t broker;      /* or TO_CONTROLLER */
-    int32_t forwarder;   /* on KRaft any broker forwards to the controller; this one is preferred */
-    int64_t deadline_ms; /* monotonic_ms() */
+    int32_t broker;                /* or TO_CONTROLLER */
+    int32_t forwarder;             /* on KRaft any broker forwards to the controller; this one is preferred */
+    int64_t began_ms, deadline_ms; /* of the write, as monotonic_ms(); the first may be 0 */
 };
 
+/* Opens or tries the connection that a change will take, while the write is still reading. Does not wait. */
+void route_prepare(const struct route *route);
 /* Sends the request and waits. It is sent again only while every result says that nothing was done yet. NULL as for
  * request_await_response(); `question.sent` then tells whether the broker may have got it. */
 const void *request_call(Request *r, const struct route *route);

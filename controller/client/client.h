@@ -12,6 +12,7 @@
  * it, and that time does not count towards the timeout of a read.
  *
  *   peer.c      one of them: its connection, questions and answers in order, timeouts
+ *   peer_early.c  reads that do not wait for the end of the greeting
  *   greeting.c  versions, login and cluster id of a new connection
  *   node_check.c  whether it leads to the right broker
  *   token.c     --token-command
@@ -67,6 +68,7 @@ struct client_question {
     enum client_channel channel;
     /* How long the response may take once the connection is open. For a write it counts from client_ask(), and a write
      * that times out unsent is never sent. Only this request fails: the broker does not count as silent.
+     * The time that earlier responses need to arrive does not count.
      * 0: CLIENT_SILENCE_MS or CLIENT_WRITE_MS of silence. */
     int timeout_ms;
     /* The caller has a deadline, so the timeout counts from client_ask(), as for a write. Other reads get
@@ -74,11 +76,17 @@ struct client_question {
     bool fixed_timeout;
     /* A read fails at this time (CLOCK_MONOTONIC) at the latest, also behind the slow response to another. 0: none. */
     int64_t cutoff_ms;
+    /* For a write: a response that its connection has brought after this time (CLOCK_MONOTONIC), and within the last
+     * second, shows that the connection is open. Otherwise a request goes first to find that out. 0: always. */
+    int64_t began_ms;
     /* Set by the client: the request may have reached the broker, so after an error the outcome is unknown. */
     bool sent;
     int err;             /* set by the client: as passed to answer() */
     int version;         /* set by the client: the version sent, else -1 */
     uint64_t connection; /* set by the client: the same for requests that were last sent on the same connection */
+    /* Set by the client: how long the broker took to begin its response, and the client to decode it. The network's
+     * delay and the wait behind other requests are left out. */
+    int64_t work_us;
     /* private to the client */
     int limit_ms;        /* the timeout that applies */
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */

@@ -37,6 +37,7 @@ int connection_init(
     *c = (struct connection){.client = client,
             .servers = addresses_new(),
             .brokers = addresses_new(),
+            .abandoned = request_list_new(),
             .cluster_id = g_strdup(cluster_id),
             .broker = -1,
             .controller = -1,
@@ -54,6 +55,7 @@ void connection_clear(struct connection *c)
 {
     g_array_unref(c->servers);
     g_array_unref(c->brokers);
+    g_ptr_array_unref(c->abandoned);
     g_clear_pointer(&c->versions, request_free);
     g_free(c->cluster_id);
 }
@@ -91,11 +93,27 @@ void connection_send(struct connection *c, int32_t broker, Request *r, int timeo
         r->err = explain(ETIMEDOUT, &r->why, "broker %d is down", broker);
 }
 
+bool connection_leads_to(const struct connection *c, int32_t broker, const Request *sent)
+{
+    const struct broker_address *a = connection_find(c, broker);
+    return a && g_strcmp0(sent->question.host, a->host) == 0 && sent->question.port == a->port &&
+           sent->question.node == broker;
+}
+
+void connection_abandon(struct connection *c, Request *r)
+{
+    if (r)
+        g_ptr_array_add(c->abandoned, r);
+    for (guint i = c->abandoned->len; i-- > 0;)
+        if (request_has_ended(c->abandoned->pdata[i]))
+            g_ptr_array_remove_index_fast(c->abandoned, i);
+}
+
 const void *connection_wait(struct connection *c, Request *r)
 {
     const void *response = request_await_response(r);
     if (response)
-        c->busy_us += r->elapsed_us;
+        c->work_us += r->question.work_us;
     return response;
 }
 
@@ -134,6 +152,17 @@ static bool ask_versions(struct connection *c)
     c->versions = api_versions_request();
     connection_call(c, c->versions, SMALL_TIMEOUT_MS);
     return has_answered(c->versions);
+}
+
+bool connection_confirm(struct connection *c, Request *versions)
+{
+    g_clear_pointer(&c->versions, request_free);
+    c->versions = versions;
+    int64_t offset = offset_of(connection_wait(c, versions));
+    if (!has_answered(versions) || offset < c->offset || is_kraft(versions->response) != c->kraft)
+        return false;
+    c->offset = offset;
+    return true;
 }
 
 int connection_await_offset(struct connection *c, int64_t offset, char **ret_why)

@@ -24,8 +24,9 @@ struct connection {
     int32_t controller;        /* as in Metadata; on KRaft, a random broker */
     Request *versions;         /* the chosen broker's last ApiVersions */
     bool kraft;
-    int64_t offset;  /* the newest metadata offset that was read; -1: not known */
-    int64_t busy_us; /* the total time of the requests that were answered */
+    int64_t offset;       /* the newest metadata offset that was read; -1: not known */
+    int64_t work_us;      /* the sum of that of the requests that were answered */
+    GPtrArray *abandoned; /* requests that may still be in flight */
 };
 
 /* `servers`: HOST[:PORT],... `cluster_id` may be NULL. Clear it even after a failure. */
@@ -33,6 +34,8 @@ int connection_init(
         struct connection *c, struct client *client, const char *servers, const char *cluster_id, char **ret_why);
 void connection_clear(struct connection *c);
 
+/* Takes over an ApiVersions request to the chosen broker, and waits. False: the broker is no longer the one to read. */
+bool connection_confirm(struct connection *c, Request *versions);
 /* Checks that the chosen broker answers, or chooses another. */
 int connection_ensure(struct connection *c, char **ret_why);
 /* Waits until the chosen broker has applied the metadata log up to `offset`. */
@@ -43,6 +46,10 @@ int connection_learn(struct connection *c, const struct MetadataResponse *m, cha
 const struct broker_address *connection_find(const struct connection *c, int32_t broker);
 
 void connection_send(struct connection *c, int32_t broker, Request *r, int timeout_ms);
+/* Would a request that was sent to this broker still go to the same address? */
+bool connection_leads_to(const struct connection *c, int32_t broker, const Request *sent);
+/* Takes over a request whose response is no longer wanted, without waiting for it. Accepts NULL. */
+void connection_abandon(struct connection *c, Request *r);
 const void *connection_wait(struct connection *c, Request *r);
 /* Both, with the chosen broker. */
 const void *connection_call(struct connection *c, Request *r, int timeout_ms);

@@ -12,6 +12,8 @@
 #define IDLE_MS 30000
 /* How long after the last question a silent broker is still tried. */
 #define WATCH_MS 60000
+/* How long a response shows that its connection is open. */
+#define RECENT_MS 1000
 #define MAX_RELOGINS 3
 /* Some servers close the connection at a request that they do not serve. After so many tries, they are believed. */
 #define MAX_CUT_CHECKS 3
@@ -62,6 +64,8 @@ static void forget_connection(struct peer *p)
 {
     take_back(p);
     greeting_reset(&p->greeting);
+    early_reset(p);
+    p->round_trip_us = p->answered_ms = 0;
     g_byte_array_set_size(p->in, 0);
     g_byte_array_set_size(p->out, 0);
     p->used = false;
@@ -114,6 +118,10 @@ static bool should_reconnect(struct peer *p)
 {
     if (p->err == ECONNRESET && p->used)
         return true;
+    if (p->err == ECONNRESET && p->early.begun) {
+        p->early.cautious = true;
+        return true;
+    }
     if (p->err == ECONNRESET && p->greeting.node.running && !p->greeting.node.wrong && !session_is_ending(p)) {
         p->cut_checks++;
         return true;
@@ -142,7 +150,7 @@ static void end_connection(struct peer *p, bool silent)
 
 /* ---- sending ---- */
 
-static void send_request(struct peer *p, const struct wire_message *request, int version, const void *body,
+void peer_send_request(struct peer *p, const struct wire_message *request, int version, const void *body,
         struct client_question *question)
 {
     struct sent *s = g_new0(struct sent, 1);
@@ -153,6 +161,7 @@ static void send_request(struct peer *p, const struct wire_message *request, int
             .request = request,
             .response = wire_find(&kafka_responses, request->number)};
     s->question = question;
+    s->sent_us = g_get_monotonic_time();
     g_queue_push_tail(&p->sent, s);
     guint start = p->out->len;
     wire_write_int(p->out, 0, 4);
@@ -169,7 +178,7 @@ void peer_continue_greeting(struct peer *p)
     const struct greeting *g = &p->greeting;
     p->phase = g->request ? PHASE_GREETING : PHASE_OPEN;
     if (g->request) {
-        send_request(p, g->request, g->version, g->body, NULL);
+        peer_send_request(p, g->request, g->version, g->body, NULL);
         return;
     }
     g_clear_pointer(&p->silent, g_free);
@@ -196,7 +205,7 @@ static void send_question(struct peer *p, struct client_question *q)
     const char *cluster = p->greeting.cluster_id;
     int version = greeting_version(&p->greeting, q->request, q->min_version);
     g_autofree char *why = NULL;
-    if (q->names_node)
+    if (q->names_node && p->phase == PHASE_OPEN)
         p->cut_checks = 0;
     if (q->cluster && cluster && strcmp(q->cluster, cluster) != 0) {
         why = g_strdup_printf(
@@ -217,7 +226,7 @@ static void send_question(struct peer *p, struct client_question *q)
         q->sent = true;
         q->version = version;
         q->connection = p->connection;
-        send_request(p, q->request, version, q->body, q);
+        peer_send_request(p, q->request, version, q->body, q);
     }
 }
 
@@ -233,8 +242,10 @@ static bool is_late(const struct client_question *q)
 
 static bool can_send(const struct peer *p, const struct client_question *q)
 {
-    if (!q || p->phase != PHASE_OPEN || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
+    if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
         return false;
+    if (p->phase != PHASE_OPEN)
+        return !session_is_ending(p) && early_admits(p, q);
     /* A write is not queued behind a request that may hang: the broker could apply it long after its timeout. */
     return p->sent.length == 0 || !(q->writes || session_is_ending(p));
 }
@@ -242,7 +253,10 @@ static bool can_send(const struct peer *p, const struct client_question *q)
 static void send_waiting(struct peer *p)
 {
     for (const struct client_question *q; can_send(p, q = g_queue_peek_head(&p->waiting));) {
-        if (p->sent.length == 0 && session_is_ending(p)) {
+        if (p->phase != PHASE_OPEN) {
+            early_prepare(p, q);
+            send_question(p, g_queue_pop_head(&p->waiting));
+        } else if (p->sent.length == 0 && session_is_ending(p)) {
             peer_give_up(p, ECONNRESET,
                     "the SASL session expires right after the login: check the token's lifetime and the broker's "
                     "connections.max.reauth.ms");
@@ -272,6 +286,8 @@ static void transfer(struct peer *p)
             return;
         if (put == 0)
             put = stream_write(p->stream, p->out, &write_why);
+        if (p->in->len == 0)
+            p->first_byte_us = g_get_monotonic_time();
         /* also after a failed write: a response or a TLS alert may have come first */
         if ((got = stream_read(p->stream, p->in, &read_why)) == 1) {
             p->heard_ms = now_ms();
@@ -467,7 +483,9 @@ void peer_ask(struct peer *p, struct client_question *q)
         question_fail(q, ETIMEDOUT, p->silent);
         return;
     }
-    p->confirmed &= !q->writes;
+    bool has_answered = q->began_ms != 0 && p->answered_ms > MAX(q->began_ms, now_ms() - RECENT_MS);
+    if (q->writes && !has_answered)
+        p->confirmed = false;
     g_queue_push_tail(&p->waiting, q);
 }
 

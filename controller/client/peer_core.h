@@ -11,6 +11,18 @@ struct sent {
     struct request_header header;
     struct client_question *question;
     bool abandoned; /* its question has timed out */
+    int64_t sent_us;
+};
+
+/* The state of peer_early.c. */
+struct early {
+    bool begun;    /* questions have been sent before the greeting has ended */
+    bool cautious; /* that has gone wrong, so this connection greets step by step */
+    /* What those questions expect. */
+    char *cluster;
+    bool names_node;
+    int32_t node;
+    bool check_was_sent; /* the first request of the node check is in flight too */
 };
 
 struct peer {
@@ -23,12 +35,16 @@ struct peer {
     GQueue sent;    /* struct sent */
     int32_t correlation_id;
     struct greeting greeting;
-    bool old_token;       /* the token was fetched for an earlier connection */
-    int relogins;         /* since the last response to a question */
-    int cut_checks;       /* how many connections in a row were closed during the check of the node id */
-    uint64_t connection;  /* as in struct client_question */
-    bool confirmed;       /* the broker has responded since the last write was queued */
-    int64_t throttled_ms; /* until when */
+    bool old_token;      /* the token was fetched for an earlier connection */
+    int relogins;        /* since the last response to a question */
+    int cut_checks;      /* how many connections in a row were closed during the check of the node id */
+    uint64_t connection; /* as in struct client_question */
+    bool confirmed;      /* the broker has responded since the last write was queued */
+    int64_t answered_ms; /* when it last did */
+    struct early early;
+    int64_t first_byte_us, last_byte_us; /* of the response that is arriving; of the one before it */
+    int64_t round_trip_us;               /* the shortest on this connection; 0: none has ended */
+    int64_t throttled_ms;                /* until when */
     int64_t asked_ms;
     bool used;        /* this connection has brought an answer to a question, or is reused for a write */
     int64_t heard_ms; /* CLOCK_MONOTONIC: something went on, or was asked after a pause */
@@ -51,5 +67,18 @@ bool peer_can_move_on(const struct peer *p);
 void peer_continue_greeting(struct peer *p);
 void question_fail(struct client_question *q, int err, const char *why);
 
+void peer_send_request(struct peer *p, const struct wire_message *request, int version, const void *body,
+        struct client_question *question);
+
+/* ---- peer_early.c ---- */
+/* May this question follow the greeting's last requests without waiting for their responses? */
+bool early_admits(const struct peer *p, const struct client_question *q);
+/* Call it before such a question is sent. */
+void early_prepare(struct peer *p, const struct client_question *q);
+/* After a response of the greeting. True: it has dealt with the greeting's next step. */
+bool early_continue(struct peer *p);
+void early_reset(struct peer *p);
+
+/* ---- peer_receive.c ---- */
 /* Handles the complete responses in `p->in`. */
 void peer_take_messages(struct peer *p);

@@ -5,6 +5,8 @@
 
 /* The largest answer that is taken: the metadata of a million partitions is below it. */
 #define MAX_MESSAGE (256U << 20)
+/* A larger input buffer is given back after its response. */
+#define KEPT_INPUT (1U << 20)
 
 /* After a response with ThrottleTimeMs, the broker does not read from the connection for that long. */
 static void note_throttle(struct peer *p, const struct wire_struct *type, const void *response)
@@ -22,11 +24,14 @@ static void note_throttle(struct peer *p, const struct wire_struct *type, const 
     }
 }
 
-static void take_answer(struct peer *p, const struct sent *s, struct wire_reader *in)
+static void take_answer(struct peer *p, const struct sent *s, int64_t work_us, struct wire_reader *in)
 {
     struct client_question *q = s->question;
+    int64_t decoding_us = g_get_monotonic_time();
     const void *response = wire_decode(s->header.response, s->header.version, in, q->memory);
+    q->work_us = work_us + g_get_monotonic_time() - decoding_us;
     p->used = true;
+    p->early.cautious = false;
     p->relogins = 0;
     note_throttle(p, s->header.response->body, response);
     if (response) {
@@ -49,7 +54,28 @@ static void take_greeting(struct peer *p, const struct sent *s, struct wire_read
     if (p->err != 0)
         return;
     note_throttle(p, s->header.response->body, response);
-    peer_continue_greeting(p);
+    if (!early_continue(p))
+        peer_continue_greeting(p);
+}
+
+/* A broker begins a request when it has arrived and the response before it has left. */
+static int64_t measure_work(struct peer *p, const struct sent *s)
+{
+    int64_t elapsed_us = MAX(p->first_byte_us - s->sent_us, 1);
+    if (p->round_trip_us == 0 || elapsed_us < p->round_trip_us)
+        p->round_trip_us = elapsed_us;
+    int64_t began_us = MAX(s->sent_us + p->round_trip_us, p->last_byte_us);
+    return MAX(p->first_byte_us - began_us, 0);
+}
+
+/* On a slow link, a read can wait long behind a large response. */
+static void extend_later_reads(const struct peer *p)
+{
+    for (const GList *l = p->sent.head ? p->sent.head->next : NULL; l; l = l->next) {
+        struct client_question *q = ((struct sent *)l->data)->question;
+        if (q && q->deadline_ms != 0 && !client_question_has_deadline(q))
+            q->deadline_ms = MAX(q->deadline_ms, now_ms() + q->limit_ms);
+    }
 }
 
 static void take_message(struct peer *p, const uint8_t *data, size_t len)
@@ -57,9 +83,11 @@ static void take_message(struct peer *p, const uint8_t *data, size_t len)
     struct wire_reader in = wire_reader_of(data, len);
     g_autofree struct sent *s = g_queue_pop_head(&p->sent);
     if (s && response_header_read(&s->header, &in)) {
+        int64_t work_us = measure_work(p, s);
         p->confirmed = true;
+        p->answered_ms = now_ms();
         if (s->question)
-            take_answer(p, s, &in);
+            take_answer(p, s, work_us, &in);
         else if (!s->abandoned)
             take_greeting(p, s, &in);
         return;
@@ -78,6 +106,7 @@ static bool is_tls_alert(const struct peer *p)
 void peer_take_messages(struct peer *p)
 {
     size_t done = 0;
+    extend_later_reads(p);
     if (is_tls_alert(p))
         peer_give_up(
                 p, EPROTO, "the listener uses TLS: set security.protocol=SSL or SASL_SSL in --command-config=FILE");
@@ -94,8 +123,13 @@ void peer_take_messages(struct peer *p)
         } else {
             take_message(p, p->in->data + done + 4, (size_t)len);
             done += 4 + (size_t)len;
+            p->first_byte_us = p->last_byte_us = g_get_monotonic_time();
         }
     }
-    if (done > 0)
+    if (done > KEPT_INPUT) {
+        g_autoptr(GByteArray) large = p->in;
+        p->in = g_byte_array_append(g_byte_array_new(), large->data + done, large->len - (guint)done);
+    } else if (done > 0) {
         g_byte_array_remove_range(p->in, 0, (guint)done);
+    }
 }

@@ -103,6 +103,18 @@ void request_send_to_known(
     request_send(r, client);
 }
 
+bool request_has_ended(Request *r)
+{
+    if (r->in_flight && sem_trywait(&r->answered) == 0)
+        r->in_flight = false;
+    return !r->in_flight;
+}
+
+void request_detach(Request *r)
+{
+    r->done = request_free;
+}
+
 const void *request_wait(Request *r)
 {
     while (r->in_flight)

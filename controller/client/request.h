@@ -50,6 +50,10 @@ void request_send_to(Request *r, struct client *client, struct mirror *tree, int
 /* The same, or else to a broker that the tree lacks and `listed` has. `listed` may be NULL, and is borrowed. */
 void request_send_to_known(
         Request *r, struct client *client, struct mirror *tree, const struct MetadataResponse *listed, int32_t broker);
+/* Does not wait. */
+bool request_has_ended(Request *r);
+/* Call it before the request is sent. Nobody will look at the response, and the request frees itself. */
+void request_detach(Request *r);
 /* NULL: see `err`. */
 const void *request_wait(Request *r);
 /* The same with only two errors: EOPNOTSUPP, or ETIMEDOUT for any other cause. A refused login then cannot be taken

@@ -12,7 +12,8 @@
 enum { BROKERS = 3, DEAD = -1 };
 
 static int64_t offsets[BROKERS + 1], growth, now_us;
-static int64_t metadata_us, controller_us; /* how long these responses take */
+static int64_t metadata_us, controller_us; /* the work for these responses */
+static int64_t delay_us;                   /* of the network */
 static struct connection c;
 
 gint64 __wrap_g_get_monotonic_time(void);
@@ -30,16 +31,17 @@ void __wrap_g_usleep(gulong us)
 void __wrap_client_ask(struct client *client, struct client_question *q);
 void __wrap_client_ask(struct client *client, struct client_question *q)
 {
+    now_us += delay_us;
     if (offsets[q->port] == DEAD) {
         q->answer(q, NULL, ETIMEDOUT, "dead");
     } else if (q->request == &MetadataRequest_message) {
         struct MetadataResponse *m = wire_new(q->memory, &MetadataResponse_message);
         for (int32_t id = 1; id <= BROKERS; id++)
             *wire_add(q->memory, m->Brokers) = (struct MetadataResponseBroker){.NodeId = id, .Host = "b", .Port = id};
-        now_us += metadata_us;
+        q->work_us = metadata_us;
         q->answer(q, m, 0, NULL);
     } else if (q->request == &ListPartitionReassignmentsRequest_message) {
-        now_us += controller_us;
+        q->work_us = controller_us;
         q->answer(q, wire_new(q->memory, &ListPartitionReassignmentsResponse_message), 0, NULL);
     } else if (q->request != &ApiVersionsRequest_message) {
         q->answer(q, NULL, EOPNOTSUPP, "not offered");
@@ -93,15 +95,24 @@ static void the_barrier_waits_for_the_offset(void **state)
     assert_int_equal(offsets[2], 105);
 }
 
-static void polls_take_under_two_percent(void **state)
+static void polls_take_about_three_percent(void **state)
 {
     for (int64_t us = 1000; us < 1000000; us *= 2) {
         struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
         while (s.polls < G_N_ELEMENTS(s.costs_us))
             schedule_topics_pause(&s, us);
         int64_t per_mille = us / schedule_topics_pause(&s, us) + us / schedule_settings_pause(&s, us, 200);
-        assert_in_range(per_mille, 0, 18);
+        assert_in_range(per_mille, 0, 31);
     }
+}
+
+static void configs_are_read_within_two_minutes(void **state)
+{
+    enum { PARTS = 5000 / 100 + 4, ROUND_TRIP_MS = 150 };
+    const struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
+    for (int64_t ms = 0; ms <= 30; ms++)
+        assert_in_range(
+                PARTS * (schedule_settings_pause(&s, ms * 1000, PARTS) + ms + 2 * ROUND_TRIP_MS), 30000, 120000);
 }
 
 static void only_lasting_slowness_delays_polls(void **state)
@@ -140,26 +151,26 @@ static int64_t pause_after_ten_polls(void)
     assert_int_equal(client_new(&(struct client_config){0}, &config.client, NULL), 0);
     assert_int_equal(reader_open(&config, &reader, NULL), 0);
     while (s.polls < 10) {
-        struct reading r = reader_read(reader, &(struct part){.path = (char *)PART_TOPICS}, false);
+        const struct part *topics = &(struct part){.path = (char *)PART_TOPICS};
+        struct reading r = reader_read(reader, &topics, 1, false);
         assert_int_equal(r.err, 0);
-        pause_ms = schedule_topics_pause(&s, r.busy_us);
+        pause_ms = schedule_topics_pause(&s, r.work_us);
     }
     reader_close(reader);
     client_free(config.client);
     mirror_free(mirror);
-    metadata_us = controller_us = 0;
+    metadata_us = controller_us = delay_us = 0;
     return pause_ms;
 }
 
-static void waiting_for_the_controller_delays_no_poll(void **state)
+static void only_the_brokers_work_delays_polls(void **state)
 {
     controller_us = 4000000;
     assert_int_equal(pause_after_ten_polls(), DEFAULT_REFRESH_MS);
-    metadata_us = 100000; /* the controls: a large cluster, and a distant one */
-    int64_t large_ms = pause_after_ten_polls();
-    assert_true(large_ms > DEFAULT_REFRESH_MS);
-    metadata_us = controller_us = 100000;
-    assert_true(pause_after_ten_polls() > large_ms * 3 / 2);
+    delay_us = 150000;
+    assert_int_equal(pause_after_ten_polls(), DEFAULT_REFRESH_MS);
+    metadata_us = 100000; /* the control: a large cluster */
+    assert_true(pause_after_ten_polls() > DEFAULT_REFRESH_MS);
 }
 
 int main(void)
@@ -168,10 +179,11 @@ int main(void)
             cmocka_unit_test_setup_teardown(reading_stays_with_one_broker, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(a_broker_that_is_behind_is_not_read, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(the_barrier_waits_for_the_offset, connect_to_broker_2, disconnect),
-            cmocka_unit_test(polls_take_under_two_percent),
+            cmocka_unit_test(polls_take_about_three_percent),
+            cmocka_unit_test(configs_are_read_within_two_minutes),
             cmocka_unit_test(only_lasting_slowness_delays_polls),
             cmocka_unit_test(a_slow_first_poll_delays_none),
-            cmocka_unit_test_setup_teardown(waiting_for_the_controller_delays_no_poll, connect_to_broker_2, disconnect),
+            cmocka_unit_test_setup_teardown(only_the_brokers_work_delays_polls, connect_to_broker_2, disconnect),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
