@@ -33,6 +33,7 @@ static bool broker_denies_by_default(const struct admin *a, int32_t broker)
 static bool cluster_denies_by_default(const struct admin *a)
 {
     g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
+    settings_ask(a->write->query, brokers);
     for (guint i = 0; i < brokers->len; i++)
         if (!broker_denies_by_default(a, g_array_index(brokers, int32_t, i)))
             return false;

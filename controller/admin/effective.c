@@ -4,6 +4,7 @@
 #include "controller/readers/fallback.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
+#include "controller/readers/settings.h"
 #include "controller/readers/unclean.h"
 #include "fs/tree/path.h"
 
@@ -127,6 +128,13 @@ static void read_inherited(struct effective *e, const struct config_def *def, in
     }
 }
 
+/* Their responses arrive while the tree's broker settings are read again. */
+static void ask_brokers(const struct effective *e, const char *key, const GArray *brokers)
+{
+    if (config_def_find(config_release(&e->admin->dialect)->topic, key)->synonyms)
+        settings_ask(e->admin->write->query, brokers);
+}
+
 static const struct inherited *find_inherited(struct effective *e, const char *key, int32_t broker)
 {
     g_autofree char *name = g_strdup_printf("%d %s", broker, key);
@@ -209,6 +217,7 @@ static struct shift shift_on(
         return judge(e, k, own);
     }
     struct shift worst = own;
+    ask_brokers(e, k->name, brokers);
     for (guint b = 0; b < brokers->len; b++) {
         const struct inherited *i = find_inherited(e, k->name, g_array_index(brokers, int32_t, b));
         const char *values[] = {i->stored, i->running};
@@ -268,6 +277,8 @@ GPtrArray *effective_values(struct effective *e, const char *topic, const char *
     const struct topic *t = find_topic(e, topic);
     GPtrArray *values = g_ptr_array_new();
     char *own = t->after ? g_hash_table_lookup(t->after, key) : NULL;
+    if (t->after && !own)
+        ask_brokers(e, key, t->hosts);
     for (guint b = 0; t->after && !own && b < t->hosts->len; b++) {
         const struct inherited *i = find_inherited(e, key, g_array_index(t->hosts, int32_t, b));
         g_ptr_array_add(values, i->then);

@@ -19,7 +19,7 @@ static int describe(
     const struct live_brokers *r = ctx;
     g_autoptr(Request) request = settings_request(id, keys);
     request_send_to(request, r->client, r->mirror, id);
-    return settings_from_response(request, effective, in_file, ret_why);
+    return settings_from_response(request, keys, effective, in_file, ret_why);
 }
 
 /* ---- validating, which changes nothing on a broker ---- */

@@ -4,6 +4,7 @@
 #include "controller/readers/fallback.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
+#include "controller/readers/settings.h"
 #include "controller/readers/unclean.h"
 #include "controller/config/value.h"
 
@@ -147,6 +148,7 @@ static char *find_fallbacks(
         return g_strdup_printf("its fallback value is unknown (%s)", unread);
     g_autoptr(GArray) brokers = affected_brokers(a->mirror, e);
     const int32_t *id = (const int32_t *)brokers->data;
+    settings_ask(a->write->query, brokers);
     char *why = brokers->len == 0 ? g_strdup("its fallback value is unknown (no broker is registered)") : NULL;
     for (guint i = 0; !why && i < brokers->len; i++)
         if (i == 0 || id[i] != id[i - 1])

@@ -13,6 +13,7 @@ enum {
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *why = NULL;
+    write_prepare_connections(a);
     int err = query_reread(a->write->query, path, &why);
     if (err != 0)
         plan_refuse(plan, err, "nothing was sent, because the current state is unknown: %s", why);

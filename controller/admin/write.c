@@ -13,6 +13,18 @@ struct admin write_begin(
     return a;
 }
 
+void write_prepare_connections(const struct admin *a)
+{
+    struct write_context *w = a->write;
+    if (w->has_prepared || !admin_is_polled(a))
+        return;
+    const struct route route = query_route(w->query, TO_CONTROLLER);
+    w->has_prepared = true;
+    route_prepare(&route);
+    if (w->review) /* it may need any broker's settings, offsets or groups */
+        query_prepare_brokers(w->query);
+}
+
 void write_end(struct write_context *w)
 {
     query_clear(w->query);

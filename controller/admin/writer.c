@@ -68,6 +68,7 @@ GArray *writer_call(
 {
     const struct route route = query_route(a->write->query, broker);
     r->question.writes = plan->record->sent = true;
+    query_forget_facts(a->write->query);
     GArray *results = request_call(r, &route) ? request_results(r) : g_array_new(FALSE, FALSE, sizeof(struct result));
     const struct result *first = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
     bool of_whole = first && !first->item;

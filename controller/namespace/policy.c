@@ -116,6 +116,12 @@ static void ask(void *ctx, struct state_question *q)
     state_ask(p->state, q);
 }
 
+static void was_read(void *ctx, const char *path)
+{
+    struct kafka_policy *p = ctx;
+    state_note_read(p->state, path);
+}
+
 static void settling(void *ctx)
 {
     struct kafka_policy *p = ctx;
@@ -146,6 +152,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .takes_lines = config->read_only ? NULL : takes_lines,
             .settling = settling,
             .ask = ask,
+            .was_read = was_read,
     };
     p->actions = (struct actions){
             .admin = {.mirror = config->mirror,

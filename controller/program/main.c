@@ -1,5 +1,6 @@
 /* Wires the parts together: store, mirror, cluster, mount. */
 #include <errno.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
@@ -123,6 +124,12 @@ static int open_cluster(struct app *a, char **why)
             .notify = o->notify,
             .read_only = !a->source.can.writable,
     };
+    /* Left to itself, malloc raises both limits after the first large response, and each thread's heap then keeps that
+     * much for good. */
+    if (a->client) {
+        mallopt(M_MMAP_THRESHOLD, 4 << 20);
+        mallopt(M_TRIM_THRESHOLD, 8 << 20);
+    }
     return cluster_open(&config, &a->cluster, why);
 }
 

@@ -184,10 +184,21 @@ bool group_partition_lag(const struct group_partition *p, int64_t *ret)
     return known || p->lag >= 0;
 }
 
-void group_append_offsets(const struct group *g, GString *out)
+bool group_looks_caught_up(const struct group *g)
 {
     WIRE_FOREACH (p, g->offsets) {
         int64_t lag;
+        if (!group_partition_lag(p, &lag) || lag != 0)
+            return false;
+    }
+    return true;
+}
+
+void group_append_offsets(const struct group *g, const char *prefix, GString *out)
+{
+    WIRE_FOREACH (p, g->offsets) {
+        int64_t lag;
+        g_string_append(out, prefix);
         append_field(out, p->topic, " ");
         append_number(out, p->partition, " ");
         append_number(out, p->committed, " ");

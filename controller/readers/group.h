@@ -33,7 +33,8 @@ struct group {
     WIRE_ARRAY(const char *) subscribed;
     bool assignments_hidden; /* a classic group reveals neither them nor its subscriptions during a rebalance */
     bool offsets_fetched;
-    bool is_new; /* mkdir has made it, and only this mount knows it */
+    bool ends_known; /* of all its partitions that exist */
+    bool is_new;     /* mkdir has made it, and only this mount knows it */
     group_partitions offsets;
 };
 
@@ -67,4 +68,7 @@ struct group_partition *group_find_offset(const struct group *g, const char *top
 bool group_partition_lag(const struct group_partition *p, int64_t *ret);
 
 void group_append_members(const struct group *g, GString *out);
-void group_append_offsets(const struct group *g, GString *out);
+/* Does every partition have the lag 0? */
+bool group_looks_caught_up(const struct group *g);
+/* Each line begins with `prefix`. */
+void group_append_offsets(const struct group *g, const char *prefix, GString *out);

@@ -14,7 +14,7 @@ GPtrArray *live_send_batches(
     GPtrArray *requests = g_ptr_array_new();
     struct group *all = groups->items;
     g_autofree bool *taken = g_new0(bool, (gsize)groups->n);
-    for (int32_t first = 0; first < groups->n && q->failure.err == 0; first++) {
+    for (int32_t first = 0; first < groups->n; first++) {
         if (taken[first])
             continue;
         g_autoptr(GPtrArray) batch = g_ptr_array_new();
@@ -40,21 +40,23 @@ static void add_group(struct query *q, group_list *groups, const char *id, enum 
 /* ---- the last listing: the kernel looks a group up for every file that is opened or listed ---- */
 
 struct recent_group {
-    int64_t expires_us;
+    int64_t listed_us;
+    uint64_t epoch;
     enum group_type type;
     int32_t coordinator;
     char id[];
 };
 
-static void remember(struct readers *readers, const group_list *groups)
+static void remember(const struct query *q, const group_list *groups)
 {
-    int64_t expires_us = g_get_monotonic_time() + RECALL_US;
+    struct readers *readers = q->readers;
+    int64_t listed_us = g_get_monotonic_time();
     pthread_mutex_lock(&readers->lock);
     g_hash_table_remove_all(readers->recent_groups);
     WIRE_FOREACH (group, *groups) {
         size_t size = strlen(group->id) + 1;
         struct recent_group *recent = g_malloc(sizeof *recent + size);
-        *recent = (struct recent_group){expires_us, group->type, group->coordinator};
+        *recent = (struct recent_group){listed_us, q->epoch, group->type, group->coordinator};
         memcpy(recent->id, group->id, size);
         g_hash_table_insert(readers->recent_groups, g_strdup(group->name), recent);
     }
@@ -66,10 +68,20 @@ bool live_recall_group(struct query *q, const char *name, group_list *groups)
     struct readers *readers = q->readers;
     pthread_mutex_lock(&readers->lock);
     const struct recent_group *recent = g_hash_table_lookup(readers->recent_groups, name);
-    if (recent && g_get_monotonic_time() < recent->expires_us)
+    if (recent && g_get_monotonic_time() < recent->listed_us + RECALL_US)
         add_group(q, groups, recent->id, recent->type, recent->coordinator);
     pthread_mutex_unlock(&readers->lock);
     return groups->n > 0;
+}
+
+bool live_has_just_listed(struct query *q, const char *name)
+{
+    struct readers *readers = q->readers;
+    pthread_mutex_lock(&readers->lock);
+    const struct recent_group *recent = g_hash_table_lookup(readers->recent_groups, name);
+    bool listed = recent && recent->epoch == q->epoch && g_get_monotonic_time() < recent->listed_us + SHARE_US;
+    pthread_mutex_unlock(&readers->lock);
+    return listed && q->epoch != NO_EPOCH;
 }
 
 /* ---- listing ---- */
@@ -103,7 +115,7 @@ static void list_once(struct query *q, struct group_proof *proof, group_list *gr
     WIRE_FOREACH (b, proof->brokers)
         add_listed(q, groups, b->list, seen);
     groups_sort(groups);
-    remember(q->readers, groups);
+    remember(q, groups);
     if (q->failure.err == 0)
         group_proof_check(q, proof, groups);
 }

@@ -51,8 +51,11 @@ static void read_classic(struct query *q, const group_list *groups, const Reques
                 continue;
             group->assignments_hidden = strcmp(d->GroupState, "Stable") != 0;
             group_parse_subscription(q->memory, m->MemberMetadata.items, (size_t)m->MemberMetadata.n, group);
-            if (!group_parse_assignment(q->memory, m->MemberAssignment.items, (size_t)m->MemberAssignment.n, assigned))
+            if (!group_parse_assignment(
+                        q->memory, m->MemberAssignment.items, (size_t)m->MemberAssignment.n, assigned)) {
                 query_fail(q, EPROTO, "member %s of group %s has a malformed assignment", m->MemberId, group->name);
+                group->state = NULL;
+            }
         }
     }
 }
@@ -176,10 +179,16 @@ static Request *make_request(struct query *q, const GPtrArray *batch)
 
 void live_describe_groups(struct query *q, group_list *groups, bool offsets)
 {
+    if (q->failure.err != 0)
+        return;
     const barrier_list barriers = barriers_send(q, groups);
-    if (offsets) /* first, so that the description shows that the group still existed then */
-        live_fetch_offsets(q, groups);
+    /* The offsets come first, so that the description shows that the group still existed then. */
+    g_autoptr(GPtrArray) fetches = offsets ? group_offsets_send(q, groups) : NULL;
     g_autoptr(GPtrArray) requests = live_send_batches(q, groups, make_request);
+    if (fetches && !group_offsets_read(q, groups, fetches)) {
+        g_ptr_array_unref(requests);
+        requests = live_send_batches(q, groups, make_request);
+    }
     for (guint k = 0; k < requests->len; k++) {
         Request *i = requests->pdata[k];
         for (size_t type = 0; type < G_N_ELEMENTS(protocols); type++)

@@ -18,6 +18,14 @@ static struct group *fetched_group(
     return group;
 }
 
+/* `group` NULL: it has failed as a whole. */
+static bool check_partition(struct query *q, const Request *i, int code, struct group *group)
+{
+    if (group && !query_check(q, i, code, "group", group->name))
+        group->offsets_fetched = false;
+    return group && code == KERR_NONE;
+}
+
 static void add_offset(struct query *q, struct group *group, const char *topic, int32_t partition, int64_t committed,
         const char *metadata)
 {
@@ -33,7 +41,7 @@ static void read_single(struct query *q, const group_list *groups, const Request
     struct group *group = fetched_group(q, groups, i, r->ErrorCode, request->GroupId);
     WIRE_FOREACH (t, r->Topics) {
         WIRE_FOREACH (p, t->Partitions) {
-            if (group && query_check(q, i, p->ErrorCode, "group", group->name))
+            if (check_partition(q, i, p->ErrorCode, group))
                 add_offset(q, group, t->Name, p->PartitionIndex, p->CommittedOffset, p->Metadata);
         }
     }
@@ -45,7 +53,7 @@ static void read_batched(
     struct group *group = fetched_group(q, groups, i, r->ErrorCode, r->GroupId);
     WIRE_FOREACH (t, r->Topics) {
         WIRE_FOREACH (p, t->Partitions) {
-            if (group && query_check(q, i, p->ErrorCode, "group", group->name))
+            if (check_partition(q, i, p->ErrorCode, group))
                 add_offset(q, group, t->Name, p->PartitionIndex, p->CommittedOffset, p->Metadata);
         }
     }
@@ -57,7 +65,7 @@ static void read_share(struct query *q, const group_list *groups, const Request 
     struct group *group = fetched_group(q, groups, i, r->ErrorCode, r->GroupId);
     WIRE_FOREACH (t, r->Topics) {
         WIRE_FOREACH (p, t->Partitions) {
-            if (!group || !query_check(q, i, p->ErrorCode, "group", group->name))
+            if (!check_partition(q, i, p->ErrorCode, group))
                 return;
             struct group_partition *offset =
                     group_partitions_add(q->memory, &group->offsets, t->TopicName, p->PartitionIndex);
@@ -124,9 +132,14 @@ static Request *make_request(struct query *q, const GPtrArray *batch)
     return r;
 }
 
-void live_fetch_offsets(struct query *q, const group_list *groups)
+GPtrArray *group_offsets_send(struct query *q, const group_list *groups)
 {
-    g_autoptr(GPtrArray) requests = live_send_batches(q, groups, make_request);
+    return live_send_batches(q, groups, make_request);
+}
+
+bool group_offsets_read(struct query *q, const group_list *groups, GPtrArray *requests)
+{
+    guint sent = requests->len;
     for (guint k = 0; k < requests->len; k++) {
         Request *i = requests->pdata[k];
         if (!request_wait(i) && i->err == EOPNOTSUPP && i->question.min_version == BATCH_VERSION)
@@ -138,6 +151,7 @@ void live_fetch_offsets(struct query *q, const group_list *groups)
         if (!group->offsets_fetched)
             query_fail(q, EPROTO, "broker %d did not return the offsets of group %s", group->coordinator, group->name);
     }
+    return requests->len == sent;
 }
 
 bool live_find_coordinator(struct query *q, struct group *g)
@@ -151,7 +165,10 @@ bool live_find_coordinator(struct query *q, struct group *g)
     const struct FindCoordinatorResponse_Coordinator *batched =
             response->Coordinators.n > 0 ? response->Coordinators.items : NULL;
     g->coordinator = batched ? batched->NodeId : response->NodeId;
-    if (query_check(q, r, batched ? batched->ErrorCode : response->ErrorCode, "group", g->name))
-        live_fetch_offsets(q, &(group_list){.items = g, .n = 1});
+    if (!query_check(q, r, batched ? batched->ErrorCode : response->ErrorCode, "group", g->name))
+        return false;
+    const group_list one = {.items = g, .n = 1};
+    g_autoptr(GPtrArray) requests = group_offsets_send(q, &one);
+    group_offsets_read(q, &one, requests);
     return q->failure.err == 0;
 }

@@ -5,7 +5,10 @@
 #include <string.h>
 #include "controller/readers/group_barrier.h"
 #include "controller/readers/live.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
+
+#define HIDDEN_OFFSETS "Kafka may hide the offsets of group %s: this user cannot describe all topics"
 
 /* ---- all groups ---- */
 
@@ -103,7 +106,7 @@ static bool select_group(struct query *q, const char *name, group_list *groups)
 void check_group_exists(struct query *q, const char *name)
 {
     group_list groups = {0};
-    if (!query_is_live(q) || !live_recall_group(q, name, &groups))
+    if (!query_is_live(q) || !live_has_just_listed(q, name))
         select_group(q, name, &groups);
 }
 
@@ -162,52 +165,166 @@ static bool is_deleted(const struct query *q, const struct topic_info *t)
     return t->gone && (!lookup_topic_exists(q->tree, t->name) || lookup_topic_is_marked(q->tree, t->name));
 }
 
-/* Leaves only the group's partitions, so that no other one can fail the query. */
-static void narrow(struct query *q, struct topic_info *t, const struct group *g)
+/* Topic -> the set of the partitions that the groups have offsets in, or are assigned. */
+static GHashTable *find_partitions(struct query *q, const group_list *groups, unsigned *which)
+{
+    GHashTable *topics = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, (GDestroyNotify)g_hash_table_unref);
+    WIRE_FOREACH (g, *groups) {
+        group_merge_assignments(q->memory, g);
+        WIRE_FOREACH (p, g->offsets) {
+            GHashTable *partitions = g_hash_table_lookup(topics, p->topic);
+            if (!partitions) {
+                partitions = g_hash_table_new(NULL, NULL);
+                g_hash_table_insert(topics, (char *)p->topic, partitions);
+            }
+            g_hash_table_add(partitions, GINT_TO_POINTER(p->partition));
+            if (p->committed < 0)
+                *which |= OFFSET_START;
+        }
+    }
+    return topics;
+}
+
+/* Leaves only the groups' partitions, so that no other one can fail the query. */
+static void narrow(struct query *q, struct topic_info *t, GHashTable *partitions)
 {
     int32_t kept = 0;
-    if (!is_deleted(q, t))
+    if (partitions && !is_deleted(q, t))
         query_fail_with(q, t->unknown);
     WIRE_FOREACH (p, t->partitions)
-        if (group_find_offset(g, t->name, p->id))
+        if (partitions && g_hash_table_contains(partitions, GINT_TO_POINTER(p->id)))
             t->partitions.items[kept++] = *p;
     t->partitions.n = kept;
 }
 
-/* Sets the ends of the group's partitions. One that does not exist has none, and is no failure. */
-static void read_ends(struct query *q, struct group *g)
+static void set_ends(const struct query *q, const struct inventory *v, struct group *g)
 {
-    struct inventory v;
-    topic_names names = {0};
-    unsigned which = OFFSET_END;
-    group_merge_assignments(q->memory, g);
-    WIRE_FOREACH (p, g->offsets) {
-        if (p == g->offsets.items || strcmp(p->topic, p[-1].topic) != 0)
-            *wire_add(q->memory, names) = p->topic;
-        which |= p->committed < 0 ? OFFSET_START : 0;
-    }
-    if (names.n == 0 || !q->reader->topics(q, &v, &names))
-        return;
-    WIRE_FOREACH (t, v.topics)
-        narrow(q, t, g);
-    q->reader->offsets(q, &v, which);
-    FOREACH_PARTITION (t, p, &v) {
-        struct group_partition *offset = group_find_offset(g, t->name, p->id);
+    g->ends_known = true;
+    WIRE_FOREACH (offset, g->offsets) {
+        const struct topic_info *t = inventory_topic(v, offset->topic);
+        const struct partition_info *p = topic_partition_info(t, offset->partition);
+        if (!t || (t->unknown.err != 0 && !is_deleted(q, t)))
+            g->ends_known = false;
+        if (!p)
+            continue;
         offset->start = p->start;
         offset->end = p->end;
+        if (p->end < 0 || (offset->committed < 0 && p->start < 0))
+            g->ends_known = false;
     }
 }
 
+/* Sets the ends of the groups' partitions. One that does not exist has none, and is no failure. */
+static void read_ends(struct query *q, const group_list *groups)
+{
+    struct inventory v = {0};
+    topic_names names = {0};
+    unsigned which = OFFSET_END;
+    g_autoptr(GHashTable) partitions = find_partitions(q, groups, &which);
+    g_autoptr(GPtrArray) topics = text_sorted_keys(partitions);
+    for (guint k = 0; k < topics->len; k++)
+        *wire_add(q->memory, names) = topics->pdata[k];
+    if (names.n > 0 && q->reader->topics(q, &v, &names)) {
+        WIRE_FOREACH (t, v.topics)
+            narrow(q, t, g_hash_table_lookup(partitions, t->name));
+        q->reader->offsets(q, &v, which);
+    } else {
+        v = (struct inventory){0};
+    }
+    WIRE_FOREACH (g, *groups)
+        set_ends(q, &v, g);
+}
+
 /* No line at all would say that the group has nothing to read. */
+static bool shows_no_partition(const struct group *g)
+{
+    return g->offsets.n == 0 && !g->is_new;
+}
+
 struct group *read_group_with_ends(struct query *q, const char *name)
 {
     struct group *g = read_group(q, name, true);
     if (g)
-        read_ends(q, g);
-    if (!g || g->offsets.n > 0 || g->is_new)
+        read_ends(q, &(group_list){.items = g, .n = 1});
+    if (!g || !shows_no_partition(g))
         return g;
     check_topics_known(q, g);
     if (q->failure.err == 0 && query_is_live(q) && live_hides_topics(q))
-        query_fail(q, EACCES, "Kafka may hide the offsets of group %s: this user cannot describe all topics", g->name);
+        query_fail(q, EACCES, HIDDEN_OFFSETS, g->name);
     return q->failure.err == 0 ? g : NULL;
+}
+
+int64_t group_lag(struct query *q, const struct group *g)
+{
+    const struct group_partition *unread = NULL;
+    int64_t sum = 0;
+    WIRE_FOREACH (p, g->offsets) {
+        int64_t lag;
+        if (!group_partition_lag(p, &lag))
+            unread = !unread && p->committed < 0 && p->end > p->start ? p : unread;
+        else if (lag >= 0)
+            sum = add_saturating(sum, lag);
+        else
+            query_fail(q, ERANGE, "group %s has committed offset %" PRId64 " in %s-%d, which ends at %" PRId64, g->name,
+                    p->committed, p->topic, p->partition, p->end);
+    }
+    if (sum == 0 && unread)
+        query_fail(q, ENODATA, "group %s has committed no offset in %s-%d, which has messages, so its lag is unknown",
+                g->name, unread->topic, unread->partition);
+    group_require_current(q, g, sum == 0);
+    return sum;
+}
+
+/* ---- each group as far as it is known ---- */
+
+/* The groups that only this mount knows have no coordinator. */
+static void describe_listed(struct query *q, const group_list *groups, bool offsets)
+{
+    group_list listed = {0};
+    WIRE_FOREACH (g, *groups)
+        if (!g->is_new)
+            *wire_add(q->memory, listed) = *g;
+    q->reader->describe_groups(q, &listed, offsets);
+    WIRE_FOREACH (g, listed) {
+        bool is_complete = g->state && (g->offsets_fetched || !offsets) && g->view != VIEW_UNCHECKED;
+        if (q->failure.err == 0 || is_complete)
+            *groups_find(groups, g->id) = *g;
+    }
+}
+
+static void check_empty_groups(struct query *q, const group_list *groups)
+{
+    bool has_asked = false, may_hide = false;
+    WIRE_FOREACH (g, *groups) {
+        if (!g->state || !shows_no_partition(g))
+            continue;
+        if (!has_asked)
+            may_hide = query_is_live(q) && live_hides_topics(q);
+        has_asked = true;
+        check_topics_known(q, g);
+        if (may_hide)
+            query_fail(q, EACCES, HIDDEN_OFFSETS, g->name);
+        g->ends_known = !may_hide && !g->assignments_hidden;
+    }
+}
+
+bool survey_groups(struct query *q, group_list *ret, bool with_ends)
+{
+    for (bool is_last = false;; is_last = true) {
+        query_take_failure(q);
+        list_all_groups(q, ret);
+        if (q->failure.err != 0)
+            return false;
+        describe_listed(q, ret, with_ends);
+        if (is_last || q->failure.err != EBUSY) /* a group may have gone or moved since the listing */
+            break;
+    }
+    if (!with_ends)
+        return true;
+    struct failure earlier = query_take_failure(q);
+    read_ends(q, ret);
+    check_empty_groups(q, ret);
+    if (earlier.err != 0)
+        q->failure = earlier;
+    return true;
 }

@@ -6,6 +6,11 @@
 void list_all_groups(struct query *q, group_list *ret);
 /* All groups, with their members and offsets. False after failing the query. */
 bool read_all_groups(struct query *q, group_list *ret);
+/* The same for a reader who can do without some. False after failing the query: groups may be missing. Otherwise a
+ * failure is about groups whose `state` is NULL or, `with_ends`, whose `ends_known` is false. */
+bool survey_groups(struct query *q, group_list *ret, bool with_ends);
+/* The sum over a group whose ends are known. It fails the query if that would mislead. */
+int64_t group_lag(struct query *q, const struct group *g);
 /* Fails the query if the group may use topics that it does not show. */
 void check_topics_known(struct query *q, const struct group *g);
 /* The stricter check before a topic is said to have no group. A group that has offsets in other topics may be

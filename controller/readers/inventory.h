@@ -16,6 +16,7 @@ struct replica_info {
 struct partition_info {
     int32_t id, leader, leader_epoch; /* leader -1: none */
     WIRE_ARRAY(struct replica_info) replicas;
+    WIRE_ARRAY(int32_t) isr; /* in Kafka's order; only from live brokers */
     bool moving;
     int32_t min_isr;
     int64_t start, end, last_write_ms;

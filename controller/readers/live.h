@@ -17,6 +17,9 @@ void live_check_complete(struct query *q, const struct inventory *v);
 
 /* ---- live_logs.c ---- */
 void live_logs(struct query *q, struct inventory *v);
+/* Its two halves, so that other requests can travel with these. */
+GPtrArray *live_logs_send(struct query *q, struct inventory *v);
+void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *requests);
 
 /* ---- live_partitions.c ---- */
 void live_offsets(struct query *q, struct inventory *v, unsigned which);
@@ -38,15 +41,19 @@ void quorum_check_without(struct query *q, const struct inventory *v, int32_t br
 /* ---- groups. The coordinator of one is the broker that lists it: FindCoordinator creates __consumer_offsets. ---- */
 /* group_list.c */
 void live_list_groups(struct query *q, const char *wanted, group_list *groups);
-/* Sets `groups` to the group with this file name, if a very recent listing had it. */
+/* Sets `groups` to the group with this file name, if a very recent listing had it. Its coordinator may have changed. */
 bool live_recall_group(struct query *q, const char *name, group_list *groups);
+/* Had a listing within the last second, and in the query's epoch, the group? */
+bool live_has_just_listed(struct query *q, const char *name);
 /* Sends what `make` returns for each batch (struct group) of one type and one coordinator. Returns the requests. */
 GPtrArray *live_send_batches(
         struct query *q, const group_list *groups, Request *(*make)(struct query *q, const GPtrArray *batch));
 /* group_members.c: fails for a group that no longer exists. */
 void live_describe_groups(struct query *q, group_list *groups, bool offsets);
 /* group_offsets.c: a group that no longer exists has none. */
-void live_fetch_offsets(struct query *q, const group_list *groups);
+GPtrArray *group_offsets_send(struct query *q, const group_list *groups);
+/* False: it has had to send more requests. */
+bool group_offsets_read(struct query *q, const group_list *groups, GPtrArray *requests);
 /* For a group that is about to be created: finds its coordinator, and fetches its offsets there. False after failing
  * the query. */
 bool live_find_coordinator(struct query *q, struct group *g);

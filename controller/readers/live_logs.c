@@ -121,14 +121,25 @@ static void drop_deleted_topics(struct query *q, struct inventory *v)
         live_drop_unknown_topics(q, v, &names);
 }
 
-void live_logs(struct query *q, struct inventory *v)
+GPtrArray *live_logs_send(struct query *q, struct inventory *v)
 {
-    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    GPtrArray *requests = g_ptr_array_new();
     add_brokers(q, v);
     WIRE_FOREACH (b, v->brokers)
         g_ptr_array_add(requests, query_send(q, b->id, request_logs(q, v)));
+    return requests;
+}
+
+void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *requests)
+{
     for (guint k = 0; k < requests->len; k++)
         read_broker(q, v, &v->brokers.items[k], requests->pdata[k]);
     if (v->whole && !mirror_exists(q->tree, DIALECT_KRAFT))
         drop_deleted_topics(q, v);
+}
+
+void live_logs(struct query *q, struct inventory *v)
+{
+    g_autoptr(GPtrArray) requests = live_logs_send(q, v);
+    live_logs_read(q, v, requests);
 }

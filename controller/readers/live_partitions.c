@@ -44,7 +44,7 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
     g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
     FOREACH_PARTITION (t, p, v) {
         if (t->unknown.err != 0 || (timestamp == MAX_TIMESTAMP && p->end <= 0) ||
-                (timestamp == AT_TIME && (p->time_ms == 0 || p->end <= p->start)))
+                (timestamp == AT_TIME && p->time_ms == 0))
             continue;
         if (timestamp == LOG_END && (p->end < 0 || p->end > p->start))
             continue;
@@ -120,13 +120,13 @@ static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which
         send_offset_requests(q, v, EARLIEST, sent);
     if (which & OFFSET_END)
         send_offset_requests(q, v, LATEST, sent);
+    if (which & OFFSET_AT_TIME) /* after the end, which it is if every message is older */
+        send_offset_requests(q, v, AT_TIME, sent);
     guint read = 0;
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
     if (which & OFFSET_LAST_WRITE) /* it makes the broker read a batch, so only where there has been one */
         send_offset_requests(q, v, MAX_TIMESTAMP, sent);
-    if (which & OFFSET_AT_TIME)
-        send_offset_requests(q, v, AT_TIME, sent);
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
 }

@@ -19,6 +19,8 @@ static void set_partition(struct query *q, struct partition_info *p, const struc
 {
     p->leader = MAX(told->LeaderId, -1);
     p->leader_epoch = told->LeaderEpoch;
+    p->isr.items = told->IsrNodes.items;
+    p->isr.n = told->IsrNodes.n;
     p->replicas.n = 0;
     WIRE_FOREACH (id, told->ReplicaNodes)
         add_replica(q, p, *id);

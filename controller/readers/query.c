@@ -11,12 +11,21 @@ void query_init(struct query *q, struct readers *readers, const char *path)
             .reader = readers->reader,
             .tree = readers->config.tree,
             .path = path,
+            .began_ms = monotonic_ms(),
+            .epoch = NO_EPOCH,
             .memory = arena_new(),
             .requests = request_list_new()};
 }
 
+void query_forget_facts(struct query *q)
+{
+    g_clear_pointer(&q->reread, g_hash_table_unref);
+    g_clear_pointer(&q->settings, g_hash_table_unref);
+}
+
 void query_clear(struct query *q)
 {
+    query_forget_facts(q);
     for (guint k = 0; k < q->requests->len; k++) /* one that is in flight may borrow from another */
         request_wait(q->requests->pdata[k]);
     g_ptr_array_unref(q->requests);
@@ -192,6 +201,16 @@ Request *query_send(struct query *q, int32_t broker, Request *r)
     g_ptr_array_add(q->requests, r);
     send_to(q, broker, r);
     return r;
+}
+
+void query_prepare_brokers(struct query *q)
+{
+    g_autoptr(GArray) brokers = query_is_live(q) ? lookup_brokers(q->tree) : NULL;
+    for (guint k = 0; brokers && k < brokers->len; k++) {
+        Request *ping = metadata_request();
+        request_detach(ping);
+        request_send_to(ping, q->readers->config.client, q->tree, g_array_index(brokers, int32_t, k));
+    }
 }
 
 const void *query_response(struct query *q, Request *r)

@@ -10,13 +10,19 @@ struct failure {
     const char *why;
 };
 
+/* How long after its arrival a response may serve other queries of the same epoch. */
+#define SHARE_US G_USEC_PER_SEC
+#define NO_EPOCH UINT64_MAX
+
 struct query {
     struct readers *readers;
     const struct cluster_reader *reader; /* these two are the readers' */
     struct mirror *tree;
-    const char *path;    /* that its lines in `.state/errors` name */
-    bool quiet;          /* its failure is not written there */
+    const char *path; /* that its lines in `.state/errors` name */
+    bool quiet;       /* its failure is not written there */
+    int64_t began_ms;
     int64_t deadline_ms; /* of the write that it serves; 0: none */
+    uint64_t epoch;      /* as in struct state_question; NO_EPOCH: it shares nothing with other queries */
 
     struct failure failure; /* if set, it is the answer */
 
@@ -24,10 +30,16 @@ struct query {
     GPtrArray *requests;                     /* private */
     int32_t responder;                       /* to the last query_ask_any() */
     const struct MetadataResponse *metadata; /* the last that listed brokers: it may know some that the tree lacks */
+
+    /* The facts that it has read, or asked for; NULL: none yet. */
+    GHashTable *reread;   /* the path of a part of the tree -> struct failure (reread.c) */
+    GHashTable *settings; /* broker -> Request (settings.c) */
 };
 
 void query_init(struct query *q, struct readers *readers, const char *path);
 void query_clear(struct query *q);
+/* It has changed the cluster, so facts are read anew. */
+void query_forget_facts(struct query *q);
 #define AUTO_QUERY __attribute__((cleanup(query_clear))) struct query
 
 static inline bool query_is_live(const struct query *q)
@@ -67,6 +79,8 @@ void query_require_current(struct query *q, bool reassuring);
 
 /* Takes the request over and sends it. Returns it. */
 Request *query_send(struct query *q, int32_t broker, Request *r);
+/* Opens the connections to all brokers, which later requests will need. Does not wait. */
+void query_prepare_brokers(struct query *q);
 /* Waits. The response, or NULL after failing the query. */
 const void *query_response(struct query *q, Request *r);
 /* False after failing the query, if `code` is an error about the resource of that `type` and `name`. */

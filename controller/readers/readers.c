@@ -1,6 +1,8 @@
 #include "controller/readers/readers.h"
 
+#include "controller/readers/fetch.h"
 #include "controller/readers/inventory.h"
+#include "controller/readers/series.h"
 
 struct readers *readers_new(const struct readers_config *config)
 {
@@ -14,6 +16,8 @@ struct readers *readers_new(const struct readers_config *config)
     r->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     r->seen_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     r->new_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    r->fetches = fetches_new(config->tree);
+    r->series = all_series_new();
     pthread_mutex_init(&r->lock, NULL);
     return r;
 }
@@ -24,6 +28,8 @@ void readers_free(struct readers *r)
     g_hash_table_unref(r->new_groups);
     g_hash_table_unref(r->seen_groups);
     g_clear_pointer(&r->down, g_array_unref);
+    fetches_free(r->fetches);
+    all_series_free(r->series);
     pthread_mutex_destroy(&r->lock);
     g_free(r);
 }

@@ -8,6 +8,8 @@
  *   inventory.h  topics, replicas, sizes and offsets, from live or from hosted brokers
  *   groups.h     groups, their members and their lag
  *   settings.h   broker settings that the tree does not hold
+ *   fetch.h      readers of the whole cluster take turns, and share a result
+ *   series.h     a reader who goes from one thing to the next is served from one reading of all
  *   usage.h      what topics hold and who reads them, for the review of a write
  */
 #include <pthread.h>
@@ -39,6 +41,8 @@ struct readers {
     _Atomic int32_t polled_broker;           /* the last one that a polled tree was read from; -1: none yet */
     atomic_bool probes_denied;               /* at the last listing of groups */
     _Atomic int64_t barriers_stall_until_us; /* group_barrier.c */
+    struct fetches *fetches;
+    struct all_series *series;
 
     pthread_mutex_t lock;      /* protects all below */
     GHashTable *recent_groups; /* file name -> struct recent_group (group_list.c) */

@@ -24,7 +24,19 @@ static int64_t deadline_of(const struct query *q)
 int query_reread(struct query *q, const char *path, char **ret_why)
 {
     struct poller *poller = q->readers->config.poller;
-    return poller ? take_reading(q, poller_read(poller, path, deadline_of(q)), ret_why) : 0;
+    if (!poller)
+        return 0;
+    if (!q->reread)
+        q->reread = g_hash_table_new(g_str_hash, g_str_equal);
+    struct failure *result = g_hash_table_lookup(q->reread, path);
+    if (!result) {
+        g_autofree char *why = NULL;
+        result = arena_alloc(q->memory, sizeof *result);
+        result->err = take_reading(q, poller_read(poller, path, deadline_of(q)), &why);
+        result->why = query_format(q, "%s", why ? why : "");
+        g_hash_table_insert(q->reread, (char *)query_format(q, "%s", path), result);
+    }
+    return result->err == 0 ? 0 : explain(result->err, ret_why, "%s", result->why);
 }
 
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why)
@@ -124,6 +136,7 @@ struct route query_route(const struct query *q, int32_t broker)
             .tree = q->tree,
             .broker = broker,
             .forwarder = q->readers->polled_broker,
+            .began_ms = q->began_ms,
             .deadline_ms = deadline_of(q)};
 }
 

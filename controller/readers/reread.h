@@ -6,7 +6,7 @@
 /* A system call ends within 30 s. */
 enum { OPERATION_MS = 28000 };
 
-/* Brings this part of a polled tree up to date. 0, or an errno with a reason. */
+/* Brings this part of a polled tree up to date, once for each query. 0, or an errno with a reason. */
 int query_reread(struct query *q, const char *path, char **ret_why);
 /* The same for the configs of these topics, which the array must own. Only for a polled tree. */
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why);

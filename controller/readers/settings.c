@@ -15,7 +15,8 @@ Request *settings_request(int32_t id, const char *const *keys)
     return request;
 }
 
-int settings_from_response(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why)
+int settings_from_response(
+        Request *request, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
 {
     const struct DescribeConfigsResponse *response = request_wait(request);
     if (!response)
@@ -23,11 +24,13 @@ int settings_from_response(Request *request, GHashTable *effective, GHashTable *
     int error = response->Results.n == 1 ? response->Results.items[0].ErrorCode : KERR_UNKNOWN_SERVER_ERROR;
     if (error != KERR_NONE)
         return explain(error_meaning(error).err, ret_why, "DescribeConfigs failed with %s", kafka_error_name(error));
-    if (response->Results.items[0].Configs.n <= 0)
-        return explain(EOPNOTSUPP, ret_why, "it does not report this setting");
+    bool reported = false;
     for (int32_t i = 0; i < response->Results.items[0].Configs.n; i++) {
         const struct DescribeConfigsResponse_DescribeConfigsResourceResult *e =
                 &response->Results.items[0].Configs.items[i];
+        if (!g_strv_contains(keys, e->Name))
+            continue;
+        reported = true;
         if (e->Value)
             g_hash_table_replace(effective, g_strdup(e->Name), g_strdup(e->Value));
         for (int32_t k = 0; k < e->Synonyms.n; k++) {
@@ -36,13 +39,33 @@ int settings_from_response(Request *request, GHashTable *effective, GHashTable *
                 g_hash_table_replace(in_file, g_strdup(synonym->Name), g_strdup(synonym->Value));
         }
     }
-    return 0;
+    return reported ? 0 : explain(EOPNOTSUPP, ret_why, "it does not report this setting");
+}
+
+static Request *ask_once(struct query *q, int32_t broker)
+{
+    if (!q->settings)
+        q->settings = g_hash_table_new(NULL, NULL);
+    Request *request = g_hash_table_lookup(q->settings, GINT_TO_POINTER(broker));
+    if (!request) {
+        request = query_send(q, broker, settings_request(broker, NULL));
+        g_hash_table_insert(q->settings, GINT_TO_POINTER(broker), request);
+    }
+    return request;
+}
+
+void settings_ask(struct query *q, const GArray *ids)
+{
+    for (guint i = 0; query_is_live(q) && i < ids->len; i++)
+        ask_once(q, g_array_index(ids, int32_t, i));
 }
 
 int settings_describe(struct query *q, int32_t broker, const char *const *keys, GHashTable *effective,
         GHashTable *in_file, char **ret_why)
 {
     const struct brokers_port *brokers = q->readers->config.brokers;
+    if (query_is_live(q))
+        return settings_from_response(ask_once(q, broker), keys, effective, in_file, ret_why);
     return brokers->describe(brokers->ctx, broker, keys, effective, in_file, ret_why);
 }
 
@@ -85,20 +108,13 @@ static void clear_settings(void *item)
 
 GArray *settings_of_brokers(struct query *q, const GArray *ids, const char *const *keys)
 {
-    g_autoptr(GPtrArray) requests = request_list_new();
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct broker_settings));
     g_array_set_clear_func(all, clear_settings);
-    for (guint i = 0; query_is_live(q) && i < ids->len; i++) {
-        g_ptr_array_add(requests, settings_request(g_array_index(ids, int32_t, i), keys));
-        request_send_to(requests->pdata[i], q->readers->config.client, q->tree, g_array_index(ids, int32_t, i));
-    }
+    settings_ask(q, ids);
     for (guint i = 0; i < ids->len; i++) {
         struct broker_settings s = {.id = g_array_index(ids, int32_t, i), .effective = config_pairs(NULL)};
         g_autoptr(GHashTable) in_file = config_pairs(NULL);
-        if (query_is_live(q))
-            s.err = settings_from_response(requests->pdata[i], s.effective, in_file, &s.why);
-        else
-            s.err = settings_describe(q, s.id, keys, s.effective, in_file, &s.why);
+        s.err = settings_describe(q, s.id, keys, s.effective, in_file, &s.why);
         if (s.err != 0)
             g_clear_pointer(&s.effective, g_hash_table_unref);
         g_array_append_val(all, s);

@@ -2,12 +2,16 @@
 /* Broker settings that the tree does not hold. These functions block, and do not fail the query. */
 #include "controller/readers/query.h"
 
+/* Lets these brokers (int32_t) answer at the same time, for later calls of the other functions. Does not wait. A query
+ * asks each live broker once, for all its keys. */
+void settings_ask(struct query *q, const GArray *ids);
 /* As brokers_port.describe(). `keys` ends with NULL. */
 int settings_describe(struct query *q, int32_t broker, const char *const *keys, GHashTable *effective,
         GHashTable *in_file, char **ret_why);
-/* Its two halves for a live broker. */
+/* Its two halves for a live broker, without a query. The request names `keys`, or all for NULL. */
 Request *settings_request(int32_t id, const char *const *keys);
-int settings_from_response(Request *request, GHashTable *effective, GHashTable *in_file, char **ret_why);
+int settings_from_response(
+        Request *request, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why);
 
 /* The effective value on one broker, to be freed; NULL: unknown. */
 char *settings_of_broker(struct query *q, int32_t broker, const char *key);

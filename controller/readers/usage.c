@@ -12,7 +12,7 @@ static struct topic_usage *wanted_at(const struct usage *u, guint k)
     return &g_array_index(u->topics, struct topic_usage, k);
 }
 
-/* Leaves only the wanted topics in the inventory. */
+/* Leaves only the wanted topics in the inventory. It reads the logs only if it has to read all topics. */
 static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
 {
     const struct cluster_reader *reader = q->reader;
@@ -21,10 +21,10 @@ static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
     for (guint k = 0; k < u->topics->len; k++)
         *wire_add(q->memory, names) = wanted_at(u, k)->name;
     bool known = reader->topics(q, v, whole ? NULL : &names);
-    if (known)
+    if (known && whole) {
         reader->logs(q, v);
-    if (known && whole)
         live_check_complete(q, v);
+    }
     if (whole && q->failure.err != 0 && !u->hidden)
         u->hidden = g_strdup(q->failure.why);
     if (!known)
@@ -104,7 +104,10 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
             WIRE_FOREACH (p, t->partitions)
                 p->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
     }
+    g_autoptr(GPtrArray) logs = v->whole ? NULL : live_logs_send(q, v);
     live_offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
+    if (logs)
+        live_logs_read(q, v, logs);
     live_find_stalled(q, v);
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_usage *wanted = wanted_at(u, k);

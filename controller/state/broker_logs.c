@@ -18,16 +18,29 @@ static const char *parse_log_name(struct state_file *f, int32_t *ret_partition)
                    : NULL;
 }
 
-/* Lists the name, or makes its place the content if it is the one that is wanted. `host` NULL: a link. */
+/* `host` NULL: of a link. */
+static char *place_text(const char *name, const char *host, const char *dir, bool is_log)
+{
+    g_autofree char *path = g_strconcat(dir, is_log ? "/" : NULL, name, NULL);
+    if (!host)
+        return g_steal_pointer(&path);
+    return g_strdup_printf(strchr(host, ':') ? "[%s]:%s\n" : "%s:%s\n", host, path);
+}
+
+/* Keeps its place for a sweep, lists the name, or makes its place the content if it is the one that is wanted. */
 static void offer(struct state_file *f, const char *name, const char *host, const char *dir, bool is_log)
 {
+    if (f->step.texts) {
+        g_autofree char *place = place_text(name, host, dir, is_log);
+        series_keep(&f->step, f->query, name, place);
+        return;
+    }
     if (f->n == 0)
         g_ptr_array_add(f->content.names, g_strdup(name));
     if (f->n != 1 || f->content.text || strcmp(name, f->names[0]) != 0)
         return;
-    g_autofree char *path = g_strconcat(dir, is_log ? "/" : NULL, name, NULL);
     f->content.kind = host ? STATE_FILE : STATE_LINK;
-    f->content.text = host ? g_strdup_printf(strchr(host, ':') ? "[%s]:%s\n" : "%s:%s\n", host, path) : g_strdup(path);
+    f->content.text = place_text(name, host, dir, is_log);
 }
 
 static void begin(struct state_file *f)
@@ -150,4 +163,9 @@ void read_logs(struct state_file *f)
         inspect_hosted(f, offer_hosted_logs);
     if (f->content.names)
         g_ptr_array_sort(f->content.names, text_compare);
+}
+
+void sweep_logs(struct state_file *f)
+{
+    offer_live_logs(f, NULL, -1);
 }

@@ -7,6 +7,7 @@ void state_file_init(struct state_file *f, struct state *s, const struct state_q
     *f = (struct state_file){
             .state = s, .question = question, .query = q, .partition = -1, .broker = -1, .text = g_string_new(NULL)};
     q->quiet = question->for_size;
+    q->epoch = question->epoch;
 }
 
 void state_file_clear(struct state_file *f)
@@ -14,6 +15,15 @@ void state_file_clear(struct state_file *f)
     g_string_free(f->text, TRUE);
     g_clear_pointer(&f->content.names, g_ptr_array_unref);
     g_free(f->content.text);
+    bytes_unref(f->shared_text);
+    query_clear(f->query);
+    fetch_leave(f->fetch, f->has_turn);
+}
+
+void keep_swept(struct state_file *f, const char *thing)
+{
+    series_keep(&f->step, f->query, thing, f->text->str);
+    g_string_truncate(f->text, 0);
 }
 
 /* A broker has a file for each partition, so the same trouble is told once for each kind of file. */

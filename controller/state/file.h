@@ -1,6 +1,7 @@
 #pragma once
 /* One question about a path of `.state` while it is being answered. */
-#include "controller/readers/query.h"
+#include "controller/readers/fetch.h"
+#include "controller/readers/series.h"
 #include "controller/state/state_core.h"
 #include "fs/tree/state_content.h"
 
@@ -19,12 +20,20 @@ struct state_file {
 
     GString *text;
     struct state_content content;
+    struct bytes *shared_text; /* instead of `text`, from a fetch; may be NULL */
+    struct fetch *fetch;       /* that it has joined; may be NULL */
+    bool has_turn;             /* of that fetch */
+    struct series_step step;   /* of a row with a sweep */
 };
 
 typedef void file_function(struct state_file *f);
 
 void state_file_init(struct state_file *f, struct state *s, const struct state_question *question, struct query *q);
+/* Also clears the query. */
 void state_file_clear(struct state_file *f);
+
+/* For a sweep: keeps the text, or the failure, as that of this thing, and empties both. */
+void keep_swept(struct state_file *f, const char *thing);
 
 /* A request to the broker of the path. Its response, or NULL after failing the query. */
 const void *ask_own_broker(struct state_file *f, Request *r);

@@ -1,12 +1,6 @@
-/* `groups` and `topics/T/groups`. */
-#include <errno.h>
-#include <inttypes.h>
-#include <string.h>
+/* `groups`. */
 #include "controller/readers/groups.h"
 #include "controller/state/files.h"
-#include "fs/tree/path.h"
-
-/* ---- all groups ---- */
 
 void list_groups(struct state_file *f)
 {
@@ -17,92 +11,57 @@ void list_groups(struct state_file *f)
         g_ptr_array_add(f->content.names, g_strdup(g->name));
 }
 
-void read_topic_groups(struct state_file *f)
-{
-    struct inventory v;
-    group_list groups;
-    /* The offsets of a topic that the user may not describe would be missing without an error. */
-    if (!read_topic(f->query, f->topic, &v) || !read_all_groups(f->query, &groups))
-        return;
-    WIRE_FOREACH (g, groups) {
-        g_autoptr(GHashTable) topics = group_topics(g);
-        if (g_hash_table_contains(topics, f->topic))
-            g_string_append_printf(f->text, "%s\n", g->name);
-        else
-            check_topics_known(f->query, g);
-    }
-    if (f->text->len == 0)
-        check_subscriptions_known(f->query, &groups);
-}
-
-/* ---- the group of the path ---- */
-
 void find_group(struct state_file *f)
 {
     check_group_exists(f->query, f->group);
 }
 
-void read_group_state(struct state_file *f)
+static bool needs_ends(const struct state_file *f)
 {
-    const struct group *g = read_group(f->query, f->group, false);
-    if (!g)
-        return;
-    group_require_current(f->query, g, g->members.n == 0);
-    append_field(f->text, g->state, "\n");
+    return f->variant == GROUP_FILE_OFFSETS || f->variant == GROUP_FILE_LAG;
 }
 
-void read_group_members(struct state_file *f)
+static void show_group(struct state_file *f, const struct group *g)
 {
-    const struct group *g = read_group(f->query, f->group, false);
-    if (!g)
-        return;
-    group_require_current(f->query, g, g->members.n == 0);
-    group_append_members(g, f->text);
-}
-
-/* ---- its offsets ---- */
-
-static bool looks_caught_up(const struct group *g)
-{
-    WIRE_FOREACH (p, g->offsets) {
-        int64_t lag;
-        if (!group_partition_lag(p, &lag) || lag != 0)
-            return false;
+    struct query *q = f->query;
+    switch (f->variant) {
+    case GROUP_FILE_STATE:
+        group_require_current(q, g, g->members.n == 0);
+        append_field(f->text, g->state, "\n");
+        break;
+    case GROUP_FILE_MEMBERS:
+        group_require_current(q, g, g->members.n == 0);
+        group_append_members(g, f->text);
+        break;
+    case GROUP_FILE_OFFSETS:
+        query_tolerate(q, "end offsets");
+        group_require_current(q, g, group_looks_caught_up(g));
+        group_append_offsets(g, "", f->text);
+        break;
+    default:
+        append_number(f->text, group_lag(q, g), "\n");
     }
-    return true;
 }
 
-void read_group_offsets(struct state_file *f)
+void read_group_file(struct state_file *f)
 {
-    const struct group *g = read_group_with_ends(f->query, f->group);
-    if (!g)
-        return;
-    query_tolerate(f->query, "end offsets");
-    group_require_current(f->query, g, looks_caught_up(g));
-    group_append_offsets(g, f->text);
+    struct query *q = f->query;
+    const struct group *g = needs_ends(f) ? read_group_with_ends(q, f->group) : read_group(q, f->group, false);
+    if (g)
+        show_group(f, g);
 }
 
-void read_group_lag(struct state_file *f)
+/* A group with any doubt is read singly, which gives its own warning or error. */
+void sweep_group_files(struct state_file *f)
 {
-    const struct group *g = read_group_with_ends(f->query, f->group);
-    const struct group_partition *unread = NULL;
-    int64_t sum = 0;
-    if (!g)
+    group_list groups;
+    if (!survey_groups(f->query, &groups, needs_ends(f)))
         return;
-    WIRE_FOREACH (p, g->offsets) {
-        int64_t lag;
-        if (!group_partition_lag(p, &lag))
-            unread = !unread && p->committed < 0 && p->end > p->start ? p : unread;
-        else if (lag >= 0)
-            sum = add_saturating(sum, lag);
-        else
-            query_fail(f->query, ERANGE, "group %s has committed offset %" PRId64 " in %s-%d, which ends at %" PRId64,
-                    g->name, p->committed, p->topic, p->partition, p->end);
+    query_take_failure(f->query);
+    WIRE_FOREACH (g, groups) {
+        if (!g->state || g->view == VIEW_MAY_BE_STALE || (needs_ends(f) && !g->ends_known))
+            continue;
+        show_group(f, g);
+        keep_swept(f, g->name);
     }
-    if (sum == 0 && unread)
-        query_fail(f->query, ENODATA,
-                "group %s has committed no offset in %s-%d, which has messages, so its lag is unknown", g->name,
-                unread->topic, unread->partition);
-    group_require_current(f->query, g, sum == 0);
-    append_number(f->text, sum, "\n");
 }

@@ -112,19 +112,23 @@ static void find_added_replicas(struct state_file *f, struct inventory *v)
             query_take_failure(f->query).why ?: "see .state/source");
 }
 
+void confirm_partitions(struct state_file *f, struct inventory *v)
+{
+    live_second_opinion(f->query, v);
+    live_logs(f->query, v);
+    live_check_complete(f->query, v);
+    check_liveness(f, v);
+}
+
 static void read_from_brokers(struct state_file *f)
 {
     struct inventory v;
     if (!live_topics(f->query, &v, NULL))
         return;
-    if (f->variant == VIEW_REASSIGNING) {
+    if (f->variant == VIEW_REASSIGNING)
         live_moves(f->query, &v);
-    } else {
-        live_second_opinion(f->query, &v);
-        live_logs(f->query, &v);
-        live_check_complete(f->query, &v);
-        check_liveness(f, &v);
-    }
+    else
+        confirm_partitions(f, &v);
     if (f->variant != VIEW_REASSIGNING && f->variant != VIEW_UNAVAILABLE)
         WIRE_FOREACH (t, v.topics)
             check_described(f->query, t);
@@ -137,15 +141,21 @@ static void read_from_brokers(struct state_file *f)
             g_string_append_printf(f->text, "%s-%d\n", t->name, p->id);
 }
 
+bool partitions_need_brokers(struct state_file *f)
+{
+    struct query *q = f->query;
+    const struct source_port *source = &q->readers->config.source;
+    bool is_stale_log = query_is_live(q) && !source->live && !query_health(q).up; /* an idle one can look so too */
+    if (source->polled || (is_stale_log && query_ask_any(q, metadata_request(), -1)))
+        return true;
+    query_take_failure(q);
+    return false;
+}
+
 void read_partition_list(struct state_file *f)
 {
-    const struct source_port *source = &f->query->readers->config.source;
-    bool is_stale_log =
-            query_is_live(f->query) && !source->live && !query_health(f->query).up; /* an idle one can look so too */
-    if (source->polled || (is_stale_log && query_ask_any(f->query, metadata_request(), -1))) {
+    if (partitions_need_brokers(f))
         read_from_brokers(f);
-        return;
-    }
-    query_take_failure(f->query);
-    read_from_tree(f);
+    else
+        read_from_tree(f);
 }

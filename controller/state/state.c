@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/inventory.h"
+#include "controller/state/sharing.h"
 #include "controller/state/table.h"
 #include "fs/tree/path.h"
 
@@ -150,7 +151,10 @@ static void run(struct state_file *f, const struct place *at, GArray *entries)
         query_fail(f->query, ETIMEDOUT, "broker %d is fenced", f->broker);
     if (f->query->failure.err == 0 && row) {
         f->variant = row->variant;
-        (asked == STATE_WRITE ? row->write : row->read)(f);
+        if (asked == STATE_WRITE)
+            row->write(f);
+        else
+            read_or_share(f, row);
     }
     if (f->query->failure.err == 0 && asked == STATE_LIST && !(row && row->below))
         list_directory(f, at, entries);
@@ -184,6 +188,8 @@ static void reply(struct state_file *f, const struct place *at, const GArray *en
         return;
     else if (question->query == STATE_LIST)
         state_answer_list(question, (const void *)entries->data, entries->len);
+    else if (f->shared_text)
+        state_answer_shared(question, f->shared_text);
     else
         state_answer_bytes(question, f->text->str, f->text->len);
 }
@@ -208,7 +214,7 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
 /* False: it would have had to block. */
 static bool answer(struct state *s, struct state_question *question, struct state_thread *thread, bool may_block)
 {
-    AUTO_QUERY query;
+    struct query query;
     struct state_file file;
     query_init(&query, s->config.admin->readers, question->path);
     state_file_init(&file, s, question, &query);
@@ -232,6 +238,22 @@ static bool answer(struct state *s, struct state_question *question, struct stat
 void state_answer_now(struct state *s, struct state_question *question)
 {
     answer(s, question, NULL, true);
+}
+
+void state_note_read(struct state *s, const char *path)
+{
+    const struct state_question question = {.query = STATE_READ, .path = path};
+    struct query query;
+    struct state_file file;
+    if (!s->config.admin->readers->config.client)
+        return;
+    query_init(&query, s->config.admin->readers, path);
+    state_file_init(&file, s, &question, &query);
+    struct place at = find_place(&file);
+    if (at.row)
+        note_read(&file, at.row);
+    state_file_clear(&file);
+    g_strfreev(at.names);
 }
 
 /* ---- threads ---- */
@@ -264,7 +286,6 @@ struct state *state_new(const struct state_config *config)
     s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     pthread_mutex_init(&s->lock, NULL);
     pthread_mutex_init(&s->checking, NULL);
-    pthread_mutex_init(&s->sizing, NULL);
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++) {
         t->state = s;
         t->worker = worker_new("state", answer_all, t);
@@ -277,12 +298,9 @@ void state_free(struct state *s)
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)
         worker_free(t->worker);
     g_hash_table_unref(s->faults);
-    g_clear_pointer(&s->sizes.bytes, g_hash_table_unref);
-    g_free(s->sizes.topic);
     g_free(s->report);
     pthread_mutex_destroy(&s->lock);
     pthread_mutex_destroy(&s->checking);
-    pthread_mutex_destroy(&s->sizing);
     g_free(s);
 }
 

@@ -24,5 +24,7 @@ void state_ready(struct state *s);
 
 /* Does not block. Any thread. */
 void state_ask(struct state *s, struct state_question *question);
-/* The same on the caller's thread, which may have to wait for brokers. */
+/* As `was_read` of struct policy. */
+void state_note_read(struct state *s, const char *path);
+/* As state_ask(), on the caller's thread, which may have to wait for brokers. */
 void state_answer_now(struct state *s, struct state_question *question);

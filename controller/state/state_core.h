@@ -24,12 +24,4 @@ struct state {
     pthread_mutex_t checking; /* held during a check; protects the next two */
     char *report;
     int64_t report_began_us;
-
-    pthread_mutex_t sizing; /* protects `sizes` */
-    struct recent_sizes {
-        GHashTable *bytes; /* topic -> struct topic_size (topic_size.c); NULL: only one topic was read */
-        int64_t expires_us;
-        uint64_t epoch; /* of the question */
-        char *topic;    /* that was asked for */
-    } sizes;
 };

@@ -71,8 +71,12 @@ void computed_read(fuse_req_t req, struct handle *h, struct read_range range)
     struct bytes *value = range.off > 0 ? bytes_ref(h->value) : NULL;
     bool again = h->value && h->passes > 0;
     pthread_mutex_unlock(&h->lock);
-    if (!value)
+    if (!value) {
+        const struct policy *policy = mount_of(req)->policy;
         value = snapshot_take(i->virtual_file->snapshot, again);
+        if (value && policy->was_read)
+            policy->was_read(policy->ctx, i->virtual_file->path);
+    }
     if (value)
         reply_value(req, h, value, range);
     else

@@ -47,7 +47,7 @@ static enum virtual_kind virtual_kind(enum state_kind kind)
 
 static void reply_content(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
-    struct bytes *value = bytes_new(a->data, a->len);
+    struct bytes *value = a->shared ? bytes_ref(a->shared) : bytes_new(a->data, a->len);
     if (q->question.for_size)
         computed_reply_size(req, q->inode, value, q->question.epoch);
     else if (q->question.query == STATE_READLINK)

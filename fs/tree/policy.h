@@ -182,6 +182,8 @@ struct policy {
      * Any other takes REQ_SET, at a final newline or at the close. NULL: none does. */
     bool (*takes_lines)(void *ctx, const char *path);
     void (*ask)(void *ctx, struct state_question *q);
+    /* A read of this file has been answered with the content that was computed for a stat. May be NULL. */
+    void (*was_read)(void *ctx, const char *path);
 };
 
 static inline bool policy_plans_state(const struct policy *p, const char *path)

@@ -34,6 +34,11 @@ void state_answer_bytes(struct state_question *q, const char *data, size_t len)
     q->answer(q, &(struct state_answer){.data = data, .len = len});
 }
 
+void state_answer_shared(struct state_question *q, struct bytes *data)
+{
+    q->answer(q, &(struct state_answer){.data = data->data, .len = data->len, .shared = data});
+}
+
 void state_answer_list(struct state_question *q, const struct state_entry *entries, size_t n)
 {
     q->answer(q, &(struct state_answer){.entries = entries, .len = n});

@@ -28,7 +28,8 @@ struct state_answer {
     enum state_kind kind;
     const struct state_entry *entries;
     const char *data;
-    size_t len; /* of entries or data */
+    size_t len;           /* of entries or data */
+    struct bytes *shared; /* holds the data, so a reference spares a copy; may be NULL */
 };
 
 /* The asker keeps path, value and generation until the answer. */
@@ -48,6 +49,7 @@ bool state_wants_content(struct state_question *q, enum state_kind kind);
 void state_answer_error(struct state_question *q, int err);
 void state_answer_kind(struct state_question *q, enum state_kind kind);
 void state_answer_bytes(struct state_question *q, const char *data, size_t len);
+void state_answer_shared(struct state_question *q, struct bytes *data);
 void state_answer_list(struct state_question *q, const struct state_entry *entries, size_t n);
 void state_answer_done(struct state_question *q); /* a write was accepted */
 /* Leaves the answer to a worker whose items are questions. */

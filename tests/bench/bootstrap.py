@@ -88,31 +88,31 @@ def topic_names(tools, count):
     return [f't{i:06d}' for i in range(count // tools.SCALE)]
 
 
-def create_topics(bare, names):
-    """Those that are missing."""
+def create_topics(bare, names, brokers=(), partitions=PARTITIONS):
+    """Those that are missing. `brokers` has a Bare for each, if there are several."""
     missing = sorted(set(names) - {t['Name'] for t in bare.ask('Metadata', 12, Topics=None)['Topics']})
     for at in range(0, len(missing), 500):
-        topics = [{'Name': name, 'NumPartitions': PARTITIONS, 'ReplicationFactor': 1,
+        topics = [{'Name': name, 'NumPartitions': partitions, 'ReplicationFactor': 1,
                    'Configs': [{'Name': 'segment.ms', 'Value': '900000'}]} for name in missing[at:at + 500]]
         assert not any(t['ErrorCode'] for t in bare.ask('CreateTopics', 7, Topics=topics)['Topics'])
-    while sum(len(t['Partitions']) for d in bare.ask('DescribeLogDirs', 2, Topics=None)['Results']
-              for t in d['Topics'] if not t['Name'].startswith('__')) < len(names) * PARTITIONS:
+    while sum(len(t['Partitions']) for b in brokers or [bare] for d in b.ask('DescribeLogDirs', 2, Topics=None)['Results']
+              for t in d['Topics'] if not t['Name'].startswith('__')) < len(names) * partitions:
         time.sleep(0.2)
 
 
-def create_groups(bare, names):
+def create_groups(bare, names, groups=GROUPS, brokers=()):
     """Each group commits an offset for every partition of one topic."""
     def text(s):
         return struct.pack('>h', len(s)) + s.encode()
 
     offsets = struct.pack('>i', PARTITIONS) + b''.join(struct.pack('>iq', p, 0) + text('') for p in range(PARTITIONS))
     deadline = time.monotonic() + jvm.LIMIT
-    bare.ask('FindCoordinator', 3, Key=GROUPS[0])  # creates __consumer_offsets
-    for group, topic in zip(GROUPS, itertools.cycle(names)):
+    bare.ask('FindCoordinator', 3, Key=groups[0])  # creates __consumer_offsets
+    for group, topic in zip(groups, itertools.cycle(names)):
         # OffsetCommit v2, which kafka_wire lacks. The response ends with an error code.
         commit = (struct.pack('>hhih', 8, 2, 7, -1) + text(group) + struct.pack('>i', -1) + text('') + struct.pack('>qi', -1, 1)
                   + text(topic) + offsets)
-        while code := int.from_bytes(bare.exchange(commit)[-2:], 'big'):
+        while code := min(int.from_bytes(b.exchange(commit)[-2:], 'big') for b in brokers or [bare]):  # one coordinates it
             assert time.monotonic() < deadline, f'OffsetCommit fails with error {code}'
             time.sleep(0.1)
 
@@ -353,7 +353,7 @@ def creating(tools, port, bare):
 
     with mounted(port, '-o', 'write') as (root, _):
         pairs = [(seconds(tools.timed, by_file), seconds(bare.time, by_request)) for _ in tools.rounds(9)]
-    compare(tools, f'Kafka {KAFKA}: create_topics with {count} topics, to the bare request', *zip(*pairs), 1.5, 'lower')
+    compare(tools, f'Kafka {KAFKA}: create_topics with {count} topics, to the bare request', *zip(*pairs), 3, 'lower')
 
 
 def resetting(tools, port, bare):

@@ -481,3 +481,21 @@ recreate() {
     refused "$ETIMEDOUT" cat .state/topics/orders/0/state
     grep 'the present state of the cluster' .state/check
 }
+
+@test "a glob shares one reading, which serves a stat but no second open" {
+    other 'mkdir -p brokers/topics/t{1..30}/partitions/0'
+    start_kafkafs -o refresh=0
+    cd "$M/.state/topics"
+    cat t*/size >/dev/null
+    [ "$(sent DescribeLogDirs)" -lt 30 ]
+    # Python is quick enough to stay within the second.
+    python3 - "$H"/.state/brokers/*/logs/t9-0/00000000000000000000.log <<'END'
+import os, sys
+def size(n):
+    with open(f't{n}/size') as file:
+        return file.read()
+assert [size(n) for n in range(1, 10)] == ['0\n'] * 9
+os.truncate(sys.argv[1], 70)
+assert size(9) == '70\n'
+END
+}

@@ -45,6 +45,23 @@ start_live_cluster() {
     examples check.md
 }
 
+@test "metrics.md: the lag of all groups, and what is unknown" {
+    export_lag() { examples metrics.md "/mnt/prod=$1" "/var/lib/prometheus/node-exporter=$PWD" && grep -v '^#' kafka_lag.prom; }
+    start_kafkafs
+    topic orders '{"0":[1]}'
+    settle
+    mkdir "$M/.state/groups/a \"b\\"
+    echo 'orders 0 0' >>"$M/.state/groups/a \"b\\/offsets"
+    is "$(export_lag "$M")" 'kafka_consumergroup_lag{consumergroup="a%20\"b\\",topic="orders",partition="0"} 0
+kafkafs_lag_unknown 0'
+    if command -v promtool; then promtool check metrics <kafka_lag.prom; fi
+    mkdir -p saved/.state/tables
+    printf '%s\n' 'a t 0 5 12 7' 'a t 1 5 - -' 'a t 2 9 8 -1' 'b - - - - -' >saved/.state/tables/offsets
+    is "$(export_lag saved)" 'kafka_consumergroup_lag{consumergroup="a",topic="t",partition="0"} 7
+kafkafs_lag_unknown 3'
+    is "$(export_lag missing)" 'kafkafs_lag_unknown 1'
+}
+
 @test "errors.md: a refusal" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'

@@ -95,6 +95,8 @@ class Trio(Real):
         for group in COMMITS:
             rows = truth.group_offsets(self, group)
             known |= {f'groups/{group}/offsets': rows, f'groups/{group}/lag': str(sum(int(row[4]) for row in rows))}
+        known['tables/offsets'] = [[group, *row] for group in COMMITS for row in truth.group_offsets(self, group)]
+        known['tables/groups'] = [['audit', 'Empty', '0', known['groups/audit/lag']], ['billing', 'Stable', '1', known['groups/billing/lag']]]
         value, source = self.ask('effective topics/pair min.insync.replicas').split()
         equal(value, '2')
         for broker in 1, 3:
@@ -134,6 +136,11 @@ class Trio(Real):
             entry = json.loads(text)
             return (entry['leader'], entry['replicas'], sorted(entry['isr'])) == partitions['shared-0']
 
+        def describes_partitions(text):
+            rows = {f'{topic}-{n}': (int(leader), json.loads(f'[{replicas}]'), sorted(json.loads(f'[{isr.replace("none", "")}]')))
+                    for topic, n, leader, replicas, isr in truth.table(text)}
+            return rows == partitions
+
         offline = listed(lambda leader, *_: leader < 0)
         known = {
             **self.measured,
@@ -147,7 +154,7 @@ class Trio(Real):
                                           for listener in LISTENERS),
             'controller/epoch': has(r'\A[1-9]\d*\n\Z'), 'controller/queue': '',
             'controller/broker': has(r'\A\d+\n\Z'),
-            'partitions/unavailable': offline,
+            'tables/partitions': describes_partitions, 'partitions/unavailable': offline,
             'partitions/under_replicated': listed(lambda leader, in_sync, wanted, least: in_sync < wanted),
             'partitions/under_min_isr': listed(lambda leader, in_sync, wanted, least: leader < 0 or in_sync < least),
             'partitions/at_min_isr': listed(lambda leader, in_sync, wanted, least: in_sync == least),

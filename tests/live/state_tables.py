@@ -39,6 +39,29 @@ def sizes_and_offsets_are_what_clients_see(c):
 
 
 @story_on('real')
+def a_glob_and_the_tables_give_what_clients_see(c):
+    names = [f'globbed{n}' for n in range(6)]
+    for n, name in enumerate(names):
+        c.topic(name, '1,2/2,1')
+        c.produce(f'{name}:1', 10)
+        c.given(f'commit {name} {name}:1 {n}')
+    c.catch_up()
+    c.settle()
+    agrees(c, 'tables/partitions', lambda: table('globbed0 0 1 1,2 1,2\nglobbed0 1 2 2,1 2,1'), 'globbed0')
+    for n, name in enumerate(names):
+        agrees(c, 'tables/groups', lambda: [[name, 'Empty', '0', str(10 - n)]], name)
+        agrees(c, 'tables/offsets', lambda: [[name, *row] for row in truth.group_offsets(c, name)], name)
+    equal(c.sh('cat .state/groups/globbed?/lag').split(), ['10', '9', '8', '7', '6', '5'])
+    equal(c.sh('cat .state/topics/globbed?/groups').split(), names)
+    equal(table(c.sh('cat .state/topics/globbed?/offsets')), [row for name in names for row in c.rows(f'offset-rows {name}')])
+    eventually(lambda: equal(c.sh('cat .state/topics/globbed?/size').split(), [c.ask(f'size {name}') for name in names]))
+    c.sh('cat .state/groups/globbed?/lag')
+    c.given('commit globbed5 globbed5:1 10')
+    equal(c.sh('cat .state/groups/globbed5/lag'), '0')  # a second open asks again
+    c.given(*(f'delete {name}' for name in names))
+
+
+@story_on('real')
 def a_topic_whose_messages_were_deleted_has_none(c):
     c.full_topic('trimmed')
     c.given('trim trimmed 100')

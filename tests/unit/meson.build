@@ -57,10 +57,11 @@ rooms = {
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
     'engine': [[engine_dep, state_dep], ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
-    'state': [[state_dep, memory_tree], ['group', 'positions', 'table', 'views']],
+    'state': [[state_dep, memory_tree], ['table', 'views']],
+    'readers': [readers_dep, ['fetch', 'group']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
-    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'review', 'runner',
-        'throttle']],
+    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'positions', 'review',
+        'runner', 'throttle']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'topics']],
     'evidence': [fake_cluster, ['group_lists', 'outcomes', 'settings', 'short_responses', 'stale_coordinators']],
@@ -83,6 +84,7 @@ wrapped = {
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
     'kraft/quorum': ['client_ask', 'g_get_monotonic_time'],
+    'readers/fetch': ['mirror_count', 'pthread_cond_wait'],
     'state/views': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'store/intake': ['sem_clockwait'],
 }
@@ -98,7 +100,7 @@ recorded = {
         recordings / 'saved/3.8-gz', recordings / 'saved/3.9-snappy'],
 }
 # tests with threads: the tsan stage builds and runs only these
-threaded = ['client', 'controller_thread', 'engine', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'steps', 'stream',
+threaded = ['client', 'controller_thread', 'engine', 'fetch', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'steps', 'stream',
     'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
 threaded_programs = []
 # these start first, so that no core is idle at the end

@@ -12,8 +12,10 @@
 enum { BROKERS = 3, DEAD = -1 };
 
 static int64_t offsets[BROKERS + 1], growth, now_us;
-static int64_t metadata_us, controller_us; /* the work for these responses */
-static int64_t delay_us;                   /* of the network */
+static int64_t metadata_us, controller_us;     /* the work for these responses */
+static int64_t delay_us;                       /* of the network */
+static int64_t high_watermark;                 /* 0: the quorum is not described */
+static int64_t described_offset, descriptions; /* at the last Metadata of all topics; how many there were */
 static struct connection c;
 
 gint64 __wrap_g_get_monotonic_time(void);
@@ -39,10 +41,19 @@ void __wrap_client_ask(struct client *client, struct client_question *q)
         for (int32_t id = 1; id <= BROKERS; id++)
             *wire_add(q->memory, m->Brokers) = (struct MetadataResponseBroker){.NodeId = id, .Host = "b", .Port = id};
         q->work_us = metadata_us;
+        if (((const struct MetadataRequest *)q->body)->Topics.n < 0) {
+            described_offset = offsets[q->port];
+            descriptions++;
+        }
         q->answer(q, m, 0, NULL);
     } else if (q->request == &ListPartitionReassignmentsRequest_message) {
         q->work_us = controller_us;
         q->answer(q, wire_new(q->memory, &ListPartitionReassignmentsResponse_message), 0, NULL);
+    } else if (q->request == &DescribeQuorumRequest_message && high_watermark > 0) {
+        struct DescribeQuorumResponse *quorum = wire_new(q->memory, &DescribeQuorumResponse_message);
+        struct DescribeQuorumResponse_TopicData *topic = wire_add(q->memory, quorum->Topics);
+        wire_add(q->memory, topic->Partitions)->HighWatermark = high_watermark;
+        q->answer(q, quorum, 0, NULL);
     } else if (q->request != &ApiVersionsRequest_message) {
         q->answer(q, NULL, EOPNOTSUPP, "not offered");
     } else {
@@ -173,12 +184,48 @@ static void only_the_brokers_work_delays_polls(void **state)
     assert_true(pause_after_ten_polls() > DEFAULT_REFRESH_MS);
 }
 
+static void read_current_topics(struct reader *reader)
+{
+    const struct part *topics = &(struct part){.path = (char *)PART_TOPICS};
+    descriptions = 0;
+    struct reading r = reader_read(reader, &topics, 1, true);
+    assert_int_equal(r.err, 0);
+    assert_true(r.confirmed);
+    assert_true(described_offset >= high_watermark - 1);
+}
+
+static void what_was_sent_ahead_counts_only_from_a_current_broker(void **state)
+{
+    struct mirror *mirror = mirror_new(is_directory, NULL);
+    struct reader_config config = {.servers = "b:1", .mirror = mirror, .ctx = mirror, .publish = publish};
+    struct reader *reader;
+    high_watermark = 101;
+    assert_int_equal(client_new(&(struct client_config){0}, &config.client, NULL), 0);
+    assert_int_equal(reader_open(&config, &reader, NULL), 0);
+    read_current_topics(reader);
+    assert_int_equal(descriptions, 1);
+    high_watermark = 120;
+    growth = 1;
+    read_current_topics(reader);
+    assert_int_equal(descriptions, 2);
+    offsets[2] = 10; /* restarted, and loading */
+    offsets[3] = 130;
+    read_current_topics(reader);
+    assert_int_equal(descriptions, 2);
+    high_watermark = 0;
+    reader_close(reader);
+    client_free(config.client);
+    mirror_free(mirror);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test_setup_teardown(reading_stays_with_one_broker, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(a_broker_that_is_behind_is_not_read, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(the_barrier_waits_for_the_offset, connect_to_broker_2, disconnect),
+            cmocka_unit_test_setup_teardown(
+                    what_was_sent_ahead_counts_only_from_a_current_broker, connect_to_broker_2, disconnect),
             cmocka_unit_test(polls_take_about_three_percent),
             cmocka_unit_test(configs_are_read_within_two_minutes),
             cmocka_unit_test(only_lasting_slowness_delays_polls),

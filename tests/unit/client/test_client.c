@@ -398,6 +398,48 @@ static void a_write_that_times_out_unsent_stays_unsent(void **state)
     assert_int_equal(w.broker.deletions, 1);
 }
 
+/* The broker answers no Metadata, so no greeting ends. */
+static void only_harmless_reads_precede_the_end_of_the_greeting(void **state)
+{
+    for (enum kind kind = READ; kind <= WRITE; kind++) {
+        struct world w;
+        struct pending p;
+        world_start(&w, GOOD, NULL, NULL);
+        w.broker.ignores = &MetadataRequest_message;
+        submit(&w, &p, kind, 60000);
+        while (w.broker.ignored < (kind == READ ? 2 : 1))
+            g_thread_yield();
+        world_stop(&w);
+        assert_int_equal(result(&p), ESHUTDOWN);
+        assert_int_equal(p.q.sent, kind == READ);
+        assert_int_equal(w.broker.deletions, 0);
+    }
+}
+
+static void only_a_recent_response_spares_a_write_its_check(void **state)
+{
+    static const struct {
+        int began_ms, pause_ms; /* before the response; after it */
+        bool checks;
+    } cases[] = {{10, 0, false}, {-60000, 0, true}, {10, 1000, true}};
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        struct world w;
+        g_autofree char *why = NULL;
+        world_start(&w, GOOD, NULL, NULL);
+        struct client_question q = deletion(&w.broker, true);
+        q.channel = CHANNEL_ADMIN;
+        q.began_ms = now_ms() - cases[i].began_ms;
+        q.timeout_ms = cases[i].checks ? 50 : 60000;
+        assert_int_equal(call(&w, READ, 0), 0);
+        skipped_ms += cases[i].pause_ms;
+        w.broker.ignores = &MetadataRequest_message;
+        ask_and_wait(w.client, &q, &why);
+        assert_int_equal(q.sent, !cases[i].checks);
+        arena_free(q.memory);
+        world_stop(&w);
+    }
+}
+
 static void a_deadline_includes_the_login(void **state)
 {
     struct world w;
@@ -483,6 +525,8 @@ int main(void)
             cmocka_unit_test(logins),
             cmocka_unit_test(a_timeout_fails_only_its_request),
             cmocka_unit_test(a_write_that_times_out_unsent_stays_unsent),
+            cmocka_unit_test(only_harmless_reads_precede_the_end_of_the_greeting),
+            cmocka_unit_test(only_a_recent_response_spares_a_write_its_check),
             cmocka_unit_test(a_deadline_includes_the_login),
             cmocka_unit_test(a_throttle_is_waited_out),
             cmocka_unit_test(sessions_are_replaced_before_they_expire),

@@ -130,9 +130,34 @@ static void test_unknown_eligible_leaders_count(void **state)
     assert_held(fs_append(DEFAULTS, "min.insync.replicas=2\n"), "the offline partition orders-0");
 }
 
+static int descriptions_of_broker_4;
+
+static void count_descriptions(struct fake_call *c)
+{
+    if (c->request != &DescribeConfigsRequest_message)
+        return;
+    WIRE_FOREACH (resource, ((const struct DescribeConfigsRequest *)c->body)->Resources)
+        descriptions_of_broker_4 += strcmp(resource->ResourceName, "4") == 0;
+}
+
+/* One description is for the tree, and one for the broker's properties file. */
+static void test_a_write_reads_settings_once_and_the_next_reads_them_again(void **state)
+{
+    fake_set_config("files/4", "log.retention.ms", "1000");
+    fake_set_config("files/4", "log.retention.bytes", "1000");
+    fake_mount(MOUNT_CONFIRM);
+    fake.before = count_descriptions;
+    assert_passes(fs_append("/config/topics/orders", "retention.ms=5000\n"));
+    assert_int_equal(descriptions_of_broker_4, 2);
+    fake_set_config("files/4", "log.retention.bytes", "9000");
+    assert_held(fs_append("/config/topics/orders", "retention.bytes=5000\n"), "9000");
+    assert_int_equal(descriptions_of_broker_4, 4);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+            FAKE_TEST(test_a_write_reads_settings_once_and_the_next_reads_them_again),
             FAKE_TEST(test_unclean_elections_on_any_voter_count),
             FAKE_TEST(test_a_broker_stands_in_for_an_unreadable_voter),
             FAKE_TEST(test_a_leader_that_has_just_died_counts_as_offline),

@@ -101,12 +101,13 @@ static char *get_status(void *ctx)
     return g_strdup("disconnected");
 }
 
-static void expect(enum state_query query, const char *name, const char *expected)
+static void expect(enum state_query query, bool for_size, const char *name, const char *expected)
 {
     g_autofree char *path = g_strconcat("/.state/", name, NULL);
     g_auto(GStrv) parts = g_strsplit(expected, g_str_has_prefix(expected, "no: ") ? "\n" : ": ", 2);
     struct state_asked asked = {
-            .question = {.query = query, .path = path, .epoch = epoch, .answer = state_note_answer}};
+            .question = {
+                    .query = query, .path = path, .epoch = epoch, .for_size = for_size, .answer = state_note_answer}};
     uint64_t position = journal_end(errors);
     char logged[2048] = "";
     state_answer_now(files, &asked.question);
@@ -139,11 +140,13 @@ static void run_line(const char *line)
         if (words[1])
             assert_int_equal(requests, g_ascii_strtoll(words[1], NULL, 10));
         requests = 0;
+    } else if (strcmp(command, "size") == 0) {
+        expect(STATE_READ, true, words[1], rest);
     } else {
         expect(g_str_equal(command, "ls")     ? STATE_LIST
                 : g_str_equal(command, "cat") ? STATE_READ
                                               : STATE_LOOKUP,
-                words[1], rest);
+                false, words[1], rest);
     }
 }
 

@@ -1,0 +1,85 @@
+#include "controller/state/sharing.h"
+
+static void take_turn(struct state_file *f, const char *key)
+{
+    f->fetch = fetch_join(f->query, key);
+    f->has_turn = fetch_is_due(f->fetch);
+}
+
+/* The texts of a large cluster have megabytes, so all readers get the same copy. */
+static void read_all(struct state_file *f, const struct state_row *row)
+{
+    take_turn(f, row->below ? NULL : f->question->path);
+    if (!f->has_turn) {
+        f->shared_text = fetch_result(f->fetch, f->query);
+        return;
+    }
+    row->read(f);
+    if (!row->below)
+        f->shared_text = bytes_new(f->text->str, f->text->len);
+    fetch_publish(f->fetch, f->query, f->shared_text);
+}
+
+/* ---- series ---- */
+
+/* NULL: the path names none, but its directory. */
+static const char *thing_of(const struct state_file *f, const struct state_row *row)
+{
+    if (row->below)
+        return f->n == 1 ? f->names[0] : NULL;
+    return f->group ? f->group : f->topic;
+}
+
+static const char *kind_of_series(struct state_file *f, const struct state_row *row)
+{
+    return query_format(f->query, "%s %d", row->pattern, f->broker);
+}
+
+/* It has its own query, so that its responses are freed and its turn ends before any single read. */
+static void sweep(struct state_file *f, const struct state_row *row)
+{
+    struct query query;
+    struct state_file all;
+    query_init(&query, f->query->readers, f->query->path);
+    state_file_init(&all, f->state, f->question, &query);
+    all.variant = f->variant;
+    all.broker = f->broker;
+    all.file = f->file;
+    all.step = f->step;
+    take_turn(&all, NULL);
+    row->sweep(&all);
+    series_end_sweep(&f->step);
+    state_file_clear(&all);
+}
+
+static void read_in_series(struct state_file *f, const struct state_row *row)
+{
+    f->step = series_enter(f->query, kind_of_series(f, row), thing_of(f, row));
+    if (f->step.texts)
+        sweep(f, row);
+    if (!series_answer(&f->step, f->query, f->text)) {
+        row->read(f);
+        series_end_single(&f->step);
+    } else if (row->below && f->query->failure.err == 0) {
+        state_file(&f->content, g_strdup(f->text->str));
+    }
+    if (f->question->query == STATE_READ && !f->question->for_size)
+        note_read(f, row);
+}
+
+void read_or_share(struct state_file *f, const struct state_row *row)
+{
+    bool is_live = query_is_live(f->query);
+    if (is_live && row->reads_all && f->question->query == STATE_READ)
+        read_all(f, row);
+    else if (is_live && row->sweep && thing_of(f, row))
+        read_in_series(f, row);
+    else
+        row->read(f);
+}
+
+void note_read(struct state_file *f, const struct state_row *row)
+{
+    if (row->sweep && thing_of(f, row))
+        series_use_up(f->query->readers, kind_of_series(f, row), thing_of(f, row));
+}

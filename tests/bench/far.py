@@ -1,0 +1,142 @@
+"""Brokers that are far away: the round trips of daily tasks, and how old a polled config can get."""
+import contextlib
+import queue
+import re
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import mounts
+from bootstrap import KAFKA, Bare, create_groups, create_topics, mounted, produce, servers, topic_names
+
+
+class Distance:
+    """Delays connections, and counts the longest chain of requests of which each was sent after a response came."""
+
+    def __init__(self) -> None:
+        self.round_trip, self.trips = 0.0, 0
+
+    def listen(self, target: int) -> int:
+        server = socket.create_server(('127.0.0.1', 0))
+        threading.Thread(target=self.accept, args=[server, target], daemon=True).start()
+        return int(server.getsockname()[1])
+
+    def accept(self, server: socket.socket, target: int) -> None:
+        while True:
+            threading.Thread(target=self.connect, args=[server.accept()[0], target], daemon=True).start()
+
+    def connect(self, client: socket.socket, target: int) -> None:
+        handshake = served = self.trips + 1
+
+        def request_arrives(trip: int) -> None:
+            nonlocal served
+            served = trip
+
+        def response_arrives(trip: int) -> None:
+            self.trips = max(self.trips, trip)
+
+        time.sleep(self.round_trip)
+        with contextlib.suppress(OSError), client, socket.create_connection(('127.0.0.1', target)) as broker:
+            threading.Thread(target=self.carry, args=[broker, client, lambda: served, response_arrives], daemon=True).start()
+            self.carry(client, broker, lambda: max(self.trips, handshake) + 1, request_arrives)
+
+    def carry(self, source: socket.socket, sink: socket.socket, trip_now: Callable[[], int], arrives: Callable[[int], None]) -> None:
+        under_way: queue.Queue[tuple[float, int, bytes]] = queue.Queue()
+
+        def receive() -> None:
+            with contextlib.suppress(OSError):
+                while data := source.recv(1 << 20):
+                    under_way.put((time.monotonic() + self.round_trip / 2, trip_now(), data))
+            under_way.put((0, 0, b''))
+
+        threading.Thread(target=receive, daemon=True).start()
+        with contextlib.suppress(OSError):
+            sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            for due, trip, data in iter(under_way.get, (0, 0, b'')):
+                time.sleep(max(due - time.monotonic(), 0))
+                arrives(trip)
+                sink.sendall(data)
+            sink.shutdown(socket.SHUT_RDWR)
+
+    def count(self, work: Callable[[], object]) -> int:
+        time.sleep(1.1)  # no response of an earlier task is shared
+        before = self.trips
+        work()
+        return self.trips - before
+
+
+class FarKraft(servers.Kraft):
+    """Each broker advertises a delayed port on its listener FAR."""
+
+    def __init__(self, directory: str, distance: Distance) -> None:
+        settings = f'{self.AUTHORIZER}super.users=User:ANONYMOUS\nlog.index.size.max.bytes=4096\noffsets.topic.num.partitions=6\n'
+        super().__init__(directory, KAFKA, settings + 'broker.session.timeout.ms=60000\n', ['PLAINTEXT', 'FAR:PLAINTEXT'], controller=1)
+        self.distance = distance
+
+    def properties(self, node: int) -> dict[str, Any]:
+        far = self.distance.listen(self.port(node, 'FAR'))
+        return {**super().properties(node), 'advertised.listeners': f'PLAINTEXT://{self.address(node)},FAR://127.0.0.1:{far}'}
+
+    def far_bootstrap_port(self) -> int:
+        """It is no advertised one, as with a load balancer or a DNS alias."""
+        return self.distance.listen(self.port(1, 'FAR'))
+
+
+def tasks(names: list[str], groups: list[str]) -> Iterator[tuple[str, int | None, str]]:
+    """The name, the goal and the command. A held write fails."""
+    yield 'the first config', 7, f'echo segment.ms=9000000 >> config/topics/{names[0]}'
+    yield 'set a config', 4, f'echo segment.ms=9000000 >> config/topics/{names[1]}'
+    yield 'raise a retention', 5, f'echo retention.ms=9100000000 >> config/topics/{names[2]}'
+    yield 'hold a retention', 9, f'! echo retention.ms=7 >> config/topics/{names[3]} && grep -q "messages expire" .state/held/*'
+    yield 'hold a deletion', 7, f'! mkdir admin/delete_topics/{names[4]} && grep -q "with up to" .state/held/*'
+    yield 'hold a skip', 6, f'! echo "{names[0]} * latest" >> .state/groups/{groups[0]}/offsets && grep -q "can skip" .state/held/*'
+    yield 'add an ACL', 4, f'echo "Allow Read * User:new" >> kafka-acl/Topic/{names[0]}'
+    yield 'create a topic', 5, """echo '{"partitions":1,"replication_factor":1}' > brokers/topics/new"""
+    yield 'settled', 6, 'cat .state/settled'
+    yield 'tables/partitions', None, 'cat .state/tables/partitions'
+    yield 'tables/groups', 7, 'cat .state/tables/groups'
+    yield f'the lag of {len(groups)} groups by a glob', 40, 'grep . .state/groups/*/lag'
+    yield f'the groups of {len(names)} topics by a glob', 20, 'grep . .state/topics/*/groups'
+    yield 'ls -l brokers/1/logs', 10, 'ls -l .state/brokers/1/logs'
+
+
+def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
+    distance, found = Distance(), {}
+    with FarKraft(f'{tools.W}/kafka-far-{brokers}', distance) as kafka, contextlib.ExitStack() as stack:
+        kafka.start(*range(1, brokers + 1))
+        bares = [Bare(kafka.port(broker, 'PLAINTEXT')) for broker in kafka.brokers]
+        names, groups = topic_names(tools, 500), [f'g{i:04d}' for i in range(2000 // tools.SCALE)]
+        create_topics(bares[0], names, bares)
+        create_groups(bares[0], names, groups, bares)
+        for bare in bares:  # each takes those that it leads
+            produce(bare, names)
+        distance.round_trip, port, roots = 0.04, kafka.far_bootstrap_port(), []
+        trips = distance.count(lambda: roots.append(stack.enter_context(mounted(port, '-o', 'confirm,refresh=0'))[0]))
+        found['mount'] = trips, 9
+        for name, goal, command in tasks(names, groups):
+            found[name] = distance.count(lambda: mounts.sh('bash', '-c', f'exec 2>/dev/null; {command}', cwd=roots[0])), goal
+    return found
+
+
+def round_trips(tools: Any) -> None:
+    one, three = count_trips(tools, 1), count_trips(tools, 3)
+    for name, (trips, goal) in one.items():
+        tools.row(f'one broker: {name}', [trips], 'round trips', goal, 'lower')
+        tools.row(f'three brokers: {name}', [three[name][0]], 'round trips', goal, 'lower')
+
+
+def config_age(tools: Any) -> None:
+    distance = Distance()
+    with FarKraft(f'{tools.W}/kafka-far-configs', distance) as kafka:
+        kafka.start(1)
+        names, ages = topic_names(tools, 5000), []
+        create_topics(Bare(kafka.port(1, 'PLAINTEXT')), names, partitions=1)
+        distance.round_trip = 0.15
+        with mounted(kafka.far_bootstrap_port()) as (root, _):
+            end = time.monotonic() + 240 / tools.SCALE
+            while time.monotonic() < end:
+                ages += map(int, re.findall(r'of the oldest config (\d+) s', mounts.sh('cat', f'{root}/.state/source')))
+                time.sleep(0.5)
+    tools.row(f'{len(names)} topics at 150 ms: highest age of a config', [max(ages)], 's', 120, 'lower')

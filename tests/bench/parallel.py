@@ -1,0 +1,46 @@
+"""The memory of a kafka:// mount while many programs read the whole cluster at once. Hosted brokers stand in for real ones."""
+import json
+import re
+import subprocess
+import time
+from pathlib import Path
+from typing import Any
+
+import mounts
+from bootstrap import mounted
+
+READERS = 32
+MIXED = [*(f'brokers/{broker}/safe_to_stop' for broker in (1, 2, 3)), 'tables/replicas', 'tables/partitions', 'tables/topics',
+         'tables/disks', 'partitions/under_replicated']
+
+
+def peak_while_reading(root: str, pid: int, files: list[str]) -> tuple[int, float]:
+    """Returns the bytes and the seconds."""
+    Path(f'/proc/{pid}/clear_refs').write_text('5')  # resets VmHWM
+    start = time.monotonic()
+    readers = [subprocess.Popen(['cat', f'{root}/.state/{file}'], stdout=subprocess.DEVNULL) for file in files]
+    assert not any([reader.wait() for reader in readers]), 'a read has failed'
+    peak, = re.findall(r'VmHWM:\s+(\d+)', Path(f'/proc/{pid}/status').read_text())
+    return int(peak) * 1024, time.monotonic() - start
+
+
+def bench(tools: Any) -> None:
+    cluster, partitions = mounts.Cluster(3, tools.SHM), 200000 // tools.SCALE
+    text = json.dumps({'version': 1, 'partitions': {str(p): [1 + p % 3, 1 + (p + 1) % 3] for p in range(100)}})
+    for i in range(partitions // 100):
+        cluster.write(f'/brokers/topics/t{i}', text)
+    cluster.settle()
+    with mounted(cluster.port(1), '-o', 'refresh=0') as (root, pid):
+        mounts.sh('cat', f'{root}/.state/metrics')
+        at_rest = mounts.anonymous(pid)
+        assert mounts.sh('cat', f'{root}/.state/{MIXED[0]}') == 'yes\n'
+        for name, files in ('safe_to_stop', MIXED[:1]), (f'{len(MIXED)} files', MIXED):
+            one, one_seconds = max(peak_while_reading(root, pid, [file]) for file in files)
+            many, seconds = peak_while_reading(root, pid, files * (READERS // len(files)))
+            tools.row(f'{partitions} partitions, {name}: peak of {READERS} readers, to one', [many / one], '×', 2, 'lower',
+                      f'{many >> 20} MiB in {seconds:.1f} s to {one >> 20} MiB in {one_seconds:.1f} s')
+            time.sleep(10 / tools.SCALE)
+            later = mounts.anonymous(pid)
+            tools.row(f'{partitions} partitions, {name}: memory 10 s later, to the mount', [later / at_rest], '×', 1.5, 'lower',
+                      f'{later >> 20} MiB to {at_rest >> 20} MiB')
+    cluster.close()
