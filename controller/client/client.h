@@ -12,7 +12,7 @@
  * it, and that time does not count towards the timeout of a read.
  *
  *   peer.c      one of them: its connection, questions and answers in order, timeouts
- *   peer_early.c  reads that do not wait for the end of the greeting
+ *   early.c     reads that do not wait for the end of the greeting
  *   greeting.c  versions, login and cluster id of a new connection
  *   node_check.c  whether it leads to the right broker
  *   token.c     --token-command

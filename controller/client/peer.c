@@ -64,7 +64,7 @@ static void forget_connection(struct peer *p)
 {
     take_back(p);
     greeting_reset(&p->greeting);
-    early_reset(p);
+    early_reset(&p->early);
     p->round_trip_us = p->answered_ms = 0;
     g_byte_array_set_size(p->in, 0);
     g_byte_array_set_size(p->out, 0);
@@ -150,7 +150,7 @@ static void end_connection(struct peer *p, bool silent)
 
 /* ---- sending ---- */
 
-void peer_send_request(struct peer *p, const struct wire_message *request, int version, const void *body,
+static void send_request(struct peer *p, const struct wire_message *request, int version, const void *body,
         struct client_question *question)
 {
     struct sent *s = g_new0(struct sent, 1);
@@ -178,7 +178,7 @@ void peer_continue_greeting(struct peer *p)
     const struct greeting *g = &p->greeting;
     p->phase = g->request ? PHASE_GREETING : PHASE_OPEN;
     if (g->request) {
-        peer_send_request(p, g->request, g->version, g->body, NULL);
+        send_request(p, g->request, g->version, g->body, NULL);
         return;
     }
     g_clear_pointer(&p->silent, g_free);
@@ -226,8 +226,16 @@ static void send_question(struct peer *p, struct client_question *q)
         q->sent = true;
         q->version = version;
         q->connection = p->connection;
-        peer_send_request(p, q->request, version, q->body, q);
+        send_request(p, q->request, version, q->body, q);
     }
+}
+
+static void send_early(struct peer *p, struct client_question *q)
+{
+    struct greeting check;
+    if (early_prepare(&p->early, &p->greeting, q, &check))
+        send_request(p, check.request, check.version, check.body, NULL);
+    send_question(p, q);
 }
 
 static bool is_cut_off(const struct client_question *q)
@@ -245,7 +253,8 @@ static bool can_send(const struct peer *p, const struct client_question *q)
     if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
         return false;
     if (p->phase != PHASE_OPEN)
-        return !session_is_ending(p) && early_admits(p, q);
+        return p->phase == PHASE_GREETING && !p->used && !session_is_ending(p) &&
+               early_admits(&p->early, &p->greeting, q);
     /* A write is not queued behind a request that may hang: the broker could apply it long after its timeout. */
     return p->sent.length == 0 || !(q->writes || session_is_ending(p));
 }
@@ -254,8 +263,7 @@ static void send_waiting(struct peer *p)
 {
     for (const struct client_question *q; can_send(p, q = g_queue_peek_head(&p->waiting));) {
         if (p->phase != PHASE_OPEN) {
-            early_prepare(p, q);
-            send_question(p, g_queue_pop_head(&p->waiting));
+            send_early(p, g_queue_pop_head(&p->waiting));
         } else if (p->sent.length == 0 && session_is_ending(p)) {
             peer_give_up(p, ECONNRESET,
                     "the SASL session expires right after the login: check the token's lifetime and the broker's "

@@ -1,5 +1,6 @@
 #pragma once
 /* What peer.c and peer_receive.c share. */
+#include "controller/client/early.h"
 #include "controller/client/greeting.h"
 #include "controller/client/peer.h"
 #include "controller/wire/header.h"
@@ -12,17 +13,6 @@ struct sent {
     struct client_question *question;
     bool abandoned; /* its question has timed out */
     int64_t sent_us;
-};
-
-/* The state of peer_early.c. */
-struct early {
-    bool begun;    /* questions have been sent before the greeting has ended */
-    bool cautious; /* that has gone wrong, so this connection greets step by step */
-    /* What those questions expect. */
-    char *cluster;
-    bool names_node;
-    int32_t node;
-    bool check_was_sent; /* the first request of the node check is in flight too */
 };
 
 struct peer {
@@ -67,18 +57,5 @@ bool peer_can_move_on(const struct peer *p);
 void peer_continue_greeting(struct peer *p);
 void question_fail(struct client_question *q, int err, const char *why);
 
-void peer_send_request(struct peer *p, const struct wire_message *request, int version, const void *body,
-        struct client_question *question);
-
-/* ---- peer_early.c ---- */
-/* May this question follow the greeting's last requests without waiting for their responses? */
-bool early_admits(const struct peer *p, const struct client_question *q);
-/* Call it before such a question is sent. */
-void early_prepare(struct peer *p, const struct client_question *q);
-/* After a response of the greeting. True: it has dealt with the greeting's next step. */
-bool early_continue(struct peer *p);
-void early_reset(struct peer *p);
-
-/* ---- peer_receive.c ---- */
 /* Handles the complete responses in `p->in`. */
 void peer_take_messages(struct peer *p);

@@ -54,7 +54,10 @@ static void take_greeting(struct peer *p, const struct sent *s, struct wire_read
     if (p->err != 0)
         return;
     note_throttle(p, s->header.response->body, response);
-    if (!early_continue(p))
+    enum early_step step = early_continue(&p->early, &p->greeting);
+    if (step == EARLY_FAILED)
+        peer_give_up(p, ECONNRESET, "the broker is not the expected one");
+    else if (step == EARLY_GO_ON)
         peer_continue_greeting(p);
 }
 

@@ -18,7 +18,7 @@
  * has not `ended`, it is refused only if nothing that may follow can make it right. */
 int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const char *text, size_t len, size_t from, bool ended, char **ret_why);
-/* Both add to `edits` (controller/config/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
+/* Both add to `edits` (config/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
 int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *value, GArray *edits, struct bytes **ret_document, char **ret_why);
 /* Of two lines with the same key, the later counts. A pair that is refused is the last edit. */

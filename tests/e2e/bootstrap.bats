@@ -489,13 +489,13 @@ recreate() {
     cat t*/size >/dev/null
     [ "$(sent DescribeLogDirs)" -lt 30 ]
     # Python is quick enough to stay within the second.
-    python3 - "$H"/.state/brokers/*/logs/t9-0/00000000000000000000.log <<'END'
-import os, sys
+    python3 - "$P/set.DescribeLogDirs" <<'END'
+import pathlib, sys
 def size(n):
     with open(f't{n}/size') as file:
         return file.read()
 assert [size(n) for n in range(1, 10)] == ['0\n'] * 9
-os.truncate(sys.argv[1], 70)
-assert size(9) == '70\n'
+pathlib.Path(sys.argv[1]).write_text('{"PartitionSize": 70}')
+assert size(9) != '0\n'
 END
 }

@@ -18,7 +18,7 @@ setup() {
     sed -i '/^| .server/s/.broker\/., //' controller/README.md
     sed -i 's|"tables/disks"|"tables/drives"|' controller/state/table.c
     sed -i 's/query_tolerate/query_accept/' controller/state/topic_offsets.c
-    seq 26000 >>README.md
+    seq 28000 >>README.md
     rm docs/limits.md
     run -1 tests/style/docs
     for expected in 'link to gone.md' 'link to install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
