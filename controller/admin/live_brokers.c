@@ -13,10 +13,9 @@
 
 /* ---- describing ---- */
 
-static int describe(
-        void *ctx, int32_t id, const char *const *keys, GHashTable *effective, GHashTable *in_file, char **ret_why)
+static int describe(const struct live_brokers *r, int32_t id, const char *const *keys, GHashTable *effective,
+        GHashTable *in_file, char **ret_why)
 {
-    const struct live_brokers *r = ctx;
     g_autoptr(Request) request = settings_request(id, keys);
     request_send_to(request, r->client, r->mirror, id);
     return settings_from_response(request, keys, effective, in_file, ret_why);
@@ -47,7 +46,7 @@ static bool has_applied(const struct live_brokers *r, int32_t id, const struct c
     g_autoptr(Bytes) shared_data = lookup_data(r->mirror, "/config/brokers/" ENTITY_DEFAULT);
     g_autoptr(GHashTable) own = config_pairs(own_data), shared = config_pairs(shared_data);
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-    if (describe((void *)r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
+    if (describe(r, id, (const char *[]){def->name, NULL}, effective, in_file, NULL) != 0)
         return true;
     GHashTable *levels[] = {own, shared, in_file};
     const char *expected = NULL;
@@ -149,10 +148,6 @@ static char *file_value(void *ctx, int32_t id, const char *key)
 
 struct brokers_port live_brokers_port(struct live_brokers *brokers)
 {
-    return (struct brokers_port){.ctx = brokers,
-            .start = refuse,
-            .kill = refuse,
-            .describe = describe,
-            .validate = validate,
-            .file_value = file_value};
+    return (struct brokers_port){
+            .ctx = brokers, .start = refuse, .kill = refuse, .validate = validate, .file_value = file_value};
 }

@@ -11,5 +11,5 @@ struct live_brokers {
     struct mirror *mirror; /* where they are registered */
 };
 
-/* `brokers` is borrowed. */
+/* `brokers` is borrowed. The port has no describe(), because readers/settings.h asks live brokers itself. */
 struct brokers_port live_brokers_port(struct live_brokers *brokers);

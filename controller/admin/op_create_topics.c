@@ -203,15 +203,22 @@ static void requeue_throttled(
             g_queue_push_head(waiting, taken->pdata[i]);
 }
 
-static bool shows_all(struct mirror *m, const void *done)
+static bool shows_all(struct mirror *m, const void *arg)
 {
-    GHashTableIter it;
-    gpointer topic;
-    g_hash_table_iter_init(&it, (GHashTable *)done);
-    while (g_hash_table_iter_next(&it, &topic, NULL))
-        if (topic_count_partitions(m, topic) == 0)
+    const GPtrArray *topics = arg;
+    for (guint i = 0; i < topics->len; i++)
+        if (topic_count_partitions(m, topics->pdata[i]) == 0)
             return false;
     return true;
+}
+
+static void await_created(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    g_autoptr(GPtrArray) created = g_ptr_array_new_with_free_func(g_free);
+    for (size_t i = 0; i < b->n; i++)
+        if (g_hash_table_contains(plan->record->done, b->topics[i].op->name))
+            g_ptr_array_add(created, g_strdup(b->topics[i].op->name));
+    admin_await_new_topics(a, created, shows_all, plan);
 }
 
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
@@ -235,7 +242,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     if (waiting->length > 0)
         plan_refuse(plan, plan->err, "%s; %u later topics were not sent", plan->reason, waiting->length);
     explain_failure(b, plan);
-    admin_await_shown(a, "/brokers/topics", shows_all, plan->record->done, plan);
+    await_created(a, b, plan);
 }
 
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret)

@@ -32,16 +32,19 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
     return true;
 }
 
-/* Kafka has no event for a broker's having applied a change. */
-void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan)
+/* Kafka has no event for a broker's having applied a change. `topics` is as in struct part. */
+static void await_shown(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
+        struct plan *plan)
 {
-    struct query *q = a->write->query;
+    struct poller *poller = a->readers->config.poller;
+    int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
     bool failed = plan->type == PLAN_REFUSE;
-    int64_t end = MIN(monotonic_ms() + SHOW_MS, query_route(q, TO_CONTROLLER).deadline_ms);
+    int64_t end = MIN(monotonic_ms() + SHOW_MS, deadline_ms);
     if (failed ? !plan->record->applied : !plan->record->sent)
         return;
     for (gulong pause_us = 500;; pause_us = MIN(pause_us * 2, 200000)) {
-        struct reading r = poller_read(q->readers->config.poller, path, query_route(q, TO_CONTROLLER).deadline_ms);
+        struct reading r =
+                topics ? poller_read_some(poller, path, topics, deadline_ms) : poller_read(poller, path, deadline_ms);
         g_autofree char *why = r.why;
         if (shows(a->mirror, arg))
             return;
@@ -55,4 +58,14 @@ void admin_await_shown(const struct admin *a, const char *path, tree_shows *show
         }
         g_usleep(pause_us);
     }
+}
+
+void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan)
+{
+    await_shown(a, path, NULL, shows, arg, plan);
+}
+
+void admin_await_new_topics(const struct admin *a, GPtrArray *topics, tree_shows *shows, struct plan *plan)
+{
+    await_shown(a, PART_TOPICS, topics, shows, topics, plan);
 }

@@ -422,9 +422,9 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
     return await_job(p, (struct job){.path = path}, deadline_ms);
 }
 
-struct reading poller_read_topic_configs(struct poller *p, GPtrArray *topics, int64_t deadline_ms)
+struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms)
 {
-    return await_job(p, (struct job){.path = PART_TOPIC_CONFIGS, .topics = topics}, deadline_ms);
+    return await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
 }
 
 void poller_await_moves(struct poller *p, const GArray *moves)

@@ -29,8 +29,8 @@ struct store *poller_store(struct poller *p);
 /* The rest is for any thread. */
 /* Reads the part that has this path as it is now, or everything for "/". Blocks, at most until `deadline_ms`. */
 struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms);
-/* The same for the configs of these topics. It may keep a reference to the array, which must own its names. */
-struct reading poller_read_topic_configs(struct poller *p, GPtrArray *topics, int64_t deadline_ms);
+/* The same for a part with `topics` (struct part). It may keep a reference to the array, which must own its names. */
+struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms);
 /* `.state/settled` waits for these (struct move) from now on. */
 void poller_await_moves(struct poller *p, const GArray *moves);
 /* The line of `.state/source`, to be freed. */

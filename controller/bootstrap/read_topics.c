@@ -342,6 +342,16 @@ static void remove_topics(struct reader *r, const struct MetadataResponse *m, co
         update_publish(&r->update);
 }
 
+static void tidy_response(const struct MetadataResponse *m)
+{
+    WIRE_SORT(m->Topics, compare_topics);
+    WIRE_FOREACH (t, m->Topics) {
+        WIRE_SORT(t->Partitions, compare_partitions);
+        if (t->ErrorCode == KERR_NONE && t->Partitions.n <= 0) /* it would count as a topic without messages */
+            t->ErrorCode = KERR_LEADER_NOT_AVAILABLE;
+    }
+}
+
 int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fresh_moves, char **ret_why)
 {
     Request *request = sent_find(sent, &MetadataRequest_message);
@@ -355,12 +365,7 @@ int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fr
     if (!m || connection_learn(&r->connection, m, &request->why) != 0)
         return explain(ETIMEDOUT, ret_why, "%s", request->why);
     bool all = ((struct MetadataRequest *)request->body)->Topics.n < 0;
-    WIRE_SORT(m->Topics, compare_topics);
-    WIRE_FOREACH (t, m->Topics) {
-        WIRE_SORT(t->Partitions, compare_partitions);
-        if (t->ErrorCode == KERR_NONE && t->Partitions.n <= 0) /* it would count as a topic without messages */
-            t->ErrorCode = KERR_LEADER_NOT_AVAILABLE;
-    }
+    tidy_response(m);
     remove_topics(r, m, all ? NULL : only);
     if (all)
         g_hash_table_remove_all(r->known);
@@ -385,4 +390,32 @@ int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fr
             err = explain(EACCES, ret_why, "this user may not describe topic %s, if it exists", only);
     }
     return err;
+}
+
+/* ---- topics that have just been created ---- */
+
+void send_new_topics(struct reader *r, const GPtrArray *names, sent_requests *sent)
+{
+    Request *request = metadata_request();
+    for (guint i = 0; i < names->len; i++)
+        metadata_add_topic(request, r->config.mirror, names->pdata[i]);
+    reader_send(r, sent, request, CLIENT_LARGE_RESPONSE);
+}
+
+int read_new_topics(struct reader *r, Request *request, char **ret_why)
+{
+    const struct MetadataResponse *m = connection_wait(&r->connection, request);
+    if (!m && request->err == EOPNOTSUPP) {
+        g_autoptr(GPtrArray) sent = request_list_new();
+        send_topics(r, NULL, sent);
+        return read_topics(r, NULL, sent, /* fresh_moves= */ false, ret_why);
+    }
+    if (!m || connection_learn(&r->connection, m, &request->why) != 0)
+        return explain(ETIMEDOUT, ret_why, "%s", request->why);
+    tidy_response(m);
+    WIRE_FOREACH (t, m->Topics)
+        if (is_described(t))
+            remove_topics(r, m, t->Name); /* an earlier topic of that name */
+    read_brokers(r, m, NULL);
+    return set_topics(r, m, NULL, /* fresh_moves= */ false, ret_why);
 }

@@ -39,7 +39,7 @@ struct reader_config {
 /* What is read in one go. */
 struct part {
     char *path;
-    GPtrArray *topics; /* a slice of PART_TOPIC_CONFIGS; else NULL */
+    GPtrArray *topics; /* only these of PART_TOPIC_CONFIGS, or these new ones of PART_TOPICS; else NULL */
 };
 void part_free(void *part);
 

@@ -12,7 +12,7 @@
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
-enum part_kind { OF_SLICE, OF_TOPICS, OF_BROKERS, OF_LISTED, OF_QUOTAS, OF_ACLS };
+enum part_kind { OF_SLICE, OF_TOPICS, OF_NEW_TOPICS, OF_BROKERS, OF_LISTED, OF_QUOTAS, OF_ACLS };
 
 struct part_reading {
     const struct part *part;
@@ -41,7 +41,7 @@ static struct part_reading classify(const struct part *p)
     g_autofree char *name = path_component(p->path, 2);
     bool names_topic = path_is_under(p->path, PART_TOPICS) || path_is_under(p->path, PART_TOPIC_CONFIGS);
     if (p->topics)
-        return (struct part_reading){.part = p, .kind = OF_SLICE};
+        return (struct part_reading){.part = p, .kind = strcmp(p->path, PART_TOPICS) == 0 ? OF_NEW_TOPICS : OF_SLICE};
     if (names_topic && name && !topic_name_why_bad(name))
         return (struct part_reading){.part = p, .kind = OF_TOPICS, .name = g_steal_pointer(&name)};
     if (names_topic || needs_moves(p->path))
@@ -63,6 +63,9 @@ static void send_part(struct reader *r, struct part_reading *p)
         break;
     case OF_TOPICS:
         send_topics(r, p->name, p->sent);
+        break;
+    case OF_NEW_TOPICS:
+        send_new_topics(r, topics, p->sent);
         break;
     case OF_BROKERS:
         reader_send(r, p->sent, metadata_request(), SMALL_TIMEOUT_MS);
@@ -96,6 +99,8 @@ static int read_part(struct reader *r, const struct part_reading *p, char **ret_
         return topic_configs_receive(r, p->sent->pdata[0], ret_why);
     case OF_TOPICS:
         return read_topics(r, p->name, p->sent, needs_moves(path) && omission_of(r, REASSIGN_PARTITIONS) == 0, ret_why);
+    case OF_NEW_TOPICS:
+        return read_new_topics(r, p->sent->pdata[0], ret_why);
     case OF_BROKERS:
         return read_broker_part(r, p, ret_why);
     case OF_LISTED:
@@ -293,7 +298,7 @@ struct reading reader_read(struct reader *r, const struct part *const *parts, gu
     struct batch b = {.reader = r, .parts = readings, .n = n, .current = current};
     for (guint i = 0; i < n; i++) {
         readings[i] = classify(parts[i]);
-        b.needs_moves |= needs_moves(parts[i]->path);
+        b.needs_moves |= needs_moves(parts[i]->path) && !parts[i]->topics;
     }
     struct reading ret = read_once(&b);
     if (ret.err == ETIMEDOUT && r->connection.broker >= 0) {

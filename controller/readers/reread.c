@@ -41,7 +41,8 @@ int query_reread(struct query *q, const char *path, char **ret_why)
 
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why)
 {
-    return take_reading(q, poller_read_topic_configs(q->readers->config.poller, topics, deadline_of(q)), ret_why);
+    return take_reading(
+            q, poller_read_some(q->readers->config.poller, PART_TOPIC_CONFIGS, topics, deadline_of(q)), ret_why);
 }
 
 static void wake(struct txn *txn, void *semaphore)

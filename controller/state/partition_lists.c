@@ -1,6 +1,7 @@
 /* `partitions/LIST`. People restart the next broker when one is empty, so it is empty only if that is known now. */
 #include <errno.h>
 #include "controller/config/config_edit.h"
+#include "controller/readers/settings.h"
 #include "controller/state/files.h"
 #include "controller/readers/live.h"
 
@@ -14,12 +15,11 @@ static bool depends_on_min_isr(const struct state_file *f)
 /* No tree has the default that a live broker's properties file sets. Returns why it is unknown, or NULL. */
 static const char *read_default_min_isr(struct state_file *f, GHashTable *in_file)
 {
-    const struct brokers_port *brokers = f->query->readers->config.brokers;
     g_autoptr(GHashTable) effective = config_pairs(NULL);
     g_autofree char *why = NULL;
     if (query_ask_any(f->query, metadata_request(), -1))
-        brokers->describe(brokers->ctx, f->query->responder, (const char *[]){"min.insync.replicas", NULL}, effective,
-                in_file, &why);
+        settings_describe(
+                f->query, f->query->responder, (const char *[]){"min.insync.replicas", NULL}, effective, in_file, &why);
     struct failure failure = query_take_failure(f->query);
     return why ? query_format(f->query, "%s", why) : failure.why;
 }

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include "controller/admin/live_brokers.h"
 #include "controller/client/request.h"
 #include "controller/state/state_core.h"
 #include "tests/fixture/memory_tree.h"
@@ -180,10 +179,8 @@ static void run_section(void **state)
     assert_int_equal(client_new(&(struct client_config){0}, &client, &why), 0);
     tree_open(&tree, &(struct store_config){.now_ms = now_ms, .feed = feed});
     errors = journal_new(1 << 16);
-    struct live_brokers brokers = {client, tree.mirror};
-    struct admin admin = {.mirror = tree.mirror, .errors = errors, .brokers = live_brokers_port(&brokers)};
+    struct admin admin = {.mirror = tree.mirror, .errors = errors};
     admin.readers = readers_new(&(struct readers_config){.tree = tree.mirror,
-            .brokers = &admin.brokers,
             .errors = errors,
             .source = {.status = get_status, .health = get_health, .live = true, .polled = true},
             .client = client});
