@@ -37,7 +37,7 @@ segment() { echo "$M/.state/brokers/$1/logs/$2/00000000000000000000.log"; }
     refused 'out of range' cat "$M/.state/groups/g/lag"
     stop_broker 2
     is "$(table groups/g/offsets)" 't 0 3 0 -3|t 1 - - -|'
-    [ ! -e "$M/.readers/groups.h" ]
+    [ ! -e "$M/.state/groups/h" ]
 }
 
 @test "safe_to_stop follows a rolling restart" {

@@ -118,7 +118,7 @@ def a_user_with_few_rights_is_told_what_was_done(c):
         find(r'offsets in part \(half-0\)', m.read('.state/events'))
         equal(c.ask('committed half'), '0 1 5')
         run_undo(m)
-        m.refused('rmdir .readers/groups.half', 'EACCES', 'Delete permission on the group')
+        m.refused('rmdir .state/groups/half', 'EACCES', 'Delete permission on the group')
         m.refused('echo half 0 1 > .state/admin/delete_records', 'EBUSY', 'unknown whether all groups have read')
         equal((c.ask('committed half'), c.ask('count half')), ('0 20 5', '20'))
     delete(c, 'half', 'half_seen')
