@@ -2,11 +2,11 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/lookup.h"
-#include "controller/admin/reread.h"
 #include "controller/admin/confirm/review.h"
-#include "controller/readers/settings.h"
+#include "controller/admin/reread.h"
 #include "controller/config/node_name.h"
+#include "controller/kafka/lookup.h"
+#include "controller/readers/settings.h"
 
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
 

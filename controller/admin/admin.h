@@ -6,9 +6,9 @@
  * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. Without `live` they do no I/O. With it they
  * wait for brokers.
  */
-#include "controller/config/config_edit.h"
-#include "controller/admin/topic_index.h"
 #include "controller/admin/confirm/review.h"
+#include "controller/admin/topic_index.h"
+#include "controller/config/config_edit.h"
 #include "controller/kafka/acl.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"

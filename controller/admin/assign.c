@@ -3,8 +3,8 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/plans/placement.h"
-#include "controller/readers/settings.h"
 #include "controller/plans/usable_brokers.h"
+#include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 
 /* More do not fit in a znode, at 8 bytes each: `"0":[1],` */

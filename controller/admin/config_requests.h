@@ -1,7 +1,7 @@
 #pragma once
 /* The requests that change the keys of one entity below /config. */
-#include "controller/config/credential.h"
 #include "controller/client/messages.h"
+#include "controller/config/credential.h"
 #include "controller/config/entity.h"
 
 struct proposal {

@@ -3,8 +3,8 @@
 #include <string.h>
 #include "controller/admin/configs.h"
 #include "controller/admin/effective.h"
-#include "controller/kafka/lookup.h"
 #include "controller/config/java_text.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 
 /* A write that replaces `before` of an entity with `after`. */

@@ -1,12 +1,12 @@
 /* Undoing a configuration change key by key, so that other keys, secrets among them, are neither shown nor touched. */
 #include <string.h>
 #include "controller/admin/configs.h"
-#include "controller/kafka/lookup.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/config/requirements.h"
 #include "controller/kafka/json.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 #include "fs/tree/path.h"

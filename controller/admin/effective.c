@@ -1,9 +1,9 @@
 #include "controller/admin/effective.h"
 
 #include <string.h>
-#include "controller/readers/fallback.h"
-#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
+#include "controller/kafka/lookup.h"
+#include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"
 #include "controller/readers/unclean.h"
 #include "fs/tree/path.h"

@@ -1,7 +1,7 @@
 #pragma once
 /* What setting a group's offsets and deleting a group share. */
-#include "controller/admin/writer.h"
 #include "controller/admin/targets.h"
+#include "controller/admin/writer.h"
 
 struct group_change {
     struct query *query;

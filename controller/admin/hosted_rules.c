@@ -2,10 +2,10 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/lookup.h"
 #include "controller/config/java_text.h"
 #include "controller/config/requirements.h"
 #include "controller/kafka/dialect.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
 
 static const char remote_key[] = "remote.storage.enable";

@@ -2,12 +2,12 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/config/config_edit.h"
 #include "controller/admin/config_requests.h"
-#include "controller/kafka/lookup.h"
 #include "controller/client/messages.h"
 #include "controller/client/results.h"
+#include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
+#include "controller/kafka/lookup.h"
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 

@@ -5,8 +5,8 @@
 #include "controller/admin/acl_review.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
-#include "controller/kafka/znode_edits.h"
 #include "controller/config/node_name.h"
+#include "controller/kafka/znode_edits.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 

@@ -1,11 +1,11 @@
 /* Creating a topic, with its configuration. */
 #include "controller/admin/configs.h"
 #include "controller/admin/record.h"
-#include "controller/readers/settings.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
-#include "controller/kafka/znode_edits.h"
 #include "controller/config/value.h"
+#include "controller/kafka/znode_edits.h"
+#include "controller/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 

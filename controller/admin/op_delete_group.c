@@ -1,8 +1,8 @@
 /* Creating and deleting a group. */
 #include <inttypes.h>
+#include "controller/admin/group_change.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/group_change.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
 

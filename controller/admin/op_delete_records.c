@@ -1,10 +1,10 @@
 /* Deleting the messages before a position. Kafka has no way back, and does not look at groups. */
 #include <inttypes.h>
 #include <string.h>
+#include "controller/admin/targets.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/readers/groups.h"
-#include "controller/admin/targets.h"
 #include "fs/base/text.h"
 
 #define CLEANUP_POLICY "cleanup.policy"

@@ -1,9 +1,9 @@
 /* Deleting topics. */
 #include "controller/admin/record.h"
-#include "controller/readers/settings.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
+#include "controller/readers/settings.h"
 #include "fs/tree/path.h"
 
 enum { PROBE_MS = 4000 };

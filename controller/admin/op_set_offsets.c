@@ -1,10 +1,10 @@
 /* Setting and deleting the committed offsets of a group. */
 #include <inttypes.h>
 #include <string.h>
+#include "controller/admin/group_change.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/admin/group_change.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
 #include "fs/base/text.h"

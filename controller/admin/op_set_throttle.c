@@ -1,10 +1,10 @@
 /* Setting the throttle of this mount's moves. */
 #include <string.h>
-#include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
-#include "controller/moves/throttle.h"
 #include "controller/admin/undo.h"
+#include "controller/kafka/lookup.h"
+#include "controller/moves/throttle.h"
 
 struct setting {
     const char *text;

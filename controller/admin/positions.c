@@ -1,8 +1,8 @@
 #include "controller/admin/positions.h"
 
 #include <string.h>
-#include "controller/kafka/lookup.h"
 #include "controller/kafka/json.h"
+#include "controller/kafka/lookup.h"
 #include "controller/readers/group.h"
 #include "fs/base/text.h"
 

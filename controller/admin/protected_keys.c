@@ -1,12 +1,12 @@
 #include "controller/admin/protected_keys.h"
 
 #include <string.h>
-#include "controller/readers/fallback.h"
-#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
+#include "controller/config/value.h"
+#include "controller/kafka/lookup.h"
+#include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"
 #include "controller/readers/unclean.h"
-#include "controller/config/value.h"
 
 /* ---- which of two values is worse; both are as Kafka prints them ---- */
 

@@ -1,7 +1,7 @@
 /* A moved replica gets the defaults of its new broker, which may keep fewer messages than those of the old ones. */
-#include "controller/readers/fallback.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/reassign.h"
+#include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

@@ -1,8 +1,8 @@
 #include "controller/admin/reread.h"
 
-#include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
+#include "controller/kafka/lookup.h"
 
 enum {
     SHOW_MS = 10000,

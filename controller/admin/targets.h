@@ -1,8 +1,8 @@
 #pragma once
 /* Positions as numbers, one for each partition, checked against the partitions' ends. These functions block. */
-#include "controller/readers/inventory.h"
 #include "controller/admin/positions.h"
 #include "controller/admin/runner.h"
+#include "controller/readers/inventory.h"
 
 struct target {
     const char *topic; /* the same pointer for all of one topic */

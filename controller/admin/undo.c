@@ -1,8 +1,8 @@
 #include "controller/admin/undo.h"
 
 #include <string.h>
-#include "controller/kafka/lookup.h"
 #include "controller/admin/record.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 
 #define NOTHING "nothing, "

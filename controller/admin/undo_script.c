@@ -2,9 +2,9 @@
 
 #include <pthread.h>
 #include <string.h>
-#include "controller/kafka/lookup.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/dialect.h"
+#include "controller/kafka/lookup.h"
 
 struct steps {
     enum undo_kind kind;

@@ -1,9 +1,9 @@
 #pragma once
 /* Sends the requests of an operation, and reports each result to the runner. These functions block. */
-#include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/admin/runner.h"
 #include "controller/client/messages.h"
+#include "controller/kafka/lookup.h"
 
 /* True: the text is longer than MAX_PROTOCOL_STRING, and the plan is a refusal. `what` names it. */
 bool writer_refuse_overlong(const char *text, const char *what, struct plan *plan);

@@ -4,10 +4,10 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <string.h>
-#include "controller/kafka/lookup.h"
 #include "controller/bootstrap/own_moves.h"
-#include "controller/client/request.h"
 #include "controller/bootstrap/schedule.h"
+#include "controller/client/request.h"
+#include "controller/kafka/lookup.h"
 #include "controller/kafka/move.h"
 #include "fs/base/explain.h"
 

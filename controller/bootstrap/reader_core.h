@@ -6,9 +6,9 @@
  * What the cluster refuses or lacks becomes a placeholder, and is not a failure. The functions fail, with ETIMEDOUT
  * and a reason, when an answer is missing; the nodes then keep their last known data.
  */
-#include "controller/client/connection.h"
 #include "controller/bootstrap/reader.h"
 #include "controller/bootstrap/update.h"
+#include "controller/client/connection.h"
 
 struct image;
 

@@ -1,7 +1,6 @@
 #include "controller/ensemble/zookeeper_executor.h"
 
 #include <errno.h>
-#include <semaphore.h>
 #include <string.h>
 #include "controller/admin/moves.h"
 #include "controller/admin/record.h"
@@ -18,26 +17,12 @@ struct zookeeper_executor {
 
 /* ---- the node ---- */
 
-static void wake(struct txn *txn, void *semaphore)
-{
-    sem_post(semaphore);
-}
-
 /* Takes `txn` over, and waits. 0, EAGAIN if another writer was first, EINPROGRESS if the outcome is unknown, or
  * another errno. */
 static int commit(const struct admin *a, struct txn *txn)
 {
     const struct zookeeper_executor *z = a->executor->ctx;
-    sem_t done;
-    sem_init(&done, 0, 0);
-    txn->gen = settle_hold_now(z->settle);
-    txn->done = wake;
-    txn->arg = &done;
-    store_submit(z->store, txn);
-    while (sem_wait(&done) != 0)
-        ;
-    sem_destroy(&done);
-    settle_release(z->settle, txn->gen);
+    store_commit(z->store, z->settle, txn);
     int rc = txn->rc;
     bool in_doubt = txn->in_doubt;
     txn_free(txn);

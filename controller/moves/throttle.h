@@ -9,10 +9,10 @@
  *   throttle_writer.c  the edits, as znodes or requests
  */
 #include "controller/kafka/move.h"
-#include "controller/readers/reread.h"
-#include "fs/tree/policy.h"
 #include "controller/moves/throttle_rate.h"
+#include "controller/readers/reread.h"
 #include "fs/tree/change.h"
+#include "fs/tree/policy.h"
 
 #define THROTTLE_FILE "/.state/admin/throttle"
 
@@ -43,8 +43,8 @@ void throttle_join(struct throttle *t, struct plan *plan);
 
 /* ---- the planner thread; these block ---- */
 
-/* Sets the rate. False: the plan is a refusal, and the rate is unchanged. Otherwise a
- * refusal is about running moves. */
+/* Sets the rate. False: the plan is a refusal, and the rate is unchanged. Otherwise a refusal is about running moves.
+ */
 bool throttle_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan);
 /* Around `moves` (struct move) that an operation starts outside its transaction. The first may make the plan a refusal,
  * and the second must follow even then. `t` may be NULL. */

@@ -1,8 +1,8 @@
 /* Makes the edits of the throttle's ledger, as znodes or as IncrementalAlterConfigs. */
 #include <string.h>
 #include "controller/config/notifications.h"
-#include "controller/moves/throttle_core.h"
 #include "controller/kafka/znode_edits.h"
+#include "controller/moves/throttle_core.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"

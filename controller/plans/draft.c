@@ -1,7 +1,7 @@
 /* A plan on its way to its reader. */
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 #include "controller/plans/plans.h"
-#include "controller/kafka/dialect.h"
 
 /* The controller's MAX_RECORDS_PER_USER_OP. */
 enum { KRAFT_MAX_PARTITIONS = 10000 };

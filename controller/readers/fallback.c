@@ -1,9 +1,9 @@
 #include "controller/readers/fallback.h"
 
+#include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/reread.h"
 #include "controller/readers/settings.h"
-#include "controller/config/java_text.h"
 
 static GHashTable *dynamic_level(struct mirror *m, const char *path)
 {

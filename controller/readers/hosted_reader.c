@@ -6,8 +6,8 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-#include "controller/config/config_edit.h"
 #include "controller/broker/broker.h"
+#include "controller/config/config_edit.h"
 #include "controller/kafka/full_logs.h"
 #include "controller/readers/hosted_groups.h"
 #include "fs/tree/path.h"

@@ -1,8 +1,8 @@
 #include "controller/readers/plan_facts.h"
 
 #include <errno.h>
-#include "controller/readers/reread.h"
 #include "controller/client/connection.h"
+#include "controller/readers/reread.h"
 #include "fs/base/explain.h"
 
 static int check_log_dirs(struct query *q, int32_t broker, char **ret_why)

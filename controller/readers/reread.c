@@ -1,10 +1,10 @@
 #include "controller/readers/reread.h"
 
-#include "controller/config/config_edit.h"
-#include "controller/kafka/lookup.h"
 #include "controller/bootstrap/poller.h"
 #include "controller/client/messages.h"
+#include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
@@ -45,27 +45,13 @@ int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_wh
             q, poller_read_some(q->readers->config.poller, PART_TOPIC_CONFIGS, topics, deadline_of(q)), ret_why);
 }
 
-static void wake(struct txn *txn, void *semaphore)
-{
-    sem_post(semaphore);
-}
-
 int query_catch_up(struct query *q)
 {
     const struct readers_config *config = &q->readers->config;
     if (!config->store)
         return 0;
     struct txn *txn = txn_new(TXN_CLIENT);
-    sem_t done;
-    sem_init(&done, 0, 0);
-    txn->gen = settle_hold_now(config->settle);
-    txn->done = wake;
-    txn->arg = &done;
-    store_submit(config->store, txn);
-    while (sem_wait(&done) != 0)
-        ;
-    sem_destroy(&done);
-    settle_release(config->settle, txn->gen);
+    store_commit(config->store, config->settle, txn);
     int err = zerr_errno(txn->rc);
     txn_free(txn);
     return err;

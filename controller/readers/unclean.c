@@ -1,11 +1,11 @@
 #include "controller/readers/unclean.h"
 
-#include "controller/readers/settings.h"
-#include "controller/readers/reread.h"
 #include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
-#include "controller/kafka/dialect.h"
 #include "controller/config/requirements.h"
+#include "controller/kafka/dialect.h"
+#include "controller/readers/reread.h"
+#include "controller/readers/settings.h"
 
 static bool has_quorum(struct query *q)
 {

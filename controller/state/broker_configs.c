@@ -50,11 +50,20 @@ static int compare_entries(const void *a, const void *b)
     return strcmp(((const entry_result *)a)->Name, ((const entry_result *)b)->Name);
 }
 
+static void show_entries(struct state_file *f, const struct DescribeConfigsResponse_DescribeConfigsResult *result)
+{
+    bool source = strcmp(f->file, "config_source") == 0;
+    WIRE_SORT(result->Configs, compare_entries);
+    WIRE_FOREACH (e, result->Configs) {
+        const char *value = e->IsSensitive ? "[hidden]" : e->Value ? e->Value : "";
+        text_append_pair(f->text, e->Name, source ? source_name(e->ConfigSource) : value);
+    }
+}
+
 static void read_entity(struct state_file *f, const struct kind *kind)
 {
     const char *name = f->names[1];
     bool of_broker = kind->type == RESOURCE_BROKER, cluster_wide = of_broker && strcmp(name, CLUSTER_WIDE) == 0;
-    bool source = strcmp(f->file, "config_source") == 0;
     int32_t id;
     if (of_broker && !cluster_wide && !(path_number(name, &id) && id == f->broker))
         return;
@@ -63,11 +72,7 @@ static void read_entity(struct state_file *f, const struct kind *kind)
     const struct DescribeConfigsResponse *r = ask_own_broker(f, request);
     if (!r || !check_own_broker(f, r->Results.n == 1 ? r->Results.items->ErrorCode : KERR_UNKNOWN_SERVER_ERROR))
         return;
-    WIRE_SORT(r->Results.items->Configs, compare_entries);
-    WIRE_FOREACH (e, r->Results.items->Configs) {
-        const char *value = e->IsSensitive ? "[hidden]" : e->Value ? e->Value : "";
-        text_append_pair(f->text, e->Name, source ? source_name(e->ConfigSource) : value);
-    }
+    show_entries(f, r->Results.items);
     state_file(&f->content, g_strdup(f->text->str));
 }
 
@@ -80,4 +85,30 @@ void read_config(struct state_file *f)
         list_entities(f);
     else if (kind && f->n == 2)
         read_entity(f, kind);
+}
+
+void sweep_configs(struct state_file *f)
+{
+    enum { SLICE = 250 };
+    struct query *q = f->query;
+    g_autoptr(GPtrArray) topics =
+            strcmp(f->names[0], "topics") == 0 ? mirror_children(q->tree, "/brokers/topics") : NULL;
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    for (guint first = 0; topics && first < topics->len; first += SLICE) {
+        Request *request = describe_configs_request();
+        for (guint k = first; k < MIN(first + SLICE, topics->len); k++)
+            describe_configs_add(request, RESOURCE_TOPIC, topics->pdata[k], NULL);
+        g_ptr_array_add(requests, query_send(q, f->broker, request));
+    }
+    for (guint k = 0; k < requests->len; k++) {
+        const struct DescribeConfigsResponse *r = request_wait(requests->pdata[k]);
+        if (!r)
+            return;
+        WIRE_FOREACH (result, r->Results) {
+            if (result->ErrorCode != KERR_NONE)
+                continue;
+            show_entries(f, result);
+            keep_swept(f, result->ResourceName);
+        }
+    }
 }

@@ -31,7 +31,7 @@ file_function read_broker_state, write_broker_state, read_replication, write_rep
 file_function read_safe_to_stop;                    /* safe_to_stop.c */
 file_function read_logs, sweep_logs, read_log_dirs; /* broker_logs.c */
 file_function read_metadata;                        /* broker_metadata.c */
-file_function read_config;                          /* broker_configs.c */
+file_function read_config, sweep_configs;           /* broker_configs.c */
 file_function read_tree_configs;                    /* broker_quotas.c */
 
 struct inventory;

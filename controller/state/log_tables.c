@@ -1,7 +1,7 @@
 /* `tables/replicas`, `tables/disks` and `tables/moves`: three views of the brokers' log dirs. */
 #include <string.h>
-#include "controller/state/files.h"
 #include "controller/readers/live.h"
+#include "controller/state/files.h"
 
 bool read_logs_of_all(struct state_file *f, struct inventory *v)
 {

@@ -1,9 +1,9 @@
 /* `partitions/LIST`. People restart the next broker when one is empty, so it is empty only if that is known now. */
 #include <errno.h>
 #include "controller/config/config_edit.h"
+#include "controller/readers/live.h"
 #include "controller/readers/settings.h"
 #include "controller/state/files.h"
-#include "controller/readers/live.h"
 
 static bool depends_on_min_isr(const struct state_file *f)
 {

@@ -1,7 +1,7 @@
 /* `plans`. */
 #include <errno.h>
-#include "controller/readers/plan_facts.h"
 #include "controller/plans/plans.h"
+#include "controller/readers/plan_facts.h"
 #include "controller/state/files.h"
 #include "fs/tree/path.h"
 

@@ -1,6 +1,6 @@
 /* `tables/quorum`. */
-#include "controller/state/files.h"
 #include "controller/readers/live.h"
+#include "controller/state/files.h"
 
 typedef struct DescribeQuorumResponse_PartitionData Quorum;
 typedef struct DescribeQuorumResponse_ReplicaState Node;

@@ -1,8 +1,8 @@
 /* `brokers/B/safe_to_stop`. Whatever cannot be known is a reason for `no`. */
 #include <errno.h>
 #include <string.h>
-#include "controller/state/files.h"
 #include "controller/readers/live.h"
+#include "controller/state/files.h"
 #include "fs/base/text.h"
 
 /* The replicas that would be left in sync. One counts only if its broker has just shown that it has the log. */

@@ -1,5 +1,7 @@
 #include "controller/state/sharing.h"
 
+#include <string.h>
+
 static void take_turn(struct state_file *f, const char *key)
 {
     f->fetch = fetch_join(f->query, key);
@@ -25,14 +27,15 @@ static void read_all(struct state_file *f, const struct state_row *row)
 /* NULL: the path names none, but its directory. */
 static const char *thing_of(const struct state_file *f, const struct state_row *row)
 {
-    if (row->below)
-        return f->n == 1 ? f->names[0] : NULL;
-    return f->group ? f->group : f->topic;
+    if (!row->below)
+        return f->group ? f->group : f->topic;
+    guint depth = strchr(row->below, '/') ? 2 : 1;
+    return f->n == depth ? f->names[depth - 1] : NULL;
 }
 
 static const char *kind_of_series(struct state_file *f, const struct state_row *row)
 {
-    return query_format(f->query, "%s %d", row->pattern, f->broker);
+    return query_format(f->query, "%s %d %s", row->pattern, f->broker, f->n == 2 ? f->names[0] : "");
 }
 
 /* It has its own query, so that its responses are freed and its turn ends before any single read. */
@@ -45,6 +48,8 @@ static void sweep(struct state_file *f, const struct state_row *row)
     all.variant = f->variant;
     all.broker = f->broker;
     all.file = f->file;
+    all.names = f->names;
+    all.n = f->n;
     all.step = f->step;
     take_turn(&all, NULL);
     row->sweep(&all);

@@ -15,8 +15,8 @@ static void read_readme(struct state_file *f)
 #define PARTITION_LIST(name, view, summary)                                                                            \
     {"partitions/" name, summary, .read = read_partition_list, .reads_all = true, .variant = (view)}
 #define OF_GROUP(view) .read = read_group_file, .sweep = sweep_group_files, .variant = (view), .needs = NEEDS_BROKERS
-#define OF_BROKER(name, paths, summary, function)                                                                      \
-    {"brokers/B/" name, summary, .read = (function), .needs = NEEDS_RUNNING, .below = (paths)}
+#define OF_BROKER(name, paths, summary, ...)                                                                           \
+    {"brokers/B/" name, summary, .needs = NEEDS_RUNNING, .below = (paths), .read = __VA_ARGS__}
 
 /* clang-format off */
 const struct state_row state_rows[] = {
@@ -109,13 +109,12 @@ const struct state_row state_rows[] = {
         .needs = NEEDS_BROKERS},
     {"brokers/B/replication", "hosted broker: write paused to hold reassignments to B, running to finish them",
         .read = read_replication, .write = write_replication, .needs = NEEDS_HOSTED},
-    {"brokers/B/logs", "where each replica lies", .read = read_logs, .sweep = sweep_logs, .needs = NEEDS_RUNNING,
-        .below = "T-P"},
+    OF_BROKER("logs", "T-P", "where each replica lies", read_logs, .sweep = sweep_logs),
     OF_BROKER("log_dirs", "N", "the log dirs that work", read_log_dirs),
     OF_BROKER("offline_log_dirs", "N", "those that have failed", read_log_dirs),
     OF_BROKER("metadata", "T/P", "the broker's metadata cache", read_metadata),
-    OF_BROKER("config", "KIND/NAME", "effective configs", read_config),
-    OF_BROKER("config_source", "KIND/NAME", "where each value comes from", read_config),
+    OF_BROKER("config", "KIND/NAME", "effective configs", read_config, .sweep = sweep_configs),
+    OF_BROKER("config_source", "KIND/NAME", "where each value comes from", read_config, .sweep = sweep_configs),
     OF_BROKER("quotas", "USER/CLIENT", "the effective quotas of a pair", read_tree_configs),
     OF_BROKER("throttled", "SIDE/T", "the partitions under a leader or follower throttle", read_tree_configs),
 };

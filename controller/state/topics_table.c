@@ -1,6 +1,6 @@
 /* `tables/topics`. */
-#include "controller/state/files.h"
 #include "controller/readers/groups.h"
+#include "controller/state/files.h"
 
 /* Topic -> how many groups use it. NULL: unknown. If the query fails although it returns them, a count of 0 is unknown.
  */

@@ -1,5 +1,7 @@
 #include "fs/store/store.h"
 
+#include <semaphore.h>
+
 int store_load(struct store *s, node_visitor *visit, void *arg, char **ret_why)
 {
     return s->ops->load(s, visit, arg, ret_why);
@@ -18,6 +20,25 @@ size_t store_step(struct store *s)
 void store_submit(struct store *s, struct txn *txn)
 {
     s->ops->submit(s, txn);
+}
+
+static void wake(struct txn *txn, void *semaphore)
+{
+    sem_post(semaphore);
+}
+
+void store_commit(struct store *s, struct settle *settle, struct txn *txn)
+{
+    sem_t done;
+    sem_init(&done, 0, 0);
+    txn->gen = settle_hold_now(settle);
+    txn->done = wake;
+    txn->arg = &done;
+    store_submit(s, txn);
+    while (sem_wait(&done) != 0)
+        ;
+    sem_destroy(&done);
+    settle_release(settle, txn->gen);
 }
 
 int64_t store_session_open(struct store *s)

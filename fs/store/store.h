@@ -63,6 +63,8 @@ size_t store_step(struct store *s);
  * operations is answered when everything that the store had acknowledged to anybody by now has been published. With
  * `refreshes`, that includes what an ensemble does not announce: changes of ACLs, and unreadable nodes. */
 void store_submit(struct store *s, struct txn *txn);
+/* The same in the present generation. It sets `done`, and blocks until then. Not on the store thread. */
+void store_commit(struct store *s, struct settle *settle, struct txn *txn);
 
 /* The embedded store only: a new session, which can own ephemeral nodes. Any thread. */
 int64_t store_session_open(struct store *s);

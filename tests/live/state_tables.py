@@ -55,6 +55,7 @@ def a_glob_and_the_tables_give_what_clients_see(c):
     equal(c.sh('cat .state/topics/globbed?/groups').split(), names)
     equal(table(c.sh('cat .state/topics/globbed?/offsets')), [row for name in names for row in c.rows(f'offset-rows {name}')])
     eventually(lambda: equal(c.sh('cat .state/topics/globbed?/size').split(), [c.ask(f'size {name}') for name in names]))
+    equal(c.sh('cat .state/brokers/1/config/topics/globbed?'), '\n'.join([c.sh('cat .state/brokers/1/config/topics/globbed0')] * 6))
     c.sh('cat .state/groups/globbed?/lag')
     c.given('commit globbed5 globbed5:1 10')
     equal(c.sh('cat .state/groups/globbed5/lag'), '0')  # a second open asks again
