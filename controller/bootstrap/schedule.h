@@ -8,13 +8,17 @@
 
 enum { DEFAULT_REFRESH_MS = 5000 };
 
+struct recent_costs {
+    int64_t us[3];
+    unsigned polls;
+};
+
 struct schedule {
     int64_t refresh_ms;
-    int64_t costs_us[3]; /* of the last polls of the topics */
-    unsigned polls;
+    struct recent_costs topics, settings;
 };
 
 /* After a poll of the topics that kept the broker busy for so long. */
 int64_t schedule_topics_pause(struct schedule *s, int64_t work_us);
 /* After one of the `parts` parts of the settings. */
-int64_t schedule_settings_pause(const struct schedule *s, int64_t work_us, unsigned parts);
+int64_t schedule_settings_pause(struct schedule *s, int64_t work_us, unsigned parts);

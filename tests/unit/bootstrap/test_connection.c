@@ -110,20 +110,27 @@ static void polls_take_about_three_percent(void **state)
 {
     for (int64_t us = 1000; us < 1000000; us *= 2) {
         struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
-        while (s.polls < G_N_ELEMENTS(s.costs_us))
+        while (s.topics.topics.polls < G_N_ELEMENTS(s.topics.us)) {
             schedule_topics_pause(&s, us);
+            schedule_settings_pause(&s, us, 200);
+        }
         int64_t per_mille = us / schedule_topics_pause(&s, us) + us / schedule_settings_pause(&s, us, 200);
         assert_in_range(per_mille, 0, 31);
     }
 }
 
-static void configs_are_read_within_two_minutes(void **state)
+static void configs_are_read_within_two_minutes_despite_hiccups(void **state)
 {
-    enum { PARTS = 5000 / 100 + 4, ROUND_TRIP_MS = 150 };
-    const struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
-    for (int64_t ms = 0; ms <= 30; ms++)
-        assert_in_range(
-                PARTS * (schedule_settings_pause(&s, ms * 1000, PARTS) + ms + 2 * ROUND_TRIP_MS), 30000, 120000);
+    enum { PARTS = 5000 / 100 + 4, ROUND_TRIP_MS = 150, HICCUP_MS = 500 };
+    for (int64_t usual_ms = 0; usual_ms <= 30; usual_ms++) {
+        struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
+        int64_t round_ms = 0;
+        for (int part = 0; part < PARTS; part++) {
+            int64_t work_ms = part % 5 == 0 ? HICCUP_MS : usual_ms;
+            round_ms += work_ms + 2L * ROUND_TRIP_MS + schedule_settings_pause(&s, work_ms * 1000, PARTS);
+        }
+        assert_in_range(round_ms, 30000, 120000);
+    }
 }
 
 static void only_lasting_slowness_delays_polls(void **state)
@@ -161,7 +168,7 @@ static int64_t pause_after_ten_polls(void)
     int64_t pause_ms = 0;
     assert_int_equal(client_new(&(struct client_config){0}, &config.client, NULL), 0);
     assert_int_equal(reader_open(&config, &reader, NULL), 0);
-    while (s.polls < 10) {
+    while (s.topics.polls < 10) {
         const struct part *topics = &(struct part){.path = (char *)PART_TOPICS};
         struct reading r = reader_read(reader, &topics, 1, false);
         assert_int_equal(r.err, 0);
@@ -227,7 +234,7 @@ int main(void)
             cmocka_unit_test_setup_teardown(
                     what_was_sent_ahead_counts_only_from_a_current_broker, connect_to_broker_2, disconnect),
             cmocka_unit_test(polls_take_about_three_percent),
-            cmocka_unit_test(configs_are_read_within_two_minutes),
+            cmocka_unit_test(configs_are_read_within_two_minutes_despite_hiccups),
             cmocka_unit_test(only_lasting_slowness_delays_polls),
             cmocka_unit_test(a_slow_first_poll_delays_none),
             cmocka_unit_test_setup_teardown(only_the_brokers_work_delays_polls, connect_to_broker_2, disconnect),
