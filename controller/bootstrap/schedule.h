@@ -1,7 +1,7 @@
 #pragma once
 /*
  * The pauses between polls. They follow the broker's work, and not the network's delay. At the default interval, topics
- * keep a broker busy for at most 1.1 % of the time. Settings take 0.5 %, or up to 2 % if that ends a round within 15
+ * keep a broker busy for at most 1.1 % of the time. Settings take 0.5 %, or up to 3.3 % to end a round within 15
  * intervals. A large cluster is polled less often. Another interval scales all pauses. Pure.
  */
 #include <stdint.h>

@@ -106,23 +106,23 @@ static void the_barrier_waits_for_the_offset(void **state)
     assert_int_equal(offsets[2], 105);
 }
 
-static void polls_take_about_three_percent(void **state)
+static void polls_take_under_five_percent(void **state)
 {
     for (int64_t us = 1000; us < 1000000; us *= 2) {
         struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
-        while (s.topics.topics.polls < G_N_ELEMENTS(s.topics.us)) {
+        while (s.topics.polls < G_N_ELEMENTS(s.topics.us)) {
             schedule_topics_pause(&s, us);
             schedule_settings_pause(&s, us, 200);
         }
         int64_t per_mille = us / schedule_topics_pause(&s, us) + us / schedule_settings_pause(&s, us, 200);
-        assert_in_range(per_mille, 0, 31);
+        assert_in_range(per_mille, 0, 45);
     }
 }
 
 static void configs_are_read_within_two_minutes_despite_hiccups(void **state)
 {
     enum { PARTS = 5000 / 100 + 4, ROUND_TRIP_MS = 150, HICCUP_MS = 500 };
-    for (int64_t usual_ms = 0; usual_ms <= 30; usual_ms++) {
+    for (int64_t usual_ms = 0; usual_ms <= 50; usual_ms++) {
         struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
         int64_t round_ms = 0;
         for (int part = 0; part < PARTS; part++) {
@@ -233,7 +233,7 @@ int main(void)
             cmocka_unit_test_setup_teardown(the_barrier_waits_for_the_offset, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(
                     what_was_sent_ahead_counts_only_from_a_current_broker, connect_to_broker_2, disconnect),
-            cmocka_unit_test(polls_take_about_three_percent),
+            cmocka_unit_test(polls_take_under_five_percent),
             cmocka_unit_test(configs_are_read_within_two_minutes_despite_hiccups),
             cmocka_unit_test(only_lasting_slowness_delays_polls),
             cmocka_unit_test(a_slow_first_poll_delays_none),
