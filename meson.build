@@ -28,9 +28,7 @@ subdir('fs')
 subdir('controller')
 
 # the program; `mount -t fuse.kafkafs` finds it in the standard directories
-kafkafs = executable('kafkafs', files('controller/program/main.c', 'controller/program/asked.c', 'controller/program/check.c',
-    'controller/program/clone.c', 'controller/program/daemon.c', 'controller/program/find_source.c',
-    'controller/program/log_dirs.c', 'controller/program/options.c'), include_directories: root,
+kafkafs = executable('kafkafs', program_sources, include_directories: root,
     dependencies: [cluster_dep, source_dep, client_dep, check_dep, clone_dep, fusefs_dep], install: true)
 
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')

@@ -2,3 +2,5 @@
 libcluster = static_library('kafka_cluster', files('cluster.c', 'no_brokers.c'), include_directories: root,
     dependencies: [tree_dep, client_dep])
 cluster_dep = declare_dependency(link_with: libcluster, dependencies: [namespace_dep, engine_dep, server_dep])
+
+program_sources = files('main.c', 'asked.c', 'check.c', 'clone.c', 'daemon.c', 'find_source.c', 'log_dirs.c', 'options.c')
