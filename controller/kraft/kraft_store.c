@@ -31,6 +31,7 @@ struct kraft_store {
     int64_t incomplete_ms; /* since when the last batch has been half there; 0: it is not */
     struct quorum *quorum; /* NULL: it cannot be asked */
     bool held;             /* there is more, which is not confirmed */
+    int64_t held_ms;       /* wall clock when that was first seen behind `end`; 0: it was not */
     bool started, following;
     pthread_t thread;
     GPtrArray *waiting;   /* struct txn: until what was written and confirmed before them is shown */
@@ -39,7 +40,7 @@ struct kraft_store {
     bool closing;
     GPtrArray *submitted; /* struct txn */
     struct stamp end;
-    int64_t advanced_ms; /* wall clock when `end` last moved */
+    int64_t advanced_ms; /* wall clock when the log was first seen to go beyond the previous `end` */
     bool was_live;       /* it has grown, or lies beside Kafka's lock file: it is not a copy */
     bool confirmed;
     char *lost; /* why the log cannot be read now; NULL: it can */
@@ -130,11 +131,16 @@ static void note_end(struct kraft_store *s, const char *lost)
     struct stamp end = replay_end(s->replay);
     int64_t now = g_get_real_time() / 1000;
     pthread_mutex_lock(&s->lock);
+    bool has_moved = end.offset != s->end.offset;
     if (!s->following) /* only at first is the controller's clock trusted */
         s->advanced_ms = CLAMP(end.time_ms, 0, now);
-    else if (end.offset != s->end.offset)
-        s->advanced_ms = now;
-    s->was_live |= s->following && end.offset != s->end.offset;
+    else if (has_moved) /* a batch that was held until the quorum counted as lost is no sign of life */
+        s->advanced_ms = s->held_ms != 0 ? s->held_ms : now;
+    if (has_moved || !s->held)
+        s->held_ms = 0;
+    if (s->held && s->held_ms == 0)
+        s->held_ms = now;
+    s->was_live |= s->following && has_moved;
     s->end = end;
     s->confirmed = is_confirmed(s);
     g_free(s->lost);

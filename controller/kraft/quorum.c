@@ -56,6 +56,7 @@ static void ask_next(struct quorum *q)
         int32_t id;
         if (path_number(q->broker, &id)) {
             Request *r = describe_quorum_request();
+            r->question.channel = CHANNEL_FORWARDED; /* without a leader it would hold up the reads of `.state` */
             r->done = answered;
             r->arg = q;
             request_send_to(r, q->config.client, q->config.mirror, id);

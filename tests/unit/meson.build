@@ -83,7 +83,7 @@ wrapped = {
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
-    'kraft/quorum': ['client_ask', 'g_get_monotonic_time'],
+    'kraft/quorum': ['client_ask', 'g_get_monotonic_time', 'g_get_real_time'],
     'readers/fetch': ['mirror_count', 'pthread_cond_wait'],
     'state/views': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'store/intake': ['sem_clockwait'],

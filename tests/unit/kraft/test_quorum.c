@@ -16,6 +16,7 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
     const struct DescribeQuorumRequest *r = q->body;
     assert_null(question);
     assert_string_equal(r->Topics.items[0].TopicName, "__cluster_metadata");
+    assert_int_equal(q->channel, CHANNEL_FORWARDED);
     question = q;
     g_free(asked_host);
     asked_host = g_strdup(q->host);
@@ -28,6 +29,13 @@ gint64 __wrap_g_get_monotonic_time(void);
 gint64 __wrap_g_get_monotonic_time(void)
 {
     return __real_g_get_monotonic_time() + ahead_us;
+}
+
+gint64 __real_g_get_real_time(void);
+gint64 __wrap_g_get_real_time(void);
+gint64 __wrap_g_get_real_time(void)
+{
+    return __real_g_get_real_time() + ahead_us;
 }
 
 struct quorum_world {
@@ -202,7 +210,11 @@ static void test_an_election(void **state)
     be_silent();
     be_silent();
     assert_true(shows(w, "second"));
-    assert_source_ends(w, "unconfirmed");
+    assert_source_ends(w, "unconfirmed; stale: no controller is writing to this log");
+    assert_false(kraft_health(w->f->store).up);
+    write_value(w, "third"); /* the control: what is new is a sign of life */
+    assert_true(shows(w, "third"));
+    assert_true(kraft_health(w->f->store).up);
 }
 
 /* The withdrawn batch lies right behind a confirmed one, so one read of the file returns both. */
