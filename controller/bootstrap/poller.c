@@ -45,8 +45,6 @@ struct poller {
     int64_t cycle_began, sweep_began;
     GQueue settling; /* struct txn: answered when the sweep ends */
     bool moving;     /* but not while one of own_moves is pending */
-    char *stall;     /* why the last reading that waited for a timeout failed */
-    int64_t stall_ms;
 
     pthread_mutex_t lock; /* protects all below */
     pthread_cond_t changed;
@@ -54,6 +52,8 @@ struct poller {
     GQueue edits, barriers; /* struct txn */
     GQueue jobs;
     struct job *running; /* NULL also if its caller has given up */
+    char *stall;         /* why the last job that waited for a timeout failed */
+    int64_t stall_ms;
     struct own_moves own_moves;
     int64_t lost_ms;                /* NEVER: connected */
     int64_t topics_ms, settings_ms; /* when they were last read whole */
@@ -197,12 +197,7 @@ static void log_omission(void *poller, const struct omission *o)
 
 static struct reading read_parts(struct poller *p, const struct part *const *parts, guint n, bool current)
 {
-    int64_t began = monotonic_ms();
     struct reading r = reader_read(p->reader, parts, n, current);
-    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS) {
-        replace(&p->stall, g_strdup(r.why));
-        p->stall_ms = monotonic_ms();
-    }
     if (r.err != 0) /* this round of settings is incomplete, so their age goes on counting */
         p->cycle_began = p->sweep_began = 0;
     if (!r.connected) {
@@ -320,12 +315,19 @@ static struct reading read_everything(struct poller *p)
     return r;
 }
 
-/* The kernel lets one writer at a time into a file or directory. Those behind it must not each wait for a timeout. */
-static struct reading read_for_job(struct poller *p, const struct part *part)
+static void fail_job(struct job *job, const char *why)
 {
-    if (p->stall && monotonic_ms() - p->stall_ms < RECONNECT_MS)
-        return (struct reading){.err = ETIMEDOUT, .why = g_strdup(p->stall)};
-    return strcmp(part->path, "/") == 0 ? read_everything(p) : read_part(p, part, true);
+    *job = (struct job){.result = {.err = ETIMEDOUT, .why = g_strdup(why)}, .done = true};
+}
+
+/* With the lock. The kernel lets one writer at a time into a file or directory, and those behind it must not each wait
+ * for a timeout. A failed poll does not count: it may have been sent before the cluster came back. */
+static void note_stall(struct poller *p, const char *why)
+{
+    replace(&p->stall, g_strdup(why));
+    p->stall_ms = monotonic_ms();
+    for (struct job *job; (job = g_queue_pop_head(&p->jobs));)
+        fail_job(job, why);
 }
 
 static void run_job(struct poller *p)
@@ -337,8 +339,11 @@ static void run_job(struct poller *p)
     pthread_mutex_unlock(&p->lock);
     if (!path)
         return;
-    struct reading r = read_for_job(p, &(struct part){path, topics});
+    int64_t began = monotonic_ms();
+    struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){path, topics}, true);
     pthread_mutex_lock(&p->lock);
+    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS)
+        note_stall(p, r.why);
     if (p->running)
         *p->running = (struct job){.result = r, .done = true};
     else
@@ -404,7 +409,10 @@ static void *run(void *poller)
 static struct reading await_job(struct poller *p, struct job job, int64_t deadline_ms)
 {
     pthread_mutex_lock(&p->lock);
-    g_queue_push_tail(&p->jobs, &job);
+    if (p->stall && monotonic_ms() - p->stall_ms < RECONNECT_MS)
+        fail_job(&job, p->stall);
+    else
+        g_queue_push_tail(&p->jobs, &job);
     pthread_cond_broadcast(&p->changed);
     while (!job.done && !p->closing && wait_until(p, deadline_ms))
         ;

@@ -126,6 +126,15 @@ recreate() {
     done
 }
 
+@test "a poll that was sent during an outage does not fail a write after it" {
+    writable -o refresh=0.05
+    touch "$P/losses" "$P/lost.ListPartitionReassignments"
+    until_says 2 grep -c . "$P/losses" # the poll's second and last try
+    rm "$P/lost.ListPartitionReassignments"
+    append config/topics/orders segment.ms=900000
+    grep 900000 "$H/config/topics/orders"
+}
+
 @test "a server that describes no topic is not asked for each, and an outage keeps the configs" {
     other 'mkdir -p brokers/topics/t{1..60}/partitions/0'
     writable

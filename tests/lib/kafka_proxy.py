@@ -13,6 +13,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     hangup.REQUEST     the request is applied, but the connection closes
     late.REQUEST       the connection closes, and the request is applied before the first one after the file has gone
     slow.REQUEST       the first such request of each connection waits for 3.5 seconds
+    lost.REQUEST       the request is neither applied nor answered, and gets a line in DIR/losses
     stale.REQUEST      each response is given three more times
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
     set.REQUEST        a JSON object of values for the fields of these names
@@ -106,6 +107,10 @@ def answer(broker, port, seen, request):
         dump.write(request)
         if LATE and not fault('late', LATE[0][0]):
             broker.exchange(LATE.pop()[1])
+    if fault('lost', name):
+        with open(DIR / 'losses', 'a', encoding='utf-8') as losses:
+            print(name, file=losses)
+        threading.Event().wait()
     if fault('slow', name) and name not in seen:
         time.sleep(3.5)
     seen.add(name)
