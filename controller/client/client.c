@@ -162,7 +162,7 @@ static void free_peer(gpointer peer)
 int client_new(const struct client_config *config, struct client **ret, char **ret_why)
 {
     struct client *c = g_new0(struct client, 1);
-    int rc = peer_context_read(&c->context, config->command_config, config->token_command, ret_why);
+    int rc = peer_context_read(&c->context, config, ret_why);
     c->listener = g_strdup(config->listener);
     c->peers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_peer);
     c->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

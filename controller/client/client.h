@@ -24,6 +24,7 @@
 #include "controller/kafka/requests.h"
 #include "controller/wire/codec.h"
 
+#define CLIENT_DETOUR_ADVICE "If this machine cannot reach the advertised address, use --proxy or --connect-to"
 #define CLIENT_SILENCE_MS 3000
 #define CLIENT_WRITE_MS 30000
 #define CLIENT_THROTTLE_MS 20000
@@ -31,13 +32,16 @@
 #define CLIENT_LARGE_RESPONSE INT32_MAX
 
 struct client;
+struct detour;
 struct journal;
 
-/* The strings are copied, and NULL if not given. */
+/* Everything may be NULL. All but `detour` is copied. */
 struct client_config {
     const char *command_config; /* a properties file (security.h); default: plaintext */
     const char *listener;       /* the advertised listener to use; default: the first with the file's protocol */
     const char *token_command;  /* a shell command that prints an OAUTHBEARER token */
+    GHashTable *settings;       /* those of `command_config`, if they have been read: it may be a pipe */
+    const struct detour *detour;
 };
 
 /* A broker serves a connection's requests one by one, so each channel has its own connection to each address.

@@ -237,11 +237,13 @@ static int choose_broker(struct connection *c, char **ret_why)
             best = i;
         }
     }
-    if (best_rank < 0)
+    if (best_rank < 0) {
+        const char *why = ((Request *)requests->pdata[0])->why;
         return explain(ETIMEDOUT, ret_why,
                 "the bootstrap server responds, but no broker is reachable at its advertised address "
-                "(advertised.listeners). Broker %d: %s",
-                all[0].id, ((Request *)requests->pdata[0])->why);
+                "(advertised.listeners). Broker %d: %s%s",
+                all[0].id, why, g_str_has_suffix(why, CLIENT_DETOUR_ADVICE) ? "" : ". " CLIENT_DETOUR_ADVICE);
+    }
     g_clear_pointer(&c->versions, request_free);
     c->versions = g_ptr_array_steal_index(requests, best);
     c->broker = all[best].id;

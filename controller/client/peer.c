@@ -130,9 +130,28 @@ static bool should_reconnect(struct peer *p)
     return expired && p->relogins++ < MAX_RELOGINS;
 }
 
+static char *address_of(const struct peer *p)
+{
+    return g_strdup_printf("%s:%s", p->host, p->port);
+}
+
+/* An advertised address that has never worked may only be valid in the cluster's own network. */
+static bool may_need_detour(const struct peer *p)
+{
+    const struct client_question *q = p->waiting.head ? p->waiting.head->data : NULL;
+    const struct detour *detour = p->context->detour;
+    g_autofree char *address = address_of(p);
+    if (!q || !q->names_node || (detour && detour->proxy_host))
+        return false;
+    return p->phase == PHASE_CONNECTING && stream_stage(p->stream) != STREAM_CONNECTED &&
+           !g_hash_table_contains(p->context->greeted, address);
+}
+
 static void end_connection(struct peer *p, bool silent)
 {
-    g_autofree char *reason = g_steal_pointer(&p->why), *why = g_strdup_printf("%s:%s: %s", p->host, p->port, reason);
+    g_autofree char *reason = g_steal_pointer(&p->why), *way = detour_describe(p->context->detour, p->host, p->port);
+    g_autofree char *why =
+            g_strdup_printf("%s: %s%s", way, reason, may_need_detour(p) ? ". " CLIENT_DETOUR_ADVICE : "");
     int err = p->err == ECONNRESET ? ETIMEDOUT : p->err;
     bool reconnect = should_reconnect(p);
     if (err == EACCES)
@@ -182,6 +201,7 @@ void peer_continue_greeting(struct peer *p)
         return;
     }
     g_clear_pointer(&p->silent, g_free);
+    g_hash_table_add(p->context->greeted, address_of(p));
     peer_context_note_login(p->context, p->stream);
 }
 
@@ -283,6 +303,17 @@ static void send_waiting(struct peer *p)
 
 /* ---- the course of things ---- */
 
+/* A tunnel accepts the connection, and closes it if the broker is down. Once the settings have worked with any broker,
+ * that is the likely cause. */
+static void give_up_closed(struct peer *p, int err, const char *guess)
+{
+    if (g_hash_table_size(p->context->greeted) > 0)
+        peer_give_up(
+                p, err, "the connection was closed at once: the broker may be down behind a tunnel or load balancer");
+    else
+        peer_give_up(p, err, "%s. Behind a tunnel, the broker may also be down", guess);
+}
+
 static void transfer(struct peer *p)
 {
     g_autofree char *read_why = NULL, *write_why = NULL;
@@ -302,12 +333,17 @@ static void transfer(struct peer *p)
             peer_take_messages(p);
         }
     }
-    const char *why = read_why ? read_why : write_why;
-    if (!why)
-        why = p->phase == PHASE_GREETING && !p->used ? greeting_why_closed(&p->greeting)
-                                                     : "the broker closed the connection";
-    if (got < 0 || put < 0)
-        peer_give_up(p, ECONNRESET, "%s", why);
+    if (got >= 0 && put >= 0)
+        return;
+    const struct greeting *g = &p->greeting;
+    if (read_why || write_why)
+        peer_give_up(p, ECONNRESET, "%s", read_why ? read_why : write_why);
+    else if (p->phase != PHASE_GREETING || p->used)
+        peer_give_up(p, ECONNRESET, "the broker closed the connection");
+    else if (g->request == &ApiVersionsRequest_message && !g->node.running && !p->context->security.tls)
+        give_up_closed(p, ECONNRESET, greeting_why_closed(g));
+    else
+        peer_give_up(p, ECONNRESET, "%s", greeting_why_closed(g));
 }
 
 /* The token comes first, so that a slow command does not keep the broker waiting in the middle of a login. */
@@ -318,7 +354,7 @@ static void begin(struct peer *p)
     p->heard_ms = now_ms();
     p->phase = rc == 1 ? PHASE_CONNECTING : PHASE_TOKEN;
     if (rc == 1)
-        p->stream = stream_open(p->host, p->port, p->context->security.tls);
+        p->stream = stream_open(p->host, p->port, p->context->security.tls, p->context->detour);
     else
         p->err = -rc;
 }
@@ -337,9 +373,9 @@ static void continue_connecting(struct peer *p)
     } else if (rc < 0 && why) {
         peer_give_up(p, ETIMEDOUT, "cannot connect: %s", why);
     } else if (rc < 0) {
-        peer_give_up(p, ETIMEDOUT,
-                "the listener closed the TLS handshake; if it does not use TLS, set security.protocol=%s",
+        why = g_strdup_printf("the listener closed the TLS handshake; if it does not use TLS, set security.protocol=%s",
                 p->context->security.mechanism ? "SASL_PLAINTEXT" : "PLAINTEXT");
+        give_up_closed(p, ETIMEDOUT, why);
     }
 }
 
@@ -349,6 +385,8 @@ static const char *why_silent(const struct peer *p)
         return "the broker does not respond";
     if (stream_stage(p->stream) == STREAM_LOOKUP)
         return "cannot connect: the host name lookup timed out";
+    if (stream_stage(p->stream) == STREAM_GREETING_PROXY)
+        return "cannot connect: " STREAM_SILENT_PROXY;
     return stream_stage(p->stream) == STREAM_CONNECTED
                    ? "the broker does not respond to the TLS handshake"
                    : "cannot connect: timed out; the host is down or unreachable, or a firewall blocks the port";

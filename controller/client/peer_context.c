@@ -3,14 +3,17 @@
 #include <errno.h>
 #include "fs/net/settings.h"
 
-int peer_context_read(struct peer_context *c, const char *file, const char *token_command, char **ret_why)
+int peer_context_read(struct peer_context *c, const struct client_config *config, char **ret_why)
 {
-    g_autoptr(GHashTable) settings = NULL;
+    const char *file = config->command_config;
+    g_autoptr(GHashTable) settings = config->settings ? g_hash_table_ref(config->settings) : NULL;
     g_mutex_init(&c->lock);
     c->reported = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    int rc = file ? settings_read(file, &settings, ret_why) : 0;
+    c->greeted = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    c->detour = config->detour;
+    int rc = file && !settings ? settings_read(file, &settings, ret_why) : 0;
     timeouts_read(&c->timeouts, file, settings);
-    return rc < 0 ? rc : security_read(&c->security, file, settings, token_command, ret_why);
+    return rc < 0 ? rc : security_read(&c->security, file, settings, config->token_command, ret_why);
 }
 
 void peer_context_clear(struct peer_context *c)
@@ -18,6 +21,7 @@ void peer_context_clear(struct peer_context *c)
     security_clear(&c->security);
     g_mutex_clear(&c->lock);
     g_clear_pointer(&c->reported, g_hash_table_unref);
+    g_clear_pointer(&c->greeted, g_hash_table_unref);
     g_free(c->user);
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 /* What the peers of a client have in common: the properties file, and what they have learned. */
+#include "controller/client/client.h"
 #include "controller/client/security.h"
 #include "controller/client/timeouts.h"
 #include "fs/base/journal.h"
@@ -8,18 +9,20 @@
 struct peer_context {
     struct security security;
     struct timeouts timeouts;
-    atomic_bool timed_out;  /* a broker has been waited for in vain */
-    atomic_bool refused;    /* a login has been */
-    uint64_t connections;   /* how many have been made */
-    struct journal *errors; /* may be NULL */
+    const struct detour *detour; /* may be NULL */
+    GHashTable *greeted;         /* the set of the addresses, HOST:PORT, at which a greeting has succeeded */
+    atomic_bool timed_out;       /* a broker has been waited for in vain */
+    atomic_bool refused;         /* a login has been */
+    uint64_t connections;        /* how many have been made */
+    struct journal *errors;      /* may be NULL */
     /* private */
     GHashTable *reported; /* line -> the second from which it is reported again */
     GMutex lock;
     char *user;
 };
 
-/* For a zeroed context. `file` may be NULL. 0, or -errno with one line. Clear it either way. */
-int peer_context_read(struct peer_context *c, const char *file, const char *token_command, char **ret_why);
+/* For a zeroed context. 0, or -errno with one line. Clear it either way. */
+int peer_context_read(struct peer_context *c, const struct client_config *config, char **ret_why);
 void peer_context_clear(struct peer_context *c);
 
 /* A login on `stream` has succeeded. */

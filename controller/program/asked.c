@@ -6,8 +6,7 @@
 int asked_settings(const struct source *s, struct mirror *tree, GArray **ret, char **ret_why)
 {
     struct client *client = NULL;
-    const struct client_config config = {s->options.command_config, s->options.listener, s->options.token_command};
-    int rc = s->can.remote_brokers ? client_new(&config, &client, ret_why) : 0;
+    int rc = source_client_new(s, &client, ret_why);
     if (rc == 0)
         *ret = client ? remote_settings_ask(client, tree) : g_array_new(FALSE, FALSE, sizeof(struct remote_settings));
     client_free(client);

@@ -23,6 +23,7 @@ int find_source(const struct options *o, struct source *ret, char **ret_why)
             .listener = o->listener,
             .token_command = o->token_command,
             .cluster_id = o->cluster_id,
+            .detour = &o->detour,
             .refresh_ms = o->refresh_ms,
             .mounted_at = mounted_at,
     };

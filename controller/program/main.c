@@ -167,8 +167,7 @@ static int open_all(struct app *a, char **why)
     a->mirror = mirror_new(cluster_always_directory, NULL);
     const struct store_config config = {
             .now_ms = now_ms, .feed = feed, .failed = store_failed, .state = store_state, .ctx = a};
-    const struct client_config client = {a->options->command_config, a->options->listener, a->options->token_command};
-    int rc = a->source.can.remote_brokers ? client_new(&client, &a->client, why) : 0;
+    int rc = source_client_new(&a->source, &a->client, why);
     if (a->client)
         client_report_to(a->client, a->errors);
     const struct source_mount mount = {a->mirror, a->settle, a->events, a->errors, a->client};

@@ -27,6 +27,7 @@ const char options_help[] =
         "\n"
         "Mount a Kafka cluster's metadata as a filesystem. SOURCE is one of:\n"
         "    kafka://HOST[:PORT][,...]       a live cluster, through its bootstrap servers\n"
+        "    kafka://                        the same, with bootstrap.servers of --command-config\n"
         "    zk://HOST:PORT[,...][/CHROOT]   a live cluster, through ZooKeeper\n"
         "    a cluster directory             kafkafs hosts the controller and brokers\n"
         "    a KRaft metadata log, a ZooKeeper backup or a dump file (read-only)\n"
@@ -43,6 +44,8 @@ const char options_help[] =
         "  --chroot=PATH            cluster to use, if a backup or dump holds several\n"
         "  --command-config=FILE    Kafka client properties (TLS, SASL)\n"
         "  --token-command=CMD      shell command that prints an OAUTHBEARER token\n"
+        "  --proxy=socks5h://HOST:PORT  connect through this SOCKS5 proxy, such as that of ssh -D\n"
+        "  --connect-to=HOST:PORT:HOST2:PORT2  connect to the second address instead; repeatable\n"
         "  --zk-auth-file=FILE      ZooKeeper credentials (digest lines or JAAS)\n"
         "  --zk-tls-config-file=FILE  ZooKeeper TLS properties\n"
         "  -f                       stay in the foreground and log to stderr\n"
@@ -71,6 +74,8 @@ const char options_help[] =
         "                             chroot=PATH     --chroot, for fstab\n"
         "                             command_config=FILE  --command-config, for fstab\n"
         "                             token_command=CMD  --token-command, for fstab\n"
+        "                             proxy=URL       --proxy, for fstab\n"
+        "                             connect_to=RULE  --connect-to, for fstab\n"
         "\n"
         "Options of --check:\n"
         "  --fail-on=LEVEL[,...]    levels that give status 1: error, kraft, note (default: error,kraft)\n"
@@ -92,7 +97,9 @@ enum {
     OPT_IGNORE,
     OPT_JSON,
     OPT_ZK_TLS,
-    OPT_ZK_AUTH
+    OPT_ZK_AUTH,
+    OPT_PROXY,
+    OPT_CONNECT_TO
 };
 
 static const struct option long_options[] = {
@@ -101,6 +108,9 @@ static const struct option long_options[] = {
         {"chroot", required_argument, NULL, OPT_CHROOT},
         {.name = "ch", .val = OPT_CHECK}, /* the released abbreviation, which --chroot would make ambiguous */
         {"command-config", required_argument, NULL, OPT_COMMAND_CONFIG},
+        {.name = "co", .has_arg = required_argument, .val = OPT_COMMAND_CONFIG}, /* likewise, for --connect-to */
+        {"connect-to", required_argument, NULL, OPT_CONNECT_TO},
+        {"proxy", required_argument, NULL, OPT_PROXY},
         {"token-command", required_argument, NULL, OPT_TOKEN_COMMAND},
         {"help", no_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'V'},
@@ -316,6 +326,10 @@ static int parse_fuse_option(struct options *o, const char *option, char **ret_w
         o->confirm = MAX(o->confirm, CONFIRM_LOSSES);
         return 0;
     }
+    if (g_str_has_prefix(option, "proxy="))
+        return detour_set_proxy(&o->detour, strchr(option, '=') + 1, ret_why);
+    if (g_str_has_prefix(option, "connect_to=") || g_str_has_prefix(option, "connect-to="))
+        return detour_add_rule(&o->detour, strchr(option, '=') + 1, ret_why);
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++)
         if (g_str_has_prefix(option, values[i].name)) {
             if (values[i].set(o, option + strlen(values[i].name)))
@@ -389,6 +403,10 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
         return 0;
     case OPT_TOKEN_COMMAND:
         return set_token_command(o, argument) ? 0 : explain(-EINVAL, ret_why, "--token-command is empty");
+    case OPT_PROXY:
+        return detour_set_proxy(&o->detour, argument, ret_why);
+    case OPT_CONNECT_TO:
+        return detour_add_rule(&o->detour, argument, ret_why);
     case OPT_ZK_TLS:
         o->zk_tls_file = argument;
         return 0;
@@ -487,5 +505,6 @@ void options_clear(struct options *o)
     g_free(o->chroot);
     g_free(o->command_config);
     g_free(o->token_command);
+    detour_clear(&o->detour);
     *o = (struct options){0};
 }

@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 #include "controller/admin/confirm/review.h"
+#include "fs/net/detour.h"
 
 enum command { COMMAND_MOUNT, COMMAND_HELP, COMMAND_VERSION, COMMAND_CHECK, COMMAND_DUMP, COMMAND_LOAD, COMMAND_CLONE };
 
@@ -25,6 +26,7 @@ struct options {
     const char *zk_auth_file; /* of argv, or NULL */
     char *command_config;     /* NULL: not given */
     char *token_command;      /* NULL: not given */
+    struct detour detour;     /* --proxy, --connect-to */
     char *cluster_id;         /* NULL: not given */
     char *chroot;             /* a valid znode path; NULL: not given */
     int64_t refresh_ms;       /* -1: not given */

@@ -10,6 +10,7 @@
 #include "controller/source/ensemble.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/net/settings.h"
 #include "fs/store/tree_text.h"
 #include "fs/tree/path.h"
 
@@ -18,6 +19,44 @@
 static char *probe(const struct source_options *o)
 {
     return g_str_has_prefix(o->source, SCHEME) ? g_strdup(o->source) : NULL;
+}
+
+/* Kafka's clients accept a protocol before each server, and ignore it. */
+static char *url_of(const char *servers)
+{
+    g_auto(GStrv) all = g_strsplit(servers, ",", -1);
+    GString *url = g_string_new(SCHEME);
+    for (char **server = all; *server; server++) {
+        const char *protocol_end = strstr(g_strstrip(*server), "://");
+        if (**server && url->len > strlen(SCHEME))
+            g_string_append_c(url, ',');
+        g_string_append(url, protocol_end ? protocol_end + strlen("://") : *server);
+    }
+    return g_string_free(url, FALSE);
+}
+
+/* Without a host, the servers are those of the properties file. */
+static int complete(struct source *s, char **ret_why)
+{
+    const char *file = s->options.command_config;
+    if (strcmp(s->name, SCHEME) != 0)
+        return 0;
+    if (!file)
+        return explain(-EINVAL, ret_why,
+                "no bootstrap server given: use kafka://HOST[:PORT][,HOST[:PORT]...], or --command-config=FILE with "
+                "bootstrap.servers");
+    int rc = settings_read(file, &s->client_settings, ret_why);
+    if (rc < 0)
+        return rc;
+    const char *servers = g_hash_table_lookup(s->client_settings, "bootstrap.servers");
+    if (!servers) /* librdkafka has a second name for it. */
+        servers = g_hash_table_lookup(s->client_settings, "metadata.broker.list");
+    g_free(s->name);
+    s->name = url_of(servers ? servers : "");
+    if (strcmp(s->name, SCHEME) == 0)
+        return explain(-EINVAL, ret_why,
+                "no bootstrap server given: %s has no bootstrap.servers. Add it, or use kafka://HOST[:PORT]", file);
+    return 0;
 }
 
 static int check(const struct source *s, char **ret_why)
@@ -84,7 +123,7 @@ static int read_once(const struct source *s, const struct source_reader *visitor
     struct reader_config config = {
             .servers = s->name + strlen(SCHEME), .cluster_id = o->cluster_id, .mirror = m, .ctx = m, .publish = apply};
     struct reader *reader = NULL;
-    int rc = client_new(&(struct client_config){o->command_config, NULL, o->token_command}, &config.client, ret_why);
+    int rc = source_client_new(s, &config.client, ret_why);
     if (rc == 0)
         rc = reader_open(&config, &reader, ret_why);
     if (rc == 0) {
@@ -146,6 +185,7 @@ static void free_mount(void *mounted)
 const struct source_kind bootstrap_kind = {
         .can = {.writable = true, .live = true, .remote_brokers = true, .polled = true},
         .probe = probe,
+        .complete = complete,
         .check = check,
         .open = open_mount,
         .read = read_once,

@@ -15,6 +15,8 @@ struct source_kind {
     char *(*status)(const struct source *s);
 
     /* The rest is optional. */
+    /* Adds to `s->name` what the options say, before `check`. */
+    int (*complete)(struct source *s, char **ret_why);
     struct source_health (*health)(const struct source *s); /* default: up and current */
     /* Default: store_load(), narrowed to the cluster's chroot. */
     int (*load_mirror)(struct source *s, const struct source_mount *mount, char **ret_why);

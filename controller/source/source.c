@@ -1,6 +1,7 @@
 #include "controller/source/source.h"
 
 #include <errno.h>
+#include "controller/client/client.h"
 #include "controller/source/bootstrap.h"
 #include "controller/source/chroot.h"
 #include "controller/source/directory.h"
@@ -41,13 +42,25 @@ int source_find(const struct source_options *o, struct source *ret, char **ret_w
         return explain(-EINVAL, ret_why,
                 "--chroot applies only to saved ZooKeeper data, dumps and cluster directories; for a running ensemble, "
                 "use zk://HOST:PORT/CHROOT");
-    return ret->kind->check(ret, ret_why);
+    int rc = ret->kind->complete ? ret->kind->complete(ret, ret_why) : 0;
+    return rc < 0 ? rc : ret->kind->check(ret, ret_why);
+}
+
+int source_client_new(const struct source *s, struct client **ret, char **ret_why)
+{
+    const struct client_config config = {.command_config = s->options.command_config,
+            .listener = s->options.listener,
+            .token_command = s->options.token_command,
+            .settings = s->client_settings,
+            .detour = s->options.detour};
+    return s->can.remote_brokers ? client_new(&config, ret, ret_why) : 0;
 }
 
 void source_clear(struct source *s)
 {
     if (s->state)
         s->kind->free(s->state);
+    g_clear_pointer(&s->client_settings, g_hash_table_unref);
     g_free(s->name);
     *s = (struct source){0};
 }

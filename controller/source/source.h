@@ -13,6 +13,7 @@
 #include "fs/tree/mirror.h"
 
 struct client; /* controller/client/client.h */
+struct detour; /* fs/net/detour.h */
 
 enum source_use { SOURCE_MOUNT, SOURCE_READ, SOURCE_LOAD };
 
@@ -26,6 +27,7 @@ struct source_options {
     const GPtrArray *broker_paths;     /* char *, those of -b */
     const char *chroot;                /* a valid znode path */
     const char *zk_tls_file, *zk_auth_file, *command_config, *listener, *token_command, *cluster_id;
+    const struct detour *detour;
     int64_t refresh_ms;                    /* -1: not given */
     char *(*mounted_at)(const char *name); /* the source's mount point, to be freed; NULL: not mounted */
 };
@@ -50,6 +52,7 @@ struct source {
     struct source_options options;
     struct source_capabilities can;  /* the kind's, narrowed by the options */
     char *name;                      /* as the mount table shows it: a URL, or an absolute path without links */
+    GHashTable *client_settings;     /* of --command-config, if the name needed them; else NULL */
     const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
     struct store *store;             /* set by source_open() */
     const struct executor *executor; /* set by source_open() for zk:// (controller/admin/executor.h) */
@@ -63,6 +66,9 @@ struct source {
 int source_find(const struct source_options *o, struct source *ret, char **ret_why);
 /* The members of the source_mount must still exist. */
 void source_clear(struct source *s);
+
+/* A client for its brokers. `*ret` stays NULL if they do not run elsewhere. */
+int source_client_new(const struct source *s, struct client **ret, char **ret_why);
 
 /* ---- mounted ---- */
 /* Opens `s->store` and loads it into the mirror. */

@@ -2,6 +2,7 @@
 /* A connection to one server: bytes over TCP or TLS, without waiting. */
 #include <glib.h>
 #include <stdbool.h>
+#include "fs/net/detour.h"
 #include "fs/net/tls.h"
 
 /* The resolver's own default limit: two attempts of 5 seconds at each of three name servers. */
@@ -9,15 +10,16 @@
 
 struct stream;
 
-/* Begins to connect. What it is given is kept by the caller until stream_close(); `tls` may be NULL. */
-struct stream *stream_open(const char *host, const char *port, const struct tls *tls);
+/* Begins to connect. What it is given is kept by the caller until stream_close(); `tls` and `detour` may be NULL. */
+struct stream *stream_open(const char *host, const char *port, const struct tls *tls, const struct detour *detour);
 void stream_close(struct stream *s);
 /* A name may have several addresses. stream_connect() skips those that refuse the connection; whether a server is of
  * any use, only the caller can tell. */
 bool stream_has_next(const struct stream *s);
 /* Closes the connection, and begins one to the next address, or to the `same`. */
 void stream_reopen(struct stream *s, bool same);
-enum stream_stage { STREAM_LOOKUP, STREAM_CONNECTING, STREAM_CONNECTED /* by TCP */ };
+enum stream_stage { STREAM_LOOKUP, STREAM_CONNECTING, STREAM_GREETING_PROXY, STREAM_CONNECTED /* by TCP */ };
+#define STREAM_SILENT_PROXY "the proxy does not respond; is it a SOCKS5 proxy, and is its tunnel still up?"
 enum stream_stage stream_stage(const struct stream *s);
 /* What to poll for; -1 while the name is looked up (ask again in a moment). `writes`: there is something to send. */
 int stream_fd(const struct stream *s);

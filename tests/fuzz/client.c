@@ -13,7 +13,7 @@ static struct {
     int32_t answered; /* the last correlation id */
 } broker;
 
-struct stream *stream_open(const char *host, const char *port, const struct tls *tls)
+struct stream *stream_open(const char *host, const char *port, const struct tls *tls, const struct detour *detour)
 {
     return (struct stream *)&broker;
 }

@@ -19,7 +19,7 @@ static struct {
     bool greeted;
 } server;
 
-struct stream *stream_open(const char *host, const char *port, const struct tls *tls)
+struct stream *stream_open(const char *host, const char *port, const struct tls *tls, const struct detour *detour)
 {
     return (struct stream *)&server;
 }

@@ -5,6 +5,7 @@
  * a new one. One thread; nothing here waits.
  */
 #include <poll.h>
+#include "fs/net/detour.h"
 #include "fs/net/tls.h"
 #include "fs/store/zookeeper/jute.h"
 #include "fs/store/zookeeper/login.h"
@@ -51,10 +52,11 @@ struct session;
 
 struct session_config {
     struct servers *servers;
-    const struct tls *tls;     /* may be NULL */
-    const struct login *login; /* may be NULL */
-    int timeout_ms;            /* of the session, as it is asked for */
-    bool read_only;            /* if no server has a quorum, one in read-only mode will do */
+    const struct tls *tls;       /* may be NULL */
+    const struct detour *detour; /* may be NULL */
+    const struct login *login;   /* may be NULL */
+    int timeout_ms;              /* of the session, as it is asked for */
+    bool read_only;              /* if no server has a quorum, one in read-only mode will do */
     void *ctx;
     void (*connected)(void *ctx);
     /* The connection is over, or could not be made; what was asked has been answered with ZCONNECTIONLOSS. */

@@ -5,15 +5,17 @@
  * The thread of the store polls that connection; nothing else waits for the network. While it is away, the mirror stays
  * as it was, and transactions wait for the length of the session's timeout. After that store_in_reach() is false.
  */
+#include "fs/net/detour.h"
 #include "fs/store/store.h"
 #include "fs/tree/mirror.h"
 
 struct zookeeper_config {
-    const char *servers;      /* HOST:PORT[,HOST:PORT...][/CHROOT] */
-    const char *tls_file;     /* NULL: without TLS; zookeeper.ssl.* (fs/net/tls.h) */
-    const char *auth_file;    /* NULL: nobody in particular (login.h) */
-    const char *const *roots; /* the names in its root that are followed, ended by NULL; NULL: all */
-    const char *needed;       /* a name without which its root is not what is meant; NULL: none */
+    const char *servers;         /* HOST:PORT[,HOST:PORT...][/CHROOT] */
+    const char *tls_file;        /* NULL: without TLS; zookeeper.ssl.* (fs/net/tls.h) */
+    const char *auth_file;       /* NULL: nobody in particular (login.h) */
+    const struct detour *detour; /* borrowed; may be NULL */
+    const char *const *roots;    /* the names in its root that are followed, ended by NULL; NULL: all */
+    const char *needed;          /* a name without which its root is not what is meant; NULL: none */
     int session_timeout_ms;
     bool read_only;
     /* What the feed is applied to: what is read is compared with it. */

@@ -345,6 +345,7 @@ static void make_parts(struct zookeeper_store *s, const struct zookeeper_config 
     s->session = session_new(&(struct session_config){
             .servers = &s->servers,
             .tls = s->tls,
+            .detour = zookeeper->detour,
             .login = s->login,
             .timeout_ms = zookeeper->session_timeout_ms,
             .read_only = zookeeper->read_only,
