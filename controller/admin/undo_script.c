@@ -59,6 +59,14 @@ void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *ste
     pthread_mutex_unlock(&s->lock);
 }
 
+bool undo_script_is_empty(struct undo_script *s)
+{
+    pthread_mutex_lock(&s->lock);
+    bool is_empty = s->changes.length == 0;
+    pthread_mutex_unlock(&s->lock);
+    return is_empty;
+}
+
 static void append_cluster_check(GString *out, struct mirror *m)
 {
     g_autoptr(Bytes) data = lookup_data(m, "/cluster/id");

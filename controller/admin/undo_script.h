@@ -15,4 +15,5 @@ enum undo_kind {
     UNDO_LATE_THROTTLE, /* it was set during a move, so it is undone after that move and not before */
 };
 void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps);
+bool undo_script_is_empty(struct undo_script *s);
 char *undo_script_text(struct undo_script *s, struct mirror *m);

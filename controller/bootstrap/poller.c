@@ -435,6 +435,11 @@ struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *t
     return await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
 }
 
+bool poller_has_all_topics(struct poller *p)
+{
+    return reader_has_all_topics(p->reader);
+}
+
 void poller_await_moves(struct poller *p, const GArray *moves)
 {
     pthread_mutex_lock(&p->lock);
@@ -462,7 +467,8 @@ static int load(struct store *store, node_visitor *visit, void *arg, char **ret_
 {
     struct poller *p = of(store);
     const struct poller_config *c = &p->config;
-    const struct reader_config reader = {c->servers, c->cluster_id, c->client, c->mirror, p, publish, log_omission};
+    const struct reader_config reader = {
+            c->servers, c->cluster_id, c->client, c->mirror, p, publish, log_omission, c->scope};
     int rc = reader_open(&reader, &p->reader, ret_why);
     if (rc < 0)
         return rc;

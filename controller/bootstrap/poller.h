@@ -12,6 +12,7 @@ struct poller;
 
 struct poller_config {
     const char *servers, *cluster_id; /* as in reader_config */
+    const struct scope *scope;        /* likewise */
     int64_t refresh_ms;               /* 0: only on demand */
     struct client *client;            /* to be stopped before the store is closed */
     struct mirror *mirror;
@@ -33,6 +34,8 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms);
 /* `.state/settled` waits for these (struct move) from now on. */
 void poller_await_moves(struct poller *p, const GArray *moves);
+/* False: because of its scope, the tree has only some of the topics. */
+bool poller_has_all_topics(struct poller *p);
 /* The line of `.state/source`, to be freed. */
 char *poller_status(struct poller *p);
 struct source_health poller_health(struct poller *p);

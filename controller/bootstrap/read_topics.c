@@ -260,6 +260,11 @@ void send_topics(struct reader *r, const char *only, sent_requests *sent)
         send_fenced_brokers(r, sent);
 }
 
+void send_bare_topic(struct reader *r, const char *only, sent_requests *sent)
+{
+    send_metadata(r, only, sent);
+}
+
 /* In ZooKeeper mode, a broker that has just started is told of the other brokers before it is told of any topic. So an
  * empty list counts only if no broker has a topic a moment later. Returns the request to use. */
 static Request *confirm_no_topics(struct reader *r, Request *empty, sent_requests *sent)
@@ -292,7 +297,7 @@ static Request *ask_configs(struct reader *r, const struct MetadataResponse *m, 
         const Topic *t = &m->Topics.items[i];
         g_autofree char *path = is_described(t) ? path_join(PART_TOPIC_CONFIGS, t->Name) : NULL;
         g_autoptr(Bytes) shown = path ? lookup_data(r->config.mirror, path) : NULL;
-        if (path && (!shown || g_strcmp0(only, t->Name) == 0))
+        if (path && ((!shown && !r->skips_configs) || g_strcmp0(only, t->Name) == 0))
             names[n++] = t->Name;
     }
     return n > 0 ? topic_configs_send(r, names, n) : NULL;
@@ -311,9 +316,9 @@ static int set_topics(
         for (int32_t i = from; i < MIN(m->Topics.n, from + TOPICS_PER_COMMIT); i++)
             if (is_described(&m->Topics.items[i]))
                 set_topic(r, &m->Topics.items[i], fresh_moves);
-        if (!configs)
+        if (!configs && !r->skips_configs)
             continue;
-        if (topic_configs_receive(r, configs, only && err == 0 ? ret_why : NULL) != 0 && only)
+        if (configs && topic_configs_receive(r, configs, only && err == 0 ? ret_why : NULL) != 0 && only)
             err = ETIMEDOUT;
         update_publish(&r->update);
     }
@@ -326,7 +331,7 @@ static int set_one_topic(
     if (m->Topics.n != 1 || !is_described(m->Topics.items))
         return 0;
     set_topic(r, m->Topics.items, fresh_moves);
-    return topic_configs_receive(r, configs, ret_why);
+    return configs ? topic_configs_receive(r, configs, ret_why) : 0;
 }
 
 /* In a commit of its own, so that a new topic of the same name has new nodes. */
@@ -379,6 +384,8 @@ int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fr
     else
         err = set_one_topic(r, m, sent_find(sent, &DescribeConfigsRequest_message), fresh_moves, ret_why);
     r->connection.work_us = work_us; /* the next poll will not repeat the requests for new topics */
+    if (all)
+        r->has_all_topics = true;
     if (all && r->connection.kraft)
         read_eligible_leaders(r, m);
     WIRE_FOREACH (t, m->Topics) {

@@ -7,8 +7,15 @@
 #include "fs/tree/path.h"
 
 /* Those with small responses come first, because their timeouts are short. */
-static const struct part settings[] = {{.path = (char *)"/config/brokers"}, {.path = (char *)"/config/groups"},
-        {.path = (char *)"/kafka-acl"}, {.path = (char *)"/config/users"}};
+static const struct {
+    struct part part;
+    enum scope_part scope;
+} settings[] = {
+        {{.path = (char *)"/config/brokers"}, SCOPE_BROKER_CONFIGS},
+        {{.path = (char *)"/config/groups"}, SCOPE_LISTED_CONFIGS},
+        {{.path = (char *)"/kafka-acl"}, SCOPE_ACLS},
+        {{.path = (char *)"/config/users"}, SCOPE_QUOTAS},
+};
 
 void part_free(void *part)
 {
@@ -18,11 +25,10 @@ void part_free(void *part)
     g_free(p);
 }
 
-static struct part *add_part(GQueue *parts, const char *path)
+static struct part *part_new(const char *path)
 {
     struct part *p = g_new0(struct part, 1);
     p->path = g_strdup(path);
-    g_queue_push_tail(parts, p);
     return p;
 }
 
@@ -30,13 +36,14 @@ void reader_list_settings(const struct reader *r, guint slice, GQueue *parts)
 {
     g_autoptr(GPtrArray) topics = mirror_children(r->config.mirror, PART_TOPIC_CONFIGS);
     for (guint i = 0; i < topics->len; i += slice) {
-        struct part *p = add_part(parts, PART_TOPIC_CONFIGS);
+        struct part *p = part_new(PART_TOPIC_CONFIGS);
+        g_queue_push_tail(parts, p);
         p->topics = g_ptr_array_new_with_free_func(g_free);
         for (guint k = i; k < MIN(i + slice, topics->len); k++)
             g_ptr_array_add(p->topics, g_strdup(topics->pdata[k]));
     }
     for (size_t i = 0; i < G_N_ELEMENTS(settings); i++)
-        add_part(parts, settings[i].path);
+        g_queue_push_tail(parts, part_new(settings[i].part.path));
 }
 
 int64_t reader_oldest_config_ms(const struct reader *r)
@@ -68,6 +75,11 @@ void reader_apply(struct reader *r, struct txn *txn)
     }
 }
 
+bool reader_has_all_topics(const struct reader *r)
+{
+    return r->has_all_topics;
+}
+
 bool reader_hides_topics(const struct reader *r)
 {
     return r->hides_topics;
@@ -80,8 +92,10 @@ char *reader_address(const struct reader *r)
 }
 
 /* 0, or an errno with a reason if no broker can be read. */
-static int load(struct reader *r, const struct part *const *parts, guint n, bool current, char **ret_why)
+static int load(struct reader *r, const GPtrArray *list, bool current, char **ret_why)
 {
+    const struct part *const *parts = (const struct part *const *)list->pdata;
+    guint n = list->len;
     struct reading reading = reader_read(r, parts, n, current);
     if (!reading.connected && client_become_patient(r->config.client)) {
         g_free(reading.why);
@@ -92,9 +106,45 @@ static int load(struct reader *r, const struct part *const *parts, guint n, bool
     g_autofree char *why = reading.why;
     if (!reading.connected)
         return explain(reading.err, ret_why, "cannot read the cluster: %s", why);
-    if (current && reading.err != 0 && omission_of(r, REASSIGN_PARTITIONS) != ETIMEDOUT)
+    if (reading.err == EACCES)
+        omission_note(r, "a topic", reading.err, why);
+    else if (current && reading.err != 0 && omission_of(r, REASSIGN_PARTITIONS) != ETIMEDOUT)
         omission_note(r, "the latest changes", reading.err, why);
     return 0;
+}
+
+/* The topics come first, because the settings of brokers are asked of all that hold replicas. */
+static int load_scope(struct reader *r, const struct scope *scope, char **ret_why)
+{
+    g_autoptr(GPtrArray) first = g_ptr_array_new_with_free_func(part_free), others = g_ptr_array_new();
+    bool has_all = scope->parts & SCOPE_TOPICS;
+    bool needs_offsets_topic = !has_all && (scope->parts & SCOPE_OFFSETS_TOPIC);
+    r->skips_configs = !(scope->parts & SCOPE_TOPIC_CONFIGS);
+    if (has_all)
+        g_ptr_array_add(first, part_new(PART_TOPICS));
+    if (needs_offsets_topic) {
+        struct part *p = part_new(PART_TOPICS);
+        p->topics = g_ptr_array_new();
+        g_ptr_array_add(p->topics, (char *)OFFSETS_TOPIC);
+        g_ptr_array_add(first, p);
+    }
+    for (guint i = 0; r->skips_configs && scope->topics && i < scope->topics->len; i++)
+        if (!has_all || path_is_under(scope->topics->pdata[i], PART_TOPIC_CONFIGS))
+            g_ptr_array_add(first, part_new(scope->topics->pdata[i]));
+    for (size_t i = 0; i < G_N_ELEMENTS(settings); i++)
+        if (scope->parts & settings[i].scope)
+            g_ptr_array_add(others, (struct part *)&settings[i].part);
+
+    int err = first->len > 0 ? load(r, first, /* current= */ true, ret_why) : 0;
+    /* Without the leaders of the offsets topic, the proof of a list of groups needs the brokers that are down. */
+    if (err == 0 && needs_offsets_topic && !mirror_exists(r->config.mirror, PART_TOPICS "/" OFFSETS_TOPIC)) {
+        g_ptr_array_set_size(first, 0);
+        g_ptr_array_add(first, part_new(PART_TOPICS));
+        err = load(r, first, /* current= */ true, ret_why);
+    }
+    if (err == 0 && others->len > 0)
+        err = load(r, others, /* current= */ first->len == 0, ret_why);
+    return err;
 }
 
 int reader_open(const struct reader_config *config, struct reader **ret, char **ret_why)
@@ -107,13 +157,8 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
     r->known = g_hash_table_new(NULL, NULL);
     r->vanished = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     int err = connection_init(&r->connection, config->client, config->servers, config->cluster_id, ret_why);
-    const struct part *topics = &(struct part){.path = (char *)PART_TOPICS};
-    const struct part *const others[] = {&settings[0], &settings[1], &settings[2], &settings[3]};
-    G_STATIC_ASSERT(G_N_ELEMENTS(others) == G_N_ELEMENTS(settings));
     if (err == 0)
-        err = load(r, &topics, 1, /* current= */ true, ret_why);
-    if (err == 0)
-        err = load(r, others, G_N_ELEMENTS(others), /* current= */ false, ret_why);
+        err = load_scope(r, config->scope ? config->scope : &(struct scope){.parts = SCOPE_ALL}, ret_why);
     r->loaded = true;
     return -err;
 }

@@ -1,6 +1,7 @@
 #pragma once
 /* Reads a cluster through admin requests, into a mirror. It changes nothing in the cluster. One thread; it blocks. */
 #include <glib.h>
+#include "controller/bootstrap/scope.h"
 #include "fs/tree/mirror.h"
 #include "fs/tree/txn.h"
 
@@ -31,6 +32,7 @@ struct reader_config {
     void *ctx;
     void (*publish)(void *ctx, struct commit *commit);    /* applies it to the mirror */
     void (*omitted)(void *ctx, const struct omission *o); /* once for each cause; may be NULL */
+    const struct scope *scope;                            /* borrowed; NULL: everything */
 };
 
 #define PART_TOPICS "/brokers/topics"
@@ -43,7 +45,7 @@ struct part {
 };
 void part_free(void *part);
 
-/* Reads the whole cluster. 0, or -errno with one line. Close the reader even after a failure. */
+/* Reads the scope. 0, or -errno with one line. Close the reader even after a failure. */
 int reader_open(const struct reader_config *config, struct reader **ret, char **ret_why);
 void reader_close(struct reader *r);
 /* Reads the parts that have these paths, with requests that are sent together. `current`: the broker must have caught
@@ -55,6 +57,8 @@ int64_t reader_oldest_config_ms(const struct reader *r);
 void reader_list_settings(const struct reader *r, guint slice, GQueue *parts);
 /* Applies creations and removals to the mirror alone. */
 void reader_apply(struct reader *r, struct txn *txn);
+/* Have all topics been read at least once? Any thread. */
+bool reader_has_all_topics(const struct reader *r);
 /* May the cluster have topics that this user cannot see? */
 bool reader_hides_topics(const struct reader *r);
 /* HOST:PORT of the broker that is read, to be freed; NULL: there is none. */

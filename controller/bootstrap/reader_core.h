@@ -6,6 +6,7 @@
  * What the cluster refuses or lacks becomes a placeholder, and is not a failure. The functions fail, with ETIMEDOUT
  * and a reason, when an answer is missing; the nodes then keep their last known data.
  */
+#include <stdatomic.h>
 #include "controller/bootstrap/reader.h"
 #include "controller/bootstrap/update.h"
 #include "controller/client/connection.h"
@@ -23,7 +24,9 @@ struct reader {
     GHashTable *read_ms;       /* the path of a topic's config, or of a part of the settings -> when it was last read */
     bool hides_topics;         /* as probe_topic_access() last found */
     bool controller_is_silent; /* when it was last asked */
-    bool loaded;               /* the first reading is complete */
+    bool skips_configs;        /* The scope needs no config of a topic that it does not name. */
+    atomic_bool has_all_topics;
+    bool loaded; /* the first reading is complete */
 };
 
 /* The requests of one part, in the order in which send_*() has sent them. */
@@ -75,6 +78,8 @@ Request *send_moves(struct reader *r);
 /* Takes the request over. */
 int read_moves(struct reader *r, Request *sent, char **ret_why);
 void send_topics(struct reader *r, const char *only, sent_requests *sent);
+/* The same for a reader that skips configs, which then leaves out that of `only` too. */
+void send_bare_topic(struct reader *r, const char *only, sent_requests *sent);
 /* Brokers and topics, with the configuration of those that have none yet. `only`: NULL, or one topic, whose
  * configuration is read too; then EACCES if this user may not describe it. `fresh_moves`: read_moves() came just
  * before. */

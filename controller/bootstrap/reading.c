@@ -62,7 +62,10 @@ static void send_part(struct reader *r, struct part_reading *p)
         g_ptr_array_add(p->sent, topic_configs_send(r, (const char *const *)topics->pdata, topics->len));
         break;
     case OF_TOPICS:
-        send_topics(r, p->name, p->sent);
+        if (p->name && r->skips_configs && needs_moves(p->part->path))
+            send_bare_topic(r, p->name, p->sent);
+        else
+            send_topics(r, p->name, p->sent);
         break;
     case OF_NEW_TOPICS:
         send_new_topics(r, topics, p->sent);

@@ -11,6 +11,7 @@
 struct client {
     struct peer_context context;
     char *listener; /* NULL: any */
+    bool polls_once;
     pthread_t thread;
     bool runs;            /* there is a thread to be joined */
     GHashTable *peers;    /* "host:port/channel" -> struct peer; of the thread */
@@ -24,7 +25,8 @@ struct client {
 
 static struct peer *find_peer(struct client *c, const struct client_question *q)
 {
-    char *name = g_strdup_printf("%s:%d/%d", q->host, q->port, (int)q->channel);
+    enum client_channel channel = c->polls_once && q->channel == CHANNEL_POLL ? CHANNEL_STATE : q->channel;
+    char *name = g_strdup_printf("%s:%d/%d", q->host, q->port, (int)channel);
     struct peer *p = g_hash_table_lookup(c->peers, name);
     if (p) {
         g_free(name);
@@ -164,6 +166,7 @@ int client_new(const struct client_config *config, struct client **ret, char **r
     struct client *c = g_new0(struct client, 1);
     int rc = peer_context_read(&c->context, config, ret_why);
     c->listener = g_strdup(config->listener);
+    c->polls_once = config->polls_once;
     c->peers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_peer);
     c->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     pthread_mutex_init(&c->lock, NULL);

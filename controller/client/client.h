@@ -42,6 +42,7 @@ struct client_config {
     const char *token_command;  /* a shell command that prints an OAUTHBEARER token */
     GHashTable *settings;       /* those of `command_config`, if they have been read: it may be a pipe */
     const struct detour *detour;
+    bool polls_once; /* No poll can delay a read of `.state`, so both use the same connections. */
 };
 
 /* A broker serves a connection's requests one by one, so each channel has its own connection to each address.

@@ -131,3 +131,4 @@ struct bytes *feature_encode(int version, int status);
 
 /* Topic names (org.apache.kafka.common.internals.Topic): NULL, or why the name is none. */
 const char *topic_name_why_bad(const char *name);
+#define OFFSETS_TOPIC "__consumer_offsets"

@@ -463,12 +463,34 @@ struct throttle *throttle_new(const struct throttle_config *config)
     return t;
 }
 
+GPtrArray *throttle_leftovers(struct throttle *t)
+{
+    pthread_mutex_lock(&t->w.lock);
+    GPtrArray *lines = throttle_ledger_leftovers(t->w.ledger);
+    pthread_mutex_unlock(&t->w.lock);
+    return lines;
+}
+
+GPtrArray *throttle_running_moves(struct throttle *t, char **ret_why)
+{
+    pthread_mutex_lock(&t->turn);
+    t->w.deadline_ms = monotonic_ms() + LAST_MS;
+    t->w.gen = settle_hold_now(t->w.config.settle);
+    bool is_current = g_hash_table_size(t->moves.moves) > 0 && throttle_read_moves(&t->w, ret_why) == 0;
+    pthread_mutex_lock(&t->w.lock);
+    if (is_current)
+        throttle_moves_ended(&t->moves, t->w.config.mirror, monotonic_ms(), /* forget= */ true);
+    GPtrArray *names = throttle_moves_names(&t->moves);
+    pthread_mutex_unlock(&t->w.lock);
+    settle_release(t->w.config.settle, t->w.gen);
+    pthread_mutex_unlock(&t->turn);
+    return names;
+}
+
 /* Lifting the throttle would let a move flood the brokers, at a moment when nobody watches. */
 static void log_leftovers(struct throttle *t)
 {
-    pthread_mutex_lock(&t->w.lock);
-    g_autoptr(GPtrArray) lines = throttle_ledger_leftovers(t->w.ledger);
-    pthread_mutex_unlock(&t->w.lock);
+    g_autoptr(GPtrArray) lines = throttle_leftovers(t);
     if (lines->len > 0)
         log_warning("the throttle stays in the cluster, because a move is running or a config could not be changed. No "
                     "later mount removes it; --check lists it when no move is running");

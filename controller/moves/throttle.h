@@ -29,6 +29,11 @@ struct throttle *throttle_new(const struct throttle_config *config);
 /* Removes what is no longer needed, and logs the rest: running moves keep their throttle. Blocks. The store and the
  * client must still run. */
 void throttle_stop(struct throttle *t);
+/* After throttle_stop(): this mount's moves that have not ended, as sorted TOPIC-PARTITION (char *). It reads the
+ * cluster again if there are any. If it cannot, `*ret_why` is set. */
+GPtrArray *throttle_running_moves(struct throttle *t, char **ret_why);
+/* Lines (char *) that say how to remove what the cluster has of this mount's throttle. */
+GPtrArray *throttle_leftovers(struct throttle *t);
 void throttle_free(struct throttle *t);
 
 /* ---- any thread ---- */

@@ -1,6 +1,7 @@
 #include "controller/moves/throttle_moves.h"
 
 #include "controller/kafka/lookup.h"
+#include "fs/base/text.h"
 
 struct own_move {
     char *topic;
@@ -129,4 +130,16 @@ GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m)
         move->urge = THROTTLE_KEEP;
     }
     return needs;
+}
+
+GPtrArray *throttle_moves_names(const struct throttle_moves *o)
+{
+    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
+    for (const GList *l = all; l; l = l->next) {
+        const struct own_move *move = l->data;
+        g_ptr_array_add(names, g_strdup_printf("%s-%d", move->topic, move->partition));
+    }
+    g_ptr_array_sort(names, text_compare);
+    return names;
 }

@@ -22,3 +22,5 @@ void throttle_moves_renew(struct throttle_moves *o);
 bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t now_ms, bool forget);
 /* struct throttle_need, which borrow from the moves. An urge is told once. */
 GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m);
+/* TOPIC-PARTITION (char *) of each, sorted. */
+GPtrArray *throttle_moves_names(const struct throttle_moves *o);

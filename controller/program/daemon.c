@@ -50,7 +50,7 @@ int daemon_take_descriptors(void)
     return 0;
 }
 
-int daemon_begin(void)
+pid_t daemon_fork(int *ret_ready)
 {
     int fds[2];
     if (pipe2(fds, O_CLOEXEC) < 0)
@@ -60,7 +60,8 @@ int daemon_begin(void)
         return -errno;
     if (pid > 0) {
         close(fds[1]);
-        wait_for_child(fds[0]);
+        *ret_ready = fds[0];
+        return pid;
     }
     close(fds[0]);
     ready_fd = fds[1];
@@ -70,12 +71,21 @@ int daemon_begin(void)
     return 0;
 }
 
-void daemon_ready(void)
+int daemon_begin(void)
+{
+    int ready = -1;
+    pid_t pid = daemon_fork(&ready);
+    if (pid > 0)
+        wait_for_child(ready);
+    return pid;
+}
+
+void daemon_ready(bool keeps_stderr)
 {
     if (ready_fd < 0)
         return;
     int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-    for (int fd = 0; null >= 0 && fd <= 2; fd++)
+    for (int fd = 0; null >= 0 && fd <= (keeps_stderr ? STDOUT_FILENO : STDERR_FILENO); fd++)
         dup2(null, fd);
     /* Replaced, not closed: a /dev/fd/N argument that is opened again must not reach a file of ours. */
     for (guint i = 0; null >= 0 && i < inherited->len; i++)

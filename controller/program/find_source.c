@@ -4,9 +4,10 @@
 
 int find_source(const struct options *o, struct source *ret, char **ret_why)
 {
+    bool mounts = o->command == COMMAND_MOUNT || o->command == COMMAND_RUN || o->command == COMMAND_CAT;
     const struct source_options options = {
             .source = o->source,
-            .use = o->command == COMMAND_MOUNT  ? SOURCE_MOUNT
+            .use = mounts                       ? SOURCE_MOUNT
                    : o->command == COMMAND_LOAD ? SOURCE_LOAD
                                                 : SOURCE_READ,
             .read_only = o->read_only,

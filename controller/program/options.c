@@ -20,6 +20,7 @@ const char options_help[] =
         "  kafkafs --brokers=3 ~/cluster /mnt/kafka      host a new cluster of three brokers\n"
         "  kafkafs kafka://broker:9092 /mnt/prod         mount a live cluster, read-only\n"
         "  ls /mnt/prod/.state                           health, consumer lag, errors and more\n"
+        "  kafkafs -o confirm=all --run kafka://broker   a shell in the cluster, which holds each change\n"
         "  kafkafs --check zk://zk1:2181/kafka           find problems in the metadata\n"
         "  umount /mnt/prod\n"
         "\n"
@@ -33,6 +34,8 @@ const char options_help[] =
         "    a KRaft metadata log, a ZooKeeper backup or a dump file (read-only)\n"
         "\n"
         "Other commands:\n"
+        "  --run SOURCE [-- COMMAND...]  mount, run a shell or COMMAND in the mount, and unmount\n"
+        "  --cat SOURCE PATH...     print files or list directories, without a mount\n"
         "  --check SOURCE           report problems, including obstacles to a KRaft migration\n"
         "  --dump SOURCE            print the tree, one line for each znode\n"
         "  --load DIR               create a cluster directory from a dump on stdin\n"
@@ -93,6 +96,8 @@ enum {
     OPT_DUMP,
     OPT_LOAD,
     OPT_CLONE,
+    OPT_CAT,
+    OPT_RUN,
     OPT_FAIL_ON,
     OPT_IGNORE,
     OPT_JSON,
@@ -120,6 +125,8 @@ static const struct option long_options[] = {
         {"dump", no_argument, NULL, OPT_DUMP},
         {"load", no_argument, NULL, OPT_LOAD},
         {"clone", no_argument, NULL, OPT_CLONE},
+        {"cat", no_argument, NULL, OPT_CAT},
+        {"run", no_argument, NULL, OPT_RUN},
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
         {"ignore", required_argument, NULL, OPT_IGNORE},
         {"json", no_argument, NULL, OPT_JSON},
@@ -417,6 +424,8 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_DUMP:
     case OPT_LOAD:
     case OPT_CLONE:
+    case OPT_CAT:
+    case OPT_RUN:
         if (o->command != COMMAND_MOUNT && o->command != COMMAND_CHECK + (enum command)(c - OPT_CHECK))
             return explain(-EINVAL, ret_why, "%s: give only one command at a time", word);
         o->command = COMMAND_CHECK + (enum command)(c - OPT_CHECK);
@@ -434,6 +443,28 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     default:
         return explain(-EINVAL, ret_why, "unknown or ambiguous option %s (see kafkafs -h)", word);
     }
+}
+
+/* `after_dashes`: how many of the arguments came after `--`. */
+static int take_operands(struct options *o, int n, char **arguments, int after_dashes, char **ret_why)
+{
+    if (o->command == COMMAND_CAT && n < 2)
+        return explain(-EINVAL, ret_why,
+                "usage: kafkafs --cat SOURCE PATH..., such as `kafkafs --cat kafka://broker:9092 .state/README`");
+    if (n < 1)
+        return explain(-EINVAL, ret_why, "usage: kafkafs --run SOURCE [-- COMMAND [ARG...]]");
+    /* Otherwise the command's options would be taken for ours. */
+    if (o->command == COMMAND_RUN && n - after_dashes > 1)
+        return explain(-EINVAL, ret_why, "one argument too many: %s. Put -- before the command", arguments[1]);
+    o->source = arguments[0];
+    o->operands = arguments + 1;
+    if (o->command == COMMAND_CAT) { /* It changes nothing, and has no log but stderr. */
+        o->read_only = true;
+        o->write = false;
+        o->confirm = CONFIRM_NONE;
+        o->log = LOG_NONE;
+    }
+    return 0;
 }
 
 static int take_arguments(struct options *o, int n, char **arguments, char **ret_why)
@@ -464,6 +495,13 @@ static int take_arguments(struct options *o, int n, char **arguments, char **ret
     return 0;
 }
 
+static int count_after_dashes(char **arguments)
+{
+    while (*arguments && strcmp(*arguments, "--") != 0)
+        arguments++;
+    return *arguments ? (int)g_strv_length(arguments + 1) : 0;
+}
+
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
 {
     *ret = (struct options){.config_change_expiry_ms = DEFAULT_EXPIRY_S * 1000,
@@ -475,13 +513,15 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
             .fail_on = 1U << CHECK_ERROR | 1U << CHECK_KRAFT};
     ret->broker_files = g_ptr_array_new_with_free_func(g_free);
     ret->fuse_options = g_ptr_array_new_with_free_func(g_free);
-    int rc = 0;
+    int rc = 0, unparsed = 0;
+    g_auto(GStrv) typed = g_strdupv(argv); /* getopt changes the order */
     opterr = 0;
     optind = 0; /* begins anew, for tests */
     while (rc == 0) {
         int before = MAX(optind, 1), c = getopt_long(argc, argv, ":b:fo:hV", long_options, NULL);
         if (c == -1)
             break;
+        unparsed = optind;
         char letter[] = {'-', (char)optopt, '\0'};
         const char *word = argv[MAX(before, optind - 1)];
         bool is_long = g_str_has_prefix(word, "--") || optopt <= 0 || optopt > 255;
@@ -490,7 +530,14 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
     ret->write |= ret->confirm != CONFIRM_NONE;
+    if (rc == 0 && (ret->command == COMMAND_CAT || ret->command == COMMAND_RUN))
+        return take_operands(ret, argc - optind, argv + optind, count_after_dashes(typed + unparsed), ret_why);
     return rc == 0 ? take_arguments(ret, argc - optind, argv + optind, ret_why) : rc;
+}
+
+bool options_pass_to_fuse(const struct options *o, const char *option)
+{
+    return g_ptr_array_find_with_equal_func(o->fuse_options, option, g_str_equal, NULL);
 }
 
 void options_clear(struct options *o)

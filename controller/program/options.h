@@ -7,7 +7,17 @@
 #include "controller/admin/confirm/review.h"
 #include "fs/net/detour.h"
 
-enum command { COMMAND_MOUNT, COMMAND_HELP, COMMAND_VERSION, COMMAND_CHECK, COMMAND_DUMP, COMMAND_LOAD, COMMAND_CLONE };
+enum command {
+    COMMAND_MOUNT,
+    COMMAND_HELP,
+    COMMAND_VERSION,
+    COMMAND_CHECK,
+    COMMAND_DUMP,
+    COMMAND_LOAD,
+    COMMAND_CLONE,
+    COMMAND_CAT,
+    COMMAND_RUN
+};
 
 /* What of `.state/errors` and `.state/events` goes to the system's log. */
 enum log_what { LOG_NONE, LOG_ERRORS, LOG_ALL };
@@ -20,6 +30,7 @@ struct options {
     const char *source;     /* of argv */
     const char *mountpoint; /* of argv */
     const char *clone;      /* of argv: the new directory */
+    char **operands;        /* of argv, up to its NULL: the paths of --cat, or the command of --run */
     bool foreground, read_only, raw, adopt, notify;
     bool write;               /* -o write: a running cluster may be changed */
     const char *zk_tls_file;  /* of argv, or NULL */
@@ -52,4 +63,6 @@ extern const char options_help[];
 
 /* 0, or -EINVAL with one line. Free with options_clear() either way. */
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why);
+/* Is this among `fuse_options`? */
+bool options_pass_to_fuse(const struct options *o, const char *option);
 void options_clear(struct options *o);

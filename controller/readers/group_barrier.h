@@ -15,9 +15,9 @@
  * asked first: a coordinator that has completed a write in its own leader epoch shows all earlier ones, and is sent no
  * barrier. Only that choice of method is remembered. The evidence is read anew each time.
  */
+#include "controller/kafka/znodes.h"
 #include "controller/readers/inventory.h"
 
-#define OFFSETS_TOPIC "__consumer_offsets"
 /* It takes the broker's id. */
 #define STALE_COORDINATOR                                                                                              \
     "coordinator %d has not confirmed that it shows the latest commits. Try again; if this lasts, see "                \

@@ -5,6 +5,7 @@
 #include <string.h>
 #include "controller/readers/group_barrier.h"
 #include "controller/readers/live.h"
+#include "controller/readers/reread.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -214,6 +215,25 @@ static void set_ends(const struct query *q, const struct inventory *v, struct gr
     }
 }
 
+static bool lacks_partition(const struct inventory *v, const group_list *groups)
+{
+    WIRE_FOREACH (g, *groups)
+        WIRE_FOREACH (offset, g->offsets)
+            if (!topic_partition_info(inventory_topic(v, offset->topic), offset->partition))
+                return true;
+    return false;
+}
+
+/* Only the tree tells a partition that is gone from one that a lagging broker has left out. */
+static bool read_topics_of(struct query *q, const group_list *groups, const topic_names *names, struct inventory *v)
+{
+    if (!q->reader->topics(q, v, names))
+        return false;
+    if (lacks_partition(v, groups) && query_complete_topics(q))
+        return q->reader->topics(q, v, names);
+    return q->failure.err == 0;
+}
+
 /* Sets the ends of the groups' partitions. One that does not exist has none, and is no failure. */
 static void read_ends(struct query *q, const group_list *groups)
 {
@@ -224,7 +244,7 @@ static void read_ends(struct query *q, const group_list *groups)
     g_autoptr(GPtrArray) topics = text_sorted_keys(partitions);
     for (guint k = 0; k < topics->len; k++)
         *wire_add(q->memory, names) = topics->pdata[k];
-    if (names.n > 0 && q->reader->topics(q, &v, &names)) {
+    if (names.n > 0 && read_topics_of(q, groups, &names, &v)) {
         WIRE_FOREACH (t, v.topics)
             narrow(q, t, g_hash_table_lookup(partitions, t->name));
         q->reader->offsets(q, &v, which);

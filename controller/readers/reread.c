@@ -45,6 +45,18 @@ int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_wh
             q, poller_read_some(q->readers->config.poller, PART_TOPIC_CONFIGS, topics, deadline_of(q)), ret_why);
 }
 
+bool query_complete_topics(struct query *q)
+{
+    struct poller *poller = q->readers->config.poller;
+    g_autofree char *why = NULL;
+    if (!poller || poller_has_all_topics(poller))
+        return false;
+    int err = query_reread(q, PART_TOPICS, &why);
+    if (err != 0)
+        query_fail(q, err, "%s", why);
+    return err == 0;
+}
+
 int query_catch_up(struct query *q)
 {
     const struct readers_config *config = &q->readers->config;

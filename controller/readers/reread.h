@@ -10,6 +10,9 @@ enum { OPERATION_MS = 28000 };
 int query_reread(struct query *q, const char *path, char **ret_why);
 /* The same for the configs of these topics, which the array must own. Only for a polled tree. */
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why);
+/* Reads all topics into a polled tree that has only some (bootstrap/scope.h). True: it has done so. Unlike the other
+ * functions, it fails the query if it cannot. */
+bool query_complete_topics(struct query *q);
 /* Brings the tree of a running cluster's znodes up to date. 0 or an errno. */
 int query_catch_up(struct query *q);
 

@@ -147,10 +147,12 @@ static int open_mount(
         struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)
 {
     struct mounted *m = s->state = g_new(struct mounted, 1);
+    int64_t refresh_ms = s->options.refresh_ms < 0 ? DEFAULT_REFRESH_MS : s->options.refresh_ms;
     m->poller = poller_new(&(struct poller_config){
             .servers = s->name + strlen(SCHEME),
             .cluster_id = s->options.cluster_id,
-            .refresh_ms = s->options.refresh_ms < 0 ? DEFAULT_REFRESH_MS : s->options.refresh_ms,
+            .scope = s->scope,
+            .refresh_ms = s->scope ? 0 : refresh_ms,
             .client = mount->client,
             .mirror = mount->mirror,
             .settle = mount->settle,

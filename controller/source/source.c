@@ -52,7 +52,8 @@ int source_client_new(const struct source *s, struct client **ret, char **ret_wh
             .listener = s->options.listener,
             .token_command = s->options.token_command,
             .settings = s->client_settings,
-            .detour = s->options.detour};
+            .detour = s->options.detour,
+            .polls_once = s->scope != NULL};
     return s->can.remote_brokers ? client_new(&config, ret, ret_why) : 0;
 }
 

@@ -13,6 +13,7 @@
 #include "fs/tree/mirror.h"
 
 struct client; /* controller/client/client.h */
+struct scope;  /* controller/bootstrap/scope.h */
 struct detour; /* fs/net/detour.h */
 
 enum source_use { SOURCE_MOUNT, SOURCE_READ, SOURCE_LOAD };
@@ -54,6 +55,7 @@ struct source {
     char *name;                      /* as the mount table shows it: a URL, or an absolute path without links */
     GHashTable *client_settings;     /* of --command-config, if the name needed them; else NULL */
     const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
+    const struct scope *scope;       /* may be set before source_open(): only this is needed, and only once */
     struct store *store;             /* set by source_open() */
     const struct executor *executor; /* set by source_open() for zk:// (controller/admin/executor.h) */
     struct poller *poller;           /* set by source_open() for kafka:// */

@@ -30,6 +30,8 @@ struct journal {
     guint head;
     void (*changed)(void *arg);
     void *changed_arg;
+    journal_echo *echo; /* not protected, like `kept` */
+    void *echo_arg;
 };
 
 struct journal *journal_new(size_t max_bytes)
@@ -53,6 +55,12 @@ void journal_free(struct journal *j)
 void journal_keep(struct journal *j)
 {
     j->kept = true;
+}
+
+void journal_echo_to(struct journal *j, journal_echo *echo, void *arg)
+{
+    j->echo = echo;
+    j->echo_arg = arg;
 }
 
 static struct line *line_new(const GString *text)
@@ -252,6 +260,11 @@ void journal_error_va(struct journal *errors, int err, const char *path, const c
     g_string_append_printf(line, "%s %s: ", name ? name : "EUNKNOWN", path);
     g_string_append_vprintf(line, fmt, ap);
     append_line(errors, line);
+    if (errors->echo) {
+        g_autoptr(GString) printable = g_string_new(NULL);
+        text_append_printable(printable, line->str + TIME_LEN, line->len - TIME_LEN);
+        errors->echo(errors->echo_arg, err, path, printable->str);
+    }
     if (errors->kept)
         log_line(err == EIO || err == EROFS ? LOG_LEVEL_ERROR : LOG_LEVEL_WARNING, "%s", line->str + TIME_LEN);
 }

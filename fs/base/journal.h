@@ -14,6 +14,10 @@ struct journal *journal_new(size_t max_bytes);
 void journal_free(struct journal *j);
 /* From here on the log (log.h) gets each event and error, too. Before there are threads. */
 void journal_keep(struct journal *j);
+/* Gets each line of journal_error(), without its time and newline, before that call returns. */
+typedef void journal_echo(void *arg, int err, const char *path, const char *line);
+/* `echo` may be NULL. Before there are threads. */
+void journal_echo_to(struct journal *j, journal_echo *echo, void *arg);
 /* Appends one line; control characters in the text are written as \xNN (a name cannot forge a line). No newline is
  * needed. */
 void journal_line(struct journal *j, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

@@ -53,8 +53,10 @@ struct mount {
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
-    atomic_bool serving;    /* the kernel has said hello */
-    _Atomic uint64_t epoch; /* snapshot.h */
+    atomic_bool serving;           /* the kernel has said hello */
+    bool kernel_opens_directories; /* ops_dir.c */
+    atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
+    _Atomic uint64_t epoch;        /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;
     struct handle_table *handles;

@@ -1,8 +1,11 @@
 #include "fs/fuse/mount.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include "fs/base/log.h"
 #include "fs/fuse/aftermath.h"
@@ -30,6 +33,7 @@ static void op_init(void *userdata, struct fuse_conn_info *conn)
     conn->want |= conn->capable & FUSE_CAP_DONT_MASK;
     conn->want &= ~(unsigned)(FUSE_CAP_READDIRPLUS_AUTO | FUSE_CAP_EXPORT_SUPPORT);
     conn->time_gran = 1;
+    m->kernel_opens_directories = conn->capable & FUSE_CAP_NO_OPENDIR_SUPPORT;
     atomic_store(&m->serving, true);
 }
 
@@ -211,7 +215,7 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
     if (fuse_session_mount(m->session, config->mountpoint) != 0) {
         g_autofree char *said = take_fuse_says("cannot mount");
         *ret_why = g_strdup_printf("%s (a container needs --device /dev/fuse --cap-add SYS_ADMIN; a user other than "
-                                   "root needs fusermount3, from the package fuse3)",
+                                   "root needs fusermount3, from the package fuse3; --cat needs neither)",
                 said);
         fuse_session_destroy(m->session);
         mount_free(m);
@@ -220,6 +224,51 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
     m->mounted = true;
     *ret = m;
     return 0;
+}
+
+int mount_open_local(const struct mount_config *config, struct mount **ret, int *ret_socket, char **ret_why)
+{
+    int fds[2];
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) < 0)
+        return -errno;
+    *ret_socket = fds[0];
+    int rc = mount_new(config, NULL, 0, ret, ret_why);
+    /* libfuse takes this name for a descriptor that is connected already, and closes it with the session. */
+    g_autofree char *name = g_strdup_printf("/dev/fd/%d", fds[1]);
+    if (rc == 0 && fuse_session_mount((*ret)->session, name) != 0) {
+        *ret_why = take_fuse_says("cannot set up FUSE");
+        rc = -EIO;
+    }
+    if (rc < 0)
+        close(fds[1]);
+    return rc;
+}
+
+static bool try_to_mount(const char *mountpoint)
+{
+    static const struct fuse_lowlevel_ops none = {0};
+    struct fuse_args args = FUSE_ARGS_INIT(1, ((char *[]){(char *)"kafkafs", NULL}));
+    struct fuse_session *session = fuse_session_new(&args, &none, sizeof none, NULL);
+    if (!session || fuse_session_mount(session, mountpoint) != 0)
+        return false;
+    fuse_session_unmount(session);
+    return true;
+}
+
+bool mount_is_possible(const char *mountpoint)
+{
+    int status;
+    pid_t pid = fork();
+    if (pid == 0) {
+        int null = open("/dev/null", O_WRONLY);
+        _exit(dup2(null, STDERR_FILENO) >= 0 && try_to_mount(mountpoint) ? 0 : 1);
+    }
+    return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+bool mount_has_failed_at_close(struct mount *m)
+{
+    return m->failed_at_close;
 }
 
 /* ---- serving ---- */

@@ -25,6 +25,12 @@ struct mount_config {
 
 /* Mounts, and prepares the session. 0 or -errno with one line. The store's feed must call mount_feed() from here on. */
 int mount_open(const struct mount_config *config, struct mount **ret, char **ret_why);
+/* The same without a kernel or a mount point. Requests come from `*ret_socket` (browser.h), which the caller closes. */
+int mount_open_local(const struct mount_config *config, struct mount **ret, int *ret_socket, char **ret_why);
+/* Can this process mount there? It tries, in a child that prints nothing. Before there are threads. */
+bool mount_is_possible(const char *mountpoint);
+/* Has a write failed at the close of its file or after it? A shell does not notice that. Any thread. */
+bool mount_has_failed_at_close(struct mount *m);
 /* Serves until unmounted or mount_stop(). Starts the notify thread. 0 for a clean end. */
 int mount_serve(struct mount *m);
 /* Ends mount_serve(): refuses new work, answers what is pending. Any thread (not a signal handler). */

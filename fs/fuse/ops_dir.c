@@ -104,7 +104,10 @@ void op_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_data *forg
  * cache of the listing: FUSE_NO_OPENDIR_SUPPORT, Linux 5.1 (so `find` asks nothing where nothing has changed). */
 void op_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-    fuse_reply_err(req, ENOSYS);
+    if (mount_of(req)->kernel_opens_directories)
+        fuse_reply_err(req, ENOSYS);
+    else /* An older kernel would pass the error on. */
+        fuse_reply_open(req, fi);
 }
 
 void op_fsyncdir(fuse_req_t req, fuse_ino_t ino, int datasync, struct fuse_file_info *fi)

@@ -79,6 +79,8 @@ static void reply_error(fuse_req_t req, const struct pending_question *q, int er
 {
     if (err == ENOENT && !outage_admits(q->mount, q->path)) /* it may exist by now */
         err = ETIMEDOUT;
+    if (q->question.query == STATE_WRITE && q->count == 0)
+        q->mount->failed_at_close = true;
     if (q->question.for_size && err != ENOENT)
         computed_reply_size(req, q->inode, NULL, q->question.epoch);
     else

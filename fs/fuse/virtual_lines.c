@@ -93,15 +93,21 @@ void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, siz
         fuse_reply_write(req, len);
 }
 
+static int fail_at_close(struct mount *m, struct handle *h, const char *why)
+{
+    m->failed_at_close = true;
+    return fail(m, h, EINVAL, why);
+}
+
 static int refuse_rest(struct mount *m, struct handle *h)
 {
     g_autofree char *why = NULL;
     if (staging_begins_object(h->staging))
-        return fail(m, h, EINVAL, "the JSON document is incomplete, so it was not applied");
+        return fail_at_close(m, h, "the JSON document is incomplete, so it was not applied");
     if (staging_check_json(h->staging, &why) != VERDICT_EMPTY) /* more than white space */
-        return fail(m, h, EINVAL, "the last line has no newline and may be cut, so it was not applied");
+        return fail_at_close(m, h, "the last line has no newline and may be cut, so it was not applied");
     if (h->selection == SELECTION_EMPTY && h->failed == 0)
-        return fail(m, h, EINVAL, "none of the lines is meant for this file, so nothing was applied");
+        return fail_at_close(m, h, "none of the lines is meant for this file, so nothing was applied");
     return 0;
 }
 

@@ -157,6 +157,7 @@ static void say_dropped(struct mount *m, struct handle *h)
 {
     g_autofree char *path = inode_path(m->inodes, h->inode), *why = NULL;
     bool abandoned = h->state == WRITE_ABANDONED;
+    m->failed_at_close = true;
     bool lines = h->appending || (!m->raw && h->inode->format == FORMAT_CONFIG && !value_is_json(h));
     if (lines && !abandoned)
         lines_check_last(m, h, &why);

@@ -39,6 +39,8 @@ bool empty_touch(fuse_req_t req, struct inode *i)
 
 static void released(struct edit *e, int err)
 {
+    if (err != 0)
+        e->mount->failed_at_close = true;
     edit_free(e);
 }
 

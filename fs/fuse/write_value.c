@@ -96,6 +96,8 @@ void value_made(struct edit *e)
 
 void value_answer(struct edit *e, enum answer answer, int err)
 {
+    if (err != 0 && (answer == ANSWER_FLUSH || answer == ANSWER_NONE))
+        e->mount->failed_at_close = true;
     /* The answer brings the next request. */
     atomic_store_explicit(&e->handle->busy, false, memory_order_release);
     if (answer == ANSWER_NONE)

@@ -1,0 +1,283 @@
+#include "controller/program/app.h"
+
+#include <errno.h>
+#include <malloc.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+#include "controller/client/client.h"
+#include "controller/core/change_words.h"
+#include "controller/program/cluster.h"
+#include "controller/program/daemon.h"
+#include "fs/base/explain.h"
+#include "fs/base/log.h"
+#include "fs/fuse/guardian.h"
+#include "fs/fuse/mount.h"
+
+#define EVENTS_BYTES (1u << 20)
+#define ERRORS_BYTES (256u << 10)
+
+static int64_t now_ms(void *ctx)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void note_event(void *events, const char *text)
+{
+    journal_event(events, "%s", text);
+}
+
+static void feed(void *ctx, struct commit *commit)
+{
+    struct app *a = ctx;
+    if (!a->source.can.hosts_brokers) /* its controller says nothing to us */
+        change_words(a->mirror, commit, note_event, a->events);
+    mirror_apply(a->mirror, commit);
+    gen_t own = commit->gen, cause = source_feed(&a->source, commit);
+    commit->gen = cause != 0 ? cause : own;
+    cluster_feed(a->cluster, commit);
+    if (a->mountpoint) /* Only a kernel has caches. */
+        mount_feed(a->mount, commit);
+    commit->gen = own; /* the store releases it */
+    if (cause != 0)
+        settle_release(a->settle, cause);
+}
+
+static void store_state(void *ctx, enum store_state state, const char *why)
+{
+    struct app *a = ctx;
+    source_connection(&a->source, state, why);
+}
+
+static void store_failed(void *ctx, const char *why)
+{
+    struct app *a = ctx;
+    journal_error(a->errors, EROFS, "/", "the store is now read-only: %s", why);
+}
+
+/* ---- opening ---- */
+
+static int open_cluster(struct app *a, char **why)
+{
+    const struct options *o = a->options;
+    bool live = a->source.can.live || o->confirm != CONFIRM_NONE;
+    const struct cluster_config config = {
+            .store = a->source.store,
+            .mirror = a->mirror,
+            .settle = a->settle,
+            .events = a->events,
+            .errors = a->errors,
+            .cluster_dir = a->source.cluster_dir,
+            .broker_files = o->broker_files,
+            .brokers = o->brokers,
+            .listen = o->listen,
+            .warn = o->foreground && o->log >= LOG_ERRORS ? NULL : daemon_warn, /* else the log is on stderr */
+            .config_change_expiry_ms = o->config_change_expiry_ms,
+            .source = source_port(&a->source),
+            .executor = a->source.executor,
+            .poller = a->source.poller,
+            .live = live || o->guard == GUARD_ON,
+            .guard = !o->raw && (o->guard == GUARD_ON || (live && o->guard == GUARD_DEFAULT)),
+            .confirm = o->confirm,
+            .adopt = o->adopt,
+            .client = a->client,
+            .notify = o->notify,
+            .read_only = !a->source.can.writable,
+    };
+    /* Left to itself, malloc raises both limits after the first large response, and each thread's heap then keeps that
+     * much for good. */
+    if (a->client) {
+        mallopt(M_MMAP_THRESHOLD, 4 << 20);
+        mallopt(M_TRIM_THRESHOLD, 8 << 20);
+    }
+    return cluster_open(&config, &a->cluster, why);
+}
+
+static int open_mount(struct app *a, char **why)
+{
+    const struct options *o = a->options;
+    const struct mount_config config = {
+            .source = a->source.name,
+            .mountpoint = a->mountpoint,
+            .fuse_options = o->fuse_options,
+            .read_only = !a->source.can.writable,
+            .raw = o->raw,
+            .uid = o->uid,
+            .gid = o->gid,
+            .umask = o->umask,
+            .store = a->source.store,
+            .mirror = a->mirror,
+            .settle = a->settle,
+            .events = a->events,
+            .errors = a->errors,
+            .policy = cluster_policy(a->cluster),
+    };
+    if (!a->mountpoint)
+        return mount_open_local(&config, &a->mount, &a->socket, why);
+    return mount_open(&config, &a->mount, why);
+}
+
+int app_open(struct app *a, char **why)
+{
+    a->settle = settle_new();
+    a->events = journal_new(EVENTS_BYTES);
+    a->errors = journal_new(ERRORS_BYTES);
+    journal_echo_to(a->errors, a->echo, a->ctx);
+    if (a->options->log >= LOG_ERRORS)
+        journal_keep(a->errors);
+    if (a->options->log == LOG_ALL)
+        journal_keep(a->events);
+    a->mirror = mirror_new(cluster_always_directory, NULL);
+    const struct store_config config = {
+            .now_ms = now_ms, .feed = feed, .failed = store_failed, .state = store_state, .ctx = a};
+    int rc = source_client_new(&a->source, &a->client, why);
+    if (a->client)
+        client_report_to(a->client, a->errors);
+    const struct source_mount mount = {a->mirror, a->settle, a->events, a->errors, a->client};
+    if (rc == 0)
+        rc = source_open(&a->source, &mount, &config, why);
+    if (rc == 0)
+        rc = open_cluster(a, why);
+    if (rc == 0)
+        rc = open_mount(a, why);
+    if (rc == 0 && (rc = store_start(a->source.store)) < 0)
+        return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
+    return rc;
+}
+
+void app_close(struct app *a)
+{
+    client_stop(a->client); /* whoever still asks is answered */
+    source_close(&a->source);
+    cluster_free(a->cluster); /* its last answers go to the mount */
+    mount_close(a->mount);
+    if (a->socket > 0)
+        close(a->socket);
+    source_clear(&a->source);
+    client_free(a->client);
+    mirror_free(a->mirror);
+    journal_free(a->events);
+    journal_free(a->errors);
+    settle_free(a->settle);
+    g_free(a->mountpoint);
+}
+
+/* ---- running ---- */
+
+static void set(struct app *a, bool *flag)
+{
+    pthread_mutex_lock(&a->lock);
+    *flag = true;
+    pthread_cond_broadcast(&a->changed);
+    pthread_mutex_unlock(&a->lock);
+}
+
+static void *serve(void *arg)
+{
+    struct app *a = arg;
+    pthread_setname_np(pthread_self(), "fuse");
+    a->served = mount_serve(a->mount);
+    set(a, &a->ended);
+    return NULL;
+}
+
+static void *start(void *arg)
+{
+    struct app *a = arg;
+    pthread_setname_np(pthread_self(), "start");
+    a->begun = cluster_start(a->cluster);
+    if (a->begun == 0)
+        set(a, &a->started);
+    else
+        mount_stop(a->mount);
+    return NULL;
+}
+
+void app_stop(struct app *a)
+{
+    mount_stop(a->mount);
+}
+
+/* Serves until the mount is gone, while the brokers start. 0, or -errno: there is a thread too few. */
+static int serve_and_start(struct app *a)
+{
+    int rc = -pthread_create(&a->starter, NULL, start, a);
+    if (rc < 0) {
+        mount_stop(a->mount);
+        pthread_join(a->server, NULL);
+        cluster_stop(a->cluster);
+        return rc;
+    }
+    pthread_mutex_lock(&a->lock);
+    while (!a->started && !a->ended)
+        pthread_cond_wait(&a->changed, &a->lock);
+    bool started = a->started;
+    pthread_mutex_unlock(&a->lock);
+    if (started && a->mountpoint)
+        log_notice("%s is mounted at %s", a->source.name, a->mountpoint);
+    if (started)
+        a->ready(a);
+    pthread_join(a->server, NULL);
+    cluster_stop(a->cluster);
+    pthread_join(a->starter, NULL);
+    return a->begun;
+}
+
+int app_serve(struct app *a, char **why)
+{
+    pthread_mutex_init(&a->lock, NULL);
+    pthread_cond_init(&a->changed, NULL);
+    int rc = -pthread_create(&a->server, NULL, serve, a);
+    if (rc == 0)
+        rc = serve_and_start(a);
+    if (rc < 0)
+        return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
+    if (a->mountpoint)
+        log_notice("%s was unmounted from %s", a->source.name, a->mountpoint);
+    if (a->unmounted)
+        a->unmounted(a);
+    return a->served;
+}
+
+/* ---- as a daemon ---- */
+
+static void stop(void *app)
+{
+    app_stop(app);
+}
+
+static int serve_until_signal(struct app *a, char **why)
+{
+    int unguarded = guardian_watch(a->mountpoint);
+    if (unguarded < 0)
+        log_warning("cannot start the guardian process, so a kill -9 of kafkafs may leave programs that use the "
+                    "mount hanging: %s",
+                strerror(-unguarded));
+    int rc = signals_start(stop, a);
+    if (rc < 0)
+        return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
+    rc = app_serve(a, why);
+    signals_end();
+    return rc;
+}
+
+int app_run_daemon(struct app *a, bool unmounts_if_killed)
+{
+    g_autofree char *why = NULL;
+    signals_block();
+    int rc = guardian_begin(unmounts_if_killed);
+    if (rc == 0)
+        rc = log_begin(!a->options->foreground);
+    if (rc == 0)
+        rc = app_open(a, &why);
+    if (rc == 0)
+        rc = serve_until_signal(a, &why);
+    if (rc != 0)
+        daemon_fail(why ? why : strerror(-rc));
+    app_close(a);
+    guardian_end();
+    log_end();
+    return rc;
+}

@@ -1,0 +1,163 @@
+#include "controller/program/run.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/vfs.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include "controller/program/app.h"
+#include "controller/program/daemon.h"
+#include "controller/program/find_source.h"
+#include "controller/program/run_child.h"
+#include "controller/program/run_place.h"
+#include "controller/program/run_report.h"
+#include "fs/base/explain.h"
+#include "fs/fuse/mount.h"
+
+enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_AT_CLOSE };
+
+/* ---- the daemon ---- */
+
+struct session {
+    bool greets;
+    enum daemon_status status;
+};
+
+static void echo(void *unused, int err, const char *path, const char *line)
+{
+    daemon_fail(line);
+}
+
+static void ready(struct app *a)
+{
+    const struct session *s = a->ctx;
+    if (s->greets)
+        run_greet(a);
+    daemon_ready(/* keeps_stderr= */ true);
+}
+
+static void unmounted(struct app *a)
+{
+    struct session *s = a->ctx;
+    run_report_end(a);
+    if (mount_has_failed_at_close(a->mount)) {
+        daemon_fail("a write was refused or held when its file was closed; the reason is above");
+        s->status = DAEMON_FAILED_AT_CLOSE;
+    }
+}
+
+static enum daemon_status serve(struct app *a, pid_t parent)
+{
+    struct session session = {.greets = run_child_is_interactive(a->options->operands)};
+    g_autofree char *mountpoint = g_strdup(a->mountpoint);
+    a->ctx = &session;
+    a->echo = echo;
+    a->ready = ready;
+    a->unmounted = unmounted;
+    signal(SIGTTOU, SIG_IGN);
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    if (getppid() != parent) /* It has died before the line above. */
+        kill(getpid(), SIGTERM);
+    int rc = app_run_daemon(a, /* unmounts_if_killed= */ true);
+    run_place_remove(mountpoint);
+    return rc == 0 ? session.status : DAEMON_FAILED;
+}
+
+/* ---- the first process ---- */
+
+/* Returns 0 when the mount is ready, the signal that has ended the wait, or -1 if the daemon has failed. */
+static int await_mount(int ready_fd, int signals)
+{
+    for (;;) {
+        struct pollfd fds[] = {{.fd = ready_fd, .events = POLLIN}, {.fd = signals, .events = POLLIN}};
+        struct signalfd_siginfo info;
+        char byte;
+        if (poll(fds, G_N_ELEMENTS(fds), -1) < 0)
+            continue;
+        if (fds[0].revents != 0)
+            return read(ready_fd, &byte, 1) == 1 ? 0 : -1;
+        if (read(signals, &info, sizeof info) != sizeof info || info.ssi_signo == SIGCHLD)
+            continue;
+        if (info.ssi_signo != SIGTSTP)
+            return (int)info.ssi_signo;
+        raise(SIGSTOP);
+    }
+}
+
+static enum daemon_status end_daemon(pid_t daemon, int signal)
+{
+    int status = 0;
+    kill(daemon, signal);
+    waitpid(daemon, &status, 0);
+    if (WIFEXITED(status))
+        return (enum daemon_status)WEXITSTATUS(status);
+    if (WTERMSIG(status) != signal || signal == SIGTERM) {
+        g_autofree char *why = g_strdup_printf("the mount's process has died: %s", strsignal(WTERMSIG(status)));
+        daemon_fail(why);
+    }
+    return DAEMON_FAILED;
+}
+
+/* A shell stops its script or loop only if the command has died of Ctrl-C. */
+static void die_of_interrupt(void)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGINT);
+    signal(SIGINT, SIG_DFL);
+    raise(SIGINT);
+    sigprocmask(SIG_UNBLOCK, &set, NULL);
+}
+
+static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd, const struct run_signals *signals)
+{
+    struct statfs ignored;
+    int interruption = await_mount(ready_fd, signals->fd);
+    if (interruption != 0) {
+        /* A daemon that is still connecting does not answer a signal, and has changed nothing. */
+        end_daemon(daemon, interruption > 0 ? SIGKILL : SIGTERM);
+        return (struct run_end){.status = RUN_FAILED, .signal = MAX(interruption, 0)};
+    }
+    struct run_end end = run_child(a->options->operands, a->mountpoint, signals);
+    /* The kernel does not wait for the release of a file. This request goes behind it. */
+    statfs(a->mountpoint, &ignored);
+    enum daemon_status served = end_daemon(daemon, SIGTERM);
+    if (end.status == 0 && served != DAEMON_DONE)
+        end.status = served == DAEMON_FAILED_AT_CLOSE ? 1 : RUN_FAILED;
+    return end;
+}
+
+int run_command(const struct options *o)
+{
+    struct app a = {.options = o};
+    struct run_signals signals;
+    struct run_end end = {.status = RUN_FAILED};
+    g_autofree char *why = NULL;
+    bool is_shared = options_pass_to_fuse(o, "allow_other") || options_pass_to_fuse(o, "allow_root");
+    pid_t self = getpid(), daemon = -1;
+    int ready_fd = -1;
+    int rc = find_source(o, &a.source, &why);
+    if (rc == 0)
+        rc = run_signals_take(&signals);
+    if (rc == 0)
+        rc = run_place_make(a.source.name, is_shared, &a.mountpoint, &why);
+    if (rc == 0 && (daemon = daemon_fork(&ready_fd)) < 0)
+        rc = daemon;
+    if (daemon == 0)
+        return serve(&a, self);
+    if (rc == 0)
+        end = supervise(&a, daemon, ready_fd, &signals);
+    else
+        daemon_fail(why ? why : strerror(-rc));
+    if (a.mountpoint)
+        run_place_remove(a.mountpoint);
+    app_close(&a);
+    if (end.signal == SIGINT)
+        die_of_interrupt();
+    return end.signal != 0 ? RUN_SIGNALED + end.signal : end.status;
+}

@@ -1,0 +1,17 @@
+#pragma once
+/*
+ * --run: a mount that lasts as long as one command. The caller's process starts the daemon and the command, and waits.
+ * The daemon has a session of its own, so the terminal's signals do not reach it. It does all the tidying up, because
+ * the first process may be killed.
+ *
+ *   run_place.h   the private directory, and the right to mount on it
+ *   run_child.h   the command
+ *   run_report.h  what the user is told at the start and at the end
+ */
+#include "controller/program/options.h"
+
+/* The exit statuses of env(1). */
+enum { RUN_FAILED = 125, RUN_CANNOT_EXECUTE = 126, RUN_NOT_FOUND = 127, RUN_SIGNALED = 128 };
+
+/* Returns the exit status. */
+int run_command(const struct options *o);

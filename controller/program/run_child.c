@@ -1,0 +1,151 @@
+#include "controller/program/run_child.h"
+
+#include <errno.h>
+#include <glib.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include "controller/program/run.h"
+#include "fs/base/text.h"
+
+/* How long a command that is told to end can still use the mount, for its traps. */
+enum { GRACE_MS = 2000 };
+
+int run_signals_take(struct run_signals *ret)
+{
+    static const int taken[] = {SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
+    sigset_t set;
+    sigemptyset(&set);
+    signal(SIGCHLD, SIG_DFL); /* If it is ignored, a child leaves no status. */
+    for (size_t i = 0; i < G_N_ELEMENTS(taken); i++) {
+        struct sigaction action;
+        sigaction(taken[i], NULL, &action);
+        if (action.sa_handler != SIG_IGN) /* nohup must keep working. */
+            sigaddset(&set, taken[i]);
+    }
+    sigprocmask(SIG_BLOCK, &set, &ret->before);
+    ret->fd = signalfd(-1, &set, SFD_CLOEXEC);
+    return ret->fd < 0 ? -errno : 0;
+}
+
+bool run_child_is_interactive(char *const *command)
+{
+    static const char *const shells[] = {"ash", "bash", "dash", "fish", "ksh", "sh", "zsh", NULL};
+    if (!isatty(STDIN_FILENO))
+        return false;
+    if (!command[0])
+        return true;
+    for (char *const *argument = command + 1; *argument; argument++)
+        if (**argument != '-')
+            return false;
+    g_autofree char *name = g_path_get_basename(command[0]);
+    return g_strv_contains(shells, name);
+}
+
+/* ---- in the child ---- */
+
+static void say_failed(const char *what, int err)
+{
+    g_autoptr(GString) name = g_string_new(NULL);
+    text_append_printable(name, what, strlen(what));
+    fprintf(stderr, "kafkafs: %s: %s\n", name->str, strerror(err));
+}
+
+/* Before the change of directory, because the name and the entries of PATH may be relative. */
+static char *find_program(const char *name, const char *start)
+{
+    if (strchr(name, '/'))
+        return g_path_is_absolute(name) ? g_strdup(name) : g_build_filename(start, name, NULL);
+    char *found = g_find_program_in_path(name);
+    if (found && !g_path_is_absolute(found))
+        return g_build_filename(start, found, NULL);
+    return found ? found : g_strdup(name);
+}
+
+static _Noreturn void execute(char *const *command, const char *mountpoint, const sigset_t *mask)
+{
+    const char *shell = getenv("SHELL");
+    char *const default_command[] = {(char *)(shell && *shell ? shell : "/bin/sh"), NULL};
+    if (!command[0])
+        command = default_command;
+    const char *start = g_get_current_dir();
+    const char *program = find_program(command[0], start);
+    /* Without its directory, a script would change files of the same names in another place. */
+    if (chdir(mountpoint) < 0 || setenv("KAFKAFS_MOUNT", mountpoint, 1) < 0 || setenv("PWD", mountpoint, 1) < 0 ||
+            setenv("OLDPWD", start, 1) < 0) {
+        say_failed(mountpoint, errno);
+        _exit(RUN_FAILED);
+    }
+    sigprocmask(SIG_SETMASK, mask, NULL);
+    execvp(program, command);
+    int err = errno;
+    say_failed(command[0], err);
+    _exit(err == ENOENT ? RUN_NOT_FOUND : RUN_CANNOT_EXECUTE);
+}
+
+/* ---- in the parent ---- */
+
+/* True: it has ended. A child that stops takes this process with it, so that the caller's shell sees a stopped job. */
+static bool reap(pid_t child, struct run_end *ret)
+{
+    int status;
+    if (waitpid(child, &status, WNOHANG | WUNTRACED) != child)
+        return false;
+    if (WIFSTOPPED(status)) {
+        raise(SIGSTOP);
+        kill(child, SIGCONT);
+        return false;
+    }
+    if (WIFEXITED(status))
+        *ret = (struct run_end){.status = WEXITSTATUS(status)};
+    else
+        *ret = (struct run_end){.status = RUN_SIGNALED + WTERMSIG(status), .signal = WTERMSIG(status)};
+    return true;
+}
+
+static struct run_end await_child(pid_t child, int signals)
+{
+    struct run_end end = {.status = RUN_FAILED};
+    int64_t deadline_ms = 0;
+    for (;;) {
+        struct signalfd_siginfo info;
+        int wait_ms = deadline_ms == 0 ? -1 : (int)MAX(deadline_ms - g_get_monotonic_time() / 1000, 0);
+        int ready = poll(&(struct pollfd){.fd = signals, .events = POLLIN}, 1, wait_ms);
+        if (ready == 0) { /* An interactive shell ignores SIGTERM, and would stay in a dead directory. */
+            kill(child, SIGHUP);
+            return end;
+        }
+        if (ready < 0 || read(signals, &info, sizeof info) != sizeof info)
+            continue;
+        int signal = (int)info.ssi_signo;
+        if (signal == SIGCHLD && reap(child, &end))
+            return end;
+        bool is_from_keyboard = info.ssi_code == SI_KERNEL && signal != SIGHUP;
+        if (signal == SIGCHLD || is_from_keyboard) /* The child has got a key's signal too. */
+            continue;
+        kill(child, signal);
+        if (deadline_ms == 0 && (signal == SIGTERM || signal == SIGHUP)) {
+            deadline_ms = g_get_monotonic_time() / 1000 + GRACE_MS;
+            end.signal = signal;
+        }
+    }
+}
+
+struct run_end run_child(char *const *command, const char *mountpoint, const struct run_signals *signals)
+{
+    pid_t child = fork();
+    if (child == 0)
+        execute(command, mountpoint, &signals->before);
+    if (child < 0) {
+        say_failed("cannot start the command", errno);
+        return (struct run_end){.status = RUN_FAILED};
+    }
+    /* These reach the whole job, and reap() stops this process if the child stops. */
+    signal(SIGTTIN, SIG_IGN);
+    signal(SIGTTOU, SIG_IGN);
+    return await_child(child, signals->fd);
+}

@@ -1,0 +1,120 @@
+#include "controller/program/run_place.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glib.h>
+#include <sched.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+#include "fs/base/explain.h"
+#include "fs/fuse/mount.h"
+#include "fs/fuse/mountpoint.h"
+
+#define WITHOUT_FUSE "--cat reads files without a mount"
+
+char *run_place_name(const char *source)
+{
+    enum { MAX_LEN = 100 };
+    const char *servers = g_path_is_absolute(source) ? NULL : strstr(source, "://");
+    g_autofree char *name = NULL;
+    if (servers)
+        name = g_strndup(servers + strlen("://"), strcspn(servers + strlen("://"), ",/"));
+    else
+        name = g_path_get_basename(source);
+    g_strcanon(name, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "._-", '-');
+    const char *start = name + strspn(name, ".-");
+    return g_strndup(*start ? start : "cluster", MAX_LEN);
+}
+
+/* ---- the right to mount ---- */
+
+static int check_device(char **ret_why)
+{
+    enum { MISC_MAJOR = 10, FUSE_MINOR = 229 };
+    struct stat st;
+    int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
+    int err = fd < 0 || fstat(fd, &st) < 0 ? errno : 0;
+    if (err == 0 && (!S_ISCHR(st.st_mode) || st.st_rdev != makedev(MISC_MAJOR, FUSE_MINOR)))
+        err = ENODEV;
+    if (fd >= 0)
+        close(fd);
+    if (err == 0)
+        return 0;
+    return explain(-err, ret_why, "/dev/fuse: %s. A container needs --device /dev/fuse; " WITHOUT_FUSE, strerror(err));
+}
+
+static bool write_file(const char *path, const char *text)
+{
+    int fd = open(path, O_WRONLY | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    bool written = write(fd, text, strlen(text)) >= 0;
+    int err = errno;
+    close(fd);
+    errno = err;
+    return written;
+}
+
+/* The daemon keeps the namespace's capabilities. The command loses them when it is executed. */
+static bool enter_namespace(void)
+{
+    g_autofree char *uid_map = g_strdup_printf("%u %u 1", geteuid(), geteuid());
+    g_autofree char *gid_map = g_strdup_printf("%u %u 1", getegid(), getegid());
+    return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file("/proc/self/setgroups", "deny") &&
+           write_file("/proc/self/uid_map", uid_map) && write_file("/proc/self/gid_map", gid_map);
+}
+
+static int gain_right_to_mount(const char *mountpoint, char **ret_why)
+{
+    if (mount_is_possible(mountpoint))
+        return 0;
+    int err = enter_namespace() ? 0 : errno;
+    if (err == 0 && mount_is_possible(mountpoint))
+        return 0;
+    return explain(-EPERM, ret_why,
+            "cannot mount: fusermount3 is missing or not allowed to, and a user namespace does not help (%s). Install "
+            "the package fuse3, or give a container --cap-add SYS_ADMIN; " WITHOUT_FUSE,
+            strerror(err != 0 ? err : EPERM));
+}
+
+/* ---- the directory ---- */
+
+/* A script that empties /tmp does not look into the user's runtime directory. */
+static const char *choose_parent(void)
+{
+    const char *runtime = getenv("XDG_RUNTIME_DIR");
+    struct stat st;
+    bool is_own = runtime && g_path_is_absolute(runtime) && stat(runtime, &st) == 0 && st.st_uid == geteuid();
+    return is_own && access(runtime, W_OK) == 0 ? runtime : g_get_tmp_dir();
+}
+
+int run_place_make(const char *source, bool is_shared, char **ret_mountpoint, char **ret_why)
+{
+    int rc = check_device(ret_why);
+    if (rc < 0)
+        return rc;
+    const char *parent = choose_parent();
+    g_autofree char *real = mountpoint_resolve(parent), *name = run_place_name(source);
+    g_autofree char *outer = real ? g_build_filename(real, "kafkafs.XXXXXX", NULL) : NULL;
+    if (!outer || !mkdtemp(outer)) {
+        rc = -errno;
+        return explain(rc, ret_why, "cannot create a mount point in %s: %s; set TMPDIR", parent, strerror(-rc));
+    }
+    *ret_mountpoint = g_build_filename(outer, name, NULL);
+    if (mkdir(*ret_mountpoint, 0700) < 0 || chmod(outer, is_shared ? 0711 : 0700) < 0) {
+        rc = -errno;
+        return explain(rc, ret_why, "cannot create %s: %s", *ret_mountpoint, strerror(-rc));
+    }
+    return gain_right_to_mount(*ret_mountpoint, ret_why);
+}
+
+void run_place_remove(const char *mountpoint)
+{
+    g_autofree char *outer = g_path_get_dirname(mountpoint), *why = NULL;
+    mountpoint_detach_dead(mountpoint, &why);
+    rmdir(mountpoint);
+    rmdir(outer);
+}
