@@ -26,6 +26,7 @@ struct batch {
     struct part_reading *parts;
     guint n;
     bool current, needs_moves;
+    bool is_guess;                      /* The broker was not compared with the others. */
     Request *moves, *quorum, *versions; /* NULL: not needed, or taken */
 };
 
@@ -256,6 +257,14 @@ static int begin_batch(struct batch *b, char **ret_why)
 {
     struct reader *r = b->reader;
     struct connection *c = &r->connection;
+    if (r->config.scope && b->current && c->brokers->len == 0) {
+        int err = connection_guess(c, ret_why);
+        if (err != 0)
+            return err;
+        b->is_guess = c->broker >= 0;
+        if (b->is_guess)
+            read_roots(r);
+    }
     if (c->broker >= 0) {
         Request *versions = send_small(c, api_versions_request());
         send_batch(b);
@@ -263,6 +272,7 @@ static int begin_batch(struct batch *b, char **ret_why)
             return 0;
         drop_all(b);
         c->broker = -1;
+        b->is_guess = false;
     }
     int err = connection_ensure(c, ret_why);
     if (err != 0)
@@ -284,6 +294,12 @@ static struct reading read_once(struct batch *b)
     int64_t before_us = c->work_us;
     if (!await_controller(b, &ret))
         drop_parts(b);
+    if (b->is_guess && !ret.confirmed) { /* The second try chooses the broker with the newest metadata. */
+        b->is_guess = false;
+        drop_all(b);
+        ret.err = ETIMEDOUT;
+        return ret;
+    }
     int64_t controller_us = c->work_us - before_us;
     read_parts(b, &ret);
     drop_all(b);

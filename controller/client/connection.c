@@ -203,15 +203,35 @@ int connection_learn(struct connection *c, const struct MetadataResponse *m, cha
     return 0;
 }
 
-static int ask_bootstrap_servers(struct connection *c, char **ret_why)
+/* The broker that has answered, if its address is an advertised one. Otherwise the first. */
+static void guess_broker(struct connection *c, const struct broker_address *server, Request *versions)
+{
+    const struct broker_address *all = (const struct broker_address *)c->brokers->data;
+    c->broker = all[0].id;
+    for (guint i = 0; i < c->brokers->len; i++)
+        if (all[i].port == server->port && strcmp(all[i].host, server->host) == 0)
+            c->broker = all[i].id;
+    g_clear_pointer(&c->versions, request_free);
+    c->versions = versions;
+    c->kraft = true;
+}
+
+static int ask_bootstrap_servers(struct connection *c, bool guesses, char **ret_why)
 {
     g_autoptr(GString) causes = g_string_new(NULL);
     for (guint i = 0; i < c->servers->len; i++) {
-        g_autoptr(Request) r = metadata_request();
-        send_to(c, &g_array_index(c->servers, struct broker_address, i), r, SMALL_TIMEOUT_MS);
+        const struct broker_address *server = &g_array_index(c->servers, struct broker_address, i);
+        g_autoptr(Request) r = metadata_request(), versions = guesses ? api_versions_request() : NULL;
+        send_to(c, server, r, SMALL_TIMEOUT_MS);
+        if (versions)
+            send_to(c, server, versions, SMALL_TIMEOUT_MS);
         const struct MetadataResponse *m = request_await_response(r);
-        if (m && connection_learn(c, m, &r->why) == 0)
+        bool tells_offset = versions && offset_of(request_await_response(versions)) >= 0;
+        if (m && connection_learn(c, m, &r->why) == 0) {
+            if (tells_offset)
+                guess_broker(c, server, g_steal_pointer(&versions));
             return 0;
+        }
         g_string_append_printf(causes, "%s%s%s", i > 0 ? "; " : "", r->why,
                 r->err == EOPNOTSUPP ? " (is this a controller's port? Use a broker's)" : "");
     }
@@ -250,12 +270,17 @@ static int choose_broker(struct connection *c, char **ret_why)
     return 0;
 }
 
+int connection_guess(struct connection *c, char **ret_why)
+{
+    return ask_bootstrap_servers(c, /* guesses= */ true, ret_why);
+}
+
 int connection_ensure(struct connection *c, char **ret_why)
 {
     bool stays = c->broker >= 0 && ask_versions(c) && offset_of(c->versions->response) >= c->offset;
     int err = 0;
     if (!stays && (c->brokers->len == 0 || choose_broker(c, NULL) != 0)) {
-        err = ask_bootstrap_servers(c, ret_why);
+        err = ask_bootstrap_servers(c, /* guesses= */ false, ret_why);
         if (err == 0)
             err = choose_broker(c, ret_why);
     }

@@ -36,6 +36,9 @@ void connection_clear(struct connection *c);
 
 /* Takes over an ApiVersions request to the chosen broker, and waits. False: the broker is no longer the one to read. */
 bool connection_confirm(struct connection *c, Request *versions);
+/* Asks the bootstrap servers. On KRaft it then takes a broker without comparing it with the others, which spares a
+ * round trip and the wait for a dead one. The caller must have the controller confirm that it is current. */
+int connection_guess(struct connection *c, char **ret_why);
 /* Checks that the chosen broker answers, or chooses another. */
 int connection_ensure(struct connection *c, char **ret_why);
 /* Waits until the chosen broker has applied the metadata log up to `offset`. */

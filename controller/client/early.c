@@ -39,6 +39,14 @@ bool early_prepare(
     return e->check_was_sent;
 }
 
+void early_follow_check(struct early *e, const struct greeting *g, const struct client_question *q)
+{
+    if (!g->node.running || e->cautious || q->writes || !is_harmless(q->request))
+        return;
+    if (q->cluster && g_strcmp0(q->cluster, g->cluster_id) == 0)
+        *e = (struct early){.begun = true, .cluster = g_strdup(q->cluster), .names_node = true, .node = q->node};
+}
+
 enum early_step early_continue(struct early *e, struct greeting *g)
 {
     if (!e->begun)

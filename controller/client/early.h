@@ -24,6 +24,10 @@ bool early_admits(const struct early *e, const struct greeting *g, const struct 
 bool early_prepare(
         struct early *e, const struct greeting *g, const struct client_question *q, struct greeting *ret_check);
 
+/* The check of the node id has just been sent for this question, on a connection that was open. The question and its
+ * like may follow it. */
+void early_follow_check(struct early *e, const struct greeting *g, const struct client_question *q);
+
 enum early_step {
     EARLY_GO_ON,  /* the greeting goes on as usual */
     EARLY_WAIT,   /* its next request has been sent already */

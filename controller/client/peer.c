@@ -273,7 +273,7 @@ static bool can_send(const struct peer *p, const struct client_question *q)
     if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
         return false;
     if (p->phase != PHASE_OPEN)
-        return p->phase == PHASE_GREETING && !p->used && !session_is_ending(p) &&
+        return p->phase == PHASE_GREETING && (!p->used || p->early.begun) && !session_is_ending(p) &&
                early_admits(&p->early, &p->greeting, q);
     /* A write is not queued behind a request that may hang: the broker could apply it long after its timeout. */
     return p->sent.length == 0 || !(q->writes || session_is_ending(p));
@@ -290,6 +290,7 @@ static void send_waiting(struct peer *p)
                     "connections.max.reauth.ms");
         } else if (needs_node_check(p, q)) {
             check_node(p, q->node);
+            early_follow_check(&p->early, &p->greeting, q);
         } else if (q->writes && !p->confirmed) {
             /* The broker may have closed the connection. Find out with a request that can be repeated. */
             p->used = p->confirmed = true;

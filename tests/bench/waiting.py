@@ -34,6 +34,12 @@ def tasks(names):
          f'group seek {group} --to OFFSET --yes'))
 
 
+def cat_path(command):
+    """The path for --cat, if the command reads one."""
+    program, *operands = command.split()
+    return operands[0] if program in ('ls', 'cat') else None
+
+
 def measure(tools, port, names):
     serial, spare = itertools.count(900001), tempfile.mkdtemp(dir=mounts.where)
 
@@ -47,6 +53,8 @@ def measure(tools, port, names):
     with mounted(port, '-o', 'write') as (root, _):
         for command, lines, goal, tool, kcl in tasks(names):
             others = {'with mount and umount': from_nothing(command), 'Kafka': shlex.join(kafka_tool(port, *tool.split()))}
+            if cat_path(command):
+                others['--cat'] = f'{shlex.quote(mounts.kafkafs)} --cat kafka://127.0.0.1:{port} {cat_path(command)}'
             if shutil.which('kcl'):
                 others['kcl'] = f'kcl --no-config-file -X seed_brokers=127.0.0.1:{port} {kcl}'
             ours, theirs = [], {name: [] for name in others}
@@ -57,6 +65,8 @@ def measure(tools, port, names):
             kafka = theirs.pop('Kafka')
             compare(tools, f"Kafka's tool to {command}", kafka, ours, goal, 'higher',
                     ''.join(f'; {name} {statistics.median(times) * 1000:.1f} ms' for name, times in theirs.items()))
+            if '--cat' in theirs and 'kcl' in theirs:
+                compare(tools, f'kcl to --cat {cat_path(command)}', theirs['kcl'], theirs['--cat'], 1, 'higher')
 
 
 def bench(tools):
