@@ -110,8 +110,12 @@ static void add_assignment(
 
 static void set_topic(struct reader *r, const Topic *t, bool fresh_moves)
 {
-    g_autoptr(TopicAssignment) a = topic_assignment_new();
     g_autofree char *path = path_join(PART_TOPICS, t->Name);
+    if (r->wants_names) {
+        update_set(&r->update, path, placeholder_for(EOPNOTSUPP));
+        return;
+    }
+    g_autoptr(TopicAssignment) a = topic_assignment_new();
     topic_id_text(t, a->topic_id);
     a->version = a->topic_id[0] ? 3 : 2;
     WIRE_FOREACH (p, t->Partitions) {
@@ -256,7 +260,7 @@ void send_topics(struct reader *r, const char *only, sent_requests *sent)
     send_metadata(r, only, sent);
     if (only)
         g_ptr_array_add(sent, topic_configs_send(r, &only, 1));
-    else if (r->connection.kraft)
+    else if (r->connection.kraft && !r->wants_names)
         send_fenced_brokers(r, sent);
 }
 
@@ -386,7 +390,7 @@ int read_topics(struct reader *r, const char *only, sent_requests *sent, bool fr
     r->connection.work_us = work_us; /* the next poll will not repeat the requests for new topics */
     if (all)
         r->has_all_topics = true;
-    if (all && r->connection.kraft)
+    if (all && r->connection.kraft && !r->wants_names)
         read_eligible_leaders(r, m);
     WIRE_FOREACH (t, m->Topics) {
         g_autofree char *path = t->Name ? path_join(PART_TOPICS, t->Name) : g_strdup(PART_TOPICS);

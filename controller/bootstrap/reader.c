@@ -117,11 +117,12 @@ static int load(struct reader *r, const GPtrArray *list, bool current, char **re
 static int load_scope(struct reader *r, const struct scope *scope, char **ret_why)
 {
     g_autoptr(GPtrArray) first = g_ptr_array_new_with_free_func(part_free), others = g_ptr_array_new();
-    bool has_all = scope->parts & SCOPE_TOPICS;
+    bool has_all = scope->parts & (SCOPE_TOPICS | SCOPE_TOPIC_NAMES);
     bool needs_offsets_topic = !has_all && (scope->parts & SCOPE_OFFSETS_TOPIC);
     r->skips_configs = !(scope->parts & SCOPE_TOPIC_CONFIGS);
-    if (has_all)
-        g_ptr_array_add(first, part_new(PART_TOPICS));
+    r->wants_names = scope->parts == SCOPE_TOPIC_NAMES && !scope->topics;
+    if (has_all) /* The part of the configs lists the topics too, and needs no moves. */
+        g_ptr_array_add(first, part_new(r->wants_names ? PART_TOPIC_CONFIGS : PART_TOPICS));
     if (needs_offsets_topic) {
         struct part *p = part_new(PART_TOPICS);
         p->topics = g_ptr_array_new();

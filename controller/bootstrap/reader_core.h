@@ -25,6 +25,7 @@ struct reader {
     bool hides_topics;         /* as probe_topic_access() last found */
     bool controller_is_silent; /* when it was last asked */
     bool skips_configs;        /* The scope needs no config of a topic that it does not name. */
+    bool wants_names;          /* The scope needs nothing but the names of the topics. */
     atomic_bool has_all_topics;
     bool loaded; /* the first reading is complete */
 };

@@ -56,6 +56,10 @@ void scope_add_topic(struct scope *s, const char *name)
 void scope_add_path(struct scope *s, const char *path)
 {
     g_autofree char *name = path_component(path, 2);
+    if (strcmp(path, PART_TOPICS) == 0) {
+        s->parts |= SCOPE_TOPIC_NAMES;
+        return;
+    }
     if (path_is_under(path, PART_TOPICS) && add_single(s, PART_TOPICS, name))
         return;
     if (path_is_under(path, PART_TOPIC_CONFIGS) && add_single(s, PART_TOPIC_CONFIGS, name))

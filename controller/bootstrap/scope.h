@@ -12,7 +12,8 @@ enum scope_part {
     SCOPE_LISTED_CONFIGS = 1 << 4, /* of groups and client metrics */
     SCOPE_ACLS = 1 << 5,
     SCOPE_QUOTAS = 1 << 6,
-    SCOPE_ALL = (1 << 7) - 1,
+    SCOPE_TOPIC_NAMES = 1 << 7, /* alone, it spares most of the work of SCOPE_TOPICS */
+    SCOPE_ALL = (1 << 8) - 1,
 };
 
 /* A zeroed one needs nothing. */

@@ -527,6 +527,8 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         bool is_long = g_str_has_prefix(word, "--") || optopt <= 0 || optopt > 255;
         rc = parse_option(ret, c, optarg, is_long ? word : letter, ret_why);
     }
+    if (rc < 0 && ret->command == COMMAND_MOUNT && g_strv_contains((const char *const *)typed, "--run"))
+        ret->command = COMMAND_RUN; /* Its exit status must not look like the command's. */
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
     ret->write |= ret->confirm != CONFIRM_NONE;

@@ -25,17 +25,22 @@ enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_AT_CLOSE };
 
 struct session {
     bool greets;
+    atomic_bool is_ready;
     enum daemon_status status;
 };
 
-static void echo(void *unused, int err, const char *path, const char *line)
+/* What a cluster does not offer at all, such as ACLs, would otherwise be the first words of every session. */
+static void echo(void *session, int err, const char *path, const char *line)
 {
-    daemon_fail(line);
+    const struct session *s = session;
+    if (s->is_ready || err != EOPNOTSUPP)
+        daemon_fail(line);
 }
 
 static void ready(struct app *a)
 {
-    const struct session *s = a->ctx;
+    struct session *s = a->ctx;
+    s->is_ready = true;
     if (s->greets)
         run_greet(a);
     daemon_ready(/* keeps_stderr= */ true);

@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import logins_as_java
+import tunnels
 from ports import reserve_ports
 from servers import Kraft
 from story import PATIENCE, equal, eventually, find
@@ -263,6 +264,9 @@ def logins(run):
     run.test('logins: sessions expire under writes', site.outlives_sessions, 'EXPIRING', password('SCRAM-SHA-256'))
     run.test('logins: tokens expire under writes', site.renews_tokens)
     run.test('logins: tickets expire, and only those of the same user replace them', site.renews_tickets)
+    run.test('logins: a session through ssh -D', tunnels.a_session_through_ssh_d, site, password('SCRAM-SHA-512'))
+    run.test('logins: TLS checks the advertised name through ssh -L', tunnels.tls_checks_the_advertised_name_through_ssh_l,
+             site, password('SCRAM-SHA-512'))
     comparison = logins_as_java.Comparison(run, site)  # last, because it adds ACLs
     for name, case in logins_as_java.cases(JKS, SASL).items():
         run.test(f'logins: as Java with {name}', comparison.agree, *case)

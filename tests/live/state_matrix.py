@@ -97,6 +97,29 @@ def holds(m, column, truth):
     assert not found, '\n'.join(found.values())
 
 
+def cat(m, path):
+    """The text or the error of --cat, and the lines of .state/errors that it has printed about this path."""
+    done = subprocess.run([m.kafkafs, *m.arguments, '--cat', m.source, f'.state/{path}'], env=m.env, capture_output=True, text=True,
+                          timeout=30 + PATIENCE)
+    logged = '\n'.join(line for line in done.stderr.splitlines() if f' /.state/{path.rstrip("/")}: ' in line)
+    if done.returncode == 0:
+        return done.stdout, logged
+    return OSError(next((code for code in errno.errorcode if done.stderr.endswith(f': {os.strerror(code)}\n')), 0), done.stderr), logged
+
+
+def cat_agrees(m, column, truth):
+    """Each file is read by a process of its own, which gets only the part of the tree that this file needs."""
+    expected = {row[0]: row[HEADER.index(column)] for row in ROWS if row[HEADER.index(column)] != 'waits'}
+    with ThreadPoolExecutor(16) as pool:
+        reads = dict(zip(expected, pool.map(lambda path: cat(m, path), expected)))
+    found = []
+    for path, (text, logged) in reads.items():
+        word = verdict(path, 4096 if isinstance(text, OSError) else len(text.encode()), text, truth.get(path), logged)
+        if word != expected[path]:
+            found.append(f'{path}: expected {expected[path]}, got {word}: {str(text)[:400]!r}, errors: {logged[-250:]!r}')
+    assert not found, '\n'.join(found)
+
+
 def control_an_outdated_answer_is_found(m, outdated):
     found = mismatches(m, 'stopped', outdated)
     for path in 'partitions/unavailable', 'partitions/under_replicated', 'metrics', 'bootstrap', 'topics/solo/0/state':
@@ -155,8 +178,10 @@ def requests_are_missing(c, column, missing):
 def a_user_has_few_acls(c):
     """The visible topic is healthy, and the hidden ones are not."""
     with mount_as(c, 'few', 'orders', 'READ TOPIC orders', 'DESCRIBE_CONFIGS TOPIC orders', 'READ GROUP billing') as m:
-        holds(m, 'few', {**c.truth(), 'check': has('^not checked: .*topics that this user may not describe'),
-                         'metrics': has('^kafkafs_up 1$', r'\A(?![\s\S]*(offlinepartitionscount|underreplicatedpartitions) 0$)')})
+        truth = {**c.truth(), 'check': has('^not checked: .*topics that this user may not describe'),
+                 'metrics': has('^kafkafs_up 1$', r'\A(?![\s\S]*(offlinepartitionscount|underreplicatedpartitions) 0$)')}
+        holds(m, 'few', truth)
+        cat_agrees(m, 'few', truth)
 
 # ---- safe_to_stop ----
 
@@ -241,11 +266,13 @@ def three_combined_nodes(run):
     follow(c, c, log)
     healthy = c.truth()
     check(healthy, healthy=c, log=log)
+    test('every file of .state with --cat: healthy', cat_agrees, c, 'healthy', healthy)
     test('safe_to_stop: min.insync.replicas is only in server.properties', min_isr_of_the_properties_counts, c)
 
     c.stop_broker_1()
     follow(c, c, log)
     check(c.truth(), stopped=c, log_stop=log)
+    test('every file of .state with --cat: stopped', cat_agrees, c, 'stopped', c.truth())
     test('control: an outdated answer is found', control_an_outdated_answer_is_found, c, healthy)
     test('every file of .state: few', a_user_has_few_acls, c)
     test('safe_to_stop: a Deny ACL hides the topics in danger', a_deny_acl_hides_no_danger, c)
@@ -258,11 +285,13 @@ def three_combined_nodes(run):
     test('safe_to_stop: a broker has just crashed', is_unsafe, c, 'would have no leader')
     follow(c, c)  # broker 1 may have been the controller
     check(c.truth(), crashed=c)
+    test('every file of .state with --cat: crashed', cat_agrees, c, 'crashed', c.truth())
     c.crash(2)
     test('under_replicated: the quorum has just been lost', a_lost_quorum_gives_no_all_clear, c)
     for m in c, log:
         await_up(m, 0)
     check(c.truth(controlled=False), lost=c, log_lost=log)
+    test('every file of .state with --cat: lost', cat_agrees, c, 'lost', c.truth(controlled=False))
 
 
 @suite('state-dedicated', stage='live')
@@ -307,6 +336,7 @@ def zookeeper_mode(run):
     c.stop_broker_1()
     follow(c, c, zk)
     check(c.truth(), zk_mode=c, zk_stop=zk)
+    test('every file of .state with --cat: zk_mode', cat_agrees, c, 'zk_mode', c.truth())
     c.restart_broker_1()
     test('safe_to_stop on zk://: a broker has just come back', the_next_broker_waits_for_the_restarted_one, zk)
     c.await_broker_1()

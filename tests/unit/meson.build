@@ -36,7 +36,7 @@ fake_cluster = declare_dependency(dependencies: [cluster_dep, source_dep],
 rooms = {
     'base': [base_dep, ['config_providers', 'journal', 'line_reader', 'log', 'queue', 'settle', 'worker']],
     'tree': [memory_tree, ['file_name', 'mirror', 'path', 'plan', 'txn']],
-    'net': [net_dep, ['host_name', 'jaas', 'jks', 'scram', 'tls']],
+    'net': [net_dep, ['detour', 'host_name', 'jaas', 'jks', 'scram', 'socks', 'tls']],
     'client': [mock_broker, ['addresses', 'client', 'timeouts', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],

@@ -458,6 +458,17 @@ static void test_other_kinds_refused(void **state)
     assert_int_equal(e->err, EINVAL);
 }
 
+/* Before Linux 5.1, ENOSYS would be the result of opendir(3). */
+static void test_an_old_kernel_opens_directories(void **state)
+{
+    const struct fuse_open_in in = {.flags = O_RDONLY | O_DIRECTORY};
+    g_autofree struct answer *now = kernel_wait(k, kernel_send(k, FUSE_OPENDIR, 1, &in, sizeof in, NULL, 0));
+    assert_int_equal(now->err, ENOSYS);
+    k->mount->kernel_opens_directories = false;
+    g_autofree struct answer *old = kernel_wait(k, kernel_send(k, FUSE_OPENDIR, 1, &in, sizeof in, NULL, 0));
+    assert_int_equal(old->err, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -467,6 +478,7 @@ int main(void)
             TEST(test_data),
             TEST(test_encoded_names),
             TEST(test_listing),
+            TEST(test_an_old_kernel_opens_directories),
             TEST(test_forget),
             TEST(test_told_of_creation),
             TEST(test_not_told_of_ones_own),

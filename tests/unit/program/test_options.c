@@ -223,6 +223,21 @@ static void options_of_a_bootstrap_source(void **state)
         WRONG(bad[i], "c", "m", "-o", bad[i], );
 }
 
+static void commands_with_operands(void **state)
+{
+    PARSE("--run", "c", "-o", "write", "--", "grep", "-f", "--", "x");
+    assert_true(o.command == COMMAND_RUN && o.write && !o.foreground);
+    assert_string_equal(o.source, "c");
+    WRONG("Put -- before the command", "--run", "c", "grep", "-f", );
+    WRONG("Put -- before the command", "--run", "c", "grep", "--", "x", );
+    WRONG("usage: kafkafs --run", "--run", );
+    WRONG("only one command", "--run", "--cat", "c", "x", );
+    PARSE("--cat", "c", "x", "-o", "confirm");
+    assert_true(o.command == COMMAND_CAT && o.read_only && !o.write);
+    PARSE("--co=file", "c", "m"); /* a released abbreviation */
+    assert_string_equal(o.command_config, "file");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -234,6 +249,7 @@ int main(void)
             cmocka_unit_test(test_owner_and_modes),
             cmocka_unit_test(test_fuse_options),
             cmocka_unit_test(test_other_commands),
+            cmocka_unit_test(commands_with_operands),
             cmocka_unit_test(test_wrong),
     };
     return cmocka_run_group_tests(tests, NULL, clear);
