@@ -1,6 +1,6 @@
 #pragma once
 /* A whole cluster in this process: controller thread, engine and namespace policy, made from a cluster directory or a
- * list of broker files. main.c wires it between store and mount. */
+ * list of broker files. app.c wires it between store and mount. */
 #include "controller/admin/confirm/review.h"
 #include "controller/kafka/ports.h"
 #include "fs/base/journal.h"

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -80,6 +81,8 @@ static _Noreturn void execute(char *const *command, const char *mountpoint, cons
         say_failed(mountpoint, errno);
         _exit(RUN_FAILED);
     }
+    prctl(PR_SET_PDEATHSIG,
+            SIGHUP); /* After kill -9 of kafkafs, a shell would compete with the caller's for the keys. */
     sigprocmask(SIG_SETMASK, mask, NULL);
     execvp(program, command);
     int err = errno;

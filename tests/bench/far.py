@@ -117,6 +117,8 @@ def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
         found['mount'] = trips, 9
         for name, goal, command in tasks(names, groups):
             found[name] = distance.count(lambda: mounts.sh('bash', '-c', f'exec 2>/dev/null; {command}', cwd=roots[0])), goal
+        for name, path in ('a config', f'config/topics/{names[1]}'), ("a group's lag", f'.state/groups/{groups[1]}/lag'):
+            found[f'--cat of {name}'] = distance.count(lambda: mounts.sh(mounts.kafkafs, '--cat', f'kafka://127.0.0.1:{port}', path)), None
     return found
 
 

@@ -78,6 +78,11 @@ kafkafs_lag_unknown 3'
     is "$(assigned orders 1)" 2,3
 }
 
+@test "anywhere.md: --run and --cat" {
+    start_live_cluster
+    XDG_STATE_HOME=$W/state examples anywhere.md "kafka://broker:9092=$LIVE"
+}
+
 @test "configs-in-git.md: a file from the repository reaches the brokers" {
     start_live_cluster
     mkdir mnt

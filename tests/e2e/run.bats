@@ -79,12 +79,12 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     [[ $output != *running* && $output != *throttle* ]]
 }
 
-@test "kill -9 unmounts, and the undo script is saved" {
+@test "kill -9 unmounts, saves the undo script, and hangs up on the command" {
     start_waiting write 'echo segment.ms=900000 >>config/topics/orders'
     kill -9 "$PID"
     is_tidy
     grep 900000 "$XDG_STATE_HOME"/kafkafs/*
-    kill "$CHILD"
+    until_says '' grep -s '^State:.[^Z]' "/proc/$CHILD/status"
 }
 
 @test "SIGTERM reaches the command, whose trap still has the mount" {

@@ -110,6 +110,8 @@ def cat(m, path):
 def cat_agrees(m, column, truth):
     """Each file is read by a process of its own, which gets only the part of the tree that this file needs."""
     expected = {row[0]: row[HEADER.index(column)] for row in ROWS if row[HEADER.index(column)] != 'waits'}
+    if column == 'lost':  # A mount remembers the moves, which only a controller can list.
+        expected |= {f'topics/moving/0/{name}': 'fails' for name in ('adding', 'removing')}
     with ThreadPoolExecutor(16) as pool:
         reads = dict(zip(expected, pool.map(lambda path: cat(m, path), expected)))
     found = []

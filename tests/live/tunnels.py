@@ -35,7 +35,8 @@ def ssh(site, *forwarding):
 
 def command(site, login, *options):
     address = site.kafka.address(1, 'SASL_SSL')
-    (site.dir / 'far.properties').write_text('\n'.join([*login, f'bootstrap.servers={address}']))
+    settings = dict(line.split('=', 1) for line in [*login, f'bootstrap.servers={address}'])
+    (site.dir / 'far.properties').write_text(''.join(f'{key}={value}\n' for key, value in settings.items()))
     return f'XDG_STATE_HOME=$PWD {site.kafkafs} --command-config=far.properties {" ".join(options)}'
 
 
