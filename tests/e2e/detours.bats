@@ -71,6 +71,10 @@ ALL_SIZES=$'orders 0 1 0\norders 0 2 0\norders 0 3 0'
     start_hidden_cluster
     run -0 sizes "--connect-to=:$(port 3):127.0.0.1:$(port 2)" --connect-to=::127.0.0.1:
     [[ $output == *'answers at the address of broker 3'*$'orders 0 2 0\norders 0 3 -' ]]
+    # The bootstrap connection is open before it is known which broker it should lead to.
+    SOURCE=kafka://127.0.0.2:$(port 1)
+    run -0 sizes "--connect-to=::127.0.0.1:$(port 2)"
+    [[ $output == *$'orders 0 1 -\norders 0 2 0\norders 0 3 -' ]]
 }
 
 @test "there is no direct attempt, and ALL_PROXY is ignored" {

@@ -225,9 +225,36 @@ static void what_was_sent_ahead_counts_only_from_a_current_broker(void **state)
     mirror_free(mirror);
 }
 
+/* Returns the offset of the broker whose topics the tree has. */
+static int64_t read_once_from_broker_1(void)
+{
+    struct mirror *mirror = mirror_new(is_directory, NULL);
+    struct reader_config config = {.servers = "b:1", .mirror = mirror, .ctx = mirror, .publish = publish};
+    struct reader *reader;
+    config.scope = &(struct scope){.parts = SCOPE_TOPICS};
+    assert_int_equal(client_new(&(struct client_config){0}, &config.client, NULL), 0);
+    assert_int_equal(reader_open(&config, &reader, NULL), 0);
+    reader_close(reader);
+    client_free(config.client);
+    mirror_free(mirror);
+    return described_offset;
+}
+
+static void a_guessed_broker_counts_only_if_the_controller_confirms_it(void **state)
+{
+    high_watermark = 51;
+    assert_int_equal(read_once_from_broker_1(), 50);
+    high_watermark = 101;
+    assert_int_equal(read_once_from_broker_1(), 100);
+    high_watermark = 0;
+    assert_int_equal(read_once_from_broker_1(), 100);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+            cmocka_unit_test_setup_teardown(
+                    a_guessed_broker_counts_only_if_the_controller_confirms_it, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(reading_stays_with_one_broker, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(a_broker_that_is_behind_is_not_read, connect_to_broker_2, disconnect),
             cmocka_unit_test_setup_teardown(the_barrier_waits_for_the_offset, connect_to_broker_2, disconnect),

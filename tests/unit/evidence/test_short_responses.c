@@ -35,6 +35,22 @@ static void test_a_lagging_broker_hides_no_lag(void **state)
     assert_string_equal(fs_read("/.state/groups/billing/lag"), "60\n");
 }
 
+/* Only the tree asks for all topics, and its broker has caught up with the controller. */
+static void lack_a_partition_of_a_named_topic(struct fake_call *c)
+{
+    if (c->request == &MetadataRequest_message && ((const struct MetadataRequest *)c->body)->Topics.n > 0)
+        lack_a_partition(c);
+}
+
+static void test_nor_does_it_from_a_tree_without_that_topic(void **state)
+{
+    fake_mount(MOUNT_FOR_GROUPS);
+    assert_string_equal(fs_read("/.state/groups/billing/lag"), "60\n");
+    assert_null(strstr(fs_list("/.state/topics"), "orders"));
+    fake.after = lack_a_partition_of_a_named_topic;
+    assert_string_equal(fs_read("/.state/groups/billing/lag"), "60\n");
+}
+
 static void lack_all_topics(struct fake_call *c)
 {
     if (c->broker == 1 && c->request == &MetadataRequest_message)
@@ -120,6 +136,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             FAKE_TEST(test_a_lagging_broker_hides_no_lag),
+            FAKE_TEST(test_nor_does_it_from_a_tree_without_that_topic),
             FAKE_TEST(test_a_broker_that_has_just_started_hides_no_topic),
             FAKE_TEST(test_a_topic_without_partitions_is_not_empty),
             FAKE_TEST(test_a_config_without_keys_is_unknown),
