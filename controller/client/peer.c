@@ -150,8 +150,8 @@ static bool may_need_detour(const struct peer *p)
 static void end_connection(struct peer *p, bool silent)
 {
     g_autofree char *reason = g_steal_pointer(&p->why), *way = detour_describe(p->context->detour, p->host, p->port);
-    g_autofree char *why =
-            g_strdup_printf("%s: %s%s", way, reason, may_need_detour(p) ? ". " CLIENT_DETOUR_ADVICE : "");
+    g_autofree char *why = g_strdup_printf(
+            "%s:%s%s: %s%s", p->host, p->port, way, reason, may_need_detour(p) ? ". " CLIENT_DETOUR_ADVICE : "");
     int err = p->err == ECONNRESET ? ETIMEDOUT : p->err;
     bool reconnect = should_reconnect(p);
     if (err == EACCES)
@@ -380,17 +380,17 @@ static void continue_connecting(struct peer *p)
     }
 }
 
-static const char *why_silent(const struct peer *p)
+static void give_up_silent(struct peer *p)
 {
     if (p->phase != PHASE_CONNECTING)
-        return "the broker does not respond";
-    if (stream_stage(p->stream) == STREAM_LOOKUP)
-        return "cannot connect: the host name lookup timed out";
-    if (stream_stage(p->stream) == STREAM_GREETING_PROXY)
-        return "cannot connect: " STREAM_SILENT_PROXY;
-    return stream_stage(p->stream) == STREAM_CONNECTED
-                   ? "the broker does not respond to the TLS handshake"
-                   : "cannot connect: timed out; the host is down or unreachable, or a firewall blocks the port";
+        peer_give_up(p, ETIMEDOUT, "the broker does not respond");
+    else if (stream_why_stalled(p->stream))
+        peer_give_up(p, ETIMEDOUT, "cannot connect: %s", stream_why_stalled(p->stream));
+    else if (stream_stage(p->stream) == STREAM_CONNECTED)
+        peer_give_up(p, ETIMEDOUT, "the broker does not respond to the TLS handshake");
+    else
+        peer_give_up(p, ETIMEDOUT,
+                "cannot connect: timed out; the host is down or unreachable, or a firewall blocks the port");
 }
 
 static bool is_waited_for(const struct peer *p)
@@ -486,7 +486,7 @@ void peer_work(struct peer *p)
     /* A lookup that has failed slowly is not waited for again either. */
     bool slow = p->phase == PHASE_CONNECTING && now_ms() - p->heard_ms >= CLIENT_SILENCE_MS;
     if (quiet && is_waited_for(p)) {
-        peer_give_up(p, ETIMEDOUT, "%s", why_silent(p));
+        give_up_silent(p);
         p->context->timed_out |= stream_stage(p->stream) != STREAM_LOOKUP;
     }
     /* The next question gets a new connection, because the address may lead to the right broker by then. */

@@ -131,7 +131,6 @@ char *detour_describe(const struct detour *d, const char *host, const char *port
 {
     const char *new_host = host, *new_port = port;
     GString *text = g_string_new(NULL);
-    g_string_printf(text, "%s:%s", host, port);
     detour_apply(d, &new_host, &new_port);
     if (new_host != host || new_port != port)
         g_string_append_printf(text, " at %s:%s", new_host, new_port);

@@ -19,5 +19,6 @@ void detour_clear(struct detour *d);
 
 /* Replaces the address as the first rule that matches says. The results are borrowed from `d`. */
 void detour_apply(const struct detour *d, const char **host, const char **port);
-/* `HOST:PORT`, and the way there if that is not straight. To be freed. */
+/* Words to put behind the address in a message, such as " at HOST2:PORT2". Empty if the way is straight. To be freed.
+ */
 char *detour_describe(const struct detour *d, const char *host, const char *port);

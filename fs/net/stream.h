@@ -19,8 +19,14 @@ bool stream_has_next(const struct stream *s);
 /* Closes the connection, and begins one to the next address, or to the `same`. */
 void stream_reopen(struct stream *s, bool same);
 enum stream_stage { STREAM_LOOKUP, STREAM_CONNECTING, STREAM_GREETING_PROXY, STREAM_CONNECTED /* by TCP */ };
-#define STREAM_SILENT_PROXY "the proxy does not respond; is it a SOCKS5 proxy, and is its tunnel still up?"
 enum stream_stage stream_stage(const struct stream *s);
+/* The reason for a timeout, if the server is not to blame. Otherwise NULL. */
+static inline const char *stream_why_stalled(const struct stream *s)
+{
+    if (stream_stage(s) == STREAM_GREETING_PROXY)
+        return "the proxy does not respond; is it a SOCKS5 proxy, and is its tunnel still up?";
+    return stream_stage(s) == STREAM_LOOKUP ? "the host name lookup timed out" : NULL;
+}
 /* What to poll for; -1 while the name is looked up (ask again in a moment). `writes`: there is something to send. */
 int stream_fd(const struct stream *s);
 short stream_events(const struct stream *s, bool writes);

@@ -26,8 +26,7 @@ start_hidden_cluster() {
     start_kafkafs
     topic orders '{"0":[1,2,3]}'
     settle
-    H=$M
-    start_proxy
+    H=$M start_proxy
     SOURCE=$C
     "$KAFKAFS" --cat "$SOURCE" brokers/ids/{1,2,3} | jq .port >"$W/ports"
     echo '{"Host": "127.0.0.2"}' >"$P/set.Metadata"

@@ -18,7 +18,10 @@ DOCS = Path(__file__).resolve().parents[2] / 'docs'
 ID = '3fa9c1'  # stands for the random id of a held write; in a command, for the one that was shown last
 # Its warnings are dropped, because they depend on the machine: a default port may be taken.
 PRELUDE = '''
-kafkafs() { local warnings; { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { printf %s "$warnings"; return 1; }; }
+kafkafs() {
+    local warnings
+    { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { [ -z "$warnings" ] || echo "$warnings"; return 1; }
+}
 '''
 
 
@@ -56,7 +59,7 @@ def main(address, test, *replacements):
         sys.exit(f'{address} has no example for {test}')
     seen = subprocess.run(['bash', '-c', '\n'.join(script)], text=True,
                           stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
-    seen = re.sub(r'(?m)^[0-9a-f]{6}(?= \S+: )', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
+    seen = re.sub(r'(?m)(?:^|(?<=applied: ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
     if not re.fullmatch('.*'.join(map(re.escape, shown.split('...'))), seen):
         sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))
 

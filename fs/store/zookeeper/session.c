@@ -132,10 +132,8 @@ static void choose_next(struct session *s, bool worked)
 
 static void disconnect(struct session *s, const char *why)
 {
-    const struct detour *detour = s->config.detour;
-    bool has_detour = detour && (detour->proxy_host || detour->rules);
-    g_autofree char *way = has_detour ? detour_describe(detour, server_of(s)->host, server_of(s)->port) : NULL;
-    g_autofree char *line = g_strdup_printf("%s: %s", way ? way : server_of(s)->name, why);
+    g_autofree char *way = detour_describe(s->config.detour, server_of(s)->host, server_of(s)->port);
+    g_autofree char *line = g_strdup_printf("%s%s: %s", server_of(s)->name, way, why);
     bool worked = s->phase == PHASE_CONNECTED;
     if (s->stale) /* no other server knows it */
         forget_session(s);
@@ -492,10 +490,8 @@ void session_work(struct session *s)
         disconnect(s, why);
     } else if (rc < 0) {
         disconnect(s, why ? why : guess_why(s));
-    } else if (monotonic_ms() >= silent_at(s) && stream_stage(s->stream) == STREAM_LOOKUP) {
-        disconnect(s, "the host name lookup timed out");
-    } else if (monotonic_ms() >= silent_at(s) && stream_stage(s->stream) == STREAM_GREETING_PROXY) {
-        disconnect(s, STREAM_SILENT_PROXY);
+    } else if (monotonic_ms() >= silent_at(s) && stream_why_stalled(s->stream)) {
+        disconnect(s, stream_why_stalled(s->stream));
     } else if (monotonic_ms() >= silent_at(s)) {
         disconnect(s, s->phase == PHASE_GREETING ? "the server does not respond; is it a Kafka listener?"
                                                  : "the server does not respond");

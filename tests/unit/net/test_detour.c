@@ -10,7 +10,7 @@
 
 static void expect_way(const struct detour *d, const char *host, const char *port, const char *way)
 {
-    g_autofree char *text = detour_describe(d, host, port);
+    g_autofree char *words = detour_describe(d, host, port), *text = g_strconcat(host, ":", port, words, NULL);
     assert_string_equal(text, way);
 }
 
