@@ -1,7 +1,7 @@
 project('kafkafs', 'c',
     version: '0.3.0',
     license: 'Apache-2.0',
-    meson_version: '>= 1.0',
+    meson_version: '>= 0.61',
     default_options: ['c_std=gnu17', 'warning_level=3', 'werror=true', 'buildtype=debugoptimized', 'b_lundef=true'])
 
 cc = meson.get_compiler('c')
@@ -11,11 +11,19 @@ add_project_arguments(cc.get_supported_arguments([
     '-Wwrite-strings', '-Wundef', '-Wformat=2', '-Wvla', '-Wimplicit-fallthrough', '-Wno-unused-parameter',
     '-Wno-pedantic', '-fno-strict-aliasing', '-fno-common']), language: 'c')
 add_project_arguments('-DKAFKAFS_VERSION="@0@"'.format(meson.project_version()), language: 'c')
+# Older versions of GCC wrongly report designated initializers that contain a compound literal.
+if cc.get_id() == 'gcc' and cc.version().version_compare('< 12')
+    add_project_arguments('-Wno-missing-field-initializers', language: 'c')
+endif
+# A call that the oldest supported GLib lacks gives a warning.
+add_project_arguments('-DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68', '-DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_68', language: 'c')
 
 root = include_directories('.')
 threads = dependency('threads')
-glib = dependency('glib-2.0', version: '>= 2.66')
-fuse = dependency('fuse3', version: '>= 3.13')
+# find_library() would look among this machine's libraries, also for the static file.
+libm = declare_dependency(link_args: '-lm')
+glib = dependency('glib-2.0', version: '>= 2.68')
+fuse = dependency('fuse3', version: '>= 3.10')
 lmdb = dependency('lmdb')
 cjson = dependency('libcjson')
 yajl = dependency('yajl')
@@ -42,5 +50,8 @@ install_data('controller/program/bats/kafkafs/load.bash', install_dir: 'lib/bats
 install_data('controller/program/completion.zsh', rename: '_kafkafs', install_dir: get_option('datadir') / 'zsh' / 'site-functions')
 
 if get_option('tests')
+    if fuse.version().version_compare('< 3.13') or not cc.has_header('sys/pidfd.h')
+        error('the tests need libfuse 3.13 and glibc 2.36; to build only the program, add -Dtests=false')
+    endif
     subdir('tests')
 endif

@@ -1,4 +1,4 @@
-config_uses = [tree_dep, kafka_dep, openssl, cc.find_library('m')]
+config_uses = [tree_dep, kafka_dep, openssl, libm]
 config_tables = custom_target('config_tables',
     input: ['generate.py', 'kafka-3.9.json', 'kafka-4.4.json'], output: 'config_tables.c',
     command: [find_program('python3'), '@INPUT0@', '@INPUT1@', '@INPUT2@', '@OUTPUT@'])

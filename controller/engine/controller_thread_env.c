@@ -3,6 +3,7 @@
 #include "fs/tree/mirror.h"
 
 #include <stdlib.h>
+#include <sys/random.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -104,7 +105,8 @@ int64_t thread_now_ms(void)
 
 static uint32_t env_random(void *ctx)
 {
-    return arc4random();
+    uint32_t bits;
+    return getrandom(&bits, sizeof bits, 0) == sizeof bits ? bits : g_random_int();
 }
 
 static void env_timer(void *ctx, int64_t delay_ms)

@@ -2,10 +2,8 @@
 
 #include <errno.h>
 #include <glib.h>
-#include <poll.h>
 #include <string.h>
-#include <sys/pidfd.h>
-#include <unistd.h>
+#include "fs/base/process_watch.h"
 
 #define PATIENCE_MS 30000
 
@@ -21,13 +19,13 @@ static bool is_dying(pid_t pid)
 
 static bool wait_end(pid_t pid)
 {
-    int fd = pidfd_open(pid, 0);
-    if (fd < 0)
-        return errno == ESRCH;
-    struct pollfd p = {.fd = fd, .events = POLLIN};
-    int n = poll(&p, 1, PATIENCE_MS);
-    close(fd);
-    return n == 1;
+    struct process_watch watch;
+    int rc = process_watch_open(pid, &watch);
+    if (rc < 0)
+        return rc == -ESRCH;
+    bool ended = process_watch_wait(&watch, PATIENCE_MS);
+    process_watch_close(&watch);
+    return ended;
 }
 
 bool predecessor_ends(pid_t holder, bool mounted)

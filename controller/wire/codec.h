@@ -39,7 +39,7 @@ struct wire_uuid {
 #define WIRE_SEARCH(array, key, compare)                                                                               \
     ((array).n > 0 ? bsearch(key, (array).items, (size_t)(array).n, sizeof *(array).items, compare) : NULL)
 #define WIRE_FOREACH(item, array)                                                                                      \
-    for (typeof (&*(array).items)(item) = (array).items; (array).n > 0 && (item) < (array).items + (array).n; (item)++)
+    for (typeof(*(array).items) *(item) = (array).items; (array).n > 0 && (item) < (array).items + (array).n; (item)++)
 
 struct wire_versions {
     int8_t first, last;

@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include "fs/base/process_watch.h"
 
 /* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep. */
 #define MAX_YIELDS 20
@@ -48,9 +48,9 @@ static pid_t proc_pid(pid_t pid)
     static GOnce outer = G_ONCE_INIT;
     if (!g_once(&outer, proc_is_outer, NULL))
         return pid;
-    int fd = pidfd_open(pid, 0);
+    int fd = process_pidfd(pid, 0);
     if (fd < 0)
-        fd = pidfd_open(pid, PIDFD_THREAD);
+        fd = process_pidfd(pid, PIDFD_THREAD);
     if (fd < 0)
         return 0;
     g_autofree char *path = g_strdup_printf("/proc/self/fdinfo/%d", fd);

@@ -3,15 +3,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glib.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "fs/base/descriptors.h"
+#include "fs/base/process_watch.h"
 #include "fs/fuse/mountpoint.h"
 
 /* How long a daemon that is ending may take to close its files before it counts as stuck. */
@@ -20,12 +20,6 @@
 
 static pid_t guardian;
 static int to_guardian = -1; /* a pipe; carries one line: minor number, blank, mount point */
-
-static bool ended(int daemon, int timeout_ms)
-{
-    struct pollfd p = {.fd = daemon, .events = POLLIN};
-    return poll(&p, 1, timeout_ms) != 0;
-}
 
 static bool abort_by_control(const char *minor)
 {
@@ -58,10 +52,10 @@ static void unmount(const char *minor, const char *mountpoint)
         (void)mountpoint_detach_dead(mountpoint, &why);
 }
 
-static void clean_up(int daemon, int from_daemon, bool unmounts)
+static void clean_up(const struct process_watch *daemon, int from_daemon, bool unmounts)
 {
     char line[PATH_MAX + 32];
-    bool stuck = !ended(daemon, GRACE_MS);
+    bool stuck = !process_watch_wait(daemon, GRACE_MS);
     ssize_t n = stuck || unmounts ? read(from_daemon, line, sizeof line - 1) : 0;
     if (n <= 0)
         return; /* or it never mounted */
@@ -83,7 +77,7 @@ static void keep_nothing_open(int except)
         dup2(null, fd);
     if (dup2(except, 3) < 0)
         _exit(1);
-    close_range(4, ~0U, 0);
+    descriptors_close_from(4);
 }
 
 /* `death`: the signal that says so, blocked since before the fork. */
@@ -93,14 +87,14 @@ static void guard(pid_t daemon_pid, int from_daemon, const sigset_t *death, bool
     setsid(); /* not in the way of a kill of the daemon's process group */
     prctl(PR_SET_NAME, "kafkafs-guard");
     keep_nothing_open(from_daemon);
-    int daemon = pidfd_open(daemon_pid, 0);
-    if (daemon < 0 || prctl(PR_SET_PDEATHSIG, SIGTERM) < 0)
+    struct process_watch daemon;
+    if (process_watch_open(daemon_pid, &daemon) < 0 || prctl(PR_SET_PDEATHSIG, SIGTERM) < 0)
         _exit(1);
     /* Anybody may send this signal. The one that counts comes from the kernel, with the daemon's pid. A daemon with a
      * stuck thread stays our parent. */
     while (getppid() == daemon_pid && (sigwaitinfo(death, &info) < 0 || info.si_pid != daemon_pid))
         ;
-    clean_up(daemon, 3, unmounts);
+    clean_up(&daemon, 3, unmounts);
     _exit(0);
 }
 

@@ -28,8 +28,10 @@ static void set_open_flags(const struct handle *h, struct fuse_file_info *fi)
     fi->flags = h->flags;
     fi->fh = h->fh;
     fi->direct_io = 1;
+#if FUSE_VERSION >= FUSE_MAKE_VERSION(3, 11)
     /* A close means something only after a write. */
     fi->noflush = (h->flags & O_ACCMODE) == O_RDONLY;
+#endif
 }
 
 void reply_created(fuse_req_t req, struct inode *i, double entry_timeout, struct handle *h)

@@ -25,6 +25,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "fs/fuse/guardian.h"
+#include "tests/fixture/old_kernel.h"
 #include "tests/fixture/skip.h"
 
 #define PATIENCE_MS 20000 /* no measure of speed: a test that hangs says where, before `meson test` ends it */
@@ -134,9 +135,15 @@ static void live_until_stuck(int report)
     wait_for_ever(NULL);
 }
 
-static void test_stuck(void **state)
+static void live_on_an_old_kernel(int report)
 {
-    pid_t daemon = start_daemon(live_until_stuck);
+    if (old_kernel_begin())
+        live_until_stuck(report);
+}
+
+static void expect_release(void (*live)(int report))
+{
+    pid_t daemon = start_daemon(live);
     int rc = heard();
     if (rc == 1) {
         end_daemon(daemon);
@@ -162,6 +169,16 @@ static void test_stuck(void **state)
     assert_int_equal(WEXITSTATUS(status), ENOTCONN);
     expect_end(guardian);
     end_daemon(daemon);
+}
+
+static void test_stuck(void **state)
+{
+    expect_release(live_until_stuck);
+}
+
+static void test_stuck_on_an_old_kernel(void **state)
+{
+    expect_release(live_on_an_old_kernel);
 }
 
 /* SIGUSR1, on the main thread: it dies, the others live on. */
@@ -292,6 +309,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             TEST(test_stuck),
+            TEST(test_stuck_on_an_old_kernel),
             TEST(test_orderly_end),
             TEST(test_keeps_nothing_open),
             TEST(test_killed_alone),
