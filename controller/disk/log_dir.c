@@ -32,15 +32,46 @@ static bool is_mount_point(int fd, const char *name)
     return !(x.stx_attributes_mask & STATX_ATTR_MOUNT_ROOT) || x.stx_attributes & STATX_ATTR_MOUNT_ROOT;
 }
 
+/* The id of the mount that `fd` is on; 0 if there is no /proc to tell; or -errno. */
+static int mount_id(int fd)
+{
+    static const char key[] = "\nmnt_id:";
+    char text[256];
+    g_autofree char *path = g_strdup_printf("/proc/self/fdinfo/%d", fd);
+    int info = open(path, O_RDONLY | O_CLOEXEC);
+    if (info < 0)
+        return errno == ENOENT ? 0 : -errno;
+    ssize_t n = read(info, text, sizeof text - 1);
+    int err = errno;
+    close(info);
+    if (n < 0)
+        return -err;
+    text[n] = '\0';
+    const char *line = strstr(text, key);
+    return line ? (int)g_ascii_strtoll(line + strlen(key), NULL, 10) : 0;
+}
+
+/* 0, -EXDEV or another -errno. The device alone does not reveal a bind mount of the same file system. */
+static int check_same_mount(int parent_fd, int child_fd)
+{
+    struct stat parent, child;
+    if (fstat(parent_fd, &parent) < 0 || fstat(child_fd, &child) < 0 || parent.st_dev != child.st_dev)
+        return -EXDEV;
+    int parent_id = mount_id(parent_fd), child_id = mount_id(child_fd);
+    if (parent_id < 0 || child_id < 0)
+        return MIN(parent_id, child_id);
+    return parent_id == child_id ? 0 : -EXDEV;
+}
+
 int log_dir_open_child(int fd, const char *name)
 {
     struct open_how how = {.flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK,
             .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV};
-    struct stat parent, child;
+    struct stat child;
     int r, attempts = 0;
 
     do {
-        r = (int)TEMP_FAILURE_RETRY(syscall(SYS_openat2, fd, name, &how, sizeof how));
+        r = (int)TEMP_FAILURE_RETRY(syscall(__NR_openat2, fd, name, &how, sizeof how));
         if (r >= 0)
             return r;
     } while (errno == EXDEV && !is_mount_point(fd, name) && ++attempts < OPEN_ATTEMPTS);
@@ -50,14 +81,14 @@ int log_dir_open_child(int fd, const char *name)
         return fstatat(fd, name, &child, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(child.st_mode) ? -ELOOP : -ENOTDIR;
     if (errno != ENOSYS && errno != EPERM)
         return -errno;
-    /* A sandbox may forbid openat2(). Then the device tells mount points, but for bind mounts of the same file
-     * system. */
+    /* Linux has openat2() only since 5.6, and a sandbox may forbid it. */
     r = TEMP_FAILURE_RETRY(openat(fd, name, (int)how.flags));
     if (r < 0)
         return -errno;
-    if (fstat(fd, &parent) < 0 || fstat(r, &child) < 0 || parent.st_dev != child.st_dev) {
+    int rc = check_same_mount(fd, r);
+    if (rc < 0) {
         close(r);
-        return -EXDEV;
+        return rc;
     }
     return r;
 }
