@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/config/manager.h"
 #include "controller/config/nearest.h"
+#include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include "fs/base/settings_file.h"
 #include "fs/base/text.h"
@@ -47,7 +48,7 @@ static int refuse_unresolved(
 static void keep_existing_log_dirs(struct broker_config *c)
 {
     for (guint i = 0; i < c->log_dirs->len; i++) {
-        char *bytes = g_convert(c->log_dirs->pdata[i], -1, "ISO-8859-1", "UTF-8", NULL, NULL, NULL);
+        char *bytes = encoding_to_latin1(c->log_dirs->pdata[i]);
         bool meant = bytes && !g_file_test(c->log_dirs->pdata[i], G_FILE_TEST_EXISTS) &&
                      g_file_test(bytes, G_FILE_TEST_IS_DIR);
         g_free(meant ? c->log_dirs->pdata[i] : bytes);

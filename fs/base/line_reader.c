@@ -55,11 +55,15 @@ static void append_with_lf(struct line_reader *r, const char *text, size_t len)
 /* A character that the chunk cuts in two stays in `raw`. */
 static bool convert(struct line_reader *r)
 {
-    gsize used = r->raw->len, len = used;
-    g_autofree char *utf8 = NULL;
-    if (r->encoding && !(utf8 = g_convert(r->raw->str, (gssize)used, "UTF-8", r->encoding, &used, &len, NULL)))
-        return false;
-    append_with_lf(r, utf8 ? utf8 : r->raw->str, len);
+    size_t used = r->raw->len;
+    if (r->encoding) {
+        g_autoptr(GString) utf8 = g_string_sized_new(used);
+        if (!encoding_append_wide(utf8, r->encoding, r->raw->str, r->raw->len, &used))
+            return false;
+        append_with_lf(r, utf8->str, utf8->len);
+    } else {
+        append_with_lf(r, r->raw->str, used);
+    }
     g_string_erase(r->raw, 0, (gssize)used);
     return !r->at_end || r->raw->len == 0;
 }
