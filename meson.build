@@ -17,6 +17,10 @@ if cc.get_id() == 'gcc' and cc.version().version_compare('< 12')
 endif
 # A call that the oldest supported GLib lacks gives a warning.
 add_project_arguments('-DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68', '-DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_68', language: 'c')
+if get_option('standalone')
+    # The static library of OpenSSL 3.5 has an internal tls_free() too.
+    add_project_arguments('-DKAFKAFS_STANDALONE', '-Dtls_free=kafkafs_tls_free', language: 'c')
+endif
 
 root = include_directories('.')
 threads = dependency('threads')
@@ -35,9 +39,14 @@ kerberos = [dependency('krb5-gssapi'), dependency('krb5')]
 subdir('fs')
 subdir('controller')
 
+standalone_dep = []
+if get_option('standalone')
+    subdir('controller/program/standalone')
+endif
+
 # the program; `mount -t fuse.kafkafs` finds it in the standard directories
 kafkafs = executable('kafkafs', program_sources, include_directories: root,
-    dependencies: [cluster_dep, source_dep, client_dep, check_dep, clone_dep, fusefs_dep], install: true)
+    dependencies: [cluster_dep, source_dep, client_dep, check_dep, clone_dep, fusefs_dep, standalone_dep], install: true)
 
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
 install_data('controller/program/completion.bash', rename: 'kafkafs',

@@ -124,13 +124,23 @@ static int probe(const char *mountpoint)
     return err;
 }
 
+const char *mountpoint_helper(void)
+{
+#ifdef KAFKAFS_STANDALONE
+    g_autofree char *current = g_find_program_in_path("fusermount3"), *old = g_find_program_in_path("fusermount");
+    if (!current && old)
+        return "fusermount";
+#endif
+    return "fusermount3";
+}
+
 static int detach(const char *mountpoint)
 {
     if (umount2(mountpoint, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
         return 0;
     if (geteuid() == 0)
         return -errno;
-    const char *const argv[] = {"fusermount3", "-u", "-q", "-z", "--", mountpoint, NULL};
+    const char *const argv[] = {mountpoint_helper(), "-u", "-q", "-z", "--", mountpoint, NULL};
     pid_t pid;
     int status, rc = posix_spawnp(&pid, argv[0], NULL, NULL, (char *const *)argv, environ);
     if (rc != 0)

@@ -14,3 +14,6 @@ char *mounted_at(const char *source);
 /* The minor device number of the kafkafs mount on top of `mountpoint`, as text (FUSE's connection number), or NULL. To
  * be freed. */
 char *mounted_minor(const char *mountpoint);
+/* The name of the program that mounts and unmounts for users other than root; it may not be installed. It is
+ * fusermount3, but the static file uses fusermount if PATH has only that. */
+const char *mountpoint_helper(void);

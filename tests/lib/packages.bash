@@ -16,6 +16,14 @@ apt_get() {
     DEBIAN_FRONTEND=noninteractive "${sudo[@]}" apt-get -qq "$@"
 }
 
+# The tests start their own sshd on loopback. The package would also start one that listens on every address.
+keep_sshd_off() {
+    local sudo=() marker=/etc/ssh/sshd_not_to_be_run
+    [ "$(id -u)" = 0 ] || sudo=(sudo)
+    echo "installing openssh-server for the tests; its service stays off while $marker exists" >&2
+    "${sudo[@]}" install -D -m 644 /dev/null "$marker"
+}
+
 # install_packages GROUP...: installs what is missing; does nothing, and needs no network, when all is there.
 install_packages() {
     local missing
@@ -24,6 +32,9 @@ install_packages() {
     if ! command -v apt-get >/dev/null; then
         echo "please install: ${missing[*]}" >&2
         return 1
+    fi
+    if [[ " ${missing[*]} " == *" openssh-server "* ]]; then
+        keep_sshd_off || return 1
     fi
     apt_get update && apt_get install -y --no-install-recommends "${missing[@]}" >/dev/null
 }
