@@ -9,12 +9,16 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption
    asan, tsan, fuzz       sanitizers and fuzzers
-   bench, package         each benchmark at a tiny size; the Debian package
+   bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries
    tidy                   static analysis with clang-tidy'
 
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
 ASAN_E2E=(addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved)
 TSAN_E2E=(addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing)
+# those that run with the static file, with it on an old kernel, and with the oldest libraries
+STATIC_E2E=(delete connecting mount)
+OLD_KERNEL_E2E=(mount security)
+OLD_LIBRARIES_E2E=(writing values files mount)
 
 # scaled SHORT LONG: the one for this run.
 scaled() {
@@ -177,7 +181,7 @@ bats_files() {
 bats_file() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
     local seconds=300
-    BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) bats --tap --timing "$1"
+    BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) ${BATS_WRAPPER:+"$BATS_WRAPPER"} bats --tap --timing "$1"
 }
 # e2e LABEL KAFKAFS FILE...: the same for files that mount with this program.
 e2e() {
@@ -259,25 +263,47 @@ stage_example() {
     check readme-session tests/lib/readme-session
 }
 
-# ---- the Debian package ----------------------------------------------------------------------------------------------
+# ---- the Debian package, the static file and the oldest libraries ----------------------------------------------------
 
-# start_package: runs the package test in the background, with the CPU time that earlier stages leave.
+# start_package: runs the package test and the other two builds in the background, one after the other, with the CPU time
+# that earlier stages leave.
 start_package() {
-    # the optimized package is slow to compile; --long and the fresh stage build it
+    mkdir "$SCRATCH/static"
+    # optimized programs are slow to compile; --long builds them, and the fresh stage the package
     # shellcheck disable=SC2016
-    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout "$((HANG_SECONDS * 2))" nice -n 19 \
-        sh -c 'tests/package/run && : >"$0"' "$SCRATCH/package-passed" >"$LOGS/package.out" 2>&1 </dev/null &
+    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout "$((HANG_SECONDS * 3))" nice -n 19 sh -c '
+        tests/package/run >"$1/package.out" 2>&1 && : >"$0/package-passed"
+        OUTPUT=$0/static controller/program/package/static >"$1/static.out" 2>&1 && : >"$0/static-passed"
+        tests/package/old-libraries >"$1/old-libraries.out" 2>&1 && : >"$0/old-libraries-passed"' "$SCRATCH" "$LOGS" </dev/null &
     PACKAGE_PID=$!
     disown
 }
+# package_passed NAME
 package_passed() {
     tail -s 0.1 --pid="$PACKAGE_PID" -f /dev/null
-    cat "$LOGS/package.out"
-    [ -e "$SCRATCH/package-passed" ]
+    cat "$LOGS/$1.out"
+    [ -e "$SCRATCH/$1-passed" ]
 }
 stage_package() {
     can_mount package || return
-    check package package_passed
+    check package package_passed package
+    if check static package_passed static; then
+        static_tests "$(tail -n 1 "$LOGS/static.out")"
+    fi
+    if check old-libraries package_passed old-libraries; then
+        e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
+    fi
+    [ "$LONG" = 0 ] || e2e cross "$ROOT/build/kafkafs" "$ROOT/tests/package/cross.bats"
+}
+# static_tests FILE
+static_tests() {
+    local suite
+    e2e_of static "$1" "${STATIC_E2E[@]}"
+    e2e static "$1" "$ROOT/tests/package/static.bats"
+    BATS_WRAPPER=$ROOT/build/tests/fixture/old_kernel e2e_of old-kernel "$1" "${OLD_KERNEL_E2E[@]}"
+    for suite in empty-root $(scaled "" logins); do
+        tap "static-$suite" tests/live/run --suite "$suite" --logs "$LOGS/suites/static" "$1"
+    done
 }
 stage_fresh() {
     local release
