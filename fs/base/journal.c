@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <string.h>
 #include <time.h>
+#include "fs/base/errno_name.h"
 #include "fs/base/log.h"
 #include "fs/base/text.h"
 
@@ -255,7 +256,7 @@ void journal_record(struct journal *events, const char *what)
 
 void journal_error_va(struct journal *errors, int err, const char *path, const char *fmt, va_list ap)
 {
-    const char *name = err == 0 ? "WARN" : strerrorname_np(err);
+    const char *name = err == 0 ? "WARN" : errno_name(err);
     g_autoptr(GString) line = begin_line();
     g_string_append_printf(line, "%s %s: ", name ? name : "EUNKNOWN", path);
     g_string_append_vprintf(line, fmt, ap);
