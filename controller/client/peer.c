@@ -6,7 +6,7 @@
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
 
-/* How often to check on a name lookup or the token command. */
+/* How often to check on the token command, or on a stream without a descriptor. */
 #define CHECK_MS 20
 /* Kafka itself closes a connection after ten minutes. */
 #define IDLE_MS 30000

@@ -5,6 +5,8 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
 
 /* A name that is being looked up, by a thread of its own: that can take longer than a session lasts. */
 struct lookup {
@@ -12,6 +14,7 @@ struct lookup {
     struct addrinfo *found;
     int rc;
     atomic_bool done;
+    int wake;         /* an eventfd that is written when it is done; -1: there was none to be had */
     atomic_int users; /* the thread and the caller */
 };
 
@@ -21,9 +24,18 @@ static void lookup_leave(struct lookup *l)
         return;
     if (l->found)
         freeaddrinfo(l->found);
+    if (l->wake >= 0)
+        close(l->wake);
     g_free(l->host);
     g_free(l->port);
     g_free(l);
+}
+
+static void lookup_end(struct lookup *l)
+{
+    atomic_store(&l->done, true);
+    eventfd_write(l->wake, 1);
+    lookup_leave(l);
 }
 
 static void *look_up(void *arg)
@@ -31,8 +43,7 @@ static void *look_up(void *arg)
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_ADDRCONFIG};
     struct lookup *l = arg;
     l->rc = getaddrinfo(l->host, l->port, &hints, &l->found);
-    atomic_store(&l->done, true);
-    lookup_leave(l);
+    lookup_end(l);
     return NULL;
 }
 
@@ -42,6 +53,7 @@ static struct lookup *lookup_begin(const char *host, const char *port)
     pthread_t thread;
     l->host = g_strdup(host);
     l->port = g_strdup(port);
+    l->wake = eventfd(0, EFD_CLOEXEC);
     atomic_init(&l->users, 2);
     int err = pthread_create(&thread, NULL, look_up, l);
     if (err == 0) {
@@ -49,8 +61,7 @@ static struct lookup *lookup_begin(const char *host, const char *port)
     } else {
         errno = err;
         l->rc = EAI_SYSTEM;
-        atomic_store(&l->done, true);
-        lookup_leave(l);
+        lookup_end(l);
     }
     return l;
 }
@@ -78,6 +89,11 @@ int addresses_await(struct addresses *a, char **ret_why)
         return 1;
     *ret_why = g_strdup(gai_strerror(rc));
     return -EHOSTUNREACH;
+}
+
+int addresses_fd(const struct addresses *a)
+{
+    return a->lookup->wake;
 }
 
 const struct addrinfo *addresses_take(struct addresses *a)

@@ -13,6 +13,8 @@ struct addresses {
 void addresses_begin(struct addresses *a, const char *host, const char *port);
 /* 1: the lookup is done, 0: not yet, or -errno with one line. */
 int addresses_await(struct addresses *a, char **ret_why);
+/* Only during the lookup: what becomes readable at its end. It may be -1. */
+int addresses_fd(const struct addresses *a);
 /* Makes the next address the current one, and returns it. NULL: none is left. */
 const struct addrinfo *addresses_take(struct addresses *a);
 /* The current address is the next one again. */

@@ -265,11 +265,15 @@ int stream_connect(struct stream *s, char **ret_why)
 
 int stream_fd(const struct stream *s)
 {
-    return s->fd;
+    if (s->direct.lookup)
+        return addresses_fd(&s->direct);
+    return s->targets.lookup ? addresses_fd(&s->targets) : s->fd;
 }
 
 short stream_events(const struct stream *s, bool writes)
 {
+    if (stream_stage(s) == STREAM_LOOKUP)
+        return POLLIN;
     if (!s->open)
         return s->wants ? s->wants : POLLOUT;
     return writes ? POLLIN | POLLOUT : POLLIN;

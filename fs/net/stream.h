@@ -27,7 +27,7 @@ static inline const char *stream_why_stalled(const struct stream *s)
         return "the proxy does not respond; is it a SOCKS5 proxy, and is its tunnel still up?";
     return stream_stage(s) == STREAM_LOOKUP ? "the host name lookup timed out" : NULL;
 }
-/* What to poll for; -1 while the name is looked up (ask again in a moment). `writes`: there is something to send. */
+/* What to poll for; -1 if there is nothing yet (ask again in a moment). `writes`: there is something to send. */
 int stream_fd(const struct stream *s);
 short stream_events(const struct stream *s, bool writes);
 /* As tls_own_subject(); NULL without TLS. */

@@ -122,15 +122,22 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     is_tidy
 }
 
-@test "an ordinary user without a usable fusermount3 keeps the uid and gid, in a user namespace" {
-    as_user() {
-        # The user gets a /tmp with kafkafs and a /dev/fuse for everybody. Without new privileges, fusermount3 cannot mount.
-        unshare -m sh -ec 'exec 5<"$KAFKAFS"; mount -t tmpfs -o dev tmpfs /tmp; cd /tmp; cat <&5 >kafkafs; chmod 755 kafkafs
-            mknod -m 666 fuse c 10 229; mount --bind fuse /dev/fuse
-            exec env -i PATH="$PATH" setpriv --reuid=4711 --regid=4712 --clear-groups --no-new-privs "$@"' sh "$@"
-    }
+# as_user SETPRIV_ARGUMENT...: in a /tmp that has kafkafs, and with a /dev/fuse for everybody.
+as_user() {
+    unshare -m sh -ec 'exec 5<"$KAFKAFS"; mount -t tmpfs -o dev tmpfs /tmp; cd /tmp; cat <&5 >kafkafs; chmod 755 kafkafs
+        mknod -m 666 fuse c 10 229; mount --bind fuse /dev/fuse
+        exec env -i PATH="$PATH" setpriv --reuid=65534 --regid=4712 --clear-groups "$@"' sh "$@"
+}
+
+@test "an ordinary user mounts with fusermount3, and stays in the namespace" {
+    [ "$(as_user sh -c 'grep NoNewPrivs /proc/self/status' | xargs)" != 'NoNewPrivs: 1' ] || skip 'setuid has no effect here'
+    is "$(as_user ./kafkafs --run "$LIVE" -- sh -c 'ls brokers/topics; cat /proc/self/uid_map')" "orders
+$(cat /proc/self/uid_map)"
+}
+
+@test "without a usable fusermount3, the user keeps the uid and gid in a user namespace" {
     as_user unshare -U true || skip 'user namespaces are not for ordinary users here'
-    run -0 --separate-stderr as_user ./kafkafs --run "$LIVE" -- \
+    run -0 --separate-stderr as_user --no-new-privs ./kafkafs --run "$LIVE" -- \
         sh -c 'id -u; id -g; stat -c %u:%g brokers; ls brokers/topics; grep CapEff /proc/self/status'
-    is "$(xargs <<<"$output")" '4711 4712 4711:4712 orders CapEff: 0000000000000000'
+    is "$(xargs <<<"$output")" '65534 4712 65534:4712 orders CapEff: 0000000000000000'
 }

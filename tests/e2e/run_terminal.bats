@@ -64,6 +64,7 @@ WAITS='sh -c "echo wait\"\"ing; exec cat"'
     sees 'Stopped*outer 14?>'
     is "$(cat "$XDG_RUNTIME_DIR"/*/*/.state/topics/orders/0/assignment)" 1,2
     enter fg
+    sees $'> fg\n*exec cat"'
     enter echoed
     sees $'echoed\nechoed'
     press C-c

@@ -510,7 +510,7 @@ int session_poll(const struct session *s, struct pollfd *ret)
     if (s->phase != PHASE_WAITING) {
         ret->fd = stream_fd(s->stream);
         ret->events = stream_events(s->stream, s->out->len > 0);
-        due = ret->fd < 0 ? now + LOOKUP_MS : MIN(silent_at(s), ping_at(s));
+        due = ret->fd < 0 || stream_stage(s->stream) == STREAM_LOOKUP ? now + LOOKUP_MS : MIN(silent_at(s), ping_at(s));
     }
     return (int)CLAMP(due - now, 0, 60000);
 }
