@@ -87,7 +87,8 @@ static void answered(struct client_question *q, const void *response, int err, c
 
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
-    static struct peer_context context = {.security.protocol = (char *)"PLAINTEXT"};
+    struct peer_context context = {0};
+    FUZZ_CHECK(peer_context_read(&context, &(struct client_config){0}, NULL) == 0);
     struct arena *memory = arena_new();
     struct client_question q = {.host = "b",
             .port = 1,
@@ -106,6 +107,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     for (int i = 0; i < 10 && answers == 0; i++)
         peer_work(p);
     peer_free(p);
+    peer_context_clear(&context);
     FUZZ_CHECK(answers == 1);
     arena_free(memory);
     return 0;

@@ -268,7 +268,8 @@ static void a_write_waits_longer_than_a_read(void **state)
 {
     for (int writes = 0; writes < 2; writes++) {
         struct broker b;
-        static struct peer_context plaintext;
+        struct peer_context plaintext = {0};
+        assert_int_equal(peer_context_read(&plaintext, &(struct client_config){0}, NULL), 0);
         broker_start(&b, IGNORES_DELETIONS);
         struct client_question q = deletion(&b, writes);
         struct peer *p = peer_new(&plaintext, q.host, q.port);
@@ -288,6 +289,7 @@ static void a_write_waits_longer_than_a_read(void **state)
         assert_int_equal(q.life, ETIMEDOUT);
         assert_true(q.sent);
         peer_free(p);
+        peer_context_clear(&plaintext);
         broker_stop(&b);
         arena_free(q.memory);
     }

@@ -43,8 +43,8 @@ static void begin(struct attempt *a, const char *properties, bool patient, const
     *a = (struct attempt){.q = {.request = &MetadataRequest_message, .memory = arena_new(), .answer = note}};
     a->q.body = wire_new(a->q.memory, a->q.request);
     assert_int_equal(properties_parse(properties, strlen(properties), settings, &why), 0);
-    assert_int_equal(security_read(&a->context.security, "file", settings, NULL, &why), 0);
-    timeouts_read(&a->context.timeouts, "file", settings);
+    const struct client_config config = {.command_config = "file", .settings = settings};
+    assert_int_equal(peer_context_read(&a->context, &config, &why), 0);
     a->context.timeouts.patient = patient;
     a->peer = peer_new(&a->context, host, port);
     peer_ask(a->peer, &a->q);
@@ -53,7 +53,7 @@ static void begin(struct attempt *a, const char *properties, bool patient, const
 static void end(struct attempt *a)
 {
     peer_free(a->peer);
-    security_clear(&a->context.security);
+    peer_context_clear(&a->context);
     arena_free(a->q.memory);
     g_free(a->said);
 }
