@@ -85,8 +85,8 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     m.target = broker_ids_ref(target ? target : origin);
     m.in_progress = partition_is_moving(p);
     if (a->live && target)
-        find_unregistered(a, &m, origin, !has_target(p, target), plan);
-    if (a->live && target && !has_target(p, target))
+        find_unregistered(a, &m, origin, !partition_has_target(p, target), plan);
+    if (a->live && target && !partition_has_target(p, target))
         warn_of_target(a, b, &m, p, plan);
     g_array_append_val(b->moves, m);
 }
@@ -134,7 +134,7 @@ static void review_move(const struct admin *a, struct batch *b, const struct mov
     json_append_ids(now, target);
     json_append_ids(then, m->target);
     review_bind(a->write->review, term, "%s %s %d", now->str, then->str, lowers);
-    if (has_target(p, m->target))
+    if (partition_has_target(p, m->target))
         return;
     if (!lowers) {
         review_change(a->write->review, "%s %s -> %s", name, now->str, then->str);
@@ -185,7 +185,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         const struct partition_assignment *p = partition_of(a, b, m);
         g_autofree char *name = partition_name(m->topic, m->partition);
         bool failed = plan->type == PLAN_REFUSE && !g_hash_table_contains(plan->record->done, name);
-        if (failed || has_target(p, m->target))
+        if (failed || partition_has_target(p, m->target))
             continue;
         g_autoptr(BrokerIds) previous = broker_ids_without(p->replicas, p->removing);
         g_autoptr(GString) same = g_string_new(NULL), now = g_string_new(NULL), old = g_string_new(NULL);
@@ -266,9 +266,16 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
     }
 }
 
+static void take_over(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    if (b->asked && a->write->request)
+        throttle_take_over(a->throttle, a->write->query, b->asked, plan);
+}
+
 static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
+    take_over(a, b, plan);
     if (a->executor) {
         throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->moves, plan);
         if (plan->type == PLAN_TXN)

@@ -27,12 +27,6 @@ static inline const struct partition_assignment *partition_of(
     return p;
 }
 
-static inline bool has_target(const struct partition_assignment *p, const struct broker_ids *target)
-{
-    g_autoptr(BrokerIds) now = broker_ids_without(p->replicas, p->removing);
-    return broker_ids_equal(now, target);
-}
-
 /* ---- reassign_guards.c; the state is a struct batch ---- */
 
 operation_step reassign_guard;

@@ -11,7 +11,8 @@ static bool shows_moves(struct mirror *tree, const void *arg)
     for (guint i = 0; i < moves->len; i++) {
         const struct move *m = &g_array_index(moves, struct move, i);
         const struct partition_assignment *p = topic_cache_partition(topics, tree, m->topic, m->partition, NULL);
-        if (p && (m->cancels ? partition_is_moving(p) || p->replicas->n != m->target->n : !has_target(p, m->target)))
+        if (p && (m->cancels ? partition_is_moving(p) || p->replicas->n != m->target->n
+                             : !partition_has_target(p, m->target)))
             return false;
     }
     return true;
@@ -146,7 +147,7 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
         struct move m = g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, &m);
-        if (m.cancels ? !m.in_progress : m.in_progress && has_target(p, m.target))
+        if (m.cancels ? !m.in_progress : m.in_progress && partition_has_target(p, m.target))
             continue;
         g_array_append_val(sent, m);
         if (!m.cancels && m.in_progress && writer_is_kraft(a) && cancels_first(a, b, &m, p, plan)) {
@@ -156,6 +157,8 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     }
     if (plan->type != PLAN_TXN)
         return;
+    if (b->asked)
+        throttle_take_over(a->throttle, a->write->query, b->asked, plan);
     throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->moves, plan);
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);

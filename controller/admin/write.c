@@ -28,4 +28,5 @@ void write_prepare_connections(const struct admin *a)
 void write_end(struct write_context *w)
 {
     query_clear(w->query);
+    g_clear_pointer(&w->started, g_array_unref);
 }

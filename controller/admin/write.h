@@ -8,6 +8,7 @@ struct write_context {
     const struct request *request; /* who asks, and for what; NULL: a client of the hosted brokers */
     struct query *query;           /* its deadline, and what it has read so far */
     struct review *review;         /* NULL: nothing is held */
+    GArray *started; /* struct reassignment_entry: the moves that its transaction starts; NULL: not known */
     bool has_prepared;
     struct query own_query;
 };

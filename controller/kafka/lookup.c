@@ -201,3 +201,20 @@ char *partition_name(const char *topic, int32_t partition)
 {
     return g_strdup_printf("%s-%d", topic, partition);
 }
+
+bool partition_has_target(const struct partition_assignment *p, const struct broker_ids *target)
+{
+    g_autoptr(BrokerIds) now = broker_ids_without(p->replicas, p->removing);
+    return broker_ids_equal(now, target);
+}
+
+char *moves_list(const GPtrArray *names)
+{
+    enum { MAX_NAMED = 20 };
+    GString *list = g_string_new(NULL);
+    for (guint i = 0; i < MIN(names->len, MAX_NAMED); i++)
+        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (char *)names->pdata[i]);
+    if (names->len > MAX_NAMED)
+        g_string_append_printf(list, " and %u more", names->len - MAX_NAMED);
+    return g_string_free(list, FALSE);
+}

@@ -39,6 +39,8 @@ struct broker_ids *lookup_in_sync(struct mirror *m, const char *topic, int32_t p
 /* Has the partition a state, and no running leader? */
 bool lookup_is_offline(struct mirror *m, const char *topic, int32_t partition);
 bool partition_is_moving(const struct partition_assignment *p);
+/* Does it have exactly these replicas, or is it moving to them? */
+bool partition_has_target(const struct partition_assignment *p, const struct broker_ids *target);
 
 /* Decodes each topic once, for plans with thousands of partitions. */
 GHashTable *topic_cache_new(void);
@@ -52,5 +54,7 @@ GArray *reassignment_entries(const struct bytes *plan);
 void reassignment_add(GArray *entries, const char *topic, int32_t partition, struct broker_ids *replicas);
 /* TOPIC-PARTITION, to be freed. */
 char *partition_name(const char *topic, int32_t partition);
+/* The first few of these names (char *) with commas between them, and how many more there are. To be freed. */
+char *moves_list(const GPtrArray *names);
 /* Leaves only the last entry of each partition. */
 void reassignment_keep_last(GArray *entries);

@@ -1,239 +1,44 @@
 #include "controller/moves/throttle.h"
 
-#include <stdatomic.h>
-#include <stdlib.h>
 #include <string.h>
 #include "controller/moves/throttle_core.h"
-#include "controller/moves/throttle_moves.h"
 #include "fs/base/log.h"
-#include "fs/base/sleeper.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 enum {
-    POLL_MS = 2000, /* a polled tree may be read only on demand */
-    MAX_RETRY_MS = 60000,
-    MAX_REST_MS = 1000,
-    STEP_MS = 10000,  /* for one request of the thread, with its readings */
     MOVES_MS = 8000,  /* what the throttle leaves of an operation's time */
     LAST_MS = 5000,   /* at unmount */
+    OTHERS_MS = 3000, /* for a reading that only a warning needs */
     MIN_UNSEEN = 1024 /* without a rate, ended moves are forgotten when they may be this many, and half of all */
 };
 
-struct throttle {
-    struct throttle_writer w; /* its lock protects all below but `turn` */
-    pthread_mutex_t turn;     /* held by the one thread that writes; taken before the lock */
-    atomic_bool watching;     /* the ledger is not empty */
-    struct throttle_rate rate;
-    struct throttle_moves moves;
-    unsigned operations; /* of the planner, which the thread gives way to */
-
-    pthread_t thread;
-    struct sleeper sleeper;
-    bool started, stopping;
-    bool woken;
-    bool unfinished;      /* the last round has left something to do */
-    bool urgent;          /* the next round writes even if no move has ended */
-    gen_t gen;            /* the oldest cause of the next round, held; 0: none */
-    GHashTable *reported; /* path -> the errno that was logged for it; with `turn` */
-};
-
-/* ---- with the lock ---- */
-
-/* Until a plan has ended, the tree may lack its moves. */
-static bool is_busy(const struct throttle *t)
-{
-    return t->operations + t->w.joined > 0;
-}
-
-static void update_needs(struct throttle *t)
-{
-    g_autoptr(GArray) needs = t->rate.bytes > 0 ? throttle_moves_needs(&t->moves, t->w.config.mirror) : NULL;
-    throttle_ledger_need(t->w.ledger, t->rate.bytes, needs);
-    t->watching = !throttle_ledger_is_empty(t->w.ledger);
-}
-
-static void begin_batch(struct throttle *t)
-{
-    if (!is_busy(t) && g_hash_table_size(t->moves.moves) > 2 * t->moves.running + MIN_UNSEEN)
-        throttle_moves_ended(&t->moves, t->w.config.mirror, monotonic_ms(), /* forget= */ true);
-    t->moves.batch++;
-}
-
-/* `.state/settled` waits for the next round. `gen` is held by the caller. */
-static void request_round(struct throttle *t, gen_t gen, bool urgent)
-{
-    if (!t->started || t->stopping)
-        return;
-    t->woken = true;
-    t->urgent |= urgent;
-    if (t->gen != 0 && t->gen <= gen)
-        return;
-    settle_hold(t->w.config.settle, gen);
-    if (t->gen != 0)
-        settle_release(t->w.config.settle, t->gen);
-    t->gen = gen;
-}
-
-/* Releases the lock. */
-static void wake_now(struct throttle *t)
-{
-    gen_t gen = settle_hold_now(t->w.config.settle);
-    if (t->watching)
-        request_round(t, gen, /* urgent= */ true);
-    sleeper_wake(&t->sleeper, &t->w.lock);
-    settle_release(t->w.config.settle, gen);
-}
-
-/* ---- the thread ---- */
-
-static void report(void *throttle, const char *path, int err, const char *why)
-{
-    struct throttle *t = throttle;
-    if (GPOINTER_TO_INT(g_hash_table_lookup(t->reported, path)) == err)
-        return;
-    g_hash_table_replace(t->reported, g_strdup(path), GINT_TO_POINTER(err));
-    if (err == EHOSTDOWN)
-        journal_error(t->w.config.errors, 0, path, "%s, so its throttle is updated when it returns", why);
-    else
-        journal_error(t->w.config.errors, err, path, "cannot update the throttle, and will try again: %s", why);
-}
-
-static gboolean is_resolved(void *path, void *unused, void *pending)
-{
-    const GPtrArray *sorted = pending;
-    return sorted->len == 0 || !bsearch(&path, sorted->pdata, sorted->len, sizeof path, text_compare);
-}
-
-/* False: an operation, or the unmount, has come between. */
-static bool may_go_on(struct throttle *t, int64_t last_ms)
-{
-    pthread_mutex_lock(&t->w.lock);
-    bool may = !is_busy(t) && (last_ms > 0 ? monotonic_ms() < last_ms : !t->stopping);
-    pthread_mutex_unlock(&t->w.lock);
-    t->w.deadline_ms = last_ms > 0 ? last_ms : monotonic_ms() + STEP_MS;
-    return may;
-}
-
-enum round { ROUND_DONE, ROUND_UNFINISHED, ROUND_INTERRUPTED };
-
-/* With `turn`. `last_ms`: the deadline at unmount; otherwise 0. */
-static enum round tidy(struct throttle *t, int64_t last_ms)
-{
-    struct throttle_writer *w = &t->w;
-    g_autofree char *why = NULL;
-    if (!may_go_on(t, last_ms))
-        return ROUND_INTERRUPTED;
-    int err = throttle_read_moves(w, &why);
-    if (err != 0) {
-        report(t, THROTTLE_FILE, err, why);
-        return ROUND_UNFINISHED;
-    }
-    pthread_mutex_lock(&w->lock);
-    bool busy = is_busy(t);
-    if (!busy) {
-        throttle_moves_ended(&t->moves, w->config.mirror, monotonic_ms(), /* forget= */ true);
-        update_needs(t);
-    }
-    g_autoptr(GPtrArray) paths = throttle_ledger_pending(w->ledger, /* starting= */ false);
-    pthread_mutex_unlock(&w->lock);
-    for (guint i = 0; !busy && i < paths->len; busy = !may_go_on(t, last_ms))
-        i = throttle_write(w, paths, i, (struct throttle_failures){t, report});
-    pthread_mutex_lock(&w->lock);
-    g_autoptr(GPtrArray) left = throttle_ledger_pending(w->ledger, /* starting= */ false);
-    t->watching = !throttle_ledger_is_empty(w->ledger);
-    pthread_mutex_unlock(&w->lock);
-    g_hash_table_foreach_remove(t->reported, is_resolved, left);
-    return busy ? ROUND_INTERRUPTED : left->len > 0 ? ROUND_UNFINISHED : ROUND_DONE;
-}
-
-/* Returns how long to wait for the next look. Reading takes at most a fiftieth of the time. */
-static int64_t look(struct throttle *t)
-{
-    int64_t began_ms = monotonic_ms();
-    pthread_mutex_lock(&t->turn);
-    t->w.deadline_ms = began_ms + STEP_MS;
-    AUTO_QUERY q;
-    throttle_query_init(&t->w, &q);
-    query_reread(&q, "/brokers/topics", NULL);
-    pthread_mutex_unlock(&t->turn);
-    return CLAMP((monotonic_ms() - began_ms) * 50, POLL_MS, MAX_RETRY_MS);
-}
-
-struct timers {
-    int64_t look_ms, retry_ms; /* when they are due; INT64_MAX: no retry is */
-    int64_t pause_ms;          /* before the last retry */
-    int64_t rested_ms;         /* no round begins earlier: a large plan wakes the thread for each partition */
-};
-
-/* With the lock, which it releases meanwhile. */
-static void run_round(struct throttle *t, struct timers *timers)
-{
-    struct settle *settle = t->w.config.settle;
-    int64_t now = monotonic_ms();
-    gen_t gen = t->gen;
-    bool writes = t->urgent || now >= timers->retry_ms ||
-                  throttle_moves_ended(&t->moves, t->w.config.mirror, now, /* forget= */ false);
-    enum round result = ROUND_DONE;
-    if (t->urgent)
-        timers->pause_ms = 0;
-    t->gen = 0;
-    t->woken = t->urgent = false;
-    pthread_mutex_unlock(&t->w.lock);
-    if (writes) {
-        gen = gen != 0 ? gen : settle_hold_now(settle);
-        pthread_mutex_lock(&t->turn);
-        t->w.gen = gen;
-        result = tidy(t, 0);
-        pthread_mutex_unlock(&t->turn);
-        timers->pause_ms = result == ROUND_DONE ? 0 : CLAMP(timers->pause_ms * 2, POLL_MS, MAX_RETRY_MS);
-        timers->retry_ms = result == ROUND_DONE ? INT64_MAX : monotonic_ms() + timers->pause_ms;
-        timers->look_ms = monotonic_ms() + POLL_MS;
-    } else if (gen == 0) {
-        int64_t pause_ms = look(t);
-        timers->look_ms = monotonic_ms() + pause_ms;
-    }
-    pthread_mutex_lock(&t->w.lock);
-    timers->rested_ms = monotonic_ms() + MIN((monotonic_ms() - now) * 3, MAX_REST_MS);
-    t->unfinished = timers->retry_ms != INT64_MAX;
-    if (result == ROUND_INTERRUPTED)
-        request_round(t, gen, /* urgent= */ true);
-    if (gen != 0)
-        settle_release(settle, gen);
-}
-
-static void *run(void *throttle)
-{
-    struct throttle *t = throttle;
-    struct timers timers = {.retry_ms = INT64_MAX};
-    pthread_setname_np(pthread_self(), "throttle");
-    pthread_mutex_lock(&t->w.lock);
-    while (!t->stopping) {
-        int64_t due_ms = MAX(timers.rested_ms, t->woken ? 0 : MIN(timers.look_ms, timers.retry_ms));
-        bool has_work = !is_busy(t) && (t->woken || t->watching);
-        if (has_work && due_ms <= monotonic_ms())
-            run_round(t, &timers);
-        else
-            sleeper_wait(&t->sleeper, &t->w.lock, has_work ? due_ms * 1000 : -1);
-    }
-    pthread_mutex_unlock(&t->w.lock);
-    return NULL;
-}
-
 /* ---- events ---- */
+
+static void note_assignment(struct throttle *t, const char *topic)
+{
+    g_autofree char *path = path_join("/config/topics", topic);
+    pthread_mutex_lock(&t->w.lock);
+    if (!throttle_ledger_has(t->w.ledger, path))
+        throttle_ledger_suspect(t->w.ledger);
+    pthread_mutex_unlock(&t->w.lock);
+}
 
 void throttle_feed(struct throttle *t, const struct commit *commit)
 {
     bool moves = false, brokers = false;
     for (size_t i = 0; t->watching && i < commit->n_changes; i++) {
         const struct change *c = &commit->changes[i];
-        moves = moves || path_child_of(c->path, "/brokers/topics") || strcmp(c->path, REASSIGN_PARTITIONS) == 0;
+        const char *topic = path_child_of(c->path, "/brokers/topics");
+        if (topic && c->type == NODE_DATA_CHANGED)
+            note_assignment(t, topic);
+        moves = moves || topic || strcmp(c->path, REASSIGN_PARTITIONS) == 0;
         brokers = brokers || (c->type != NODE_DELETED && path_child_of(c->path, "/brokers/ids"));
     }
     if (!moves && !brokers)
         return;
     pthread_mutex_lock(&t->w.lock);
-    request_round(t, commit->gen, /* urgent= */ brokers);
+    throttle_request_round(t, commit->gen, /* urgent= */ brokers);
     sleeper_wake(&t->sleeper, &t->w.lock);
 }
 
@@ -243,7 +48,7 @@ void throttle_settling(struct throttle *t)
         return;
     pthread_mutex_lock(&t->w.lock);
     if (t->unfinished)
-        wake_now(t);
+        throttle_wake_now(t);
     else
         pthread_mutex_unlock(&t->w.lock);
 }
@@ -256,7 +61,30 @@ struct throttle_rate throttle_get(struct throttle *t)
     return rate;
 }
 
+GArray *throttle_own_moves(struct throttle *t)
+{
+    pthread_mutex_lock(&t->w.lock);
+    GArray *running = throttle_moves_running(&t->moves, t->w.config.mirror, monotonic_ms());
+    pthread_mutex_unlock(&t->w.lock);
+    return running;
+}
+
+bool throttle_owns(struct throttle *t, const char *topic, int32_t partition, const struct broker_ids *target)
+{
+    pthread_mutex_lock(&t->w.lock);
+    bool owns = throttle_moves_has(&t->moves, topic, partition, target);
+    pthread_mutex_unlock(&t->w.lock);
+    return owns;
+}
+
 /* ---- operations ---- */
+
+static void begin_batch(struct throttle *t)
+{
+    if (!throttle_is_busy(t) && g_hash_table_size(t->moves.moves) > 2 * t->moves.running + MIN_UNSEEN)
+        throttle_moves_ended(&t->moves, t->w.config.mirror, monotonic_ms(), /* forget= */ true);
+    t->moves.batch++;
+}
 
 struct first_failure {
     struct throttle *throttle;
@@ -268,7 +96,7 @@ static void note_failure(void *failure, const char *path, int err, const char *w
 {
     struct first_failure *f = failure;
     if (err == EHOSTDOWN) { /* a dead broker must not stop its own drain */
-        report(f->throttle, path, err, why);
+        throttle_report(f->throttle, path, err, why);
     } else if (f->err == 0) {
         f->err = err;
         f->why = g_strdup_printf("%s: %s%s", path + 1, why,
@@ -303,8 +131,8 @@ static void end_turn(struct throttle *t)
 static void write_needs(struct throttle *t, bool starting, struct first_failure *f)
 {
     pthread_mutex_lock(&t->w.lock);
-    update_needs(t);
-    g_autoptr(GPtrArray) paths = throttle_ledger_pending(t->w.ledger, starting);
+    throttle_update_needs(t);
+    g_autoptr(GPtrArray) paths = throttle_ledger_pending(t->w.ledger, starting ? THROTTLE_STARTING : THROTTLE_PENDING);
     pthread_mutex_unlock(&t->w.lock);
     for (guint i = 0; i < paths->len && !(starting && f->err != 0);)
         i = throttle_write(&t->w, paths, i, (struct throttle_failures){f, note_failure});
@@ -329,6 +157,7 @@ void throttle_begin_moves(struct throttle *t, int64_t deadline_ms, const GArray 
         return;
     struct first_failure f = {.throttle = t};
     take_turn(t, deadline_ms - MOVES_MS);
+    throttle_read_others(t, NULL);
     write_needs(t, /* starting= */ true, &f);
     end_turn(t);
     refuse_moves(&f, plan);
@@ -342,40 +171,72 @@ void throttle_end_moves(struct throttle *t, bool in_doubt)
     if (in_doubt)
         throttle_moves_doubt(&t->moves, t->moves.batch, monotonic_ms() + THROTTLE_DOUBT_MS);
     t->operations--;
-    wake_now(t);
+    throttle_wake_now(t);
+}
+
+static void warn_of_others(const struct other_moves *others, struct throttle_rate rate, struct plan *plan)
+{
+    const GPtrArray *names = rate.bytes > 0 ? others->all : others->throttled;
+    if (names->len == 0)
+        return;
+    g_autofree char *list = moves_list(names);
+    plan_warn(plan,
+            "this does not apply to the running moves that this mount did not start: %s. To take them over, write "
+            "their plan to admin/reassign_partitions again%s",
+            list, rate.bytes > 0 ? "" : ", and then repeat this write");
+}
+
+/* With `turn`. A mount without moves or a throttle has nothing to change, so a failure is only a warning there. */
+static int read_all_moves(
+        struct throttle *t, bool matters, struct throttle_rate rate, struct plan *plan, char **ret_why)
+{
+    g_autofree char *why = NULL;
+    if (!matters)
+        t->w.deadline_ms = MIN(t->w.deadline_ms, monotonic_ms() + OTHERS_MS);
+    int err = throttle_read_moves(&t->w, matters ? ret_why : &why);
+    if (err != 0 && !matters)
+        plan_warn(plan, "this does not apply to the moves of other clients, and it is unknown if any are running: %s",
+                why);
+    if (err != 0)
+        return matters ? err : 0;
+    g_autoptr(GPtrArray) throttled = g_ptr_array_new_with_free_func(g_free),
+                         all = g_ptr_array_new_with_free_func(g_free);
+    struct other_moves others = {throttled, all};
+    throttle_read_others(t, &others);
+    warn_of_others(&others, rate, plan);
+    return 0;
 }
 
 bool throttle_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan)
 {
     struct first_failure f = {.throttle = t};
     pthread_mutex_lock(&t->w.lock);
-    int err = t->started || rate.bytes == 0 ? 0 : pthread_create(&t->thread, NULL, run, t);
+    int err = rate.bytes == 0 ? 0 : throttle_start_thread(t);
     if (err != 0) {
         pthread_mutex_unlock(&t->w.lock);
         plan_refuse(plan, err, "cannot start a thread");
         return false;
     }
-    t->started |= rate.bytes > 0;
     t->operations++;
     t->rate = rate;
     throttle_moves_renew(&t->moves);
-    bool has_moves = rate.bytes > 0 && g_hash_table_size(t->moves.moves) > 0;
+    bool matters = t->watching || (rate.bytes > 0 && g_hash_table_size(t->moves.moves) > 0);
     pthread_mutex_unlock(&t->w.lock);
 
     take_turn(t, deadline_ms);
-    f.err = has_moves ? throttle_read_moves(&t->w, &f.why) : 0;
+    f.err = read_all_moves(t, matters, rate, plan, &f.why);
     pthread_mutex_lock(&t->w.lock);
-    if (has_moves && f.err == 0 && t->w.joined == 0)
+    if (matters && f.err == 0 && t->w.joined == 0 && t->operations == 1)
         throttle_moves_ended(&t->moves, t->w.config.mirror, monotonic_ms(), /* forget= */ true);
-    update_needs(t);
+    throttle_update_needs(t);
     pthread_mutex_unlock(&t->w.lock);
-    if (f.err == 0)
+    if (matters && f.err == 0)
         write_needs(t, /* starting= */ false, &f);
     end_turn(t);
 
     pthread_mutex_lock(&t->w.lock);
     t->operations--;
-    wake_now(t);
+    throttle_wake_now(t);
     if (f.err != 0)
         plan_refuse(plan, f.err, "later moves get %s, but running ones only when a later attempt succeeds: %s",
                 rate.bytes > 0 ? rate.word : "no throttle", f.why);
@@ -405,7 +266,7 @@ static void joined_end(void *joined, enum txn_fate fate)
     for (guint i = 0; changes && fate == TXN_IN_DOUBT && i < changes->len; i++)
         throttle_ledger_doubt(t->w.ledger, ((struct throttle_change *)changes->pdata[i])->path, doubt_ms);
     t->w.joined--;
-    wake_now(t);
+    throttle_wake_now(t);
 }
 
 static const struct bytes *plan_in(const struct txn *txn)
@@ -416,13 +277,15 @@ static const struct bytes *plan_in(const struct txn *txn)
     return NULL;
 }
 
-/* This cannot wait, because a hosted cluster's plans are made on the FUSE thread. */
-void throttle_join(struct throttle *t, struct plan *plan)
+/* This does not wait, because only a hosted cluster starts moves in a transaction of the plan. */
+void throttle_join(struct throttle *t, GArray *started, struct plan *plan)
 {
     const struct bytes *document = t && plan->type == PLAN_TXN && !plan->carried_out ? plan_in(plan->txn) : NULL;
     if (!document)
         return;
-    g_autoptr(GArray) entries = reassignment_entries(document);
+    g_autoptr(GArray) entries = started ? g_array_ref(started) : reassignment_entries(document);
+    if (!started)
+        throttle_take_over(t, NULL, entries, plan);
     struct first_failure f = {.throttle = t};
     struct joined *j = g_new(struct joined, 1);
     pthread_mutex_lock(&t->w.lock);
@@ -436,8 +299,11 @@ void throttle_join(struct throttle *t, struct plan *plan)
             throttle_moves_add(&t->moves, e->topic, e->partition, e->replicas);
     }
     if (t->rate.bytes > 0) {
-        update_needs(t);
-        g_autoptr(GPtrArray) paths = throttle_ledger_pending(t->w.ledger, /* starting= */ true);
+        pthread_mutex_unlock(&t->w.lock);
+        throttle_read_others(t, NULL);
+        pthread_mutex_lock(&t->w.lock);
+        throttle_update_needs(t);
+        g_autoptr(GPtrArray) paths = throttle_ledger_pending(t->w.ledger, THROTTLE_STARTING);
         j->changes = throttle_write_into(&t->w, paths, plan->txn, (struct throttle_failures){&f, note_failure});
         plan->plan_again |= j->changes->len > 0;
     }
@@ -492,8 +358,9 @@ static void log_leftovers(struct throttle *t)
 {
     g_autoptr(GPtrArray) lines = throttle_leftovers(t);
     if (lines->len > 0)
-        log_warning("the throttle stays in the cluster, because a move is running or a config could not be changed. No "
-                    "later mount removes it; --check lists it when no move is running");
+        log_warning("the throttle stays in the cluster, because a move is running or a config could not be changed. A "
+                    "later mount removes it if the same plan is written again; --check lists it when no move is "
+                    "running");
     for (guint i = 0; i < lines->len; i++)
         log_notice("to remove the throttle: %s", (char *)lines->pdata[i]);
 }
@@ -509,8 +376,11 @@ void throttle_stop(struct throttle *t)
     pthread_join(t->thread, NULL);
     pthread_mutex_lock(&t->turn);
     t->w.gen = t->gen != 0 ? t->gen : settle_hold_now(t->w.config.settle);
+    pthread_mutex_lock(&t->w.lock);
+    throttle_ledger_leave(t->w.ledger);
+    pthread_mutex_unlock(&t->w.lock);
     if (t->watching)
-        tidy(t, monotonic_ms() + LAST_MS);
+        throttle_tidy(t, monotonic_ms() + LAST_MS);
     end_turn(t);
     log_leftovers(t);
 }

@@ -1,35 +1,22 @@
 #include "controller/moves/throttle_ledger.h"
 
 #include <string.h>
+#include "controller/moves/throttle_entity.h"
 #include "fs/base/text.h"
-
-enum { LEADER, FOLLOWER };
-
-/* One key. The sets hold PARTITION:BROKER items of a topic's list, or rates. */
-struct side {
-    GHashTable *needed, *ours;
-    char *original; /* what returns when ours goes: a rate, or an empty list. NULL: no override */
-};
-
-struct entity {
-    char *path, *id;
-    bool is_topic, own_node;
-    bool due; /* what it needs has not been seen yet */
-    bool starting;
-    int64_t doubt_ms;
-    struct side sides[THROTTLE_SIDES];
-};
 
 struct throttle_ledger {
     GHashTable *entities; /* path -> struct entity */
+    GHashTable *uses;     /* as throttle_ledger_share() got it; NULL: none yet */
 };
+
+const char *const throttle_list_keys[] = {
+        "leader.replication.throttled.replicas", "follower.replication.throttled.replicas", NULL};
+const char *const throttle_rate_keys[] = {
+        "leader.replication.throttled.rate", "follower.replication.throttled.rate", NULL};
 
 static const char *key_of(const struct entity *e, int side)
 {
-    static const char *const keys[2][THROTTLE_SIDES] = {
-            {"leader.replication.throttled.rate", "follower.replication.throttled.rate"},
-            {"leader.replication.throttled.replicas", "follower.replication.throttled.replicas"}};
-    return keys[e->is_topic][side];
+    return e->is_topic ? throttle_list_keys[side] : throttle_rate_keys[side];
 }
 
 static const char *value_of(const struct entity *e, int side, struct throttle_reading r)
@@ -44,8 +31,7 @@ static GHashTable *set_new(void)
     return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 }
 
-/* The items of a list, or a rate as the only item. */
-static GHashTable *items_of(const char *value)
+GHashTable *throttle_items(const char *value)
 {
     GHashTable *set = set_new();
     g_auto(GStrv) items = g_strsplit(value ? value : "", ",", -1);
@@ -95,30 +81,22 @@ static void entity_free(void *entity)
         g_hash_table_unref(e->sides[i].needed);
         g_hash_table_unref(e->sides[i].ours);
         g_free(e->sides[i].original);
+        g_free(e->sides[i].borrowed);
     }
     g_free(e->path);
     g_free(e->id);
     g_free(e);
 }
 
-static bool is_needed(const struct entity *e)
-{
-    return g_hash_table_size(e->sides[LEADER].needed) + g_hash_table_size(e->sides[FOLLOWER].needed) > 0;
-}
-
-static bool has_ours(const struct entity *e)
-{
-    return g_hash_table_size(e->sides[LEADER].ours) + g_hash_table_size(e->sides[FOLLOWER].ours) > 0;
-}
-
 static gboolean is_idle(void *path, void *entity, void *unused)
 {
-    return !is_needed(entity) && !has_ours(entity);
+    const struct entity *e = entity;
+    return !entity_is_needed(e) && !entity_has_ours(e) && !e->adopts;
 }
 
 struct throttle_ledger *throttle_ledger_new(void)
 {
-    struct throttle_ledger *l = g_new(struct throttle_ledger, 1);
+    struct throttle_ledger *l = g_new0(struct throttle_ledger, 1);
     l->entities = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, entity_free);
     return l;
 }
@@ -126,6 +104,7 @@ struct throttle_ledger *throttle_ledger_new(void)
 void throttle_ledger_free(struct throttle_ledger *l)
 {
     g_hash_table_unref(l->entities);
+    g_clear_pointer(&l->uses, g_hash_table_unref);
     g_free(l);
 }
 
@@ -136,30 +115,59 @@ bool throttle_ledger_is_empty(const struct throttle_ledger *l)
 
 /* ---- what is needed ---- */
 
-/* Takes `path` over. */
-static struct entity *need_entity(struct throttle_ledger *l, char *path, enum throttle_urge urge)
+static struct entity *find_or_add(struct throttle_ledger *l, const char *path)
 {
     struct entity *e = g_hash_table_lookup(l->entities, path);
-    if (!e) {
-        e = g_new0(struct entity, 1);
-        e->path = g_strdup(path);
-        e->is_topic = g_str_has_prefix(path, "/config/topics/");
-        for (int i = 0; i < THROTTLE_SIDES; i++)
-            e->sides[i] = (struct side){set_new(), set_new(), NULL};
-        g_hash_table_insert(l->entities, e->path, e);
-    }
-    g_free(path);
-    e->due |= urge != THROTTLE_KEEP;
-    e->starting |= urge == THROTTLE_START;
+    if (e)
+        return e;
+    e = g_new0(struct entity, 1);
+    e->path = g_strdup(path);
+    for (int i = 0; i < THROTTLE_SIDES; i++)
+        e->sides[i] = (struct side){.needed = set_new(), .ours = set_new()};
+    g_hash_table_insert(l->entities, e->path, e);
     return e;
 }
 
+static struct entity *topic_entity(struct throttle_ledger *l, const char *topic)
+{
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
+    struct entity *e = find_or_add(l, path);
+    e->is_topic = true;
+    return e;
+}
+
+static enum throttle_use use_of(const struct throttle_ledger *l, int32_t broker)
+{
+    return l->uses ? GPOINTER_TO_INT(g_hash_table_lookup(l->uses, GINT_TO_POINTER(broker))) : THROTTLE_UNUSED;
+}
+
+static struct entity *broker_entity(struct throttle_ledger *l, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
+    struct entity *e = find_or_add(l, path);
+    e->broker = broker;
+    e->use = use_of(l, broker);
+    return e;
+}
+
+static void urge(struct entity *e, enum throttle_urge urge)
+{
+    e->due |= urge != THROTTLE_KEEP;
+    e->starting |= urge == THROTTLE_START;
+}
+
+/* `rate` NULL: what the cluster has for this replica stays as it is. */
 static void need_replica(
         struct throttle_ledger *l, const struct throttle_need *n, int side, int32_t id, const char *rate)
 {
-    struct entity *topic = need_entity(l, g_strconcat("/config/topics/", n->topic, NULL), n->urge);
-    struct entity *broker = need_entity(l, g_strdup_printf("/config/brokers/%d", id), n->urge);
+    struct entity *topic = topic_entity(l, n->topic), *broker = broker_entity(l, id);
     g_hash_table_add(topic->sides[side].needed, g_strdup_printf("%d:%d", n->partition, id));
+    if (!rate) {
+        broker->kept = true;
+        return;
+    }
+    urge(topic, n->urge);
+    urge(broker, n->urge);
     for (int i = 0; i < THROTTLE_SIDES; i++)
         g_hash_table_add(broker->sides[i].needed, g_strdup(rate));
 }
@@ -169,16 +177,16 @@ static void need_move(struct throttle_ledger *l, const struct throttle_need *n, 
 {
     struct broker_ids *added = broker_ids_without(n->target, n->origin);
     for (uint32_t i = 0; added->n > 0 && i < n->origin->n; i++)
-        need_replica(l, n, LEADER, n->origin->id[i], rate);
+        need_replica(l, n, THROTTLE_LEADER, n->origin->id[i], rate);
     for (uint32_t i = 0; i < added->n; i++)
-        need_replica(l, n, FOLLOWER, added->id[i], rate);
+        need_replica(l, n, THROTTLE_FOLLOWER, added->id[i], rate);
     broker_ids_unref(added);
 }
 
 static void clear_needs(void *path, void *entity, void *unused)
 {
     struct entity *e = entity;
-    e->starting = false;
+    e->starting = e->kept = false;
     for (int i = 0; i < THROTTLE_SIDES; i++)
         g_hash_table_remove_all(e->sides[i].needed);
 }
@@ -187,49 +195,146 @@ void throttle_ledger_need(struct throttle_ledger *l, int64_t rate, const GArray 
 {
     g_autofree char *text = g_strdup_printf("%" G_GINT64_FORMAT, rate);
     g_hash_table_foreach(l->entities, clear_needs, NULL);
-    for (guint i = 0; rate > 0 && i < needs->len; i++)
-        need_move(l, &g_array_index(needs, struct throttle_need, i), text);
+    for (guint i = 0; i < needs->len; i++) {
+        const struct throttle_need *n = &g_array_index(needs, struct throttle_need, i);
+        if (rate > 0 || n->taken_over)
+            need_move(l, n, rate > 0 ? text : NULL);
+    }
     g_hash_table_foreach_remove(l->entities, is_idle, NULL);
 }
 
-GPtrArray *throttle_ledger_pending(const struct throttle_ledger *l, bool starting)
+/* ---- other clients ---- */
+
+void throttle_ledger_share(struct throttle_ledger *l, GHashTable *uses)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(l->entities);
+    g_clear_pointer(&l->uses, g_hash_table_unref);
+    l->uses = g_hash_table_ref(uses);
+    for (const GList *item = all; item; item = item->next) {
+        struct entity *e = item->data;
+        if (e->is_topic)
+            continue;
+        e->use = use_of(l, e->broker);
+        e->shared |= e->use == THROTTLE_USED;
+    }
+}
+
+void throttle_ledger_suspect(struct throttle_ledger *l)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(l->entities);
+    for (const GList *item = all; item; item = item->next)
+        ((struct entity *)item->data)->suspect = true;
+}
+
+bool throttle_ledger_has(const struct throttle_ledger *l, const char *path)
+{
+    return g_hash_table_contains(l->entities, path);
+}
+
+static gboolean involves_others(void *path, void *entity, void *unused)
+{
+    const struct entity *e = entity;
+    return e->use != THROTTLE_UNUSED;
+}
+
+bool throttle_ledger_is_shared(const struct throttle_ledger *l)
+{
+    return g_hash_table_find(l->entities, involves_others, NULL) != NULL;
+}
+
+bool throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item)
+{
+    return g_hash_table_add(topic_entity(l, topic)->sides[side].ours, g_strdup(item));
+}
+
+bool throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker)
+{
+    struct entity *e = broker_entity(l, broker);
+    e->adopts = true;
+    return !entity_has_ours(e);
+}
+
+void throttle_ledger_leave(struct throttle_ledger *l)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(l->entities);
+    for (const GList *item = all; item; item = item->next)
+        ((struct entity *)item->data)->leaving = true;
+}
+
+/* ---- what is to be done ---- */
+
+static bool is_selected(const struct entity *e, enum throttle_selection selection)
+{
+    if (selection == THROTTLE_STARTING)
+        return e->starting;
+    if (!e->is_topic)
+        return broker_is_pending(e) || (selection == THROTTLE_WATCHED && e->use == THROTTLE_USED && !broker_waits(e));
+    bool differs = e->due;
+    for (int i = 0; i < THROTTLE_SIDES; i++)
+        differs = differs || !is_subset(e->sides[i].ours, e->sides[i].needed);
+    return differs;
+}
+
+static int compare_backwards(const void *a, const void *b)
+{
+    return text_compare(b, a);
+}
+
+GPtrArray *throttle_ledger_pending(const struct throttle_ledger *l, enum throttle_selection selection)
 {
     g_autoptr(GHashTable) pending = g_hash_table_new(g_str_hash, g_str_equal);
     GHashTableIter it;
     g_hash_table_iter_init(&it, l->entities);
-    for (void *entity; g_hash_table_iter_next(&it, NULL, &entity);) {
-        const struct entity *e = entity;
-        bool differs = e->due;
-        for (int i = 0; i < THROTTLE_SIDES; i++)
-            differs = differs || !is_subset(e->sides[i].ours, e->sides[i].needed);
-        if (starting ? e->starting : differs)
-            g_hash_table_add(pending, e->path);
-    }
-    return text_sorted_keys(pending);
+    for (void *path, *entity; g_hash_table_iter_next(&it, &path, &entity);)
+        if (is_selected(entity, selection))
+            g_hash_table_add(pending, path);
+    GPtrArray *paths = text_sorted_keys(pending);
+    if (selection == THROTTLE_STARTING)
+        g_ptr_array_sort(paths, compare_backwards);
+    return paths;
 }
 
 /* ---- readings ---- */
+
+static void observe_list(const struct entity *e, struct side *s, const char *value, bool recreated, int64_t now_ms)
+{
+    g_autoptr(GHashTable) present = throttle_items(value);
+    if (recreated || (now_ms >= e->doubt_ms && g_strcmp0(value, s->original) == 0))
+        g_hash_table_remove_all(s->ours);
+    else if (now_ms >= e->doubt_ms)
+        g_hash_table_foreach_remove(s->ours, is_outside, present);
+    if (g_hash_table_size(s->ours) == 0)
+        g_clear_pointer(&s->original, g_free);
+}
+
+/* A rate that is right already may belong to another move, which only broker_edit() notes. */
+static bool is_settled(const struct entity *e, int side, const char *value)
+{
+    const struct side *s = &e->sides[side];
+    g_autoptr(GHashTable) present = throttle_items(value);
+    return is_met(s, present) && (e->is_topic || !e->shared || is_subset(s->needed, s->ours));
+}
 
 void throttle_ledger_observe(struct throttle_ledger *l, const char *path, struct throttle_reading r, int64_t now_ms)
 {
     struct entity *e = g_hash_table_lookup(l->entities, path);
     if (!e)
         return;
+    const char *const now[] = {value_of(e, THROTTLE_LEADER, r), value_of(e, THROTTLE_FOLLOWER, r)};
     bool recreated = e->id && *e->id && *r.id && strcmp(e->id, r.id) != 0, met = true;
-    for (int i = 0; i < THROTTLE_SIDES; i++) {
-        struct side *s = &e->sides[i];
-        const char *value = value_of(e, i, r);
-        g_autoptr(GHashTable) present = items_of(value);
-        met = met && is_met(s, present);
-        if (recreated || (now_ms >= e->doubt_ms && g_strcmp0(value, s->original) == 0))
-            g_hash_table_remove_all(s->ours);
-        else if (now_ms >= e->doubt_ms)
-            g_hash_table_foreach_remove(s->ours, is_outside, present);
-        if (g_hash_table_size(s->ours) == 0)
-            g_clear_pointer(&s->original, g_free);
+    if (!e->is_topic) {
+        broker_adopt(e, now);
+        broker_observe(e, now, now_ms);
     }
+    for (int i = 0; i < THROTTLE_SIDES; i++) {
+        if (e->is_topic)
+            observe_list(e, &e->sides[i], now[i], recreated, now_ms);
+        met = met && is_settled(e, i, now[i]);
+    }
+    if (!e->id) /* what was taken over belongs to this very topic */
+        e->id = g_strdup(r.id);
     e->due = e->due && !met;
-    e->own_node = e->own_node && has_ours(e);
+    e->own_node = e->own_node && entity_has_ours(e);
     if (is_idle(NULL, e, NULL))
         g_hash_table_remove(l->entities, path);
 }
@@ -248,37 +353,9 @@ void throttle_ledger_forget(struct throttle_ledger *l, const char *path)
 
 /* ---- edits: each sets `op`, `operand` and `after`, or returns false ---- */
 
-static bool replace_with(struct throttle_edit *edit, const char *value)
-{
-    edit->op = value ? CONFIG_SET : CONFIG_DELETE;
-    edit->operand = g_strdup(value);
-    edit->after = g_strdup(value);
-    return true;
-}
-
-static void keep_original(struct side *s, const char *value)
-{
-    g_free(s->original);
-    s->original = g_strdup(value);
-}
-
-static bool edit_rate(struct side *s, bool due, const char *now, struct throttle_edit *edit)
-{
-    g_autofree char *rate = list_without(s->needed, NULL);
-    bool is_ours = now && g_hash_table_contains(s->ours, now);
-    if (!*rate)
-        return is_ours && g_strcmp0(now, s->original) != 0 && replace_with(edit, s->original);
-    if (g_strcmp0(now, rate) == 0 || !(due || is_ours))
-        return false;
-    if (!is_ours)
-        keep_original(s, now);
-    g_hash_table_add(s->ours, g_strdup(rate));
-    return replace_with(edit, rate);
-}
-
 static bool extend_list(struct side *s, const char *now, struct throttle_edit *edit)
 {
-    g_autoptr(GHashTable) present = items_of(now);
+    g_autoptr(GHashTable) present = throttle_items(now);
     if (is_met(s, present))
         return false;
     g_autofree char *missing = list_without(s->needed, present);
@@ -286,7 +363,7 @@ static bool extend_list(struct side *s, const char *now, struct throttle_edit *e
     for (char **item = items; *item; item++)
         g_hash_table_add(s->ours, g_strdup(*item));
     if (g_hash_table_size(present) == 0) { /* Kafka 2.8 would append to an empty item */
-        keep_original(s, now);
+        keep_text(&s->original, now);
         return replace_with(edit, missing);
     }
     edit->op = CONFIG_APPEND;
@@ -316,16 +393,23 @@ static bool reduce_list(const struct side *s, const char *now, struct throttle_e
     return true;
 }
 
+/* While moves start, the items of ended ones stay, because the rates of their brokers have not been removed yet. */
+static bool edit_list(const struct entity *e, struct side *s, const char *now, struct throttle_edit *edit)
+{
+    return (e->due && extend_list(s, now, edit)) || (!e->starting && reduce_list(s, now, edit));
+}
+
 struct throttle_change *throttle_ledger_change(struct throttle_ledger *l, const char *path, struct throttle_reading r)
 {
     struct entity *e = g_hash_table_lookup(l->entities, path);
     struct throttle_change c = {0};
+    if (e && !e->is_topic)
+        broker_adopt(e, (const char *[]){value_of(e, THROTTLE_LEADER, r), value_of(e, THROTTLE_FOLLOWER, r)});
     for (int i = 0; e && i < THROTTLE_SIDES; i++) {
         struct side *s = &e->sides[i];
         struct throttle_edit *edit = &c.edits[c.n];
         const char *now = value_of(e, i, r);
-        if (e->is_topic ? (e->due && extend_list(s, now, edit)) || reduce_list(s, now, edit)
-                        : edit_rate(s, e->due, now, edit)) {
+        if (e->is_topic ? edit_list(e, s, now, edit) : broker_edit(e, s, now, edit)) {
             edit->key = key_of(e, i);
             edit->before = g_strdup(now);
             c.n++;
@@ -363,7 +447,7 @@ GPtrArray *throttle_ledger_leftovers(const struct throttle_ledger *l)
         const char *key = key_of(e, (int)(i % THROTTLE_SIDES));
         g_autofree char *ours = list_without(s->ours, NULL), *file = text_shell_word(e->path + 1);
         g_autofree char *line = g_strconcat(key, "=", s->original, NULL), *word = text_shell_word(line);
-        if (*ours)
+        if (*ours && e->linger_ms == 0)
             g_ptr_array_add(lines, e->is_topic ? g_strdup_printf("remove %s from %s in %s", ours, key, file)
                                                : g_strdup_printf("echo %s >> %s", word, file));
     }

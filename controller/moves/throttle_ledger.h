@@ -5,11 +5,19 @@
  *
  * A value counts as ours from the moment when its edit is made, and until a reading lacks it. So an edit may fail, or
  * have an unknown outcome, and nothing is forgotten.
+ *
+ * The lists get their items before the brokers get a rate, and lose them after the rate has gone. So if the mount is
+ * killed, the lists tell the next one which rates to remove.
  */
 #include "controller/config/config_edit.h"
 #include "controller/kafka/requests.h"
 
-enum { THROTTLE_SIDES = 2 }; /* leader and follower */
+enum { THROTTLE_LEADER, THROTTLE_FOLLOWER, THROTTLE_SIDES };
+
+/* The keys of a topic and of a broker, by side, and ended by NULL. */
+extern const char *const throttle_list_keys[], *const throttle_rate_keys[];
+/* The set of the items of a list (may be NULL), or a rate as the only item. */
+GHashTable *throttle_items(const char *value);
 
 struct throttle_ledger;
 struct throttle_ledger *throttle_ledger_new(void);
@@ -30,14 +38,36 @@ struct throttle_need {
     int32_t partition;
     const struct broker_ids *origin, *target;
     enum throttle_urge urge;
+    bool taken_over; /* without a rate, it keeps the throttle that it has */
 };
-/* Replaces all needs (struct throttle_need). Rate 0: there are none. */
+/* Replaces all needs (struct throttle_need). Rate 0: nothing is set. */
 void throttle_ledger_need(struct throttle_ledger *l, int64_t rate, const GArray *needs);
+
+/* ---- other clients ---- */
+
+enum throttle_use { THROTTLE_UNUSED, THROTTLE_MAY_BE_USED, THROTTLE_USED };
+/* `uses`: broker -> enum throttle_use, by the throttled moves of others. The ledger keeps a reference. */
+void throttle_ledger_share(struct throttle_ledger *l, GHashTable *uses);
+/* Do such moves use one of its brokers? */
+bool throttle_ledger_is_shared(const struct throttle_ledger *l);
+/* A move of another client may have begun and ended between two readings. */
+void throttle_ledger_suspect(struct throttle_ledger *l);
+bool throttle_ledger_has(const struct throttle_ledger *l, const char *path);
+/* Makes an item of a topic's list ours, or whatever rates the broker has. False: it was ours already. */
+bool throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item);
+bool throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker);
+/* The mount is ending, so it cannot wait for the moves of others. */
+void throttle_ledger_leave(struct throttle_ledger *l);
 
 /* ---- making it so ---- */
 
-/* The sorted paths of the entities that may need an edit. `starting`: only those of THROTTLE_START. */
-GPtrArray *throttle_ledger_pending(const struct throttle_ledger *l, bool starting);
+enum throttle_selection {
+    THROTTLE_STARTING, /* the entities of THROTTLE_START, topics first */
+    THROTTLE_PENDING,  /* those that may need an edit, sorted, and so brokers first */
+    THROTTLE_WATCHED,  /* the same, with the brokers whose rate another client may change */
+};
+/* Their paths. */
+GPtrArray *throttle_ledger_pending(const struct throttle_ledger *l, enum throttle_selection selection);
 
 struct throttle_edit {
     const char *key;

@@ -9,6 +9,7 @@ struct own_move {
     struct broker_ids *target;
     struct broker_ids *origin; /* NULL: not read yet */
     enum throttle_urge urge;
+    bool taken_over;
     uint64_t batch;
     int64_t doubt_ms;
 };
@@ -44,12 +45,32 @@ void throttle_moves_clear(struct throttle_moves *o)
     g_hash_table_unref(o->moves);
 }
 
+static struct own_move *add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
+{
+    char *name = name_of(topic, partition, target);
+    const struct own_move *earlier = g_hash_table_lookup(o->moves, name);
+    struct own_move *m = g_new(struct own_move, 1);
+    *m = (struct own_move){g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START,
+            .taken_over = earlier && earlier->taken_over, .batch = o->batch};
+    g_hash_table_replace(o->moves, name, m);
+    return m;
+}
+
 void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
 {
-    struct own_move *m = g_new(struct own_move, 1);
-    *m = (struct own_move){
-            g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START, .batch = o->batch};
-    g_hash_table_replace(o->moves, name_of(topic, partition, target), m);
+    add(o, topic, partition, target);
+}
+
+void throttle_moves_take_over(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
+{
+    add(o, topic, partition, target)->taken_over = true;
+}
+
+bool throttle_moves_has(
+        const struct throttle_moves *o, const char *topic, int32_t partition, const struct broker_ids *target)
+{
+    g_autofree char *name = name_of(topic, partition, target);
+    return g_hash_table_contains(o->moves, name);
 }
 
 void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms)
@@ -63,8 +84,11 @@ void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t unti
 void throttle_moves_renew(struct throttle_moves *o)
 {
     g_autoptr(GList) all = g_hash_table_get_values(o->moves);
-    for (const GList *l = all; l; l = l->next)
-        ((struct own_move *)l->data)->urge = THROTTLE_SET;
+    for (const GList *l = all; l; l = l->next) {
+        struct own_move *m = l->data;
+        m->urge = THROTTLE_SET;
+        m->taken_over = false;
+    }
 }
 
 static GHashTable *listed_names(const struct bytes *listing)
@@ -86,6 +110,28 @@ static bool is_moving(const char *name, const struct own_move *m, const struct p
     return partition_is_moving(p) && g_str_equal(name, now);
 }
 
+static bool is_shown(
+        const char *name, const struct own_move *move, struct mirror *m, GHashTable *listed, GHashTable *topics)
+{
+    const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
+    return p && (g_hash_table_contains(listed, name) || is_moving(name, move, p));
+}
+
+GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m, int64_t now_ms)
+{
+    GArray *running = reassignment_list_new();
+    g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
+    g_autoptr(GHashTable) listed = listed_names(listing), topics = topic_cache_new();
+    GHashTableIter it;
+    g_hash_table_iter_init(&it, o->moves);
+    for (void *name, *value; g_hash_table_iter_next(&it, &name, &value);) {
+        const struct own_move *move = value;
+        if (bytes_error(listing) != 0 || now_ms < move->doubt_ms || is_shown(name, move, m, listed, topics))
+            reassignment_add(running, move->topic, move->partition, move->target);
+    }
+    return running;
+}
+
 /* A move is listed before its topic shows it, so the list is read first. If the list is unknown, none has ended. */
 bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t now_ms, bool forget)
 {
@@ -98,8 +144,7 @@ bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t no
     g_hash_table_iter_init(&it, o->moves);
     for (void *name, *value; g_hash_table_iter_next(&it, &name, &value);) {
         struct own_move *move = value;
-        const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
-        if (p && (g_hash_table_contains(listed, name) || is_moving(name, move, p))) {
+        if (is_shown(name, move, m, listed, topics)) {
             move->doubt_ms = 0;
         } else if (now_ms >= move->doubt_ms) {
             ended = true;
@@ -125,7 +170,8 @@ GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m)
             move->origin = broker_ids_without(p->replicas, p->adding);
         if (!move->origin)
             continue;
-        struct throttle_need need = {move->topic, move->partition, move->origin, move->target, move->urge};
+        struct throttle_need need = {
+                move->topic, move->partition, move->origin, move->target, move->urge, move->taken_over};
         g_array_append_val(needs, need);
         move->urge = THROTTLE_KEEP;
     }

@@ -13,6 +13,11 @@ void throttle_moves_clear(struct throttle_moves *o);
 
 /* Adds a move of the current batch. One with another target stays until it has ended, since this one may be refused. */
 void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target);
+/* The same for a move that is running with the throttle of another client. */
+void throttle_moves_take_over(
+        struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target);
+bool throttle_moves_has(
+        const struct throttle_moves *o, const char *topic, int32_t partition, const struct broker_ids *target);
 /* The moves of this batch may still start until then. */
 void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms);
 /* The rate has been written, so each move's throttle is set again. */
@@ -20,6 +25,8 @@ void throttle_moves_renew(struct throttle_moves *o);
 
 /* Does the tree say that one has ended? With `forget`, those are removed. */
 bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t now_ms, bool forget);
+/* Those that have not ended (struct reassignment_entry). */
+GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m, int64_t now_ms);
 /* struct throttle_need, which borrow from the moves. An urge is told once. */
 GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m);
 /* TOPIC-PARTITION (char *) of each, sorted. */

@@ -372,7 +372,8 @@ guint throttle_write(struct throttle_writer *w, const GPtrArray *paths, guint fr
     bool polled = w->config.readers->config.poller != NULL;
     do
         g_ptr_array_add(open, paths->pdata[from++]);
-    while (from < paths->len && open->len < SLICE && (!polled || topic_of(open->pdata[0]))); /* topics sort last */
+    while (from < paths->len && open->len < SLICE &&
+            (!polled || (topic_of(open->pdata[0]) && topic_of(paths->pdata[from]))));
     if (polled)
         prepare_requests(&s);
     for (int round = 0; round < MAX_ROUNDS && open->len > 0; round++)

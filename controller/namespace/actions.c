@@ -496,7 +496,7 @@ void actions_plan_reviewed(
     record_close(request, ret);
     if (ret->type == PLAN_TXN && !ret->carried_out && (a->external ? !request->raw : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);
-    throttle_join(a->admin.throttle, ret);
+    throttle_join(a->admin.throttle, write.started, ret);
     if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
         ret->command_ctx = (void *)shared;
 }

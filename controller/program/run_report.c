@@ -75,7 +75,7 @@ static void report_moves(struct throttle *throttle)
     else if (moves->len > 0)
         say("these moves are still running:%s", names->str);
     if (removals->len > 0)
-        say("the throttle stays in the cluster, and no later mount removes it");
+        say("the throttle stays in the cluster. A later mount removes it if the same plan is written again");
     for (guint i = 0; i < removals->len; i++)
         say("to remove the throttle: %s", (char *)removals->pdata[i]);
 }

@@ -1,0 +1,171 @@
+/*
+ * A broker has one rate for all moves, and Kafka does not record who has set it. So a rate that is found while no
+ * throttled move uses the broker counts as a standing one, and is restored. Any other rate belongs to a move. Each
+ * mount that has used the broker waits for the last throttled move, and the first to see it end removes the rate.
+ *
+ * Kafka cannot change a config conditionally, and a move is set up before it is visible. Two mounts can therefore
+ * misjudge each other, which the two periods below repair.
+ */
+#include "controller/moves/throttle_entity.h"
+
+enum {
+    CONTESTED_MS = 3000, /* from another mount's reading of the moves to its removal of the rate */
+    LINGER_MS = 6000,    /* until another mount has noticed the end of the last move */
+};
+
+static const char *needed_rate(const struct side *s)
+{
+    GHashTableIter it;
+    void *rate = NULL;
+    g_hash_table_iter_init(&it, s->needed);
+    g_hash_table_iter_next(&it, &rate, NULL);
+    return rate;
+}
+
+static bool is_ours(const struct side *s, const char *rate)
+{
+    return rate && g_hash_table_contains(s->ours, rate);
+}
+
+static bool is_held(const struct entity *e)
+{
+    return e->use != THROTTLE_UNUSED || e->kept;
+}
+
+bool broker_waits(const struct entity *e)
+{
+    return entity_has_ours(e) && !entity_is_needed(e) && e->use != THROTTLE_UNUSED;
+}
+
+bool broker_is_pending(const struct entity *e)
+{
+    if (e->adopts)
+        return true;
+    if (!entity_is_needed(e))
+        return entity_has_ours(e) && (!is_held(e) || e->leaving);
+    bool has_old_rate = false;
+    for (const struct side *s = e->sides; s < e->sides + THROTTLE_SIDES; s++)
+        has_old_rate |= g_hash_table_size(s->ours) > (guint)is_ours(s, needed_rate(s));
+    return e->due || has_old_rate || e->contested_ms != 0;
+}
+
+void broker_adopt(struct entity *e, const char *const now[THROTTLE_SIDES])
+{
+    for (int i = 0; e->adopts && i < THROTTLE_SIDES; i++)
+        if (now[i] && g_strcmp0(now[i], e->sides[i].original) != 0)
+            g_hash_table_add(e->sides[i].ours, g_strdup(now[i]));
+    e->adopts = false;
+}
+
+/* ---- readings ---- */
+
+static void forget(struct side *s)
+{
+    g_hash_table_remove_all(s->ours);
+    g_clear_pointer(&s->original, g_free);
+    g_clear_pointer(&s->borrowed, g_free);
+}
+
+/* After the last move: is this value one that the original replaces? Otherwise somebody has chosen it since. */
+static bool gives_way(const struct entity *e, const struct side *s, const char *now)
+{
+    if (g_hash_table_size(s->ours) == 0 || g_strcmp0(now, s->original) == 0)
+        return false;
+    return !now || is_ours(s, now) || g_strcmp0(now, s->borrowed) == 0 || (e->shared && s->original);
+}
+
+static gboolean is_other_rate(void *rate, void *unused, void *kept)
+{
+    return !g_str_equal(rate, kept);
+}
+
+static void observe_needed(const struct entity *e, struct side *s, const char *now)
+{
+    const char *rate = needed_rate(s);
+    bool is_original = g_strcmp0(now, s->original) == 0;
+    if (e->use == THROTTLE_USED && now && !is_ours(s, now)) {
+        keep_text(&s->borrowed, now);
+        if (is_original) /* a move has set it again, so it was no standing rate */
+            g_clear_pointer(&s->original, g_free);
+    } else if (is_original && !e->shared && !e->contested_ms) {
+        forget(s);
+    }
+    if (is_ours(s, rate) && (!is_ours(s, now) || g_str_equal(now, rate)))
+        g_hash_table_foreach_remove(s->ours, is_other_rate, (void *)rate);
+}
+
+/* The mount that has set another rate removes it, or puts ours back because it took that for a standing one. */
+static void observe_unneeded(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
+{
+    if (e->linger_ms == 0 && (e->shared || e->suspect))
+        e->linger_ms = now_ms + LINGER_MS;
+    bool lingers = now_ms < e->linger_ms && !e->leaving;
+    for (int i = 0; i < THROTTLE_SIDES; i++) {
+        struct side *s = &e->sides[i];
+        bool is_restored = g_strcmp0(now[i], s->original) == 0;
+        if (is_restored || (!gives_way(e, s, now[i]) && !lingers))
+            forget(s);
+    }
+}
+
+/* What is left to the owner of the running move needs no removal by hand. */
+static void observe_leaving(struct entity *e, const char *const now[THROTTLE_SIDES])
+{
+    for (int i = 0; i < THROTTLE_SIDES; i++) {
+        struct side *s = &e->sides[i];
+        bool is_returned = !is_ours(s, now[i]) || g_strcmp0(now[i], s->borrowed) == 0;
+        if (is_returned && !s->original)
+            forget(s);
+    }
+}
+
+void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
+{
+    bool needed = entity_is_needed(e);
+    e->shared |= e->use == THROTTLE_USED;
+    for (int i = 0; e->due && e->starting && i < THROTTLE_SIDES; i++)
+        if (e->shared || (now[i] && !is_ours(&e->sides[i], now[i])))
+            e->contested_ms = now_ms + CONTESTED_MS;
+    if (!needed || now_ms >= e->contested_ms)
+        e->contested_ms = 0;
+    if (needed || is_held(e))
+        e->linger_ms = 0;
+    if (now_ms < e->doubt_ms)
+        return;
+    if (needed)
+        for (int i = 0; i < THROTTLE_SIDES; i++)
+            observe_needed(e, &e->sides[i], now[i]);
+    else if (!is_held(e))
+        observe_unneeded(e, now, now_ms);
+    else if (e->leaving && !e->kept)
+        observe_leaving(e, now);
+}
+
+/* ---- edits ---- */
+
+/* A mount that ends cannot remove its rate later. The owner of the running move will remove its own. */
+static bool release(const struct entity *e, const struct side *s, const char *now, struct throttle_edit *edit)
+{
+    if (!is_held(e))
+        return gives_way(e, s, now) && replace_with(edit, s->original);
+    bool returns = e->leaving && !e->kept && s->borrowed && is_ours(s, now) && !g_str_equal(now, s->borrowed);
+    return returns && replace_with(edit, s->borrowed);
+}
+
+bool broker_edit(struct entity *e, struct side *s, const char *now, struct throttle_edit *edit)
+{
+    const char *rate = needed_rate(s);
+    if (!rate)
+        return release(e, s, now, edit);
+    bool was_removed = !now && e->contested_ms != 0;
+    if (!e->due && !is_ours(s, now) && !was_removed)
+        return false;
+    bool is_found = now && !is_ours(s, now), is_met = g_strcmp0(now, rate) == 0;
+    e->shared |= e->use == THROTTLE_USED;
+    if (is_found && is_met && !e->shared)
+        return false;
+    if (is_found)
+        keep_text(e->shared ? &s->borrowed : &s->original, now);
+    g_hash_table_add(s->ours, g_strdup(rate));
+    return !is_met && replace_with(edit, rate);
+}

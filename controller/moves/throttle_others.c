@@ -1,0 +1,157 @@
+/* The moves of other clients, and the brokers whose rate they need. The cluster is the only record of them. */
+#include <string.h>
+#include "controller/moves/throttle_core.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+/* Decoding every assignment would take too long. */
+static bool may_add_replicas(const struct bytes *assignment)
+{
+    static const char field[] = "\"adding_replicas\"";
+    const char *at = assignment && assignment->len > 0 ? strstr(assignment->data, field) : NULL;
+    return at && at[strlen(field) + strspn(at + strlen(field), ":{ \t\r\n")] != '}';
+}
+
+static void add_moves_of_topic(GArray *moves, struct mirror *m, const char *topic)
+{
+    g_autofree char *path = path_join("/brokers/topics", topic);
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    g_autoptr(TopicAssignment) a = may_add_replicas(data) ? topic_assignment_read(m, topic, NULL) : NULL;
+    for (guint i = 0; a && i < a->partitions->len; i++) {
+        const struct partition_assignment *p = &g_array_index(a->partitions, struct partition_assignment, i);
+        g_autoptr(BrokerIds) target = p->adding->n > 0 ? broker_ids_without(p->replicas, p->removing) : NULL;
+        if (target)
+            reassignment_add(moves, topic, p->partition, target);
+    }
+}
+
+/* In ZooKeeper, a move that was requested from the controller is only in its topic's assignment. */
+static GArray *running_moves(struct mirror *m, bool polled)
+{
+    g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
+    g_autoptr(GArray) listed = reassignment_entries(listing);
+    g_autoptr(GPtrArray) topics = polled ? NULL : mirror_children(m, "/brokers/topics");
+    GArray *moves = reassignment_list_new();
+    for (guint i = 0; i < listed->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
+        if (!e->why)
+            reassignment_add(moves, e->topic, e->partition, e->replicas);
+    }
+    for (guint i = 0; topics && i < topics->len; i++)
+        add_moves_of_topic(moves, m, topics->pdata[i]);
+    reassignment_keep_last(moves);
+    return moves;
+}
+
+static GArray *find_others(struct throttle *t)
+{
+    g_autoptr(GArray) moves = running_moves(t->w.config.mirror, t->w.config.readers->config.poller != NULL);
+    GArray *others = reassignment_list_new();
+    pthread_mutex_lock(&t->w.lock);
+    for (guint i = 0; i < moves->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+        if (!throttle_moves_has(&t->moves, e->topic, e->partition, e->replicas))
+            reassignment_add(others, e->topic, e->partition, e->replicas);
+    }
+    pthread_mutex_unlock(&t->w.lock);
+    return others;
+}
+
+/* ---- the lists of topics ---- */
+
+static void free_lists(void *item)
+{
+    struct throttle_lists *lists = item;
+    for (int side = 0; side < THROTTLE_SIDES; side++) {
+        g_hash_table_unref(lists->items[side]);
+        g_clear_pointer(&lists->brokers[side], g_hash_table_unref);
+    }
+    g_free(lists);
+}
+
+static GHashTable *config_in_tree(struct mirror *m, const char *topic)
+{
+    g_autofree char *path = path_join("/config/topics", topic);
+    g_autoptr(Bytes) data = lookup_data(m, path);
+    return tree_unreadable(m, path, "configuration", NULL) == 0 ? config_pairs(data) : NULL;
+}
+
+GHashTable *throttle_read_lists(struct mirror *m, struct query *q, const GArray *moves)
+{
+    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_lists);
+    g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < moves->len; i++)
+        if (!g_array_index(moves, struct reassignment_entry, i).why)
+            g_hash_table_add(names, g_array_index(moves, struct reassignment_entry, i).topic);
+    g_autoptr(GPtrArray) topics = text_sorted_keys(names);
+    g_autoptr(GHashTable) told =
+            q && topics->len > 0 ? query_reread_overrides(q, topics, throttle_list_keys, NULL) : NULL;
+    for (guint i = 0; i < topics->len; i++) {
+        g_autoptr(GHashTable) stored = told ? NULL : config_in_tree(m, topics->pdata[i]);
+        GHashTable *config = told ? g_hash_table_lookup(told, topics->pdata[i]) : stored;
+        if (!config)
+            continue;
+        struct throttle_lists *lists = g_new0(struct throttle_lists, 1);
+        for (int side = 0; side < THROTTLE_SIDES; side++)
+            lists->items[side] = throttle_items(g_hash_table_lookup(config, throttle_list_keys[side]));
+        g_hash_table_insert(all, g_strdup(topics->pdata[i]), lists);
+    }
+    return all;
+}
+
+/* ---- their brokers ---- */
+
+static enum throttle_use use_of(const struct throttle_lists *lists, int side, int32_t partition, int32_t broker)
+{
+    if (!lists)
+        return THROTTLE_MAY_BE_USED;
+    g_autofree char *item = g_strdup_printf("%d:%d", partition, broker);
+    bool is_listed = g_hash_table_contains(lists->items[side], item) || g_hash_table_contains(lists->items[side], "*");
+    return is_listed ? THROTTLE_USED : THROTTLE_UNUSED;
+}
+
+/* True: the move may be throttled on one of these brokers. */
+static bool note_uses(GHashTable *uses, const struct throttle_lists *lists, int side, int32_t partition,
+        const struct broker_ids *brokers)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < brokers->n; i++) {
+        void *broker = GINT_TO_POINTER(brokers->id[i]);
+        enum throttle_use use = use_of(lists, side, partition, brokers->id[i]);
+        if ((int)use > GPOINTER_TO_INT(g_hash_table_lookup(uses, broker)))
+            g_hash_table_insert(uses, broker, GINT_TO_POINTER(use));
+        any |= use != THROTTLE_UNUSED;
+    }
+    return any;
+}
+
+void throttle_read_others(struct throttle *t, struct other_moves *ret)
+{
+    struct mirror *m = t->w.config.mirror;
+    bool polled = t->w.config.readers->config.poller != NULL;
+    g_autoptr(GArray) others = find_others(t);
+    AUTO_QUERY q;
+    query_init(&q, t->w.config.readers, THROTTLE_FILE);
+    if (polled)
+        q.deadline_ms = t->w.deadline_ms;
+    g_autoptr(GHashTable) all_lists = throttle_read_lists(m, &q, others);
+    g_autoptr(GHashTable) uses = g_hash_table_new(NULL, NULL), topics = topic_cache_new();
+    for (guint i = 0; i < others->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(others, struct reassignment_entry, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, m, e->topic, e->partition, NULL);
+        g_autoptr(BrokerIds) origin = p ? broker_ids_without(p->replicas, p->adding) : NULL;
+        g_autoptr(BrokerIds) added = p ? broker_ids_without(e->replicas, origin) : NULL;
+        if (!added || added->n == 0)
+            continue;
+        const struct throttle_lists *lists = g_hash_table_lookup(all_lists, e->topic);
+        bool is_throttled = note_uses(uses, lists, THROTTLE_LEADER, e->partition, origin);
+        is_throttled |= note_uses(uses, lists, THROTTLE_FOLLOWER, e->partition, added);
+        if (ret)
+            g_ptr_array_add(ret->all, partition_name(e->topic, e->partition));
+        if (ret && is_throttled)
+            g_ptr_array_add(ret->throttled, partition_name(e->topic, e->partition));
+    }
+    pthread_mutex_lock(&t->w.lock);
+    throttle_ledger_share(t->w.ledger, uses);
+    pthread_mutex_unlock(&t->w.lock);
+}
