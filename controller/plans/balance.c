@@ -1,5 +1,6 @@
 /* The plan that evens out replicas and preferred leaders. */
 #include "controller/plans/leveling.h"
+#include "controller/plans/warnings.h"
 
 static int leave_stopped_brokers(struct replica_map *map)
 {
@@ -8,12 +9,17 @@ static int leave_stopped_brokers(struct replica_map *map)
                 "broker %d is down, so the plan moves all its replicas (%u) away. If it will return, read the plan "
                 "again then",
                 map->brokers[b].id, map->brokers[b].replicas);
-    FOREACH_PLACED (p, map)
+    if (map->n_up == map->n_brokers)
+        return 0;
+    g_autoptr(GPtrArray) partitions = map_by_size(map);
+    for (guint i = 0; i < partitions->len; i++) {
+        struct map_partition *p = partitions->pdata[i];
         for (uint32_t k = 0; k < p->n; k++) {
-            int err = p->on[k] >= map->n_up ? map_place(map, p, k, NULL) : 0;
+            int err = p->on[k] >= map->n_up ? map_place(map, p, k) : 0;
             if (err != 0)
                 return err;
         }
+    }
     return 0;
 }
 
@@ -43,19 +49,36 @@ static bool has_emptier_rack(
     return false;
 }
 
-static void spread_over_racks(struct replica_map *map)
+static bool lacks_room_in_emptier_rack(const struct replica_map *map, const struct map_partition *p, uint32_t from)
 {
+    for (uint32_t b = 0; b < map->n_up; b++)
+        if (map->brokers[b].usable && map_in_rack(map, p, b) + 2 <= map_in_rack(map, p, from) &&
+                !map_has_room(map, p, b))
+            return true;
+    return false;
+}
+
+/* A replica that can stay where it is takes no disk beyond the limit. Returns one partition that stays for that reason,
+ * or NULL. */
+static const struct map_partition *spread_over_racks(struct replica_map *map)
+{
+    const struct map_partition *crowded = NULL;
     g_autoptr(GArray) racks = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     for (uint32_t b = 0; b < map->n_up; b++)
         if (map->brokers[b].rack == b)
             g_array_append_val(racks, b);
     FOREACH_PLACED (p, map)
         for (uint32_t k; (k = find_crowded(map, p)) != NOBODY && has_emptier_rack(map, p, p->on[k], racks);) {
-            uint32_t to = map_choose(map, p, k, NULL);
-            if (to == NOBODY || map_in_rack(map, p, to) + 2 > map_in_rack(map, p, p->on[k]))
+            uint32_t to = map_choose(map, p, k);
+            if (to == NOBODY || map_in_rack(map, p, to) + 2 > map_in_rack(map, p, p->on[k]) ||
+                    !map_has_room(map, p, to)) {
+                if (lacks_room_in_emptier_rack(map, p, p->on[k]))
+                    crowded = p;
                 break;
+            }
             map_put(map, p, k, to);
         }
+    return crowded;
 }
 
 struct range {
@@ -81,36 +104,36 @@ static bool is_even(struct range r)
 static void warn_of_rest(const struct replica_map *map)
 {
     struct range replicas = range_of(map, false), leaders = range_of(map, true);
-    if (!is_even(replicas) || !is_even(leaders))
-        draft_warn(map->draft,
-                "because of racks, brokers are left with %u to %u replicas and %u to %u preferred leaders",
-                replicas.least, replicas.most, leaders.least, leaders.most);
-    for (uint32_t b = 0; b < map->n_up; b++)
-        if (!map->brokers[b].usable && map->brokers[b].replicas > 0)
-            draft_warn(map->draft,
-                    "broker %d is cordoned, and keeps its replicas. To move them, use .state/plans/drain/%d",
-                    map->brokers[b].id, map->brokers[b].id);
+    if (is_even(replicas) && is_even(leaders))
+        return;
+    g_autofree char *rest = g_strdup_printf("%u to %u replicas and %u to %u preferred leaders", replicas.least,
+            replicas.most, leaders.least, leaders.most);
+    warn_of_uneven_brokers(map, "racks", rest);
 }
 
 int balance_plan(struct draft *d)
 {
     AUTO_MAP map;
-    int err = map_read(&map, d, (struct map_scope){.broker = -1, .skips_deleted = true});
+    int err = map_read(&map, d, (struct map_scope){.skips_deleted = true});
     if (err == 0)
         err = map_require_all_movable(&map);
     if (err == 0)
         err = leave_stopped_brokers(&map);
     if (err != 0)
         return err;
-    spread_over_racks(&map);
+    const struct map_partition *crowded = spread_over_racks(&map);
     if (!is_even(range_of(&map, false)))
         level_out(&map, (struct leveling_rules){.unit = UNIT_REPLICA});
+    map_revise(&map);
     if (!is_even(range_of(&map, true)))
         do
             level_out(&map, (struct leveling_rules){.unit = UNIT_LEADERSHIP});
         while (!is_even(range_of(&map, true)) && level_by_exchange(&map));
     map_finish(&map);
-    map_warn(&map);
+    if (crowded)
+        draft_warn(d, "replicas still share a rack, as in %s-%d, because the disks in other racks lack the free space",
+                crowded->topic, crowded->was->partition);
     warn_of_rest(&map);
+    warn_of_cordoned_brokers(&map);
     return 0;
 }

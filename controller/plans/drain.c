@@ -1,11 +1,11 @@
-/* The plan that moves all replicas of one broker to the other live brokers. */
-#include "controller/plans/replica_map.h"
+/* The plan that moves all replicas of some brokers to the other live brokers. */
+#include "controller/plans/rules.h"
 
 GArray *drain_brokers(struct mirror *m)
 {
     __attribute__((cleanup(draft_clear))) struct draft d = draft_new(m);
     AUTO_MAP map;
-    map_read(&map, &d, (struct map_scope){.topic = "", .broker = -1});
+    map_read(&map, &d, (struct map_scope){.topic = ""});
     GArray *ids = g_array_new(FALSE, FALSE, sizeof(int32_t));
     for (uint32_t i = 0; i < map.n_brokers; i++)
         g_array_append_val(ids, map.brokers[i].id);
@@ -13,39 +13,40 @@ GArray *drain_brokers(struct mirror *m)
     return ids;
 }
 
-static uint32_t position_of(const struct broker_ids *replicas, int32_t broker)
+static int replace(struct replica_map *map, struct map_partition *p)
 {
-    uint32_t i = 0;
-    while (replicas->id[i] != broker)
-        i++;
-    return i;
+    int err = 0;
+    for (uint32_t k = 0; err == 0 && k < p->n; k++)
+        if (broker_ids_contain(map->scope.drained, p->was->replicas->id[k]))
+            err = map_place(map, p, k);
+    return err;
 }
 
-/* An early choice cannot know which later ones are forced, so all are revised. */
-static int replace_all(struct replica_map *map, int32_t broker)
+/* Large partitions have the fewest choices, so they come first. An early choice cannot know which later ones are
+ * forced, so all are revised. */
+static int replace_all(struct replica_map *map)
 {
     enum { PASSES = 3 };
+    g_autoptr(GPtrArray) partitions = map_by_size(map);
+    int err = 0;
     for (int pass = 0; pass < PASSES; pass++)
-        FOREACH_PLACED (p, map) {
-            uint32_t position = position_of(p->was->replicas, broker);
-            map_put(map, p, position, map_index(map, broker));
-            int err = map_place(map, p, position, NULL);
-            if (err != 0)
-                return err;
-        }
-    return 0;
+        for (guint i = 0; err == 0 && i < partitions->len; i++)
+            err = replace(map, partitions->pdata[i]);
+    return err;
 }
 
-int drain_plan(struct draft *d, int32_t broker)
+int drain_plan(struct draft *d, const struct broker_ids *brokers)
 {
     AUTO_MAP map;
-    int err = map_read(&map, d, (struct map_scope){.broker = broker});
+    int err = map_read(&map, d, (struct map_scope){.drained = brokers});
     FOREACH_PLACED (p, &map)
         if (err == 0)
             err = map_require_movable(&map, p);
     if (err == 0)
-        err = replace_all(&map, broker);
-    if (err == 0)
-        map_finish(&map);
-    return err;
+        err = replace_all(&map);
+    if (err != 0)
+        return err;
+    map_revise(&map);
+    map_finish(&map);
+    return 0;
 }

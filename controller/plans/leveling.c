@@ -29,10 +29,11 @@ struct leveling {
     uint32_t n, words, sample;
     bool rough; /* a move does not widen the reach of its partition's other brokers */
     struct holder *holders;
-    word *usable, *targets, *unseen; /* the last two are scratch space, like the next two */
+    word *usable;
+    word *tight;            /* the brokers that have lacked room for a unit; only they are asked about the others */
+    word *targets, *unseen; /* scratch space, like the next two */
     uint32_t *queue, *previous;
     GRand *shuffle;
-    GHashTable *of_topic; /* topic_key() -> the number of units */
 };
 
 static bool has(const word *set, uint32_t broker)
@@ -67,19 +68,13 @@ static bool is_unit(const struct leveling *v, const struct map_partition *p, uin
            (unit == UNIT_REPLICA || (unit == UNIT_FOLLOWER) == (position > 0));
 }
 
-static void *topic_key(const struct leveling *v, const struct map_partition *p, uint32_t broker)
-{
-    return GSIZE_TO_POINTER((gsize)p->topic_index * v->n + broker);
-}
-
 static int of_topic(const struct leveling *v, const struct map_partition *p, uint32_t broker)
 {
-    return GPOINTER_TO_INT(g_hash_table_lookup(v->of_topic, topic_key(v, p, broker)));
-}
-
-static void count_for_topic(struct leveling *v, const struct map_partition *p, uint32_t broker, int change)
-{
-    g_hash_table_insert(v->of_topic, topic_key(v, p, broker), GINT_TO_POINTER(of_topic(v, p, broker) + change));
+    if (v->rules.unit == UNIT_REPLICA)
+        return map_topic_replicas(v->map, p, broker);
+    if (v->rules.unit == UNIT_FOLLOWER)
+        return map_topic_replicas(v->map, p, broker) - map_topic_leaders(v->map, p, broker);
+    return map_topic_leaders(v->map, p, broker);
 }
 
 /* ---- where a unit can go ---- */
@@ -104,6 +99,12 @@ static void find_targets(const struct leveling *v, const struct map_partition *p
             for (uint32_t w = 0; w < v->words; w++)
                 ret[w] &= ~v->holders[b].rack[w];
     }
+    for (uint32_t w = 0; w < v->words; w++)
+        for (word next = ret[w] & v->tight[w]; next; next &= next - 1) {
+            uint32_t to = w * BITS + (uint32_t)__builtin_ctzll(next);
+            if (!map_has_room(map, p, to))
+                exclude(ret, to);
+        }
     for (uint32_t to = 0; v->rules.allows && to < v->n; to++)
         if (has(ret, to) && !v->rules.allows(v->rules.ctx, p, from, to))
             exclude(ret, to);
@@ -133,7 +134,6 @@ static void add_unit(struct leveling *v, struct map_partition *p, uint32_t broke
     memmove(unit_at(v, broker, last), u, g_array_get_element_size(units));
     u->partition = p;
     extend_reach(v, p, broker, u->targets);
-    count_for_topic(v, p, broker, 1);
 }
 
 /* ---- one move ---- */
@@ -150,7 +150,9 @@ static int64_t merit(const struct leveling *v, const struct map_partition *p, ui
         return 2 * spread + in_plan;
     }
     int64_t saved = map_was_on(map, p, to) - map_was_on(map, p, from);
-    bool suits_leaders = (p->on[0] == from) == (map->brokers[from].leaders > map->brokers[to].leaders + 1);
+    bool needs_leader = map->brokers[from].leaders > map->brokers[to].leaders + 1 &&
+                        map_topic_leaders(map, p, from) > map_topic_leaders(map, p, to);
+    bool suits_leaders = (p->on[0] == from) == needs_leader;
     return saved * (INT64_C(1) << 40) + 2 * spread + suits_leaders;
 }
 
@@ -167,6 +169,11 @@ static uint32_t pick(struct leveling *v, uint32_t from, uint32_t to)
             find_targets(v, u->partition, from, u->targets);
         if (!has(u->targets, to))
             continue;
+        if (!map_has_room(v->map, u->partition, to)) {
+            v->map->brokers[to].lacks_room = true;
+            include(v->tight, to);
+            continue;
+        }
         found++;
         int64_t its = merit(v, u->partition, from, to);
         if (its > highest) {
@@ -184,7 +191,6 @@ static void move(struct leveling *v, uint32_t from, uint32_t place, uint32_t to)
 {
     struct map_partition *p = unit_at(v, from, place)->partition;
     g_array_remove_index_fast(v->holders[from].units, place);
-    count_for_topic(v, p, from, -1);
     map_put(v->map, p, map_position(p, from), to);
     add_unit(v, p, to);
     for (uint32_t k = 0; !v->rough && k < p->n; k++)
@@ -264,7 +270,7 @@ static struct leveling leveling_new(struct replica_map *map, struct leveling_rul
             .sample = CLAMP(SAMPLED_PER_CLUSTER / (map->n_partitions + 1), MIN_SAMPLE, MAX_SAMPLE),
             .holders = g_new0(struct holder, n), .usable = g_new0(word, words), .targets = g_new(word, words),
             .unseen = g_new(word, words), .queue = g_new(uint32_t, n), .previous = g_new(uint32_t, n),
-            .shuffle = g_rand_new_with_seed(1), .of_topic = g_hash_table_new(NULL, NULL)};
+            .shuffle = g_rand_new_with_seed(1), .tight = g_new0(word, words)};
     for (uint32_t b = 0; b < n; b++) {
         v.holders[b] =
                 (struct holder){.units = g_array_new(FALSE, FALSE, sizeof(struct unit_entry) + words * sizeof(word)),
@@ -292,12 +298,12 @@ static void leveling_clear(struct leveling *v)
     }
     g_free(v->holders);
     g_free(v->usable);
+    g_free(v->tight);
     g_free(v->targets);
     g_free(v->unseen);
     g_free(v->queue);
     g_free(v->previous);
     g_rand_free(v->shuffle);
-    g_hash_table_unref(v->of_topic);
 }
 
 #define AUTO_LEVELING __attribute__((cleanup(leveling_clear))) struct leveling

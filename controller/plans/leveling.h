@@ -3,9 +3,9 @@
  * Evens out how many units of a map's partitions each usable broker holds. A unit goes from a broker to one that has
  * at least two fewer: directly if possible, else along a chain of brokers that each pass one on. When no such chain is
  * left, no arrangement is more even. A replica never moves to a rack that would then have more of its partition than
- * its own had. Pure.
+ * its own had, or to a broker without room for it. Pure.
  */
-#include "controller/plans/replica_map.h"
+#include "controller/plans/rules.h"
 
 enum unit {
     UNIT_REPLICA,

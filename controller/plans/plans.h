@@ -1,10 +1,11 @@
 #pragma once
 /* The plans of `.state/plans`. Each returns 0, or an errno with the reason why no complete plan exists. Pure. */
-#include "fs/tree/mirror.h"
+#include "controller/plans/space.h"
 
 struct draft {
     struct mirror *tree;
-    GArray *cordoned;    /* brokers (int32_t) that take no new replicas, besides those that the tree shows */
+    GArray *cordoned; /* brokers (int32_t) that take no new replicas, besides those that the tree shows */
+    Space *space;
     GArray *entries;     /* struct reassignment_entry: the plan */
     GPtrArray *warnings; /* char *: what its reader should know before applying it */
     char *why;
@@ -19,10 +20,12 @@ char *draft_text(struct draft *d, bool election);
 
 /* The brokers (int32_t, ascending) that are registered or hold a replica. */
 GArray *drain_brokers(struct mirror *m);
-/* Moves all replicas of one broker to the other usable brokers. */
-int drain_plan(struct draft *d, int32_t broker);
+/* Moves all replicas of these brokers to the other usable brokers. */
+int drain_plan(struct draft *d, const struct broker_ids *brokers);
 /* Evens out the numbers of replicas, and of preferred leaders, as far as racks allow. */
 int balance_plan(struct draft *d);
+/* Evens out the bytes, as far as racks and the sizes of partitions allow. It fails unless all sizes are known. */
+int balance_bytes_plan(struct draft *d);
 int replication_factor_plan(struct draft *d, const char *topic, uint32_t factor);
 /* The partitions whose preferred replica is in sync but does not lead. */
 int election_plan(struct draft *d);

@@ -6,7 +6,7 @@
 int election_plan(struct draft *d)
 {
     AUTO_MAP map;
-    int err = map_read(&map, d, (struct map_scope){.broker = -1, .skips_deleted = true});
+    int err = map_read(&map, d, (struct map_scope){.skips_deleted = true});
     if (err != 0)
         return err;
     const struct map_partition *unfit = NULL;

@@ -15,17 +15,33 @@ uint32_t map_index(const struct replica_map *map, int32_t id)
     return GPOINTER_TO_UINT(g_hash_table_lookup(map->index, GINT_TO_POINTER(id))) - 1;
 }
 
+static void add_limbo(struct replica_map *map)
+{
+    uint32_t b = map->limbo = map->n_brokers;
+    if ((b & (b + 1)) == 0)
+        map->brokers = g_renew(struct map_broker, map->brokers, 2 * (gsize)b + 1);
+    map->brokers[b] = (struct map_broker){.id = -1, .rack = b, .former_rack = b};
+}
+
 static uint32_t add_broker(struct replica_map *map, int32_t id)
 {
     uint32_t b = map_index(map, id);
     if (b != NOBODY)
         return b;
     b = map->n_brokers++;
-    if ((b & (b + 1)) == 0)
-        map->brokers = g_renew(struct map_broker, map->brokers, 2 * (gsize)b + 1);
-    map->brokers[b] = (struct map_broker){.id = id, .rack = b};
+    map->brokers[b].id = id;
+    map->brokers[b].space = space_broker(map->draft->space, id);
+    add_limbo(map);
     g_hash_table_insert(map->index, GINT_TO_POINTER(id), GUINT_TO_POINTER(b + 1));
     return b;
+}
+
+/* `racks`: name -> the index of its first broker. */
+static uint32_t join_rack(GHashTable *racks, const char *name, uint32_t broker)
+{
+    if (!g_hash_table_contains(racks, name))
+        g_hash_table_insert(racks, (char *)name, GUINT_TO_POINTER(broker));
+    return GPOINTER_TO_UINT(g_hash_table_lookup(racks, name));
 }
 
 static void read_brokers(struct replica_map *map)
@@ -33,6 +49,8 @@ static void read_brokers(struct replica_map *map)
     const struct draft *d = map->draft;
     g_autoptr(GArray) ids = lookup_brokers(d->tree), readable = registered_brokers(d->tree);
     g_autoptr(GHashTable) racks = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) former_racks = g_hash_table_new(g_str_hash, g_str_equal);
+    add_limbo(map);
     for (guint i = 0; i < ids->len; i++)
         add_broker(map, g_array_index(ids, int32_t, i));
     map->n_up = map->n_brokers;
@@ -42,28 +60,55 @@ static void read_brokers(struct replica_map *map)
         if (index >= map->n_up) /* it has only just registered */
             continue;
         struct map_broker *b = &map->brokers[index];
-        b->usable = !lookup_is_cordoned(d->tree, b->id);
+        bool drained = broker_ids_contain(map->scope.drained, b->id);
+        b->usable = !drained && !lookup_is_cordoned(d->tree, b->id);
         for (guint k = 0; k < d->cordoned->len; k++)
             b->usable &= g_array_index(d->cordoned, int32_t, k) != b->id;
         map->n_usable += b->usable;
         if (!told->rack)
             continue;
-        if (!g_hash_table_contains(racks, told->rack))
-            g_hash_table_insert(racks, (char *)told->rack, GUINT_TO_POINTER(index));
-        b->rack = GPOINTER_TO_UINT(g_hash_table_lookup(racks, told->rack));
+        b->former_rack = join_rack(former_racks, told->rack, index);
+        if (!drained)
+            b->rack = join_rack(racks, told->rack, index);
         b->has_rack = true;
     }
 }
 
-static void count(struct replica_map *map, const struct map_partition *p, int change)
+static void *topic_key(const struct replica_map *map, const struct map_partition *p, uint32_t broker)
 {
-    for (uint32_t k = 0; k < p->n; k++)
-        map->brokers[p->on[k]].replicas += change;
-    if (p->n > 0)
-        map->brokers[p->on[0]].leaders += change;
+    return GSIZE_TO_POINTER((gsize)p->topic_index * map->n_up + broker);
 }
 
-static int read_topic(struct replica_map *map, guint index, struct map_scope scope, GArray *partitions, char **ret_why)
+static void add_to(GHashTable *counts, void *key, int change)
+{
+    g_hash_table_insert(counts, key, GINT_TO_POINTER(GPOINTER_TO_INT(g_hash_table_lookup(counts, key)) + change));
+}
+
+static void count_replica(struct replica_map *map, const struct map_partition *p, uint32_t broker, int change)
+{
+    map->brokers[broker].replicas += change;
+    if (broker < map->n_up)
+        add_to(map->topic_replicas, topic_key(map, p, broker), change);
+}
+
+static void count_leader(struct replica_map *map, const struct map_partition *p, int change)
+{
+    if (p->n == 0)
+        return;
+    map->brokers[p->on[0]].leaders += change;
+    if (p->on[0] < map->n_up)
+        add_to(map->topic_leaders, topic_key(map, p, p->on[0]), change);
+}
+
+static bool is_in_scope(const struct replica_map *map, const struct partition_assignment *p)
+{
+    for (uint32_t k = 0; map->scope.drained && k < p->replicas->n; k++)
+        if (broker_ids_contain(map->scope.drained, p->replicas->id[k]))
+            return true;
+    return !map->scope.drained;
+}
+
+static int read_topic(struct replica_map *map, guint index, GArray *partitions, char **ret_why)
 {
     const char *topic = map->topics->pdata[index];
     g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL);
@@ -74,18 +119,21 @@ static int read_topic(struct replica_map *map, guint index, struct map_scope sco
     if (!topic_assignment_decode(data, &t, NULL))
         return explain(data == &bytes_denied ? EACCES : EINVAL, ret_why, "cannot read the assignment of %s", topic);
     g_ptr_array_add(map->assignments, t);
-    bool wanted = !scope.topic || strcmp(scope.topic, topic) == 0;
+    bool wanted = !map->scope.topic || strcmp(map->scope.topic, topic) == 0;
     int err = 0;
     for (guint i = 0; i < t->partitions->len; i++) {
         const struct partition_assignment *was = &g_array_index(t->partitions, struct partition_assignment, i);
-        struct map_partition p = {topic, index, was, was->replicas->n, g_new(uint32_t, was->replicas->n)};
-        for (uint32_t k = 0; k < p.n; k++)
+        struct map_partition p = {topic, index, was, NO_SIZE, was->replicas->n, g_new(uint32_t, was->replicas->n)};
+        for (uint32_t k = 0; k < p.n; k++) {
             p.on[k] = add_broker(map, was->replicas->id[k]);
-        count(map, &p, 1);
+            count_replica(map, &p, p.on[k], 1);
+        }
+        count_leader(map, &p, 1);
+        space_reserve(map->draft->space, map->draft->tree, topic, was, was->replicas);
         if (err == 0 && p.n == 0 && mirror_exists(map->draft->tree, DIALECT_ORIGIN))
             err = explain(
                     EOPNOTSUPP, ret_why, "the cluster does not tell the replicas of %s-%d", topic, was->partition);
-        if (wanted && (scope.broker < 0 || broker_ids_contain(was->replicas, scope.broker)))
+        if (wanted && is_in_scope(map, was))
             g_array_append_val(partitions, p);
         else
             g_free(p.on);
@@ -98,10 +146,26 @@ static void free_assignment(void *t)
     topic_assignment_free(t);
 }
 
+static void note_start(struct replica_map *map)
+{
+    FOREACH_PLACED (p, map)
+        p->bytes = space_partition_bytes(map->draft->space, map->draft->tree, p->topic, p->was);
+    map->all_full = true;
+    for (struct map_broker *b = map->brokers; b < map->brokers + map->n_brokers; b++) {
+        b->had_replicas = b->replicas;
+        b->had_leaders = b->leaders;
+        if (b->usable && space_fill_with(b->space, 0) <= SPACE_LIMIT)
+            map->all_full = false;
+    }
+}
+
 int map_read(struct replica_map *map, struct draft *d, struct map_scope scope)
 {
     *map = (struct replica_map){.draft = d,
+            .scope = scope,
             .index = g_hash_table_new(NULL, NULL),
+            .topic_replicas = g_hash_table_new(NULL, NULL),
+            .topic_leaders = g_hash_table_new(NULL, NULL),
             .topics = mirror_children(d->tree, "/brokers/topics"),
             .assignments = g_ptr_array_new_with_free_func(free_assignment)};
     read_brokers(map);
@@ -119,13 +183,14 @@ int map_read(struct replica_map *map, struct draft *d, struct map_scope scope)
             continue;
         }
         bool matters = err == 0 && (!scope.topic || strcmp(scope.topic, topic) == 0);
-        int result = read_topic(map, i, scope, partitions, matters ? &d->why : NULL);
+        int result = read_topic(map, i, partitions, matters ? &d->why : NULL);
         err = matters ? result : err;
     }
     if (deleted)
         draft_warn(d, "the plan leaves out the topics that are being deleted, such as %s", deleted);
     map->n_partitions = partitions->len;
     map->partitions = (void *)g_array_free(partitions, FALSE);
+    note_start(map);
     return err;
 }
 
@@ -136,6 +201,8 @@ void map_clear(struct replica_map *map)
     g_free(map->partitions);
     g_free(map->brokers);
     g_hash_table_unref(map->index);
+    g_hash_table_unref(map->topic_replicas);
+    g_hash_table_unref(map->topic_leaders);
     g_ptr_array_unref(map->assignments);
     g_clear_pointer(&map->topics, g_ptr_array_unref);
 }
@@ -163,49 +230,77 @@ uint32_t map_in_rack(const struct replica_map *map, const struct map_partition *
     return n;
 }
 
+int map_topic_replicas(const struct replica_map *map, const struct map_partition *p, uint32_t broker)
+{
+    return GPOINTER_TO_INT(g_hash_table_lookup(map->topic_replicas, topic_key(map, p, broker)));
+}
+
+int map_topic_leaders(const struct replica_map *map, const struct map_partition *p, uint32_t broker)
+{
+    return GPOINTER_TO_INT(g_hash_table_lookup(map->topic_leaders, topic_key(map, p, broker)));
+}
+
+bool map_has_changed(const struct replica_map *map, const struct map_partition *p)
+{
+    if (p->n != p->was->replicas->n || map->brokers[p->on[0]].id != p->was->replicas->id[0])
+        return true;
+    for (uint32_t k = 1; k < p->n; k++)
+        if (!map_was_on(map, p, p->on[k]))
+            return true;
+    return false;
+}
+
+static int compare_sizes(const void *a, const void *b)
+{
+    const struct map_partition *p = *(struct map_partition *const *)a, *q = *(struct map_partition *const *)b;
+    if (p->bytes != q->bytes)
+        return p->bytes > q->bytes ? -1 : 1;
+    return (p > q) - (p < q);
+}
+
+GPtrArray *map_by_size(const struct replica_map *map)
+{
+    GPtrArray *sorted = g_ptr_array_sized_new(map->n_partitions);
+    FOREACH_PLACED (p, map)
+        g_ptr_array_add(sorted, p);
+    g_ptr_array_sort(sorted, compare_sizes);
+    return sorted;
+}
+
+static void arrive(struct replica_map *map, const struct map_partition *p, uint32_t broker)
+{
+    count_replica(map, p, broker, 1);
+    if (broker != map->limbo && !map_was_on(map, p, broker))
+        space_add_copy(map->brokers[broker].space, p->bytes);
+}
+
+static void leave(struct replica_map *map, const struct map_partition *p, uint32_t broker)
+{
+    count_replica(map, p, broker, -1);
+    if (broker != map->limbo && !map_was_on(map, p, broker))
+        space_remove_copy(map->brokers[broker].space, p->bytes);
+}
+
 void map_put(struct replica_map *map, struct map_partition *p, uint32_t position, uint32_t broker)
 {
     uint32_t other = map_position(p, broker);
-    count(map, p, -1);
+    bool changes_leader = position == 0 || other == 0;
+    if (changes_leader)
+        count_leader(map, p, -1);
     if (position == p->n)
         p->on = g_renew(uint32_t, p->on, ++p->n);
     else if (other != NOBODY)
         p->on[other] = p->on[position];
+    else
+        leave(map, p, p->on[position]);
     if (broker == NOBODY)
         memmove(p->on + position, p->on + position + 1, (--p->n - position) * sizeof(*p->on));
     else
         p->on[position] = broker;
-    count(map, p, 1);
-}
-
-uint32_t map_choose(
-        const struct replica_map *map, const struct map_partition *p, uint32_t position, const uint32_t *preference)
-{
-    uint32_t best = NOBODY, vacated = position < p->n ? map->brokers[p->on[position]].rack : NOBODY;
-    uint64_t lowest[2] = {UINT64_MAX, UINT64_MAX};
-    for (uint32_t i = 0; i < map->n_up; i++) {
-        const struct map_broker *b = &map->brokers[i];
-        if (!b->usable || map_position(p, i) != NOBODY)
-            continue;
-        const uint64_t cost[2] = {
-                (uint64_t)(map_in_rack(map, p, i) - (b->rack == vacated)) << 32 | (preference ? preference[i] : 0),
-                (uint64_t)b->replicas << 32 | (position == 0 ? b->leaders : 0)};
-        if (cost[0] < lowest[0] || (cost[0] == lowest[0] && cost[1] < lowest[1])) {
-            memcpy(lowest, cost, sizeof lowest);
-            best = i;
-        }
-    }
-    return best;
-}
-
-int map_place(struct replica_map *map, struct map_partition *p, uint32_t position, const uint32_t *preference)
-{
-    uint32_t broker = map_choose(map, p, position, preference);
-    if (broker == NOBODY)
-        return explain(EINVAL, &map->draft->why, "%s-%d has no spare broker: every other live broker holds a replica%s",
-                p->topic, p->was->partition, map->n_usable < map->n_up ? " or is cordoned" : "");
-    map_put(map, p, position, broker);
-    return 0;
+    if (broker != NOBODY && other == NOBODY)
+        arrive(map, p, broker);
+    if (changes_leader)
+        count_leader(map, p, 1);
 }
 
 /* ---- what Kafka can move ---- */
@@ -269,66 +364,4 @@ int map_require_all_movable(const struct replica_map *map)
             return err;
     }
     return require_unlisted(map);
-}
-
-/* ---- the result ---- */
-
-static bool has_changed(const struct replica_map *map, const struct map_partition *p)
-{
-    if (p->n != p->was->replicas->n || map->brokers[p->on[0]].id != p->was->replicas->id[0])
-        return true;
-    for (uint32_t k = 1; k < p->n; k++)
-        if (!map_was_on(map, p, p->on[k]))
-            return true;
-    return false;
-}
-
-void map_finish(const struct replica_map *map)
-{
-    FOREACH_PLACED (p, map) {
-        if (!has_changed(map, p))
-            continue;
-        g_autofree int32_t *ids = g_new(int32_t, p->n);
-        for (uint32_t k = 0; k < p->n; k++)
-            ids[k] = map->brokers[p->on[k]].id;
-        g_autoptr(BrokerIds) replicas = broker_ids_new(ids, p->n);
-        reassignment_add(map->draft->entries, p->topic, p->was->partition, replicas);
-    }
-}
-
-static void warn_of_missing_rack(const struct replica_map *map)
-{
-    const struct map_broker *with = NULL, *without = NULL;
-    for (uint32_t i = map->n_up; i-- > 0;)
-        if (map->brokers[i].usable)
-            *(map->brokers[i].has_rack ? &with : &without) = &map->brokers[i];
-    if (with && without)
-        draft_warn(map->draft,
-                "broker %d has no rack, although broker %d has one: the plan takes it for a rack of its own",
-                without->id, with->id);
-}
-
-static void warn_of_lagging_replica(const struct replica_map *map)
-{
-    FOREACH_PLACED (p, map) {
-        if (!has_changed(map, p))
-            continue;
-        g_autoptr(BrokerIds) isr = lookup_in_sync(map->draft->tree, p->topic, p->was->partition);
-        for (uint32_t k = 0; k < p->n; k++) {
-            int32_t id = map->brokers[p->on[k]].id;
-            if (!map_was_on(map, p, p->on[k]) || broker_ids_contain(isr, id))
-                continue;
-            draft_warn(map->draft,
-                    "a move can wait until the replicas that it keeps are in sync, and that of %s-%d on broker %d is "
-                    "not. To see all: cat .state/partitions/under_replicated",
-                    p->topic, p->was->partition, id);
-            return;
-        }
-    }
-}
-
-void map_warn(const struct replica_map *map)
-{
-    warn_of_missing_rack(map);
-    warn_of_lagging_replica(map);
 }

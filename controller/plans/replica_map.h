@@ -7,34 +7,44 @@
 
 struct map_broker {
     int32_t id;
-    uint32_t rack; /* the index of its first broker. A broker without a rack, or one that is down, is its own. */
+    /* The index of its first broker. A broker without a rack, or one that is down or drained, is its own. */
+    uint32_t rack;
+    uint32_t former_rack; /* the same, as if none were drained */
     bool has_rack;
-    bool usable;                /* registered and not cordoned */
+    bool usable;                /* registered, and neither cordoned nor drained */
     uint32_t replicas, leaders; /* of all topics; preferred leaders */
+    uint32_t had_replicas, had_leaders;
+    struct space_broker *space;
+    bool lacks_room; /* a move to it was given up for that reason */
 };
 
 struct map_partition {
     const char *topic;
     uint32_t topic_index;
     const struct partition_assignment *was;
+    int64_t bytes;   /* that a new replica copies, or NO_SIZE */
     uint32_t n, *on; /* the replicas as planned so far */
-};
-
-struct replica_map {
-    struct draft *draft;
-    struct map_broker *brokers; /* first the `n_up` registered ones, ascending */
-    uint32_t n_brokers, n_up, n_usable;
-    struct map_partition *partitions; /* by topic name and number */
-    uint32_t n_partitions;
-    GHashTable *index; /* private, like the next two */
-    GPtrArray *topics, *assignments;
 };
 
 /* Which partitions a map gets. The others only count as load. */
 struct map_scope {
-    const char *topic;  /* NULL: any */
-    int32_t broker;     /* those with a replica on it; -1: any */
-    bool skips_deleted; /* topics that are being deleted do not even count */
+    const char *topic;                /* NULL: any */
+    const struct broker_ids *drained; /* those with a replica on one of these; NULL: any */
+    bool skips_deleted;               /* topics that are being deleted do not even count */
+};
+
+struct replica_map {
+    struct draft *draft;
+    struct map_scope scope;
+    struct map_broker *brokers; /* first the `n_up` registered ones, ascending */
+    uint32_t n_brokers, n_up, n_usable;
+    uint32_t limbo;                   /* an entry behind the brokers, which holds a replica while its place is chosen */
+    bool all_full;                    /* each usable broker is beyond the limit of space already */
+    struct map_partition *partitions; /* by topic name and number */
+    uint32_t n_partitions;
+    GHashTable *index; /* private, like the rest */
+    GHashTable *topic_replicas, *topic_leaders;
+    GPtrArray *topics, *assignments;
 };
 
 /* After a failure, it still has all that could be read. */
@@ -51,22 +61,19 @@ uint32_t map_position(const struct map_partition *p, uint32_t broker);
 bool map_was_on(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
 /* How many of its replicas are in the rack of this broker. */
 uint32_t map_in_rack(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
+/* How many replicas, and preferred leaders, of its topic the registered broker has. */
+int map_topic_replicas(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
+int map_topic_leaders(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
+/* Has it other replicas now, or another preferred leader? */
+bool map_has_changed(const struct replica_map *map, const struct map_partition *p);
+/* Returns the partitions (struct map_partition *), the largest first. */
+GPtrArray *map_by_size(const struct replica_map *map);
 
 /* A `position` of p->n adds a replica, and a `broker` of NOBODY removes one. A broker that has a replica already
  * changes places with the one at `position`. */
 void map_put(struct replica_map *map, struct map_partition *p, uint32_t position, uint32_t broker);
-/* The usable broker for that position: in the least used rack, then with the lowest `preference` (by broker; may be
- * NULL), then with the fewest replicas, then with the fewest leaders. NOBODY: none is spare. */
-uint32_t map_choose(
-        const struct replica_map *map, const struct map_partition *p, uint32_t position, const uint32_t *preference);
-/* Puts that broker there, or fails. */
-int map_place(struct replica_map *map, struct map_partition *p, uint32_t position, const uint32_t *preference);
 
 /* 0, or EBUSY if Kafka cannot move the partition now. */
 int map_require_movable(const struct replica_map *map, const struct map_partition *p);
 /* The same for a plan that may move any replica of any of its partitions. */
 int map_require_all_movable(const struct replica_map *map);
-/* Adds the partitions with other replicas, or another preferred leader, to the draft. */
-void map_finish(const struct replica_map *map);
-/* The warnings that every plan needs which places replicas by itself. */
-void map_warn(const struct replica_map *map);

@@ -10,7 +10,6 @@ enum rank { RANK_DOWN, RANK_OUT_OF_SYNC, RANK_IN_SYNC, RANK_PREFERRED, RANK_LEAD
 struct resizing {
     struct replica_map *map;
     struct leader_and_isr *states; /* by partition; read once, so that all choices rest on the same */
-    uint32_t *of_topic;            /* by broker: the topic's replicas */
 };
 
 static enum rank rank_of(const struct resizing *r, const struct map_partition *p, uint32_t broker)
@@ -32,8 +31,9 @@ static uint32_t choose_dropped(const struct resizing *r, const struct map_partit
     uint32_t best = 0, highest[KEYS] = {0};
     for (uint32_t k = 0; k < p->n; k++) {
         uint32_t b = p->on[k], i = 0;
+        uint32_t of_topic = b < map->n_up ? (uint32_t)map_topic_replicas(map, p, b) : 0;
         const uint32_t key[KEYS] = {RANK_LEADER - rank_of(r, p, b), map_in_rack(map, p, b), !map->brokers[b].usable,
-                r->of_topic[b], map->brokers[b].replicas};
+                of_topic, map->brokers[b].replicas};
         while (i < KEYS - 1 && key[i] == highest[i])
             i++;
         if (key[i] >= highest[i]) {
@@ -52,15 +52,12 @@ static int resize(const struct resizing *r, struct map_partition *p, uint32_t fa
     if (!lookup_partition_state(map->draft->tree, p->topic, p->was->partition, state) ||
             map_index(map, state->leader) >= map->n_up || !broker_ids_contain(p->was->replicas, state->leader))
         return explain(EBUSY, &map->draft->why, "%s-%d has no leader to copy from", p->topic, p->was->partition);
-    for (uint32_t k; k = choose_dropped(r, p), p->n > factor || p->on[k] >= map->n_up;) {
-        r->of_topic[p->on[k]]--;
+    for (uint32_t k; k = choose_dropped(r, p), p->n > factor || p->on[k] >= map->n_up;)
         map_put(map, p, k, NOBODY);
-    }
     while (p->n < factor) {
-        int err = map_place(map, p, p->n, r->of_topic);
+        int err = map_place(map, p, p->n);
         if (err != 0)
             return err;
-        r->of_topic[p->on[p->n - 1]]++;
     }
     return 0;
 }
@@ -89,37 +86,12 @@ static void restore_order(const struct resizing *r, struct map_partition *p)
     }
 }
 
-static bool loses_rack(const struct replica_map *map, const struct map_partition *p)
-{
-    bool shares = false, leaves = false;
-    for (uint32_t k = 0; k < p->n; k++)
-        shares |= map_in_rack(map, p, p->on[k]) > 1;
-    for (uint32_t k = 0; k < p->was->replicas->n; k++) {
-        uint32_t b = map_index(map, p->was->replicas->id[k]);
-        leaves |= b < map->n_up && map_in_rack(map, p, b) == 0;
-    }
-    return shares && leaves;
-}
-
-static void warn_of_racks(const struct replica_map *map)
-{
-    FOREACH_PLACED (p, map)
-        if (loses_rack(map, p)) {
-            draft_warn(map->draft,
-                    "%s-%d keeps its leaders and in-sync replicas, although they share a rack. To spread them "
-                    "afterwards, use .state/plans/balance",
-                    p->topic, p->was->partition);
-            return;
-        }
-}
-
 static int resize_all(struct resizing *r, uint32_t factor)
 {
     struct replica_map *map = r->map;
-    FOREACH_PLACED (p, map)
-        for (uint32_t k = 0; k < p->n; k++)
-            r->of_topic[p->on[k]]++;
-    FOREACH_PLACED (p, map) {
+    g_autoptr(GPtrArray) partitions = map_by_size(map);
+    for (guint i = 0; i < partitions->len; i++) {
+        struct map_partition *p = partitions->pdata[i];
         int err = p->n == factor ? 0 : resize(r, p, factor);
         if (err != 0)
             return err;
@@ -127,17 +99,15 @@ static int resize_all(struct resizing *r, uint32_t factor)
     level_out(map, (struct leveling_rules){.unit = UNIT_REPLICA, .allows = is_open, .ctx = r});
     FOREACH_PLACED (p, map)
         restore_order(r, p);
+    map_revise(map);
     map_finish(map);
-    if (map->draft->entries->len > 0)
-        map_warn(map);
-    warn_of_racks(map);
     return 0;
 }
 
 int replication_factor_plan(struct draft *d, const char *topic, uint32_t factor)
 {
     AUTO_MAP map;
-    int err = map_read(&map, d, (struct map_scope){.topic = topic, .broker = -1});
+    int err = map_read(&map, d, (struct map_scope){.topic = topic});
     if (err == 0 && factor == 0)
         err = explain(EINVAL, &d->why, "a partition needs at least one replica");
     if (err == 0 && map.n_partitions == 0)
@@ -149,11 +119,10 @@ int replication_factor_plan(struct draft *d, const char *topic, uint32_t factor)
             err = explain(EINVAL, &d->why, "that needs %u live brokers, and there are %u", factor, map.n_up);
     if (err != 0)
         return err;
-    struct resizing r = {&map, g_new0(struct leader_and_isr, map.n_partitions), g_new0(uint32_t, map.n_brokers)};
+    struct resizing r = {&map, g_new0(struct leader_and_isr, map.n_partitions)};
     err = resize_all(&r, factor);
     for (uint32_t i = 0; i < map.n_partitions; i++)
         leader_and_isr_clear(&r.states[i]);
     g_free(r.states);
-    g_free(r.of_topic);
     return err;
 }

@@ -73,6 +73,8 @@ static bool note_log(void *survey, const struct replica_view *log)
 {
     struct survey *s = survey;
     const struct topic_info *t = inventory_topic(s->inventory, log->topic->name);
+    if (log->dir >= 0)
+        s->broker->disks.items[log->dir].logs++;
     if (log->dir >= 0 && (t || s->inventory->whole))
         *wire_add(s->query->memory, s->logs) = (struct log_place){
                 t ? t->name : query_format(s->query, "%s", log->topic->name), log->partition, log->dir};
@@ -88,8 +90,8 @@ static void note_logs(void *survey, const struct hosted_view *b)
         return;
     for (size_t k = 0; k < b->now.n_log_dirs; k++)
         *wire_add(s->query->memory, s->broker->disks) = (struct disk_info){
-                query_format(s->query, "%s", b->now.log_dirs[k]), !b->online[k], UNKNOWN, UNKNOWN, UNKNOWN};
-    if (s->inventory->whole)
+                query_format(s->query, "%s", b->now.log_dirs[k]), !b->online[k], UNKNOWN, UNKNOWN, .total = UNKNOWN};
+    if (s->inventory->whole || s->inventory->all_disks)
         broker_each_replica(b->now.core, note_log, s);
     else
         FOREACH_PARTITION (t, p, s->inventory)
@@ -127,9 +129,13 @@ static void read_broker(struct query *q, const struct inventory *v, struct broke
         b->no_logs = (struct failure){ETIMEDOUT, query_format(q, "broker %d is not running", b->id)};
     WIRE_FOREACH (d, b->disks) {
         struct statvfs fs;
-        if (!d->offline && statvfs(d->path, &fs) == 0)
-            *d = (struct disk_info){
-                    d->path, false, 0, (int64_t)(fs.f_bavail * fs.f_frsize), (int64_t)(fs.f_blocks * fs.f_frsize)};
+        struct stat st;
+        if (d->offline || statvfs(d->path, &fs) != 0 || stat(d->path, &st) != 0)
+            continue;
+        d->bytes = 0;
+        d->free = (int64_t)(fs.f_bavail * fs.f_frsize);
+        d->total = (int64_t)(fs.f_blocks * fs.f_frsize);
+        d->device = st.st_dev;
     }
     WIRE_FOREACH (log, s.logs) {
         struct disk_info *d = &b->disks.items[log->dir];
@@ -138,8 +144,10 @@ static void read_broker(struct query *q, const struct inventory *v, struct broke
         int64_t bytes = d->offline ? UNKNOWN : measure_log(d->path, log);
         d->bytes = bytes == UNKNOWN || d->bytes == UNKNOWN ? UNKNOWN : d->bytes + bytes;
         b->has_logs = true;
-        if (r)
-            r->bytes = bytes;
+        if (!r)
+            continue;
+        r->bytes = bytes;
+        r->dir = log->dir;
     }
 }
 

@@ -30,7 +30,7 @@ struct replica_info *add_replica(struct query *q, struct partition_info *p, int3
 void add_brokers(struct query *q, struct inventory *v)
 {
     g_autoptr(GHashTable) set = g_hash_table_new(NULL, NULL);
-    g_autoptr(GArray) known = v->whole ? query_brokers(q) : NULL;
+    g_autoptr(GArray) known = v->whole || v->all_disks ? query_brokers(q) : NULL;
     g_autoptr(GPtrArray) of_kraft = v->whole ? mirror_children(q->tree, "/kraft/brokers") : NULL;
     for (guint k = 0; known && k < known->len; k++)
         g_hash_table_add(set, GINT_TO_POINTER(g_array_index(known, int32_t, k)));

@@ -10,6 +10,7 @@ struct replica_info {
     int32_t broker;
     bool in_sync, adding;
     int64_t bytes;        /* of its log */
+    int32_t dir;          /* only on a hosted broker: the place of that log in its `disks` */
     int64_t future_bytes; /* of the copy in another log dir, while it moves there; else 0 */
 };
 
@@ -37,6 +38,8 @@ struct disk_info {
     const char *path;
     bool offline;
     int64_t bytes, free, total;
+    uint64_t device; /* only of a hosted broker; else 0 */
+    uint32_t logs;   /* likewise, and only if the inventory is `whole` or has `all_disks` */
 };
 
 struct broker_info {
@@ -49,7 +52,8 @@ struct broker_info {
 
 /* Everything lies in the query's memory, and is sorted by name or id. */
 struct inventory {
-    bool whole; /* of all topics */
+    bool whole;     /* of all topics */
+    bool all_disks; /* set before `logs`: it reads all brokers, even without `whole` */
     WIRE_ARRAY(struct topic_info) topics;
     WIRE_ARRAY(struct broker_info) brokers;
     int32_t informant; /* the live broker that described the topics */
@@ -82,7 +86,8 @@ extern const struct cluster_reader live_reader, hosted_reader;
 
 struct partition_info *add_partition(struct query *q, struct topic_info *t, int32_t id);
 struct replica_info *add_replica(struct query *q, struct partition_info *p, int32_t broker);
-/* Adds a broker for each that is registered, down, or has a replica; unless `whole`, only for the last. */
+/* Adds a broker for each that is registered, down, or has a replica; without `whole` or `all_disks`, only for
+ * the last. */
 void add_brokers(struct query *q, struct inventory *v);
 void inventory_sort(struct inventory *v);
 /* Sets `moving` and `adding` as the tree has them. */

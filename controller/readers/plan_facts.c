@@ -1,27 +1,73 @@
 #include "controller/readers/plan_facts.h"
 
 #include <errno.h>
-#include "controller/client/connection.h"
+#include "controller/readers/disk_space.h"
 #include "controller/readers/reread.h"
 #include "fs/base/explain.h"
 
-static int check_log_dirs(struct query *q, int32_t broker, char **ret_why)
+static int reread(struct query *q, char **ret_why)
 {
-    g_autoptr(Request) r = request_new(&DescribeLogDirsRequest_message, 0);
-    ((struct DescribeLogDirsRequest *)r->body)->Topics.n = -1; /* all */
-    query_send_now(q, broker, r, CLIENT_LARGE_RESPONSE);
-    const struct DescribeLogDirsResponse *response = request_await_response(r);
-    if (response)
-        request_check(r, log_dirs_error(response), NULL);
-    if (!response || r->err != 0)
-        return explain(r->err, ret_why, "cannot tell whether broker %d holds hidden topics: %s", broker, r->why);
+    int err = query_reread(q, "/brokers/topics", ret_why);
+    g_autoptr(Bytes) moves = lookup_data(q->tree, REASSIGN_PARTITIONS);
+    if (err == 0 && bytes_error(moves))
+        err = explain(bytes_error(moves), ret_why,
+                "the cluster does not report to this user which partitions are being reassigned");
+    return err;
+}
+
+/* ---- hidden topics, which only a polled tree can lack ---- */
+
+static int check_log_dirs(struct query *q, const Request *r, char **ret_why)
+{
+    const struct DescribeLogDirsResponse *response = r->response;
+    if (r->err != 0)
+        return explain(r->err, ret_why, "cannot tell whether broker %d holds hidden topics: %s", r->broker, r->why);
     WIRE_FOREACH (dir, response->Results)
         WIRE_FOREACH (t, dir->Topics)
             if (t->Partitions.n > 0 && !lookup_topic_exists(q->tree, t->Name))
                 return explain(EACCES, ret_why,
-                        "broker %d holds topic %s, which is hidden from this user or being deleted", broker, t->Name);
+                        "broker %d holds topic %s, which is hidden from this user or being deleted", r->broker,
+                        t->Name);
     return 0;
 }
+
+static bool is_silent(const Request *r)
+{
+    return !r->response && r->err == ETIMEDOUT;
+}
+
+/* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
+static bool searches_all(struct query *q, struct plan_needs needs)
+{
+    for (uint32_t k = 0; needs.drained && k < needs.drained->n; k++)
+        if (!lookup_is_registered(q->tree, needs.drained->id[k]))
+            return true;
+    return !needs.drained && !needs.topic;
+}
+
+/* A drained broker that has just crashed is still registered, and counts as dead. */
+static int find_hidden_topics(struct query *q, struct plan_needs needs, const GPtrArray *requests, struct draft *d)
+{
+    bool all = searches_all(q, needs), some_respond = false;
+    for (guint i = 0; i < requests->len; i++) {
+        const Request *r = requests->pdata[i];
+        all |= is_silent(r) && broker_ids_contain(needs.drained, r->broker);
+        some_respond |= !is_silent(r);
+    }
+    int err = 0;
+    for (guint i = 0; err == 0 && i < requests->len; i++) {
+        const Request *r = requests->pdata[i];
+        bool drained = broker_ids_contain(needs.drained, r->broker);
+        if (drained && is_silent(r) && some_respond)
+            draft_warn(d, "broker %d does not respond, so the plan misses any hidden topic that only it holds: %s",
+                    r->broker, r->why);
+        else if (drained || all)
+            err = check_log_dirs(q, r, &d->why);
+    }
+    return err;
+}
+
+/* ---- cordoned brokers ---- */
 
 static bool is_cordoned(const struct DescribeLogDirsResponse *response)
 {
@@ -34,41 +80,49 @@ static bool is_cordoned(const struct DescribeLogDirsResponse *response)
 }
 
 /* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
-static void find_cordoned(struct query *q, const GArray *live, int32_t drained, GArray *cordoned)
+static void find_cordoned(struct query *q, struct plan_needs needs, const GPtrArray *requests, struct draft *d)
 {
-    g_autoptr(GPtrArray) requests = request_list_new();
-    for (guint i = 0; i < live->len; i++) {
-        if (g_array_index(live, int32_t, i) == drained)
-            continue;
-        Request *r = request_new(&DescribeLogDirsRequest_message, /* the first that tells */ 5);
-        g_ptr_array_add(requests, r);
-        query_send_now(q, g_array_index(live, int32_t, i), r, SMALL_TIMEOUT_MS);
-    }
+    enum { FIRST_VERSION_THAT_TELLS = 5 };
     for (guint i = 0; i < requests->len; i++) {
-        Request *r = requests->pdata[i];
-        const struct DescribeLogDirsResponse *response = request_await_response(r);
-        if (response && request_check(r, response->ErrorCode, NULL) == 0 && is_cordoned(response))
-            g_array_append_val(cordoned, r->broker);
-        else if (r->err != 0 && r->err != EOPNOTSUPP)
+        const Request *r = requests->pdata[i];
+        if (broker_ids_contain(needs.drained, r->broker))
+            continue;
+        if (r->err == 0 && is_cordoned(r->response))
+            g_array_append_val(d->cordoned, r->broker);
+        bool withheld = r->err != 0 && r->question.version >= FIRST_VERSION_THAT_TELLS;
+        if (query_is_polled(q) && (is_silent(r) || withheld))
             query_log(q, 0, "the plan may use broker %d, which may be down or cordoned: %s", r->broker, r->why);
     }
 }
 
-/* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
-int read_plan_facts(struct query *q, int32_t broker, GArray *cordoned, char **ret_why)
+/* ---- both kinds of brokers ---- */
+
+static int ask_live_brokers(struct query *q, struct plan_needs needs, struct draft *d)
 {
-    if (!query_is_polled(q))
-        return 0;
-    int err = query_reread(q, "/brokers/topics", ret_why);
-    g_autoptr(Bytes) moves = lookup_data(q->tree, REASSIGN_PARTITIONS);
     g_autoptr(GArray) live = lookup_brokers(q->tree);
-    if (err == 0 && bytes_error(moves))
-        err = explain(bytes_error(moves), ret_why,
-                "the cluster does not report to this user which partitions are being reassigned");
-    for (guint i = 0; err == 0 && broker != SEARCH_NONE && i < live->len; i++)
-        if (g_array_index(live, int32_t, i) == broker || !lookup_is_registered(q->tree, broker))
-            err = check_log_dirs(q, g_array_index(live, int32_t, i), ret_why);
-    if (err == 0 && cordoned)
-        find_cordoned(q, live, broker, cordoned);
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    bool polled = query_is_polled(q), all = searches_all(q, needs);
+    for (guint i = 0; i < live->len; i++) {
+        int32_t id = g_array_index(live, int32_t, i);
+        bool searched = polled && (all || broker_ids_contain(needs.drained, id));
+        g_ptr_array_add(requests, disk_space_ask(q, id, /* required= */ searched));
+    }
+    for (guint i = 0; i < requests->len; i++)
+        disk_space_receive(requests->pdata[i], d->space);
+    int err = polled ? find_hidden_topics(q, needs, requests, d) : 0;
+    if (err == 0 && !needs.places_nothing)
+        find_cordoned(q, needs, requests, d);
     return err;
+}
+
+int read_plan_facts(struct query *q, struct plan_needs needs, struct draft *d)
+{
+    int err = query_is_polled(q) ? reread(q, &d->why) : 0;
+    if (err != 0 || !q->reader || (needs.places_nothing && !query_is_polled(q)))
+        return err;
+    if (query_is_live(q))
+        return ask_live_brokers(q, needs, d);
+    const topic_names one = {.items = &needs.topic, .n = 1};
+    disk_space_measure(q, needs.topic ? &one : NULL, d->space);
+    return 0;
 }

@@ -10,6 +10,7 @@
  *   settings.h   broker settings that the tree does not hold
  *   fetch.h      readers of the whole cluster take turns, and share a result
  *   series.h     a reader who goes from one thing to the next is served from one reading of all
+ *   disk_space.h the sizes of logs and disks, for a plan
  *   usage.h      what topics hold and who reads them, for the review of a write
  */
 #include <pthread.h>

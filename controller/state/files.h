@@ -9,7 +9,7 @@ file_function find_topic, list_topics, find_partition, list_partitions;
 file_function read_partition_list;   /* partition_lists.c */
 file_function read_partitions_table; /* partitions_table.c */
 file_function read_drain_plans;      /* plans.c */
-file_function read_balance_plan, read_election_plan, read_replication_factor_plans;
+file_function read_balance_plan, read_balance_bytes_plan, read_election_plan, read_replication_factor_plans;
 
 file_function read_deletion;                                           /* deletion.c */
 file_function read_topic_size, sweep_topic_sizes;                      /* topic_size.c */

@@ -77,7 +77,7 @@ void read_disks_table(struct state_file *f)
         bool hides = hides_logs(f, &v, b);
         query_fail_with(f->query, b->no_logs);
         if (b->disks.n == 0)
-            *wire_add(f->query->memory, b->disks) = (struct disk_info){"", false, UNKNOWN, UNKNOWN, UNKNOWN};
+            *wire_add(f->query->memory, b->disks) = (struct disk_info){"", false, UNKNOWN, UNKNOWN, .total = UNKNOWN};
         WIRE_SORT(b->disks, compare_disks);
         WIRE_FOREACH (d, b->disks) {
             if (d->offline)

@@ -27,7 +27,7 @@ static void require_current(struct state_file *f, const struct draft *d)
         query_require_current(f->query, /* reassuring= */ d->entries->len == 0);
 }
 
-/* ---- drain/B ---- */
+/* ---- drain/B,B,... ---- */
 
 static void list_brokers_to_drain(struct state_file *f)
 {
@@ -37,56 +37,81 @@ static void list_brokers_to_drain(struct state_file *f)
         g_ptr_array_add(f->content.names, g_strdup_printf("%d", g_array_index(ids, int32_t, i)));
 }
 
-static void read_drain_plan(struct state_file *f, int32_t broker)
+static void read_drain_plan(struct state_file *f, const struct broker_ids *brokers)
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, broker, d.cordoned, &d.why);
+    int err = read_plan_facts(f->query, (struct plan_needs){.drained = brokers}, &d);
     if (err == 0)
-        err = drain_plan(&d, broker);
+        err = drain_plan(&d, brokers);
     if (err != 0)
-        query_fail(f->query, err, "cannot drain broker %d: %s", broker, d.why);
+        query_fail(f->query, err, "cannot drain broker%s %s: %s", brokers->n > 1 ? "s" : "", f->names[0], d.why);
     else if (!query_is_polled(f->query) && !query_health(f->query).up)
         query_log(f->query, 0, "this may be out of date: see .state/source");
     deliver(f, &d, /* election= */ false);
 }
 
-static bool is_broker(struct mirror *m, int32_t id)
+/* NULL: the name is no list of different brokers. A repeated one is probably a slip for another. */
+static struct broker_ids *parse_brokers(struct mirror *m, const char *name)
 {
-    g_autoptr(GArray) ids = lookup_is_registered(m, id) ? NULL : drain_brokers(m);
-    return !ids || g_array_binary_search(ids, &id, id_compare, NULL);
+    g_auto(GStrv) parts = g_strsplit(name, ",", -1);
+    g_autoptr(GArray) known = NULL;
+    guint n = g_strv_length(parts);
+    g_autofree int32_t *ids = g_new(int32_t, n);
+    for (guint i = 0; i < n; i++) {
+        if (!path_number(parts[i], &ids[i]) || g_strv_contains((const char *const *)parts + i + 1, parts[i]))
+            return NULL;
+        if (lookup_is_registered(m, ids[i]))
+            continue;
+        if (!known)
+            known = drain_brokers(m);
+        if (!g_array_binary_search(known, &ids[i], id_compare, NULL))
+            return NULL;
+    }
+    return broker_ids_new(ids, n);
 }
 
+/* The directory lists only the single brokers. */
 void read_drain_plans(struct state_file *f)
 {
-    int32_t id;
+    g_autoptr(BrokerIds) brokers = f->n == 1 ? parse_brokers(f->query->tree, f->names[0]) : NULL;
     if (f->n == 0)
         list_brokers_to_drain(f);
-    else if (f->n > 1 || !path_number(f->names[0], &id) || !is_broker(f->query->tree, id))
+    else if (!brokers)
         return;
     else if (f->question->query == STATE_READ)
-        read_drain_plan(f, id);
+        read_drain_plan(f, brokers);
     else
         state_file(&f->content, g_strdup(""));
 }
 
-/* ---- balance and preferred_leaders ---- */
+/* ---- balance, balance_bytes and preferred_leaders ---- */
 
-void read_balance_plan(struct state_file *f)
+static void read_cluster_plan(struct state_file *f, int (*make)(struct draft *d))
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, SEARCH_ALL, d.cordoned, &d.why);
+    int err = read_plan_facts(f->query, (struct plan_needs){0}, &d);
     if (err == 0)
-        err = balance_plan(&d);
+        err = make(&d);
     if (err != 0)
         query_fail(f->query, err, "cannot balance the cluster: %s", d.why);
     require_current(f, &d);
     deliver(f, &d, /* election= */ false);
 }
 
+void read_balance_plan(struct state_file *f)
+{
+    read_cluster_plan(f, balance_plan);
+}
+
+void read_balance_bytes_plan(struct state_file *f)
+{
+    read_cluster_plan(f, balance_bytes_plan);
+}
+
 void read_election_plan(struct state_file *f)
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, SEARCH_ALL, NULL, &d.why);
+    int err = read_plan_facts(f->query, (struct plan_needs){.places_nothing = true}, &d);
     if (err == 0)
         err = election_plan(&d);
     if (err != 0)
@@ -139,7 +164,7 @@ static void require_keepers(struct state_file *f, struct draft *d)
 static void read_replication_factor_plan(struct state_file *f, const char *topic, int32_t factor)
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, SEARCH_NONE, d.cordoned, &d.why);
+    int err = read_plan_facts(f->query, (struct plan_needs){.topic = topic}, &d);
     if (err == 0)
         err = replication_factor_plan(&d, topic, (uint32_t)factor);
     if (err != 0)

@@ -61,10 +61,11 @@ rooms = {
     'state': [[state_dep, memory_tree], ['table', 'views']],
     'readers': [readers_dep, ['fetch', 'group']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
-    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plans', 'positions', 'review',
-        'runner', 'throttle']],
+    'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plan_rules', 'plans', 'positions',
+        'review', 'runner', 'throttle']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
-    'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'topics']],
+    'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'space',
+        'topics']],
     'evidence': [fake_cluster, ['group_lists', 'outcomes', 'settings', 'short_responses', 'stale_coordinators']],
 }
 # functions that a test puts its own in front of

@@ -11,13 +11,16 @@ enum condition { USABLE, CORDONED, DOWN };
 struct partition {
     int topic, id, n, leader;
     int on[MAX_BROKERS];
-    unsigned isr; /* a bit for each broker */
+    unsigned isr;  /* a bit for each broker */
+    int64_t bytes; /* a replica that is out of sync has a quarter of them */
 };
 
 struct cluster {
     int n_brokers, n_partitions;
     int rack[MAX_BROKERS]; /* 0: none */
     enum condition condition[MAX_BROKERS];
+    int64_t disk[MAX_BROKERS];                   /* its size; 0: plenty */
+    unsigned silent;                             /* a bit for each broker that reports no log dirs */
     struct partition partitions[MAX_PARTITIONS]; /* those of a topic are adjacent */
 };
 
@@ -42,7 +45,7 @@ static bool holds(const struct partition *p, int broker)
 static struct partition *add(struct cluster *c, int topic, int n, const int *on)
 {
     struct partition *p = &c->partitions[c->n_partitions++];
-    *p = (struct partition){topic, p > c->partitions && p[-1].topic == topic ? p[-1].id + 1 : 0, n, on[0], {0}, 0};
+    *p = (struct partition){topic, p > c->partitions && p[-1].topic == topic ? p[-1].id + 1 : 0, n, .leader = on[0]};
     memcpy(p->on, on, n * sizeof(int));
     p->isr = set_of(p);
     return p;
@@ -115,6 +118,54 @@ static struct mirror *tree_of(const struct cluster *c)
 typedef struct mirror Mirror;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Mirror, mirror_free)
 
+/* ---- its sizes ---- */
+
+static int64_t disk_of(const struct cluster *c, int broker)
+{
+    return c->disk[broker] ? c->disk[broker] : INT64_C(1) << 40;
+}
+
+static int64_t log_bytes(const struct partition *p, int broker)
+{
+    return p->isr >> broker & 1 ? p->bytes : p->bytes / 4;
+}
+
+/* When all its replicas are in sync. */
+static int64_t bytes_on(const struct cluster *c, int broker)
+{
+    int64_t bytes = 0;
+    EACH_PARTITION (p, c)
+        bytes += holds(p, broker) ? p->bytes : 0;
+    return bytes;
+}
+
+static void report_logs(const struct cluster *c, int broker, struct space_broker *b)
+{
+    struct space_dir dir = {"/logs", disk_of(c, broker), .total = disk_of(c, broker)};
+    EACH_PARTITION (p, c)
+        dir.free -= holds(p, broker) ? log_bytes(p, broker) : 0;
+    dir.free = MAX(dir.free, 0);
+    space_add_dir(b, &dir);
+    EACH_PARTITION (p, c) {
+        char topic[16];
+        g_snprintf(topic, sizeof topic, "t%d", p->topic);
+        if (holds(p, broker))
+            space_add_log(b, 0, topic, p->id, log_bytes(p, broker));
+    }
+}
+
+static struct draft draft_of(const struct cluster *c, struct mirror *tree)
+{
+    struct draft d = draft_new(tree);
+    EACH_BROKER (b, c) {
+        if (c->silent >> b & 1)
+            space_set_unknown(space_broker(d.space, b), "it is silent");
+        else if (c->condition[b] != DOWN)
+            report_logs(c, b, space_broker(d.space, b));
+    }
+    return d;
+}
+
 /* ---- plans ---- */
 
 /* The cluster when all moves have ended. */
@@ -136,19 +187,62 @@ static struct cluster applied(const struct cluster *before, const GArray *entrie
     return c;
 }
 
+struct outcome {
+    int err;
+    guint entries;
+    char said[2000]; /* the reason, or else the warnings, one on each line */
+    struct cluster after;
+};
+
+static struct outcome outcome_of(const struct cluster *c, struct draft *d, int err)
+{
+    struct outcome o = {err, d->entries->len, .after = applied(c, d->entries)};
+    g_ptr_array_add(d->warnings, NULL);
+    g_autofree char *warnings = g_strjoinv("\n", (char **)d->warnings->pdata);
+    g_strlcpy(o.said, err != 0 ? d->why : warnings, sizeof o.said);
+    return o;
+}
+
+static struct outcome balance(const struct cluster *c)
+{
+    g_autoptr(Mirror) tree = tree_of(c);
+    AUTO_DRAFT d = draft_of(c, tree);
+    return outcome_of(c, &d, balance_plan(&d));
+}
+
+static struct outcome balance_bytes(const struct cluster *c)
+{
+    g_autoptr(Mirror) tree = tree_of(c);
+    AUTO_DRAFT d = draft_of(c, tree);
+    return outcome_of(c, &d, balance_bytes_plan(&d));
+}
+
+static struct outcome resize(const struct cluster *c, int topic, int factor)
+{
+    g_autoptr(Mirror) tree = tree_of(c);
+    g_autofree char *name = g_strdup_printf("t%d", topic);
+    AUTO_DRAFT d = draft_of(c, tree);
+    return outcome_of(c, &d, replication_factor_plan(&d, name, factor));
+}
+
+/* `drained` has a bit for each broker. */
+static struct outcome drain(const struct cluster *c, unsigned drained)
+{
+    int32_t ids[MAX_BROKERS], n = 0;
+    EACH_BROKER (b, c)
+        if (drained >> b & 1)
+            ids[n++] = b;
+    g_autoptr(BrokerIds) brokers = broker_ids_new(ids, n);
+    g_autoptr(Mirror) tree = tree_of(c);
+    AUTO_DRAFT d = draft_of(c, tree);
+    return outcome_of(c, &d, drain_plan(&d, brokers));
+}
+
 /* `topic` -1: of all. */
 static int count_on(const struct cluster *c, int topic, int broker, bool leaders)
 {
     int n = 0;
     EACH_PARTITION (p, c)
         n += (topic < 0 || p->topic == topic) && (leaders ? p->on[0] == broker : holds(p, broker));
-    return n;
-}
-
-static int count_copies(const struct cluster *before, const struct cluster *after)
-{
-    int n = 0;
-    for (int i = 0; i < before->n_partitions; i++)
-        n += __builtin_popcount(set_of(&after->partitions[i]) & ~set_of(&before->partitions[i]));
     return n;
 }

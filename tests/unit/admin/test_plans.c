@@ -95,6 +95,18 @@ static struct cluster random_cluster(void)
 
 /* ---- what every plan must keep ---- */
 
+static struct cluster expect(struct outcome o, int err)
+{
+    assert_int_equal(o.err, err);
+    return o.after;
+}
+
+static void assert_empty(struct outcome o)
+{
+    assert_int_equal(o.err, 0);
+    assert_int_equal(o.entries, 0);
+}
+
 static int count_racks(const struct cluster *c, const struct partition *p)
 {
     int n = 0;
@@ -181,14 +193,12 @@ static int lower_bound(const struct cluster *before, const struct cluster *after
     return MAX(for_counts, for_racks);
 }
 
-static int balance(const struct cluster *c, struct cluster *ret, guint *ret_entries)
+static int count_copies(const struct cluster *before, const struct cluster *after)
 {
-    g_autoptr(Mirror) tree = tree_of(c);
-    AUTO_DRAFT d = draft_new(tree);
-    int err = balance_plan(&d);
-    *ret = applied(c, d.entries);
-    *ret_entries = d.entries->len;
-    return err;
+    int n = 0;
+    for (int i = 0; i < before->n_partitions; i++)
+        n += __builtin_popcount(set_of(&after->partitions[i]) & ~set_of(&before->partitions[i]));
+    return n;
 }
 
 /* One factor, no racks and no unusable broker. */
@@ -207,12 +217,11 @@ static void balance_evens_out_any_cluster(void **state)
 {
     long copies[2] = {0}, bounds[2] = {0};
     for (int round = 0; round < rounds; round++) {
-        struct cluster before = random_cluster(), after, again;
-        guint entries;
+        struct cluster before = random_cluster();
         bool possible = true;
         EACH_PARTITION (p, &before)
             possible &= has_room(&before, p, p->n);
-        assert_int_equal(balance(&before, &after, &entries), possible ? 0 : EINVAL);
+        struct cluster after = expect(balance(&before), possible ? 0 : EINVAL);
         if (!possible)
             continue;
         for (int i = 0; i < before.n_partitions; i++) {
@@ -222,8 +231,7 @@ static void balance_evens_out_any_cluster(void **state)
             assert_spread(&after, p, ~0U);
         }
         assert_even(&after);
-        assert_int_equal(balance(&after, &again, &entries), 0);
-        assert_int_equal(entries, 0);
+        assert_empty(balance(&after));
         copies[is_plain(&before)] += count_copies(&before, &after);
         bounds[is_plain(&before)] += lower_bound(&before, &after);
     }
@@ -234,12 +242,11 @@ static void balance_evens_out_any_cluster(void **state)
 
 static void a_new_broker_gets_its_share_of_each_topic(void **state)
 {
-    struct cluster c = {.n_brokers = 4}, after;
-    guint entries;
+    struct cluster c = {.n_brokers = 4};
     for (int topic = 0; topic < 5; topic++)
         for (int i = 0; i < 12; i++)
             ADD(&c, topic, i % 3, (i + 1) % 3);
-    assert_int_equal(balance(&c, &after, &entries), 0);
+    struct cluster after = expect(balance(&c), 0);
     assert_int_equal(count_copies(&c, &after), 30);
     for (int topic = 0; topic < 5; topic++)
         EACH_BROKER (b, &c) {
@@ -250,24 +257,22 @@ static void a_new_broker_gets_its_share_of_each_topic(void **state)
 
 static void uneven_leaders_cost_no_copy(void **state)
 {
-    struct cluster c = {.n_brokers = 3}, after;
-    guint entries;
+    struct cluster c = {.n_brokers = 3};
     for (int i = 0; i < 6; i++)
         ADD(&c, 0, 0, 1, 2);
-    assert_int_equal(balance(&c, &after, &entries), 0);
-    assert_int_equal(entries, 4);
+    struct cluster after = expect(balance(&c), 0);
+    assert_int_equal(balance(&c).entries, 4);
     assert_int_equal(count_copies(&c, &after), 0);
 }
 
 /* Broker 0 can give only to 1, since its partitions have a pinned replica in the rack of 2. */
 static void replicas_and_leaders_pass_along_a_chain(void **state)
 {
-    struct cluster c = {.n_brokers = 4, .rack = {1, 2, 3, 3}, .condition[3] = CORDONED}, after;
-    guint entries;
+    struct cluster c = {.n_brokers = 4, .rack = {1, 2, 3, 3}, .condition[3] = CORDONED};
     ADD(&c, 0, 3, 0);
     ADD(&c, 0, 3, 0);
     ADD(&c, 1, 1);
-    assert_int_equal(balance(&c, &after, &entries), 0);
+    struct cluster after = expect(balance(&c), 0);
     for (int b = 0; b < 3; b++)
         assert_int_equal(count_on(&after, -1, b, false), 1);
 
@@ -275,23 +280,12 @@ static void replicas_and_leaders_pass_along_a_chain(void **state)
     ADD(&c, 0, 0, 1);
     ADD(&c, 1, 0);
     ADD(&c, 2, 1, 2);
-    assert_int_equal(balance(&c, &after, &entries), 0);
+    after = expect(balance(&c), 0);
     assert_int_equal(count_copies(&c, &after), 0);
     assert_even(&after);
 }
 
 /* ---- replication factor ---- */
-
-static int resize(const struct cluster *c, int topic, int factor, struct cluster *ret, guint *ret_entries)
-{
-    g_autoptr(Mirror) tree = tree_of(c);
-    g_autofree char *name = g_strdup_printf("t%d", topic);
-    AUTO_DRAFT d = draft_new(tree);
-    int err = replication_factor_plan(&d, name, factor);
-    *ret = applied(c, d.entries);
-    *ret_entries = d.entries->len;
-    return err;
-}
 
 static void assert_resized(const struct cluster *c, const struct partition *was, const struct partition *p, int factor)
 {
@@ -313,15 +307,14 @@ static void assert_resized(const struct cluster *c, const struct partition *was,
 static void a_topic_gets_any_factor_that_fits(void **state)
 {
     for (int round = 0; round < rounds; round++) {
-        struct cluster before = random_cluster(), after, again;
+        struct cluster before = random_cluster();
         if (before.n_partitions == 0)
             continue;
         int topic = before.partitions[below(before.n_partitions)].topic, factor = below(6);
-        guint entries;
         bool possible = factor > 0;
         EACH_PARTITION (p, &before)
             possible &= p->topic != topic || p->n == factor || has_room(&before, p, factor);
-        assert_int_equal(resize(&before, topic, factor, &after, &entries), possible ? 0 : EINVAL);
+        struct cluster after = expect(resize(&before, topic, factor), possible ? 0 : EINVAL);
         if (!possible)
             continue;
         for (int i = 0; i < before.n_partitions; i++) {
@@ -331,8 +324,7 @@ static void a_topic_gets_any_factor_that_fits(void **state)
             else
                 assert_memory_equal(was, p, sizeof *p);
         }
-        assert_int_equal(resize(&after, topic, factor, &again, &entries), 0);
-        assert_int_equal(entries, 0);
+        assert_empty(resize(&after, topic, factor));
     }
 }
 
@@ -340,16 +332,169 @@ static void an_even_topic_stays_even(void **state)
 {
     for (int brokers = 3; brokers <= 7; brokers++)
         for (int factor = 1; factor <= brokers; factor++) {
-            struct cluster c = {.n_brokers = brokers}, after;
-            guint entries;
+            struct cluster c = {.n_brokers = brokers};
             for (int i = 0; i < 2 * brokers; i++)
                 ADD(&c, 0, i % brokers, (i + 1) % brokers, (i + 2) % brokers);
             for (int i = 0; i < 20; i++)
                 ADD(&c, 1, 0);
-            assert_int_equal(resize(&c, 0, factor, &after, &entries), 0);
+            struct cluster after = expect(resize(&c, 0, factor), 0);
             EACH_BROKER (b, &c)
                 assert_int_equal(count_on(&after, 0, b, false), 2 * factor);
         }
+}
+
+/* ---- sizes ---- */
+
+/* A few partitions are far larger than the others, and in every second cluster some disks are small. */
+static struct cluster random_cluster_with_sizes(void)
+{
+    struct cluster c = random_cluster();
+    int64_t total = 0;
+    EACH_PARTITION (p, &c) {
+        p->bytes = below(6) == 0 ? 0 : (1 + below(1000)) << below(8);
+        total += p->bytes * p->n;
+    }
+    bool tight = below(2);
+    EACH_BROKER (b, &c)
+        if (tight && below(3) > 0)
+            c.disk[b] = 1 + bytes_on(&c, b) + total * below(100) / 100 / c.n_brokers;
+    return c;
+}
+
+static int64_t copied_to(const struct cluster *before, const struct cluster *after, int broker)
+{
+    int64_t bytes = 0;
+    for (int i = 0; i < before->n_partitions; i++)
+        if (holds(&after->partitions[i], broker) && !holds(&before->partitions[i], broker))
+            bytes += before->partitions[i].bytes;
+    return bytes;
+}
+
+static bool stays_within_limit(const struct cluster *before, const struct cluster *after, int broker, int64_t more)
+{
+    return (bytes_on(before, broker) + copied_to(before, after, broker) + more) * 10 <= disk_of(before, broker) * 9;
+}
+
+/* Could a copy on this broker have gone to one with room, in a rack that is as good? */
+static bool had_choice(const struct cluster *before, const struct cluster *after, int from, unsigned drained)
+{
+    for (int i = 0; i < before->n_partitions; i++) {
+        const struct partition *p = &after->partitions[i];
+        if (!holds(p, from) || holds(&before->partitions[i], from) || p->bytes == 0)
+            continue;
+        EACH_BROKER (to, after) {
+            bool eligible = after->condition[to] == USABLE && !(drained >> to & 1) && !holds(p, to) &&
+                            (same_rack(after, from, to) || in_rack(after, p, to) < in_rack(after, p, from));
+            if (eligible && stays_within_limit(before, after, to, p->bytes))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Returns how many disks the plan takes beyond the limit. */
+static int assert_space(const struct cluster *before, const struct outcome *o, unsigned drained)
+{
+    int n = 0;
+    EACH_BROKER (b, before) {
+        bool beyond = copied_to(before, &o->after, b) > 0 && !stays_within_limit(before, &o->after, b, 0);
+        g_autofree char *tight = g_strdup_printf("the copies take a disk of broker %d ", b);
+        g_autofree char *full = g_strdup_printf("the copies exceed the free space of broker %d:", b);
+        assert_int_equal(strstr(o->said, tight) || strstr(o->said, full), beyond);
+        assert_false(beyond && had_choice(before, &o->after, b, drained));
+        n += beyond;
+    }
+    return n;
+}
+
+static void a_drain_empties_any_brokers(void **state)
+{
+    int beyond = 0, lost = 0;
+    for (int round = 0; round < rounds; round++) {
+        struct cluster before = random_cluster_with_sizes();
+        unsigned drained = 0;
+        for (int n = 1 + below(3); n > 0; n--)
+            drained |= 1U << below(before.n_brokers);
+        bool possible = true, loses_rack = false;
+        EACH_PARTITION (p, &before) {
+            int spare = 0;
+            EACH_BROKER (b, &before)
+                spare += before.condition[b] == USABLE && !(drained >> b & 1) && !holds(p, b);
+            possible &= spare >= __builtin_popcount(set_of(p) & drained);
+        }
+        struct outcome o = drain(&before, drained);
+        struct cluster rest = expect(o, possible ? 0 : EINVAL);
+        if (!possible)
+            continue;
+        for (int i = 0; i < before.n_partitions; i++) {
+            const struct partition *was = &before.partitions[i], *p = &rest.partitions[i];
+            assert_int_equal(__builtin_popcount(set_of(p)), was->n);
+            assert_int_equal(set_of(p) & drained, 0);
+            for (int k = 0; k < p->n; k++)
+                assert_true(drained >> was->on[k] & 1 ? rest.condition[p->on[k]] == USABLE : p->on[k] == was->on[k]);
+            loses_rack |= count_racks(&rest, p) < count_racks(&before, was);
+        }
+        if (loses_rack || count_in(&before, DOWN) == 0)
+            assert_int_equal(strstr(o.said, "lose a rack") != NULL, loses_rack);
+        lost += loses_rack;
+        beyond += assert_space(&before, &o, drained);
+        assert_empty(drain(&rest, drained));
+    }
+    assert_true(beyond > 0 && lost > 0);
+}
+
+static void no_plan_fills_a_disk_while_another_has_room(void **state)
+{
+    int beyond = 0, held_back = 0;
+    for (int round = 0; round < rounds; round++) {
+        struct cluster before = random_cluster_with_sizes();
+        if (before.n_partitions == 0)
+            continue;
+        struct outcome o = resize(&before, before.partitions[0].topic, 1 + below(4));
+        if (o.err == 0)
+            beyond += assert_space(&before, &o, 0);
+        o = balance(&before);
+        if (o.err != 0)
+            continue;
+        assert_true(assert_space(&before, &o, 0) == 0 || count_in(&before, DOWN) > 0);
+        if (strstr(o.said, "disk") || strstr(o.said, "free space"))
+            held_back++;
+        else
+            assert_empty(balance(&o.after));
+    }
+    assert_true(beyond > 0 && held_back > 0);
+}
+
+static void bytes_are_evened_out_on_any_cluster(void **state)
+{
+    int moved = 0;
+    for (int round = 0; round < rounds; round++) {
+        struct cluster before = random_cluster_with_sizes();
+        bool known = true;
+        EACH_BROKER (b, &before)
+            known &= before.condition[b] != DOWN || count_on(&before, -1, b, false) == 0;
+        struct outcome o = balance_bytes(&before);
+        struct cluster after = expect(o, known ? 0 : ENODATA);
+        if (!known)
+            continue;
+        for (int i = 0; i < before.n_partitions; i++) {
+            const struct partition *was = &before.partitions[i], *p = &after.partitions[i];
+            assert_valid(&after, was, p, was->n);
+            assert_true(count_racks(&after, p) >= count_racks(&before, was));
+        }
+        int64_t had = 0, has = 0;
+        EACH_BROKER (b, &before) {
+            had = MAX(had, bytes_on(&before, b));
+            has = MAX(has, bytes_on(&after, b));
+            assert_true(before.condition[b] == USABLE || bytes_on(&after, b) == bytes_on(&before, b));
+        }
+        assert_true(has <= had);
+        assert_int_equal(assert_space(&before, &o, 0), 0);
+        if (!strstr(o.said, "disk"))
+            assert_empty(balance_bytes(&after));
+        moved += o.entries > 0;
+    }
+    assert_true(moved > rounds / 3);
 }
 
 /* ---- elections ---- */
@@ -378,54 +523,52 @@ static void an_election_names_only_what_can_be_elected(void **state)
 /* ---- obstacles and warnings ---- */
 
 /* `want`: a glob for the reason, or for the warnings. */
-static void expect_balance(struct mirror *tree, int err, const char *want)
+static void expect_with(const struct cluster *c, const char *path, const char *text, int err, const char *want)
 {
-    AUTO_DRAFT d = draft_new(tree);
-    assert_int_equal(balance_plan(&d), err);
-    g_ptr_array_add(d.warnings, NULL);
-    g_autofree char *got = err ? g_strdup(d.why) : g_strjoinv("\n", (char **)d.warnings->pdata);
-    mirror_free(tree);
-    if (!g_pattern_match_simple(want, got))
-        fail_msg("got '%s', want '%s'", got, want);
+    g_autoptr(Mirror) tree = tree_of(c);
+    if (path)
+        put(tree, text, "%s", path);
+    AUTO_DRAFT d = draft_of(c, tree);
+    struct outcome o = outcome_of(c, &d, balance_plan(&d));
+    assert_int_equal(o.err, err);
+    if (!g_pattern_match_simple(want, o.said))
+        fail_msg("got '%s', want '%s'", o.said, want);
 }
 
-static struct mirror *tree_with(const struct cluster *c, const char *path, const char *text)
+static void expect_balance(const struct cluster *c, int err, const char *want)
 {
-    struct mirror *tree = tree_of(c);
-    put(tree, text, "%s", path);
-    return tree;
+    expect_with(c, NULL, NULL, err, want);
 }
 
 static void balance_tells_what_stands_in_its_way(void **state)
 {
     struct cluster c = {.n_brokers = 3};
-    expect_balance(tree_of(&(struct cluster){0}), 0, "");
+    expect_balance(&(struct cluster){0}, 0, "");
     ADD(&c, 0, 0, 1);
     ADD(&c, 0, 0, 1);
-    expect_balance(tree_of(&c), 0, "");
-    expect_balance(tree_with(&c, "/brokers/topics/u", "{"), EINVAL, "cannot read the assignment of u");
-    expect_balance(tree_with(&c, "/brokers/topics/u", "{\"partitions\":{\"0\":[0]}}"), EBUSY, "u-0 has no leader*");
-    expect_balance(tree_with(&c, REASSIGN_PARTITIONS,
-                           "{\"partitions\":[{\"topic\":\"t0\",\"partition\":1,\"replicas\":[2]}]}"),
+    expect_balance(&c, 0, "");
+    expect_with(&c, "/brokers/topics/u", "{", EINVAL, "cannot read the assignment of u");
+    expect_with(&c, "/brokers/topics/u", "{\"partitions\":{\"0\":[0]}}", EBUSY, "u-0 has no leader*");
+    expect_with(&c, REASSIGN_PARTITIONS, "{\"partitions\":[{\"topic\":\"t0\",\"partition\":1,\"replicas\":[2]}]}",
             EBUSY, "t0-1 is moving");
-    expect_balance(tree_with(&c, "/admin/delete_topics/t0", NULL), 0, "*being deleted, such as t0");
+    expect_with(&c, "/admin/delete_topics/t0", NULL, 0, "*being deleted, such as t0");
     c.partitions[0].isr = c.partitions[1].isr = 1;
     c.n_brokers = 2;
-    expect_balance(tree_of(&c), 0, "a move can wait * on broker 1 is not*");
+    expect_balance(&c, 0, "a move can wait * on broker 1 is not*");
     c.n_brokers = 3;
     c.condition[1] = DOWN;
-    expect_balance(tree_of(&c), 0, "broker 1 is down*(2)*");
+    expect_balance(&c, 0, "broker 1 is down*(2)*");
 
     c = (struct cluster){.n_brokers = 3, .rack = {1, 2, 2}};
     for (int i = 0; i < 6; i++)
         ADD(&c, 0, 0, 1);
-    expect_balance(tree_of(&c), 0, "because of racks*3 to 6 replicas and 2 to 2*");
+    expect_balance(&c, 0, "because of racks*3 to 6 replicas and 2 to 2*");
     c.rack[2] = 0;
-    expect_balance(tree_of(&c), 0, "broker 2 has no rack*");
+    expect_balance(&c, 0, "broker 2 has no rack*");
     c.condition[0] = CORDONED;
-    expect_balance(tree_of(&c), 0, "*broker 0 is cordoned*");
+    expect_balance(&c, 0, "*broker 0 is cordoned*");
     c.partitions[5].on[1] = 0;
-    expect_balance(tree_of(&c), EINVAL, "*t0*");
+    expect_balance(&c, EINVAL, "*t0*");
 }
 
 /* The number that the warning names; 0: there is none. */
@@ -460,6 +603,9 @@ int main(void)
             cmocka_unit_test(replicas_and_leaders_pass_along_a_chain),
             cmocka_unit_test(a_topic_gets_any_factor_that_fits),
             cmocka_unit_test(an_even_topic_stays_even),
+            cmocka_unit_test(a_drain_empties_any_brokers),
+            cmocka_unit_test(no_plan_fills_a_disk_while_another_has_room),
+            cmocka_unit_test(bytes_are_evened_out_on_any_cluster),
             cmocka_unit_test(an_election_names_only_what_can_be_elected),
             cmocka_unit_test(balance_tells_what_stands_in_its_way),
             cmocka_unit_test(a_plan_that_no_write_takes_says_how_much_fits),
