@@ -1,0 +1,141 @@
+#include "controller/admin/reassign_space.h"
+
+#include "controller/admin/write.h"
+#include "controller/kafka/move.h"
+#include "controller/readers/disk_space.h"
+
+/* A partition with replicas that may have something to fetch. */
+struct transfer {
+    const char *topic;
+    const struct partition_assignment *partition;
+    struct broker_ids *begun; /* they fetch without this write */
+    struct broker_ids *added; /* by this write; NULL: it does not name the partition */
+};
+
+struct survey {
+    const struct admin *admin;
+    GHashTable *topics;    /* topic_cache_new() */
+    GArray *transfers;     /* struct transfer */
+    GHashTable *named;     /* the set of the partitions (struct partition_assignment) that the write names */
+    GHashTable *receivers; /* the set of the brokers that it gives a replica */
+};
+
+static void clear_transfer(void *item)
+{
+    struct transfer *t = item;
+    broker_ids_unref(t->begun);
+    broker_ids_unref(t->added);
+}
+
+static void add_written(struct survey *s, const struct move *m)
+{
+    const struct partition_assignment *p =
+            topic_cache_partition(s->topics, s->admin->mirror, m->topic, m->partition, NULL);
+    if (!p || !g_hash_table_add(s->named, (void *)p))
+        return;
+    struct broker_ids *added = broker_ids_without(m->target, p->replicas);
+    g_array_append_vals(s->transfers, &(struct transfer){m->topic, p, broker_ids_without(m->target, added), added}, 1);
+    for (uint32_t k = 0; k < added->n; k++)
+        g_hash_table_add(s->receivers, GINT_TO_POINTER(added->id[k]));
+}
+
+static bool adds_to_receiver(const struct survey *s, const struct partition_assignment *p, const BrokerIds *target)
+{
+    for (uint32_t k = 0; k < target->n; k++) {
+        bool is_new = broker_ids_contain(p->adding, target->id[k]) || !broker_ids_contain(p->replicas, target->id[k]);
+        if (is_new && g_hash_table_contains(s->receivers, GINT_TO_POINTER(target->id[k])))
+            return true;
+    }
+    return false;
+}
+
+static void add_running(struct survey *s, const struct reassignment_entry *e)
+{
+    if (!e->topic || !e->replicas)
+        return;
+    const struct partition_assignment *p =
+            topic_cache_partition(s->topics, s->admin->mirror, e->topic, e->partition, NULL);
+    if (p && !g_hash_table_contains(s->named, p) && adds_to_receiver(s, p, e->replicas))
+        g_array_append_vals(s->transfers, &(struct transfer){e->topic, p, broker_ids_ref(e->replicas), NULL}, 1);
+}
+
+/* A broker that neither receives nor has a size to tell is not asked, so that its silence costs nothing. */
+static void ask_brokers(const struct survey *s, Space *space)
+{
+    g_autoptr(GHashTable) wanted = g_hash_table_new(NULL, NULL);
+    for (guint i = 0; i < s->transfers->len; i++) {
+        const struct transfer *t = &g_array_index(s->transfers, struct transfer, i);
+        bool fetches = !t->added || t->added->n > 0 || partition_is_moving(t->partition);
+        for (uint32_t k = 0; fetches && k < t->partition->replicas->n; k++)
+            g_hash_table_add(wanted, GINT_TO_POINTER(t->partition->replicas->id[k]));
+    }
+    g_autoptr(GArray) ids = lookup_brokers(s->admin->mirror);
+    g_autoptr(GPtrArray) requests = g_ptr_array_new();
+    for (guint i = 0; i < ids->len; i++) {
+        int32_t id = g_array_index(ids, int32_t, i);
+        if (g_hash_table_contains(wanted, GINT_TO_POINTER(id)) ||
+                g_hash_table_contains(s->receivers, GINT_TO_POINTER(id)))
+            g_ptr_array_add(requests, disk_space_ask(s->admin->write->query, id, /* required= */ false));
+    }
+    for (guint i = 0; i < requests->len; i++)
+        disk_space_receive(requests->pdata[i], space);
+}
+
+static void measure_hosted(const struct survey *s, Space *space)
+{
+    struct query *q = s->admin->write->query;
+    topic_names names = {0};
+    for (guint i = 0; i < s->transfers->len; i++)
+        *wire_add(q->memory, names) = g_array_index(s->transfers, struct transfer, i).topic;
+    disk_space_measure(q, &names, space);
+}
+
+/* The bytes change all the time, so a confirmation is bound only to the broker. */
+static void tell(const struct admin *a, const struct space_warning *w, struct plan *plan)
+{
+    plan_warn(plan, "%s", w->text);
+    if (w->overflows < 0 || !a->write->review)
+        return;
+    g_autofree char *term = g_strdup_printf("whether the copies fit on broker %d", w->overflows);
+    review_loss(a->write->review, "%s", w->text);
+    review_bind(a->write->review, term, "no");
+}
+
+static void check(struct survey *s, struct plan *plan)
+{
+    const struct admin *a = s->admin;
+    g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
+    g_autoptr(GArray) listed = reassignment_entries(listing);
+    for (guint i = 0; i < listed->len; i++)
+        add_running(s, &g_array_index(listed, struct reassignment_entry, i));
+    g_autoptr(Space) space = space_new();
+    if (query_is_live(a->write->query))
+        ask_brokers(s, space);
+    else if (a->write->query->reader)
+        measure_hosted(s, space);
+    for (guint i = 0; i < s->transfers->len; i++) {
+        const struct transfer *t = &g_array_index(s->transfers, struct transfer, i);
+        int64_t bytes = space_partition_bytes(space, a->mirror, t->topic, t->partition);
+        space_reserve(space, a->mirror, t->topic, t->partition, t->begun);
+        for (uint32_t k = 0; t->added && k < t->added->n; k++)
+            space_add_copy(space_broker(space, t->added->id[k]), bytes);
+    }
+    g_autoptr(GArray) warnings = space_warnings(space);
+    for (guint i = 0; i < warnings->len; i++)
+        tell(a, &g_array_index(warnings, struct space_warning, i), plan);
+}
+
+void reassign_check_space(const struct admin *a, const GArray *moves, struct plan *plan)
+{
+    if (!a->live)
+        return;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL), receivers = g_hash_table_new(NULL, NULL);
+    g_autoptr(GArray) transfers = g_array_new(FALSE, FALSE, sizeof(struct transfer));
+    g_array_set_clear_func(transfers, clear_transfer);
+    struct survey s = {a, topics, transfers, named, receivers};
+    for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
+        add_written(&s, &g_array_index(moves, struct move, i));
+    if (g_hash_table_size(receivers) > 0)
+        check(&s, plan);
+}
