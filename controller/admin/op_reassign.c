@@ -1,6 +1,7 @@
 /* Moving partitions, and cancelling moves. */
 #include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
+#include "controller/admin/reassign_space.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"
@@ -112,6 +113,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     }
     if (a->live && plan->type == PLAN_TXN) {
         reassign_check_defaults(a, b, plan);
+        reassign_check_space(a, b->moves, plan);
         reassign_check_silent(a, b, plan);
     }
 }
