@@ -3,8 +3,8 @@
  * The admin operations. The mount translates file operations into them, and the server Kafka's requests. Each one is an
  * op_*.c file, whose steps the runner calls (runner.h).
  *
- * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. Without `live` they do no I/O. With it they
- * wait for brokers.
+ * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. Without `live` they do no I/O, unless
+ * they say so. With it they wait for brokers.
  */
 #include "controller/admin/confirm/review.h"
 #include "controller/admin/topic_index.h"
@@ -29,6 +29,7 @@ struct admin {
     struct journal *events, *errors; /* these three only with `live` */
     struct undo_script *undo;
     struct throttle *throttle; /* throttle.h; NULL only in tests */
+    struct pacer *pacer;       /* pacer.h; likewise */
     bool live;                 /* a write that cannot take effect is refused, and the others are recorded */
     bool guard;                /* accidents are refused; only with `live` */
 
@@ -122,7 +123,15 @@ void admin_delete_records(const struct admin *a, const char *text, struct plan *
 
 /* `text`: whole lines. */
 void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret);
+void admin_set_max_moves(const struct admin *a, const char *text, struct plan *ret);
 
 /* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. NULL cancels every move
  * that admin/reassign_partitions lists. */
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret);
+
+/* For a valid plan of a write: NULL if its log_dirs change nothing, or else the reason, to be freed. It blocks. */
+char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan);
+
+/* For the pacer: starts moves that have waited. Their plan has been recorded already. */
+struct pacer_start;
+void admin_start_waiting(const struct admin *shared, struct pacer_start *start, struct plan *ret);

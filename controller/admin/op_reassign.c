@@ -6,7 +6,6 @@
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/moves/throttle.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -92,6 +91,23 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     g_array_append_val(b->moves, m);
 }
 
+/* On kafka://, the file lists the moves of all clients. */
+static void name_moves_of_others(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; a->throttle && i < b->listed->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(b->listed, struct reassignment_entry, i);
+        if (!e->why && !throttle_owns(a->throttle, e->topic, e->partition, e->replicas))
+            g_ptr_array_add(names, partition_name(e->topic, e->partition));
+    }
+    if (names->len == 0)
+        return;
+    g_autofree char *list = moves_list(names);
+    plan_warn(plan, "this cancels moves that this mount did not start: %s", list);
+    if (a->write->review)
+        review_change(a->write->review, "this mount did not start the moves of %s", list);
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
@@ -100,7 +116,10 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, err, "cannot read the current state of the partitions");
     if (err != 0 || !tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
         return;
-    if (!b->asked && (!b->listing.exists || b->listing.now == &bytes_denied)) {
+    if (b->start)
+        reassign_add_waiting(a, b, b->due);
+    bool has_moves = b->listing.exists || b->waiting->len > 0;
+    if (!b->asked && (!has_moves || b->listing.now == &bytes_denied)) {
         plan_refuse_with(plan, b->listing.exists ? EACCES : ENOENT, NULL);
         return;
     }
@@ -113,9 +132,11 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     }
     if (a->live && plan->type == PLAN_TXN) {
         reassign_check_defaults(a, b, plan);
-        reassign_check_space(a, b->moves, plan);
+        reassign_check_space(a, b->moves, /* has_waited= */ b->start != NULL, plan);
         reassign_check_silent(a, b, plan);
     }
+    if (!b->asked && plan->type == PLAN_TXN)
+        name_moves_of_others(a, b, plan);
 }
 
 /* ---- for -o confirm, and the record ---- */
@@ -126,16 +147,30 @@ static uint32_t assured_factor(const struct partition_assignment *p)
     return p->replicas->n - MAX(p->adding->n, p->removing->n);
 }
 
+void reassign_bind_replicas(
+        const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c)
+{
+    g_autoptr(GString) fact = g_string_new(NULL);
+    g_autofree char *term = g_strdup_printf("the replicas of %s-%d", topic, partition);
+    if (g_hash_table_add(b->bound, (char *)topic)) {
+        review_claim(a->write->review, REASSIGN_PARTITIONS, topic);
+        review_bind_topic(a, topic);
+    }
+    json_append_ids(fact, c.now);
+    json_append_ids(fact, c.then);
+    review_bind(a->write->review, term, "%s %d", fact->str, c.lowers);
+}
+
 static void review_move(const struct admin *a, struct batch *b, const struct move *m)
 {
     const struct partition_assignment *p = partition_of(a, b, m);
     g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
     g_autoptr(GString) now = g_string_new(NULL), then = g_string_new(NULL);
-    g_autofree char *name = partition_name(m->topic, m->partition), *term = g_strconcat("the replicas of ", name, NULL);
+    g_autofree char *name = partition_name(m->topic, m->partition);
     bool lowers = !m->cancels && m->target->n < assured_factor(p);
     json_append_ids(now, target);
     json_append_ids(then, m->target);
-    review_bind(a->write->review, term, "%s %s %d", now->str, then->str, lowers);
+    reassign_bind_replicas(a, b, m->topic, m->partition, (struct replica_change){target, m->target, lowers});
     if (partition_has_target(p, m->target))
         return;
     if (!lowers) {
@@ -160,26 +195,24 @@ static void review_move(const struct admin *a, struct batch *b, const struct mov
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
-    for (guint i = 0; i < b->moves->len; i++) {
-        const struct move *m = &g_array_index(b->moves, struct move, i);
-        if (g_hash_table_add(topics, (char *)m->topic)) {
-            review_claim(a->write->review, REASSIGN_PARTITIONS, m->topic);
-            review_bind_topic(a, m->topic);
-        }
-        review_move(a, b, m);
-    }
+    for (guint i = 0; i < b->moves->len; i++)
+        review_move(a, b, &g_array_index(b->moves, struct move, i));
+    reassign_review_waiting(a, b);
     if (!a->guard)
         reassign_review_unguarded(a, b, plan);
     if (!b->asked) {
         review_bind(a->write->review, "whether it cancels all moves", "yes");
         review_change(a->write->review, "cancels the reassignment");
     }
+    if (b->start)
+        reassign_refuse_new_risks(a, b, plan);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
+    if (b->start)
+        return;
     g_autoptr(GArray) way_back = reassignment_list_new();
     g_autoptr(GString) script = g_string_new(NULL);
     for (guint i = 0; i < b->moves->len; i++) {
@@ -232,8 +265,8 @@ static void check_topic_unchanged(struct txn *txn, const struct move *m)
 static void add_to_listing(const struct batch *b, struct plan *plan)
 {
     g_autoptr(GArray) entries = reassignment_entries(b->listing.now);
-    for (guint i = 0; i < b->moves->len; i++) {
-        const struct move *m = &g_array_index(b->moves, struct move, i);
+    for (guint i = 0; i < b->sent->len; i++) {
+        const struct move *m = &g_array_index(b->sent, struct move, i);
         reassignment_add(entries, m->topic, m->partition, m->target);
         if (m->cancels)
             check_topic_unchanged(plan->txn, m);
@@ -268,33 +301,48 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
     }
 }
 
-static void take_over(const struct admin *a, const struct batch *b, struct plan *plan)
+static void send_to_controller(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    if (b->asked && a->write->request)
-        throttle_take_over(a->throttle, a->write->query, b->asked, plan);
+    throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->sent, plan);
+    if (plan->type == PLAN_TXN)
+        a->executor->reassign(a, b->sent, !b->asked, plan);
+    throttle_end_moves(a->throttle, plan->record->in_doubt);
 }
 
-static void put_znode(const struct admin *a, void *state, struct plan *plan)
+static void add_to_transaction(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    const struct batch *b = state;
-    take_over(a, b, plan);
-    if (a->executor) {
-        throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->moves, plan);
-        if (plan->type == PLAN_TXN)
-            a->executor->reassign(a, b->moves, !b->asked, plan);
-        throttle_end_moves(a->throttle, plan->record->in_doubt);
-        return;
-    }
-    g_autoptr(GPtrArray) names = a->live ? moves_names(b->moves) : NULL;
-    for (guint i = 0; names && i < names->len; i++)
+    g_autoptr(GPtrArray) names = moves_names(b->sent);
+    g_clear_pointer(&a->write->started, g_array_unref);
+    a->write->started = reassignment_list_new();
+    for (guint i = 0; i < b->sent->len; i++) {
+        const struct move *m = &g_array_index(b->sent, struct move, i);
         record_name(plan, names->pdata[i]);
+        reassignment_add(a->write->started, m->topic, m->partition, m->target);
+    }
     if (b->asked)
         add_to_listing(b, plan);
     else
         cancel_listing(a, b, plan);
 }
 
-void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
+static void put_znode(const struct admin *a, void *state, struct plan *plan)
+{
+    struct batch *b = state;
+    reassign_select(a, b);
+    reassign_take_over(a, b, plan);
+    b->is_sending = true;
+    if (b->asked ? b->sent->len == 0 : !b->listing.exists)
+        plan->carried_out = true;
+    else if (a->executor)
+        send_to_controller(a, b, plan);
+    else
+        add_to_transaction(a, b, plan);
+    reassign_note_waiting(b, plan);
+}
+
+/* ---- the whole ---- */
+
+static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
 {
     static const struct operation type = {.prepare = prepare,
             .guard = reassign_guard,
@@ -302,21 +350,74 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
             .znodes = {.validate = check_for_znodes, .execute = put_znode, .acts_at_once = true},
             .requests = {.validate = reassign_check_for_requests, .execute = reassign_send_requests},
             .undo = undo};
-    struct batch b = {.asked = entries,
-            .topics = topic_cache_new(),
-            .moves = g_array_new(FALSE, FALSE, sizeof(struct move)),
-            .silent = g_hash_table_new(NULL, NULL),
-            .missing = g_ptr_array_new(),
-            .reread = g_hash_table_new(g_str_hash, g_str_equal)};
-    g_array_set_clear_func(b.moves, clear_move);
-    admin_run(a, &type, &b, ret);
-    tree_node_clear(&b.listing);
-    g_clear_pointer(&b.listed, g_array_unref);
-    g_hash_table_unref(b.topics);
-    g_array_unref(b.moves);
-    g_ptr_array_unref(b.missing);
-    g_hash_table_unref(b.reread);
-    g_hash_table_unref(b.silent);
-    g_free(b.default_min_isr);
-    unclean_default_clear(&b.unclean);
+    b->topics = topic_cache_new();
+    b->moves = g_array_new(FALSE, FALSE, sizeof(struct move));
+    b->sent = g_array_new(FALSE, FALSE, sizeof(struct move));
+    b->silent = g_hash_table_new(NULL, NULL);
+    b->missing = g_ptr_array_new();
+    b->reread = g_hash_table_new(g_str_hash, g_str_equal);
+    b->bound = g_hash_table_new(g_str_hash, g_str_equal);
+    b->waiting = b->pacing ? pacer_waiting(a->pacer) : g_ptr_array_new();
+    g_array_set_clear_func(b->moves, clear_move);
+    admin_run(a, &type, b, ret);
+}
+
+static void batch_clear(struct batch *b)
+{
+    tree_node_clear(&b->listing);
+    g_clear_pointer(&b->listed, g_array_unref);
+    g_hash_table_unref(b->topics);
+    g_array_unref(b->moves);
+    g_array_unref(b->sent);
+    g_ptr_array_unref(b->missing);
+    g_ptr_array_unref(b->waiting);
+    g_hash_table_unref(b->reread);
+    g_hash_table_unref(b->bound);
+    g_hash_table_unref(b->silent);
+    g_free(b->default_min_isr);
+    unclean_default_clear(&b->unclean);
+}
+
+/* Whoever cancels wants no new copies, even if the running moves cannot be stopped now. */
+static void drop_waiting(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    bool is_held = a->write->review && a->write->review->stopped;
+    b->pacing->drops = true;
+    if (plan->type != PLAN_REFUSE || is_held || b->waiting->len == 0)
+        return;
+    b->pacing->drops_anyway = true;
+    plan_refuse(plan, plan->err, "%s (the %u waiting moves were dropped all the same)",
+            plan->reason ? plan->reason : g_strerror(plan->err), b->waiting->len);
+}
+
+void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
+{
+    __attribute__((cleanup(batch_clear))) struct batch b = {.asked = entries};
+    if (a->write && a->write->request && pacer_is_active(a->pacer))
+        b.pacing = pacer_begin_write(a->pacer, ret);
+    run_batch(a, &b, ret);
+    if (b.pacing && !entries)
+        drop_waiting(a, &b, ret);
+}
+
+/* A guard refuses with EBUSY, but so does a controller that cannot be reached. */
+static bool is_lasting(const struct batch *b, int err)
+{
+    return err == EINVAL || err == ENOENT || err == EACCES || err == EPERM || (err == EBUSY && !b->is_sending);
+}
+
+void admin_start_waiting(const struct admin *shared, struct pacer_start *start, struct plan *ret)
+{
+    const struct request request = {.type = REQ_SET, .path = REASSIGN_PARTITIONS, .arrived_ms = monotonic_ms()};
+    __attribute__((cleanup(review_clear))) struct review review;
+    review_init(&review, shared->confirm);
+    review.confirmed = &review; /* it holds nothing: reassign_refuse_new_risks() judges it */
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin(shared, &write, &request, shared->confirm == CONFIRM_NONE ? NULL : &review);
+    g_autoptr(GArray) due = reassignment_list_new();
+    __attribute__((cleanup(batch_clear))) struct batch b = {.asked = due, .due = due, .start = start};
+    run_batch(&a, &b, ret);
+    record_close(&request, ret);
+    throttle_join(a.throttle, write.started, ret);
+    start->is_lasting = ret->type == PLAN_REFUSE && is_lasting(&b, ret->err);
 }

@@ -1,6 +1,7 @@
 #pragma once
 /* What the files of admin_reassign() share. */
 #include "controller/admin/moves.h"
+#include "controller/moves/pacer.h"
 #include "controller/readers/unclean.h"
 
 struct batch {
@@ -17,6 +18,14 @@ struct batch {
     const char *clean_topic;  /* the last one that was found to forbid unclean elections */
     struct unclean_default unclean;
     GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
+    GHashTable *bound;  /* the set of the topics that the review has */
+
+    GArray *sent;               /* struct move: those of `moves` that go to the cluster now; it owns nothing */
+    struct pacer_write *pacing; /* NULL: the pacer has no part in this write */
+    GPtrArray *waiting;         /* struct waiting_move: what waited before it */
+    struct pacer_start *start;  /* NULL unless the pacer asks */
+    GArray *due;                /* `asked`, if it does */
+    bool is_sending;            /* the checks are over */
 };
 
 static inline const struct partition_assignment *partition_of(
@@ -26,6 +35,26 @@ static inline const struct partition_assignment *partition_of(
     g_assert(p);
     return p;
 }
+
+/* Binds the review to a partition's replicas before and after the write, and to its topic. */
+struct replica_change {
+    const struct broker_ids *now, *then;
+    bool lowers;
+};
+void reassign_bind_replicas(
+        const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
+
+/* ---- reassign_pacing.c ---- */
+
+/* Fills `sent`, and tells the pacer of the other moves. */
+void reassign_select(const struct admin *a, struct batch *b);
+/* Before and after `sent` is sent. */
+void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan);
+void reassign_note_waiting(const struct batch *b, struct plan *plan);
+void reassign_review_waiting(const struct admin *a, const struct batch *b);
+/* With `start`. The first adds the moves that still fit their partitions. */
+void reassign_add_waiting(const struct admin *a, struct batch *b, GArray *entries);
+void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan);
 
 /* ---- reassign_guards.c; the state is a struct batch ---- */
 

@@ -2,7 +2,6 @@
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
-#include "controller/moves/throttle.h"
 
 static bool shows_moves(struct mirror *tree, const void *arg)
 {
@@ -141,11 +140,12 @@ static void report_cancels(const struct admin *a, const GArray *cancels, struct 
 
 void reassign_send_requests(const struct admin *a, void *state, struct plan *plan)
 {
-    const struct batch *b = state;
+    struct batch *b = state;
+    reassign_select(a, b);
     g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
     g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
-    for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
-        struct move m = g_array_index(b->moves, struct move, i);
+    for (guint i = 0; i < b->sent->len && plan->type == PLAN_TXN; i++) {
+        struct move m = g_array_index(b->sent, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, &m);
         if (m.cancels ? !m.in_progress : m.in_progress && partition_has_target(p, m.target))
             continue;
@@ -157,9 +157,9 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     }
     if (plan->type != PLAN_TXN)
         return;
-    if (b->asked)
-        throttle_take_over(a->throttle, a->write->query, b->asked, plan);
-    throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->moves, plan);
+    reassign_take_over(a, b, plan);
+    b->is_sending = true;
+    throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->sent, plan);
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);
     if (plan->type == PLAN_REFUSE)
@@ -167,5 +167,6 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
     throttle_end_moves(a->throttle, plan->record->in_doubt);
     if (plan->type == PLAN_TXN || plan->record->applied)
-        poller_await_moves(a->readers->config.poller, b->moves);
+        poller_await_moves(a->readers->config.poller, b->sent);
+    reassign_note_waiting(b, plan);
 }

@@ -2,6 +2,7 @@
 
 #include "controller/admin/write.h"
 #include "controller/kafka/move.h"
+#include "controller/moves/pacer.h"
 #include "controller/readers/disk_space.h"
 
 /* A partition with replicas that may have something to fetch. */
@@ -101,11 +102,17 @@ static void tell(const struct admin *a, const struct space_warning *w, struct pl
     review_bind(a->write->review, term, "no");
 }
 
-static void check(struct survey *s, struct plan *plan)
+static void check(struct survey *s, bool has_waited, struct plan *plan)
 {
     const struct admin *a = s->admin;
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     g_autoptr(GArray) listed = reassignment_entries(listing);
+    g_autoptr(GArray) waiting = pacer_unbegun(has_waited ? NULL : a->pacer);
+    for (guint i = 0; i < waiting->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(waiting, struct reassignment_entry, i);
+        reassignment_add(listed, e->topic, e->partition, e->replicas);
+    }
+    reassignment_keep_last(listed);
     for (guint i = 0; i < listed->len; i++)
         add_running(s, &g_array_index(listed, struct reassignment_entry, i));
     g_autoptr(Space) space = space_new();
@@ -121,11 +128,14 @@ static void check(struct survey *s, struct plan *plan)
             space_add_copy(space_broker(space, t->added->id[k]), bytes);
     }
     g_autoptr(GArray) warnings = space_warnings(space);
-    for (guint i = 0; i < warnings->len; i++)
-        tell(a, &g_array_index(warnings, struct space_warning, i), plan);
+    for (guint i = 0; i < warnings->len; i++) {
+        const struct space_warning *w = &g_array_index(warnings, struct space_warning, i);
+        if (!has_waited || w->overflows >= 0)
+            tell(a, w, plan);
+    }
 }
 
-void reassign_check_space(const struct admin *a, const GArray *moves, struct plan *plan)
+void reassign_check_space(const struct admin *a, const GArray *moves, bool has_waited, struct plan *plan)
 {
     if (!a->live)
         return;
@@ -137,5 +147,5 @@ void reassign_check_space(const struct admin *a, const GArray *moves, struct pla
     for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
         add_written(&s, &g_array_index(moves, struct move, i));
     if (g_hash_table_size(receivers) > 0)
-        check(&s, plan);
+        check(&s, has_waited, plan);
 }

@@ -12,7 +12,7 @@ enum undo_kind {
     UNDO_OTHER,
     UNDO_MOVES,
     UNDO_THROTTLE,
-    UNDO_LATE_THROTTLE, /* it was set during a move, so it is undone after that move and not before */
+    UNDO_LATE_THROTTLE, /* it, or max_moves, was set during a move, so it is undone after that move */
 };
 void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps);
 bool undo_script_is_empty(struct undo_script *s);

@@ -151,8 +151,7 @@ GHashTable *topic_cache_new(void)
     return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_cached);
 }
 
-const struct partition_assignment *topic_cache_partition(
-        GHashTable *cache, struct mirror *m, const char *topic, int32_t partition, struct zstat *ret_seen)
+static const struct cached_topic *find_cached(GHashTable *cache, struct mirror *m, const char *topic)
 {
     struct cached_topic *t = g_hash_table_lookup(cache, topic);
     if (!t) {
@@ -160,6 +159,18 @@ const struct partition_assignment *topic_cache_partition(
         t->assignment = topic_name_why_bad(topic) ? NULL : topic_assignment_read(m, topic, &t->seen);
         g_hash_table_insert(cache, g_strdup(topic), t);
     }
+    return t;
+}
+
+const struct topic_assignment *topic_cache_topic(GHashTable *cache, struct mirror *m, const char *topic)
+{
+    return find_cached(cache, m, topic)->assignment;
+}
+
+const struct partition_assignment *topic_cache_partition(
+        GHashTable *cache, struct mirror *m, const char *topic, int32_t partition, struct zstat *ret_seen)
+{
+    const struct cached_topic *t = find_cached(cache, m, topic);
     if (ret_seen)
         *ret_seen = t->seen;
     return t->assignment ? topic_assignment_find(t->assignment, partition) : NULL;
@@ -217,4 +228,14 @@ char *moves_list(const GPtrArray *names)
     if (names->len > MAX_NAMED)
         g_string_append_printf(list, " and %u more", names->len - MAX_NAMED);
     return g_string_free(list, FALSE);
+}
+
+char *reassignment_names(const GArray *entries)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        g_ptr_array_add(names, partition_name(e->topic, e->partition));
+    }
+    return moves_list(names);
 }

@@ -6,6 +6,9 @@
 #define REASSIGN_PARTITIONS "/admin/reassign_partitions"
 #define PREFERRED_ELECTION "/admin/preferred_replica_election"
 
+/* In one request: MAX_RECORDS_PER_USER_OP of KRaft's controller. */
+enum { KRAFT_MAX_PARTITIONS = 10000 };
+
 typedef struct broker_ids BrokerIds;
 typedef struct topic_assignment TopicAssignment;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(BrokerIds, broker_ids_unref)
@@ -44,6 +47,8 @@ bool partition_has_target(const struct partition_assignment *p, const struct bro
 
 /* Decodes each topic once, for plans with thousands of partitions. */
 GHashTable *topic_cache_new(void);
+/* Borrowed from the cache; NULL: there is no such topic. */
+const struct topic_assignment *topic_cache_topic(GHashTable *cache, struct mirror *m, const char *topic);
 /* Borrowed from the cache; NULL: there is no such partition. `ret_seen` (may be NULL): the stat of the topic. */
 const struct partition_assignment *topic_cache_partition(
         GHashTable *cache, struct mirror *m, const char *topic, int32_t partition, struct zstat *ret_seen);
@@ -56,5 +61,7 @@ void reassignment_add(GArray *entries, const char *topic, int32_t partition, str
 char *partition_name(const char *topic, int32_t partition);
 /* The first few of these names (char *) with commas between them, and how many more there are. To be freed. */
 char *moves_list(const GPtrArray *names);
+/* The same for the partitions of these entries. */
+char *reassignment_names(const GArray *entries);
 /* Leaves only the last entry of each partition. */
 void reassignment_keep_last(GArray *entries);

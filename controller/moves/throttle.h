@@ -25,8 +25,7 @@ struct throttle_config {
     struct settle *settle;
     struct journal *events, *errors;
     struct readers *readers;
-    void (*submit)(void *store, struct txn *txn); /* store_submit() */
-    void *store;
+    struct store *store;
 };
 
 struct throttle *throttle_new(const struct throttle_config *config);

@@ -5,6 +5,7 @@
 #include "controller/moves/throttle_core.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/store/store.h"
 #include "fs/tree/path.h"
 
 enum {
@@ -206,7 +207,7 @@ static void commit(const struct throttle_writer *w, struct txn *txn)
     txn->gen = w->gen;
     txn->done = wake;
     txn->arg = &done;
-    w->config.submit(w->config.store, txn);
+    store_submit(w->config.store, txn);
     while (sem_wait(&done) != 0)
         ;
     sem_destroy(&done);

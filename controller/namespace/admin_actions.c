@@ -6,6 +6,7 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
+#include "controller/moves/pacer.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"
@@ -99,21 +100,6 @@ void plan_acl_append(
                 ret);
 }
 
-static bool names_log_dir(const cJSON *plan)
-{
-    const cJSON *entry;
-    cJSON_ArrayForEach(entry, cJSON_GetObjectItemCaseSensitive(plan, "partitions"))
-    {
-        const cJSON *dirs = cJSON_GetObjectItemCaseSensitive(entry, "log_dirs");
-        if (dirs && !cJSON_IsArray(dirs))
-            return true;
-        for (const cJSON *dir = dirs ? dirs->child : NULL; dir; dir = dir->next)
-            if (g_strcmp0(cJSON_GetStringValue(dir), "any") != 0)
-                return true;
-    }
-    return false;
-}
-
 static const char *unknown_field(const cJSON *object, const char *const *known)
 {
     for (const cJSON *item = object->child; item; item = item->next)
@@ -136,19 +122,24 @@ static void warn_of_unknown_field(const cJSON *doc, struct plan *ret)
 static bool plan_reassignment(const struct admin *a, const cJSON *doc, const struct bytes *stored, struct plan *ret)
 {
     warn_of_unknown_field(doc, ret);
-    if (names_log_dir(doc)) {
+    g_autofree char *why = admin_why_log_dirs_matter(a, doc);
+    if (why) {
         g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror);
         plan_warn(ret,
-                "log_dirs other than \"any\" are ignored. To apply them, use: kafka-reassign-partitions.sh %s "
-                "--execute --reassignment-json-file FILE",
-                bootstrap);
-        if (a->live)
-            plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
-    } else if (a->live) {
+                "log_dirs other than \"any\" are ignored, and these may change something: %s. To leave them out: jq -c "
+                "'del(.partitions[].log_dirs)'. To apply them, use: kafka-reassign-partitions.sh %s --execute "
+                "--reassignment-json-file FILE",
+                why, bootstrap);
+    }
+    if (why && a->live) {
+        plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
+    } else if (a->live || pacer_is_active(a->pacer)) {
         g_autoptr(GArray) entries = reassignment_entries(stored);
         admin_reassign(a, entries, ret);
+    } else {
+        return false;
     }
-    return a->live;
+    return true;
 }
 
 /* A notification for a name that is not encoded makes brokers forget that user's credentials. */

@@ -5,7 +5,7 @@
 #include <sys/random.h>
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
-#include "controller/moves/throttle.h"
+#include "controller/moves/pacer.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
@@ -60,7 +60,9 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
 static bool plan_blocks(void *ctx, const char *path)
 {
     const struct kafka_policy *p = ctx;
-    return p->actions.admin.live && actions_may_block(NULL, path);
+    if (p->actions.admin.live)
+        return actions_may_block(NULL, path);
+    return p->actions.admin.pacer && strcmp(path, REASSIGN_PARTITIONS) == 0; /* it waits for its turn */
 }
 
 static bool takes_lines(void *ctx, const char *path)
@@ -122,13 +124,20 @@ static void was_read(void *ctx, const char *path)
     state_note_read(p->state, path);
 }
 
-static void settling(void *ctx)
+static uint64_t settling(void *ctx)
 {
     struct kafka_policy *p = ctx;
     const struct brokers_port *brokers = &p->actions.admin.brokers;
     if (brokers->look)
         brokers->look(brokers->ctx);
     throttle_settling(p->actions.admin.throttle);
+    return pacer_settling(p->actions.admin.pacer);
+}
+
+static int settled(void *ctx, uint64_t at_open)
+{
+    const struct kafka_policy *p = ctx;
+    return pacer_settled(p->actions.admin.pacer, at_open);
 }
 
 struct policy *kafka_policy_new(const struct kafka_policy_config *config)
@@ -151,6 +160,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .plans_state = config->read_only ? NULL : plans_state,
             .takes_lines = config->read_only ? NULL : takes_lines,
             .settling = settling,
+            .settled = settled,
             .ask = ask,
             .was_read = was_read,
     };
@@ -167,6 +177,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .errors = config->errors,
                     .undo = config->live ? undo_script_new(UNDO_BYTES) : NULL,
                     .throttle = config->throttle,
+                    .pacer = config->pacer,
                     .live = config->live,
                     .guard = config->guard},
             .external = config->executor || config->readers->config.poller,

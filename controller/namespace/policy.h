@@ -24,6 +24,7 @@ struct kafka_policy_config {
     struct journal *events, *errors;
     const struct executor *executor; /* of a cluster in ZooKeeper mode that runs elsewhere */
     struct throttle *throttle;
+    struct pacer *pacer;
     bool read_only;
     bool live;                 /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
     bool guard;                /* accidents are refused; only with `live` */

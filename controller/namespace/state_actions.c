@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
-#include "controller/moves/throttle.h"
+#include "controller/moves/pacer.h"
 #include "controller/namespace/written_text.h"
 
 #define GROUPS "/.state/groups"
@@ -27,6 +27,7 @@ static file_operation *operation_of(const char *path)
             {"/.state/admin/create_topics", plan_create_topics},
             {"/.state/admin/delete_records", admin_delete_records},
             {THROTTLE_FILE, admin_set_throttle},
+            {MAX_MOVES_FILE, admin_set_max_moves},
             {GROUPS "/*/offsets", set_offsets},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(files); i++)

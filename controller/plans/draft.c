@@ -3,9 +3,6 @@
 #include "controller/kafka/lookup.h"
 #include "controller/plans/plans.h"
 
-/* The controller's MAX_RECORDS_PER_USER_OP. */
-enum { KRAFT_MAX_PARTITIONS = 10000 };
-
 struct draft draft_new(struct mirror *tree)
 {
     return (struct draft){.tree = tree,

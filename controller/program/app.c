@@ -29,20 +29,32 @@ static void note_event(void *events, const char *text)
     journal_event(events, "%s", text);
 }
 
+static void tell_kernel(void *ctx, const struct commit *commit)
+{
+    struct app *a = ctx;
+    if (a->mountpoint) /* Only a kernel has caches. */
+        mount_feed(a->mount, commit);
+}
+
 static void feed(void *ctx, struct commit *commit)
 {
     struct app *a = ctx;
+    gen_t own = commit->gen, paced = cluster_hold_cause(a->cluster);
+    if (paced != 0)
+        commit->gen = MIN(own, paced);
     if (!a->source.can.hosts_brokers) /* its controller says nothing to us */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
-    gen_t own = commit->gen, cause = source_feed(&a->source, commit);
-    commit->gen = cause != 0 ? cause : own;
+    gen_t cause = source_feed(&a->source, commit);
+    if (cause != 0)
+        commit->gen = cause;
     cluster_feed(a->cluster, commit);
-    if (a->mountpoint) /* Only a kernel has caches. */
-        mount_feed(a->mount, commit);
+    tell_kernel(a, commit);
     commit->gen = own; /* the store releases it */
     if (cause != 0)
         settle_release(a->settle, cause);
+    if (paced != 0)
+        settle_release(a->settle, paced);
 }
 
 static void store_state(void *ctx, enum store_state state, const char *why)
@@ -85,6 +97,8 @@ static int open_cluster(struct app *a, char **why)
             .client = a->client,
             .notify = o->notify,
             .read_only = !a->source.can.writable,
+            .covered = tell_kernel,
+            .ctx = a,
     };
     /* Left to itself, malloc raises both limits after the first large response, and each thread's heap then keeps that
      * much for good. */

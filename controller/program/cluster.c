@@ -1,7 +1,7 @@
 #include "controller/program/cluster.h"
 #include <pthread.h>
 #include "controller/admin/live_brokers.h"
-#include "controller/moves/throttle.h"
+#include "controller/moves/pacer.h"
 #include "controller/engine/broker_files.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/engine.h"
@@ -18,6 +18,9 @@ struct cluster {
     struct brokers_port brokers;
     struct readers *readers;
     struct throttle *throttle;
+    struct pacer *pacer;
+    void (*covered)(void *ctx, const struct commit *commit); /* as in struct cluster_config */
+    void *ctx;
     struct policy *policy;
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
@@ -67,9 +70,41 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
     });
 }
 
-static void submit(void *store, struct txn *txn)
+static void covered(void *cluster, const struct commit *commit)
 {
-    store_submit(store, txn);
+    const struct cluster *c = cluster;
+    c->covered(c->ctx, commit);
+}
+
+static void start_waiting(void *cluster, struct pacer_start *start, struct plan *ret)
+{
+    const struct cluster *c = cluster;
+    admin_start_waiting(kafka_policy_admin(c->policy), start, ret);
+}
+
+static void open_moves(struct cluster *c, const struct cluster_config *config)
+{
+    c->covered = config->covered;
+    c->ctx = config->ctx;
+    c->throttle = throttle_new(&(struct throttle_config){
+            .mirror = config->mirror,
+            .settle = config->settle,
+            .events = config->events,
+            .errors = config->errors,
+            .readers = c->readers,
+            .store = config->store,
+    });
+    c->pacer = pacer_new(&(struct pacer_config){
+            .mirror = config->mirror,
+            .settle = config->settle,
+            .errors = config->errors,
+            .readers = c->readers,
+            .throttle = c->throttle,
+            .store = config->store,
+            .covered = covered,
+            .start = start_waiting,
+            .ctx = c,
+    });
 }
 
 /* Takes `known` over; NULL: no broker is hosted. */
@@ -109,15 +144,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .settle = config->settle,
             .errors = config->errors,
     });
-    c->throttle = throttle_new(&(struct throttle_config){
-            .mirror = config->mirror,
-            .settle = config->settle,
-            .events = config->events,
-            .errors = config->errors,
-            .readers = c->readers,
-            .submit = submit,
-            .store = config->store,
-    });
+    open_moves(c, config);
     c->policy = kafka_policy_new(&(struct kafka_policy_config){
             .mirror = config->mirror,
             .controller = controller_thread_port(c->controller),
@@ -127,6 +154,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .errors = config->errors,
             .executor = config->executor,
             .throttle = c->throttle,
+            .pacer = c->pacer,
             .read_only = config->read_only,
             .live = config->live,
             .guard = config->guard,
@@ -160,9 +188,15 @@ const struct policy *cluster_policy(struct cluster *c)
     return c->policy;
 }
 
+gen_t cluster_hold_cause(struct cluster *c)
+{
+    return pacer_hold_cause(c->pacer);
+}
+
 void cluster_feed(struct cluster *c, const struct commit *commit)
 {
     kafka_policy_feed(c->policy, commit);
+    pacer_feed(c->pacer, commit);
     throttle_feed(c->throttle, commit);
     controller_thread_feed(c->controller, commit);
     if (c->engine)
@@ -233,6 +267,7 @@ void cluster_stop(struct cluster *c)
     c->stopping = true;
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
+    pacer_stop(c->pacer);
     throttle_stop(c->throttle);
     if (c->server)
         server_stop(c->server);
@@ -247,6 +282,7 @@ void cluster_free(struct cluster *c)
     if (!c)
         return;
     kafka_policy_free(c->policy);
+    pacer_free(c->pacer);
     throttle_free(c->throttle);
     readers_free(c->readers);
     engine_free(c->engine);

@@ -33,6 +33,9 @@ struct cluster_config {
     struct client *client;
     bool notify;    /* a changed configuration is in force at once */
     bool read_only; /* nothing will be changed */
+    /* Gets the result of each mirror_cover(), on any thread. */
+    void (*covered)(void *ctx, const struct commit *commit);
+    void *ctx;
 };
 
 /* The policy's pure half, needed for the mirror before there is a cluster. */
@@ -40,6 +43,8 @@ bool cluster_always_directory(void *unused, const char *path);
 /* Reads the broker files. 0 or -errno with one line. */
 int cluster_open(const struct cluster_config *config, struct cluster **ret, char **ret_why);
 const struct policy *cluster_policy(struct cluster *c);
+/* Store thread, before mirror_apply(): the generation of long work that a commit may be a part of, held; or 0. */
+gen_t cluster_hold_cause(struct cluster *c);
 /* Store thread, for each commit, after mirror_apply(). */
 void cluster_feed(struct cluster *c, const struct commit *commit);
 /* Starts threads and brokers; returns when every broker has started or failed, and a controller, if there can be one,

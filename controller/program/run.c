@@ -19,7 +19,7 @@
 #include "fs/base/explain.h"
 #include "fs/fuse/mount.h"
 
-enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_AT_CLOSE };
+enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
 
 /* ---- the daemon ---- */
 
@@ -52,8 +52,10 @@ static void unmounted(struct app *a)
     run_report_end(a);
     if (mount_has_failed_at_close(a->mount)) {
         daemon_fail("a write was refused or held when its file was closed; the reason is above");
-        s->status = DAEMON_FAILED_AT_CLOSE;
+        s->status = DAEMON_FAILED_UNSEEN;
     }
+    if (run_has_lost_moves(a))
+        s->status = DAEMON_FAILED_UNSEEN;
 }
 
 static enum daemon_status serve(struct app *a, pid_t parent)
@@ -133,7 +135,7 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     statfs(a->mountpoint, &ignored);
     enum daemon_status served = end_daemon(daemon, SIGTERM);
     if (end.status == 0 && served != DAEMON_DONE)
-        end.status = served == DAEMON_FAILED_AT_CLOSE ? 1 : RUN_FAILED;
+        end.status = served == DAEMON_FAILED_UNSEEN ? 1 : RUN_FAILED;
     return end;
 }
 

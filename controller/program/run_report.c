@@ -9,7 +9,7 @@
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/undo_script.h"
 #include "controller/kafka/lookup.h"
-#include "controller/moves/throttle.h"
+#include "controller/moves/pacer.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
@@ -58,6 +58,16 @@ static void report_held_writes(struct held_writes *held)
     }
     if (writes->len > MAX_LINES)
         say("%u more writes were held and not applied", writes->len - MAX_LINES);
+}
+
+static void report_waiting_moves(struct pacer *pacer)
+{
+    g_autoptr(GArray) dropped = pacer_unbegun(pacer);
+    g_autofree char *list = reassignment_names(dropped);
+    if (dropped->len > 0)
+        say("these moves were still waiting, and were dropped: %s. To continue, write the same plan again", list);
+    if (pacer_skipped(pacer) > 0)
+        say("waiting moves that were skipped, for the reasons above: %" G_GUINT64_FORMAT, pacer_skipped(pacer));
 }
 
 static void report_moves(struct throttle *throttle)
@@ -138,6 +148,14 @@ void run_report_end(const struct app *a)
     if (admin->held)
         report_held_writes(admin->held);
     report_moves(admin->throttle);
+    report_waiting_moves(admin->pacer);
     if (admin->undo && !undo_script_is_empty(admin->undo))
         save_undo(a, admin->undo);
+}
+
+bool run_has_lost_moves(const struct app *a)
+{
+    struct pacer *pacer = kafka_policy_admin(cluster_policy(a->cluster))->pacer;
+    g_autoptr(GArray) dropped = pacer_unbegun(pacer);
+    return dropped->len > 0 || pacer_skipped(pacer) > 0;
 }

@@ -90,6 +90,20 @@ void read_moves_from_tree(struct query *q, struct inventory *v)
     }
 }
 
+void add_unbegun_moves(struct query *q, struct inventory *v, const GArray *entries)
+{
+    for (guint k = 0; k < entries->len; k++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, k);
+        struct partition_info *p = topic_partition_info(inventory_topic(v, e->topic), e->partition);
+        for (uint32_t i = 0; p && i < e->replicas->n; i++) {
+            if (partition_replica(p, e->replicas->id[i]))
+                continue;
+            struct replica_info *r = add_replica(q, p, e->replicas->id[i]);
+            r->adding = r->waits = true;
+        }
+    }
+}
+
 /* ---- reading ---- */
 
 struct topic_info *inventory_topic(const struct inventory *v, const char *name)

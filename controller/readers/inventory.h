@@ -9,8 +9,9 @@
 struct replica_info {
     int32_t broker;
     bool in_sync, adding;
+    bool waits;           /* it is `adding`, but its move has not begun */
     int64_t bytes;        /* of its log */
-    int32_t dir;          /* only on a hosted broker: the place of that log in its `disks` */
+    int32_t dir;          /* the place of that log in its broker's `disks` */
     int64_t future_bytes; /* of the copy in another log dir, while it moves there; else 0 */
 };
 
@@ -92,6 +93,8 @@ void add_brokers(struct query *q, struct inventory *v);
 void inventory_sort(struct inventory *v);
 /* Sets `moving` and `adding` as the tree has them. */
 void read_moves_from_tree(struct query *q, struct inventory *v);
+/* Adds the replicas that moves (struct reassignment_entry) will add when they begin. Nothing of them is copied yet. */
+void add_unbegun_moves(struct query *q, struct inventory *v, const GArray *entries);
 
 /* ---- reading; each accepts NULL, and returns NULL if there is none ---- */
 

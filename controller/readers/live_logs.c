@@ -64,6 +64,8 @@ static void read_dir(struct query *q, const struct inventory *v, struct broker_i
             bytes = add_saturating(bytes, MAX(log->PartitionSize, 0));
             if (r && log->PartitionSize >= 0)
                 *(log->IsFutureKey ? &r->future_bytes : &r->bytes) = log->PartitionSize;
+            if (r && !log->IsFutureKey)
+                r->dir = b->disks.n;
         }
     }
     *wire_add(q->memory, b->disks) = (struct disk_info){.path = dir->LogDir,

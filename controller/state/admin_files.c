@@ -1,11 +1,20 @@
 /* What the files of `admin` show. namespace/state_actions.c plans the writes to them. */
-#include "controller/moves/throttle.h"
+#include "controller/moves/pacer.h"
 #include "controller/state/files.h"
 
 void read_throttle(struct state_file *f)
 {
     const struct throttle_rate rate = throttle_get(f->state->config.admin->throttle);
     g_string_append_printf(f->text, "%s\n", rate.word);
+}
+
+void read_max_moves(struct state_file *f)
+{
+    int32_t limit = pacer_limit(f->state->config.admin->pacer);
+    if (limit > 0)
+        g_string_append_printf(f->text, "%d\n", limit);
+    else
+        g_string_append(f->text, "none\n");
 }
 
 void read_create_topics(struct state_file *f)

@@ -1,5 +1,6 @@
 /* `tables/replicas`, `tables/disks` and `tables/moves`: three views of the brokers' log dirs. */
 #include <string.h>
+#include "controller/moves/pacer.h"
 #include "controller/readers/live.h"
 #include "controller/state/files.h"
 
@@ -114,7 +115,10 @@ static void append_moves(
         if (!leader)
             query_fail(f->query, EIO, "%s-%d has no known leader", t->name, p->id);
         append_replica(f->text, t, p->id, r->broker);
-        append_number(f->text, replica_bytes(f->query, v, t, p, r) == UNKNOWN ? UNKNOWN : r->bytes, " ");
+        if (r->waits)
+            append_number(f->text, 0, " ");
+        else
+            append_number(f->text, replica_bytes(f->query, v, t, p, r) == UNKNOWN ? UNKNOWN : r->bytes, " ");
         append_number(
                 f->text, leader && replica_bytes(f->query, v, t, p, leader) != UNKNOWN ? leader->bytes : UNKNOWN, "\n");
     }
@@ -123,6 +127,7 @@ static void append_moves(
 /* The lag that a new replica reports can be 0 long before it has caught up, so progress is told in bytes. */
 void read_moves_table(struct state_file *f)
 {
+    g_autoptr(GArray) unbegun = pacer_unbegun(f->state->config.admin->pacer); /* first, or one could begin unseen */
     struct inventory v;
     if (!f->query->reader->topics(f->query, &v, NULL))
         return;
@@ -130,6 +135,7 @@ void read_moves_table(struct state_file *f)
         live_moves(f->query, &v);
     else
         read_moves_from_tree(f->query, &v);
+    add_unbegun_moves(f->query, &v, unbegun);
     if (f->query->failure.err != 0 || !has_moves(&v))
         return;
     f->query->reader->logs(f->query, &v);

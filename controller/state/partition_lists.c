@@ -1,6 +1,8 @@
 /* `partitions/LIST`. People restart the next broker when one is empty, so it is empty only if that is known now. */
 #include <errno.h>
+#include <string.h>
 #include "controller/config/config_edit.h"
+#include "controller/moves/pacer.h"
 #include "controller/readers/live.h"
 #include "controller/readers/settings.h"
 #include "controller/state/files.h"
@@ -152,10 +154,43 @@ bool partitions_need_brokers(struct state_file *f)
     return false;
 }
 
+/* ---- the moves that wait in this mount ---- */
+
+static int compare_names(const void *a, const void *b)
+{
+    const char *x = *(const char *const *)a, *y = *(const char *const *)b;
+    const char *x_number = strrchr(x, '-'), *y_number = strrchr(y, '-');
+    g_autofree char *x_topic = g_strndup(x, (gsize)(x_number - x)), *y_topic = g_strndup(y, (gsize)(y_number - y));
+    int32_t x_id = (int32_t)g_ascii_strtoll(x_number + 1, NULL, 10),
+            y_id = (int32_t)g_ascii_strtoll(y_number + 1, NULL, 10);
+    int order = strcmp(x_topic, y_topic);
+    return order != 0 ? order : id_compare(&x_id, &y_id);
+}
+
+static void add_unbegun(GString *list, const GArray *unbegun)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (const char *name = list->str, *end; (end = strchr(name, '\n')); name = end + 1)
+        g_ptr_array_add(names, g_strndup(name, (gsize)(end - name)));
+    for (guint i = 0; i < unbegun->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(unbegun, struct reassignment_entry, i);
+        g_ptr_array_add(names, partition_name(e->topic, e->partition));
+    }
+    g_ptr_array_sort(names, compare_names);
+    g_string_truncate(list, 0);
+    for (guint i = 0; i < names->len; i++)
+        if (i == 0 || strcmp(names->pdata[i], names->pdata[i - 1]) != 0)
+            g_string_append_printf(list, "%s\n", (char *)names->pdata[i]);
+}
+
+/* The waiting moves are read first, or one could begin unseen between the two readings. */
 void read_partition_list(struct state_file *f)
 {
+    g_autoptr(GArray) unbegun = pacer_unbegun(f->variant == VIEW_REASSIGNING ? f->state->config.admin->pacer : NULL);
     if (partitions_need_brokers(f))
         read_from_brokers(f);
     else
         read_from_tree(f);
+    if (unbegun->len > 0)
+        add_unbegun(f->text, unbegun);
 }

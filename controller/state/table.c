@@ -43,6 +43,8 @@ const struct state_row state_rows[] = {
         .read = read_delete_records, .needs = NEEDS_BROKERS, .has_operation = true},
     {"admin/throttle", "bytes a second for this mount's moves, such as 50M, or none", .read = read_throttle,
         .has_operation = true, .needs = NEEDS_BROKERS},
+    {"admin/max_moves", "how many replicas this mount's plans copy to one broker at a time, or none",
+        .read = read_max_moves, .has_operation = true, .needs = NEEDS_BROKERS},
 
     {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .reads_all = true,
         .needs = NEEDS_BROKERS},

@@ -214,7 +214,7 @@ static int look(struct edit *e)
     struct mirror *mirror = e->mount->mirror;
     struct bytes *data = NULL;
     mirror_rdlock(mirror);
-    struct znode *n = mirror_find(mirror, e->path);
+    struct znode *n = mirror_find_shown(mirror, e->path);
     g_autofree char *parent = n ? NULL : path_parent(e->path);
     bool parent_exists = n || mirror_find(mirror, parent);
     if (n) {

@@ -135,7 +135,7 @@ struct inode *entry_made(struct mount *m, const char *path, const char *asked, e
     struct inode *i = NULL;
     bool data = shape == MADE_DATA, directory = shape == MADE_DIRECTORY;
     mirror_rdlock(m->mirror);
-    struct znode *n = mirror_find(m->mirror, path);
+    struct znode *n = mirror_find_shown(m->mirror, path);
     /* The kernel takes nothing but what it asked for. */
     if (n && (data ? znode_data(n) != NULL : znode_is_directory(n) == directory))
         i = inode_lookup_node(m->inodes, n, data ? INODE_DATA : INODE_NODE, path);

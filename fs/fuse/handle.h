@@ -29,6 +29,7 @@ struct handle {
      * and then once more forwards, never beyond that end. */
     unsigned passes;
     gen_t bound;               /* `settled`: what it waits for */
+    uint64_t at_open;          /* `settled`: what policy.settling returned */
     uint64_t offset, position; /* a journal: the next byte of the file is at this position */
 
     /* ---- writing ---- */

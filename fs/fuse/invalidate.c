@@ -11,6 +11,7 @@ struct feed {
     struct mount *m;
     const struct edit *edit;
     gen_t gen;
+    bool is_cover;
 };
 
 static bool known(const struct feed *f, uint64_t ino)
@@ -25,10 +26,11 @@ static bool own(const struct feed *f, const char *path, enum request_type a, enu
     return e && e->kernel_knows && (e->type == a || e->type == b) && e->path && strcmp(e->path, path) == 0;
 }
 
-/* Whoever made the change must see the new attributes when it is answered. A polled commit names nobody. */
+/* Whoever made the change must see the new attributes when it is answered. A polled commit names nobody, and
+ * neither does a cover. */
 static void attr(const struct feed *f, uint64_t ino)
 {
-    if (f->edit || store_is_polled(f->m->config.store))
+    if (f->edit || f->is_cover || store_is_polled(f->m->config.store))
         notify_attr_now(f->n, ino);
 }
 
@@ -128,7 +130,7 @@ static void renamed(const struct feed *f)
 void notify_commit(struct notifier *n, const struct commit *commit)
 {
     struct mount *m = notifier_mount(n);
-    struct feed f = {.n = n, .m = m, .edit = edit_of_commit(commit), .gen = commit->gen};
+    struct feed f = {.n = n, .m = m, .edit = edit_of_commit(commit), .gen = commit->gen, .is_cover = commit->is_cover};
     if (f.edit && f.edit->mount != m)
         f.edit = NULL;
     for (size_t i = 0; i < commit->n_changes; i++) {

@@ -59,7 +59,7 @@ void virtual_open(fuse_req_t req, struct inode *i, int flags)
     }
     if (kind == VIRTUAL_SETTLED) {
         if (m->policy->settling)
-            m->policy->settling(m->policy->ctx);
+            h->at_open = m->policy->settling(m->policy->ctx);
         if (!store_is_embedded(m->config.store))
             hold_others(m);
         h->bound = settle_begin(m->settle);
@@ -124,6 +124,14 @@ static void reply_settled(struct settled_read *r, fuse_req_t req)
     bytes_unref(value);
 }
 
+static int settled_error(const struct settled_read *r)
+{
+    const struct policy *policy = r->mount->policy;
+    if (!store_in_reach(r->mount->config.store))
+        return ETIMEDOUT;
+    return policy->settled ? policy->settled(policy->ctx, r->handle->at_open) : 0;
+}
+
 /* On the thread of the last release, or at once. */
 static void on_settled(void *arg)
 {
@@ -131,10 +139,11 @@ static void on_settled(void *arg)
     fuse_req_t req = pending_take(&r->pending);
     if (req) {
         snapshots_expire(r->mount);
-        if (store_in_reach(r->mount->config.store))
+        int err = settled_error(r);
+        if (err == 0)
             reply_settled(r, req);
         else
-            fuse_reply_err(req, ETIMEDOUT);
+            fuse_reply_err(req, err);
         pending_answered(&r->pending);
     }
     pthread_mutex_lock(&r->pending.lock);

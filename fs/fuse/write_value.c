@@ -88,7 +88,7 @@ void value_made(struct edit *e)
     if (h->inode->type != INODE_STAGED)
         return;
     mirror_rdlock(m->mirror);
-    struct znode *n = mirror_find(m->mirror, e->result_path);
+    struct znode *n = mirror_find_shown(m->mirror, e->result_path);
     if (n)
         inode_made(m->inodes, h->inode, n);
     mirror_unlock(m->mirror);

@@ -30,6 +30,7 @@ struct commit {
     const struct txn *txn; /* NULL: it was not submitted to this store (a session's end, another client) */
     struct change *changes;
     size_t n_changes;
+    bool is_cover; /* of mirror_cover(): only the mount shows it */
 };
 
 /* Gets each node of a walk through a tree: parents before their children, the root ("/") first. `data` and all else are

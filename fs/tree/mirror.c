@@ -18,6 +18,9 @@ struct mirror {
     uint64_t next_ino;
     atomic_int_fast64_t zxid;
     atomic_uint_fast64_t count;
+    /* mirror_cover(): the node in the tree, and the znode, which is in no directory meanwhile. Each may be NULL. */
+    struct znode *cover, *covered;
+    int64_t covers; /* counts their changes, which must differ in their times */
     /* mirror_load(): siblings come one after the other */
     char *load_parent_path;
     struct znode *load_parent;
@@ -58,6 +61,7 @@ void mirror_free(struct mirror *m)
         }
     }
     index_clear(&m->index);
+    znode_unref(m->covered);
     znode_unref(m->root);
     pthread_rwlock_destroy(&m->lock);
     g_mutex_clear(&m->names_lock);
@@ -191,6 +195,39 @@ static uint64_t become_directory(struct mirror *m, struct znode *n)
     return old;
 }
 
+static void remove_node(struct mirror *m, struct znode *n)
+{
+    index_remove(&m->index, n);
+    directory_remove(n->parent, n);
+    n->removed = true;
+    atomic_fetch_sub_explicit(&m->count, 1, memory_order_relaxed);
+    znode_unref(n);
+}
+
+static void show(struct znode *n, struct bytes *data, const struct zstat *stat)
+{
+    bytes_unref(n->data);
+    n->data = bytes_ref(data);
+    n->stat = *stat;
+    n->changed_ms = stat->mtime;
+}
+
+static void end_cover(struct mirror *m, struct change *ch)
+{
+    if (m->covered && m->covered->data) {
+        show(m->cover, m->covered->data, &m->covered->stat);
+    } else if (m->covered) {
+        show(m->cover, NULL, &m->covered->stat);
+        ch->old_ino = become_directory(m, m->cover);
+        ch->ino = m->cover->ino;
+    } else {
+        remove_node(m, m->cover);
+        ch->type = NODE_DELETED;
+    }
+    m->cover = NULL;
+    m->covered = znode_unref(m->covered);
+}
+
 static void apply_to_parent(struct znode *parent, const struct commit *c, struct change *ch)
 {
     parent->stat.pzxid = ch->parent_pzxid;
@@ -203,6 +240,8 @@ static void apply_created(struct mirror *m, const struct commit *c, struct chang
 {
     struct znode *parent = find_parent(m, ch->path);
     g_assert(parent);
+    if (parent == m->cover) /* a directory cannot be covered */
+        end_cover(m, &(struct change){0});
     ch->parent_old_ino = become_directory(m, parent);
     struct znode *n = add(m, parent, ch->path, bytes_ref(ch->data));
     n->stat = ch->stat;
@@ -214,14 +253,12 @@ static void apply_created(struct mirror *m, const struct commit *c, struct chang
 static void apply_deleted(struct mirror *m, const struct commit *c, struct change *ch)
 {
     struct znode *n = find(m, ch->path, strlen(ch->path));
+    if (m->cover && m->cover->parent == n)
+        remove_node(m, g_steal_pointer(&m->cover));
     g_assert(n && n->parent && znode_num_children(n) == 0);
     ch->ino = n->ino;
     apply_to_parent(n->parent, c, ch);
-    index_remove(&m->index, n);
-    directory_remove(n->parent, n);
-    n->removed = true;
-    atomic_fetch_sub_explicit(&m->count, 1, memory_order_relaxed);
-    znode_unref(n);
+    remove_node(m, n);
 }
 
 /* A node that was made with null data and got its value in the same commit, as a broker's registration, was never shown
@@ -251,13 +288,75 @@ static void apply_data(struct mirror *m, const struct commit *c, struct change *
     ch->parent_ino = n->parent ? n->parent->ino : 0;
 }
 
+/* ---- the cover ---- */
+
+static void hide(struct mirror *m, struct bytes *data, const struct zstat *stat)
+{
+    znode_unref(m->covered);
+    m->covered = znode_new(m->cover->parent, m->cover->name, strlen(m->cover->name), bytes_ref(data));
+    m->covered->stat = *stat;
+}
+
+/* The change gets no inode number, so the kernel is not told. */
+static void apply_covered(struct mirror *m, const struct commit *c, struct change *ch)
+{
+    if (ch->type == NODE_DELETED)
+        m->covered = znode_unref(m->covered);
+    else
+        hide(m, ch->data, &ch->stat);
+    if (ch->type != NODE_DATA_CHANGED)
+        apply_to_parent(m->cover->parent, c, ch);
+    ch->parent_ino = 0;
+}
+
+static void begin_cover(struct mirror *m, struct znode *parent, struct change *ch)
+{
+    m->cover = find(m, ch->path, strlen(ch->path));
+    if (m->cover) {
+        hide(m, m->cover->data, &m->cover->stat);
+        return;
+    }
+    m->cover = add(m, parent, ch->path, bytes_ref(ch->data));
+    ch->type = NODE_CREATED;
+}
+
+static bool change_cover(struct mirror *m, const struct commit *c, struct change *ch)
+{
+    struct znode *parent = find_parent(m, ch->path), *n = find(m, ch->path, strlen(ch->path));
+    if (!parent || !parent->directory || (n && n->directory) || (!ch->data && !m->cover))
+        return false;
+    ch->type = NODE_DATA_CHANGED;
+    if (!m->cover)
+        begin_cover(m, parent, ch);
+    ch->ino = m->cover->ino;
+    ch->parent_ino = parent->ino;
+    if (ch->data)
+        show(m->cover, ch->data, &(struct zstat){.ctime = c->time_ms, .mtime = c->time_ms, .mzxid = ++m->covers});
+    else
+        end_cover(m, ch);
+    if (ch->type != NODE_DATA_CHANGED)
+        parent->changed_ms = MAX(parent->changed_ms + 1, c->time_ms);
+    return true;
+}
+
+void mirror_cover(struct mirror *m, struct commit *c)
+{
+    pthread_rwlock_wrlock(&m->lock);
+    c->n_changes = change_cover(m, c, c->changes) ? 1 : 0;
+    pthread_rwlock_unlock(&m->lock);
+}
+
+/* ---- commits, and reading ---- */
+
 void mirror_apply(struct mirror *m, struct commit *c)
 {
     pthread_rwlock_wrlock(&m->lock);
     m->load_parent = NULL;
     for (size_t i = 0; i < c->n_changes; i++) {
         struct change *ch = &c->changes[i];
-        if (ch->type == NODE_CREATED)
+        if (m->cover && find(m, ch->path, strlen(ch->path)) == m->cover)
+            apply_covered(m, c, ch);
+        else if (ch->type == NODE_CREATED)
             apply_created(m, c, ch);
         else if (ch->type == NODE_DELETED)
             apply_deleted(m, c, ch);
@@ -303,7 +402,8 @@ GPtrArray *mirror_children(struct mirror *m, const char *path)
     if (n) {
         names = g_ptr_array_new_full(znode_num_children(n), g_free);
         for (struct znode *child = znode_next_child(n, 0); child; child = znode_next_child(n, child->ino))
-            g_ptr_array_add(names, g_strdup(child->name));
+            if (child != m->cover || m->covered)
+                g_ptr_array_add(names, g_strdup(child->name));
     }
     mirror_unlock(m);
     return names;
@@ -351,6 +451,12 @@ struct znode *mirror_root(struct mirror *m)
 }
 
 struct znode *mirror_find(struct mirror *m, const char *path)
+{
+    struct znode *n = find(m, path, strlen(path));
+    return n && n == m->cover ? m->covered : n;
+}
+
+struct znode *mirror_find_shown(struct mirror *m, const char *path)
 {
     return find(m, path, strlen(path));
 }

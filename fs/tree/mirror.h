@@ -18,6 +18,11 @@ void mirror_free(struct mirror *m);
 void mirror_load(void *mirror, const char *path, struct bytes *data, const struct zstat *stat);
 /* Applies a commit and fills in the inode numbers of its changes. Store thread. */
 void mirror_apply(struct mirror *m, struct commit *c);
+/* Makes the mount show other data for one file, whether the znode exists or not. The store's changes go on unseen
+ * behind it, and only mirror_find_shown() and the children of its directory have the cover. The caller sets the path
+ * and the data of the commit's one change, and NULL data ends the cover. The rest is filled in; `n_changes` is 0 if
+ * nothing visible has changed. A mirror has one cover at a time. Any thread. */
+void mirror_cover(struct mirror *m, struct commit *c);
 /* zxid of the last commit applied; number of znodes without the root. Any thread, no lock needed. */
 int64_t mirror_zxid(struct mirror *m);
 uint64_t mirror_count(struct mirror *m);
@@ -49,6 +54,7 @@ void mirror_rdlock(struct mirror *m);
 void mirror_unlock(struct mirror *m);
 struct znode *mirror_root(struct mirror *m);
 struct znode *mirror_find(struct mirror *m, const char *path);
+struct znode *mirror_find_shown(struct mirror *m, const char *path);
 struct znode *znode_child(struct mirror *m, struct znode *n, const char *name);
 /* The first child whose inode number is above `after` (0: the first). Children are kept in the order of their inode
  * numbers, which is creation order, so the number is a stable readdir cookie. */

@@ -173,8 +173,11 @@ struct policy {
 
     /* ---- `.state` ---- */
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.
-     * NULL: nothing does. */
-    void (*settling)(void *ctx);
+     * NULL: nothing does. The result is for the next function. */
+    uint64_t (*settling)(void *ctx);
+    /* A read of `settled` is about to be answered: 0, or an errno if some of the work was given up. Any thread. May be
+     * NULL. */
+    int (*settled)(void *ctx, uint64_t at_open);
     /* Are writes to this file of `.state`, or changes of this directory and its entries, requests to plan()? They come
      * on the thread of plan_blocks(). NULL: none are. Any thread. */
     bool (*plans_state)(void *ctx, const char *path);

@@ -1,0 +1,86 @@
+/* Setting how many replicas of this mount's plans are copied to one broker at a time. */
+#include <string.h>
+#include "controller/admin/record.h"
+#include "controller/admin/runner.h"
+#include "controller/admin/undo.h"
+#include "controller/moves/pacer.h"
+#include "fs/base/text.h"
+
+struct setting {
+    const char *text;
+    int32_t before, after;
+};
+
+static char *word_of(int32_t limit)
+{
+    return limit > 0 ? g_strdup_printf("%d", limit) : g_strdup("none");
+}
+
+static void prepare(const struct admin *a, void *state, struct plan *plan)
+{
+    struct setting *s = state;
+    g_autofree char *word = g_strstrip(g_strdup(s->text));
+    guint64 number = 0;
+    s->before = pacer_limit(a->pacer);
+    if (strchr(word, '\n'))
+        plan_refuse(plan, EINVAL, "write one line, with a number or none");
+    else if (strcmp(word, "none") != 0 && !g_ascii_string_to_unsigned(word, 10, 0, INT32_MAX, &number, NULL))
+        plan_refuse(plan, EINVAL, "\"%s\" is no limit: write a whole number from 1 to %d, or none", text_clip(word),
+                INT32_MAX);
+    else if (strcmp(word, "none") != 0 && number == 0)
+        plan_refuse(plan, EINVAL,
+                "with 0, no move could start. To remove the limit, write none. To stop the moves: rm "
+                "admin/reassign_partitions");
+    else if (number > 0 && a->write->request && a->write->request->raw)
+        plan_refuse(plan, EPERM, "a mount with -o raw stores a plan as it is written, so it cannot let moves wait");
+    s->after = (int32_t)number;
+}
+
+static void review(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    g_autofree char *before = word_of(s->before), *after = word_of(s->after);
+    review_claim(a->write->review, MAX_MOVES_FILE, NULL);
+    review_bind(a->write->review, "max_moves", "%s %s", before, after);
+    if (s->before != s->after)
+        review_change(a->write->review, "%s -> %s", before, after);
+}
+
+/* Like the throttle, the limit stays until the moves that the script has started are over. */
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    const char *file = &MAX_MOVES_FILE[1];
+    if (s->before == s->after) {
+        undo_nothing(plan, "max_moves did not change");
+        return;
+    }
+    g_autofree char *before = word_of(s->before), *after = word_of(s->after);
+    g_autofree char *command = g_strdup_printf("echo %s > %s", before, file);
+    g_autofree char *condition =
+            g_strdup_printf("%s[ \"$(cat %s)\" = %s ]", s->after > 0 ? "moves_end && " : "", file, after);
+    if (s->before == 0 && mirror_exists(a->mirror, REASSIGN_PARTITIONS))
+        plan->record->kind = UNDO_LATE_THROTTLE;
+    undo_step(plan, condition, command);
+}
+
+static void execute(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    int err = pacer_set_limit(a->pacer, s->after);
+    plan->carried_out = true;
+    if (err != 0)
+        plan_refuse(plan, err, "cannot start a thread");
+    else if (a->live)
+        outcome_done(plan, NULL);
+}
+
+void admin_set_max_moves(const struct admin *a, const char *text, struct plan *ret)
+{
+    static const struct operation type = {.prepare = prepare,
+            .review = review,
+            .znodes = {.execute = execute, .acts_at_once = true},
+            .requests = {.execute = execute},
+            .undo = undo};
+    admin_run(a, &type, &(struct setting){.text = text}, ret);
+}

@@ -1,0 +1,106 @@
+/* `log_dirs` in a plan. kafkafs moves no replica between log dirs, so it accepts only those that change nothing. */
+#include <string.h>
+#include "controller/admin/write.h"
+#include "controller/kafka/lookup.h"
+#include "controller/readers/inventory.h"
+#include "fs/base/text.h"
+
+/* The strings belong to the plan. */
+struct wish {
+    const char *topic, *dir;
+    int32_t partition, broker;
+};
+
+static bool is_any(const cJSON *dir)
+{
+    return g_strcmp0(cJSON_GetStringValue(dir), "any") == 0;
+}
+
+/* The entry is valid apart from this field. Returns what is wrong with it, or NULL. */
+static char *add_wishes(GArray *wishes, const cJSON *entry)
+{
+    const cJSON *dirs = cJSON_GetObjectItemCaseSensitive(entry, "log_dirs");
+    const cJSON *replicas = cJSON_GetObjectItemCaseSensitive(entry, "replicas");
+    const cJSON *partition = cJSON_GetObjectItemCaseSensitive(entry, "partition");
+    const char *topic = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(entry, "topic"));
+    if (!dirs)
+        return NULL;
+    if (!cJSON_IsArray(dirs) || !topic || !cJSON_IsNumber(partition))
+        return g_strdup("log_dirs must be a list with a path or \"any\" for each replica");
+    const cJSON *broker = cJSON_IsArray(replicas) ? replicas->child : NULL;
+    for (const cJSON *dir = dirs->child; dir; dir = dir->next, broker = broker ? broker->next : NULL) {
+        if (is_any(dir))
+            continue;
+        if (!cJSON_IsString(dir) || !cJSON_IsNumber(broker) || cJSON_GetArraySize(dirs) != cJSON_GetArraySize(replicas))
+            return g_strdup_printf(
+                    "%s-%d needs a path or \"any\" for each replica", text_clip(topic), partition->valueint);
+        g_array_append_vals(wishes, &(struct wish){topic, dir->valuestring, partition->valueint, broker->valueint}, 1);
+    }
+    return NULL;
+}
+
+static bool is_same_dir(const char *asked, const char *real)
+{
+    g_autofree char *one = g_canonicalize_filename(asked, "/"), *other = g_canonicalize_filename(real, "/");
+    return g_path_is_absolute(asked) && strcmp(one, other) == 0;
+}
+
+static char *why_changes(const struct inventory *v, const struct wish *w)
+{
+    const struct broker_info *b = inventory_broker(v, w->broker);
+    const struct partition_info *p = topic_partition_info(inventory_topic(v, w->topic), w->partition);
+    const struct replica_info *r = partition_replica(p, w->broker);
+    if (!p) /* the plan is refused for that, or the entry is left out */
+        return NULL;
+    if (!b || b->no_logs.err != 0 || b->disks.n == 0)
+        return g_strdup_printf("the log dirs of broker %d are unknown%s%s", w->broker, b && b->no_logs.why ? ": " : "",
+                b && b->no_logs.why ? b->no_logs.why : "");
+    if (b->disks.n == 1 && is_same_dir(w->dir, b->disks.items[0].path))
+        return NULL;
+    if (r && r->bytes != UNKNOWN && r->future_bytes == 0 && is_same_dir(w->dir, b->disks.items[r->dir].path))
+        return NULL;
+    return g_strdup_printf("%s is not the only log dir of broker %d, and does not hold %s-%d", text_clip(w->dir),
+            w->broker, w->topic, w->partition);
+}
+
+static char *find_change(struct query *q, const GArray *wishes)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    topic_names names = {0};
+    struct inventory v;
+    for (guint i = 0; i < wishes->len; i++) {
+        const char *topic = g_array_index(wishes, struct wish, i).topic;
+        if (g_hash_table_add(seen, (char *)topic))
+            *wire_add(q->memory, names) = topic;
+    }
+    if (!q->reader)
+        return g_strdup("there are no brokers to tell their log dirs");
+    if (!q->reader->topics(q, &v, &names))
+        return g_strdup_printf("the log dirs are unknown: %s", query_take_failure(q).why);
+    for (guint i = 0; i < wishes->len; i++) { /* the brokers that have a replica are the ones that are asked */
+        const struct wish *w = &g_array_index(wishes, struct wish, i);
+        struct topic_info *t = inventory_topic(&v, w->topic);
+        struct partition_info *p = topic_partition_info(t, w->partition);
+        if (!p && t && !t->gone && t->unknown.err != 0)
+            return g_strdup_printf("the log dirs are unknown: %s", t->unknown.why);
+        if (p && !partition_replica(p, w->broker))
+            add_replica(q, p, w->broker);
+    }
+    q->reader->logs(q, &v);
+    query_take_failure(q);
+    char *why = NULL;
+    for (guint i = 0; !why && i < wishes->len; i++)
+        why = why_changes(&v, &g_array_index(wishes, struct wish, i));
+    return why;
+}
+
+char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan)
+{
+    g_autoptr(GArray) wishes = g_array_new(FALSE, FALSE, sizeof(struct wish));
+    for (const cJSON *entry = cJSON_GetObjectItemCaseSensitive(plan, "partitions")->child; entry; entry = entry->next) {
+        char *why = add_wishes(wishes, entry);
+        if (why)
+            return why;
+    }
+    return wishes->len > 0 ? find_change(a->write->query, wishes) : NULL;
+}

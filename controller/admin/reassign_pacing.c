@@ -1,0 +1,166 @@
+/* Which moves of a plan are sent now, and which wait for a place under max_moves. */
+#include "controller/admin/reassign.h"
+#include "controller/admin/record.h"
+
+/* ---- a write ---- */
+
+static GHashTable *listed_partitions(const struct batch *b)
+{
+    GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GArray) listed = reassignment_entries(b->listing.now);
+    for (guint i = 0; i < listed->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
+        if (!e->why)
+            g_hash_table_add(names, partition_name(e->topic, e->partition));
+    }
+    return names;
+}
+
+/* An entry that the controller has not read yet would still move the partition. */
+static bool is_finished(const struct partition_assignment *p, const struct move *m, GHashTable *listed)
+{
+    g_autofree char *name = partition_name(m->topic, m->partition);
+    return !m->in_progress && partition_has_target(p, m->target) && !g_hash_table_contains(listed, name);
+}
+
+/* The plan's running moves may be those of an earlier mount, and need their places first. */
+static void count_running(const struct admin *a, const struct batch *b, struct places *places)
+{
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, m);
+        if (m->in_progress && partition_has_target(p, m->target) &&
+                !throttle_owns(a->throttle, m->topic, m->partition, m->target))
+            places_occupy(places, p->adding);
+    }
+}
+
+/* A running move that gets no new broker needs no new place. */
+static bool has_place(const struct partition_assignment *p, const struct move *m, struct places *places)
+{
+    g_autoptr(BrokerIds) added = broker_ids_without(m->target, p->replicas);
+    return (m->in_progress && added->n == 0) || places_take(places, added);
+}
+
+static void let_wait(const struct admin *a, const struct batch *b, const struct move *m)
+{
+    const struct topic_assignment *topic = topic_cache_topic(b->topics, a->mirror, m->topic);
+    g_ptr_array_add(b->pacing->added, waiting_move_new(m->topic, topic->topic_id, partition_of(a, b, m), m->target));
+}
+
+static void keep_review(const struct review *review, GHashTable *reviewed)
+{
+    GHashTableIter it;
+    g_hash_table_iter_init(&it, review->terms);
+    for (void *name; g_hash_table_iter_next(&it, &name, NULL);)
+        g_hash_table_add(reviewed, g_strdup(name));
+}
+
+static void select_paced(const struct admin *a, struct batch *b, GHashTable *listed)
+{
+    __attribute__((cleanup(places_clear))) struct places places = pacer_places(a->pacer);
+    count_running(a, b, &places);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, m);
+        if (is_finished(p, m, listed))
+            continue;
+        if (has_place(p, m, &places))
+            g_array_append_val(b->sent, *m);
+        else
+            let_wait(a, b, m);
+    }
+    if (a->write->review && b->pacing->added->len > 0)
+        keep_review(a->write->review, b->pacing->reviewed);
+}
+
+void reassign_select(const struct admin *a, struct batch *b)
+{
+    bool is_plan = b->asked && a->write->request;
+    g_autoptr(GHashTable) listed = listed_partitions(b);
+    if (is_plan && b->pacing && pacer_limit(a->pacer) > 0)
+        select_paced(a, b, listed);
+    else
+        for (guint i = 0; i < b->moves->len; i++) {
+            const struct move *m = &g_array_index(b->moves, struct move, i);
+            if (!is_plan || !is_finished(partition_of(a, b, m), m, listed))
+                g_array_append_val(b->sent, *m);
+        }
+    for (guint i = 0; is_plan && b->pacing && i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        reassignment_add(b->pacing->replaced, m->topic, m->partition, NULL);
+    }
+}
+
+void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    if (b->asked && a->write->request && !b->start)
+        throttle_take_over(a->throttle, a->write->query, b->asked, plan);
+}
+
+void reassign_note_waiting(const struct batch *b, struct plan *plan)
+{
+    const GPtrArray *added = b->pacing ? b->pacing->added : NULL;
+    if (!added || added->len == 0)
+        return;
+    if (plan->type == PLAN_REFUSE) {
+        plan_refuse(plan, plan->err, "%s. The %u moves that would have waited were not queued",
+                plan->reason ? plan->reason : g_strerror(plan->err), added->len);
+        return;
+    }
+    for (guint i = 0; i < added->len; i++) {
+        const struct waiting_move *m = added->pdata[i];
+        g_autofree char *name = partition_name(m->topic, m->partition);
+        record_name(plan, name);
+    }
+}
+
+/* A waiting move that is cancelled binds what it would bind as a running one, so that it may start while the cancel is
+ * held. */
+void reassign_review_waiting(const struct admin *a, const struct batch *b)
+{
+    g_autoptr(GHashTable) named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        g_hash_table_add(named, partition_name(m->topic, m->partition));
+    }
+    for (guint i = 0; i < b->waiting->len; i++) {
+        const struct waiting_move *m = b->waiting->pdata[i];
+        g_autofree char *name = partition_name(m->topic, m->partition);
+        bool is_named = g_hash_table_contains(named, name);
+        if (!b->asked && !is_named)
+            reassign_bind_replicas(a, b, m->topic, m->partition, (struct replica_change){m->target, m->from, false});
+        if (!b->asked || is_named)
+            g_ptr_array_add(names, g_steal_pointer(&name));
+    }
+    g_autofree char *list = moves_list(names);
+    if (names->len > 0)
+        review_change(a->write->review, "%s the waiting moves of %s", b->asked ? "replaces" : "drops", list);
+}
+
+/* ---- waiting moves that have got a place ---- */
+
+void reassign_add_waiting(const struct admin *a, struct batch *b, GArray *entries)
+{
+    for (guint i = 0; i < b->start->moves->len; i++) {
+        const struct waiting_move *m = b->start->moves->pdata[i];
+        b->start->why_stale[i] = waiting_move_why_stale(m, topic_cache_topic(b->topics, a->mirror, m->topic));
+        if (!b->start->why_stale[i])
+            reassignment_add(entries, m->topic, m->partition, m->target);
+    }
+}
+
+/* Nobody is there to confirm a risk that has come up since the write. Facts add up in a term, and a part of a plan has
+ * fewer of them, so only the names are compared. */
+void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    GHashTableIter it;
+    g_hash_table_iter_init(&it, a->write->review->terms);
+    for (void *name; a->write->review->takes && g_hash_table_iter_next(&it, &name, NULL);)
+        if (!g_hash_table_contains(b->start->reviewed, name)) {
+            plan_refuse(
+                    plan, EPERM, "it needs a confirmation now: %s. Write the plan again", a->write->review->text->str);
+            return;
+        }
+}
