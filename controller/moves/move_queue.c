@@ -50,9 +50,15 @@ void places_occupy(struct places *p, const struct broker_ids *added)
     p->partitions--;
 }
 
+static void unref_ids(void *ids)
+{
+    broker_ids_unref(ids);
+}
+
 struct places places_count(struct mirror *m, int32_t per_broker, const GArray *running)
 {
-    struct places places = {per_broker, INT64_MAX, g_hash_table_new(NULL, NULL)};
+    struct places places = {per_broker, INT64_MAX, g_hash_table_new(NULL, NULL),
+            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, unref_ids)};
     g_autoptr(GHashTable) topics = topic_cache_new();
     if (mirror_exists(m, DIALECT_KRAFT))
         places.partitions = KRAFT_MAX_PARTITIONS;
@@ -64,6 +70,7 @@ struct places places_count(struct mirror *m, int32_t per_broker, const GArray *r
         g_autoptr(BrokerIds) origin = broker_ids_without(p->replicas, p->adding);
         g_autoptr(BrokerIds) added = broker_ids_without(e->replicas, origin);
         places_occupy(&places, added);
+        g_hash_table_replace(places.holders, partition_name(e->topic, e->partition), broker_ids_ref(e->replicas));
     }
     return places;
 }
@@ -71,6 +78,7 @@ struct places places_count(struct mirror *m, int32_t per_broker, const GArray *r
 void places_clear(struct places *p)
 {
     g_hash_table_unref(p->copies);
+    g_hash_table_unref(p->holders);
 }
 
 bool places_take(struct places *p, const struct broker_ids *added)
@@ -133,6 +141,14 @@ static bool are_running(const GArray *registered, const struct broker_ids *broke
     return true;
 }
 
+/* After a request with an unknown outcome, a move counts as running and still waits. It must not wait for itself. */
+static bool holds_place(const struct places *places, const struct waiting_move *m)
+{
+    g_autofree char *name = partition_name(m->topic, m->partition);
+    const struct broker_ids *target = g_hash_table_lookup(places->holders, name);
+    return target && broker_ids_equal(target, m->target);
+}
+
 GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struct places *places)
 {
     GPtrArray *chosen = g_ptr_array_new();
@@ -140,7 +156,8 @@ GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struc
     for (const GList *l = q->moves.head; l; l = l->next) {
         struct waiting_move *move = l->data;
         g_autoptr(BrokerIds) added = broker_ids_without(move->target, move->from);
-        if (!move->started && are_running(registered, added) && places_take(places, added))
+        if (!move->started && are_running(registered, added) &&
+                (holds_place(places, move) || places_take(places, added)))
             g_ptr_array_add(chosen, move);
     }
     return chosen;

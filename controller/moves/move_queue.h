@@ -20,9 +20,10 @@ const char *waiting_move_why_stale(const struct waiting_move *m, const struct to
 /* ---- places ---- */
 
 struct places {
-    int32_t per_broker; /* 0: no limit */
-    int64_t partitions; /* how many more may move at all */
-    GHashTable *copies; /* broker -> how many replicas are being copied to it */
+    int32_t per_broker;  /* 0: no limit */
+    int64_t partitions;  /* how many more may move at all */
+    GHashTable *copies;  /* broker -> how many replicas are being copied to it */
+    GHashTable *holders; /* TOPIC-PARTITION -> the target (struct broker_ids) of a running move */
 };
 /* `running`: this mount's moves (struct reassignment_entry). */
 struct places places_count(struct mirror *m, int32_t per_broker, const GArray *running);

@@ -79,9 +79,19 @@ void pacer_feed(struct pacer *p, const struct commit *commit)
     wake(p, commit->gen);
 }
 
+/* The reader must not fail for trouble that is over. */
 uint64_t pacer_settling(struct pacer *p)
 {
-    return p ? p->reported : 0;
+    if (!p)
+        return 0;
+    if (p->stalled != 0) {
+        gen_t gen = settle_hold_now(p->config.settle);
+        pthread_mutex_lock(&p->lock);
+        p->hurried = true;
+        wake(p, gen);
+        settle_release(p->config.settle, gen);
+    }
+    return p->reported;
 }
 
 /* Everybody who is waiting at that time learns of a skipped move, and later readers do not. */

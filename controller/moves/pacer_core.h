@@ -24,6 +24,7 @@ struct pacer {
     pthread_t thread;
     struct sleeper sleeper;
     bool started, stopping, woken;
+    bool hurried; /* the next round reads and starts, even if that has just failed */
 };
 
 void pacer_take_turn(struct pacer *p);

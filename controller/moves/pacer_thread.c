@@ -12,8 +12,10 @@
 #include "fs/store/store.h"
 
 enum {
-    BUSY_POLL_MS = 200,
-    IDLE_POLL_MS = 2000, /* while no move can go on */
+    MIN_POLL_MS = 100,
+    BUSY_POLL_MS = 500,  /* at most, while a move waits for one that copies */
+    IDLE_POLL_MS = 2000, /* at most, otherwise */
+    UNSEEN_MS = 35000,   /* until a move that was requested shows, or no longer holds a place */
     READ_MS = 10000,
     FIRST_RETRY_MS = 500,
     MAX_RETRY_MS = 5000,
@@ -26,6 +28,8 @@ enum {
 struct pacing {
     struct pacer *pacer;
     int64_t poll_ms, retry_ms; /* when the cluster is read next, and when a failed start is repeated */
+    int64_t started_ms;        /* when moves were last started */
+    int64_t work_ms;           /* that the last poll cost the broker */
     int64_t pause_ms;          /* before that repetition */
     int64_t copying_ms;        /* as in struct own_moves */
     int read_err, start_err;   /* of the last attempts */
@@ -46,23 +50,29 @@ G_GNUC_PRINTF(3, 4) static void say_once(struct pacing *s, int err, const char *
 
 /* ---- reading ---- */
 
-/* A poll takes at most a tenth of the time of the broker that answers it. */
 static void read_cluster(struct pacing *s)
 {
     const struct readers_config *c = &s->pacer->config.readers->config;
     g_autofree char *why = NULL;
-    int64_t work_ms = 0;
     s->read_err = 0;
     if (c->poller) {
         struct reading r = poller_read(c->poller, PART_TOPICS, monotonic_ms() + READ_MS);
         why = r.why;
-        work_ms = r.work_us / 1000;
+        s->work_ms = r.work_us / 1000;
         s->read_err = r.err != 0 ? r.err : tree_unreadable(c->tree, REASSIGN_PARTITIONS, "moves", NULL);
     } else if (c->store && !c->source.health(c->source.ctx).up) {
         s->read_err = ETIMEDOUT;
     }
-    bool is_idle = s->was_blocked || s->read_err != 0 || !c->poller;
-    s->poll_ms = monotonic_ms() + MAX(is_idle ? IDLE_POLL_MS : BUSY_POLL_MS, work_ms * 10);
+}
+
+/* Moves that have just begun may be small. A poll takes at most a tenth of the time of the broker that answers it. */
+static int64_t next_poll_ms(const struct pacing *s, bool has_waiting)
+{
+    int64_t now = monotonic_ms();
+    if (!s->pacer->config.readers->config.poller || s->was_blocked || s->read_err != 0)
+        return now + MAX(IDLE_POLL_MS, s->work_ms * 10);
+    int64_t pause_ms = CLAMP((now - s->started_ms) / 10, MIN_POLL_MS, has_waiting ? BUSY_POLL_MS : IDLE_POLL_MS);
+    return now + MAX(pause_ms, s->work_ms * 10);
 }
 
 /* ---- starting ---- */
@@ -106,7 +116,7 @@ static void note_started(struct pacing *s, const struct pacer_start *start, cons
         move_queue_mark_started(&p->queue, start->moves->pdata[i]);
         pthread_mutex_unlock(&p->lock);
     }
-    s->copying_ms = monotonic_ms();
+    s->started_ms = s->copying_ms = monotonic_ms();
 }
 
 /* Starts `n` of the moves. A lasting refusal is about single partitions, which halving finds. 0, or the errno of a
@@ -164,9 +174,11 @@ static bool is_copying(struct pacing *s)
         return false;
     g_autoptr(GArray) running = throttle_own_moves(p->config.throttle);
     struct own_moves moves = {.entries = running, .copying_ms = s->copying_ms};
+    guint counted = running->len;
     bool is_pending = own_moves_pending(&moves, p->config.mirror, monotonic_ms());
+    bool has_unseen = running->len < counted && p->queue.waiting > 0 && s->start_err == 0;
     s->copying_ms = moves.copying_ms;
-    return is_pending;
+    return is_pending || (has_unseen && monotonic_ms() - s->copying_ms < UNSEEN_MS);
 }
 
 /* With the turn. A plan that is held up by a failure must not look as if it had settled. */
@@ -196,7 +208,8 @@ static bool run_round(struct pacing *s, gen_t gen)
 {
     struct pacer *p = s->pacer;
     throttle_pause(p->config.throttle);
-    if (monotonic_ms() >= s->poll_ms)
+    bool reads = monotonic_ms() >= s->poll_ms;
+    if (reads)
         read_cluster(s);
     pacer_take_turn(p);
     bool may_start = s->read_err == 0 && (s->retry_ms == NEVER || monotonic_ms() >= s->retry_ms);
@@ -206,6 +219,8 @@ static bool run_round(struct pacing *s, gen_t gen)
     }
     bool has_started = may_start && p->queue.waiting > 0 && fill_places(s);
     bool waits = goes_on(s) || has_started;
+    int64_t poll_ms = next_poll_ms(s, p->queue.waiting > 0);
+    s->poll_ms = reads ? poll_ms : MIN(s->poll_ms, poll_ms);
     pthread_mutex_lock(&p->lock);
     move_queue_forget_begun(&p->queue, p->config.mirror);
     pacer_show(p, gen);
@@ -225,7 +240,11 @@ static void run_held_round(struct pacing *s)
         p->gen = settle_hold_now(settle);
     gen_t gen = p->gen, released = 0;
     settle_hold(settle, gen); /* an older cause can replace it meanwhile */
-    p->woken = false;
+    if (p->hurried) {
+        s->poll_ms = 0;
+        s->retry_ms = NEVER;
+    }
+    p->woken = p->hurried = false;
     pthread_mutex_unlock(&p->lock);
     bool waits = run_round(s, gen);
     pthread_mutex_lock(&p->lock);
@@ -257,7 +276,8 @@ void *pacer_run(void *pacer)
         } else {
             g_hash_table_remove_all(said);
             sleeper_wait(&p->sleeper, &p->lock, -1);
-            s.trouble_ms = s.copying_ms = monotonic_ms();
+            s = (struct pacing){.pacer = p, .retry_ms = NEVER, .said = said};
+            s.started_ms = s.trouble_ms = s.copying_ms = monotonic_ms();
         }
     }
     pthread_mutex_unlock(&p->lock);

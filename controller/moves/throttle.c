@@ -15,24 +15,12 @@ enum {
 
 /* ---- events ---- */
 
-static void note_assignment(struct throttle *t, const char *topic)
-{
-    g_autofree char *path = path_join("/config/topics", topic);
-    pthread_mutex_lock(&t->w.lock);
-    if (!throttle_ledger_has(t->w.ledger, path))
-        throttle_ledger_suspect(t->w.ledger);
-    pthread_mutex_unlock(&t->w.lock);
-}
-
 void throttle_feed(struct throttle *t, const struct commit *commit)
 {
     bool moves = false, brokers = false;
     for (size_t i = 0; t->watching && i < commit->n_changes; i++) {
         const struct change *c = &commit->changes[i];
-        const char *topic = path_child_of(c->path, "/brokers/topics");
-        if (topic && c->type == NODE_DATA_CHANGED)
-            note_assignment(t, topic);
-        moves = moves || topic || strcmp(c->path, REASSIGN_PARTITIONS) == 0;
+        moves = moves || path_child_of(c->path, "/brokers/topics") || strcmp(c->path, REASSIGN_PARTITIONS) == 0;
         brokers = brokers || (c->type != NODE_DELETED && path_child_of(c->path, "/brokers/ids"));
     }
     if (!moves && !brokers)
@@ -72,7 +60,7 @@ GArray *throttle_own_moves(struct throttle *t)
 bool throttle_owns(struct throttle *t, const char *topic, int32_t partition, const struct broker_ids *target)
 {
     pthread_mutex_lock(&t->w.lock);
-    bool owns = throttle_moves_has(&t->moves, topic, partition, target);
+    bool owns = throttle_moves_owner(&t->moves, topic, partition, target) != MOVE_OF_OTHER;
     pthread_mutex_unlock(&t->w.lock);
     return owns;
 }

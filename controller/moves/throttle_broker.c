@@ -49,6 +49,13 @@ bool broker_is_pending(const struct entity *e)
     return e->due || has_old_rate || e->contested_ms != 0;
 }
 
+/* While no move of ours used the broker, the mount that knows its standing rate may have restored it. */
+void broker_begin_need(struct entity *e)
+{
+    if (!e->sides[THROTTLE_LEADER].original && !e->sides[THROTTLE_FOLLOWER].original)
+        e->shared = false;
+}
+
 void broker_adopt(struct entity *e, const char *const now[THROTTLE_SIDES])
 {
     for (int i = 0; e->adopts && i < THROTTLE_SIDES; i++)
@@ -97,7 +104,8 @@ static void observe_needed(const struct entity *e, struct side *s, const char *n
 /* The mount that has set another rate removes it, or puts ours back because it took that for a standing one. */
 static void observe_unneeded(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
 {
-    if (e->linger_ms == 0 && (e->shared || e->suspect))
+    bool may_be_of_move = g_strcmp0(now[THROTTLE_LEADER], now[THROTTLE_FOLLOWER]) == 0; /* a move sets both */
+    if (e->linger_ms == 0 && (e->shared || may_be_of_move))
         e->linger_ms = now_ms + LINGER_MS;
     bool lingers = now_ms < e->linger_ms && !e->leaving;
     for (int i = 0; i < THROTTLE_SIDES; i++) {
@@ -165,7 +173,7 @@ bool broker_edit(struct entity *e, struct side *s, const char *now, struct throt
     if (is_found && is_met && !e->shared)
         return false;
     if (is_found)
-        keep_text(e->shared ? &s->borrowed : &s->original, now);
+        keep_text(e->shared || g_strcmp0(now, s->borrowed) == 0 ? &s->borrowed : &s->original, now);
     g_hash_table_add(s->ours, g_strdup(rate));
     return !is_met && replace_with(edit, rate);
 }

@@ -22,7 +22,7 @@ struct entity {
     enum throttle_use use; /* by the moves of others, when they were last read */
     bool kept;             /* a move that was taken over runs at the rate that it had */
     bool shared;           /* a throttled move of another client has used it during ours */
-    bool suspect;          /* one may have, between two readings */
+    bool was_needed;       /* before the needs were last replaced */
     bool adopts;           /* the rates of the next reading become ours */
     bool leaving;          /* the mount is ending */
     int64_t contested_ms;  /* until then, a rate that another client removes is set again; 0: it is not */
@@ -62,6 +62,8 @@ static inline bool replace_with(struct throttle_edit *edit, const char *value)
 /* Does it keep a rate of ours only for the moves of others? */
 bool broker_waits(const struct entity *e);
 bool broker_is_pending(const struct entity *e);
+/* A move needs its rate, and none did just before. */
+void broker_begin_need(struct entity *e);
 void broker_adopt(struct entity *e, const char *const now[THROTTLE_SIDES]);
 void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms);
 /* Sets `op`, `operand` and `after` of the edit, or returns false. */

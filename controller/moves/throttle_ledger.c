@@ -166,6 +166,8 @@ static void need_replica(
         broker->kept = true;
         return;
     }
+    if (!broker->was_needed)
+        broker_begin_need(broker);
     urge(topic, n->urge);
     urge(broker, n->urge);
     for (int i = 0; i < THROTTLE_SIDES; i++)
@@ -186,6 +188,7 @@ static void need_move(struct throttle_ledger *l, const struct throttle_need *n, 
 static void clear_needs(void *path, void *entity, void *unused)
 {
     struct entity *e = entity;
+    e->was_needed = entity_is_needed(e);
     e->starting = e->kept = false;
     for (int i = 0; i < THROTTLE_SIDES; i++)
         g_hash_table_remove_all(e->sides[i].needed);
@@ -217,18 +220,6 @@ void throttle_ledger_share(struct throttle_ledger *l, GHashTable *uses)
         e->use = use_of(l, e->broker);
         e->shared |= e->use == THROTTLE_USED;
     }
-}
-
-void throttle_ledger_suspect(struct throttle_ledger *l)
-{
-    g_autoptr(GList) all = g_hash_table_get_values(l->entities);
-    for (const GList *item = all; item; item = item->next)
-        ((struct entity *)item->data)->suspect = true;
-}
-
-bool throttle_ledger_has(const struct throttle_ledger *l, const char *path)
-{
-    return g_hash_table_contains(l->entities, path);
 }
 
 static gboolean involves_others(void *path, void *entity, void *unused)

@@ -50,9 +50,6 @@ enum throttle_use { THROTTLE_UNUSED, THROTTLE_MAY_BE_USED, THROTTLE_USED };
 void throttle_ledger_share(struct throttle_ledger *l, GHashTable *uses);
 /* Do such moves use one of its brokers? */
 bool throttle_ledger_is_shared(const struct throttle_ledger *l);
-/* A move of another client may have begun and ended between two readings. */
-void throttle_ledger_suspect(struct throttle_ledger *l);
-bool throttle_ledger_has(const struct throttle_ledger *l, const char *path);
 /* Makes an item of a topic's list ours, or whatever rates the broker has. False: it was ours already. */
 bool throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item);
 bool throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker);

@@ -10,6 +10,7 @@ struct own_move {
     struct broker_ids *origin; /* NULL: not read yet */
     enum throttle_urge urge;
     bool taken_over;
+    bool managed; /* its throttle is, or was, this mount's */
     uint64_t batch;
     int64_t doubt_ms;
 };
@@ -51,7 +52,7 @@ static struct own_move *add(struct throttle_moves *o, const char *topic, int32_t
     const struct own_move *earlier = g_hash_table_lookup(o->moves, name);
     struct own_move *m = g_new(struct own_move, 1);
     *m = (struct own_move){g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START,
-            .taken_over = earlier && earlier->taken_over, .batch = o->batch};
+            .taken_over = earlier && earlier->taken_over, .managed = earlier && earlier->managed, .batch = o->batch};
     g_hash_table_replace(o->moves, name, m);
     return m;
 }
@@ -66,11 +67,14 @@ void throttle_moves_take_over(struct throttle_moves *o, const char *topic, int32
     add(o, topic, partition, target)->taken_over = true;
 }
 
-bool throttle_moves_has(
+enum move_owner throttle_moves_owner(
         const struct throttle_moves *o, const char *topic, int32_t partition, const struct broker_ids *target)
 {
     g_autofree char *name = name_of(topic, partition, target);
-    return g_hash_table_contains(o->moves, name);
+    const struct own_move *m = g_hash_table_lookup(o->moves, name);
+    if (!m)
+        return MOVE_OF_OTHER;
+    return m->managed ? MOVE_WITH_OUR_THROTTLE : MOVE_OF_THIS_MOUNT;
 }
 
 void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms)
@@ -157,7 +161,7 @@ bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t no
     return ended;
 }
 
-GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m)
+GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m, bool has_rate)
 {
     GArray *needs = g_array_new(FALSE, FALSE, sizeof(struct throttle_need));
     g_autoptr(GHashTable) topics = topic_cache_new();
@@ -174,6 +178,7 @@ GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m)
                 move->topic, move->partition, move->origin, move->target, move->urge, move->taken_over};
         g_array_append_val(needs, need);
         move->urge = THROTTLE_KEEP;
+        move->managed |= has_rate || move->taken_over;
     }
     return needs;
 }

@@ -16,7 +16,9 @@ void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t par
 /* The same for a move that is running with the throttle of another client. */
 void throttle_moves_take_over(
         struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target);
-bool throttle_moves_has(
+/* A move of this mount can have a throttle that somebody has set by hand. */
+enum move_owner { MOVE_OF_OTHER, MOVE_OF_THIS_MOUNT, MOVE_WITH_OUR_THROTTLE };
+enum move_owner throttle_moves_owner(
         const struct throttle_moves *o, const char *topic, int32_t partition, const struct broker_ids *target);
 /* The moves of this batch may still start until then. */
 void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms);
@@ -28,6 +30,6 @@ bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t no
 /* Those that have not ended (struct reassignment_entry). */
 GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m, int64_t now_ms);
 /* struct throttle_need, which borrow from the moves. An urge is told once. */
-GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m);
+GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m, bool has_rate);
 /* TOPIC-PARTITION (char *) of each, sorted. */
 GPtrArray *throttle_moves_names(const struct throttle_moves *o);

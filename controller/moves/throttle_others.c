@@ -43,6 +43,7 @@ static GArray *running_moves(struct mirror *m, bool polled)
     return moves;
 }
 
+/* The moves whose throttle, if they have one, is not this mount's. */
 static GArray *find_others(struct throttle *t)
 {
     g_autoptr(GArray) moves = running_moves(t->w.config.mirror, t->w.config.readers->config.poller != NULL);
@@ -50,7 +51,8 @@ static GArray *find_others(struct throttle *t)
     pthread_mutex_lock(&t->w.lock);
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
-        if (!throttle_moves_has(&t->moves, e->topic, e->partition, e->replicas))
+        enum move_owner owner = throttle_moves_owner(&t->moves, e->topic, e->partition, e->replicas);
+        if (owner == MOVE_OF_OTHER || (owner == MOVE_OF_THIS_MOUNT && t->rate.bytes == 0))
             reassignment_add(others, e->topic, e->partition, e->replicas);
     }
     pthread_mutex_unlock(&t->w.lock);
@@ -146,9 +148,10 @@ void throttle_read_others(struct throttle *t, struct other_moves *ret)
         const struct throttle_lists *lists = g_hash_table_lookup(all_lists, e->topic);
         bool is_throttled = note_uses(uses, lists, THROTTLE_LEADER, e->partition, origin);
         is_throttled |= note_uses(uses, lists, THROTTLE_FOLLOWER, e->partition, added);
-        if (ret)
-            g_ptr_array_add(ret->all, partition_name(e->topic, e->partition));
-        if (ret && is_throttled)
+        if (!ret || throttle_owns(t, e->topic, e->partition, e->replicas))
+            continue;
+        g_ptr_array_add(ret->all, partition_name(e->topic, e->partition));
+        if (is_throttled)
             g_ptr_array_add(ret->throttled, partition_name(e->topic, e->partition));
     }
     pthread_mutex_lock(&t->w.lock);

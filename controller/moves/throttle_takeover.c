@@ -11,7 +11,6 @@ struct takeover {
     GHashTable *topics;  /* topic_cache_new() */
     GHashTable *brokers; /* the set of those whose rate is new to the ledger */
     bool adopted;        /* something is */
-    bool has_more;       /* a move has not begun */
 };
 
 static bool is_running(const struct partition_assignment *p, const struct reassignment_entry *e)
@@ -49,14 +48,37 @@ static struct broker_ids *listed_brokers(struct throttle_lists *lists, int side,
     return ids ? broker_ids_new((const int32_t *)(void *)ids->data, ids->len) : broker_ids_new(NULL, 0);
 }
 
+/* What the lists have of one partition. */
+struct trace {
+    struct broker_ids *listed[THROTTLE_SIDES]; /* without the followers that are leaders too */
+    bool lists_all[THROTTLE_SIDES];
+};
+
+static struct trace find_trace(struct throttle_lists *lists, int32_t partition)
+{
+    struct trace trace = {.listed = {listed_brokers(lists, THROTTLE_LEADER, partition)}};
+    g_autoptr(BrokerIds) followers = listed_brokers(lists, THROTTLE_FOLLOWER, partition);
+    trace.listed[THROTTLE_FOLLOWER] = broker_ids_without(followers, trace.listed[THROTTLE_LEADER]);
+    for (int side = 0; side < THROTTLE_SIDES; side++)
+        trace.lists_all[side] = g_hash_table_contains(lists->items[side], "*");
+    return trace;
+}
+
+static void trace_clear(struct trace *trace)
+{
+    for (int side = 0; side < THROTTLE_SIDES; side++)
+        broker_ids_unref(trace->listed[side]);
+}
+
 /* A move lists its old brokers as leaders and its new ones as followers. A standing throttle lists the same brokers on
  * both sides, or has only one side. */
-static bool describes_move(struct broker_ids *const listed[THROTTLE_SIDES], const struct broker_ids *target)
+static bool describes_move(const struct trace *trace, const struct broker_ids *target)
 {
-    const struct broker_ids *leaders = listed[THROTTLE_LEADER], *followers = listed[THROTTLE_FOLLOWER];
-    g_autoptr(BrokerIds) strangers = broker_ids_without(followers, target);
-    g_autoptr(BrokerIds) added = broker_ids_without(followers, leaders);
-    return leaders->n > 0 && followers->n > 0 && strangers->n == 0 && added->n == followers->n;
+    const struct broker_ids *leaders = trace->listed[THROTTLE_LEADER], *followers = trace->listed[THROTTLE_FOLLOWER];
+    g_autoptr(BrokerIds) strangers = broker_ids_without(followers, target), left = broker_ids_without(leaders, target);
+    if (trace->lists_all[THROTTLE_FOLLOWER])
+        return left->n > 0;
+    return strangers->n < followers->n && (leaders->n > 0 || trace->lists_all[THROTTLE_LEADER]);
 }
 
 static void adopt_rates(struct takeover *k, const struct broker_ids *brokers)
@@ -86,29 +108,24 @@ static void adopt_move(struct takeover *k, const struct reassignment_entry *e, s
     const struct partition_assignment *p = partition_of(k, e);
     if (!p || !lists)
         return;
-    bool runs = is_running(p, e);
-    k->has_more |= !partition_has_target(p, e->replicas);
-    if (runs && throttle_moves_has(&t->moves, e->topic, e->partition, e->replicas))
+    __attribute__((cleanup(trace_clear))) struct trace trace = find_trace(lists, e->partition);
+    bool runs = is_running(p, e), lists_all = trace.lists_all[THROTTLE_LEADER] || trace.lists_all[THROTTLE_FOLLOWER];
+    enum move_owner owner = throttle_moves_owner(&t->moves, e->topic, e->partition, e->replicas);
+    if (runs ? owner == MOVE_WITH_OUR_THROTTLE : partition_is_moving(p) || !describes_move(&trace, e->replicas))
         return;
-    g_autoptr(BrokerIds) leaders = listed_brokers(lists, THROTTLE_LEADER, e->partition);
-    g_autoptr(BrokerIds) followers = listed_brokers(lists, THROTTLE_FOLLOWER, e->partition);
-    struct broker_ids *const listed[] = {leaders, followers};
-    bool has_other_move = partition_is_moving(p) && !runs;
-    if (!runs && (has_other_move || !describes_move(listed, e->replicas)))
-        return;
-    bool is_throttled = false;
-    for (int side = 0; side < THROTTLE_SIDES; side++) {
-        bool lists_all = g_hash_table_contains(lists->items[side], "*");
-        is_throttled |= adopt_items(k, e, side, listed[side]) || (lists_all && p->adding->n > 0);
-    }
+    bool is_throttled = runs && lists_all && p->adding->n > 0 && owner == MOVE_OF_OTHER;
+    for (int side = 0; side < THROTTLE_SIDES; side++)
+        is_throttled |= adopt_items(k, e, side, trace.listed[side]);
     if (!is_throttled)
         return;
-    adopt_rates(k, leaders);
-    adopt_rates(k, followers);
-    if (runs) {
+    for (int side = 0; side < THROTTLE_SIDES; side++)
+        adopt_rates(k, trace.listed[side]);
+    if (lists_all) {
         adopt_rates(k, p->replicas);
-        throttle_moves_take_over(&t->moves, e->topic, e->partition, e->replicas);
+        adopt_rates(k, e->replicas);
     }
+    if (runs)
+        throttle_moves_take_over(&t->moves, e->topic, e->partition, e->replicas);
 }
 
 /* ---- warnings ---- */
@@ -157,17 +174,36 @@ static void warn_of_rates(const struct takeover *k, struct query *q, struct plan
 
 /* ---- the whole plan ---- */
 
-/* A new plan without a throttle is the common case, and needs no request. */
-static bool may_continue(struct takeover *k, const GArray *entries)
+/* How many of the plan's moves are running or have finished, and how many have not begun. */
+struct progress {
+    guint begun, unbegun;
+};
+
+static struct progress find_progress(struct takeover *k, const GArray *entries)
 {
-    g_autoptr(GHashTable) known = throttle_read_lists(k->throttle->w.config.mirror, NULL, entries);
+    struct progress progress = {0};
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         const struct partition_assignment *p = partition_of(k, e);
-        const struct throttle_lists *lists = p ? g_hash_table_lookup(known, e->topic) : NULL;
-        if (lists && g_hash_table_size(lists->items[THROTTLE_FOLLOWER]) > 0)
-            return true;
         if (p && partition_has_target(p, e->replicas))
+            progress.begun++;
+        else if (p)
+            progress.unbegun++;
+    }
+    return progress;
+}
+
+/* Is there a throttle for a move that has not begun? It may have been set by hand, for the whole plan. */
+static bool is_prepared(struct takeover *k, const GArray *entries, GHashTable *all_lists)
+{
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        const struct partition_assignment *p = partition_of(k, e);
+        struct throttle_lists *lists = p ? g_hash_table_lookup(all_lists, e->topic) : NULL;
+        if (!lists || partition_has_target(p, e->replicas))
+            continue;
+        __attribute__((cleanup(trace_clear))) struct trace trace = find_trace(lists, e->partition);
+        if (describes_move(&trace, e->replicas) || trace.lists_all[THROTTLE_FOLLOWER])
             return true;
     }
     return false;
@@ -191,10 +227,18 @@ void throttle_take_over(struct throttle *t, struct query *q, const GArray *entri
     g_autoptr(GHashTable) topics = topic_cache_new(), brokers = g_hash_table_new(NULL, NULL);
     struct takeover k = {.throttle = t, .topics = topics, .brokers = brokers};
     bool has_rate = throttle_get(t).bytes > 0;
-    if (!has_rate && !may_continue(&k, entries))
+    struct progress progress = find_progress(&k, entries);
+    if (!has_rate && progress.begun == 0) /* the common case, which needs no request */
         return;
     g_autoptr(GHashTable) all_lists = throttle_read_lists(t->w.config.mirror, q, entries);
     warn_of_unread(&k, entries, all_lists, plan);
+    if (!has_rate && is_prepared(&k, entries, all_lists)) {
+        plan_warn(plan,
+                "the throttle in the topics' configs is not taken over, because moves that have not begun need it, and "
+                "%s is none",
+                &THROTTLE_FILE[1]);
+        return;
+    }
     pthread_mutex_lock(&t->w.lock);
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
@@ -211,7 +255,7 @@ void throttle_take_over(struct throttle *t, struct query *q, const GArray *entri
     warn_of_rates(&k, q, plan);
     if (err != 0)
         plan_warn(plan, "cannot start a thread, so the throttle that was taken over stays: %s", g_strerror(err));
-    if (!has_rate && k.has_more)
+    if (!has_rate && progress.unbegun > 0)
         plan_warn(plan, "the plan had a throttle, but its other moves start without one. To set one, write %s",
                 &THROTTLE_FILE[1]);
     pthread_mutex_lock(&t->w.lock);

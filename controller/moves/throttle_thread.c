@@ -19,7 +19,7 @@ bool throttle_is_busy(const struct throttle *t)
 
 void throttle_update_needs(struct throttle *t)
 {
-    g_autoptr(GArray) needs = throttle_moves_needs(&t->moves, t->w.config.mirror);
+    g_autoptr(GArray) needs = throttle_moves_needs(&t->moves, t->w.config.mirror, t->rate.bytes > 0);
     throttle_ledger_need(t->w.ledger, t->rate.bytes, needs);
     t->watching = !throttle_ledger_is_empty(t->w.ledger);
 }

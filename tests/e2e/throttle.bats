@@ -2,8 +2,7 @@
 # kafka:// mount of it, the files in P inject faults (tests/lib/kafka_proxy.py).
 load ../lib/mount
 load ../lib/proxy
-
-LEADER=leader.replication.throttled FOLLOWER=follower.replication.throttled
+load ../lib/moves
 
 setup() {
     new_cluster
@@ -28,17 +27,8 @@ bootstrap() {
     start_kafkafs -o write,refresh=0
     cd "$M" || return
 }
-# other COMMAND: another client's change.
-other() { (cd "$H" && eval "$1" && cat .state/settled >/dev/null); }
-throttle() { echo "$1" >.state/admin/throttle; }
 # move PARTITION REPLICAS
-move() { echo "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":$1,\"replicas\":[$2]}]}" >admin/reassign_partitions; }
-# The throttles in the hosted cluster, such as: 1 leader.rate=700 t follower.replicas=7:1
-configs() {
-    gojq -r '.config | select(length > 0) | (input_filename | sub(".*/"; "")), (to_entries | sort_by(.key)[] | "\(.key)=\(.value)")' \
-        "$H"/config/{brokers,topics}/* | sed s/replication.throttled.// | xargs
-}
-rates() { echo "$1 follower.rate=$2 leader.rate=$2"; }
+move() { apply "$1:$2"; }
 # throttled RATE: t-0 moves from broker 1 to broker 3.
 throttled() { is "$(configs)" "$(rates 1 "$1") $(rates 3 "$1") t follower.replicas=7:1,0:3 leader.replicas=0:1"; }
 restored() {
