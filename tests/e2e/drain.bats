@@ -1,4 +1,4 @@
-# .state/plans/drain/B
+# .state/plans/drain/B,B,...
 load ../lib/mount
 
 setup() {
@@ -77,4 +77,19 @@ replicas() {
     topic load '{"0":[4],"1":[4]}'
     echo 'cordoned.log.dirs=*' >>"$M/config/brokers/2"
     is "$(jq -c '.partitions[0].replicas' "$PLANS/1")" '[4,2]'
+}
+
+@test "several brokers are drained together, and a drain to an empty broker names that form" {
+    start_kafkafs
+    topic t '{"0":[1,4],"1":[2,3],"2":[3,4],"3":[2,1]}'
+    settle
+    drain 4
+    cat "$PLANS/3"
+    reason 'broker 4, which is empty. If you have drained it, name all brokers that must stay empty, as in .state/plans/drain/3,4'
+    drain 4,3
+    is "$(replicas t 'group_by(.) | map([.[0], length])')" '[[1,4],[2,4]]'
+    is "$(jq -c .partitions "$PLANS/3,4") $(cd "$PLANS" && echo *)" '[] 1 2 3 4'
+    refused "$EINVAL" cat "$PLANS/2,3,4"
+    reason 'cannot drain brokers 2,3,4: t-0 has no spare broker'
+    for name in 3,9 3,3 '3,' ,3 3,,4 3,04 '3, 4' , 3,4/5; do [ ! -e "$PLANS/$name" ]; done
 }

@@ -130,4 +130,7 @@ host() {
     stop_kafkafs
     C=$W/dump start_kafkafs
     is "$(planned replicas/t/3) $(field "$PLANS/balance" '[.partitions[].replicas[] | select(. == 3)]')" 't-0:123,t-1:123 3'
+    reason 'the size of some copies (1) is unknown: this source has no brokers to ask'
+    refused 'No data available' cat "$PLANS/balance_bytes"
+    reason 'this source has no brokers to ask'
 }
