@@ -1,7 +1,8 @@
 #include "controller/ensemble/awaited.h"
 
 #include <string.h>
-#include "controller/kafka/znodes.h"
+#include "controller/kafka/lookup.h"
+#include "controller/kafka/move.h"
 #include "controller/ensemble/verdict.h"
 #include "fs/base/sleeper.h"
 #include "fs/tree/path.h"
@@ -32,6 +33,7 @@ struct request {
     GHashTable *states;  /* paths of the partition states that the verdict depends on */
     GArray *entries;     /* plan, election: struct reassignment_entry; NULL if it cannot be parsed */
     GHashTable *topics;  /* the names in `entries` */
+    bool is_of_others;   /* plan: it lists only the moves of other clients */
 };
 
 struct awaited {
@@ -43,6 +45,7 @@ struct awaited {
     struct sleeper sleeper;
     bool stopping;
     GHashTable *requests;    /* path -> struct request */
+    GHashTable *own_moves;   /* moves_by_name_new(); NULL: all that a plan of this mount lists */
     unsigned held;           /* how many of them hold the barrier */
     int64_t disconnected_ms; /* -1: connected */
     int64_t served_ms;       /* the lowest made_ms of those with progress since the last tick; INT64_MAX: none */
@@ -72,14 +75,31 @@ static struct request *request_new(const char *path)
     return r;
 }
 
-static void read_entries(struct request *r, const struct bytes *data)
+static void keep_own_moves(const struct awaited *a, struct request *r)
+{
+    g_autoptr(GArray) all = g_steal_pointer(&r->entries);
+    r->entries = reassignment_list_new();
+    for (guint i = 0; i < all->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(all, struct reassignment_entry, i);
+        g_autofree char *name = e->why ? NULL : partition_name(e->topic, e->partition);
+        const struct broker_ids *target = name ? g_hash_table_lookup(a->own_moves, name) : NULL;
+        if (target && broker_ids_equal(target, e->replicas))
+            reassignment_add(r->entries, e->topic, e->partition, e->replicas);
+    }
+    r->is_of_others = all->len > 0 && r->entries->len == 0;
+}
+
+static void read_entries(const struct awaited *a, struct request *r, const struct bytes *data)
 {
     g_hash_table_remove_all(r->topics);
     if (r->entries)
         g_array_unref(r->entries);
     r->entries = NULL;
-    if ((r->type == REQUEST_PLAN && reassignment_decode(data, &r->entries, NULL, NULL)) ||
-            (r->type == REQUEST_ELECTION && partition_list_decode(data, &r->entries, NULL)))
+    r->is_of_others = false;
+    bool is_plan = r->type == REQUEST_PLAN && reassignment_decode(data, &r->entries, NULL, NULL);
+    if (is_plan && a->own_moves)
+        keep_own_moves(a, r);
+    if (is_plan || (r->type == REQUEST_ELECTION && partition_list_decode(data, &r->entries, NULL)))
         for (guint i = 0; i < r->entries->len; i++)
             g_hash_table_add(r->topics, g_array_index(r->entries, struct reassignment_entry, i).topic);
 }
@@ -101,7 +121,7 @@ static enum verdict verdict_of(struct mirror *m, struct request *r)
     g_hash_table_remove_all(r->states);
     if (r->type == REQUEST_FAILOVER)
         return verdict_of_failover(m);
-    if (!mirror_exists(m, r->path))
+    if (!mirror_exists(m, r->path) || r->is_of_others)
         return VERDICT_DONE;
     enum verdict verdict = r->type == REQUEST_TOPIC      ? verdict_of_topic(m, path_name(r->path), r->states)
                            : r->type == REQUEST_DELETION ? verdict_of_deletion(m, path_name(r->path))
@@ -182,7 +202,7 @@ static void request_changed(struct awaited *a, const struct change *c, bool own)
     else
         note_progress(a, r, c);
     if (c->type != NODE_DELETED)
-        read_entries(r, c->data);
+        read_entries(a, r, c->data);
     judge(a, r, true);
 }
 
@@ -245,6 +265,23 @@ gen_t awaited_feed(struct awaited *a, const struct commit *commit)
     else
         pthread_mutex_unlock(&a->lock);
     return cause;
+}
+
+void awaited_add_moves(struct awaited *a, const GArray *moves)
+{
+    pthread_mutex_lock(&a->lock);
+    if (!a->own_moves)
+        a->own_moves = moves_by_name_new();
+    for (guint i = 0; i < moves->len; i++) {
+        const struct move *m = &g_array_index(moves, struct move, i);
+        g_hash_table_replace(a->own_moves, partition_name(m->topic, m->partition), broker_ids_ref(m->target));
+    }
+    g_autoptr(Bytes) listing = lookup_data(a->mount.mirror, PLAN);
+    a->cause = settle_hold_now(a->mount.settle);
+    request_changed(a,
+            &(struct change){.type = listing ? NODE_DATA_CHANGED : NODE_DELETED, .path = PLAN, .data = listing}, true);
+    settle_release(a->mount.settle, a->cause);
+    sleeper_wake(&a->sleeper, &a->lock);
 }
 
 /* ---- time ---- */
@@ -355,6 +392,7 @@ void awaited_free(struct awaited *a)
     awaited_stop(a);
     release_all(a);
     g_hash_table_unref(a->requests);
+    g_clear_pointer(&a->own_moves, g_hash_table_unref);
     sleeper_destroy(&a->sleeper);
     pthread_mutex_destroy(&a->lock);
     g_free(a);

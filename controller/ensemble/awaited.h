@@ -29,6 +29,9 @@ void awaited_free(struct awaited *a); /* accepts NULL */
 
 /* As source_feed(). */
 gen_t awaited_feed(struct awaited *a, const struct commit *commit);
+/* Other clients add their moves to the same znode. From the first call on, only the moves that were named here are
+ * waited for (struct move), also if this mount did not have to write the znode for them. */
+void awaited_add_moves(struct awaited *a, const GArray *moves);
 /* Time without a connection does not count against the controller. */
 void awaited_connection(struct awaited *a, bool connected);
 /* Releases the requests that have timed out, and logs a warning for each. */

@@ -13,6 +13,7 @@ struct zookeeper_executor {
     struct executor table; /* first */
     struct store *store;
     struct settle *settle;
+    struct awaited *awaited;
 };
 
 /* ---- the node ---- */
@@ -276,11 +277,13 @@ static void reassign(const struct admin *a, const GArray *moves, bool all, struc
     plan->carried_out = plan->record->sent = true;
     if (all || mirror_exists(a->mirror, REASSIGN_PARTITIONS) || !first_plan(a, moves, plan))
         change_plan(a, moves, all, plan);
+    if (plan->type == PLAN_TXN || plan->record->applied || plan->record->in_doubt)
+        awaited_add_moves(((const struct zookeeper_executor *)a->executor->ctx)->awaited, moves);
 }
 
-struct executor *zookeeper_executor_new(struct store *store, struct settle *settle)
+struct executor *zookeeper_executor_new(struct store *store, struct settle *settle, struct awaited *awaited)
 {
     struct zookeeper_executor *z = g_new(struct zookeeper_executor, 1);
-    *z = (struct zookeeper_executor){{.ctx = z, .reassign = reassign}, store, settle};
+    *z = (struct zookeeper_executor){{.ctx = z, .reassign = reassign}, store, settle, awaited};
     return &z->table;
 }

@@ -7,9 +7,10 @@
  * request. The moves that it starts are then added to the node, from which the controller removes each when it ends.
  */
 #include "controller/admin/executor.h"
+#include "controller/ensemble/awaited.h"
 #include "fs/store/store.h"
 
 struct client;
 
-/* Free with g_free(). */
-struct executor *zookeeper_executor_new(struct store *store, struct settle *settle);
+/* `awaited` may be NULL if nothing is written. Free with g_free(). */
+struct executor *zookeeper_executor_new(struct store *store, struct settle *settle, struct awaited *awaited);

@@ -239,3 +239,13 @@ char *reassignment_names(const GArray *entries)
     }
     return moves_list(names);
 }
+
+static void unref_ids(void *ids)
+{
+    broker_ids_unref(ids);
+}
+
+GHashTable *moves_by_name_new(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, unref_ids);
+}

@@ -63,5 +63,7 @@ char *partition_name(const char *topic, int32_t partition);
 char *moves_list(const GPtrArray *names);
 /* The same for the partitions of these entries. */
 char *reassignment_names(const GArray *entries);
+/* TOPIC-PARTITION -> a target (struct broker_ids). It owns both. */
+GHashTable *moves_by_name_new(void);
 /* Leaves only the last entry of each partition. */
 void reassignment_keep_last(GArray *entries);

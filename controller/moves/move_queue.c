@@ -50,15 +50,9 @@ void places_occupy(struct places *p, const struct broker_ids *added)
     p->partitions--;
 }
 
-static void unref_ids(void *ids)
-{
-    broker_ids_unref(ids);
-}
-
 struct places places_count(struct mirror *m, int32_t per_broker, const GArray *running)
 {
-    struct places places = {per_broker, INT64_MAX, g_hash_table_new(NULL, NULL),
-            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, unref_ids)};
+    struct places places = {per_broker, INT64_MAX, g_hash_table_new(NULL, NULL), moves_by_name_new()};
     g_autoptr(GHashTable) topics = topic_cache_new();
     if (mirror_exists(m, DIALECT_KRAFT))
         places.partitions = KRAFT_MAX_PARTITIONS;

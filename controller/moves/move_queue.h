@@ -23,7 +23,7 @@ struct places {
     int32_t per_broker;  /* 0: no limit */
     int64_t partitions;  /* how many more may move at all */
     GHashTable *copies;  /* broker -> how many replicas are being copied to it */
-    GHashTable *holders; /* TOPIC-PARTITION -> the target (struct broker_ids) of a running move */
+    GHashTable *holders; /* moves_by_name_new(), of the running moves */
 };
 /* `running`: this mount's moves (struct reassignment_entry). */
 struct places places_count(struct mirror *m, int32_t per_broker, const GArray *running);

@@ -186,6 +186,8 @@ static void end_write(void *pacer, enum txn_fate fate)
         wake(p, gen);
     else
         pthread_mutex_unlock(&p->lock);
+    if (p->queue.waiting == 0)
+        throttle_end_waiting(p->config.throttle);
     sem_post(&p->turn);
     settle_release(p->config.settle, gen);
 }

@@ -226,6 +226,8 @@ static bool run_round(struct pacing *s, gen_t gen)
     pacer_show(p, gen);
     p->woken |= has_started;
     pthread_mutex_unlock(&p->lock);
+    if (p->queue.waiting == 0)
+        throttle_end_waiting(p->config.throttle);
     sem_post(&p->turn);
     throttle_resume(p->config.throttle, gen);
     return waits;

@@ -57,6 +57,15 @@ GArray *throttle_own_moves(struct throttle *t)
     return running;
 }
 
+void throttle_end_waiting(struct throttle *t)
+{
+    pthread_mutex_lock(&t->w.lock);
+    if (throttle_moves_end_planned(&t->moves))
+        throttle_wake_now(t);
+    else
+        pthread_mutex_unlock(&t->w.lock);
+}
+
 bool throttle_owns(struct throttle *t, const char *topic, int32_t partition, const struct broker_ids *target)
 {
     pthread_mutex_lock(&t->w.lock);

@@ -51,6 +51,8 @@ void throttle_settling(struct throttle *t);
 void throttle_join(struct throttle *t, GArray *started, struct plan *plan);
 /* This mount's moves that may be running, as the tree has it (struct reassignment_entry). */
 GArray *throttle_own_moves(struct throttle *t);
+/* No move waits any more, so a throttle that was taken over for one is not needed. */
+void throttle_end_waiting(struct throttle *t);
 /* Has this mount started this move, or taken it over? */
 bool throttle_owns(struct throttle *t, const char *topic, int32_t partition, const struct broker_ids *target);
 

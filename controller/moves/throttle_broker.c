@@ -101,17 +101,19 @@ static void observe_needed(const struct entity *e, struct side *s, const char *n
         g_hash_table_foreach_remove(s->ours, is_other_rate, (void *)rate);
 }
 
-/* The mount that has set another rate removes it, or puts ours back because it took that for a standing one. */
+/* The mount that has set another rate removes it, or puts ours back because it took that for a standing one. Its move
+ * may have begun and ended between two readings, but unlike most people it sets both rates alike. */
 static void observe_unneeded(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
 {
-    bool may_be_of_move = g_strcmp0(now[THROTTLE_LEADER], now[THROTTLE_FOLLOWER]) == 0; /* a move sets both */
-    if (e->linger_ms == 0 && (e->shared || may_be_of_move))
-        e->linger_ms = now_ms + LINGER_MS;
-    bool lingers = now_ms < e->linger_ms && !e->leaving;
+    bool may_be_of_move = e->shared || g_strcmp0(now[THROTTLE_LEADER], now[THROTTLE_FOLLOWER]) == 0;
     for (int i = 0; i < THROTTLE_SIDES; i++) {
         struct side *s = &e->sides[i];
         bool is_restored = g_strcmp0(now[i], s->original) == 0;
-        if (is_restored || (!gives_way(e, s, now[i]) && !lingers))
+        if (g_hash_table_size(s->ours) == 0 || gives_way(e, s, now[i]))
+            continue;
+        if (e->linger_ms == 0 && may_be_of_move && !is_restored)
+            e->linger_ms = now_ms + LINGER_MS;
+        if (is_restored || now_ms >= e->linger_ms || e->leaving)
             forget(s);
     }
 }

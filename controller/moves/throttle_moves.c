@@ -10,6 +10,7 @@ struct own_move {
     struct broker_ids *origin; /* NULL: not read yet */
     enum throttle_urge urge;
     bool taken_over;
+    bool planned; /* it was taken over before it began, and may wait for long */
     bool managed; /* its throttle is, or was, this mount's */
     uint64_t batch;
     int64_t doubt_ms;
@@ -62,9 +63,22 @@ void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t par
     add(o, topic, partition, target);
 }
 
-void throttle_moves_take_over(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
+void throttle_moves_take_over(struct throttle_moves *o, const struct reassignment_entry *e, bool has_begun)
 {
-    add(o, topic, partition, target)->taken_over = true;
+    struct own_move *m = add(o, e->topic, e->partition, e->replicas);
+    m->taken_over = true;
+    m->planned = !has_begun;
+    o->has_planned |= m->planned;
+}
+
+bool throttle_moves_end_planned(struct throttle_moves *o)
+{
+    bool had_planned = o->has_planned;
+    g_autoptr(GList) all = had_planned ? g_hash_table_get_values(o->moves) : NULL;
+    for (const GList *l = all; l; l = l->next)
+        ((struct own_move *)l->data)->planned = false;
+    o->has_planned = false;
+    return had_planned;
 }
 
 enum move_owner throttle_moves_owner(
@@ -91,7 +105,7 @@ void throttle_moves_renew(struct throttle_moves *o)
     for (const GList *l = all; l; l = l->next) {
         struct own_move *m = l->data;
         m->urge = THROTTLE_SET;
-        m->taken_over = false;
+        m->taken_over = m->planned = false;
     }
 }
 
@@ -150,7 +164,7 @@ bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t no
         struct own_move *move = value;
         if (is_shown(name, move, m, listed, topics)) {
             move->doubt_ms = 0;
-        } else if (now_ms >= move->doubt_ms) {
+        } else if (now_ms >= move->doubt_ms && !move->planned) {
             ended = true;
             if (forget)
                 g_hash_table_iter_remove(&it);
@@ -189,7 +203,8 @@ GPtrArray *throttle_moves_names(const struct throttle_moves *o)
     g_autoptr(GList) all = g_hash_table_get_values(o->moves);
     for (const GList *l = all; l; l = l->next) {
         const struct own_move *move = l->data;
-        g_ptr_array_add(names, g_strdup_printf("%s-%d", move->topic, move->partition));
+        if (!move->planned)
+            g_ptr_array_add(names, g_strdup_printf("%s-%d", move->topic, move->partition));
     }
     g_ptr_array_sort(names, text_compare);
     return names;

@@ -8,9 +8,11 @@
 
 struct takeover {
     struct throttle *throttle;
-    GHashTable *topics;  /* topic_cache_new() */
-    GHashTable *brokers; /* the set of those whose rate is new to the ledger */
-    bool adopted;        /* something is */
+    GHashTable *topics;   /* topic_cache_new() */
+    GHashTable *brokers;  /* the set of those whose rate is new to the ledger */
+    bool has_unthrottled; /* a move that has not begun has no throttle */
+    bool adopted;         /* something is */
+    bool has_rate;        /* `.state/admin/throttle` is not none */
 };
 
 static bool is_running(const struct partition_assignment *p, const struct reassignment_entry *e)
@@ -101,31 +103,33 @@ static bool adopt_items(
     return any;
 }
 
-/* With the lock. */
-static void adopt_move(struct takeover *k, const struct reassignment_entry *e, struct throttle_lists *lists)
+/* `lists` is NULL if they are unknown. True: the move has a throttle that was not this mount's. */
+static bool adopt_move(struct takeover *k, const struct reassignment_entry *e, const struct partition_assignment *p,
+        struct throttle_lists *lists)
 {
     struct throttle *t = k->throttle;
-    const struct partition_assignment *p = partition_of(k, e);
-    if (!p || !lists)
-        return;
+    bool runs = is_running(p, e), is_unbegun = !partition_has_target(p, e->replicas);
+    if (!lists || (partition_is_moving(p) && !runs))
+        return false;
     __attribute__((cleanup(trace_clear))) struct trace trace = find_trace(lists, e->partition);
-    bool runs = is_running(p, e), lists_all = trace.lists_all[THROTTLE_LEADER] || trace.lists_all[THROTTLE_FOLLOWER];
+    bool lists_all = trace.lists_all[THROTTLE_LEADER] || trace.lists_all[THROTTLE_FOLLOWER];
     enum move_owner owner = throttle_moves_owner(&t->moves, e->topic, e->partition, e->replicas);
-    if (runs ? owner == MOVE_WITH_OUR_THROTTLE : partition_is_moving(p) || !describes_move(&trace, e->replicas))
-        return;
-    bool is_throttled = runs && lists_all && p->adding->n > 0 && owner == MOVE_OF_OTHER;
-    for (int side = 0; side < THROTTLE_SIDES; side++)
+    /* Under `*`, the lists say nothing about a single move. */
+    bool is_throttled = lists_all && (runs ? p->adding->n > 0 && owner == MOVE_OF_OTHER : is_unbegun && !k->has_rate);
+    bool has_items = runs ? owner != MOVE_WITH_OUR_THROTTLE : describes_move(&trace, e->replicas);
+    for (int side = 0; has_items && side < THROTTLE_SIDES; side++)
         is_throttled |= adopt_items(k, e, side, trace.listed[side]);
     if (!is_throttled)
-        return;
-    for (int side = 0; side < THROTTLE_SIDES; side++)
+        return false;
+    for (int side = 0; has_items && side < THROTTLE_SIDES; side++)
         adopt_rates(k, trace.listed[side]);
-    if (lists_all) {
+    if (lists_all && (runs || has_items)) {
         adopt_rates(k, p->replicas);
         adopt_rates(k, e->replicas);
     }
-    if (runs)
-        throttle_moves_take_over(&t->moves, e->topic, e->partition, e->replicas);
+    if (runs || (is_unbegun && !k->has_rate))
+        throttle_moves_take_over(&t->moves, e, runs);
+    return true;
 }
 
 /* ---- warnings ---- */
@@ -174,39 +178,28 @@ static void warn_of_rates(const struct takeover *k, struct query *q, struct plan
 
 /* ---- the whole plan ---- */
 
-/* How many of the plan's moves are running or have finished, and how many have not begun. */
-struct progress {
-    guint begun, unbegun;
-};
-
-static struct progress find_progress(struct takeover *k, const GArray *entries)
+static bool has_begun(struct takeover *k, const GArray *entries)
 {
-    struct progress progress = {0};
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         const struct partition_assignment *p = partition_of(k, e);
         if (p && partition_has_target(p, e->replicas))
-            progress.begun++;
-        else if (p)
-            progress.unbegun++;
+            return true;
     }
-    return progress;
+    return false;
 }
 
-/* Is there a throttle for a move that has not begun? It may have been set by hand, for the whole plan. */
-static bool is_prepared(struct takeover *k, const GArray *entries, GHashTable *all_lists)
+/* With the lock. */
+static void adopt_moves(struct takeover *k, const GArray *entries, GHashTable *all_lists, bool begun)
 {
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
         const struct partition_assignment *p = partition_of(k, e);
-        struct throttle_lists *lists = p ? g_hash_table_lookup(all_lists, e->topic) : NULL;
-        if (!lists || partition_has_target(p, e->replicas))
+        if (!p || partition_has_target(p, e->replicas) != begun)
             continue;
-        __attribute__((cleanup(trace_clear))) struct trace trace = find_trace(lists, e->partition);
-        if (describes_move(&trace, e->replicas) || trace.lists_all[THROTTLE_FOLLOWER])
-            return true;
+        bool is_throttled = adopt_move(k, e, p, g_hash_table_lookup(all_lists, e->topic));
+        k->has_unthrottled |= !begun && !is_throttled;
     }
-    return false;
 }
 
 static void warn_of_unread(struct takeover *k, const GArray *entries, GHashTable *all_lists, struct plan *plan)
@@ -225,25 +218,17 @@ void throttle_take_over(struct throttle *t, struct query *q, const GArray *entri
     if (!t)
         return;
     g_autoptr(GHashTable) topics = topic_cache_new(), brokers = g_hash_table_new(NULL, NULL);
-    struct takeover k = {.throttle = t, .topics = topics, .brokers = brokers};
     bool has_rate = throttle_get(t).bytes > 0;
-    struct progress progress = find_progress(&k, entries);
-    if (!has_rate && progress.begun == 0) /* the common case, which needs no request */
+    struct takeover k = {.throttle = t, .has_rate = has_rate, .topics = topics, .brokers = brokers};
+    if (!has_rate && !has_begun(&k, entries)) /* the common case, which needs no request */
         return;
     g_autoptr(GHashTable) all_lists = throttle_read_lists(t->w.config.mirror, q, entries);
     warn_of_unread(&k, entries, all_lists, plan);
-    if (!has_rate && is_prepared(&k, entries, all_lists)) {
-        plan_warn(plan,
-                "the throttle in the topics' configs is not taken over, because moves that have not begun need it, and "
-                "%s is none",
-                &THROTTLE_FILE[1]);
-        return;
-    }
     pthread_mutex_lock(&t->w.lock);
-    for (guint i = 0; i < entries->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
-        adopt_move(&k, e, e->why ? NULL : g_hash_table_lookup(all_lists, e->topic));
-    }
+    adopt_moves(&k, entries, all_lists, /* begun= */ true);
+    /* Without a sign of an earlier attempt, somebody has set the throttle by hand, and will remove it. */
+    if (has_rate || k.adopted)
+        adopt_moves(&k, entries, all_lists, /* begun= */ false);
     if (!k.adopted) {
         pthread_mutex_unlock(&t->w.lock);
         return;
@@ -255,7 +240,7 @@ void throttle_take_over(struct throttle *t, struct query *q, const GArray *entri
     warn_of_rates(&k, q, plan);
     if (err != 0)
         plan_warn(plan, "cannot start a thread, so the throttle that was taken over stays: %s", g_strerror(err));
-    if (!has_rate && progress.unbegun > 0)
+    if (!has_rate && k.has_unthrottled)
         plan_warn(plan, "the plan had a throttle, but its other moves start without one. To set one, write %s",
                 &THROTTLE_FILE[1]);
     pthread_mutex_lock(&t->w.lock);

@@ -137,7 +137,7 @@ static int ensemble_open(
     if (rc < 0)
         return explain(rc, ret_why, "cannot start a thread: %s", strerror(-rc));
     rc = open_store(s, mount, config, &s->store, ret_why);
-    s->executor = e->executor = zookeeper_executor_new(s->store, mount->settle);
+    s->executor = e->executor = zookeeper_executor_new(s->store, mount->settle, e->awaited);
     return rc;
 }
 

@@ -104,7 +104,6 @@ T='t follower.replicas=0:3 leader.replicas=0:1' U='u follower.replicas=0:3 leade
 @test "a mount without a rate keeps the throttle that it takes over until the move has ended, and never removes *" {
     other "echo '$LEADER.replicas=*' >config/topics/t; throttle 1K; apply 0:3"
     apply 0:3 1:2
-    grep 'its other moves start without one' .state/errors
     until_says '[[]2]' gojq -c '.partitions."1"' "$H/brokers/topics/t/.data"
     is "$(configs)" "$(rates 1 1000) $(rates 3 1000) t follower.replicas=0:3 leader.replicas=*"
     throttle none
@@ -119,23 +118,43 @@ T='t follower.replicas=0:3 leader.replicas=0:1' U='u follower.replicas=0:3 leade
     [[ $(configs) == *rate=1000*0:3* ]]
     mount_again b
     before=$(wc -l <"$H/.state/events")
-    at b 'apply 0:3 1:2; cat .state/settled >/dev/null'
+    at b 'apply 0:3 1:2 2:2; cat .state/settled >/dev/null'
     is "$(configs)" ''
-    run -1 sh -c 'tail -n "+$(($1 + 1))" "$0" | grep reassign' "$H/.state/events" "$before"
+    M=$W/b reason 'its other moves start without one'
+    is "$(tail -n "+$((before + 1))" "$H/.state/events" | grep -o 't-[0-9]' | sort -u)" t-2
 }
 
-@test "a throttle that was set by hand stays for the plan that it was set for" {
+# by_hand: a throttle for the moves of t-0 and t-2 to broker 3, and of t-1 to broker 2.
+by_hand() {
     other "printf '%s\n' $LEADER.replicas=0:1,1:1,2:1 $FOLLOWER.replicas=0:3,1:2,2:3 >config/topics/t
         for b in 1 2 3; do echo $LEADER.rate=700 >config/brokers/\$b; done"
+}
+
+@test "a throttle that was set by hand stays if the plan is written once" {
+    by_hand
+    before=$(configs)
     touch .
+    apply 0:3 1:2 2:3
+    finish
+    settle
+    is "$(configs)" "$before"
+}
+
+@test "a plan that is taken over without a rate keeps the throttle of its waiting moves until they end or are dropped" {
+    by_hand
+    other 'apply 1:2'
     max_moves 1
+    TOPIC=u apply 0:3
     apply 0:3 1:2 2:3
-    until_says '[[]2]' gojq -c '.partitions."1"' "$H/brokers/topics/t/.data"
-    apply 0:3 1:2 2:3
-    reason 'is not taken over, because moves that have not begun need it'
-    apply 1:2
-    reason 'removes the rate 700 from brokers 1, 2'
+    reason 'removes the rate 700 from brokers 1, 2, 3'
     shows '1 leader.rate=700 3 leader.rate=700 t follower.replicas=0:3,2:3 leader.replicas=0:1,2:1'
+    apply 2:1
+    TOPIC=u apply 0:1
+    until_says '[[]"0"]' gojq -c '.adding_replicas | keys' "$H/brokers/topics/t/.data"
+    shows '1 leader.rate=700 3 leader.rate=700 t follower.replicas=0:3 leader.replicas=0:1'
+    finish
+    settle
+    is "$(configs)" ''
 }
 
 @test "a cancel names the moves of others, in a warning or its held line" {

@@ -136,6 +136,23 @@ def rebalance(c):
     c.shows('count orders:0', '120')
 
 
+def removal(c):
+    c.servers.start(5)
+    c.shows('brokers', '1 2 3 4 5')
+    c.topic('late', '5,4,1/4,5,2')
+    c.produce('late:0')
+    c.follow('recipes.md#Remove several brokers')
+    c.shows('moves', 'none')
+    c.catch_up()
+    equal({broker for topic in c.ask('topics').split() for broker in c.ask(f'replicas {topic}') if broker.isdigit()}, set('123'))
+    c.shows('config brokers/5', 'none')
+    c.servers.stop(4)
+    c.servers.stop(5)
+    c.connect(c.brokers)
+    c.shows('count late:0', '100')
+    c.shows('count orders:0', '120')
+
+
 def onboarding(c):
     def client(*words, text=''):
         command = jvm.command(str(c.dir / 'client'), *words, '--bootstrap-server', c.address(1, 'SASL_PLAINTEXT'), '--topic', 'carts')
@@ -161,6 +178,6 @@ def recipes(run):
         c = run.cluster(Site, run.judge(version), f'recipes-{version}')
         c.start(mode, version)
         c.follow('recipes.md#', '')
-        for test in readme, health, unused_topics, rewind, rolling_restart, rebalance, onboarding:
+        for test in readme, health, unused_topics, rewind, rolling_restart, rebalance, removal, onboarding:
             run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
         c.close()

@@ -147,6 +147,7 @@ class Trio(Real):
             'README': has('^tables/topics '), 'settled': has(r'\A\d+\n\Z'), 'errors': has(''), 'events': has(''),
             'last': has('^/brokers/topics/orders '), 'undo': has('^#!/bin/sh'),
             'admin/create_topics': has('"topics"'), 'admin/delete_records': has('^# .*POSITION'), 'admin/throttle': 'none\n',
+            'admin/max_moves': 'none\n',
             'source': has('^(connected|metadata log)' if controlled else '^(?!connected)'),
             'check': has(r'(?i)\bbroker 1\b') if 1 not in registered else has('.' if controlled else 'present state'),
             'metrics': has('^kafkafs_up 1$', rf'^\w*offlinepartitionscount {len(offline)}$') if controlled else has('^kafkafs_up 0$'),

@@ -217,6 +217,8 @@ static void end_world(struct world *w)
         end_move(&w->moves[i]);
     w->now_ms += 2;
     write_all(w, /* faults= */ false);
+    w->now_ms += 60000; /* a rate of somebody else is watched for a while */
+    write_all(w, /* faults= */ false);
     assert_true(throttle_ledger_is_empty(w->ledger));
     for (int i = 0; i < ENTITIES; i++) {
         g_autoptr(GHashTable) config = w->config[i], theirs = w->theirs[i];

@@ -146,6 +146,18 @@ static void a_rate_that_was_taken_for_a_standing_one_is_removed_by_its_owner(voi
     assert_null(rate_of(&w));
 }
 
+static void a_standing_rate_returns_after_a_move_that_was_never_seen(void **state)
+{
+    AUTO_WORLD w = world_new("700");
+    start(&w, 0, 1);
+    start(&w, 1, 2);
+    w.mounts[1].moves = false;
+    tidy(&w, 1, THROTTLE_KEEP);
+    w.mounts[0].moves = false;
+    tidy_both(&w, 0);
+    assert_string_equal(rate_of(&w), "700");
+}
+
 static void a_rate_that_is_removed_just_as_a_move_starts_is_set_again(void **state)
 {
     for (int is_late = 0; is_late < 2; is_late++) {
@@ -163,6 +175,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(the_rate_stays_for_every_move_and_the_standing_one_returns),
             cmocka_unit_test(a_rate_that_was_taken_for_a_standing_one_is_removed_by_its_owner),
+            cmocka_unit_test(a_standing_rate_returns_after_a_move_that_was_never_seen),
             cmocka_unit_test(a_rate_that_is_removed_just_as_a_move_starts_is_set_again),
     };
     dice = g_rand_new_with_seed(test_seed());
