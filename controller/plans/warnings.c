@@ -100,23 +100,32 @@ static void warn_of_lagging_replica(const struct replica_map *map)
     }
 }
 
-/* Nothing in the cluster tells a broker that was drained from a new one. */
+static bool was_empty(const struct map_broker *b)
+{
+    return b->usable && b->had_replicas == 0;
+}
+
+/* Nothing in the cluster tells a broker that was drained from a new one. The example names all empty brokers, unless
+ * that would leave none to take the replicas. */
 static void warn_of_empty_brokers(const struct replica_map *map)
 {
-    g_autoptr(GString) name = g_string_new(NULL);
     const struct map_broker *filled = NULL;
-    for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_brokers; b++) {
-        bool was_empty = b->usable && b->had_replicas == 0;
-        if (was_empty || broker_ids_contain(map->scope.drained, b->id))
-            g_string_append_printf(name, "%s%d", name->len > 0 ? "," : "", b->id);
-        if (was_empty && b->replicas > 0 && !filled)
+    bool all_empty = true;
+    for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_up; b++) {
+        all_empty &= !b->usable || was_empty(b);
+        if (was_empty(b) && b->replicas > 0 && !filled)
             filled = b;
     }
-    if (filled)
-        draft_warn(map->draft,
-                "the plan sends replicas to broker %d, which is empty. If you have drained it, name all brokers that "
-                "must stay empty, as in .state/plans/drain/%s",
-                filled->id, name->str);
+    if (!filled)
+        return;
+    g_autoptr(GString) name = g_string_new(NULL);
+    for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_brokers; b++)
+        if (b == filled || (was_empty(b) && !all_empty) || broker_ids_contain(map->scope.drained, b->id))
+            g_string_append_printf(name, "%s%d", name->len > 0 ? "," : "", b->id);
+    draft_warn(map->draft,
+            "the plan sends replicas to broker %d, which is empty. If you have drained it, name all brokers that must "
+            "stay empty, as in .state/plans/drain/%s",
+            filled->id, name->str);
 }
 
 void warn_of_plan(const struct replica_map *map)

@@ -202,6 +202,11 @@ static void a_drain_tells_of_racks_empty_brokers_and_lagging_replicas(void **sta
     ADD(&c, 1, 2);
     o = drain(&c, 1U << 0);
     assert_says(o, "a move can wait * t0-0 on broker 1 is not*");
+
+    c = (struct cluster){.n_brokers = 3};
+    ADD(&c, 0, 0);
+    o = drain(&c, 1U << 0);
+    assert_says(o, "*.state/plans/drain/0,1");
 }
 
 /* ---- topics ---- */
