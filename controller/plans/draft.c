@@ -44,7 +44,7 @@ char *draft_text(struct draft *d, bool election)
 {
     g_autoptr(Bytes) json = election ? partition_list_encode(d->entries) : reassignment_encode(d->entries, NULL);
     guint fitting = count_fitting(d, json);
-    if (mirror_exists(d->tree, DIALECT_KRAFT))
+    if (mirror_exists(d->tree, DIALECT_KRAFT) && !d->is_paced)
         fitting = MIN(fitting, KRAFT_MAX_PARTITIONS);
     if (fitting < d->entries->len)
         draft_warn(d,

@@ -8,6 +8,7 @@ struct draft {
     Space *space;
     GArray *entries;     /* struct reassignment_entry: the plan */
     GPtrArray *warnings; /* char *: what its reader should know before applying it */
+    bool is_paced;       /* the mount has max_moves, so it does not send the plan in one request */
     char *why;
 };
 

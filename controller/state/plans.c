@@ -1,8 +1,10 @@
 /* `plans`. */
 #include <errno.h>
+#include "controller/moves/pacer.h"
 #include "controller/plans/plans.h"
 #include "controller/readers/plan_facts.h"
 #include "controller/state/files.h"
+#include "fs/base/explain.h"
 #include "fs/tree/path.h"
 
 #define AUTO_DRAFT __attribute__((cleanup(draft_clear))) struct draft
@@ -18,6 +20,19 @@ static void deliver(struct state_file *f, struct draft *d, bool election)
         state_file(&f->content, g_steal_pointer(&text));
     else
         g_string_append(f->text, text);
+}
+
+/* The tree lacks the waiting moves, so an empty drain could be followed by a move to that very broker. */
+static int read_facts(struct state_file *f, struct plan_needs needs, struct draft *d)
+{
+    struct pacer *pacer = f->state->config.admin->pacer;
+    g_autoptr(GArray) waiting = pacer_unbegun(pacer);
+    g_autofree char *list = reassignment_names(waiting);
+    if (waiting->len > 0)
+        return explain(EBUSY, &d->why,
+                "these moves are waiting for a place: %s. Wait until they have ended, or cancel them", list);
+    d->is_paced = pacer_limit(pacer) > 0;
+    return read_plan_facts(f->query, needs, d);
 }
 
 /* An empty plan says that all is well. */
@@ -40,7 +55,7 @@ static void list_brokers_to_drain(struct state_file *f)
 static void read_drain_plan(struct state_file *f, const struct broker_ids *brokers)
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, (struct plan_needs){.drained = brokers}, &d);
+    int err = read_facts(f, (struct plan_needs){.drained = brokers}, &d);
     if (err == 0)
         err = drain_plan(&d, brokers);
     if (err != 0)
@@ -89,7 +104,7 @@ void read_drain_plans(struct state_file *f)
 static void read_cluster_plan(struct state_file *f, int (*make)(struct draft *d))
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, (struct plan_needs){0}, &d);
+    int err = read_facts(f, (struct plan_needs){0}, &d);
     if (err == 0)
         err = make(&d);
     if (err != 0)
@@ -164,7 +179,7 @@ static void require_keepers(struct state_file *f, struct draft *d)
 static void read_replication_factor_plan(struct state_file *f, const char *topic, int32_t factor)
 {
     AUTO_DRAFT d = draft_new(f->query->tree);
-    int err = read_plan_facts(f->query, (struct plan_needs){.topic = topic}, &d);
+    int err = read_facts(f, (struct plan_needs){.topic = topic}, &d);
     if (err == 0)
         err = replication_factor_plan(&d, topic, (uint32_t)factor);
     if (err != 0)
