@@ -250,8 +250,8 @@ static bool exchange_all(struct scales *s)
             g_ptr_array_add(held->pdata[p->on[k]], p);
     }
     bool moved = false;
-    for (uint32_t i = s->n; i-- > 0 && s->load[s->order[i]] > s->level + s->gap;)
-        moved |= relieve(s, s->order[i], (GPtrArray *const *)held->pdata);
+    for (uint32_t i = s->n; i > 0 && s->load[s->order[i - 1]] > s->level + s->gap; i--)
+        moved |= relieve(s, s->order[i - 1], (GPtrArray *const *)held->pdata);
     return moved;
 }
 
