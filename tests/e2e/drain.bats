@@ -91,5 +91,5 @@ replicas() {
     is "$(jq -c .partitions "$PLANS/3,4") $(cd "$PLANS" && echo *)" '[] 1 2 3 4'
     refused "$EINVAL" cat "$PLANS/2,3,4"
     reason 'cannot drain brokers 2,3,4: t-0 has no spare broker'
-    for name in 3,9 3,3 '3,' ,3 3,,4 3,04 '3, 4' , 3,4/5; do [ ! -e "$PLANS/$name" ]; done
+    for name in 3,9 3,3 '3,' ,3 3,,4 3,04 '3, 4' ',' 3,4/5; do [ ! -e "$PLANS/$name" ]; done
 }
