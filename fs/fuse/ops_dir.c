@@ -33,6 +33,15 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
     inode_unref(dir);
 }
 
+/* For a moment, the kernel lets a new file inherit the lifetime of its name's absence. A second writer would then open
+ * the first one's file, and overwrite that znode instead of making the next. */
+static bool is_sequential_prefix(const struct mount *m, const char *path)
+{
+    g_autofree char *parent = path_parent(path);
+    const char *prefix = m->policy->sequential_prefix ? m->policy->sequential_prefix(m->policy->ctx, parent) : NULL;
+    return g_strcmp0(prefix, path_name(path)) == 0;
+}
+
 static void lookup_node(fuse_req_t req, const struct entry *entry)
 {
     struct inode *i = entry->exists ? entry_inode(mount_of(req), entry) : NULL;
@@ -41,7 +50,7 @@ static void lookup_node(fuse_req_t req, const struct entry *entry)
     if (i)
         reply_inode(req, i, LONG_TIMEOUT);
     else
-        reply_no_entry(req, true);
+        reply_no_entry(req, !is_sequential_prefix(mount_of(req), entry->path));
     inode_unref(i);
 }
 

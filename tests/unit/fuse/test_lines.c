@@ -216,8 +216,11 @@ static void test_sequential(void **state)
     other_create(k, "/seq", NULL);
     for (int i = 0; i < 2; i++) {
         assert_int_equal(sh_write(k, "/seq/n-", "{\"a\":1}"), 0);
-        assert_int_equal(k_lookup(k, k_walk(k, "/seq"), "n-", NULL), ENOENT);
+        assert_int_equal(k_lookup(k, k_walk(k, "/seq"), "n-", &e), ENOENT);
+        assert_int_equal(e.entry_valid, 0); /* or two writers could get the same file */
     }
+    assert_int_equal(k_lookup(k, k_walk(k, "/seq"), "other", &e), ENOENT);
+    assert_true(e.entry_valid > 0);
     g_autofree char *names = k_list(k, k_walk(k, "/seq"));
     assert_string_equal(names, "n-0000000000 n-0000000001");
     assert_int_equal(k_create(k, k_walk(k, "/seq"), "n-", O_WRONLY, 0644, &e, &fh), 0);
