@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/moves/throttle_core.h"
+#include "fs/base/explain.h"
 #include "fs/base/log.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -190,7 +191,10 @@ static int read_all_moves(
     g_autofree char *why = NULL;
     if (!matters)
         t->w.deadline_ms = MIN(t->w.deadline_ms, monotonic_ms() + OTHERS_MS);
-    int err = throttle_read_moves(&t->w, matters ? ret_why : &why);
+    const struct source_port *source = &t->w.config.readers->config.source;
+    bool is_down = !matters && source->health && !source->health(source->ctx).up;
+    int err = is_down ? explain(ETIMEDOUT, &why, "see .state/source")
+                      : throttle_read_moves(&t->w, matters ? ret_why : &why);
     if (err != 0 && !matters)
         plan_warn(plan, "this does not apply to the moves of other clients, and it is unknown if any are running: %s",
                 why);

@@ -13,7 +13,7 @@ setup() {
     other 'echo paused >.state/brokers/3/replication'
     start_proxy
     start_kafkafs -o write,refresh=0
-    cd "$M"
+    cd "$M" || return
 }
 
 # For a change that `settled` does not wait for.
@@ -159,7 +159,7 @@ by_hand() {
 
 @test "a cancel names the moves of others, in a warning or its held line" {
     apply 0:3
-    rm $PLAN
+    rm "$PLAN"
     run -1 grep 'did not start' .state/errors
     settle
     apply 0:3
@@ -168,6 +168,6 @@ by_hand() {
     refused "$EPERM" rm "$W/b/$PLAN"
     M=$W/b reason 'this mount did not start the moves of t-0, t-1'
     touch .
-    rm $PLAN
+    rm "$PLAN"
     grep 'cancels moves that this mount did not start: t-1$' .state/errors
 }
