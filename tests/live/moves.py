@@ -86,8 +86,17 @@ def a_plan_is_stored_with_znode_fields_only(c):
 
 
 @story
-def a_plan_that_names_a_log_dir_is_refused(c):
-    c.refused(write_plan('cloned', [2], log_dirs=[str(c.log_dir(2))]), 'EINVAL', 'kafka-reassign-partitions')
+def a_plan_that_names_another_log_dir_is_refused(c):
+    c.refused(write_plan('cloned', [2], log_dirs=[str(c.log_dir(1))]), 'EINVAL', 'kafka-reassign-partitions')
+
+
+@story
+def a_rollback_plan_may_name_the_only_log_dir(c):
+    """Since Kafka 4.4, kafka-reassign-partitions.sh --generate prints the current assignment with real paths."""
+    c.full_topic('rolled_back', '2')
+    c.sh(write_plan('rolled_back', [1]))
+    c.shows('replicas rolled_back', '1')
+    move_to_2(c, 'rolled_back', log_dirs=[str(c.log_dir(2))])
 
 
 @story_on('broker9')

@@ -74,7 +74,10 @@ def a_user_who_may_move_but_not_throttle_starts_no_move(c):
     rights = 'ALL TOPIC unpermitted', 'ALTER CLUSTER kafka-cluster', 'DESCRIBE_CONFIGS CLUSTER kafka-cluster'
     with mount_as(c, 'mover', 'unpermitted', *rights) as m:
         m.sh(f'echo 1K > {THROTTLE}')
-        m.refused(write_plan('unpermitted', [2]), 'EACCES', 'no move was started.*AlterConfigs')
+        assert m.attempt(write_plan('unpermitted', [2]))[0] != 0
+        m.settle()  # The lists are set before the rates, so they have to be removed again.
+        find('EACCES .*no move was started.*AlterConfigs', m.read('.state/errors'))
+        equal(configs(c, 'unpermitted')[-1], 'none')
         c.shows('replicas unpermitted', '1')
         m.sh(find('To move without one: (.*)', m.read('.state/errors')))
         m.sh(write_plan('unpermitted', [2]))
