@@ -81,6 +81,7 @@ public final class Judge {
             case "isr" -> partitions(name, p -> p.isr().stream().map(Node::id).sorted());
             case "leaders" -> partitions(name, p -> Stream.of(p.leader() == null ? -1 : p.leader().id()));
             case "moves" -> sorted(admin.listPartitionReassignments().reassignments().get().keySet().stream());
+            case "copy-rows" -> copyRows();
             case "move" -> move(name, words.pop());
             case "elect" -> admin.electLeaders(ElectionType.PREFERRED, null).all().get();
             case "cancel-moves" -> cancelMoves();
@@ -198,6 +199,13 @@ public final class Judge {
         for (String list : assignment.split("/"))
             targets.put(new TopicPartition(topic, targets.size()), Optional.of(new NewPartitionReassignment(ids(list))));
         return admin.alterPartitionReassignments(targets).all().get();
+    }
+
+    /** TOPIC PARTITION BROKER, for each replica that a move adds. */
+    private String copyRows() throws Exception {
+        return rows(admin.listPartitionReassignments().reassignments().get().entrySet().stream()
+                .flatMap(move -> move.getValue().addingReplicas().stream()
+                        .map(broker -> List.of(move.getKey().topic(), move.getKey().partition(), broker))));
     }
 
     private Void cancelMoves() throws Exception {

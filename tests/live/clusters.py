@@ -69,6 +69,18 @@ class Real(Mounted):
         self.servers.kill(broker)
         self.connect(self.brokers)
 
+    def revive(self):
+        self.servers.start(*{1, 2} - set(self.brokers))
+        self.connect(self.brokers)
+        self.shows('brokers', '1 2')
+
+        def has_leader(topic):
+            leader = self.ask(f'leaders {topic}')
+            assert leader.isdigit(), leader  # a broker that has just started may know no topic yet
+            equal(leader, self.ask(f'replicas {topic}'))
+        for broker in self.brokers:
+            eventually(lambda: has_leader(f'expiring{broker}'))
+
     def produce(self, topic, count=100, size=10, days=30):
         equal(self.ask(f'produce {topic} {count} {size} {days}'), 'none')
 
@@ -115,18 +127,6 @@ class Bootstrap(Real):
     def topic(self, *args):
         super().topic(*args)
         self.settle()  # in ZooKeeper mode, brokers learn of a topic after its creation is acknowledged
-
-    def revive(self):
-        self.servers.start(*{1, 2} - set(self.brokers))
-        self.connect(self.brokers)
-        self.shows('brokers', '1 2')
-
-        def has_leader(topic):
-            leader = self.ask(f'leaders {topic}')
-            assert leader.isdigit(), leader  # a broker that has just started may know no topic yet
-            equal(leader, self.ask(f'replicas {topic}'))
-        for broker in self.brokers:
-            eventually(lambda: has_leader(f'expiring{broker}'))
 
     def recover(self):
         self.revive()

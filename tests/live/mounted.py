@@ -55,6 +55,13 @@ class Mounted:
                 daemon.kill()
                 subprocess.run(['fusermount3', '-uzq', self.root])
 
+    def kill(self):
+        """kafkafs gets no time to clean up."""
+        daemon, self.daemon = self.daemon, None
+        daemon.kill()
+        daemon.wait()
+        subprocess.run(['fusermount3', '-uzq', self.root])
+
     @contextlib.contextmanager
     def mounted_with(self, option):
         try:

@@ -61,6 +61,12 @@ def write_plan(topic, replicas, **fields):
     return write_json({'version': 1, 'partitions': [{'topic': topic, 'partition': 0, 'replicas': replicas, **fields}]}, PLAN)
 
 
+def write_moves(targets):
+    """`targets` has a list of replicas for each pair of a topic and a partition."""
+    entries = [{'topic': topic, 'partition': n, 'replicas': replicas} for (topic, n), replicas in targets.items()]
+    return write_json({'version': 1, 'partitions': entries}, PLAN)
+
+
 def write_acls(topic, **permissions):
     entries = [{'principal': f'User:{user}', 'permissionType': permission, 'operation': 'Read', 'host': '*'}
                for user, permission in permissions.items()]

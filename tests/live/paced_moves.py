@@ -1,0 +1,119 @@
+""".state/admin/max_moves. A low rate keeps the first moves running, so that the others wait."""
+import contextlib
+import json
+import subprocess
+import time
+
+from slow_moves import has_arrived, has_no_lists, has_rates, slow_topics
+from story import PATIENCE, PLAN, equal, find, scaled, story, write_moves
+from throttles import THROTTLE
+
+NEEDS = 'primary', 'real'
+LIMIT = 2
+
+
+def listed(c):
+    """The partitions in the plan file."""
+    try:
+        return {entry['partition'] for entry in json.loads(c.read(PLAN))['partitions']}
+    except FileNotFoundError:
+        return set()
+
+
+def write_all(topic, partitions):
+    return write_moves({(topic, n): [2] for n in range(partitions)})
+
+
+@contextlib.contextmanager
+def paced(c, topic, partitions):
+    with slow_topics(c, topic, partitions=partitions):
+        c.sh(f'echo 1K > {THROTTLE}; echo {LIMIT} > .state/admin/max_moves; {write_all(topic, partitions)}')
+        c.shows('moves', ' '.join(f'{topic}-{n}' for n in range(LIMIT)))
+        equal(listed(c), set(range(partitions)))
+        yield
+
+
+def watch_until_settled(c):
+    """Kafka never has too many copies, and no move leaves the file and comes back."""
+    before, deadline = listed(c), time.monotonic() + 2 * PATIENCE
+    reader = subprocess.Popen(['bash', '-ec', f'echo 1G > {THROTTLE}; cat .state/settled'], cwd=c.root, stdout=subprocess.DEVNULL)
+    while reader.poll() is None:
+        assert time.monotonic() < deadline, 'settled does not return'
+        copies, now = c.rows('copy-rows'), listed(c)
+        assert len(copies) <= LIMIT, copies
+        assert now <= before, f'{PLAN} listed {before}, and then {now}'
+        before = now
+        time.sleep(0.005)  # The brokers need the processor too.
+    equal(reader.returncode, 0)
+    assert not c.exists(PLAN)
+
+
+def is_finished(c, topic, assignment):
+    c.kill()  # What settled has not waited for stays undone.
+    has_arrived(c, topic, assignment)
+    has_rates(c, None)
+    has_no_lists(c, topic)
+
+
+@story
+def a_plan_stays_within_the_limit_and_settled_waits_for_all_of_it(c):
+    with paced(c, 'paced', 9):
+        equal(c.sh('grep -cw paced .state/tables/moves'), '9')
+        watch_until_settled(c)
+        is_finished(c, 'paced', '/'.join('2' * 9))
+
+
+@story
+def rm_drops_the_waiting_moves(c):
+    with paced(c, 'dropped', 4):
+        c.sh(f'rm {PLAN}; echo 1G > {THROTTLE}')
+        c.settle()
+        assert not c.exists(PLAN)
+        is_finished(c, 'dropped', '1/1/1/1')
+
+
+@story
+def a_waiting_move_whose_assignment_has_changed_is_skipped(c):
+    with paced(c, 'skipped', 4):
+        c.shows('move skipped 2/2/1,2', 'none')
+        c.sh(f'echo 1G > {THROTTLE}')
+        find('Operation canceled', c.attempt('cat .state/settled')[1])
+        find('move of skipped-2 was skipped: its assignment has changed', c.read('.state/errors'))
+        c.settle()
+        c.shows('moves', 'none')  # The other client's move may be the last to end.
+        is_finished(c, 'skipped', '2/2/1,2/2')
+
+
+@story
+def an_unmount_drops_the_waiting_moves_and_the_same_plan_continues(c):
+    with paced(c, 'continued', 5):
+        c.mount()
+        find('waiting moves were dropped: continued-2, continued-3, continued-4', (c.dir / 'kafkafs.log').read_text())
+        equal(listed(c), {0, 1})
+        c.sh(f'echo 1K > {THROTTLE}; echo {LIMIT} > .state/admin/max_moves; {write_all("continued", 5)}')
+        equal(c.ask('moves'), 'continued-0 continued-1')
+        watch_until_settled(c)
+        is_finished(c, 'continued', '2/2/2/2/2')
+
+
+@story
+def a_plan_goes_on_when_its_destination_returns(c):
+    with paced(c, 'resumed', 5):
+        c.servers.stop(2)
+        try:
+            c.connect(c.brokers)
+            c.settle()
+            find('3 moves are still waiting, because their brokers are down', c.read('.state/errors'))
+            equal(listed(c), set(range(5)))
+            equal(c.ask('moves'), 'resumed-0 resumed-1')
+        finally:
+            c.revive()
+        watch_until_settled(c)
+        is_finished(c, 'resumed', '2/2/2/2/2')
+
+
+# A restart takes long.
+STORIES = [a_plan_stays_within_the_limit_and_settled_waits_for_all_of_it, rm_drops_the_waiting_moves,
+           a_waiting_move_whose_assignment_has_changed_is_skipped,
+           an_unmount_drops_the_waiting_moves_and_the_same_plan_continues,
+           *scaled([], [a_plan_goes_on_when_its_destination_returns])]
