@@ -98,5 +98,16 @@ def answers_are_given(evidence):
         yield 'no success under any fault', call
 
 
+def killed_plans_are_finished(evidence):
+    kills = evidence.history.kills
+    for kill in kills:
+        if kill.wrong:
+            yield '\n  '.join([f'after a kill at "{kill.point}" ({kill.setting}):',
+                               *(f'the judge\'s `{request}`: {text}' for request, text in kill.wrong.items()),
+                               *(f'.state/errors: {line}' for line in kill.errors.splitlines()[-8:])]), None
+    if kills and not any(kill.left or kill.wrong for kill in kills):
+        yield 'no kill left a throttle, so nothing was taken over', None
+
+
 CHECKS = (nothing_is_omitted, nothing_used_is_lost, outcomes_are_true, safe_to_stop_is_safe, nothing_hangs,
-          everything_recovers, answers_are_given)
+          everything_recovers, answers_are_given, killed_plans_are_finished)

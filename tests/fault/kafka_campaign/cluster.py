@@ -54,16 +54,18 @@ class Cluster(contextlib.ExitStack):
         self.ask(f'connect {self.servers.bootstrap()} request.timeout.ms=5000')
         self.populate()
         for option in 'write', 'confirm':
-            self.mount(option)
+            mount = self.mounts[option] = self.new_mount(option, option)
+            self.callback(mount.unmount)
+            mount.mount()
 
-    def mount(self, option):
-        mount = self.mounts[option] = Mounted(self.kafkafs, self.scratch, self.judge, option)
+    def new_mount(self, name, option):
+        """The caller mounts it."""
+        mount = Mounted(self.kafkafs, self.scratch, self.judge, name)
         if self.scheme == 'zk':
             mount.source, mount.options = f'zk://{self.servers.zookeeper}', f'{option},listener=MOUNTS'
         else:
             mount.source, mount.options = f'kafka://{self.servers.bootstrap("RELAY")}', f'{option},refresh=1'
-        self.callback(mount.unmount)
-        mount.mount()
+        return mount
 
     def records(self):
         """The records of each mount. They come from its log, because .state/events drops old lines."""

@@ -5,15 +5,17 @@ import os
 import sys
 import tempfile
 from pathlib import Path
+from types import SimpleNamespace
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path += [str(Path(__file__).resolve().parents[2] / name) for name in ('fault', 'live')]
 import checks
 import lib
 import reads
 import summary
 import writes
 from caller import Caller
-from history import Call, History, Span
+from history import Call, History, Kill, Span
+from mount_kills import MountKills
 
 DURING, AFTER = 12, 30
 DONE = 'user 0 changed /config/clients/{}'
@@ -45,6 +47,7 @@ class Forged(checks.Evidence):
         self.add(writes.guarded()[0], errno='EBUSY')
         self.write('EBUSY', False, '')
         self.write('ENOENT', True, UNKNOWN)
+        self.history.kills += [Kill('write', ''), Kill('end', '', left=True)]
 
     def add(self, operation, at=DURING, **result):
         self.history.calls.append(Call(operation, at, at + 1, **result))
@@ -56,6 +59,16 @@ class Forged(checks.Evidence):
         self.effects.append((self.history.calls[-1], applied))
         self.records['write'].append(record.format(name))
         return self
+
+    def kill(self, forged):
+        """The real comparison gets the responses of a finished plan, except for the forged ones."""
+        responses = {}
+        kills = MountKills(SimpleNamespace(ask=lambda request: responses.get(request, 'none')), self.history, 0)
+        kills.counts = {f'count {topic}:{n}': '20' for topic, n in kills.replicas}
+        responses.update({f'replicas {topic}': kills.assignment(topic) for topic, _ in kills.replicas}, **kills.counts)
+        assert not kills.differences()
+        responses.update(forged)
+        self.history.kills.append(Kill('moves', '', True, kills.differences()))
 
 
 def hang():
@@ -93,6 +106,13 @@ FORGERIES = {
     checks.answers_are_given: {
         'a read that any fault stops': lambda e: e.add(READS['settled'], errno='EIO').add(READS['settled'], AFTER),
         'a write that any fault stops': lambda e: e.write('EBUSY', False, '', kind='other').write('', True, DONE, AFTER, 'other')},
+    checks.killed_plans_are_finished: {
+        'a move that never started': lambda e: e.kill({'replicas paced0': '1,2/1,2/1,2'}),
+        'a move that still runs': lambda e: e.kill({'moves': 'paced0-0'}),
+        'a rate that stays': lambda e: e.kill({'config brokers/2': 'leader.replication.throttled.rate=1000000'}),
+        'a list that stays': lambda e: e.kill({'config topics/own': 'follower.replication.throttled.replicas=0:2'}),
+        'a lost message': lambda e: e.kill({'count paced1:2': '19'}),
+        'kills that meet no throttle': lambda e: e.history.kills.pop()},
 }
 
 

@@ -2,7 +2,7 @@
 import contextlib
 import math
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Callable
 
 READ, HARMLESS, HARMFUL = 'read', 'harmless write', 'harmful write'
@@ -52,10 +52,20 @@ class Span:
     end: float = math.inf
 
 
+@dataclass
+class Kill:
+    """A mount was killed during a plan, and a second one wrote the plan again."""
+    point: str
+    setting: str
+    left: bool = False  # The cluster had a throttle just after the kill.
+    wrong: dict = field(default_factory=dict)  # These are the judge's requests with a wrong response at the end.
+    errors: str = ''  # This is .state/errors of the second mount.
+
+
 class History:
     def __init__(self):
         self.zero = time.monotonic()
-        self.calls, self.faults, self.outages, self.notes = [], [], [], []
+        self.calls, self.faults, self.outages, self.notes, self.kills = [], [], [], [], []
 
     def now(self):
         return time.monotonic() - self.zero

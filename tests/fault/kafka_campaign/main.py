@@ -15,12 +15,15 @@ os.environ.setdefault('PATIENCE', '120')  # story.py reads it, and four brokers 
 import checks
 import jvm
 import lib
+import mount_kills
 import summary
 from clients import Clients
 from cluster import KINDS, Cluster
 from faults import Faults
 from history import CALM, HARMLESS, History
 from story import PATIENCE, eventually
+
+ALL_FAULTS = *Faults.KINDS, mount_kills.NAME
 
 
 @contextlib.contextmanager
@@ -68,9 +71,8 @@ def consult_judge(cluster, evidence):
     evidence.after, evidence.records = cluster.protected(), cluster.records()
 
 
-def campaign(cluster, evidence, seconds, seed, kinds):
+def faults_under_clients(cluster, evidence, seconds, seed, kinds):
     history = evidence.history
-    cluster.start()
     evidence.before = cluster.protected()
     with Clients(cluster, history, seed) as clients:
         history.note('the clients start')
@@ -89,13 +91,22 @@ def campaign(cluster, evidence, seconds, seed, kinds):
     consult_judge(cluster, evidence)
 
 
+def campaign(cluster, evidence, seconds, seed, kinds):
+    """Mounts are killed last, because their moves would change what the clients expect."""
+    cluster.start()
+    if of_cluster := [kind for kind in kinds if kind != mount_kills.NAME]:
+        faults_under_clients(cluster, evidence, seconds, seed, of_cluster)
+    if mount_kills.NAME in kinds:
+        mount_kills.MountKills(cluster, evidence.history, seed).run(seconds / 3 if of_cluster else seconds)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('kafkafs', type=Path)
-    parser.add_argument('seconds', type=float, help='duration of the faults; each kind occurs at least once')
+    parser.add_argument('seconds', type=float, help='duration of the faults, and a third more for killing mounts; each kind occurs at least once')
     parser.add_argument('seed', type=int)
     parser.add_argument('kind', choices=KINDS, help='zk-3.9 is mounted through zk://, and the others through kafka://')
-    parser.add_argument('--fault', action='append', choices=Faults.KINDS, help='inject only this kind; can be repeated')
+    parser.add_argument('--fault', action='append', choices=ALL_FAULTS, help='inject only this kind; can be repeated')
     parser.add_argument('--logs', type=Path, help='directory for the logs of the brokers, the judge and kafkafs')
     args, evidence, problems = parser.parse_args(), checks.Evidence(History()), []
     for number in signal.SIGTERM, signal.SIGHUP:
@@ -104,7 +115,7 @@ def main():
         args.logs.mkdir(parents=True, exist_ok=True)
     try:
         with scratch_directory(args.logs) as scratch, Cluster(str(args.kafkafs.resolve()), scratch, args.kind) as cluster:
-            campaign(cluster, evidence, args.seconds, args.seed, args.fault or Faults.KINDS)
+            campaign(cluster, evidence, args.seconds, args.seed, args.fault or ALL_FAULTS)
     except jvm.Skip as skip:
         print(f'skipped: {skip}')
         return 77
@@ -112,6 +123,8 @@ def main():
         problems.append(f'the campaign broke off: {traceback.format_exc()}')
     if evidence.history.faults:
         summary.print_counts(evidence.history, [CALM, *Faults.KINDS])
+    summary.print_kills(evidence.history)
+    if evidence.history.faults or evidence.history.kills:
         problems += summary.violations(evidence)
     return lib.report(f'kafka {args.kind}', f'seed {args.seed}, {summary.totals(evidence.history)}', problems)
 

@@ -32,12 +32,18 @@ def print_counts(history, faults):
                 print(f'#   {kind}: {under.total()} x {text} [{tally(under)}]')
 
 
+def print_kills(history):
+    for point in sorted({kill.point for kill in history.kills}):
+        left = [kill.left for kill in history.kills if kill.point == point]
+        print(f'# mounts killed at "{point}": {len(left)}, of which {sum(left)} left a throttle')
+
+
 def tally(counter):
     return ', '.join(f'{name} {count}' for name, count in counter.most_common())
 
 
 def totals(history):
-    parts = [f'{len(history.faults)} faults']
+    parts = [f'{len(history.faults)} faults', f'{len(history.kills)} mounts killed']
     for role in READ, HARMLESS, HARMFUL:
         failed = [bool(call.errno) for call in history.calls if call.operation.role == role and history.fault_of(call) != CALM]
         parts.append(f'{sum(failed)} of {len(failed)} {role}s failed')
