@@ -13,9 +13,10 @@
 
 enum {
     MIN_POLL_MS = 100,
-    BUSY_POLL_MS = 500,  /* at most, while a move waits for one that copies */
-    IDLE_POLL_MS = 2000, /* at most, otherwise */
-    UNSEEN_MS = 35000,   /* until a move that was requested shows, or no longer holds a place */
+    BUSY_POLL_MS = 500,   /* at most, while a move waits for one that copies */
+    IDLE_POLL_MS = 2000,  /* at most, otherwise */
+    UNSEEN_MS = 35000,    /* until a move that was requested shows, or no longer holds a place */
+    QUICK_MOVE_MS = 1000, /* a move with few messages ends within this time */
     READ_MS = 10000,
     FIRST_RETRY_MS = 500,
     MAX_RETRY_MS = 5000,
@@ -228,8 +229,10 @@ static bool run_round(struct pacing *s, gen_t gen)
     pthread_mutex_unlock(&p->lock);
     if (p->queue.waiting == 0)
         throttle_end_waiting(p->config.throttle);
+    bool is_quick = p->config.readers->config.client && monotonic_ms() - s->started_ms < QUICK_MOVE_MS;
+    bool starts_soon = is_quick && p->queue.waiting > 0;
     sem_post(&p->turn);
-    throttle_resume(p->config.throttle, gen);
+    throttle_resume(p->config.throttle, gen, starts_soon);
     return waits;
 }
 

@@ -61,7 +61,7 @@ bool throttle_owns(struct throttle *t, const char *topic, int32_t partition, con
 /* Between the two, the throttle of an ended move stays, because the next move may need the same rates. `gen` is held by
  * the caller. */
 void throttle_pause(struct throttle *t);
-void throttle_resume(struct throttle *t, gen_t gen);
+void throttle_resume(struct throttle *t, gen_t gen, bool starts_soon);
 
 /* ---- the planner thread; these block ---- */
 

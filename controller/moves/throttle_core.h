@@ -28,6 +28,8 @@ struct throttle {
     struct throttle_moves moves;
     unsigned operations; /* of the planner, which the thread gives way to */
     bool paused;         /* throttle_pause() */
+    int64_t put_off_ms;  /* throttle_resume(): the thread begins no round earlier */
+    int64_t tidied_ms;   /* when the last one ended */
 
     pthread_t thread;
     struct sleeper sleeper;

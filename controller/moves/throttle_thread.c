@@ -102,6 +102,7 @@ enum round throttle_tidy(struct throttle *t, int64_t last_ms)
     pthread_mutex_lock(&w->lock);
     g_autoptr(GPtrArray) left = throttle_ledger_pending(w->ledger, THROTTLE_PENDING);
     t->watching = !throttle_ledger_is_empty(w->ledger);
+    t->tidied_ms = monotonic_ms();
     pthread_mutex_unlock(&w->lock);
     g_hash_table_foreach_remove(t->reported, is_resolved, left);
     return busy ? ROUND_INTERRUPTED : left->len > 0 ? ROUND_UNFINISHED : ROUND_DONE;
@@ -175,7 +176,7 @@ static void *run(void *throttle)
     pthread_setname_np(pthread_self(), "throttle");
     pthread_mutex_lock(&t->w.lock);
     while (!t->stopping) {
-        int64_t due_ms = MAX(timers.rested_ms, t->woken ? 0 : MIN(timers.look_ms, timers.retry_ms));
+        int64_t due_ms = MAX(MAX(timers.rested_ms, t->put_off_ms), t->woken ? 0 : MIN(timers.look_ms, timers.retry_ms));
         bool has_work = !throttle_is_busy(t) && !t->paused && (t->woken || t->watching);
         if (has_work && due_ms <= monotonic_ms())
             run_round(t, &timers);
@@ -204,22 +205,28 @@ void throttle_pause(struct throttle *t)
     pthread_mutex_unlock(&t->turn);
 }
 
-/* The thread might never get a turn between two starts, and a topic's lists would fill up. So the caller tidies. */
-void throttle_resume(struct throttle *t, gen_t gen)
+/* Between small moves, tidying would keep places free for longer than the moves take, so it is put off. The thread
+ * might then never get a turn, and a topic's lists would fill up. So from time to time the caller tidies. */
+void throttle_resume(struct throttle *t, gen_t gen, bool starts_soon)
 {
+    enum { PUT_OFF_MS = 1000, MAX_UNTIDY_MS = 10000, MAX_UNTIDY_MOVES = 200 };
     enum round result = ROUND_DONE;
     pthread_mutex_lock(&t->turn);
     pthread_mutex_lock(&t->w.lock);
     bool forgets = !t->watching && !throttle_is_busy(t);
-    bool tidies = throttle_moves_ended(&t->moves, t->w.config.mirror, monotonic_ms(), forgets) && t->watching;
+    bool has_ended = throttle_moves_ended(&t->moves, t->w.config.mirror, monotonic_ms(), forgets) && t->watching;
+    bool is_overdue = g_hash_table_size(t->moves.moves) > t->moves.running + MAX_UNTIDY_MOVES ||
+                      monotonic_ms() - t->tidied_ms > MAX_UNTIDY_MS;
     pthread_mutex_unlock(&t->w.lock);
     t->w.gen = gen;
+    bool tidies = has_ended && (is_overdue || !starts_soon);
     if (tidies)
         result = throttle_tidy(t, 0);
     pthread_mutex_unlock(&t->turn);
     pthread_mutex_lock(&t->w.lock);
     t->paused = false;
-    if (result != ROUND_DONE)
+    t->put_off_ms = starts_soon ? monotonic_ms() + PUT_OFF_MS : 0;
+    if (tidies ? result != ROUND_DONE : has_ended)
         throttle_request_round(t, gen, /* urgent= */ true);
     sleeper_wake(&t->sleeper, &t->w.lock);
 }
