@@ -147,20 +147,6 @@ static uint32_t assured_factor(const struct partition_assignment *p)
     return p->replicas->n - MAX(p->adding->n, p->removing->n);
 }
 
-void reassign_bind_replicas(
-        const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c)
-{
-    g_autoptr(GString) fact = g_string_new(NULL);
-    g_autofree char *term = g_strdup_printf("the replicas of %s-%d", topic, partition);
-    if (g_hash_table_add(b->bound, (char *)topic)) {
-        review_claim(a->write->review, REASSIGN_PARTITIONS, topic);
-        review_bind_topic(a, topic);
-    }
-    json_append_ids(fact, c.now);
-    json_append_ids(fact, c.then);
-    review_bind(a->write->review, term, "%s %d", fact->str, c.lowers);
-}
-
 static void review_move(const struct admin *a, struct batch *b, const struct move *m)
 {
     const struct partition_assignment *p = partition_of(a, b, m);

@@ -36,14 +36,6 @@ static inline const struct partition_assignment *partition_of(
     return p;
 }
 
-/* Binds the review to a partition's replicas before and after the write, and to its topic. */
-struct replica_change {
-    const struct broker_ids *now, *then;
-    bool lowers;
-};
-void reassign_bind_replicas(
-        const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
-
 /* ---- reassign_pacing.c ---- */
 
 /* Fills `sent`, and tells the pacer of the other moves. */
@@ -63,6 +55,14 @@ operation_step reassign_guard;
 operation_step reassign_review_unguarded;
 /* Warns of the partitions that may be about to go offline, and tells the review. */
 operation_step reassign_check_silent;
+
+/* Binds the review to a partition's replicas before and after the write, and to its topic. */
+struct replica_change {
+    const struct broker_ids *now, *then;
+    bool lowers;
+};
+void reassign_bind_replicas(
+        const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
 
 /* ---- reassign_defaults.c ---- */
 

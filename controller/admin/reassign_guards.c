@@ -1,5 +1,6 @@
-/* The moves and cancellations that could lose all messages of a partition. */
+/* The moves and cancellations that could lose all messages of a partition, and what a confirmation rests on. */
 #include "controller/admin/reassign.h"
+#include "controller/kafka/json.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
 
@@ -132,4 +133,18 @@ void reassign_check_silent(const struct admin *a, void *state, struct plan *plan
             review_bind(a->write->review, term, "no");
         }
     }
+}
+
+void reassign_bind_replicas(
+        const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c)
+{
+    g_autoptr(GString) fact = g_string_new(NULL);
+    g_autofree char *term = g_strdup_printf("the replicas of %s-%d", topic, partition);
+    if (g_hash_table_add(b->bound, (char *)topic)) {
+        review_claim(a->write->review, REASSIGN_PARTITIONS, topic);
+        review_bind_topic(a, topic);
+    }
+    json_append_ids(fact, c.now);
+    json_append_ids(fact, c.then);
+    review_bind(a->write->review, term, "%s %d", fact->str, c.lowers);
 }

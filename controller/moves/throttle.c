@@ -285,8 +285,6 @@ void throttle_join(struct throttle *t, GArray *started, struct plan *plan)
     if (!document)
         return;
     g_autoptr(GArray) entries = started ? g_array_ref(started) : reassignment_entries(document);
-    if (!started)
-        throttle_take_over(t, NULL, entries, plan);
     struct first_failure f = {.throttle = t};
     struct joined *j = g_new(struct joined, 1);
     pthread_mutex_lock(&t->w.lock);

@@ -127,6 +127,14 @@ static bool note_uses(GHashTable *uses, const struct throttle_lists *lists, int 
     return any;
 }
 
+static bool is_own(struct throttle *t, const struct reassignment_entry *e)
+{
+    pthread_mutex_lock(&t->w.lock);
+    enum move_owner owner = throttle_moves_owner(&t->moves, e->topic, e->partition, e->replicas);
+    pthread_mutex_unlock(&t->w.lock);
+    return owner != MOVE_OF_OTHER;
+}
+
 void throttle_read_others(struct throttle *t, struct other_moves *ret)
 {
     struct mirror *m = t->w.config.mirror;
@@ -148,7 +156,7 @@ void throttle_read_others(struct throttle *t, struct other_moves *ret)
         const struct throttle_lists *lists = g_hash_table_lookup(all_lists, e->topic);
         bool is_throttled = note_uses(uses, lists, THROTTLE_LEADER, e->partition, origin);
         is_throttled |= note_uses(uses, lists, THROTTLE_FOLLOWER, e->partition, added);
-        if (!ret || throttle_owns(t, e->topic, e->partition, e->replicas))
+        if (!ret || is_own(t, e))
             continue;
         g_ptr_array_add(ret->all, partition_name(e->topic, e->partition));
         if (is_throttled)

@@ -131,15 +131,15 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
                 "--reassignment-json-file FILE",
                 why, bootstrap);
     }
-    if (why && a->live) {
+    g_autoptr(GArray) entries = reassignment_entries(stored);
+    bool is_operation = a->live || pacer_is_active(a->pacer);
+    if (why && a->live)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
-    } else if (a->live || pacer_is_active(a->pacer)) {
-        g_autoptr(GArray) entries = reassignment_entries(stored);
+    else if (is_operation)
         admin_reassign(a, entries, ret);
-    } else {
-        return false;
-    }
-    return true;
+    else if (!a->write->request->copy) /* a backup is restored as it is, with its throttles */
+        throttle_take_over(a->throttle, NULL, entries, ret);
+    return is_operation;
 }
 
 /* A notification for a name that is not encoded makes brokers forget that user's credentials. */

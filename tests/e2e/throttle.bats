@@ -80,6 +80,20 @@ sent() { grep -cx "$1" "$P/requests" || true; }
     is "$(configs) $(ls config/topics)" '1 leader.rate=5 '
 }
 
+@test "the same plan takes over the throttle that an earlier mount of a hosted cluster has left" {
+    hosted
+    throttle 1K
+    move 0 3
+    cd / && stop_kafkafs
+    start_kafkafs
+    cd "$M"
+    throttled 1000
+    move 0 3
+    reason 'removes the rate 1000 from brokers 1, 3'
+    settle
+    is "$(assigned t 0) $(configs)" '3 t follower.replicas=7:1'
+}
+
 @test "confirm=all holds the rate but not its configs, and undo keeps it until the move back has ended" {
     start_kafkafs -o confirm=all
     cd "$M"
