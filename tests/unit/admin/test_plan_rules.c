@@ -280,6 +280,31 @@ static void even_leaders_stay_even(void **state)
         assert_in_range(count_on(&o.after, -1, b, true), 19, 21);
 }
 
+/* The number that the warning names; 0: there is none. */
+static guint count_advised(struct mirror *tree, guint entries, bool is_paced, size_t *ret_len)
+{
+    AUTO_DRAFT d = draft_new(tree);
+    d.is_paced = is_paced;
+    g_autoptr(BrokerIds) replicas = broker_ids_new((int32_t[]){1, 2, 3}, 3);
+    for (guint i = 0; i < entries; i++)
+        reassignment_add(d.entries, "a-topic", (int32_t)i, replicas);
+    g_autofree char *text = draft_text(&d, /* election= */ false);
+    *ret_len = strlen(text);
+    return d.warnings->len > 0 ? (guint)g_ascii_strtoull(strstr(d.warnings->pdata[0], ".[:") + 3, NULL, 10) : 0;
+}
+
+static void a_plan_that_no_write_takes_says_how_much_fits(void **state)
+{
+    g_autoptr(Mirror) tree = tree_of(&(struct cluster){0});
+    size_t len;
+    guint fitting = count_advised(tree, 20000, /* is_paced= */ false, &len);
+    assert_int_equal(count_advised(tree, fitting, /* is_paced= */ false, &len), 0);
+    assert_in_range(len, ZNODE_MAX_DATA - 100, ZNODE_MAX_DATA);
+    put(tree, NULL, "/kraft");
+    assert_int_equal(count_advised(tree, 10001, /* is_paced= */ false, &len), 10000);
+    assert_int_equal(count_advised(tree, 10001, /* is_paced= */ true, &len), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -298,6 +323,7 @@ int main(void)
             cmocka_unit_test(large_partitions_change_places_with_small_ones),
             cmocka_unit_test(a_small_gain_is_not_worth_a_move),
             cmocka_unit_test(even_leaders_stay_even),
+            cmocka_unit_test(a_plan_that_no_write_takes_says_how_much_fits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

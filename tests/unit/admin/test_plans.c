@@ -571,29 +571,6 @@ static void balance_tells_what_stands_in_its_way(void **state)
     expect_balance(&c, EINVAL, "*t0*");
 }
 
-/* The number that the warning names; 0: there is none. */
-static guint count_advised(struct mirror *tree, guint entries, size_t *ret_len)
-{
-    AUTO_DRAFT d = draft_new(tree);
-    g_autoptr(BrokerIds) replicas = broker_ids_new((int32_t[]){1, 2, 3}, 3);
-    for (guint i = 0; i < entries; i++)
-        reassignment_add(d.entries, "a-topic", (int32_t)i, replicas);
-    g_autofree char *text = draft_text(&d, /* election= */ false);
-    *ret_len = strlen(text);
-    return d.warnings->len > 0 ? (guint)g_ascii_strtoull(strstr(d.warnings->pdata[0], ".[:") + 3, NULL, 10) : 0;
-}
-
-static void a_plan_that_no_write_takes_says_how_much_fits(void **state)
-{
-    g_autoptr(Mirror) tree = tree_of(&(struct cluster){0});
-    size_t len;
-    guint fitting = count_advised(tree, 20000, &len);
-    assert_int_equal(count_advised(tree, fitting, &len), 0);
-    assert_in_range(len, ZNODE_MAX_DATA - 100, ZNODE_MAX_DATA);
-    put(tree, NULL, "/kraft");
-    assert_int_equal(count_advised(tree, 10001, &len), 10000);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -608,7 +585,6 @@ int main(void)
             cmocka_unit_test(bytes_are_evened_out_on_any_cluster),
             cmocka_unit_test(an_election_names_only_what_can_be_elected),
             cmocka_unit_test(balance_tells_what_stands_in_its_way),
-            cmocka_unit_test(a_plan_that_no_write_takes_says_how_much_fits),
     };
     generator = g_rand_new_with_seed(test_seed());
     rounds = g_strcmp0(getenv("LONG"), "1") == 0 ? 30000 : 600;
