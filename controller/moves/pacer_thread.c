@@ -177,7 +177,8 @@ static bool is_copying(struct pacing *s)
     struct own_moves moves = {.entries = running, .copying_ms = s->copying_ms};
     guint counted = running->len;
     bool is_pending = own_moves_pending(&moves, p->config.mirror, monotonic_ms());
-    bool has_unseen = running->len < counted && p->queue.waiting > 0 && s->start_err == 0;
+    /* A move counts while it is listed, which is before and after its topic shows it. Its throttle goes only then. */
+    bool has_unseen = running->len < counted && s->start_err == 0;
     s->copying_ms = moves.copying_ms;
     return is_pending || (has_unseen && monotonic_ms() - s->copying_ms < UNSEEN_MS);
 }

@@ -144,7 +144,9 @@ GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m,
     g_hash_table_iter_init(&it, o->moves);
     for (void *name, *value; g_hash_table_iter_next(&it, &name, &value);) {
         const struct own_move *move = value;
-        if (bytes_error(listing) != 0 || now_ms < move->doubt_ms || is_shown(name, move, m, listed, topics))
+        const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
+        bool may_start = now_ms < move->doubt_ms && p && !partition_has_target(p, move->target);
+        if (bytes_error(listing) != 0 || may_start || is_shown(name, move, m, listed, topics))
             reassignment_add(running, move->topic, move->partition, move->target);
     }
     return running;
