@@ -31,7 +31,7 @@ static char *add_wishes(GArray *wishes, const cJSON *entry)
     for (const cJSON *dir = dirs->child; dir; dir = dir->next, broker = broker ? broker->next : NULL) {
         if (is_any(dir))
             continue;
-        if (!cJSON_IsString(dir) || !cJSON_IsNumber(broker) || cJSON_GetArraySize(dirs) != cJSON_GetArraySize(replicas))
+        if (!cJSON_IsString(dir) || !broker || cJSON_GetArraySize(dirs) != cJSON_GetArraySize(replicas))
             return g_strdup_printf(
                     "%s-%d needs a path or \"any\" for each replica", text_clip(topic), partition->valueint);
         g_array_append_vals(wishes, &(struct wish){topic, dir->valuestring, partition->valueint, broker->valueint}, 1);
