@@ -118,6 +118,11 @@ static void warn_of_empty_brokers(const struct replica_map *map)
     }
     if (!filled)
         return;
+    if (map->n_usable == 1) {
+        draft_warn(map->draft, "the plan sends replicas to broker %d, which is empty. No other broker can take them",
+                filled->id);
+        return;
+    }
     g_autoptr(GString) name = g_string_new(NULL);
     for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_brokers; b++)
         if (b == filled || (was_empty(b) && !all_empty) || broker_ids_contain(map->scope.drained, b->id))

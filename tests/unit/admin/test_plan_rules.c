@@ -207,6 +207,8 @@ static void a_drain_tells_of_racks_empty_brokers_and_lagging_replicas(void **sta
     ADD(&c, 0, 0);
     o = drain(&c, 1U << 0);
     assert_says(o, "*.state/plans/drain/0,1");
+    o = drain(&c, 1U << 0 | 1U << 1);
+    assert_says(o, "*broker 2, which is empty. No other broker can take them");
 }
 
 /* ---- topics ---- */
