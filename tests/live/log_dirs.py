@@ -19,8 +19,10 @@ def only_a_dir_that_changes_nothing_is_accepted(c):
     holder, other = dirs if (c.log_dir(1) / 'placed-0').exists() else reversed(dirs)
     c.refused(write_plan('placed', [1, 2], log_dirs=[other, 'any']), 'EINVAL', 'does not hold placed-0')
     c.sh(write_plan('placed', [1, 2], log_dirs=[holder, str(c.log_dir(2))]))
+    c.settle()
     c.shows('isr placed', '1,2')
     c.sh(write_plan('placed', [2]))
+    c.settle()
     c.shows('replicas placed', '2')
     for path in dirs:  # Broker 1 would choose one itself.
         c.refused(write_plan('placed', [1], log_dirs=[path]), 'EINVAL', 'not the only log dir of broker 1')

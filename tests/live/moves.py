@@ -95,6 +95,7 @@ def a_rollback_plan_may_name_the_only_log_dir(c):
     """Since Kafka 4.4, kafka-reassign-partitions.sh --generate prints the current assignment with real paths."""
     c.full_topic('rolled_back', '2')
     c.sh(write_plan('rolled_back', [1]))
+    c.settle()  # In ZooKeeper mode, brokers show the new replicas before the move has ended.
     c.shows('replicas rolled_back', '1')
     move_to_2(c, 'rolled_back', log_dirs=[str(c.log_dir(2))])
 
