@@ -219,7 +219,7 @@ static void tell_messages(const struct judgement *j)
     }
     if (!any)
         return;
-    g_autofree char *all = usage_messages(&j->usage, messages, at_least);
+    g_autofree char *all = usage_messages(j->usage.uncounted, messages, at_least);
     if (!expires || messages < 0 || expiring < 0)
         review_loss(r, "%s %s", all, expires ? "may expire" : "would be kept less safely");
     else

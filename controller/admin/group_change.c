@@ -38,8 +38,8 @@ static int64_t count_skipped(const struct target *t)
     return MAX((t->offset < 0 ? t->end : t->offset) - (valid ? t->committed : t->start), 0);
 }
 
-/* A hosted topic counts as having messages. */
-static bool may_skip_on_hosted(const struct target *t)
+/* A hosted topic without staged offsets counts as having messages. */
+static bool may_skip_uncounted(const struct target *t)
 {
     return t->position->kind != POSITION_EARLIEST &&
            (t->position->kind != POSITION_OFFSET || t->offset > MAX(t->committed, 0));
@@ -47,20 +47,22 @@ static bool may_skip_on_hosted(const struct target *t)
 
 const char *group_change_skips(const struct group_change *c)
 {
-    const struct usage usage = {.hosted = !query_is_live(c->query)};
     int64_t sum = 0;
-    bool unknown = c->group->view == VIEW_MAY_BE_STALE, loses_place = false, at_least = false;
+    bool unknown = c->group->view == VIEW_MAY_BE_STALE, loses_place = false, at_least = false, uncounted = false;
     WIRE_FOREACH (t, c->targets) {
         loses_place |= t->offset < 0;
         at_least |= t->offset < 0 && t->stalled;
-        if (usage.hosted ? may_skip_on_hosted(t) : t->start < 0 || t->end < 0)
+        if (t->uncounted)
+            uncounted |= may_skip_uncounted(t);
+        else if (t->start < 0 || t->end < 0)
             unknown = true;
-        else if (!usage.hosted)
+        else
             sum = add_saturating(sum, count_skipped(t));
     }
+    unknown |= uncounted;
     if (sum == 0 && !unknown && !loses_place)
         return NULL;
-    g_autofree char *messages = usage_messages(&usage, unknown ? -1 : sum, at_least);
+    g_autofree char *messages = usage_messages(uncounted, unknown ? -1 : sum, at_least);
     return query_format(c->query, "%s can skip %s%s", c->group->name, messages,
             loses_place && !unknown ? ", and those that arrive before it starts" : "");
 }
@@ -86,8 +88,7 @@ static void undo_topic(const struct group_change *c, const target_list *targets,
     WIRE_FOREACH (t, *targets) {
         if (g_hash_table_size(record->done) > 0 && !g_hash_table_contains(record->done, target_name(q, t)))
             continue;
-        if (query_is_live(q) && t->committed >= 0 && t->end >= 0 &&
-                (t->committed < t->start || t->committed > t->end)) {
+        if (!t->uncounted && t->committed >= 0 && t->end >= 0 && (t->committed < t->start || t->committed > t->end)) {
             g_string_append_printf(invalid, ", %" PRId64 " in %s", t->committed, target_name(q, t));
             continue;
         }

@@ -47,7 +47,8 @@ static void review_compaction(const struct admin *a, const char *topic)
     usage_read(a->write->query, &u);
     if (t->empty)
         return;
-    g_autofree char *messages = usage_messages(&u, t->messages, t->at_least), *readers = usage_readers(t->groups);
+    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least),
+                    *readers = usage_readers(t->groups);
     review_loss(a->write->review, "keys will map to other partitions, and the topic %s compacted and has %s; %s",
             unread || effective_unknown(e) ? "may be" : "is", messages, readers);
     usage_explain(&u, a->write->review);

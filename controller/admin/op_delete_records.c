@@ -1,13 +1,16 @@
 /* Deleting the messages before a position. Kafka has no way back, and does not look at groups. */
 #include <inttypes.h>
 #include <string.h>
+#include "controller/admin/effective.h"
 #include "controller/admin/targets.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
+#include "controller/kafka/staged.h"
 #include "controller/readers/groups.h"
 #include "fs/base/text.h"
 
 #define CLEANUP_POLICY "cleanup.policy"
+#define WRONG_POLICY "Kafka deletes no records of topic %s, which has " CLEANUP_POLICY "=%s"
 
 struct trimming {
     const char *text;
@@ -55,7 +58,7 @@ static void check_has_read(struct query *q, struct group *g, const struct target
 {
     const struct group_partition *p = group_find_offset(g, t->topic, t->partition);
     int64_t committed = p ? p->committed : UNKNOWN;
-    bool valid = committed >= 0 && (committed <= t->end || !query_is_live(q));
+    bool valid = committed >= 0 && (committed <= t->end || t->uncounted);
     if (t->offset <= t->start || (valid && committed >= t->offset))
         return;
     g_autofree char *file = text_shell_word(query_format(q, ".state/groups/%s/offsets", g->name));
@@ -98,11 +101,17 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- validation ---- */
 
-static void validate(const struct admin *a, void *state, struct plan *plan)
+static void check_hosted_policies(const struct admin *a, void *state, struct plan *plan)
 {
     const struct trimming *op = state;
+    g_autoptr(Effective) effective = effective_new(a, NULL, NULL);
     if (op->targets.n == 0)
         plan->type = PLAN_NOTHING;
+    FOREACH_TOPIC_OF (of_topic, &op->targets) {
+        const char *topic = of_topic.items->topic;
+        if (!of_topic.items->uncounted && !effective_has_policy(effective, topic, "delete"))
+            plan_refuse(plan, EINVAL, WRONG_POLICY, topic, "compact");
+    }
 }
 
 /* Kafka would refuse only these topics, and trim the others. It also judges where it does not tell the policy. */
@@ -110,9 +119,10 @@ static void check_policies(const struct admin *a, void *state, struct plan *plan
 {
     static const char *const keys[] = {CLEANUP_POLICY, NULL};
     const struct trimming *op = state;
-    validate(a, state, plan);
-    if (op->targets.n == 0)
+    if (op->targets.n == 0) {
+        plan->type = PLAN_NOTHING;
         return;
+    }
     Request *r = describe_configs_request();
     FOREACH_TOPIC_OF (of_topic, &op->targets)
         describe_configs_add(r, RESOURCE_TOPIC, of_topic.items->topic, keys);
@@ -122,19 +132,18 @@ static void check_policies(const struct admin *a, void *state, struct plan *plan
         WIRE_FOREACH (e, response->Results.items[k].Configs)
             if (e->Value && strcmp(e->Name, CLEANUP_POLICY) == 0 && strstr(e->Value, "compact") &&
                     !strstr(e->Value, "delete"))
-                plan_refuse(plan, EINVAL, "Kafka deletes no records of topic %s, which has " CLEANUP_POLICY "=%s",
-                        response->Results.items[k].ResourceName, text_clip(e->Value));
+                plan_refuse(plan, EINVAL, WRONG_POLICY, response->Results.items[k].ResourceName, text_clip(e->Value));
 }
 
 /* ---- for -o confirm, and the record ---- */
 
-static void review_topic(const struct admin *a, struct query *q, const target_list *targets, const struct usage *usage,
-        const struct topic_usage *topic)
+static void review_topic(
+        const struct admin *a, struct query *q, const target_list *targets, const struct topic_usage *topic)
 {
     int64_t sum = 0;
     WIRE_FOREACH (t, *targets)
         sum = add_saturating(sum, t->offset - t->start);
-    g_autofree char *messages = usage_messages(usage, usage->hosted ? -1 : sum, /* at_least= */ false);
+    g_autofree char *messages = usage_messages(topic->uncounted, topic->uncounted ? -1 : sum, /* at_least= */ false);
     g_autofree char *readers = usage_readers(topic->groups);
     const char *of = topic->at_least ? "of at least" : "of";
     const char *all = topic->messages < 0 ? "" : query_format(q, " %s %" PRId64, of, topic->messages);
@@ -161,24 +170,32 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     usage_read(a->write->query, &usage);
     guint k = 0;
     FOREACH_TOPIC_OF (of_topic, &op->targets)
-        review_topic(a, q, &of_topic, &usage, &g_array_index(usage.topics, struct topic_usage, k++));
+        review_topic(a, q, &of_topic, &g_array_index(usage.topics, struct topic_usage, k++));
     usage_explain(&usage, a->write->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct trimming *op = state;
-    if (query_is_live(op->query))
+    bool deletes = false;
+    WIRE_FOREACH (t, op->targets)
+        deletes |= !t->uncounted;
+    if (deletes)
         undo_comment(plan, NULL, "deleted messages cannot be restored. The write asked for the start %s",
                 targets_describe(op->query, &op->targets, /* from_start= */ true));
 }
 
-/* ---- as DeleteRecords ---- */
+/* ---- as znodes ---- */
 
-/* A hosted partition that gets this far has no messages. */
-static void delete_none(const struct admin *a, void *state, struct plan *plan)
+/* A hosted partition that gets this far has only staged messages, or none. */
+static void raise_starts(const struct admin *a, void *state, struct plan *plan)
 {
+    const struct trimming *op = state;
+    WIRE_FOREACH (t, op->targets)
+        staged_raise_start(a->mirror, t->topic, t->partition, t->offset, plan);
 }
+
+/* ---- as DeleteRecords ---- */
 
 static void add_target(Request *r, const struct target *t)
 {
@@ -247,7 +264,7 @@ void admin_delete_records(const struct admin *a, const char *text, struct plan *
     static const struct operation type = {.prepare = prepare,
             .guard = guard,
             .review = review,
-            .znodes = {.validate = validate, .execute = delete_none},
+            .znodes = {.validate = check_hosted_policies, .execute = raise_starts},
             .requests = {.validate = check_policies, .execute = send_requests},
             .undo = undo,
             .in_brokers = true};

@@ -37,19 +37,20 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
                     op->names[i], op->names[i]);
 }
 
-static void tell_loss(const struct admin *a, const struct usage *u, const struct topic_usage *t)
+static void tell_loss(const struct admin *a, const struct topic_usage *t)
 {
     bool unread = t->groups && t->groups->len == 0;
-    g_autofree char *messages = usage_messages(u, t->messages, t->at_least), *readers = usage_readers(t->groups);
+    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least),
+                    *readers = usage_readers(t->groups);
     g_autofree char *of_messages = g_strdup_printf("whether topic %s has messages", t->name);
     g_autofree char *of_groups = g_strdup_printf("whether groups use topic %s", t->name);
     g_autoptr(GString) text = g_string_new(NULL);
     g_string_printf(text, "deletes %s with %s", t->name, messages);
     if (t->bytes >= 0)
         g_string_append_printf(text, ", %" G_GINT64_FORMAT " bytes in all replicas", t->bytes);
-    else if (!u->hosted)
+    else if (!t->uncounted)
         g_string_append(text, ", size unknown");
-    if (!t->empty && !u->hosted)
+    if (!t->empty && !t->uncounted)
         g_string_append_printf(text, ", last write %s", t->last_write ? t->last_write : "unknown");
     (t->empty && unread ? review_change : review_loss)(a->write->review, "%s, %s", text->str, readers);
     if (!t->empty)
@@ -82,7 +83,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     }
     usage_read(a->write->query, &u);
     for (guint i = 0; i < u.topics->len; i++)
-        tell_loss(a, &u, &g_array_index(u.topics, struct topic_usage, i));
+        tell_loss(a, &g_array_index(u.topics, struct topic_usage, i));
     usage_explain(&u, a->write->review);
 }
 

@@ -5,6 +5,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"
+#include "controller/kafka/staged.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
@@ -309,6 +310,8 @@ static void add_to_transaction(const struct admin *a, const struct batch *b, str
         add_to_listing(b, plan);
     else
         cancel_listing(a, b, plan);
+    if (plan->type == PLAN_TXN)
+        staged_follow_moves(a->mirror, a->write->started, plan);
 }
 
 static void put_znode(const struct admin *a, void *state, struct plan *plan)

@@ -6,38 +6,7 @@
 #include "controller/readers/group.h"
 #include "fs/base/text.h"
 
-#define TIME_EXAMPLE "2026-12-26T08:00:00Z"
-
 /* ---- fields ---- */
-
-static bool has_shape(const char *text, const char *shape)
-{
-    for (; *shape; shape++, text++)
-        if (*shape == '0' ? !g_ascii_isdigit(*text) : g_ascii_toupper(*text) != *shape)
-            return false;
-    return true;
-}
-
-/* GLib also takes the short forms of ISO 8601, which a cut or mistyped time could match. */
-static bool parse_time(const char *text, int64_t *ret_ms, char **ret_why)
-{
-    static const char date_and_time[] = "0000-00-00T00:00:00";
-    const char *zone = has_shape(text, date_and_time) ? text + strlen(date_and_time) : NULL;
-    if (zone && zone[0] == '.' && g_ascii_isdigit(zone[1]))
-        zone += 1 + strspn(zone + 1, "0123456789");
-    if (zone && !*zone)
-        return json_fail(
-                ret_why, "the time %s has no zone: add Z for UTC, or an offset such as +01:00", text_clip(text));
-    bool has_offset = zone && (*zone == '+' || *zone == '-') &&
-                      ((has_shape(zone + 1, "00:00") && !zone[6]) || (has_shape(zone + 1, "0000") && !zone[5]));
-    g_autofree char *upper =
-            has_offset || (zone && g_ascii_strcasecmp(zone, "Z") == 0) ? g_ascii_strup(text, -1) : NULL;
-    g_autoptr(GDateTime) time = upper ? g_date_time_new_from_iso8601(upper, NULL) : NULL;
-    if (!time)
-        return json_fail(ret_why, "\"%s\" is not a time of the form " TIME_EXAMPLE, text_clip(text));
-    *ret_ms = g_date_time_to_unix(time) * 1000 + g_date_time_get_microsecond(time) / 1000;
-    return true;
-}
 
 static bool parse_position(const char *text, struct position *p, char **ret_why)
 {
@@ -46,28 +15,12 @@ static bool parse_position(const char *text, struct position *p, char **ret_why)
     for (p->kind = 0; p->kind < G_N_ELEMENTS(words); p->kind++)
         if (words[p->kind] && g_ascii_strcasecmp(text, words[p->kind]) == 0)
             return true;
-    p->kind = has_shape(text, "0000-") ? POSITION_TIME : POSITION_OFFSET;
+    p->kind = field_is_time(text) ? POSITION_TIME : POSITION_OFFSET;
     if (p->kind == POSITION_TIME)
-        return parse_time(text, &p->value, ret_why);
+        return field_time(text, &p->value, ret_why);
     return json_decimal(text, strlen(text), INT64_MIN, INT64_MAX, &p->value) ||
            json_fail(ret_why, "\"%s\" is not an offset, earliest, latest or a time such as " TIME_EXAMPLE,
                    text_clip(text));
-}
-
-static bool parse_topic(struct arena *memory, const char *text, struct position *p, char **ret_why)
-{
-    const char *why = topic_name_why_bad(text);
-    p->topic = arena_text(memory, text, strlen(text));
-    return !why || json_fail(ret_why, "\"%s\" is not a topic name: %s", text_clip(text), why);
-}
-
-static bool parse_partition(const char *text, struct position *p, char **ret_why)
-{
-    int64_t number = ALL_PARTITIONS;
-    bool valid = strcmp(text, "*") == 0 || json_decimal(text, strlen(text), 0, INT32_MAX, &number);
-    p->partition = (int32_t)number;
-    return valid ||
-           json_fail(ret_why, "\"%s\" is not a partition number or *, which needs quotes in a shell", text_clip(text));
 }
 
 static bool parse_metadata(struct arena *memory, const char *text, struct position *p, char **ret_why)
@@ -79,42 +32,20 @@ static bool parse_metadata(struct arena *memory, const char *text, struct positi
 
 /* ---- lines ---- */
 
-/* Kafka's --export puts quotes around a long topic name. */
-static char *unquote(char *field)
+static bool parse_fields(struct arena *memory, const char *const *field, guint n, void *positions, char **ret_why)
 {
-    size_t len = strlen(field);
-    if (len < 2 || field[0] != '"' || field[len - 1] != '"')
-        return field;
-    field[len - 1] = '\0';
-    return field + 1;
-}
-
-/* Cuts the line up. Commas separate only if one follows the topic, so that 1,000 is never read as 1. */
-static GPtrArray *split_fields(char *line)
-{
-    GPtrArray *fields = g_ptr_array_new();
-    bool commas = line[strcspn(line, " \t,")] == ',';
-    for (char *field; (field = strsep(&line, commas ? "," : " \t"));)
-        if (commas || *field)
-            g_ptr_array_add(fields, commas ? unquote(g_strstrip(field)) : field);
-    return fields;
-}
-
-static bool parse_line(struct arena *memory, const char *line, position_list *list, char **ret_why)
-{
-    g_autofree char *copy = g_strdup(line);
-    g_autoptr(GPtrArray) fields = split_fields(copy);
-    const char *const *field = (const char *const *)fields->pdata;
+    position_list *list = positions;
     struct position p = {0};
-    if (fields->len < 3)
+    if (n < 3)
         return json_fail(ret_why, "expected TOPIC PARTITION POSITION");
-    if (!parse_topic(memory, field[0], &p, ret_why) || !parse_partition(field[1], &p, ret_why))
+    if (!field_topic(memory, field[0], &p.topic, ret_why) ||
+            !field_id(field[1], "partition number", &p.partition, ret_why))
         return false;
     if (strcmp(field[2], "-") == 0)
         return true;
     if (!parse_position(field[2], &p, ret_why))
         return false;
-    if (fields->len > 3 && g_str_has_prefix(field[3], METADATA_FIELD) &&
+    if (n > 3 && g_str_has_prefix(field[3], METADATA_FIELD) &&
             !parse_metadata(memory, field[3] + strlen(METADATA_FIELD), &p, ret_why))
         return false;
     *wire_add(memory, *list) = p;
@@ -123,15 +54,8 @@ static bool parse_line(struct arena *memory, const char *line, position_list *li
 
 bool positions_from_lines(struct arena *memory, const char *text, position_list *ret, char **ret_why)
 {
-    g_autofree char *copy = g_strdup(text);
     *ret = (position_list){0};
-    for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
-        g_autofree char *why = NULL;
-        line = g_strstrip(line);
-        if (*line && *line != '#' && !parse_line(memory, line, ret, &why))
-            return json_fail(ret_why, "\"%s\": %s", text_clip(line), why);
-    }
-    return true;
+    return lines_parse(memory, text, parse_fields, ret, ret_why);
 }
 
 void position_append(GString *out, const char *topic, int32_t partition, int64_t offset, const char *metadata)
@@ -171,7 +95,7 @@ static bool select_line(struct arena *memory, const char *line, const char *grou
     g_autofree char *fields = g_strchug(g_strdup(rest ? rest : ""));
     if (strchr(fields, ',') == strrchr(fields, ','))
         return json_fail(ret_why, "expected GROUP,TOPIC,PARTITION,OFFSET, as in the other lines");
-    if (!parse_line(memory, fields, &(position_list){0}, ret_why))
+    if (!line_parse(memory, fields, parse_fields, &(position_list){0}, ret_why))
         return false;
     /* Kafka puts quotes around an id that has a space. */
     g_autofree char *name = group_file_name(*line == '"' ? id->str : g_strchomp(id->str));
@@ -192,7 +116,7 @@ bool positions_select_group(const char *text, const char *group, bool expected, 
         if (!*line || *line == '#')
             continue;
         if (select_line(memory, line, group, selected, &why))
-            is_export = is_export || !parse_line(memory, line, &(position_list){0}, NULL);
+            is_export = is_export || !line_parse(memory, line, parse_fields, &(position_list){0}, NULL);
         else if (!first_fault)
             first_fault = g_strdup_printf("\"%s\": %s", text_clip(line), why);
     }
@@ -211,7 +135,7 @@ static bool parse_entry(struct arena *memory, const cJSON *entry, struct positio
     const char *topic = NULL;
     if (!cJSON_IsObject(entry))
         return json_fail(ret_why, "expected an object");
-    if (!json_field_string(entry, "topic", &topic, ret_why) || !parse_topic(memory, topic, p, ret_why) ||
+    if (!json_field_string(entry, "topic", &topic, ret_why) || !field_topic(memory, topic, &p->topic, ret_why) ||
             !json_field_int32(entry, "partition", &p->partition, ret_why))
         return false;
     if (p->partition < 0)

@@ -1,9 +1,8 @@
 #pragma once
 /* The text that names positions in partitions: for a group's offsets, and for deleting records. Pure. */
-#include "controller/wire/codec.h"
+#include "controller/admin/line_fields.h"
 
 enum position_kind { POSITION_OFFSET, POSITION_EARLIEST, POSITION_LATEST, POSITION_TIME, POSITION_NONE };
-enum { ALL_PARTITIONS = -1 };
 
 /* The one further field that is not ignored. Its value is percent-encoded. */
 #define METADATA_FIELD "metadata="

@@ -129,10 +129,9 @@ static void drop_overridden(const struct admin *a, GHashTable *worse)
     }
 }
 
-static void tell_topic(const struct admin *a, const struct usage *u, const struct topic_usage *t, const GArray *list,
-        struct plan *plan)
+static void tell_topic(const struct admin *a, const struct topic_usage *t, const GArray *list, struct plan *plan)
 {
-    g_autofree char *messages = usage_messages(u, t->messages, t->at_least);
+    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least);
     for (guint i = 0; i < list->len; i++) {
         const struct worsening *w = &g_array_index(list, struct worsening, i);
         g_autofree char *term = g_strdup_printf("the default %s of topic %s on broker %d", w->key, t->name, w->broker);
@@ -171,6 +170,6 @@ void reassign_check_defaults(const struct admin *a, const struct batch *b, struc
     for (guint i = 0; i < u.topics->len; i++) {
         const struct topic_usage *t = &g_array_index(u.topics, struct topic_usage, i);
         if (!t->empty)
-            tell_topic(a, &u, t, g_hash_table_lookup(worse, t->name), plan);
+            tell_topic(a, t, g_hash_table_lookup(worse, t->name), plan);
     }
 }

@@ -39,7 +39,7 @@ static void add_target(struct expansion *e, const struct topic_info *topic, int3
 {
     const struct group_partition *old = e->group ? group_find_offset(e->group, topic->name, partition) : NULL;
     struct target t = {topic->name, partition, p, UNKNOWN, UNKNOWN, UNKNOWN, -1,
-            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false, false};
+            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false, topic->uncounted, false};
     if (!g_hash_table_add(e->taken, (char *)target_name(e->query, &t)))
         return;
     /* What the file shows can be written back, even if it is out of range or its topic has gone. */
@@ -142,7 +142,7 @@ static void set_number(
         return;
     }
     t->offset = number_of(t->position, p);
-    bool checked = query_is_live(q); /* a hosted partition with known ends has no messages */
+    bool checked = !t->uncounted;
     if (t->offset < 0 || (checked && (t->offset > t->end || (of_group && t->offset < t->start))))
         query_fail(q, ERANGE,
                 "offset %" PRId64 " is outside %s, which runs from %" PRId64 " to %" PRId64
@@ -181,7 +181,7 @@ bool targets_resolve(const struct admin *a, const position_list *positions, cons
     if (!reread_topics(a, ret, plan))
         return false;
     read_ends(q, &v, ret);
-    if (group && a->write->review && query_is_live(q))
+    if (group && a->write->review)
         live_find_stalled(q, &v);
     struct failure unread = query_take_failure(q);
     WIRE_FOREACH (t, *ret)

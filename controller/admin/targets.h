@@ -14,7 +14,8 @@ struct target {
     int64_t committed; /* by the group; UNKNOWN: nothing */
     const char *committed_metadata;
     bool unchanged;
-    bool stalled; /* as in struct partition_info; set only for the review of a group */
+    bool uncounted; /* as in struct topic_info: no range is checked */
+    bool stalled;   /* as in struct partition_info; set only for the review of a group */
 };
 typedef WIRE_ARRAY(struct target) target_list;
 

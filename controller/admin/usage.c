@@ -4,11 +4,11 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 
-char *usage_messages(const struct usage *u, int64_t n, bool at_least)
+char *usage_messages(bool uncounted, int64_t n, bool at_least)
 {
     if (n < 0)
         return g_strdup(
-                u->hosted ? "any messages (a hosted cluster does not count them)" : "an unknown number of messages");
+                uncounted ? "any messages (a hosted cluster does not count them)" : "an unknown number of messages");
     if (at_least)
         return g_strdup_printf("at least %" PRId64 " message%s", n, n == 1 ? "" : "s");
     return n == 0 ? g_strdup("0 messages") : g_strdup_printf("up to %" PRId64 " message%s", n, n == 1 ? "" : "s");

@@ -6,7 +6,7 @@
 struct admin;
 
 /* "up to N messages", "at least N messages", or what is said instead. To be freed. */
-char *usage_messages(const struct usage *u, int64_t n, bool at_least);
+char *usage_messages(bool uncounted, int64_t n, bool at_least);
 /* "read by A, B", or what is said instead. `groups` (char*) may be NULL. To be freed. */
 char *usage_readers(const GPtrArray *groups);
 /* Adds the reason for what the text has called unknown. */

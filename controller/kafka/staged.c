@@ -135,24 +135,21 @@ static int64_t size_on(const GArray *sizes, int32_t broker)
     return largest;
 }
 
-static bool is_being_copied(
-        struct mirror *tree, GHashTable *topics, const char *topic, int32_t partition, int32_t broker)
+int64_t staged_replica_bytes(const struct staged_reading *r, const char *topic, int32_t partition, int32_t broker)
 {
-    const struct partition_assignment *p = topic_cache_partition(topics, tree, topic, partition, NULL);
-    if (!p || !broker_ids_contain(p->adding, broker))
-        return false;
-    g_autoptr(BrokerIds) isr = lookup_in_sync(tree, topic, partition);
-    return !broker_ids_contain(isr, broker);
-}
-
-int64_t staged_replica_bytes(
-        struct mirror *tree, GHashTable *topics, const char *topic, int32_t partition, int32_t broker)
-{
-    g_autoptr(GArray) sizes = read_stored_sizes(tree, topic, partition);
+    g_autoptr(GArray) sizes = read_stored_sizes(r->tree, topic, partition);
+    if (sizes && sizes->len == 0)
+        return 0;
+    const struct partition_assignment *p = topic_cache_partition(r->topics, r->tree, topic, partition, NULL);
+    if (!p || full_logs_possible(r->full_logs, topic, partition, p->replicas))
+        return 0;
     if (!sizes)
         return -1;
-    if (sizes->len == 0 || is_being_copied(tree, topics, topic, partition, broker))
-        return 0;
+    if (broker_ids_contain(p->adding, broker)) {
+        g_autoptr(BrokerIds) isr = lookup_in_sync(r->tree, topic, partition);
+        if (!broker_ids_contain(isr, broker))
+            return 0;
+    }
     return size_on(sizes, broker);
 }
 
@@ -211,20 +208,6 @@ int64_t staged_disk_free(const struct staged_disk *disk, int64_t log_bytes)
     if (__builtin_add_overflow(disk->other, log_bytes, &used))
         return 0;
     return disk->total - CLAMP(used, 0, disk->total);
-}
-
-const char *staged_why_invalid(const char *path, const struct bytes *data)
-{
-    if (path_matches(path, OF_TOPIC "/offsets/*") && !decode_offsets(data, &(struct staged_offsets){0}))
-        return "expected START END TIME, with the time in milliseconds or -1";
-    if (path_matches(path, STAGED_DISKS "/*/*") && !decode_disk(data, &(struct staged_disk){0}))
-        return "expected TOTAL OTHER, in bytes";
-    if (!path_matches(path, OF_TOPIC "/sizes/*"))
-        return NULL;
-    g_autoptr(GArray) sizes = decode_sizes(data);
-    if (!sizes)
-        return "expected BROKER:BYTES for each replica, with spaces between them";
-    return NULL;
 }
 
 /* ---- changes ---- */

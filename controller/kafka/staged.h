@@ -3,8 +3,9 @@
  * What a hosted cluster has been told to report in place of messages: offsets, sizes and the capacity of disks. The
  * values of a topic are znodes below the topic's own, so every controller deletes them with it (docs/formats.md).
  *
- * They count only where a partition cannot hold adopted messages, which the callers check. Pure.
+ * They count only where a partition cannot hold adopted messages. Pure.
  */
+#include "controller/kafka/full_logs.h"
 #include "controller/kafka/lookup.h"
 #include "fs/tree/policy.h"
 
@@ -20,8 +21,6 @@ char *staged_path(enum staged_kind kind, const char *topic, int32_t partition);
 bool staged_has(struct mirror *tree, enum staged_kind kind, const char *topic);
 /* Is it a topic's STAGED_NAME, or STAGED_DISKS, or below one of them? */
 bool staged_is_path(const char *path);
-/* Why this is no valid value of that znode; NULL: it is one, or the znode holds no staged value. */
-const char *staged_why_invalid(const char *path, const struct bytes *data);
 
 /* ---- offsets ---- */
 
@@ -30,7 +29,7 @@ struct staged_offsets {
     int64_t last_write_ms; /* of every message; -1: they have no time */
 };
 
-/* A partition without a znode is empty. False: its znode is invalid. */
+/* A partition without a znode is empty. False: its znode is invalid. The caller looks for adopted messages. */
 bool staged_offsets_read(struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets *ret);
 struct bytes *staged_offsets_encode(const struct staged_offsets *offsets);
 /* The first offset that is not older than this time; the end if there is none. As in Kafka, a message without a time is
@@ -44,10 +43,16 @@ struct staged_size {
     int64_t bytes;
 };
 
-/* What a replica reports: 0 without staged sizes, and while a move is still adding it. -1: the znode is invalid.
- * `topics`: topic_cache_new(). */
-int64_t staged_replica_bytes(
-        struct mirror *tree, GHashTable *topics, const char *topic, int32_t partition, int32_t broker);
+/* For the sizes of many replicas. */
+struct staged_reading {
+    struct mirror *tree;
+    GHashTable *topics;          /* topic_cache_new() */
+    struct full_logs *full_logs; /* may be NULL */
+};
+
+/* What a replica with an empty log reports. It is 0 without staged sizes, for a partition that may hold adopted
+ * messages, and while a move is still adding the replica. -1: the znode is invalid. */
+int64_t staged_replica_bytes(const struct staged_reading *r, const char *topic, int32_t partition, int32_t broker);
 /* The size (struct staged_size) of each replica of the partition, once it has caught up. NULL: the znode is invalid. */
 GArray *staged_sizes_read(struct mirror *tree, const char *topic, const struct partition_assignment *p);
 struct bytes *staged_sizes_encode(const GArray *sizes);

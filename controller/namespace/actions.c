@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/write.h"
-#include "controller/kafka/lookup.h"
+#include "controller/kafka/staged.h"
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
@@ -232,6 +232,10 @@ static void plan_value(const struct actions *a, const struct request *r, struct 
     char *warning = ret->reason;
     plan_default(a->admin.mirror, &judged, ret);
     ret->reason = warning;
+    if (ret->type == PLAN_TXN && strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
+        g_autoptr(GArray) entries = reassignment_entries(stored);
+        staged_follow_moves(a->admin.mirror, entries, ret);
+    }
 }
 
 static bool has_data(const struct actions *a, const char *path)

@@ -18,6 +18,12 @@ static void set_offsets(const struct admin *a, const char *text, struct plan *re
     admin_set_offsets(a, group, text, ret);
 }
 
+static void stage_offsets(const struct admin *a, const char *text, struct plan *ret)
+{
+    g_autofree char *topic = path_component(a->write->request->path, 2);
+    admin_stage_offsets(a, topic, text, ret);
+}
+
 static file_operation *operation_of(const char *path)
 {
     static const struct {
@@ -29,6 +35,8 @@ static file_operation *operation_of(const char *path)
             {THROTTLE_FILE, admin_set_throttle},
             {MAX_MOVES_FILE, admin_set_max_moves},
             {GROUPS "/*/offsets", set_offsets},
+            {"/.state/topics/*/offsets", stage_offsets},
+            {"/.state/tables/replicas", admin_stage_sizes},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(files); i++)
         if (path_matches(path, files[i].pattern))

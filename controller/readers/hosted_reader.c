@@ -1,4 +1,4 @@
-/* The inventory of a hosted cluster: topics from the tree, sizes from the log dirs. */
+/* The inventory of a hosted cluster: topics from the tree, sizes from the log dirs, and what has been staged. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 #include "controller/broker/broker.h"
 #include "controller/config/config_edit.h"
-#include "controller/kafka/full_logs.h"
+#include "controller/kafka/staged.h"
 #include "controller/readers/hosted_groups.h"
 #include "fs/tree/path.h"
 
@@ -35,6 +35,7 @@ static void read_hosted_topic(struct query *q, struct inventory *v, const char *
         return;
     struct topic_info *t = wire_add(q->memory, v->topics);
     *t = (struct topic_info){.name = query_format(q, "%s", name), .gone = !data};
+    t->uncounted = !staged_has(q->tree, STAGED_OFFSETS, name);
     if (!a)
         t->unknown = (struct failure){data ? EIO : EBUSY, query_format(q, "topic %s has no valid assignment", name)};
     for (guint k = 0; a && k < a->partitions->len; k++)
@@ -66,6 +67,7 @@ struct survey {
     struct query *query;
     const struct inventory *inventory;
     struct broker_info *broker;
+    bool lists_all; /* also the logs of topics that the inventory lacks */
     WIRE_ARRAY(struct log_place) logs;
 };
 
@@ -75,7 +77,7 @@ static bool note_log(void *survey, const struct replica_view *log)
     const struct topic_info *t = inventory_topic(s->inventory, log->topic->name);
     if (log->dir >= 0)
         s->broker->disks.items[log->dir].logs++;
-    if (log->dir >= 0 && (t || s->inventory->whole))
+    if (log->dir >= 0 && (t || s->lists_all))
         *wire_add(s->query->memory, s->logs) = (struct log_place){
                 t ? t->name : query_format(s->query, "%s", log->topic->name), log->partition, log->dir};
     return true;
@@ -120,45 +122,67 @@ static int64_t measure_log(const char *dir, const struct log_place *log)
     return bytes;
 }
 
-static void read_broker(struct query *q, const struct inventory *v, struct broker_info *b)
+static void measure_disk(struct disk_info *d)
+{
+    struct statvfs fs;
+    struct stat st;
+    if (d->offline || statvfs(d->path, &fs) != 0 || stat(d->path, &st) != 0)
+        return;
+    d->bytes = 0;
+    d->free = (int64_t)(fs.f_bavail * fs.f_frsize);
+    d->total = (int64_t)(fs.f_blocks * fs.f_frsize);
+    d->device = st.st_dev;
+}
+
+/* A staged disk is one of its own, although all log dirs of a clone share a file system. */
+static void apply_staged_disk(struct query *q, struct broker_info *b, int dir)
+{
+    struct disk_info *d = &b->disks.items[dir];
+    struct staged_disk staged;
+    if (d->offline || !staged_disk_read(q->tree, b->id, dir, &staged))
+        return;
+    d->total = staged.total;
+    d->free = UNKNOWN;
+    d->device = 0;
+    if (d->bytes != UNKNOWN)
+        d->free = staged_disk_free(&staged, d->bytes);
+}
+
+static void read_log(const struct staged_reading *staged, const struct inventory *v, struct broker_info *b,
+        const struct log_place *log)
+{
+    struct disk_info *d = &b->disks.items[log->dir];
+    struct partition_info *p = topic_partition_info(inventory_topic(v, log->topic), log->partition);
+    struct replica_info *r = partition_replica(p, b->id);
+    int64_t measured = d->offline ? UNKNOWN : measure_log(d->path, log), bytes = measured;
+    if (measured == 0)
+        bytes = staged_replica_bytes(staged, log->topic, log->partition, b->id);
+    d->bytes = bytes == UNKNOWN || d->bytes == UNKNOWN ? UNKNOWN : add_saturating(d->bytes, bytes);
+    b->has_logs = true;
+    if (!r)
+        return;
+    p->adopted |= measured > 0;
+    r->bytes = bytes;
+    r->invalid = measured == 0 && bytes == UNKNOWN;
+    r->dir = log->dir;
+}
+
+static void read_broker(
+        struct query *q, const struct staged_reading *staged, const struct inventory *v, struct broker_info *b)
 {
     const struct brokers_port *brokers = q->readers->config.brokers;
     struct survey s = {.query = q, .inventory = v, .broker = b};
+    s.lists_all = v->whole || (v->all_disks && mirror_exists(q->tree, STAGED_DISKS));
     brokers->inspect(brokers->ctx, b->id, note_logs, &s);
     if (!b->responds)
         b->no_logs = (struct failure){ETIMEDOUT, query_format(q, "broker %d is not running", b->id)};
-    WIRE_FOREACH (d, b->disks) {
-        struct statvfs fs;
-        struct stat st;
-        if (d->offline || statvfs(d->path, &fs) != 0 || stat(d->path, &st) != 0)
-            continue;
-        d->bytes = 0;
-        d->free = (int64_t)(fs.f_bavail * fs.f_frsize);
-        d->total = (int64_t)(fs.f_blocks * fs.f_frsize);
-        d->device = st.st_dev;
-    }
-    WIRE_FOREACH (log, s.logs) {
-        struct disk_info *d = &b->disks.items[log->dir];
-        struct replica_info *r =
-                partition_replica(topic_partition_info(inventory_topic(v, log->topic), log->partition), b->id);
-        int64_t bytes = d->offline ? UNKNOWN : measure_log(d->path, log);
-        d->bytes = bytes == UNKNOWN || d->bytes == UNKNOWN ? UNKNOWN : d->bytes + bytes;
-        b->has_logs = true;
-        if (!r)
-            continue;
-        r->bytes = bytes;
-        r->dir = log->dir;
-    }
+    WIRE_FOREACH (d, b->disks)
+        measure_disk(d);
+    WIRE_FOREACH (log, s.logs)
+        read_log(staged, v, b, log);
+    for (int dir = 0; s.lists_all && dir < b->disks.n; dir++)
+        apply_staged_disk(q, b, dir);
 }
-
-static void hosted_logs(struct query *q, struct inventory *v)
-{
-    add_brokers(q, v);
-    WIRE_FOREACH (b, v->brokers)
-        read_broker(q, v, b);
-}
-
-/* ---- offsets ---- */
 
 static void note_full_logs(void *ret, const struct hosted_view *b)
 {
@@ -166,32 +190,57 @@ static void note_full_logs(void *ret, const struct hosted_view *b)
         *(struct full_logs **)ret = b->now.full_logs;
 }
 
-static bool may_have_messages(struct full_logs *full_logs, const char *topic, const struct partition_info *p)
+static bool may_be_adopted(struct full_logs *full_logs, const char *topic, const struct partition_info *p)
 {
     g_autofree int32_t *ids = g_new(int32_t, (gsize)p->replicas.n);
-    bool has_bytes = false;
-    for (int32_t k = 0; k < p->replicas.n; k++) {
+    for (int32_t k = 0; k < p->replicas.n; k++)
         ids[k] = p->replicas.items[k].broker;
-        has_bytes |= p->replicas.items[k].bytes > 0;
-    }
     g_autoptr(BrokerIds) replicas = broker_ids_new(ids, (size_t)p->replicas.n);
-    return has_bytes || full_logs_possible(full_logs, topic, p->id, replicas);
+    return full_logs_possible(full_logs, topic, p->id, replicas);
+}
+
+static void hosted_logs(struct query *q, struct inventory *v)
+{
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    struct staged_reading staged = {.tree = q->tree, .topics = topics};
+    brokers->inspect(brokers->ctx, -1, note_full_logs, (void *)&staged.full_logs);
+    add_brokers(q, v);
+    WIRE_FOREACH (b, v->brokers)
+        read_broker(q, &staged, v, b);
+    FOREACH_PARTITION (t, p, v)
+        p->adopted = p->adopted || may_be_adopted(staged.full_logs, t->name, p);
+}
+
+/* ---- offsets ---- */
+
+static void read_staged_offsets(struct query *q, const char *topic, struct partition_info *p)
+{
+    struct staged_offsets staged;
+    if (!staged_offsets_read(q->tree, topic, p->id, &staged)) {
+        query_fail(q, EIO, "the staged offsets of %s-%d are invalid: write them again", topic, p->id);
+        return;
+    }
+    p->start = staged.start;
+    p->end = staged.end;
+    p->last_write_ms = staged.last_write_ms;
+    if (p->time_ms != 0)
+        p->at_time = staged_offset_at(&staged, p->time_ms);
 }
 
 static void hosted_offsets(struct query *q, struct inventory *v, unsigned which)
 {
-    const struct brokers_port *brokers = q->readers->config.brokers;
-    struct full_logs *full_logs = NULL;
-    brokers->inspect(brokers->ctx, -1, note_full_logs, (void *)&full_logs);
     if (v->brokers.n == 0)
         hosted_logs(q, v);
     FOREACH_PARTITION (t, p, v) {
         if (p->leader < 0)
             query_fail(q, EIO, "%s-%d has no leader, so its end offset is unknown", t->name, p->id);
-        else if (may_have_messages(full_logs, t->name, p))
+        else if (p->adopted)
             query_fail(q, ENODATA, "%s-%d may hold adopted messages, which hosted brokers do not read", t->name, p->id);
-        else
+        else if (t->uncounted)
             p->start = p->end = 0;
+        else
+            read_staged_offsets(q, t->name, p);
     }
 }
 

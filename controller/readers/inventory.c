@@ -158,6 +158,8 @@ int64_t replica_bytes(struct query *q, const struct inventory *v, const struct t
         return add_saturating(r->bytes, r->future_bytes);
     const struct broker_info *b = inventory_broker(v, r->broker);
     const char *offline = NULL;
+    if (r->invalid)
+        query_fail(q, EIO, "the staged sizes of %s-%d are invalid: write them again", t->name, p->id);
     if (b) {
         query_fail_with(q, b->no_logs);
         WIRE_FOREACH (d, b->disks)

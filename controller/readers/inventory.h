@@ -11,6 +11,7 @@ struct replica_info {
     bool in_sync, adding;
     bool waits;           /* it is `adding`, but its move has not begun */
     int64_t bytes;        /* of its log */
+    bool invalid;         /* `bytes` is unknown because its staged size cannot be parsed */
     int32_t dir;          /* the place of that log in its broker's `disks` */
     int64_t future_bytes; /* of the copy in another log dir, while it moves there; else 0 */
 };
@@ -20,6 +21,7 @@ struct partition_info {
     WIRE_ARRAY(struct replica_info) replicas;
     WIRE_ARRAY(int32_t) isr; /* in Kafka's order; only from live brokers */
     bool moving;
+    bool adopted; /* it may hold messages that hosted brokers do not read; set by `logs` */
     int32_t min_isr;
     int64_t start, end, last_write_ms;
     int64_t log_end; /* of the leader, with the messages that are not committed */
@@ -32,6 +34,7 @@ struct topic_info {
     const char *name;
     struct failure unknown; /* why it is not described; it may then lack partitions and replicas */
     bool gone;              /* the broker does not know it */
+    bool uncounted;         /* it is hosted and has no staged offsets: they read 0, but it counts as having messages */
     WIRE_ARRAY(struct partition_info) partitions;
 };
 

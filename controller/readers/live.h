@@ -24,7 +24,8 @@ void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *reque
 /* ---- live_partitions.c ---- */
 void live_offsets(struct query *q, struct inventory *v, unsigned which);
 void live_min_isr(struct query *q, struct inventory *v, int32_t broker);
-/* Sets `stalled`, also where that is unknown. Call it after live_offsets(). It does not fail the query. */
+/* Sets `stalled`, also where that is unknown, and also on a hosted cluster. Call it after `offsets`. It does not fail
+ * the query. */
 void live_find_stalled(struct query *q, struct inventory *v);
 /* Sets `moving` and `adding` as the controller has them now. False after failing the query. */
 bool live_moves(struct query *q, struct inventory *v);

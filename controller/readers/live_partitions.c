@@ -233,11 +233,12 @@ void live_find_stalled(struct query *q, struct inventory *v)
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
     bool needs_min_isr = false;
     /* A partition that looks empty is not protected, so its log must be empty too. */
-    send_offset_requests(q, v, LOG_END, sent);
+    if (query_is_live(q))
+        send_offset_requests(q, v, LOG_END, sent);
     FOREACH_PARTITION (t, p, v)
         needs_min_isr |= may_be_stalled(v, p);
     if (needs_min_isr)
-        live_min_isr(q, v, -1);
+        q->reader->min_isr(q, v, -1);
     for (guint k = 0; k < sent->len; k++)
         read_offsets(q, v, sent->pdata[k]);
     FOREACH_PARTITION (t, p, v) {

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/config/config_edit.h"
 #include "controller/config/requirements.h"
+#include "controller/kafka/staged.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
 
@@ -12,14 +13,22 @@ static struct topic_usage *wanted_at(const struct usage *u, guint k)
     return &g_array_index(u->topics, struct topic_usage, k);
 }
 
-/* Leaves only the wanted topics in the inventory. It reads the logs only if it has to read all topics. */
+/* Leaves only the wanted topics in the inventory, and of hosted ones only those with staged values. It reads the logs
+ * only if it has to read all topics. */
 static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
 {
     const struct cluster_reader *reader = q->reader;
     bool whole = u->find_hidden && query_is_live(q);
     topic_names names = {0};
-    for (guint k = 0; k < u->topics->len; k++)
-        *wire_add(q->memory, names) = wanted_at(u, k)->name;
+    for (guint k = 0; k < u->topics->len; k++) {
+        struct topic_usage *wanted = wanted_at(u, k);
+        wanted->uncounted = !query_is_live(q) && !staged_has(q->tree, STAGED_OFFSETS, wanted->name);
+        u->uncounted |= wanted->uncounted;
+        if (!wanted->uncounted || staged_has(q->tree, STAGED_SIZES, wanted->name))
+            *wire_add(q->memory, names) = wanted->name;
+    }
+    if (!query_is_live(q) && (!reader || names.n == 0))
+        return false;
     bool known = reader->topics(q, v, whole ? NULL : &names);
     if (known && whole) {
         reader->logs(q, v);
@@ -104,15 +113,18 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
             WIRE_FOREACH (p, t->partitions)
                 p->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
     }
-    g_autoptr(GPtrArray) logs = v->whole ? NULL : live_logs_send(q, v);
-    live_offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
+    g_autoptr(GPtrArray) logs = NULL; /* The hosted reader reads the logs with the offsets. */
+    if (query_is_live(q) && !v->whole)
+        logs = live_logs_send(q, v);
+    q->reader->offsets(
+            q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME | (u->detail == USAGE_ALL ? OFFSET_LAST_WRITE : 0));
     if (logs)
         live_logs_read(q, v, logs);
     live_find_stalled(q, v);
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_usage *wanted = wanted_at(u, k);
         const struct topic_info *t = inventory_topic(v, wanted->name);
-        if (!t)
+        if (!t || wanted->uncounted)
             continue;
         count(q, t, wanted);
         if (u->detail == USAGE_ALL && topic_last_write_ms(t) >= 0) {
@@ -162,8 +174,7 @@ void usage_read(struct query *q, struct usage *u)
     struct inventory v;
     if (u->topics->len == 0 && !u->find_hidden)
         return;
-    u->hosted = !query_is_live(q);
-    bool described = !u->hosted && read_topics(q, u, &v), wants_groups = u->detail == USAGE_ALL;
+    bool described = read_topics(q, u, &v), wants_groups = u->detail == USAGE_ALL;
     if (described)
         read_messages(q, u, &v);
     for (guint k = 0; k < u->topics->len; k++) {
@@ -173,7 +184,7 @@ void usage_read(struct query *q, struct usage *u)
         wants_groups |= u->detail == USAGE_READERS && !wanted_at(u, k)->empty;
     }
     keep_failure(q, u);
-    if (wants_groups && (described || u->hosted))
+    if (wants_groups && (described || !query_is_live(q)))
         read_groups(q, u);
     keep_failure(q, u);
 }

@@ -7,6 +7,7 @@ struct topic_usage {
     char *name;
     int64_t retention_ms, retention_bytes; /* the limits that `expiring` is counted for; negative: none */
 
+    bool uncounted;   /* as in struct topic_info; its numbers are unknown then, except for staged sizes */
     bool empty;       /* it is known to have no message */
     int64_t messages; /* offsets, so an upper bound */
     int64_t expiring; /* at most so many are beyond the limits now */
@@ -27,9 +28,9 @@ struct usage {
     enum usage_detail detail;
     bool find_hidden;
 
-    bool hosted;   /* every topic counts as having messages */
-    char *unknown; /* the first reason why something is unknown */
-    char *hidden;  /* with `find_hidden`: why the cluster may have topics that the tree lacks */
+    bool uncounted; /* some topic is */
+    char *unknown;  /* the first reason why something is unknown */
+    char *hidden;   /* with `find_hidden`: why the cluster may have topics that the tree lacks */
 };
 
 void usage_init(struct usage *u, enum usage_detail detail);

@@ -1,10 +1,11 @@
 /* DescribeLogDirs and AlterReplicaLogDirs (ReplicaManager). */
 #include <string.h>
 #include "controller/broker/broker.h"
+#include "controller/kafka/staged.h"
 #include "controller/server/apis.h"
 
-/* ---- DescribeLogDirs. No disk is looked at: a log here is empty, or has the size that it had when its log dir was
- * opened. How much room there is left is not said. ---- */
+/* ---- DescribeLogDirs. No disk is looked at: a log here has the size that it had when its log dir was opened, or
+ * else its staged size. Only a staged disk has a capacity. ---- */
 
 typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;
 typedef struct DescribeLogDirsResponse_DescribeLogDirsTopic topic_result;
@@ -15,15 +16,36 @@ struct reader {
     int dir;
     dir_result *result;
     GHashTable *topics; /* name -> place in the result, from 1 */
+    const struct staged_reading *staged;
+    bool sums;     /* the sizes of all its logs are needed, also of those that were not asked for */
+    int64_t bytes; /* their sum; -1: unknown */
 };
+
+/* -1: unknown. */
+static int64_t size_of(const struct reader *r, const struct replica_view *log)
+{
+    const char *topic = log->topic->name;
+    int64_t size = full_logs_get(r->broker->full_logs, r->broker->log_dirs[r->dir], topic, log->partition).size;
+    if (size > 0)
+        return size;
+    return staged_replica_bytes(r->staged, topic, log->partition, connection_broker(r->call->connection));
+}
 
 static bool add_log(void *arg, const struct replica_view *log)
 {
-    const struct reader *r = arg;
+    struct reader *r = arg;
     const struct call *call = r->call;
     const char *name = log->topic->name;
     const struct DescribeLogDirsRequest *q = call->request;
-    if (log->dir != r->dir || (q->Topics.n >= 0 && !call_counted(call, call_partition_key(call, name, log->partition))))
+    if (log->dir != r->dir)
+        return true;
+    bool is_wanted = q->Topics.n < 0 || call_counted(call, call_partition_key(call, name, log->partition));
+    if (!is_wanted && !r->sums)
+        return true;
+    int64_t size = size_of(r, log);
+    if (size < 0 || r->bytes < 0 || __builtin_add_overflow(r->bytes, size, &r->bytes))
+        r->bytes = -1;
+    if (!is_wanted)
         return true;
     int place = GPOINTER_TO_INT(g_hash_table_lookup(r->topics, name));
     if (place == 0) {
@@ -34,23 +56,35 @@ static bool add_log(void *arg, const struct replica_view *log)
     topic_result *t = &r->result->Topics.items[place - 1];
     struct DescribeLogDirsResponse_DescribeLogDirsPartition *p = wire_add(call->memory, t->Partitions);
     p->PartitionIndex = log->partition;
-    p->PartitionSize = full_logs_get(r->broker->full_logs, r->broker->log_dirs[r->dir], name, log->partition).size;
+    p->PartitionSize = size;
     return true;
+}
+
+static void read_dir(struct call *call, const struct running_broker *b, int dir, const struct staged_reading *staged)
+{
+    struct DescribeLogDirsResponse *response = call->response;
+    g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
+    struct staged_disk disk;
+    struct reader r = {call, b, dir, wire_add(call->memory, response->Results), topics, .staged = staged};
+    r.result->LogDir = call_text(call, b->log_dirs[dir]);
+    if (!broker_dir_online(b->core, dir)) {
+        r.result->ErrorCode = KERR_KAFKA_STORAGE_ERROR;
+        return;
+    }
+    r.sums = staged_disk_read(staged->tree, connection_broker(call->connection), dir, &disk);
+    broker_each_replica(b->core, add_log, &r);
+    if (r.sums)
+        r.result->TotalBytes = disk.total;
+    if (r.sums && r.bytes >= 0)
+        r.result->UsableBytes = staged_disk_free(&disk, r.bytes);
 }
 
 /* Engine thread. */
 static void read_dirs(struct call *call, const struct running_broker *b)
 {
-    struct DescribeLogDirsResponse *response = call->response;
-    for (size_t i = 0; b && i < b->n_log_dirs; i++) {
-        g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
-        struct reader r = {call, b, (int)i, wire_add(call->memory, response->Results), topics};
-        r.result->LogDir = call_text(call, b->log_dirs[i]);
-        if (broker_dir_online(b->core, (int)i))
-            broker_each_replica(b->core, add_log, &r);
-        else
-            r.result->ErrorCode = KERR_KAFKA_STORAGE_ERROR;
-    }
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (size_t i = 0; b && i < b->n_log_dirs; i++)
+        read_dir(call, b, (int)i, &(struct staged_reading){call->server->config.mirror, topics, b->full_logs});
 }
 
 void handle_describe_log_dirs(struct call *call)
