@@ -111,6 +111,27 @@ static void stage_line(struct staging *s, const struct staged_line *line)
     }
 }
 
+/* A long text arrives in many writes, and each of them would look at all logs of its topics. */
+static void keep_named_partitions(struct inventory *v, const staged_lines *lines)
+{
+    g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL); /* partitions, and topics with `*` */
+    WIRE_FOREACH (line, *lines) {
+        struct topic_info *t = inventory_topic(v, line->topic);
+        struct partition_info *p = topic_partition_info(t, line->partition);
+        if (p)
+            g_hash_table_add(named, p);
+        else
+            g_hash_table_add(named, t);
+    }
+    WIRE_FOREACH (t, v->topics) {
+        int32_t kept = 0;
+        WIRE_FOREACH (p, t->partitions)
+            if (g_hash_table_contains(named, t) || g_hash_table_contains(named, p))
+                t->partitions.items[kept++] = *p;
+        t->partitions.n = kept;
+    }
+}
+
 static void stage_lines(struct staging *s, const staged_lines *lines)
 {
     struct query *q = s->query;
@@ -124,6 +145,7 @@ static void stage_lines(struct staging *s, const staged_lines *lines)
     }
     if (q->failure.err != 0 || !q->reader->topics(q, &s->inventory, &names))
         return;
+    keep_named_partitions(&s->inventory, lines);
     q->reader->logs(q, &s->inventory);
     for (int32_t k = 0; k < lines->n && q->failure.err == 0; k++)
         stage_line(s, &lines->items[k]);
@@ -161,6 +183,9 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     stage_lines(s, &lines);
     if (query_refuses(s->query, plan))
         return;
+    WIRE_FOREACH (line, lines)
+        if (line->has_more)
+            plan_warn(plan, "the fields after BYTES were ignored; a size has no unit and no spaces");
     FOREACH_PARTITION (t, p, &s->inventory) {
         const struct staged_offsets *offsets = g_hash_table_lookup(s->offsets, p);
         const GArray *sizes = g_hash_table_lookup(s->sizes, p);

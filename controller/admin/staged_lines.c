@@ -61,7 +61,7 @@ static bool parse_offsets(struct arena *memory, const char *const *field, guint 
 static bool parse_size(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
 {
     staged_lines *lines = list;
-    struct staged_line line = {0};
+    struct staged_line line = {.has_more = n > 4 && *field[4] != '#' && *field[4] != '\0'};
     if (n < 4)
         return json_fail(ret_why, "expected TOPIC PARTITION BROKER BYTES");
     if (is_unknown(field[3]))

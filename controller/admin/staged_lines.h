@@ -8,6 +8,7 @@ struct staged_line {
     int32_t partition, broker;     /* each may be ALL_; a line of offsets has ALL_BROKERS */
     struct staged_offsets offsets; /* STAGED_OFFSETS */
     int64_t bytes;                 /* STAGED_SIZES */
+    bool has_more;                 /* fields follow BYTES, as in "5 GB" or "1 000" */
 };
 typedef WIRE_ARRAY(struct staged_line) staged_lines;
 

@@ -1,6 +1,7 @@
-/* The text that is written to a group's offsets and to delete_records. */
+/* The text that is written to a group's offsets, to delete_records, and to stage offsets and sizes. */
 #include "controller/admin/positions.h"
 #include <string.h>
+#include "controller/admin/staged_lines.h"
 #include "controller/kafka/znodes.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -16,6 +17,19 @@ static void check_position(struct arena *memory, const struct position *p)
     FUZZ_CHECK(again.items->value == p->value && strcmp(again.items->metadata ?: "", p->metadata ?: "") == 0);
 }
 
+static void check_staged(struct arena *memory, enum staged_kind kind, const char *text)
+{
+    g_autofree char *why = NULL;
+    staged_lines lines;
+    bool valid = staged_lines_parse(memory, kind, text, &lines, &why);
+    FUZZ_CHECK(valid == !why);
+    for (int32_t k = 0; valid && k < lines.n; k++) {
+        const struct staged_line *line = &lines.items[k];
+        FUZZ_CHECK(!topic_name_why_bad(line->topic) && line->partition >= ALL_PARTITIONS && line->bytes >= 0);
+        FUZZ_CHECK(line->offsets.start >= 0 && line->offsets.start <= line->offsets.end);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
     g_autofree char *text = g_strndup(size > 0 ? (const char *)input : "", size), *why = NULL;
@@ -29,6 +43,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     g_autofree char *selected = NULL;
     if (!positions_select_group(text, "g", /* expected= */ false, &selected, NULL) || selected)
         FUZZ_CHECK(!positions_from_lines(memory, text, &list, NULL));
+    check_staged(memory, STAGED_OFFSETS, text);
+    check_staged(memory, STAGED_SIZES, text);
     arena_free(memory);
     return 0;
 }
