@@ -1,4 +1,4 @@
-# Two tests that use kafkafs's bats library. After a build: bats --jobs 4 mnt-example
+# Tests that use kafkafs's bats library. After a build: bats --jobs 4 mnt-example
 
 setup() {
     # These two lines select the checkout. With the package installed, a test does not need them.
@@ -50,4 +50,31 @@ teardown() {
     for broker in 1 2 3; do
         grep -x retention.ms=60000 .state/brokers/$broker/config/topics/orders
     done
+}
+
+# The script under test. It deletes a topic unless that was written in the last week, or a group has yet to read it.
+retire() {
+    local topic=$1 last_write lags
+    last_write=$(awk -v topic="$topic" '$1 == topic { print $4 }' .state/tables/topics)
+    lags=$(awk -v topic="$topic" '$2 == topic && $6 != "0"' .state/tables/offsets) || return
+    [[ $last_write == 2* && $last_write < $(date -ud '7 days ago' +%FT%TZ) && -z $lags ]] || return
+    mkdir "admin/delete_topics/$topic"
+}
+
+@test "a script keeps a topic that is in use, and retires it afterwards" {
+    echo "orders 0 0 500 $(date -ud yesterday +%FT%TZ)" >.state/topics/orders/offsets
+    run retire orders
+    [ "$status" = 1 ]
+
+    echo "orders 0 0 500 $(date -ud 'last month' +%FT%TZ)" >.state/topics/orders/offsets
+    mkdir .state/groups/billing
+    echo 'orders 0 100' >>.state/groups/billing/offsets
+    [ "$(cat .state/groups/billing/lag)" = 400 ]
+    run retire orders
+    [ "$status" = 1 ]
+
+    echo 'orders 0 latest' >>.state/groups/billing/offsets
+    retire orders
+    kafkafs_settle
+    [ ! -e brokers/topics/orders ]
 }

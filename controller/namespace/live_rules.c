@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/kafka/lookup.h"
+#include "controller/kafka/staged.h"
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/text.h"
@@ -158,6 +158,11 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
         return !removes;
     if (removes && refuse_marker_removal(a, op->path, plan))
         return true;
+    if (!removes && a->guard && staged_is_path(op->path)) { /* A copy of a staged topic brings these. */
+        if (a->readers->config.client)
+            plan_refuse(plan, EPERM, "staged values have no effect on a live cluster: leave them out of the copy");
+        return plan->type == PLAN_REFUSE;
+    }
     const struct row *row = find_row(op->path);
     enum verdict verdict = removes ? row->remove : op->type == OP_CREATE ? row->create : row->set;
     if (allows(a, verdict, op))

@@ -25,15 +25,15 @@ nothing_is_left() {
 
 @test "the example passes with --jobs 4" {
     run -0 "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
-    is "$(grep -c ^ok <<<"$output")" 2
+    is "$(grep -c ^ok <<<"$output")" 3
     nothing_is_left
 }
 
-@test "the test that the manual shows passes" {
+@test "the tests that the manual shows pass" {
     # shellcheck disable=SC2016 # Markdown
     sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/bats.md" >"$W/inner.bats"
     run -0 "${BATS[@]}" "$W/inner.bats"
-    [[ $output == *"ok 1 "* ]]
+    [[ $output == *"ok 1 "*"ok 2 "* ]]
 }
 
 @test "the example passes as an ordinary user" {
@@ -49,7 +49,7 @@ nothing_is_left() {
     # shellcheck disable=SC2016 # the inner shell expands it
     run -0 unshare -m sh -ec 'mount -t tmpfs none "$0"; mknod -m 666 "$0/fuse" c 10 229; mount --bind "$0/fuse" /dev/fuse
         cd /; exec runuser -u nobody -- "$@"' "$W/dev" "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
-    is "$(grep -c ^ok <<<"$output")" 2
+    is "$(grep -c ^ok <<<"$output")" 3
 }
 
 @test "settings, options and the bootstrap address reach the cluster; a passing test prints nothing" {

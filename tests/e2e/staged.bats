@@ -243,7 +243,6 @@ moves_keep_sizes() {
     size 'wide * * 3000'
     cp .state/plans/balance_bytes "$W/plan"
     is "$(jq -c '[.partitions[].replicas[]] | sort' "$W/plan")" '[2,3]'
-    restart
     mkdir -p cluster/staged_disks/2
     put cluster/staged_disks/2/0 '10000 8000'
     restart -o confirm
@@ -278,6 +277,16 @@ moves_keep_sizes() {
     topic t '{"0":[1]}'
     settle
     is "$(grep '^t ' .state/tables/topics)" 't 0 0 - 0'
+}
+
+@test "a copy of a topic's directory has its staged values, also under the guards" {
+    begin -o guard
+    stage "t * 10 100 $DAY"
+    cp -r brokers/topics/t brokers/topics/copy
+    settle
+    is "$(grep '^copy ' .state/tables/topics)" "copy 0 180 $DAY 0"
+    refused "$EPERM" rm -r brokers/topics/t
+    is "$(ranges)" '10 100 10 100'
 }
 
 @test "a value that is damaged or has no leader is unknown, not 0" {

@@ -98,3 +98,18 @@ def a_copy_of_a_topic_has_the_same_replicas(c):
     c.topic('original', '2,1')
     c.sh('cp -r brokers/topics/original brokers/topics/duplicate')
     c.shows('replicas duplicate', '2,1')
+
+
+@story_on('zk')
+def staged_znodes_in_a_real_zookeeper_have_no_effect_and_go_with_the_topic(c):
+    staged = 'brokers/topics/restored/staged'
+    c.full_topic('restored')
+    c.refused(f'mkdir {staged}', 'EPERM', 'no effect on a live cluster')
+    with c.mounted_with('raw'):
+        c.sh(f'mkdir -p {staged}/offsets; echo -n "0 0 -1" > {staged}/offsets/0')
+    c.elect_controller()
+    c.has_messages('restored', 100)
+    find('^restored 0 0 100 ', c.read('.state/topics/restored/offsets'))
+    c.refused("echo 'restored 0 0 5 -' > .state/topics/restored/offsets", 'EPERM', 'only a hosted cluster')
+    c.given('delete restored')
+    eventually(lambda: equal(c.exists('brokers/topics/restored'), False))

@@ -7,11 +7,12 @@
  * 1, with parent 0 and the name "/"; parent 0 with the empty name is the meta record.
  *
  *   key    parent id (8 bytes, big endian), name
- *   value  u32 CRC-32C of the key and of all that follows it here; u8 layout; u8 flags; u16 zero; then, all little
- *          endian, u64 id, i64 czxid mzxid pzxid ctime mtime ephemeralOwner, i32 version cversion, u32 children; data
- *   long   a name that does not fit into the key: the key has "/" and its SHA-256 in hex, and the name stands before
- * the data, ended by a NUL meta   u32 CRC-32C likewise; u8 layout; u8 x 3 zero; i64 zxid; u64 next id; u32 incarnation;
- * u32 ephemerals
+ *   value  u32 CRC-32C of the key and of all that follows it here; u8 layout; u8 flags (1: the data is null); u16 zero;
+ *          u64 id; i64 czxid mzxid pzxid ctime mtime ephemeralOwner; i32 version cversion; u32 children; data
+ *   meta   u32 CRC-32C likewise; u8 layout; u8 x 3 zero; i64 zxid; u64 next id; u32 incarnation; u32 ephemerals
+ *
+ * Numbers in a value are little endian. A name over 503 bytes does not fit into the key. The key then has "/" and the
+ * name's SHA-256 in hex, and the name stands before the data, ended by a NUL.
  *
  * LAYOUT_VERSION rises with any change; what has a higher one was written by a newer version.
  */
