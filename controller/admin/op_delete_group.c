@@ -5,6 +5,7 @@
 #include "controller/admin/undo.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
+#include "controller/readers/stored_groups.h"
 
 #define HIDDEN "this user cannot describe all topics, so Kafka may hide some of the group's offsets"
 
@@ -67,20 +68,10 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     group_change_undo(&d->change, plan);
 }
 
-static void delete_subtree(struct query *q, const char *path, struct txn *txn)
-{
-    struct zstat seen;
-    g_autoptr(GPtrArray) names = mirror_children(q->tree, path);
-    for (guint k = 0; names && k < names->len; k++)
-        delete_subtree(q, query_format(q, "%s/%s", path, (char *)names->pdata[k]), txn);
-    if (mirror_get(q->tree, path, NULL, &seen) == ZOK)
-        txn_expect(txn, txn_delete(txn, path, -1), &seen);
-}
-
 static void delete_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct group_change *c = &((struct deletion *)state)->change;
-    delete_subtree(c->query, query_format(c->query, "/consumers/%s", c->group->id), plan->txn);
+    stored_group_delete(a->mirror, c->group->id, plan->txn);
 }
 
 static void send_request(const struct admin *a, void *state, struct plan *plan)

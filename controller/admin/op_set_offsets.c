@@ -1,12 +1,11 @@
 /* Setting and deleting the committed offsets of a group. */
 #include <inttypes.h>
-#include <string.h>
 #include "controller/admin/group_change.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
-#include "controller/kafka/znode_edits.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
+#include "controller/readers/stored_groups.h"
 #include "fs/base/text.h"
 
 struct setting {
@@ -121,22 +120,10 @@ static void forget_if_committed(void *arg, enum txn_fate fate)
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct group_change *c = &((struct setting *)state)->change;
-    struct query *q = c->query;
-    g_autoptr(GHashTable) made = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) parents = stored_parents_new();
     WIRE_FOREACH (t, c->targets) {
-        const char *path = query_format(q, "/consumers/%s/offsets/%s/%d", c->group->id, t->topic, t->partition);
-        struct zstat seen;
-        bool exists = mirror_get(a->mirror, path, NULL, &seen) == ZOK;
-        for (const char *slash = path; !exists && (slash = strchr(slash + 1, '/'));) {
-            char *parent = arena_text(q->memory, path, (size_t)(slash - path));
-            if (!mirror_exists(a->mirror, parent) && g_hash_table_add(made, parent))
-                txn_create(plan->txn, parent, NULL, 0);
-        }
-        if (t->offset >= 0)
-            znode_put(
-                    plan->txn, path, bytes_from_string(query_format(q, "%" PRId64, t->offset)), exists ? &seen : NULL);
-        else if (exists)
-            txn_expect(plan->txn, txn_delete(plan->txn, path, -1), &seen);
+        g_autofree char *path = stored_offset_path(c->group->id, t->topic, t->partition);
+        stored_offset_put(a->mirror, path, t->offset, parents, plan->txn);
     }
     struct made_group *made_group = g_new(struct made_group, 1);
     *made_group = (struct made_group){a->readers, g_strdup(c->name)};

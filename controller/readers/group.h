@@ -20,6 +20,7 @@ typedef WIRE_ARRAY(struct group_partition) group_partitions;
 struct group_member {
     const char *id, *client, *host;
     group_partitions assigned;
+    WIRE_ARRAY(const char *) subscribed; /* only of a stored group */
 };
 
 struct group {
