@@ -87,16 +87,29 @@ static void append_settings(struct clone *c, GString *out, const struct broker_c
 }
 
 /* Log dirs are relative to the file, and so go with the directory. */
+static void append_log_dirs(const struct clone *c, GString *out, int32_t broker, const struct broker_config *file)
+{
+    int count = contents_count_log_dirs(c->contents, broker);
+    if (count == 0 && file)
+        count = (int)file->log_dirs->len;
+    g_string_append(out, "log.dirs=");
+    for (int dir = 0; dir < MAX(count, 1); dir++) {
+        g_autofree char *name = clone_log_dir_name(broker, dir);
+        if (dir > 0)
+            g_string_append_c(out, ',');
+        g_string_append(out, name);
+    }
+    g_string_append_c(out, '\n');
+}
+
 static char *make_properties(struct clone *c, const struct clone_broker *b, int port, const struct broker_config *file)
 {
     GString *out = g_string_new(NULL);
     g_string_append_printf(out,
             "# Dynamic configuration is in the tree: config/brokers/%d\n"
-            "broker.id=%d\nbroker.id.generation.enable=false\nlisteners=PLAINTEXT://localhost:%d\nlog.dirs=broker-%d",
-            b->id, b->id, port, b->id);
-    for (guint i = 2; file && i <= file->log_dirs->len; i++)
-        g_string_append_printf(out, ",broker-%d-%u", b->id, i);
-    g_string_append_c(out, '\n');
+            "broker.id=%d\nbroker.id.generation.enable=false\nlisteners=PLAINTEXT://localhost:%d\n",
+            b->id, b->id, port);
+    append_log_dirs(c, out, b->id, file);
     if (b->rack)
         append_pair(out, "broker.rack", b->rack);
     if (file)
@@ -185,7 +198,7 @@ static void assume(struct clone *c, const char *what, const GString *brokers)
 void clone_find_brokers(struct clone *c, const GPtrArray *files, const GArray *starting)
 {
     g_autoptr(GHashTable) ids = g_hash_table_new(NULL, NULL), alive = g_hash_table_new(NULL, NULL);
-    g_autoptr(GString) no_file = g_string_new(NULL), no_rack = g_string_new(NULL);
+    g_autoptr(GString) no_file = g_string_new(NULL), no_dirs = g_string_new(NULL), no_rack = g_string_new(NULL);
     c->assumes_tiering = !dialect_has_znodes(&c->dialect) && has_tiered_topic(c->original);
     add_registered(ids, c->original, "/brokers/ids");
     add_registered(ids, c->original, "/kraft/brokers");
@@ -205,9 +218,16 @@ void clone_find_brokers(struct clone *c, const GPtrArray *files, const GArray *s
         b->dead &= !g_hash_table_contains(alive, GINT_TO_POINTER(b->id));
         if (!file)
             g_string_append_printf(no_file, " %d", b->id);
+        if (!file && contents_count_log_dirs(c->contents, b->id) == 0)
+            g_string_append_printf(no_dirs, " %d", b->id);
         b->properties = make_properties(c, b, FIRST_PORT + (int)i, file);
     }
-    assume(c, "Kafka's defaults for static settings, and one log dir", no_file);
+    if (g_string_equal(no_file, no_dirs)) {
+        assume(c, "Kafka's defaults for static settings, and one log dir", no_file);
+    } else {
+        assume(c, "Kafka's defaults for static settings", no_file);
+        assume(c, "one log dir", no_dirs);
+    }
     if (c->assumes_tiering)
         assume(c, "Tiered Storage, because a topic uses it", no_file);
     assume(c, "no rack (the metadata has only the racks of live brokers)", no_rack);

@@ -7,22 +7,18 @@ static void clear_broker(void *p)
     g_free(b->properties);
 }
 
-static void clear_left_out(void *p)
-{
-    g_free(((struct left_out *)p)->first);
-}
-
-struct clone *clone_new(struct mirror *original, const char *cluster_id, const GPtrArray *files, const GArray *starting)
+struct clone *clone_new(struct mirror *original, const char *cluster_id, const GPtrArray *files, const GArray *starting,
+        const struct contents *contents)
 {
     struct clone *c = g_new0(struct clone, 1);
     c->original = original;
     c->cluster_id = cluster_id;
+    c->contents = contents;
     c->dialect = dialect_of(original);
     c->brokers = g_array_new(FALSE, TRUE, sizeof(struct clone_broker));
     g_array_set_clear_func(c->brokers, clear_broker);
     c->assumed = g_ptr_array_new_with_free_func(g_free);
-    c->left_out = g_array_new(FALSE, TRUE, sizeof(struct left_out));
-    g_array_set_clear_func(c->left_out, clear_left_out);
+    c->left_out = left_out_new();
     clone_find_brokers(c, files, starting);
     return c;
 }

@@ -1,25 +1,34 @@
 #pragma once
 /* What the files of this directory share. */
 #include "controller/clone/clone.h"
+#include "controller/clone/left_out.h"
 #include "controller/kafka/dialect.h"
 
 struct clone {
     struct mirror *original;
     const char *cluster_id;
-    struct dialect dialect; /* of the original */
-    bool assumes_tiering;   /* brokers whose settings are unknown get Tiered Storage, which a topic needs */
-    GArray *brokers;        /* struct clone_broker */
-    GPtrArray *assumed;     /* char* */
-    GArray *left_out;       /* struct left_out */
+    const struct contents *contents; /* NULL without --with-offsets */
+    struct dialect dialect;          /* of the original */
+    bool assumes_tiering;            /* brokers whose settings are unknown get Tiered Storage, which a topic needs */
+    GArray *brokers;                 /* struct clone_broker */
+    GPtrArray *assumed;              /* char* */
+    GArray *left_out;                /* left_out.h */
 };
 
-/* report.c: all that was left out for one reason. */
-struct left_out {
-    const char *what;
-    char *first; /* where */
-    unsigned n;
-};
-void clone_leave_out(struct clone *c, const char *what, const char *where);
+static inline void clone_leave_out(struct clone *c, const char *what, const char *where)
+{
+    left_out_add(c->left_out, what, where);
+}
+
+/* contents.c: is this one of the nodes that contents replace? */
+bool contents_replace(const char *path);
+/* 0: unknown, or `c` is NULL. */
+int contents_count_log_dirs(const struct contents *c, int32_t broker);
+/* The name of a broker's log dir in the clone, to be freed. */
+char *clone_log_dir_name(int32_t broker, int dir);
+/* Needs the topics, `/cluster` and `/consumers`. Returns what `add` has refused; then `path` names the node. */
+const char *contents_add_nodes(const struct contents *c, GString *path, node_taker *add, void *arg);
+void contents_report(const struct contents *c, GString *text);
 
 /* brokers.c: fills in `brokers`. */
 void clone_find_brokers(struct clone *c, const GPtrArray *files, const GArray *starting);

@@ -61,10 +61,29 @@ static const char *add_znodes(const struct clone *c, GString *path, node_taker *
     return wrong;
 }
 
+/* On failure, `path` names the node. */
+static const char *add_contents(const struct clone *c, GString *path, node_taker *add, void *arg)
+{
+    static const char *const parents[] = {"/cluster", "/consumers"};
+    for (size_t i = 0; i < G_N_ELEMENTS(parents); i++) {
+        if (mirror_find(c->original, parents[i]) || is_replaced(c, NULL, parents[i]))
+            continue;
+        g_string_assign(path, parents[i]);
+        const char *wrong = add(arg, path->str, NULL, &(struct zstat){0});
+        if (wrong)
+            return wrong;
+    }
+    return contents_add_nodes(c->contents, path, add, arg);
+}
+
 /* Why a node and all below it is left out; NULL: it is not. "": that goes without saying. */
 static const char *why_left_out(const struct clone *c, struct znode *n, const char *path)
 {
     if (strcmp(path, DIALECT_ORIGIN) == 0 || is_replaced(c, n, path))
+        return "";
+    if (c->contents && path_child_of(path, "/consumers")) /* no broker knows them */
+        return "the groups of old consumers in ZooKeeper";
+    if (c->contents && contents_replace(path))
         return "";
     if (is_unread(c, n) && !znode_next_child(n, 0))
         return "nodes that could not be read";
@@ -125,6 +144,8 @@ int clone_tree(struct clone *c, node_taker *add, void *arg, char **ret_why)
     const char *wrong = walk(c, mirror_root(c->original), path, add, arg);
     if (!wrong)
         wrong = add_znodes(c, path, add, arg);
+    if (!wrong && c->contents)
+        wrong = add_contents(c, path, add, arg);
     mirror_unlock(c->original);
     if (!wrong)
         return 0;

@@ -18,15 +18,18 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
 #include "controller/client/settings.h"
+#include "controller/readers/query.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "controller/program/asked.h"
+#include "controller/program/clone_offsets.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
 #include "fs/store/local/local.h"
 
 #define NODES_PER_LOOK 10000
+#define READINGS 3 /* of a cluster that changes meanwhile */
 
 static int fail(int err, char **ret_why, const char *path)
 {
@@ -63,6 +66,25 @@ static int read_original(const struct source *s, struct mirror *tree, char **ret
                 fault ? fault : why, source);
     *ret_why = g_steal_pointer(&why);
     return rc;
+}
+
+/* The tree is the caller's, also after a failure. */
+static int read_with_offsets(const struct source *s, struct mirror **tree, struct contents **ret, char **ret_why)
+{
+    for (int earlier = 0;; earlier++) {
+        int rc = read_original(s, *tree, ret_why);
+        if (rc < 0)
+            return rc;
+        show("reading offsets, sizes and groups");
+        rc = clone_read_offsets(s, *tree, ret, ret_why);
+        show("");
+        if (rc != -EBUSY || earlier + 1 == READINGS)
+            return rc;
+        g_clear_pointer(ret_why, g_free);
+        mirror_free(*tree);
+        *tree = mirror_new(cluster_always_directory, NULL);
+        query_pause(earlier);
+    }
 }
 
 static void free_config(void *config)
@@ -107,11 +129,12 @@ static int find_starting(const char *dir, struct mirror *tree, const GPtrArray *
 
 struct work {
     struct clone *clone;
-    char *target;    /* where the directory will be */
-    char *made;      /* where it is made: beside that */
-    mode_t mode;     /* of the directory */
-    char *not_asked; /* brokers that did not answer, and why; NULL: none */
-    uint64_t n, all; /* znodes */
+    struct contents *contents; /* NULL: none were read */
+    char *target;              /* where the directory will be */
+    char *made;                /* where it is made: beside that */
+    mode_t mode;               /* of the directory */
+    char *not_asked;           /* brokers that did not answer, and why; NULL: none */
+    uint64_t n, all;           /* znodes */
     node_taker *add;
     void *store;
 };
@@ -178,6 +201,20 @@ static int write_brokers(const struct work *w, const char *metadata, char **ret_
     return known_brokers_make(metadata, w->target, dead, ret_why);
 }
 
+static int place_replicas(const struct work *w, char **ret_why)
+{
+    const GPtrArray *replicas = contents_replicas(w->contents);
+    show("placing replicas");
+    for (guint i = 0; i < replicas->len; i++) {
+        g_autofree char *path = g_build_filename(w->made, replicas->pdata[i], NULL);
+        if (i % NODES_PER_LOOK == 0 && interrupted())
+            return fail(EINTR, ret_why, w->target);
+        if (g_mkdir_with_parents(path, 0755) != 0)
+            return fail(errno, ret_why, path);
+    }
+    return 0;
+}
+
 static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *ftw)
 {
     return remove(path);
@@ -204,6 +241,8 @@ static int make_directory(struct work *w, char **ret_why)
     int rc = store_build(metadata, fill, w, ret_why);
     if (rc == 0)
         rc = write_brokers(w, metadata, ret_why);
+    if (rc == 0 && w->contents)
+        rc = place_replicas(w, ret_why);
     if (rc == 0 && interrupted())
         rc = fail(EINTR, ret_why, w->target);
     if (rc == 0)
@@ -273,8 +312,10 @@ static int clone_tree_of(const struct source *s, struct mirror *tree, struct wor
     if (rc < 0)
         return rc;
     uuid_generate(random_bits, NULL, id);
-    w->clone = clone_new(tree, id, files, starting);
+    w->clone = clone_new(tree, id, files, starting, w->contents);
     w->all = mirror_count(tree);
+    if (w->contents)
+        w->all += contents_count_nodes(w->contents);
     signals_block(); /* so that nothing half made is left */
     rc = make_directory(w, ret_why);
     show("");
@@ -292,13 +333,16 @@ int clone_source(const struct options *o, char **ret_why)
     int rc = w.target ? find_source(o, &s, ret_why) : fail(errno, ret_why, o->clone);
     if (rc == 0)
         rc = check_target(&w, ret_why);
-    if (rc == 0)
+    if (rc == 0 && o->with_offsets)
+        rc = read_with_offsets(&s, &tree, &w.contents, ret_why);
+    else if (rc == 0)
         rc = read_original(&s, tree, ret_why);
     if (rc == 0)
         rc = clone_tree_of(&s, tree, &w, ret_why);
     if (w.target)
         source_clear(&s);
     mirror_free(tree);
+    contents_free(w.contents);
     g_free(w.target);
     g_free(w.not_asked);
     g_free(w.made);

@@ -80,6 +80,9 @@ const char options_help[] =
         "                             proxy=URL       --proxy, for fstab\n"
         "                             connect_to=RULE  --connect-to, for fstab\n"
         "\n"
+        "Options of --clone:\n"
+        "  --with-offsets           also copy a live cluster's offsets, sizes, disk capacities and groups\n"
+        "\n"
         "Options of --check:\n"
         "  --fail-on=LEVEL[,...]    levels that give status 1: error, kraft, note (default: error,kraft)\n"
         "  --ignore=FILE            findings to ignore, one RULE PATH on each line\n"
@@ -101,6 +104,7 @@ enum {
     OPT_FAIL_ON,
     OPT_IGNORE,
     OPT_JSON,
+    OPT_WITH_OFFSETS,
     OPT_ZK_TLS,
     OPT_ZK_AUTH,
     OPT_PROXY,
@@ -130,6 +134,7 @@ static const struct option long_options[] = {
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
         {"ignore", required_argument, NULL, OPT_IGNORE},
         {"json", no_argument, NULL, OPT_JSON},
+        {"with-offsets", no_argument, NULL, OPT_WITH_OFFSETS},
         {0},
 };
 
@@ -438,6 +443,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_JSON:
         o->json = true;
         return 0;
+    case OPT_WITH_OFFSETS:
+        o->with_offsets = true;
+        return 0;
     case ':':
         return explain(-EINVAL, ret_why, "option %s needs an argument", word);
     default:
@@ -531,6 +539,9 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         ret->command = COMMAND_RUN; /* Its exit status must not look like the command's. */
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
+    bool only_prints = ret->command == COMMAND_HELP || ret->command == COMMAND_VERSION;
+    if (rc == 0 && ret->with_offsets && ret->command != COMMAND_CLONE && !only_prints)
+        return explain(-EINVAL, ret_why, "--with-offsets applies only to --clone");
     ret->write |= ret->confirm != CONFIRM_NONE;
     if (rc == 0 && (ret->command == COMMAND_CAT || ret->command == COMMAND_RUN))
         return take_operands(ret, argc - optind, argv + optind, count_after_dashes(typed + unparsed), ret_why);

@@ -52,6 +52,7 @@ struct options {
     enum confirm_mode confirm;
     int64_t config_change_expiry_ms;
     GPtrArray *broker_files; /* char*, -b */
+    bool with_offsets;       /* --clone */
     /* --check */
     unsigned fail_on;   /* levels that make the status 1: bits 1 << enum check_level */
     const char *ignore; /* of argv: the file with accepted findings; NULL */

@@ -25,6 +25,12 @@ void adopted_note(const char *metadata)
         close(fd);
 }
 
+bool adopted_is_noted(const char *metadata)
+{
+    g_autofree char *path = g_build_filename(metadata, "adopted", NULL);
+    return access(path, F_OK) == 0;
+}
+
 void adopted_say(const char *metadata)
 {
     g_autofree char *path = g_build_filename(metadata, "adopted", NULL);

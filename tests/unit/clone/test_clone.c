@@ -44,7 +44,7 @@ static void clone_text(struct cloned *c, const char *text, const char *file)
             fail_msg("%s", why);
         g_ptr_array_add(c->files, config);
     }
-    c->clone = clone_new(c->original, ID, c->files, NULL);
+    c->clone = clone_new(c->original, ID, c->files, NULL, NULL);
     c->tree = g_string_new(NULL);
     if (clone_tree(c->clone, take, c->tree, &why) < 0)
         fail_msg("%s", why);

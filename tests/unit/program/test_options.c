@@ -138,6 +138,12 @@ static void test_other_commands(void **state)
     assert_string_equal(o.source, "c");
     assert_string_equal(o.clone, "new");
     assert_null(o.mountpoint);
+    assert_false(o.with_offsets);
+    PARSE("--with-offsets", "--clone", "c", "new");
+    assert_true(o.with_offsets);
+    PARSE("--clone", "c", "new", "--with-offsets");
+    assert_true(o.with_offsets);
+    assert_string_equal(o.clone, "new");
 }
 
 static void test_wrong(void **state)
@@ -148,6 +154,9 @@ static void test_wrong(void **state)
     WRONG("extra", "--check", "c", "extra", );
     WRONG("usage", "--dump", );
     WRONG("usage", "--clone", "c", );
+    WRONG("only to --clone", "--with-offsets", "c", "m", );
+    WRONG("only to --clone", "--dump", "--with-offsets", "c", );
+    WRONG("only to --clone", "--cat", "c", "path", "--with-offsets", );
     WRONG("one command", "--check", "--dump", "c", );
     WRONG("--no-such", "--no-such", "c", "m", );
     WRONG("--no-such", "c", "m", "--no-such", );

@@ -1,17 +1,19 @@
 # shellcheck shell=bash
 # Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See bats.md in kafkafs's documentation.
 
-# kafkafs_start [--brokers=N | --clone=SOURCE] [KEY=VALUE...] [-- OPTION...]
+# kafkafs_start [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
 #
 # Mounts a new cluster and returns when it has settled. Each KEY=VALUE is a setting of every broker, and each OPTION is
 # passed to kafkafs. Exports KAFKAFS_MOUNT, KAFKAFS_CLUSTER (the directory with the log dirs) and KAFKAFS_BOOTSTRAP.
 kafkafs_start() {
-    local brokers=3 source='' settings=() dir id file
+    local brokers=3 source='' cloning=() settings=() dir id file
     while [ $# -gt 0 ] && [ "$1" != -- ]; do
         if [[ $1 =~ ^--brokers=([1-9][0-9]*)$ ]]; then
             brokers=${BASH_REMATCH[1]}
         elif [[ $1 == --clone=?* ]]; then
             source=${1#*=}
+        elif [ "$1" = --with-offsets ]; then
+            cloning+=("$1")
         elif [[ $1 == [!-]*=* ]]; then
             settings+=("$1")
         else
@@ -21,13 +23,17 @@ kafkafs_start() {
         shift
     done
     [ $# = 0 ] || shift
+    if [ -z "$source" ] && [ ${#cloning[@]} -gt 0 ]; then
+        echo 'kafkafs_start: --with-offsets needs --clone=SOURCE' >&2
+        return 2
+    fi
 
     dir=$(mktemp -d "${BATS_TEST_TMPDIR:-${BATS_FILE_TMPDIR:?kafkafs_start runs in setup_file, setup or a test}}/kafkafs.XXXXXX") ||
         return
     export KAFKAFS_MOUNT=$dir/mnt KAFKAFS_CLUSTER=$dir/cluster KAFKAFS_BOOTSTRAP=
     mkdir "$KAFKAFS_MOUNT" || return
     if [ -n "$source" ]; then
-        "${KAFKAFS:-kafkafs}" --clone "$source" "$KAFKAFS_CLUSTER" || return
+        "${KAFKAFS:-kafkafs}" --clone "${cloning[@]}" "$source" "$KAFKAFS_CLUSTER" || return
         sed -i /^listeners=/d "$KAFKAFS_CLUSTER"/*.properties || return
     else
         mkdir "$KAFKAFS_CLUSTER" || return
