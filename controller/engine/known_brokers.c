@@ -156,7 +156,9 @@ int known_brokers_make(const char *metadata, const char *dir, const GArray *stop
     g_autofree char *file = g_build_filename(metadata, "brokers", NULL);
     g_autoptr(GError) error = NULL;
     cJSON *doc = new_document(dir);
-    cJSON_AddItemToObject(doc, STOPPED, cJSON_CreateIntArray((const int *)(void *)stopped->data, (int)stopped->len));
+    cJSON *ids = cJSON_AddArrayToObject(doc, STOPPED); /* Even an empty one marks a clone. */
+    for (guint i = 0; i < stopped->len; i++)
+        cJSON_AddItemToArray(ids, cJSON_CreateNumber(g_array_index(stopped, int32_t, i)));
     char *text = cJSON_PrintUnformatted(doc);
     bool written = write_document(file, text, &error);
     if (!written)

@@ -89,6 +89,14 @@ used_cluster() {
     umount_clone
 }
 
+@test "a clone that was never mounted passes on its brokers, also if none is dead" {
+    start_kafkafs
+    stop_kafkafs
+    "$KAFKAFS" --clone "$C" "$W/first"
+    clone "$W/first"
+    [[ $output == *"start with a mount: 1 2 3"* ]]
+}
+
 @test "clone and original refuse each other's log dirs" {
     start_kafkafs
     stop_kafkafs
