@@ -25,6 +25,7 @@ static const struct api {
         {&AlterClientQuotasRequest_message, 1, handle_alter_client_quotas},
         {&DescribeUserScramCredentialsRequest_message, 0, handle_describe_user_scram_credentials},
         {&AlterUserScramCredentialsRequest_message, 0, handle_alter_user_scram_credentials},
+        {&OffsetCommitRequest_message, 9, handle_offset_commit},
         {&OffsetFetchRequest_message, 9, handle_offset_fetch},
         {&FindCoordinatorRequest_message, 6, handle_find_coordinator},
         {&ListGroupsRequest_message, 5, handle_list_groups},

@@ -18,14 +18,17 @@ void handle_incremental_alter_configs(struct call *call);
 void handle_describe_acls(struct call *call);
 void handle_create_acls(struct call *call);
 void handle_delete_acls(struct call *call);
-/* groups.c */
+/* coordinators.c, groups.c */
 void handle_find_coordinator(struct call *call);
 void handle_list_groups(struct call *call);
-void handle_list_transactions(struct call *call);
 void handle_describe_groups(struct call *call);
-void handle_offset_fetch(struct call *call);
 void handle_delete_groups(struct call *call);
+/* group_offsets.c */
+void handle_offset_fetch(struct call *call);
+void handle_offset_commit(struct call *call);
 void handle_delete_offsets(struct call *call);
+/* transactions.c */
+void handle_list_transactions(struct call *call);
 void handle_describe_transactions(struct call *call);
 /* quotas.c, scram.c */
 void handle_describe_client_quotas(struct call *call);

@@ -1,125 +1,171 @@
-/* Groups and transactions: there are none, since nobody produces or consumes here. */
-#include "controller/server/addresses.h"
+/* ListGroups, DescribeGroups and DeleteGroups (GroupCoordinator.scala), for the groups of `consumers/`. All of them are
+ * classic groups. */
+#include "controller/readers/stored_groups.h"
 #include "controller/server/apis.h"
+#include "controller/server/coordinators.h"
+#include "controller/server/operation.h"
 
 /* As for topics in metadata.c: Read, Delete and Describe. */
 #define ALL_GROUP_OPERATIONS 0x148
+#define GROUP_TYPE "classic"
 
-enum { KEY_GROUP, KEY_TRANSACTION, KEY_SHARE };
-
-/* Every broker says of itself that it is the coordinator, so that clients come to ask. */
-void handle_find_coordinator(struct call *call)
+/* A group that only stores offsets has none. */
+static const char *protocol_type(const struct group *g)
 {
-    const struct FindCoordinatorRequest *q = call->request;
-    struct FindCoordinatorResponse *r = call->response;
-    g_autofree char *rack = NULL;
-    bool found = q->KeyType == KEY_GROUP || q->KeyType == KEY_TRANSACTION;
-    r->ErrorCode = found                                                  ? KERR_NONE
-                   : q->KeyType == KEY_SHARE && call->header.version >= 6 ? KERR_COORDINATOR_NOT_AVAILABLE
-                                                                          : KERR_INVALID_REQUEST;
-    r->NodeId = found ? connection_broker(call->connection) : -1;
-    r->Host = found ? connection_address(call->connection) : "";
-    r->Port = found ? addresses_port(call->server, r->NodeId, connection_listener(call->connection), &rack) : -1;
-    for (int32_t i = 0; i < q->CoordinatorKeys.n; i++) {
-        struct FindCoordinatorResponse_Coordinator *c = wire_add(call->memory, r->Coordinators);
-        *c = (struct FindCoordinatorResponse_Coordinator){.Key = q->CoordinatorKeys.items[i],
-                .NodeId = r->NodeId,
-                .Host = r->Host,
-                .Port = r->Port,
-                .ErrorCode = r->ErrorCode};
-    }
-    call_answer(call);
+    return g->members.n > 0 ? "consumer" : "";
+}
+
+/* ---- ListGroups ---- */
+
+static bool passes(const char *const *filter, int32_t n, const char *value)
+{
+    for (int32_t k = 0; k < n; k++)
+        if (g_ascii_strcasecmp(filter[k], value) == 0)
+            return true;
+    return n <= 0;
 }
 
 void handle_list_groups(struct call *call)
 {
+    const struct ListGroupsRequest *q = call->request;
+    struct ListGroupsResponse *r = call->response;
+    struct mirror *tree = call->server->config.mirror;
+    const struct coordinators coordinators = coordinators_read(call);
+    const bool wants_type = passes(q->TypesFilter.items, q->TypesFilter.n, GROUP_TYPE);
+    const bool wants_stable = passes(q->StatesFilter.items, q->StatesFilter.n, "Stable");
+    const bool wants_empty = passes(q->StatesFilter.items, q->StatesFilter.n, "Empty");
+    const group_list groups = stored_groups_list(tree, call->memory);
+    WIRE_FOREACH (g, groups) {
+        if (!wants_type || !coordinators_is_local(&coordinators, g->id))
+            continue;
+        stored_group_read_members(tree, call->memory, g);
+        bool wants_state = g->members.n > 0 ? wants_stable : wants_empty;
+        if (wants_state)
+            *wire_add(call->memory, r->Groups) = (struct ListGroupsResponse_ListedGroup){.GroupId = g->id,
+                    .ProtocolType = protocol_type(g),
+                    .GroupState = g->state,
+                    .GroupType = GROUP_TYPE};
+    }
     call_answer(call);
 }
 
-void handle_list_transactions(struct call *call)
+/* ---- DescribeGroups ---- */
+
+/* Fills a bytes field with version 0 of a message of the consumer protocol, without user data. */
+static void embed(const struct call *call, const struct wire_message *message, const void *body, void *field)
 {
-    static const char *const states[] = {"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit",
-            "CompleteAbort", "Dead", "PrepareEpochFence", NULL};
-    const struct ListTransactionsRequest *q = call->request;
-    struct ListTransactionsResponse *r = call->response;
-    WIRE_FOREACH (state, q->StateFilters)
-        if (!g_strv_contains(states, *state) && call_first_time(call, *state))
-            *wire_add(call->memory, r->UnknownStateFilters) = *state;
-    call_answer(call);
+    g_autoptr(GByteArray) out = g_byte_array_new();
+    wire_write_int(out, 0, 2);
+    wire_encode(message, 0, body, out);
+    wire_write_int(out, -1, 4);
+    for (guint k = 0; k < out->len; k++)
+        *(uint8_t *)wire_array_add(call->memory, field, 1) = out->data[k];
+}
+
+static void describe_member(
+        const struct call *call, const struct group_member *m, struct DescribeGroupsResponse_DescribedGroupMember *ret)
+{
+    struct ConsumerProtocolSubscription *subscription = wire_new(call->memory, &ConsumerProtocolSubscription_message);
+    struct ConsumerProtocolAssignment *assignment = wire_new(call->memory, &ConsumerProtocolAssignment_message);
+    struct ConsumerProtocolAssignment_TopicPartition *of_topic = NULL;
+    WIRE_FOREACH (topic, m->subscribed)
+        *wire_add(call->memory, subscription->Topics) = *topic;
+    WIRE_FOREACH (p, m->assigned) {
+        if (!of_topic || of_topic->Topic != p->topic)
+            of_topic = wire_add(call->memory, assignment->AssignedPartitions);
+        of_topic->Topic = p->topic;
+        *wire_add(call->memory, of_topic->Partitions) = p->partition;
+    }
+    ret->MemberId = m->id;
+    ret->ClientId = m->client;
+    ret->ClientHost = m->host;
+    embed(call, &ConsumerProtocolSubscription_message, subscription, &ret->MemberMetadata);
+    embed(call, &ConsumerProtocolAssignment_message, assignment, &ret->MemberAssignment);
+}
+
+static void describe_group(const struct call *call, struct DescribeGroupsResponse_DescribedGroup *ret)
+{
+    struct mirror *tree = call->server->config.mirror;
+    struct group g = {.id = ret->GroupId, .state = "Dead"};
+    if (stored_group_exists(tree, g.id))
+        stored_group_read_members(tree, call->memory, &g);
+    ret->GroupState = g.state;
+    ret->ProtocolType = protocol_type(&g);
+    if (g.members.n > 0)
+        ret->ProtocolData = "range"; /* None is stored, and this is the default assignor. */
+    WIRE_FOREACH (m, g.members)
+        describe_member(call, m, wire_add(call->memory, ret->Members));
+    if (((const struct DescribeGroupsRequest *)call->request)->IncludeAuthorizedOperations)
+        ret->AuthorizedOperations = ALL_GROUP_OPERATIONS;
 }
 
 void handle_describe_groups(struct call *call)
 {
     const struct DescribeGroupsRequest *q = call->request;
     struct DescribeGroupsResponse *r = call->response;
-    for (int32_t i = 0; i < q->Groups.n; i++) {
-        struct DescribeGroupsResponse_DescribedGroup *g = wire_add(call->memory, r->Groups);
-        g->GroupId = q->Groups.items[i];
-        g->GroupState = "Dead";
-        if (q->IncludeAuthorizedOperations)
-            g->AuthorizedOperations = ALL_GROUP_OPERATIONS;
+    const struct coordinators coordinators = coordinators_read(call);
+    WIRE_FOREACH (id, q->Groups) {
+        if (!call_first_time(call, *id))
+            continue;
+        struct DescribeGroupsResponse_DescribedGroup *described = wire_add(call->memory, r->Groups);
+        described->GroupId = *id;
+        if (coordinators_is_local(&coordinators, *id))
+            describe_group(call, described);
+        else
+            described->ErrorCode = KERR_NOT_COORDINATOR;
     }
     call_answer(call);
 }
 
-/* Up to version 7 a request is about one group, and the answer has its topics. */
-void handle_offset_fetch(struct call *call)
+/* ---- DeleteGroups ---- */
+
+typedef struct DeleteGroupsResponse_DeletableGroupResult group_result;
+
+static enum kafka_error why_not_deletable(struct mirror *tree, const char *id)
 {
-    const struct OffsetFetchRequest *q = call->request;
-    struct OffsetFetchResponse *r = call->response;
-    for (int32_t i = 0; i < q->Topics.n; i++) {
-        struct OffsetFetchResponseTopic *t = wire_add(call->memory, r->Topics);
-        t->Name = q->Topics.items[i].Name;
-        for (int32_t k = 0; k < q->Topics.items[i].PartitionIndexes.n; k++) {
-            struct OffsetFetchResponsePartition *p = wire_add(call->memory, t->Partitions);
-            p->PartitionIndex = q->Topics.items[i].PartitionIndexes.items[k];
-            p->CommittedOffset = -1;
-        }
-    }
-    for (int32_t g = 0; g < q->Groups.n; g++) {
-        struct OffsetFetchResponseGroup *group = wire_add(call->memory, r->Groups);
-        group->GroupId = q->Groups.items[g].GroupId;
-        for (int32_t i = 0; i < q->Groups.items[g].Topics.n; i++) {
-            struct OffsetFetchResponseTopics *t = wire_add(call->memory, group->Topics);
-            t->Name = q->Groups.items[g].Topics.items[i].Name;
-            for (int32_t k = 0; k < q->Groups.items[g].Topics.items[i].PartitionIndexes.n; k++) {
-                struct OffsetFetchResponsePartitions *p = wire_add(call->memory, t->Partitions);
-                p->PartitionIndex = q->Groups.items[g].Topics.items[i].PartitionIndexes.items[k];
-                p->CommittedOffset = -1;
-            }
-        }
-    }
-    call_answer(call);
+    if (!stored_group_exists(tree, id))
+        return KERR_GROUP_ID_NOT_FOUND;
+    struct arena *memory = arena_new();
+    struct group g = {.id = id};
+    stored_group_read_members(tree, memory, &g);
+    arena_free(memory);
+    return g.members.n > 0 ? KERR_NON_EMPTY_GROUP : KERR_NONE;
+}
+
+static void plan_deletion(const struct admin *admin, void *about, struct plan *ret)
+{
+    group_result *result = about;
+    result->ErrorCode = (int16_t)why_not_deletable(admin->mirror, result->GroupId);
+    if (result->ErrorCode == KERR_NONE)
+        stored_group_delete(admin->mirror, result->GroupId, plan_txn(ret, /* plan_again= */ true));
+    else
+        ret->type = PLAN_NOTHING;
+}
+
+static void deleted(struct call *call, void *about, int err, const char *why)
+{
+    group_result *result = about;
+    if (err != 0)
+        result->ErrorCode = KERR_UNKNOWN_SERVER_ERROR;
+    call_part_done(call);
 }
 
 void handle_delete_groups(struct call *call)
 {
     const struct DeleteGroupsRequest *q = call->request;
     struct DeleteGroupsResponse *r = call->response;
-    for (int32_t i = 0; i < q->GroupsNames.n; i++) {
-        struct DeleteGroupsResponse_DeletableGroupResult *g = wire_add(call->memory, r->Results);
-        g->GroupId = q->GroupsNames.items[i];
-        g->ErrorCode = KERR_GROUP_ID_NOT_FOUND;
+    const struct coordinators coordinators = coordinators_read(call);
+    WIRE_FOREACH (id, q->GroupsNames)
+        if (call_first_time(call, *id))
+            wire_add(call->memory, r->Results)->GroupId = *id;
+    call->pending = 1;
+    WIRE_FOREACH (result, r->Results) {
+        if (!coordinators_is_local(&coordinators, result->GroupId)) {
+            result->ErrorCode = KERR_NOT_COORDINATOR;
+            continue;
+        }
+        call->pending++;
+        operation_run(call, result, plan_deletion, /* validate_only= */ false, deleted);
     }
-    call_answer(call);
-}
-
-void handle_delete_offsets(struct call *call)
-{
-    struct OffsetDeleteResponse *r = call->response;
-    r->ErrorCode = *((const struct OffsetDeleteRequest *)call->request)->GroupId ? KERR_GROUP_ID_NOT_FOUND
-                                                                                 : KERR_INVALID_GROUP_ID;
-    call_answer(call);
-}
-
-void handle_describe_transactions(struct call *call)
-{
-    const struct DescribeTransactionsRequest *q = call->request;
-    struct DescribeTransactionsResponse *r = call->response;
-    for (int32_t i = 0; i < q->TransactionalIds.n; i++) {
-        struct DescribeTransactionsResponse_TransactionState *t = wire_add(call->memory, r->TransactionStates);
-        t->TransactionalId = q->TransactionalIds.items[i];
-        t->ErrorCode = *t->TransactionalId ? KERR_TRANSACTIONAL_ID_NOT_FOUND : KERR_INVALID_REQUEST;
-    }
-    call_answer(call);
+    call_part_done(call);
 }

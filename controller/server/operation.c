@@ -28,7 +28,7 @@ static void submit(struct operation *o, bool validate_only);
 static void take_result(void *arg)
 {
     struct operation *o = arg;
-    bool lost_race = o->rc == ZBADVERSION || o->rc == ZNODEEXISTS || o->rc == ZNONODE;
+    bool lost_race = o->rc == ZBADVERSION || o->rc == ZNODEEXISTS || o->rc == ZNONODE || o->rc == ZNOTEMPTY;
     if (lost_race && o->rounds < MAX_ROUNDS)
         submit(o, false);
     else

@@ -144,6 +144,20 @@ assert made["ErrorCode"] == -1 and "-o listen" in made["ErrorMessage"], made'
 assert made["ErrorCode"] == 0, made'
 }
 
+@test "such clients read groups, and cannot change them" {
+    start_kafkafs -o adopt
+    topic t '{"0":[1]}'
+    mkdir -p "$M/consumers/g/offsets/t"
+    put "$M/consumers/g/offsets/t/0" 5
+    settle
+    ask "$(port 1)" '
+topics = [{"Name": "t", "Partitions": [{"PartitionIndex": 0}]}]
+assert b.ask("OffsetCommit", 9, GroupId="g", Topics=topics)["Topics"][0]["Partitions"][0]["ErrorCode"] == -1
+assert b.ask("OffsetDelete", 0, GroupId="g", Topics=topics)["ErrorCode"] == -1
+assert b.ask("DeleteGroups", 2, GroupsNames=["g"])["Results"][0]["ErrorCode"] == -1
+assert b.ask("OffsetFetch", 7, GroupId="g", Topics=None)["Topics"][0]["Partitions"][0]["CommittedOffset"] == 5'
+}
+
 @test "an unclean leader is elected when a client asks for it" {
     start_kafkafs
     topic t '{"0":[1,2],"1":[1]}'

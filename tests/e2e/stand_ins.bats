@@ -59,10 +59,11 @@ setup() { new_cluster; }
     start_proxy
     start_kafkafs -o write,refresh=0
     mkdir "$M/.state/groups/billing"
-    echo 69 >"$P/error.OffsetFetch"
     reset() { echo 'orders 0 0' >>"$M/.state/groups/billing/offsets"; }
-    refused 'not supported' reset # it gets as far as the request that hosted brokers lack
-    reason OffsetCommitRequest
     echo 30 >"$P/error.OffsetFetch"
     refused "$EACCES" reset
+    [ ! -e "$H/consumers/billing" ]
+    echo 69 >"$P/error.OffsetFetch"
+    reset
+    is "$(cat "$H/consumers/billing/offsets/orders/0")" 0
 }

@@ -17,6 +17,8 @@ NO_ID = '0' * 32
 
 TOPICS = ['a', 'b', 'c', 'd.e', 'd_e', 'F-1']
 ODD_TOPICS = ['', '.', '..', 'a/b', 'a/partitions', '/', 'a b', 'é', 'none', 'x' * 249, 'x' * 250, '<default>', '__cluster_metadata']
+GROUPS = ['g', 'h', 'é %']
+READ = 'read'  # the topic with committed offsets; no request deletes it
 NAMES = ['anna', 'ben', 'app@corp']
 ODD_NAMES = ['', '<default>', 'a b', 'a+b', 'a/clients/b', 'é', '*', '%41', 'clients', '.', '..', '.data']
 NUMBERS = ['-2', '-1', '0', '1', '2', '14', '100', '86400000', '2147483647', '2147483648', '9223372036854775807',
@@ -90,7 +92,8 @@ class Generator(random.Random):
     def round(self, number, length):
         """The requests of one round, which starts without topics, configs, quotas and ACLs."""
         self.moving = f'moving-{number}'
-        requests = [create(creation('a', [1, 2], [2, 1]), creation('b', [1], [2], [1]), creation(self.moving, *[[1, ABSENT]] * 2)),
+        requests = [create(creation('a', [1, 2], [2, 1]), creation('b', [1], [2], [1]), creation(self.moving, *[[1, ABSENT]] * 2),
+                           creation(READ, [1], [2], [1], [2])),
                     reassign(self.moving, [0, 1], [2, ABSENT])]
         for name in self.choices(list(APIS), [weight for weight, *_ in APIS.values()], k=length - len(requests)):
             _, newest, to_controller, function = APIS[name]
@@ -132,7 +135,7 @@ class Generator(random.Random):
         return self.pick(NAMES, ODD_NAMES)
 
     def group(self):
-        return self.pick(['g', 'h'], ['', 'a/b'])
+        return self.pick(GROUPS, ['', 'a/b', '.', '..', 'g/offsets'])
 
     # ---- topics ----
 
@@ -365,31 +368,51 @@ class Generator(random.Random):
 
     # ---- groups and transactions, of which broker 1 is the coordinator ----
 
-    @api('FindCoordinator', 1, 6, 0.9)
+    @api('FindCoordinator', 2, 6)
     def find_coordinator(self):
         return {'Key': self.group(), 'KeyType': self.pick([0, 1], [2, 3], 0.3), 'CoordinatorKeys': self.some(self.group)}
 
-    @api('OffsetFetch', 1, 9, 0.9)
+    def group_partitions(self, indexes='Partitions', item=None, usual=(READ,)):
+        """Hosted offsets outlast their topic, so only a topic that stays gets any."""
+        return self.some(lambda: {'Name': self.pick(usual, [*ODD_TOPICS, 'doomed']), indexes: self.some(item or self.partition)})
+
+    @api('OffsetCommit', 12, 9, 0.9)
+    def offset_commit(self):
+        def partition():
+            return {'PartitionIndex': self.partition(), 'CommittedOffset': self.choice([0, 5, 2**63 - 1]),
+                    'CommittedLeaderEpoch': self.pick([-1], [0]), 'CommittedMetadata': self.pick([''], [None, 'note', 'x' * 4096])}
+        # Kafka keeps the offsets of version 0 apart, in ZooKeeper.
+        topics = self.group_partitions(item=partition, usual=[READ if self.version > 0 else 'none'])
+        if self.version > 0 and self.chance(0.1):  # with a valid one, or Kafka would keep an empty group for some minutes
+            topics.append({'Name': READ, 'Partitions': [{'PartitionIndex': 0}, {'PartitionIndex': 3, 'CommittedMetadata': 'x' * 4097}]})
+        return {'GroupId': self.choice(GROUPS), 'GenerationIdOrMemberEpoch': self.pick([-1], [-2, 0, 1]), 'MemberId': self.pick([''], ['app']),
+                'GroupInstanceId': self.pick([None], ['static']), 'Topics': topics}
+
+    @api('OffsetFetch', 8, 9, 0.9)
     def offset_fetch(self):
-        def group():
-            return {'GroupId': self.group(), 'Topics': None if self.version > 1 and self.chance(0.3) else self.partitions(indexes='PartitionIndexes')}
-        return group() | {'Groups': self.some(group) or [{'GroupId': 'g'}]}  # Kafka never responds if there is no group
+        def group(name):
+            wants_all = self.version > 1 and self.chance(0.4)
+            return {'GroupId': name, 'Topics': None if wants_all else self.group_partitions('PartitionIndexes')}
+        names = self.some(self.group) or ['g']  # Kafka never responds if there is no group
+        return group(names[0] if self.version > 0 else 'unused') | {'Groups': [group(name) for name in names]}
 
-    @api('ListGroups', 1, 5)
+    @api('ListGroups', 3, 5, 0.8)
     def list_groups(self):
-        return {'StatesFilter': self.some(lambda: self.choice(['Stable', 'x'])), 'TypesFilter': self.some(lambda: self.choice(['classic', 'x']))}
+        def some_of(*names):
+            return self.some(lambda: self.choice(names)) if self.chance(0.5) else []
+        return {'StatesFilter': some_of('Empty', 'EMPTY', ' Empty', 'Stable', 'x'), 'TypesFilter': some_of('classic', 'Classic', 'consumer', 'x')}
 
-    @api('DescribeGroups', 1, 5, 0.9)
+    @api('DescribeGroups', 3, 5, 0.8)
     def describe_groups(self):
         return {'Groups': self.some(self.group), 'IncludeAuthorizedOperations': self.chance(0.5)}
 
-    @api('DeleteGroups', 1, 2, 0.9)
+    @api('DeleteGroups', 2, 2, 0.8)
     def delete_groups(self):
         return {'GroupsNames': self.some(self.group)}
 
-    @api('OffsetDelete', 1, 0, 0.9)
+    @api('OffsetDelete', 5, 0, 0.9)
     def offset_delete(self):
-        return {'GroupId': self.group(), 'Topics': self.partitions(item=lambda: {'PartitionIndex': self.partition()})}
+        return {'GroupId': self.group(), 'Topics': self.group_partitions(item=lambda: {'PartitionIndex': self.partition()})}
 
     @api('ListTransactions', 1, 1)
     def list_transactions(self):

@@ -11,7 +11,7 @@ import re
 import socket
 
 import jvm
-from admin_requests import ABSENT, APIS, BROKER, NO_ID, TIMEOUT, TOPIC, Generator, Request, create, creation, reassign
+from admin_requests import ABSENT, APIS, BROKER, GROUPS, NO_ID, TIMEOUT, TOPIC, Generator, Request, create, creation, reassign
 from kafka_wire import NAMES, Broker
 from mounted import Mounted
 from servers import Servers, ZooKeeperMode
@@ -119,7 +119,9 @@ class Cluster:
     def metadata(self):
         topics = [{'ResourceType': TOPIC, 'ResourceName': name} for name in self.topics()]
         responses = {'moves': self.ask(1, 'ListPartitionReassignments', 0), 'quotas': self.ask(1, 'DescribeClientQuotas', 1),
-                     'users': self.ask(1, 'DescribeUserScramCredentials', 0), 'acls': self.ask(1, 'DescribeAcls', 3, **ALL_ACLS)}
+                     'users': self.ask(1, 'DescribeUserScramCredentials', 0), 'acls': self.ask(1, 'DescribeAcls', 3, **ALL_ACLS),
+                     'groups': self.ask(1, 'ListGroups', 5),
+                     'offsets': self.ask(1, 'OffsetFetch', 9, Groups=[{'GroupId': name, 'Topics': None} for name in GROUPS])}
         for broker in BROKERS:
             resources = topics + [{'ResourceType': BROKER, 'ResourceName': name} for name in ('', str(broker))]
             responses[f'topics{broker}'] = self.ask(broker, 'Metadata', 12, Topics=None)
@@ -143,6 +145,7 @@ class Cluster:
         topics = {name: topic for name, topic in self.topics().items() if name not in PERMANENT}
         for name, topic in topics.items():
             self.send(reassign(name, [p['PartitionIndex'] for p in topic['Partitions'] if ABSENT in p['ReplicaNodes']], [1]))
+        self.ask(1, 'DeleteGroups', 2, GroupsNames=GROUPS)
         self.delete(list(topics))
         self.ask(1, 'DeleteAcls', 3, Filters=[ALL_ACLS])
         self.ask(1, 'AlterUserScramCredentials', 0, Deletions=[
@@ -237,16 +240,18 @@ class Real(Cluster):
 
 # ---- the comparison ----
 
-COORDINATED = 'FindCoordinator|OffsetFetch|OffsetDelete|DescribeGroups|DeleteGroups|DescribeTransactions'
 # name: (pattern of the request, pattern of the facts that may differ)
 ALLOWED = {
-    'every broker is a coordinator': (f'^2 ({COORDINATED}) ', ''),
+    'every broker coordinates transactions': ('^2 (DescribeTransactions |FindCoordinator [1-9].*"KeyType": 1)', ''),
+    'a commit stores only the offset': (' OffsetFetch |^metadata$', r"\.(Metadata='(|note|x+)'|CommittedLeaderEpoch=(-1|0))$"),
+    'Kafka omits NOT_COORDINATOR in OffsetFetch version 1': ('^2 OffsetFetch 1 ', r'^Topics\['),
+    'commits take no space': (' DescribeLogDirs ', r'Topics\[__consumer_offsets\].*\.PartitionSize='),
     'fewer APIs': (' ApiVersions ', r'^(ApiKeys|SupportedFeatures|FinalizedFeatures)\['),
     'no loggers and client metrics': ('"ResourceType": (8|16)', r'^\w+\[(8|16),'),
     'no classes are loaded': (r'AlterConfigs .*"Name": "(metric\.reporters|[\w.]+\.class)"', r'^Responses\[4,'),
     'names that ZooKeeper rejects': (' IncrementalAlterConfigs ', r'^Responses\[2,(\.|\.\.|/)\]\.ErrorCode=(3|40)$'),
     'quota filters that ZooKeeper rejects': (r' DescribeClientQuotas .*"Match": "\.{0,2}"', '^(ErrorCode=(0|-1)|Entries=None)$'),
-    'topics without partitions in a response': (r' (OffsetFetch|ElectLeaders) .*": \[\]', r'\]\.(Name|Topic)='),
+    'topics without partitions in a response': (r' (Offset(Commit|Fetch|Delete)|ElectLeaders) .*": \[\]', r'\]\.(Name|Topic)='),
     'dead replicas in Metadata version 0': (' Metadata 0 ', r'^Topics\[moving-\d+\]\.Partitions\[\d+\]\.(ErrorCode=[09]$|ReplicaNodes)'),
     'leader epoch after a changed reassignment': ('', r'Topics\[moving-\d+\]\.Partitions\[\d+\]\.LeaderEpoch='),
     'IsDefault in version 0': (' DescribeConfigs 0 ', r'\.IsDefault='),
@@ -298,6 +303,7 @@ def control(real, hosted):
             Request(1, 'AlterConfigs', 2, {'Resources': [{'ResourceType': BROKER, 'Configs': [{'Name': 'log.retention.ms', 'Value': '7'}]}]}),
             Request(1, 'AlterClientQuotas', 1, {'Entries': [{'Entity': [user], 'Ops': [{'Key': 'producer_byte_rate', 'Value': 7}]}]}),
             Request(1, 'AlterUserScramCredentials', 0, {'Upsertions': [{'Name': 'anna', 'Mechanism': 1, 'Iterations': 4096, 'Salt': '01', 'SaltedPassword': '01'}]}),
+            Request(1, 'OffsetCommit', 9, {'GroupId': 'g', 'Topics': [{'Name': '__consumer_offsets', 'Partitions': [{'PartitionIndex': 0}]}]}),
             Request(1, 'CreateAcls', 3, {'Creations': [{'ResourceType': 2, 'ResourceName': 'a', 'Principal': 'User:anna', 'Operation': 3, 'PermissionType': 3}]})]:
         hosted.send(change)
         assert compare('metadata', real.metadata(), hosted.metadata(), collections.Counter()), f'{change} is not noticed'

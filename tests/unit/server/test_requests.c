@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "controller/kafka/json.h"
+#include "controller/kafka/znode_edits.h"
 #include "controller/kraft/record_json.h"
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
@@ -74,6 +75,19 @@ static char *ask(int32_t port, const char *name, int16_t version, const cJSON *f
 
 static const char *table;
 
+/* `row`: PATH DATA. */
+static void create_znode(struct memory_cluster *c, const char *row)
+{
+    g_auto(GStrv) words = g_strsplit(row, " ", 2);
+    struct plan plan = {0};
+    struct txn *txn = plan_txn(&plan, /* plan_again= */ false);
+    znode_create_parents(c->mirror, words[0], &plan);
+    txn_create(txn, words[0], bytes_from_string(words[1]), 0);
+    store_commit(c->store, c->settle, txn);
+    assert_int_equal(txn->rc, ZOK);
+    plan_clear(&plan);
+}
+
 static void as_the_table_says(void **state)
 {
     struct memory_cluster *c = memory_cluster_new(2);
@@ -98,6 +112,8 @@ static void as_the_table_says(void **state)
                 faults++;
             }
             cJSON_Delete(fields);
+        } else if (**line == '=') {
+            create_znode(c, *line + 2);
         } else if (**line == '<' && !strstr(answer, *line + 2)) {
             print_error("%s\n  lacks %s\n  it is %s\n", asked, *line + 2, answer);
             faults++;
