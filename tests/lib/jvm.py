@@ -8,6 +8,7 @@
 
 The first two return when the servers answer, and print their process ids; whoever starts them ends them. Before those of an
 ensemble stand its addresses, as a client takes them. All that they write lies in DIR, or beside FILE. Settings: ZOOKEEPER, the version of the servers (3.8.4, 3.5.10, 3.9.4); JVM_OPTIONS;
+KAFKA_TOOLS, the version of Kafka for `run` (3.9.1, 4.4.0);
 JARS, where the jars are kept: what is missing there is fetched with Maven (its settings hold: mirrors, proxies), and
 each is checked. Where Java, Maven or a jar cannot be had: `skipped: <why>`, and status 77.
 """
@@ -191,7 +192,7 @@ def main():
         print(class_path())
     else:
         with tempfile.TemporaryDirectory() as d:
-            return subprocess.run(command(d + '/tool', *args), check=False).returncode
+            return subprocess.run(command(d + '/tool', *args, kafka=os.environ.get('KAFKA_TOOLS', KAFKA)), check=False).returncode
     return 0
 
 
