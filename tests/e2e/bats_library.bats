@@ -75,6 +75,17 @@ nothing_is_left() {
     is "$(replicas_on_disk t)" "1/t-0 2/t-0"
 }
 
+@test "a clone can have the offsets of its source" {
+    start_kafkafs
+    topic t '{"0":[1,2]}'
+    settle
+    echo 't 0 5 70 -' >"$M/.state/topics/t/offsets"
+    run_test 0 "run kafkafs_start --with-offsets
+        [ \$status = 2 ]
+        kafkafs_start --clone='kafka://$(cat "$M/.state/bootstrap")' --with-offsets
+        grep -x 't 0 5 70 -' \"\$KAFKAFS_MOUNT/.state/topics/t/offsets\""
+}
+
 @test "a failing test shows the errors of each cluster, which ends even while it is in use" {
     # shellcheck disable=SC2016
     run_test 1 'kafkafs_start

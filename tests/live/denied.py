@@ -26,3 +26,13 @@ def what_a_broker_refuses_does_not_look_empty(c):
         brokers_refuse(c, 'zk_reader', f'zk://{c.servers.zookeeper}')
     if 'kafka' in c.traits:
         equal(brokers_refuse(c, 'kafka_reader', None), 2)
+
+
+@story_on('real', 'primary')
+def hidden_topics_fail_a_clone_with_offsets(c):
+    rights = 'DESCRIBE CLUSTER kafka-cluster', 'DESCRIBE_CONFIGS CLUSTER kafka-cluster', 'ALL TOPIC expiring1'
+    with mount_as(c, 'cloner', 'expiring1', *rights, source=c.source if 'zk' in c.traits else None) as m:
+        status, output = m.attempt(f'"$KAFKAFS" --clone --with-offsets {m.arguments[0]} {m.source} "$W/clone"')
+        equal(status, 1)
+        find('needs the Describe permission on each topic.*without --with-offsets', output)
+        equal(list(m.dir.glob('clone*')), [])

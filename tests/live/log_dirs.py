@@ -1,7 +1,8 @@
-"""`log_dirs` in a plan, where broker 1 has two log dirs and broker 2 has one."""
+"""`log_dirs` in a plan, and a clone with offsets, where broker 1 has two log dirs and broker 2 has one."""
+from clone_offsets import clone_of
 from clusters import SETTINGS, Real
 from servers import Kraft, ZooKeeperMode
-from story import write_plan
+from story import equal, eventually, find, write_plan
 from suite import suite
 
 
@@ -29,9 +30,31 @@ def only_a_dir_that_changes_nothing_is_accepted(c):
     c.shows('count placed', '100')
 
 
+def a_clone_with_offsets_has_the_same_log_dirs_and_groups(c):
+    c.topic('spread', '1/1/1')
+    for partition in range(3):
+        c.produce(f'spread:{partition}', 10 ** partition)
+    c.given('commit a%2Fb spread 1', 'commit a%252Fb spread:1 2')
+    has_share_groups = c.source.startswith('kafka')
+    if has_share_groups:
+        c.given('share workers spread')
+        eventually(lambda: c.sh('grep . .state/groups/workers/members'))
+    disks = "cut -d' ' -f1,2,4 .state/tables/disks"
+    with clone_of(c, 'with-offsets', '--with-offsets') as (clone, report):
+        equal(sorted(clone.sh(disks).splitlines()), sorted(c.sh(disks).splitlines()))
+        # The encoded name of a/b is the id of the other group.
+        find('percent-encoded: a%252Fb$', report)
+        equal(clone.sh('grep -r ^ consumers/a*/offsets/spread/[01] | sort'),
+              'consumers/a%252Fb/offsets/spread/0:1\nconsumers/a%2Fb/offsets/spread/1:2')
+        if has_share_groups:
+            find('^share and streams groups.*: workers$', report)
+            find('^groups that had members.*: workers$', report)
+            equal(clone.read('.state/groups/workers/members'), '')
+
+
 @suite('log-dirs')
 def log_dirs(run):
-    judge = run.judge()
+    judge = run.judge('4.4.0')
     for scheme, mode, version, options in ('kafka', Kraft, '4.4.0', {'controller': 1}), ('zk', ZooKeeperMode, '3.9.1', {}):
         c = run.cluster(Real, judge, f'log-dirs-{scheme}')
         c.servers = with_second_dir(mode)(c.dir, version, SETTINGS, **options)
@@ -39,4 +62,6 @@ def log_dirs(run):
         c.source = f'{scheme}://{c.servers.zookeeper if scheme == "zk" else c.servers.bootstrap()}'
         c.attach()
         run.test(f'{c.name}: only a log dir that changes nothing is accepted', only_a_dir_that_changes_nothing_is_accepted, c)
+        run.test(f'{c.name}: a clone with offsets has the same log dirs and groups',
+                 a_clone_with_offsets_has_the_same_log_dirs_and_groups, c)
         c.close()

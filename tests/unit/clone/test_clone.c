@@ -27,7 +27,7 @@ static const char *take(void *arg, const char *path, struct bytes *data, const s
     return NULL;
 }
 
-static void clone_text(struct cloned *c, const char *text, const char *file)
+static void clone_with(struct cloned *c, const char *text, const char *file, const struct contents *contents)
 {
     g_autofree char *all = g_strconcat("/\n", text, NULL);
     char *why = NULL;
@@ -44,11 +44,16 @@ static void clone_text(struct cloned *c, const char *text, const char *file)
             fail_msg("%s", why);
         g_ptr_array_add(c->files, config);
     }
-    c->clone = clone_new(c->original, ID, c->files, NULL, NULL);
+    c->clone = clone_new(c->original, ID, c->files, NULL, contents);
     c->tree = g_string_new(NULL);
     if (clone_tree(c->clone, take, c->tree, &why) < 0)
         fail_msg("%s", why);
     c->report = clone_report(c->clone);
+}
+
+static void clone_text(struct cloned *c, const char *text, const char *file)
+{
+    clone_with(c, text, file, NULL);
 }
 
 static void clear(struct cloned *c)
@@ -217,6 +222,53 @@ static void test_refused(void **state)
     clear(&c);
 }
 
+#define TOPIC "/brokers\n/brokers/topics\n/brokers/topics/t\n"
+
+static void test_contents_replace_those_of_the_tree(void **state)
+{
+    struct cloned c;
+    struct contents *contents = contents_new();
+    g_autoptr(GArray) sizes = g_array_new(FALSE, FALSE, sizeof(struct staged_size));
+    g_array_append_vals(sizes, &(struct staged_size){1, 50}, 1);
+    contents_add_partition(contents, "t", 0, &(struct staged_offsets){2, 9, -1}, sizes);
+    contents_add_group(contents, "g");
+    contents_add_commit(contents, "g", "t", 0, 7);
+    contents_add_group(contents, "idle");
+    clone_with(&c,
+            TOPIC "/brokers/topics/t/staged\n/brokers/topics/t/staged/offsets\n"
+                  "/brokers/topics/t/staged/offsets/1 data=x\n/cluster\n/cluster/staged_disks\n"
+                  "/consumers\n/consumers/g\n/consumers/g/ids\n",
+            NULL, contents);
+    assert_string_equal(c.tree->str + 2,
+            TOPIC "/cluster\n/consumers\n/brokers/topics/t/staged\n/brokers/topics/t/staged/offsets\n"
+                  "/brokers/topics/t/staged/offsets/0 2 9 -1\n/brokers/topics/t/staged/sizes\n"
+                  "/brokers/topics/t/staged/sizes/0 1:50\n/consumers/g\n/consumers/g/offsets\n/consumers/g/offsets/t\n"
+                  "/consumers/g/offsets/t/0 7\n/consumers/idle\n");
+    assert_non_null(strstr(c.report, "of 1 partition, the capacity of 0 log dirs, and 2 groups\n"));
+    clear(&c);
+    contents_free(contents);
+}
+
+/* A broker can tell its log dirs to a user who may not read its settings. */
+static void test_log_dirs_without_settings(void **state)
+{
+    struct cloned c;
+    struct contents *contents = contents_new();
+    contents_add_log_dir(contents, 1, NULL);
+    contents_add_log_dir(contents, 1, &(struct staged_disk){100, -5});
+    contents_place_replica(contents, 1, 1, "t", 3);
+    clone_with(&c, "/brokers\n/brokers/ids\n/brokers/ids/1 data={}\n/brokers/ids/2 data={}\n", NULL, contents);
+    assert_string_equal(c.tree->str + 2, "/brokers\n/brokers/ids\n/cluster\n/consumers\n/cluster/staged_disks\n"
+                                         "/cluster/staged_disks/1\n/cluster/staged_disks/1/1 100 -5\n");
+    const struct clone_broker *b = &g_array_index(clone_brokers(c.clone), struct clone_broker, 0);
+    assert_non_null(strstr(b->properties, "\nlog.dirs=broker-1,broker-1-2\n"));
+    assert_string_equal(contents_replicas(contents)->pdata[0], "broker-1-2/t-3");
+    assert_non_null(strstr(c.report, "brokers 1 2: Kafka's defaults for static settings\n"
+                                     "assumed for broker 2: one log dir\n"));
+    clear(&c);
+    contents_free(contents);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -227,6 +279,8 @@ int main(void)
             cmocka_unit_test(test_known_files),
             cmocka_unit_test(test_kraft_knows_racks),
             cmocka_unit_test(test_refused),
+            cmocka_unit_test(test_contents_replace_those_of_the_tree),
+            cmocka_unit_test(test_log_dirs_without_settings),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
