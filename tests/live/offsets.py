@@ -1,7 +1,10 @@
-"""Setting offsets and deleting groups, judged by what a consumer then reads. These run on zk:// and kafka://."""
+"""Setting offsets and deleting groups, judged by what a consumer then reads. These run on zk:// and kafka://.
+
+What needs no real broker is in tests/e2e/groups_bootstrap.bats.
+"""
 import datetime
 
-from held import confirm, confirming, delete, hold
+from held import delete
 from kafka_users import mount_as
 from story import equal, eventually, find, story_on
 from suite import OUTAGES
@@ -41,8 +44,6 @@ def a_consumer_reads_from_the_position_that_was_written(c):
                           (f'rewound 0 {days_ago(-9)}\nrewound 1 {days_ago(40, -5)}', '0 5')):
         c.sh(f"cat >> {file} <<< '{lines}'")
         resumes(c, 'rewound', 'rewound', counts)
-    for offset in 0, 21, -1:  # a consumer would jump to the end
-        c.refused(f"cat >> {file} <<< $'rewound 1 1\\nrewound 0 {offset}'", 'ERANGE', 'runs from 3 to 20')
     c.refused(f"echo 'rewond * 1' >> {file}", 'ENOENT', 'topic rewond does not exist')
     equal((c.ask('committed rewound'), c.ask('topics rewond')), ('0 20', 'none'))
     c.sh(f'cp "$W/saved" {file}; echo rewound 1 none >> {file}')
@@ -85,24 +86,6 @@ def is_left_alone(c, protocol):
 @story_on('real')
 def a_group_with_members_is_left_alone(c):
     is_left_alone(c, 'consumer' if 'kafka4' in c.traits else 'classic')
-
-
-@story_on('real')
-def a_confirmation_skips_no_more_than_was_shown(c):
-    file = read_topic(c, 'skipped')
-    with confirming(c):
-        c.sh(f'echo skipped 0 5 >> {file}')
-        held, line = hold(c, f"echo 'skipped * latest' >> {file}")
-        find('skipped can skip up to 15 messages; skipped-0 5 -> 20; covers 1 line', line)
-        c.produce('skipped', 4)
-        confirm(c, held)
-        resumes(c, 'skipped', 'skipped', '4 0')
-        held, line = hold(c, 'rmdir .state/groups/skipped')
-        find('deletes group skipped with 2 offsets; skipped can skip up to 4 messages', line)
-        c.given('commit skipped skipped 19')
-        c.refused(f'echo {held} > .state/confirm', 'EBUSY', 'the offsets of group skipped')
-        resumes(c, 'skipped', 'skipped', '5 0')
-    delete(c, 'skipped')
 
 
 @story_on('kafka')
