@@ -22,6 +22,7 @@ def fill(c):
     c.full_topic('rehearsed_trimmed')
     c.given('trim rehearsed 10', 'trim rehearsed_trimmed 100', 'commit billing rehearsed 40', 'commit billing rehearsed:2 140',
             'commit audit rehearsed 100', 'commit audit rehearsed_twice 50')
+    c.await_retention('rehearsed_trimmed')  # Its segment goes with the next check, which changes its size.
 
 
 @contextlib.contextmanager
