@@ -3,6 +3,7 @@
 #include "controller/moves/pacer.h"
 #include "controller/plans/plans.h"
 #include "controller/readers/plan_facts.h"
+#include "controller/readers/reread.h"
 #include "controller/state/files.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
@@ -42,6 +43,19 @@ static void require_current(struct state_file *f, const struct draft *d)
         query_require_current(f->query, /* reassuring= */ d->entries->len == 0);
 }
 
+/* A polled tree lacks what is newer than its last poll, so a name is absent only after another reading of its part.
+ * False: the tree is current anyway, or the query has failed. */
+static bool look_again(struct query *q, const char *part)
+{
+    g_autofree char *why = NULL;
+    if (!query_is_polled(q))
+        return false;
+    int err = query_reread(q, part, &why);
+    if (err != 0)
+        query_fail(q, err, "%s", why);
+    return err == 0;
+}
+
 /* ---- drain/B,B,... ---- */
 
 static void list_brokers_to_drain(struct state_file *f)
@@ -65,33 +79,44 @@ static void read_drain_plan(struct state_file *f, const struct broker_ids *broke
     deliver(f, &d, /* election= */ false);
 }
 
-/* NULL: the name is no list of different brokers. A repeated one is probably a slip for another. */
-static struct broker_ids *parse_brokers(struct mirror *m, const char *name)
+/* NULL: the name is no list of different numbers. A repeated one is probably a slip for another. */
+static struct broker_ids *parse_brokers(const char *name)
 {
     g_auto(GStrv) parts = g_strsplit(name, ",", -1);
-    g_autoptr(GArray) known = NULL;
     guint n = g_strv_length(parts);
     g_autofree int32_t *ids = g_new(int32_t, n);
-    for (guint i = 0; i < n; i++) {
+    for (guint i = 0; i < n; i++)
         if (!path_number(parts[i], &ids[i]) || g_strv_contains((const char *const *)parts + i + 1, parts[i]))
             return NULL;
-        if (lookup_is_registered(m, ids[i]))
+    return broker_ids_new(ids, n);
+}
+
+static bool has_brokers(struct mirror *m, const struct broker_ids *brokers)
+{
+    g_autoptr(GArray) known = NULL;
+    for (uint32_t i = 0; i < brokers->n; i++) {
+        if (lookup_is_registered(m, brokers->id[i]))
             continue;
         if (!known)
             known = drain_brokers(m);
-        if (!g_array_binary_search(known, &ids[i], id_compare, NULL))
-            return NULL;
+        if (!g_array_binary_search(known, &brokers->id[i], id_compare, NULL))
+            return false;
     }
-    return broker_ids_new(ids, n);
+    return true;
+}
+
+static bool find_brokers(struct query *q, const struct broker_ids *brokers)
+{
+    return has_brokers(q->tree, brokers) || (look_again(q, "/brokers/topics") && has_brokers(q->tree, brokers));
 }
 
 /* The directory lists only the single brokers. */
 void read_drain_plans(struct state_file *f)
 {
-    g_autoptr(BrokerIds) brokers = f->n == 1 ? parse_brokers(f->query->tree, f->names[0]) : NULL;
+    g_autoptr(BrokerIds) brokers = f->n == 1 ? parse_brokers(f->names[0]) : NULL;
     if (f->n == 0)
         list_brokers_to_drain(f);
-    else if (!brokers)
+    else if (!brokers || !find_brokers(f->query, brokers))
         return;
     else if (f->question->query == STATE_READ)
         read_drain_plan(f, brokers);
@@ -200,14 +225,22 @@ static void list_topics_to_resize(struct state_file *f)
         state_directory(&f->content, mirror_children(f->query->tree, "/brokers/topics"), STATE_DIRECTORY);
 }
 
+static bool find_topic_to_resize(struct query *q, const char *topic)
+{
+    if (lookup_topic_exists(q->tree, topic))
+        return true;
+    return !topic_name_why_bad(topic) && look_again(q, query_format(q, "/brokers/topics/%s", topic)) &&
+           lookup_topic_exists(q->tree, topic);
+}
+
 /* The directory of a topic lists no N: `grep -r` or `du` would read the whole cluster once for each. */
 void read_replication_factor_plans(struct state_file *f)
 {
     int32_t factor = 0;
     if (f->n == 0)
         list_topics_to_resize(f);
-    else if (f->n > 2 || !lookup_topic_exists(f->query->tree, f->names[0]) ||
-             (f->n == 2 && !path_number(f->names[1], &factor)))
+    else if (f->n > 2 || (f->n == 2 && !path_number(f->names[1], &factor)) ||
+             !find_topic_to_resize(f->query, f->names[0]))
         return;
     else if (f->n == 1)
         state_directory(&f->content, NULL, STATE_FILE);

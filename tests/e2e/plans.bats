@@ -113,6 +113,20 @@ host() {
     is "$(planned replicas/t/1)" t-0:2,t-1:2
 }
 
+@test "kafka:// has the plans of a broker and a topic that are newer than its last poll" {
+    host
+    start_proxy
+    start_kafkafs -o refresh=0
+    M=$H topic late '{"0":[1,2]}'
+    M=$H settle
+    is "$(planned replicas/late/1)" late-0:1
+    M=$H start_broker 4
+    [ ! -e "$M/brokers/ids/4" ]
+    is "$(<"$PLANS/drain/4")" '{"version":1,"partitions":[]}'
+    refused "$ENOENT" cat "$PLANS/drain/4,5"
+    refused "$ENOENT" cat "$PLANS/replicas/never/1"
+}
+
 @test "zk:// drops no replica in favour of a crashed broker, and a dump has the plans too" {
     local path
     host
