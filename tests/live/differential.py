@@ -267,10 +267,17 @@ def with_other_error(real, hosted):
     return errors | {fact.rstrip('0123456789') + '-1' for fact in errors}
 
 
+def with_new_leader(real, hosted):
+    """If a changed move drops its leader and cannot end yet, Kafka elects no other replica of the ISR."""
+    places = {fact.removesuffix('LeaderId=-1') for fact in real - hosted if re.search(r'\[moving-\d+\].*\.LeaderId=-1$', fact)}
+    return {place + fact for place in places for fact in ('LeaderId=-1', 'ErrorCode=5', 'LeaderId=1', 'ErrorCode=0')}
+
+
 def compare(request, real, hosted, allowed):
     """Lines about the facts that differ and may not. Counts the others in `allowed`."""
     differing = real ^ hosted
-    excuses = {'other errors for UNKNOWN_SERVER_ERROR': with_other_error(real, hosted)} | {
+    excuses = {'other errors for UNKNOWN_SERVER_ERROR': with_other_error(real, hosted),
+               'a new leader after a changed reassignment': with_new_leader(real, hosted)} | {
         name: {fact for fact in differing if re.search(of_fact, fact)}
         for name, (of_request, of_fact) in ALLOWED.items() if re.search(of_request, str(request))}
     for name, excused in excuses.items():
