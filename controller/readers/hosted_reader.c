@@ -139,11 +139,14 @@ static void apply_staged_disk(struct query *q, struct broker_info *b, int dir)
 {
     struct disk_info *d = &b->disks.items[dir];
     struct staged_disk staged;
-    if (d->offline || !staged_disk_read(q->tree, b->id, dir, &staged))
+    g_autofree char *path = staged_disk_path(b->id, dir);
+    if (d->offline || !mirror_exists(q->tree, path))
+        return;
+    d->total = d->free = UNKNOWN;
+    d->device = 0;
+    if (!staged_disk_read(q->tree, b->id, dir, &staged))
         return;
     d->total = staged.total;
-    d->free = UNKNOWN;
-    d->device = 0;
     if (d->bytes != UNKNOWN)
         d->free = staged_disk_free(&staged, d->bytes);
 }

@@ -57,12 +57,13 @@ static bool may_hide_messages(const struct partition_info *p)
     return !in_sync && !(leader && leader->bytes == 0);
 }
 
-/* Kafka deletes whole segments, so it deletes at most these. A size tells no offset. */
+/* Kafka deletes whole segments, so it deletes at most these. A size tells no offset, and one of 0 beside
+ * messages has only not been staged. */
 static int64_t count_expiring(const struct topic_usage *wanted, const struct partition_info *p, bool tiered)
 {
     const struct replica_info *leader = partition_replica(p, p->leader);
     int64_t bytes = leader && !tiered ? leader->bytes : UNKNOWN, messages = p->end - p->start;
-    if (wanted->retention_bytes >= 0 && (bytes == UNKNOWN || bytes >= wanted->retention_bytes))
+    if (wanted->retention_bytes >= 0 && (bytes <= 0 || bytes >= wanted->retention_bytes))
         return messages;
     if (wanted->retention_ms < 0)
         return 0;

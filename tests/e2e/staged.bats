@@ -301,9 +301,19 @@ moves_keep_sizes() {
     stage "t 0 1 2 $DAY"
     size 't 0 * 3'
     is "$(ranges) $(<.state/topics/t/size)" '1 2 10 100 2006'
+    mkdir -p cluster/staged_disks/1
+    put cluster/staged_disks/1/0 damaged
+    grep '^1 3 - - ' .state/tables/disks
     kill_broker 2
     kill_broker 3
     is "$(ranges)" '1 2 - -'
+}
+
+@test "messages without a staged size may all be beyond retention.bytes" {
+    begin -o confirm
+    stage "t * 0 5 $DAY"
+    size 't 0 * 10'
+    held '*up to 5 of 10 messages expire now*' 'echo retention.bytes=1000 >>config/topics/t'
 }
 
 @test "adopted messages cannot be staged, and no earlier staged value hides them" {
