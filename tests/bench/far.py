@@ -102,6 +102,15 @@ def tasks(names: list[str], groups: list[str]) -> Iterator[tuple[str, int | None
     yield 'ls -l brokers/1/logs', 10, 'ls -l .state/brokers/1/logs'
 
 
+def tasks_with_confirm_all(names: list[str], groups: list[str]) -> Iterator[tuple[str, str]]:
+    """The name and the command. The skip also opens the connections, and lets the group go back."""
+    offsets = f'.state/groups/{groups[0]}/offsets'
+    yield 'a skip and its confirmation', f'! echo "{names[0]} * latest" >> {offsets} && ls .state/held > .state/confirm'
+    yield 'hold a rewind', f'! echo "{names[0]} * earliest" >> {offsets} && grep -q again .state/held/* && rm .state/held/*'
+    yield 'hold a config', f'! echo segment.ms=8000000 >> config/topics/{names[1]} && grep -q segment.ms .state/held/*'
+    yield 'confirm it', 'ls .state/held > .state/confirm'
+
+
 def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
     distance, found = Distance(), {}
     with FarKraft(f'{tools.W}/kafka-far-{brokers}', distance) as kafka, contextlib.ExitStack() as stack:
@@ -117,6 +126,9 @@ def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
         found['mount'] = trips, 9
         for name, goal, command in tasks(names, groups):
             found[name] = distance.count(lambda: mounts.sh('bash', '-c', f'exec 2>/dev/null; {command}', cwd=roots[0])), goal
+        with mounted(port, '-o', 'confirm=all,refresh=0') as (root, _):
+            for name, command in tasks_with_confirm_all(names, groups):
+                found[f'confirm=all: {name}'] = distance.count(lambda: mounts.sh('bash', '-c', f'exec 2>/dev/null; {command}', cwd=root)), None
         for name, path in ('a config', f'config/topics/{names[1]}'), ("a group's lag", f'.state/groups/{groups[1]}/lag'):
             found[f'--cat of {name}'] = distance.count(lambda: mounts.sh(mounts.kafkafs, '--cat', f'kafka://127.0.0.1:{port}', path)), None
     return found
