@@ -13,6 +13,7 @@
 #include "controller/namespace/shell_tools.h"
 #include "controller/namespace/state_actions.h"
 #include "controller/namespace/written_text.h"
+#include "controller/state/advice.h"
 #include "controller/state/state.h"
 
 #define UNDO_BYTES (16u << 20)
@@ -161,6 +162,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .takes_lines = config->read_only ? NULL : takes_lines,
             .settling = settling,
             .settled = settled,
+            .why_fixed = state_why_fixed,
             .ask = ask,
             .was_read = was_read,
     };

@@ -6,6 +6,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/moves/pacer.h"
 #include "controller/namespace/written_text.h"
+#include "controller/state/advice.h"
 
 #define GROUPS "/.state/groups"
 
@@ -65,5 +66,5 @@ void plan_state_write(const struct actions *a, const struct request *r, struct p
     else if (operation && text)
         operation(&a->admin, text->data, ret);
     else
-        plan_refuse_with(ret, EPERM, NULL);
+        plan_refuse_with(ret, EPERM, state_why_fixed(r->path, r->type));
 }

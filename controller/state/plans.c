@@ -56,6 +56,13 @@ static bool look_again(struct query *q, const char *part)
     return err == 0;
 }
 
+/* The name of a plan is its argument, so a wrong one deserves a reason. Tools probe for hidden names. */
+static void explain_absence(struct state_file *f, const char *why)
+{
+    if (f->query->failure.err == 0 && f->names[f->n - 1][0] != '.')
+        query_log(f->query, ENOENT, "%s", why);
+}
+
 /* ---- drain/B,B,... ---- */
 
 static void list_brokers_to_drain(struct state_file *f)
@@ -116,8 +123,10 @@ void read_drain_plans(struct state_file *f)
     g_autoptr(BrokerIds) brokers = f->n == 1 ? parse_brokers(f->names[0]) : NULL;
     if (f->n == 0)
         list_brokers_to_drain(f);
-    else if (!brokers || !find_brokers(f->query, brokers))
-        return;
+    else if (!brokers)
+        explain_absence(f, "the name must be a broker's id, or different ids with commas, such as 1,2");
+    else if (!find_brokers(f->query, brokers))
+        explain_absence(f, "it names a broker that is not registered and has no replica: see ls .state/plans/drain");
     else if (f->question->query == STATE_READ)
         read_drain_plan(f, brokers);
     else
@@ -239,9 +248,10 @@ void read_replication_factor_plans(struct state_file *f)
     int32_t factor = 0;
     if (f->n == 0)
         list_topics_to_resize(f);
-    else if (f->n > 2 || (f->n == 2 && !path_number(f->names[1], &factor)) ||
-             !find_topic_to_resize(f->query, f->names[0]))
-        return;
+    else if (f->n > 2 || (f->n == 2 && !path_number(f->names[1], &factor)))
+        explain_absence(f, "the name must be the new replication factor, such as 3");
+    else if (!find_topic_to_resize(f->query, f->names[0]))
+        explain_absence(f, "there is no such topic: the path is .state/plans/replicas/TOPIC/FACTOR");
     else if (f->n == 1)
         state_directory(&f->content, NULL, STATE_FILE);
     else if (f->question->query == STATE_READ)

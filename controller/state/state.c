@@ -167,7 +167,8 @@ static bool presume(const struct state_file *f, const struct state_row *row, str
     if (question->query != STATE_LOOKUP || err == 0 || err == ENOENT || err == ESHUTDOWN)
         return false;
     bool is_file = row && row->below && f->n >= (strchr(row->below, '/') ? 2U : 1U);
-    state_answer_kind(question, is_file ? STATE_FILE : STATE_DIRECTORY);
+    const char *doubt = f->query->failure.why ? f->query->failure.why : g_strerror(err);
+    state_answer_presumed(question, is_file ? STATE_FILE : STATE_DIRECTORY, doubt);
     return true;
 }
 
@@ -176,8 +177,11 @@ static void reply(struct state_file *f, const struct place *at, const GArray *en
     int err = f->query->failure.err;
     if (presume(f, at->row, question))
         return;
-    if (err != 0 && err != ENOENT && err != ESHUTDOWN && f->query->failure.why)
-        query_log(f->query, err, "%s", f->query->failure.why);
+    const char *why = f->query->failure.why;
+    if (err != 0 && question->query == STATE_WRITE)
+        query_log(f->query, err, "%s", why ? why : g_strerror(err));
+    else if (err != 0 && err != ENOENT && err != ESHUTDOWN && why)
+        query_log(f->query, err, "%s", why);
     if (err != 0)
         state_answer_error(question, err);
     else if (question->query == STATE_WRITE)

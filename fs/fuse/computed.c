@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
 
 #define LATEST 64

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/tree/path.h"
 
@@ -62,7 +63,20 @@ static void begin_step(struct edit *e, unsigned step)
     g_clear_pointer(&e->result_path, g_free);
     e->step = step;
     e->rounds = 0;
+    e->explained = false;
     e->arrived_ms = g_get_monotonic_time() / 1000;
+}
+
+/* The path that a reason is about. */
+static const char *subject(const struct edit *e, bool of_source)
+{
+    return e->new_path && !of_source ? e->new_path : e->path;
+}
+
+static void explain_failure(struct edit *e, int err, bool of_source, const char *why)
+{
+    journal_error(e->mount->errors, err, subject(e, of_source), "%s", why);
+    e->explained = true;
 }
 
 /* Hands the outcome to `finish`. True: that has submitted the edit again, or it has another step, and the caller goes
@@ -71,6 +85,10 @@ static bool conclude(struct edit *e, int err)
 {
     struct mount *m = e->mount;
     bool again = false;
+    if (err == EEXIST && e->type == REQ_MKDIR && e->copy) /* the cluster was quicker than the copy */
+        err = 0;
+    if (err != 0 && !e->explained)
+        explain_failure(e, err, /* of_source= */ false, refusal_words(err));
     if (err == 0 && e->more) {
         begin_step(e, e->step + 1);
         return true;
@@ -96,12 +114,6 @@ static bool may_plan_again(const struct edit *e, int rc)
     if (rc == ZBADVERSION || rc == ZNODEEXISTS || rc == ZNONODE)
         return e->plan_again || e->set_or_create || e->patch || e->node;
     return e->plan_again && (rc == ZNOTEMPTY || rc == ZNOCHILDRENFOREPHEMERALS);
-}
-
-/* The path that a reason is about. */
-static const char *subject(const struct edit *e, bool of_source)
-{
-    return e->new_path && !of_source ? e->new_path : e->path;
 }
 
 static void log_warnings(const struct edit *e, const char *text)
@@ -151,7 +163,7 @@ static void committed(struct txn *txn, void *arg)
     const char *words =
             rc != ZOK && in_doubt ? "ZooKeeper is unreachable, and the outcome is unknown" : failure_words(rc);
     if (words)
-        journal_error(e->mount->errors, zerr_errno(rc), subject(e, false), "%s", words);
+        explain_failure(e, zerr_errno(rc), /* of_source= */ false, words);
     else if (rc == ZOK && e->warning)
         log_warnings(e, e->warning);
     if (conclude(e, rc == ZOK ? 0 : zerr_errno(rc)))
@@ -182,8 +194,10 @@ static void submit(struct edit *e, struct plan *plan)
 
 static void command_answered(void *arg, int err)
 {
-    if (conclude(arg, err))
-        plan_edit(arg);
+    struct edit *e = arg;
+    e->explained = journal_end(e->mount->errors) != e->errors_end; /* a command writes its own reason */
+    if (conclude(e, err))
+        plan_edit(e);
 }
 
 /* ---- plan: what does the request mean for the tree as it is now? ---- */
@@ -276,7 +290,7 @@ static bool plan_once(struct edit *e)
     if (gone && e->patch && m->policy->is_request && m->policy->is_request(m->policy->ctx, e->path))
         return conclude(e, 0);
     if (err == EFBIG)
-        journal_error(m->errors, err, e->path, TOO_LARGE);
+        explain_failure(e, err, /* of_source= */ true, TOO_LARGE);
     if (err != 0)
         return conclude(e, err);
     const struct request request = {
@@ -306,7 +320,7 @@ static bool plan_once(struct edit *e)
         return conclude(e, 0);
     }
     if (plan.reason && plan.type == PLAN_REFUSE)
-        journal_error(m->errors, plan.err, subject(e, plan.of_source), "%s", plan.reason);
+        explain_failure(e, plan.err, plan.of_source, plan.reason);
     else if (plan.reason && plan.type != PLAN_TXN)
         log_warnings(e, plan.reason);
     switch (plan.type) {
@@ -322,6 +336,7 @@ static bool plan_once(struct edit *e)
         submit(e, &plan);
         break;
     case PLAN_COMMAND:
+        e->errors_end = journal_end(m->errors);
         plan.command(plan.command_ctx, e->path, e->gen, command_answered, e);
         break;
     }
@@ -358,7 +373,7 @@ static void plan_edit(struct edit *e)
     int err = worker_add(m->planner, e);
     if (err == 0)
         return;
-    journal_error(m->errors, err, subject(e, false), "cannot start a thread");
+    explain_failure(e, err, /* of_source= */ false, "cannot start a thread");
     while (conclude(e, err))
         ;
 }

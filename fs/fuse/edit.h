@@ -50,9 +50,11 @@ struct edit {
     pid_t pid;
     gen_t gen;
     struct bytes *patched;
-    struct zstat seen; /* of the node that was looked at */
-    bool plan_again;   /* if a check of the transaction fails */
-    bool *again;       /* while `finish` runs: set if that submits it again */
+    struct zstat seen;   /* of the node that was looked at */
+    bool plan_again;     /* if a check of the transaction fails */
+    bool *again;         /* while `finish` runs: set if that submits it again */
+    bool explained;      /* its failure has a line in `.state/errors` */
+    uint64_t errors_end; /* of that log, when its command began */
     unsigned rounds;
     size_t result_op;
     char *warning;                  /* to be said when it is done */

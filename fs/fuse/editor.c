@@ -6,6 +6,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/notify.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/tree/path.h"
 
@@ -34,6 +35,11 @@ static bool is_editor_name(const char *name)
         if (fnmatch(patterns[i], name, 0) == 0)
             return true;
     return false;
+}
+
+bool editor_tries_name(const char *name, int flags)
+{
+    return (flags & O_EXCL) && (is_editor_name(name) || (has_vim_flags(flags) && is_probe_name(name)));
 }
 
 /* GTK, JetBrains and VS Code. */
@@ -171,7 +177,9 @@ bool editor_rename(
         notify_entry(m->notifier, parent, name, gen);
         settle_release(m->settle, gen);
         editor_warn(m, to, 0);
+        fuse_reply_err(req, 0);
+    } else {
+        refuse_plainly(req, err, to->path);
     }
-    fuse_reply_err(req, err);
     return true;
 }

@@ -25,3 +25,5 @@ void editor_warn(struct mount *m, const struct entry *entry, int flags);
 /* Answers a rename that makes a backup, and returns true; `from` stays. `to` is `name` in `parent`. */
 bool editor_rename(
         fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t parent, const char *name);
+/* Is it a file that an editor tries to create beside any file that it opens or saves, and can do without? */
+bool editor_tries_name(const char *name, int flags);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
@@ -107,14 +108,11 @@ bool entry_find_or_refuse(fuse_req_t req, fuse_ino_t parent, const char *name, s
     struct mount *m = mount_of(req);
     const char *why;
     int err = entry_find(m, parent, name, ret, &why);
-    if (err != 0 && why) {
-        struct inode *dir = inode_get(m->inodes, parent);
-        g_autofree char *dir_path = dir && dir->type == INODE_NODE ? znode_path(dir->node) : g_strdup("");
-        g_autofree char *path = path_join(dir_path, name);
-        inode_unref(dir);
-        refuse(req, err, path, "%s", why);
-    } else if (err != 0) {
+    if (err == ESTALE) {
         fuse_reply_err(req, err);
+    } else if (err != 0) {
+        g_autofree char *path = refusal_path(m, parent, name);
+        refuse(req, err, path, "%s", why ? why : refusal_words(err));
     }
     return err == 0;
 }

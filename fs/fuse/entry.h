@@ -21,7 +21,7 @@ struct entry {
 int entry_find(struct mount *m, fuse_ino_t parent, const char *name, struct entry *ret, const char **ret_why);
 void entry_clear(struct entry *entry);
 /* The same for an operation that makes, removes or renames: answers the request if there is an error, with a line in
- * `.state/errors` if there is a reason. */
+ * `.state/errors`. */
 bool entry_find_or_refuse(fuse_req_t req, fuse_ino_t parent, const char *name, struct entry *ret);
 
 /* The inode of a znode or its `.data` that has been found, with one lookup more: a reference, or NULL if it has gone

@@ -56,6 +56,7 @@ struct mount {
     atomic_bool serving;           /* the kernel has said hello */
     bool kernel_opens_directories; /* ops_dir.c */
     atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
+    atomic_uint noted_removal;     /* refusal_note_removal() */
     _Atomic uint64_t epoch;        /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;
@@ -101,11 +102,6 @@ void reply_no_entry(fuse_req_t req, bool keep);
 void reply_attr(fuse_req_t req, struct inode *i);
 /* A slice of `value`. */
 void reply_slice(fuse_req_t req, const void *data, size_t len, size_t size, off_t off);
-/* Fails, with a line in `.state/errors`. */
-void refuse(fuse_req_t req, int err, const char *path, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
-/* The same for a znode's value that is too large: `err` is EFBIG, or ENOSPC of the memory for what is staged. */
-void refuse_size(fuse_req_t req, struct inode *i, int err);
-#define TOO_LARGE "a znode holds at most 1000000 bytes"
 
 /* ---- operations ---- */
 void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name);

@@ -2,12 +2,15 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
 /* In the place of a name: all that the directory holds. */
 #define ALL_NAMES ""
+#define UNREACHABLE "the cluster is unreachable: see .state/source"
 
 static bool is_virtual(fuse_req_t req, fuse_ino_t ino)
 {
@@ -48,14 +51,26 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
     return err;
 }
 
+/* Outside `.state` only a change gets a line, because any program may look at the tree at any time. */
+static void reply_unknown(fuse_req_t req, int err, fuse_ino_t ino, const char *name, const char *why)
+{
+    g_autofree char *path = refusal_path(mount_of(req), ino, name && *name ? name : NULL);
+    if (caller_opens_to_write(req) || caller_purpose(req) == PURPOSE_MAKE) {
+        refuse(req, err, path, "%s", why);
+        return;
+    }
+    refusal_note_removal(req, err, path, why);
+    fuse_reply_err(req, err);
+}
+
 /* Each failure in `.state` has its reason in `errors`. */
-static void reply_unreachable(fuse_req_t req, fuse_ino_t ino)
+static void reply_unreachable(fuse_req_t req, fuse_ino_t ino, const char *name)
 {
     struct inode *i = inode_get(mount_of(req)->inodes, ino);
     if (i && i->type == INODE_VIRTUAL)
-        refuse(req, ETIMEDOUT, i->virtual_file->path, "the cluster is unreachable: see .state/source");
+        refuse(req, ETIMEDOUT, i->virtual_file->path, UNREACHABLE);
     else
-        fuse_reply_err(req, ETIMEDOUT);
+        reply_unknown(req, ETIMEDOUT, ino, name, UNREACHABLE);
     inode_unref(i);
 }
 
@@ -64,12 +79,12 @@ static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool conte
 {
     struct mount *m = mount_of(req);
     if (!store_in_reach(m->config.store) && !is_allowed(m, ino, name)) {
-        reply_unreachable(req, ino);
+        reply_unreachable(req, ino, name);
         return true;
     }
     int err = content ? read_error(m, ino, name) : 0;
     if (err != 0)
-        fuse_reply_err(req, err);
+        reply_unknown(req, err, ino, name, "the mount cannot read this part of the tree, so it cannot change it");
     return err != 0;
 }
 

@@ -3,6 +3,7 @@
 #include <sys/statvfs.h>
 #include "fs/fuse/edit.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
 
@@ -26,14 +27,14 @@ static void set_temp(fuse_req_t req, struct inode *i, const struct stat *attr, i
     struct temp *t = i->temp;
     struct timespec now;
     if ((to_set & FUSE_SET_ATTR_SIZE) && t->taken) {
-        fuse_reply_err(req, ESTALE);
+        refuse_inode(req, ESTALE, i, NULL);
         return;
     }
     clock_gettime(CLOCK_REALTIME, &now);
     if (to_set & FUSE_SET_ATTR_SIZE) {
         int rc = attr->st_size > (off_t)MAX_TEMP ? -EFBIG : staging_truncate(t->content, (size_t)attr->st_size);
         if (rc < 0) {
-            fuse_reply_err(req, -rc);
+            refuse_inode(req, -rc, i, NULL);
             return;
         }
         t->mtime = now;
@@ -102,9 +103,9 @@ static void set_size(fuse_req_t req, struct inode *i, off_t size, struct fuse_fi
     if (i->type == INODE_VIRTUAL && i->virtual_file->kind == VIRTUAL_WRITABLE)
         reply_attr(req, i); /* each line is a value of its own */
     else if (i->type == INODE_VIRTUAL)
-        fuse_reply_err(req, EPERM);
+        refuse_in_state(req, EPERM, REQ_SET, i->virtual_file->path);
     else if (size < 0)
-        fuse_reply_err(req, EINVAL);
+        refuse_inode(req, EINVAL, i, "the size is negative");
     else if (size > MAX_STAGED)
         refuse_size(req, i, EFBIG);
     else if (h && h->inode == i && (h->flags & O_ACCMODE) != O_RDONLY)
@@ -139,17 +140,20 @@ static void say_kept(fuse_req_t req, struct inode *i, const struct stat *attr, i
     struct mount *m = mount_of(req);
     struct stat st;
     double timeout;
-    if (i->type == INODE_VIRTUAL || attr_get(m, i, &st, &timeout) != 0)
+    if (attr_get(m, i, &st, &timeout) != 0)
         return;
     bool mode = (to_set & FUSE_SET_ATTR_MODE) && ((attr->st_mode ^ st.st_mode) & 07777);
     bool owner = ((to_set & FUSE_SET_ATTR_UID) && attr->st_uid != st.st_uid) ||
                  ((to_set & FUSE_SET_ATTR_GID) && attr->st_gid != st.st_gid);
     if (!mode && !owner)
         return;
-    g_autofree char *path = inode_path(m->inodes, i);
-    journal_error(m->errors, 0, path, "%s",
-            mode ? "chmod ignored: set the permissions of the whole mount with -o umask"
-                 : "chown ignored: set the owner of the whole mount with -o uid and -o gid");
+    g_autofree char *path = refusal_path(m, i->ino, NULL);
+    if (!mode)
+        journal_error(m->errors, 0, path, "chown ignored: set the owner of the whole mount with -o uid and -o gid");
+    else if (i->type == INODE_VIRTUAL)
+        journal_error(m->errors, 0, path, "chmod ignored: a mode in .state shows whether the file can be written");
+    else
+        journal_error(m->errors, 0, path, "chmod ignored: set the permissions of the whole mount with -o umask");
 }
 
 void op_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to_set, struct fuse_file_info *fi)

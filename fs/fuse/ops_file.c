@@ -5,6 +5,7 @@
 #include "fs/fuse/copy.h"
 #include "fs/fuse/editor.h"
 #include "fs/fuse/notify.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
@@ -63,9 +64,10 @@ static struct handle *open_handle(fuse_req_t req, struct inode *i, int flags, bo
         h->opener = fuse_req_ctx(req)->pid;
         return h;
     }
+    g_autofree char *path = refusal_path(m, i->ino, NULL);
     if (create)
         inode_forget(m->inodes, i->ino, 1);
-    fuse_reply_err(req, ENFILE);
+    refuse_plainly(req, ENFILE, path);
     return NULL;
 }
 
@@ -254,11 +256,13 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
             flags = (flags & ~O_EXCL) | O_TRUNC;
     }
     if (entry->exists && (flags & O_EXCL)) {
-        fuse_reply_err(req, EEXIST);
-    } else if (entry->type == ENTRY_VIRTUAL) {
+        refuse_plainly(req, EEXIST, entry->path);
+    } else if (entry->type == ENTRY_VIRTUAL && editor_tries_name(name, flags)) {
         fuse_reply_err(req, EPERM);
+    } else if (entry->type == ENTRY_VIRTUAL) {
+        refuse_in_state(req, EPERM, REQ_CREATE, entry->path);
     } else if (entry->directory) {
-        fuse_reply_err(req, EISDIR);
+        refuse_plainly(req, EISDIR, entry->path);
     } else if (entry->type == ENTRY_TEMP) {
         inode_lookup_again(m->inodes, entry->temp);
         open_temp(req, entry->temp, flags, true);
@@ -332,7 +336,7 @@ static void write_temp(fuse_req_t req, struct handle *h, const char *data, size_
 {
     struct temp *t = h->inode->temp;
     if (t->taken) {
-        fuse_reply_err(req, ESTALE);
+        refuse_inode(req, ESTALE, h->inode, NULL);
         return;
     }
     size_t at = h->flags & O_APPEND ? staging_len(t->content) : (size_t)MAX(off, 0);
@@ -340,7 +344,7 @@ static void write_temp(fuse_req_t req, struct handle *h, const char *data, size_
     clock_gettime(CLOCK_REALTIME, &t->mtime);
     t->ctime = t->mtime;
     if (rc < 0)
-        fuse_reply_err(req, -rc);
+        refuse_inode(req, -rc, h->inode, NULL);
     else
         fuse_reply_write(req, len);
 }

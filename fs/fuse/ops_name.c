@@ -6,6 +6,7 @@
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/editor.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
@@ -24,9 +25,7 @@ static void directory_made(struct edit *e, int err)
 {
     if (err == 0 && store_is_polled(e->mount->config.store) && e->mount->policy->is_marker(e->path))
         aftermath_marker_made(e);
-    if (err == EEXIST && e->copy) /* the cluster was quicker */
-        reply_directory(e->req, e->path, e->path);
-    else if (err == 0)
+    if (err == 0)
         reply_directory(e->req, e->result_path, e->path);
     else
         fuse_reply_err(e->req, err);
@@ -42,7 +41,7 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
     if (entry.exists && copy && entry.directory) {
         reply_directory(req, entry.path, entry.path);
     } else if (entry.exists) {
-        fuse_reply_err(req, EEXIST);
+        refuse_plainly(req, EEXIST, entry.path);
     } else if (entry.type == ENTRY_VIRTUAL) {
         virtual_mkdir(req, entry.path);
     } else if (entry.type == ENTRY_DATA) {
@@ -71,14 +70,8 @@ static void file_made(struct edit *e, int err)
 
 static void refuse_file_type(fuse_req_t req, fuse_ino_t parent, const char *name, const char *why)
 {
-    struct entry entry;
-    const char *unused;
-    if (entry_find(mount_of(req), parent, name, &entry, &unused) != 0) {
-        refuse(req, EPERM, name, "%s", why);
-        return;
-    }
-    refuse(req, EPERM, entry.path, "%s", why);
-    entry_clear(&entry);
+    g_autofree char *path = refusal_path(mount_of(req), parent, name);
+    refuse(req, EPERM, path, "%s", why);
 }
 
 void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t device)
@@ -91,7 +84,7 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
     if (!entry_find_or_refuse(req, parent, name, &entry))
         return;
     if (entry.exists) {
-        fuse_reply_err(req, EEXIST);
+        refuse_plainly(req, EEXIST, entry.path);
     } else if (entry.type != ENTRY_NODE) {
         refuse(req, EPERM, entry.path, "mknod cannot create .data or a file in .state: write the value with >");
     } else if (editor_file(mount_of(req), &entry, 0) != EDITOR_NONE) {
@@ -125,12 +118,12 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     if (entry.type == ENTRY_VIRTUAL) {
         virtual_remove(req, entry.path, /* directory= */ false);
     } else if (!entry.exists) {
-        fuse_reply_err(req, ENOENT);
+        refuse_plainly(req, ENOENT, entry.path);
     } else if (entry.type == ENTRY_TEMP) {
         inode_unlink_temp(mount_of(req)->inodes, entry.temp);
         fuse_reply_err(req, 0);
     } else if (entry.directory) {
-        fuse_reply_err(req, EISDIR);
+        refuse_plainly(req, EISDIR, entry.path);
     } else if (copy_replaces(req, &entry)) {
         fuse_reply_err(req, 0);
     } else if (!removal_refused(req, &entry)) {
@@ -150,9 +143,9 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
     if (entry.type == ENTRY_VIRTUAL) {
         virtual_remove(req, entry.path, /* directory= */ true);
     } else if (!entry.exists) {
-        fuse_reply_err(req, ENOENT);
+        refuse_plainly(req, ENOENT, entry.path);
     } else if (!entry.directory) {
-        fuse_reply_err(req, ENOTDIR);
+        refuse_plainly(req, ENOTDIR, entry.path);
     } else if (!removal_refused(req, &entry)) {
         struct edit *e = edit_new(req, REQ_RMDIR, entry.path, edit_reply_err);
         e->kernel_knows = true;
@@ -213,16 +206,18 @@ static struct edit *rename_node(fuse_req_t req, const struct entry *from, const 
 static void rename_found(fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t new_parent,
         const char *new_name, bool replace)
 {
-    if (from->type == ENTRY_VIRTUAL || to->type == ENTRY_VIRTUAL) {
-        fuse_reply_err(req, EPERM);
+    if (from->type == ENTRY_VIRTUAL) {
+        refuse_in_state(req, EPERM, REQ_RENAME, from->path);
+    } else if (to->type == ENTRY_VIRTUAL) {
+        refuse_in_state(req, EPERM, REQ_RENAME, to->path);
     } else if (!from->exists) {
-        fuse_reply_err(req, ENOENT);
+        refuse_plainly(req, ENOENT, from->path);
     } else if (from->directory) {
         refuse(req, EPERM, from->path, "a directory cannot be renamed: ZooKeeper has no such operation");
     } else if (to->exists && !replace) {
-        fuse_reply_err(req, EEXIST);
+        refuse_plainly(req, EEXIST, to->path);
     } else if (to->directory) {
-        fuse_reply_err(req, EISDIR);
+        refuse_plainly(req, EISDIR, to->path);
     } else if (editor_rename(req, from, to, new_parent, new_name) ||
                temporary_rename(req, from, to, new_parent, new_name, replace)) {
         return;
@@ -241,7 +236,8 @@ void op_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_ino_t n
 {
     struct entry from, to;
     if (flags & ~RENAME_NOREPLACE) {
-        fuse_reply_err(req, EINVAL);
+        g_autofree char *path = refusal_path(mount_of(req), parent, name);
+        refuse(req, EINVAL, path, "a rename cannot exchange two names, or leave a whiteout");
         return;
     }
     if (!entry_find_or_refuse(req, parent, name, &from))

@@ -3,7 +3,8 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/xattr.h>
-#include "fs/fuse/fusefs.h"
+#include "fs/fuse/caller.h"
+#include "fs/fuse/refusal.h"
 
 #define PREFIX "user.zk."
 
@@ -103,13 +104,34 @@ void op_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
     inode_unref(i);
 }
 
+/* cp -p, mv and sed -i try to give each file the ACL and the label of its original, and cp -a also our own attributes.
+ * They go on without them. */
+static bool is_routine(fuse_req_t req, const char *name)
+{
+    static const char *const setters[] = {"setfattr", "setfacl", "chcon", NULL};
+    if (!g_str_has_prefix(name, PREFIX) && !g_str_has_prefix(name, "system.") && !g_str_has_prefix(name, "security."))
+        return false;
+    g_autofree char *program = caller_program(req);
+    return !program || !g_strv_contains(setters, program);
+}
+
 /* All are read-only. Not EPERM: `mv` and `cp -p` from a disk that has kept them would complain of each one. */
+static void refuse_change(fuse_req_t req, fuse_ino_t ino, const char *name)
+{
+    if (is_routine(req, name)) {
+        fuse_reply_err(req, EOPNOTSUPP);
+        return;
+    }
+    g_autofree char *path = refusal_path(mount_of(req), ino, NULL);
+    refuse(req, EOPNOTSUPP, path, "cannot change %s: extended attributes are read-only", name);
+}
+
 void op_setxattr(fuse_req_t req, fuse_ino_t ino, const char *name, const char *value, size_t size, int flags)
 {
-    fuse_reply_err(req, EOPNOTSUPP);
+    refuse_change(req, ino, name);
 }
 
 void op_removexattr(fuse_req_t req, fuse_ino_t ino, const char *name)
 {
-    fuse_reply_err(req, EOPNOTSUPP);
+    refuse_change(req, ino, name);
 }

@@ -1,7 +1,9 @@
 /* Questions to the policy about `.state`: pending until they are answered, by whatever thread. */
 #include <errno.h>
 #include <string.h>
+#include "fs/fuse/caller.h"
 #include "fs/fuse/pending.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 
@@ -75,10 +77,19 @@ static void reply_list(fuse_req_t req, const struct pending_question *q, const s
     listings_reply(req, q->inode, list, number, q->range.off, q->range.size, q->plus);
 }
 
+/* Where rm is a command, its user expects an answer. A glob that matches nothing is no name. */
+static bool is_missing_operand(const struct pending_question *q, int err)
+{
+    return q->question.query == STATE_LOOKUP && err == ENOENT && !strchr(q->path, '*') &&
+           policy_plans_state(q->mount->policy, q->path);
+}
+
 static void reply_error(fuse_req_t req, const struct pending_question *q, int err)
 {
     if (err == ENOENT && !outage_admits(q->mount, q->path)) /* it may exist by now */
         err = ETIMEDOUT;
+    if (is_missing_operand(q, err))
+        refusal_note_removal(req, err, q->path, "it does not exist, so nothing was removed: ls shows the names");
     if (q->question.query == STATE_WRITE && q->count == 0)
         q->mount->failed_at_close = true;
     if (q->question.for_size && err != ENOENT)
@@ -91,6 +102,9 @@ static void reply(fuse_req_t req, const struct pending_question *q, const struct
 {
     switch (q->question.query) {
     case STATE_LOOKUP:
+        if (a->doubt && caller_purpose(req) == PURPOSE_MAKE) /* the kernel is about to say "File exists" */
+            journal_error(q->mount->errors, EEXIST, q->path,
+                    "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
         virtual_reply_entry(req, q->path, virtual_kind(a->kind));
         break;
     case STATE_LIST:

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
 
 /* What one process may not remove. */

@@ -84,20 +84,3 @@ void reply_slice(fuse_req_t req, const void *data, size_t len, size_t size, off_
     else
         fuse_reply_buf(req, (const char *)data + start, MIN(size, len - start));
 }
-
-void refuse(fuse_req_t req, int err, const char *path, const char *fmt, ...)
-{
-    va_list ap;
-    va_start(ap, fmt);
-    g_autofree char *what = g_strdup_vprintf(fmt, ap);
-    va_end(ap);
-    journal_error(mount_of(req)->errors, err, path, "%s", what);
-    fuse_reply_err(req, err);
-}
-
-void refuse_size(fuse_req_t req, struct inode *i, int err)
-{
-    g_autofree char *path = inode_path(mount_of(req)->inodes, i);
-    refuse(req, err, path, "%s",
-            err == EFBIG ? TOO_LARGE : "too much data is being written to the mount at once; try again later");
-}

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/pending.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/tree/path.h"
@@ -49,12 +50,12 @@ void virtual_open(fuse_req_t req, struct inode *i, int flags)
     struct mount *m = mount_of(req);
     enum virtual_kind kind = i->virtual_file->kind;
     if ((flags & O_ACCMODE) != O_RDONLY && kind != VIRTUAL_WRITABLE) {
-        fuse_reply_err(req, EACCES);
+        refuse_in_state(req, EACCES, REQ_SET, i->virtual_file->path);
         return;
     }
     struct handle *h = handle_new(m->handles, i, flags);
     if (!h) {
-        fuse_reply_err(req, ENFILE);
+        refuse_inode(req, ENFILE, i, NULL);
         return;
     }
     if (kind == VIRTUAL_SETTLED) {

@@ -1,5 +1,6 @@
 /* mkdir, rmdir and unlink in `.state`. */
 #include <errno.h>
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/virtual.h"
 
@@ -25,7 +26,7 @@ void virtual_mkdir(fuse_req_t req, const char *path)
     if (policy_plans_state(mount_of(req)->policy, path))
         edit_submit(virtual_edit(req, REQ_MKDIR, path, made));
     else
-        fuse_reply_err(req, EPERM);
+        refuse_in_state(req, EPERM, REQ_MKDIR, path);
 }
 
 static void removed(struct edit *e, int err)
@@ -40,13 +41,14 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory)
 {
     const struct policy *policy = mount_of(req)->policy;
     g_autofree char *parent = g_path_get_dirname(path);
+    enum request_type type = directory ? REQ_RMDIR : REQ_UNLINK;
     bool planned = policy_plans_state(policy, path) && (!directory || policy_plans_state(policy, parent));
     if (!directory || !planned)
         removal_note_visit(req, STATE_ROOT);
     if (!planned)
-        fuse_reply_err(req, EPERM);
+        refuse_in_state(req, EPERM, type, path);
     else if (directory && (removal_has_visited(req, path) || removal_has_visited(req, STATE_ROOT)))
         refuse(req, EPERM, path, "a recursive removal deletes nothing in .state: use a separate rmdir");
     else
-        edit_submit(virtual_edit(req, directory ? REQ_RMDIR : REQ_UNLINK, path, removed));
+        edit_submit(virtual_edit(req, type, path, removed));
 }

@@ -1,5 +1,6 @@
 /* Writing to the files of `.state`: a value goes to the policy as a question, or as a request to plan. */
 #include <errno.h>
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write_value.h"
 
@@ -44,9 +45,12 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
         fuse_reply_err(req, EBADF);
         return;
     }
-    int err = atomic_load_explicit(&h->busy, memory_order_acquire) ? EBUSY : h->failed;
-    if (err != 0) {
-        fuse_reply_err(req, err);
+    if (atomic_load_explicit(&h->busy, memory_order_acquire)) {
+        refuse_inode(req, EBUSY, h->inode, NULL);
+        return;
+    }
+    if (h->failed != 0) {
+        fuse_reply_err(req, h->failed);
         return;
     }
     if (virtual_takes_lines(m, h)) {
@@ -57,7 +61,7 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
         h->staging = staging_new(&m->budget, MAX_STATE_VALUE);
     int rc = staging_write(h->staging, staging_len(h->staging), data, len);
     if (rc < 0)
-        fuse_reply_err(req, -rc);
+        refuse_inode(req, -rc, h->inode, NULL);
     else if (len > 0 && data[len - 1] == '\n')
         send_value(req, h, len);
     else

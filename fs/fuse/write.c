@@ -6,6 +6,7 @@
 #include "fs/fuse/caller.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/write_value.h"
 
 bool must_be_staged(struct mount *m, const char *path)
@@ -75,7 +76,7 @@ void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, 
 {
     struct mount *m = mount_of(req);
     if (is_busy(h) || off < 0) {
-        fuse_reply_err(req, off < 0 ? EINVAL : EBUSY);
+        refuse_inode(req, off < 0 ? EINVAL : EBUSY, h->inode, NULL);
         return;
     }
     look_for_source(req, h);
@@ -95,8 +96,10 @@ void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, 
 
 void write_truncate(fuse_req_t req, struct handle *h, size_t len)
 {
-    if (is_busy(h) || h->failed != 0)
-        fuse_reply_err(req, is_busy(h) ? EBUSY : h->failed);
+    if (is_busy(h))
+        refuse_inode(req, EBUSY, h->inode, NULL);
+    else if (h->failed != 0)
+        fuse_reply_err(req, h->failed);
     else if (is_taken_at_close(mount_of(req), h))
         truncate_at_close(req, h, len);
     else if (h->inode->format == FORMAT_OPAQUE)

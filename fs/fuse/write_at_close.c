@@ -1,5 +1,6 @@
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 
@@ -41,7 +42,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
     if (refused && plan.reason)
         refuse(req, plan.err, path, "%s", plan.reason);
     else if (refused)
-        fuse_reply_err(req, plan.err);
+        refuse_plainly(req, plan.err, path);
     plan_clear(&plan);
     bytes_unref(value);
     return refused;

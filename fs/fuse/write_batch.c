@@ -1,6 +1,7 @@
 /* Appending in batches (policy.appends_batches): what one write finishes is one request, and a failure is final. */
 #include <errno.h>
 #include "fs/base/encoding.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 

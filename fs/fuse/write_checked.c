@@ -2,6 +2,7 @@
  * applied by the write that completes it. */
 #include <errno.h>
 #include <fcntl.h>
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 

@@ -1,5 +1,6 @@
 #include "fs/fuse/write_value.h"
 
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/temporary.h"
 
 int value_stage(struct mount *m, struct handle *h)

@@ -184,6 +184,9 @@ struct policy {
     /* Does such a file take only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET)?
      * Any other takes REQ_SET, at a final newline or at the close. NULL: none does. */
     bool (*takes_lines)(void *ctx, const char *path);
+    /* Why `.state` does not offer this change of the path, and what to do instead; to be freed. Any thread. The
+     * function may be NULL. */
+    char *(*why_fixed)(const char *path, enum request_type type);
     void (*ask)(void *ctx, struct state_question *q);
     /* A read of this file has been answered with the content that was computed for a stat. May be NULL. */
     void (*was_read)(void *ctx, const char *path);

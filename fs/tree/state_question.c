@@ -29,6 +29,11 @@ void state_answer_kind(struct state_question *q, enum state_kind kind)
     q->answer(q, &(struct state_answer){.kind = kind});
 }
 
+void state_answer_presumed(struct state_question *q, enum state_kind kind, const char *doubt)
+{
+    q->answer(q, &(struct state_answer){.kind = kind, .doubt = doubt});
+}
+
 void state_answer_bytes(struct state_question *q, const char *data, size_t len)
 {
     q->answer(q, &(struct state_answer){.data = data, .len = len});

@@ -26,6 +26,7 @@ struct state_entry {
 struct state_answer {
     int err; /* a positive errno; 0: the member that the query asks for is set */
     enum state_kind kind;
+    const char *doubt; /* STATE_LOOKUP: why the name is only presumed to exist; NULL: it is known to */
     const struct state_entry *entries;
     const char *data;
     size_t len;           /* of entries or data */
@@ -48,6 +49,7 @@ struct state_question {
 bool state_wants_content(struct state_question *q, enum state_kind kind);
 void state_answer_error(struct state_question *q, int err);
 void state_answer_kind(struct state_question *q, enum state_kind kind);
+void state_answer_presumed(struct state_question *q, enum state_kind kind, const char *doubt);
 void state_answer_bytes(struct state_question *q, const char *data, size_t len);
 void state_answer_shared(struct state_question *q, struct bytes *data);
 void state_answer_list(struct state_question *q, const struct state_entry *entries, size_t n);
