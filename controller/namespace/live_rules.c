@@ -5,6 +5,7 @@
 #include "controller/kafka/staged.h"
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/schema.h"
+#include "controller/namespace/shell_tools.h"
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
@@ -170,7 +171,10 @@ static bool refuse_op(const struct admin *a, const struct op *op, struct plan *p
     struct acl_resource resource;
     g_autofree char *command =
             removes && acl_resource_of(op->path, &resource) ? admin_acl_removal_command(a->mirror, &resource) : NULL;
-    g_autofree char *instead = with_name(row->instead, op->path);
+    const char *advice = row->instead;
+    if (removes && shell_tools_remove_topic(a, op->path))
+        advice = "removing its files does not delete a topic. " DELETE_TOPIC;
+    g_autofree char *instead = with_name(advice, op->path);
     if (command)
         plan_refuse(plan, EPERM,
                 "removing all ACLs of a resource can widen access. To replace the file, use cp, not mv. To remove "

@@ -5,6 +5,7 @@
 #include "controller/admin/reread.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/schema.h"
+#include "controller/namespace/shell_tools.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -26,10 +27,15 @@ static bool is_empty(struct mirror *m, const char *path)
     return !data && (!children || children->len == 0);
 }
 
-static void refuse(const char *path, struct plan *plan)
+static void refuse(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
-    if (path_is_under(path, "/brokers/topics") && path_depth(path) > 3) /* not a wish to delete the whole topic */
+    if (shell_tools_remove_topic(a, path))
+        plan_refuse(plan, EPERM,
+                "removing its files does not delete a topic. To delete a topic with its data: mkdir "
+                "admin/delete_topics/%s",
+                word);
+    else if (path_is_under(path, "/brokers/topics") && path_depth(path) > 3) /* not a wish to delete the whole topic */
         plan_refuse(plan, EPERM, "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions");
     else if (path_is_under(path, "/brokers/topics"))
         plan_refuse(plan, EPERM,
@@ -60,7 +66,7 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
         if (r->type == REQ_TOUCH)
             ret->type = PLAN_NOTHING;
         else
-            refuse(path, ret);
+            refuse(a, path, ret);
         return true;
     }
     if (!actions_may_block(NULL, path))
@@ -93,6 +99,6 @@ void polled_rules_apply(const struct admin *a, struct plan *plan)
         g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
         plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
     } else if (plan->txn->n_ops > 1 || !is_local || !is_plain_directory(op->path)) {
-        refuse(op->path, plan);
+        refuse(a, op->path, plan);
     }
 }

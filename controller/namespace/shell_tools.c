@@ -1,5 +1,6 @@
 #include "controller/namespace/shell_tools.h"
 #include <string.h>
+#include "controller/admin/write.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/schema.h"
@@ -54,6 +55,18 @@ static size_t finished_batch(const char *path, const char *text, size_t len)
     return is_acl(path) ? acl_text_finished(text, len) : newline ? (size_t)(newline + 1 - text) : 0;
 }
 
+bool shell_tools_remove_topic(const struct admin *a, const char *path)
+{
+    const struct request *r = a->write->request;
+    size_t depth = path_depth(path);
+    if (!r || !path_is_under(path, "/brokers/topics") || depth < path_depth("/brokers/topics/T"))
+        return false;
+    if (r->recursion > 0)
+        return depth <= r->recursion + path_depth("/brokers/topics/T/partitions");
+    bool removes = r->type == REQ_UNLINK || r->type == REQ_RMDIR || (r->type == REQ_SET && !r->value);
+    return removes && depth == path_depth("/brokers/topics/T");
+}
+
 void shell_tools_install(struct policy *table, const struct admin *a)
 {
     bool guard = a->guard;
@@ -62,6 +75,7 @@ void shell_tools_install(struct policy *table, const struct admin *a)
     table->appends_batches = appends_batches;
     table->finished_batch = finished_batch;
     table->guard = guard;
+    table->asks_recursion = a->live;
     table->sentinels = sentinels;
     table->permanent = schema_protected;
     table->is_marker = is_marker;

@@ -310,6 +310,7 @@ static bool plan_once(struct edit *e)
             .mode = e->mode,
             .user = e->user,
             .by_owner = e->user == 0 || e->user == m->config.uid,
+            .recursion = e->recursion,
             .step = e->step,
             .arrived_ms = e->arrived_ms,
     };

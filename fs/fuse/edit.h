@@ -23,8 +23,9 @@ struct edit {
     struct bytes *value;   /* a reference */
     bool in_state, replace, copy, temporary;
     int64_t arrived_ms;
-    bool dry_run; /* only planned: the outcome is a refusal or 0 */
-    bool is_cut;  /* as in struct request */
+    bool dry_run;       /* only planned: the outcome is a refusal or 0 */
+    bool is_cut;        /* as in struct request */
+    unsigned recursion; /* likewise */
     mode_t mode;
     /* Set if the node is there, else create (`type` follows). With `exclusive` it must not be there. */
     bool set_or_create, exclusive;

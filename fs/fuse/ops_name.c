@@ -129,6 +129,7 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     } else if (!removal_refused(req, &entry)) {
         /* Without its `.data` a node has null data. */
         struct edit *e = edit_new(req, entry.type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry.path, edit_reply_err);
+        e->recursion = removal_recursion(req, &entry);
         e->kernel_knows = true;
         edit_submit(e);
     }
@@ -148,6 +149,7 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
         refuse_plainly(req, ENOTDIR, entry.path);
     } else if (!removal_refused(req, &entry)) {
         struct edit *e = edit_new(req, REQ_RMDIR, entry.path, edit_reply_err);
+        e->recursion = removal_recursion(req, &entry);
         e->kernel_knows = true;
         edit_submit(e);
     }

@@ -10,13 +10,15 @@ struct ban {
     struct process process;
     bool everything;
     GHashTable *paths;
-    int64_t expires_us; /* of the callers that cannot be identified */
+    GHashTable *arguments; /* caller_argument_names(); NULL until they are needed */
+    int64_t expires_us;    /* of the callers that cannot be identified */
 };
 
 static void ban_free(void *p)
 {
     struct ban *ban = p;
     g_hash_table_unref(ban->paths);
+    g_clear_pointer(&ban->arguments, g_hash_table_unref);
     g_free(ban);
 }
 
@@ -108,6 +110,24 @@ bool removal_refused(fuse_req_t req, const struct entry *entry)
     }
     ban->everything = shows_recursion(policy, entry); /* the policy refuses this one, with its own reason */
     return false;
+}
+
+unsigned removal_recursion(fuse_req_t req, const struct entry *entry)
+{
+    if (!mount_of(req)->policy->asks_recursion)
+        return 0;
+    struct ban *ban = ban_of_caller(req);
+    unsigned depth = (unsigned)path_depth(entry->path);
+    if (!ban) /* Any file may be part of a recursive removal, which would have emptied a directory first. */
+        return entry->directory ? 0 : depth;
+    if (!ban->arguments)
+        ban->arguments = caller_argument_names(req);
+    for (unsigned level = 1; level < depth; level++) {
+        g_autofree char *name = path_component(entry->path, level - 1);
+        if (g_hash_table_contains(ban->arguments, name))
+            return depth - level;
+    }
+    return 0;
 }
 
 void removal_ban_path(fuse_req_t req, const char *path)

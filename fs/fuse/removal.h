@@ -14,6 +14,9 @@
 GHashTable *removal_bans_new(void);
 /* Refuses the request, and returns true, if the caller may not remove or move `entry`. */
 bool removal_refused(fuse_req_t req, const struct entry *entry);
+/* `rm -r` skips a directory in which something was refused, so the policy never sees the request that the user meant.
+ * Returns how many levels above `entry` the highest directory lies that the caller's command line names. */
+unsigned removal_recursion(fuse_req_t req, const struct entry *entry);
 /* The calling process is saving `path`, and may not remove it. */
 void removal_ban_path(fuse_req_t req, const char *path);
 

@@ -55,6 +55,7 @@ struct request {
     mode_t mode;              /* REQ_MKDIR: as asked for, before the umask */
     uid_t user;               /* who asks */
     bool by_owner;            /* that is the mount's owner, or root */
+    unsigned recursion;       /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
     unsigned step;            /* how many plans with `more` have succeeded for it */
     int64_t arrived_ms;       /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
@@ -107,6 +108,7 @@ struct policy {
     /* plan() may hold a request, which must then be the whole write: the finished lines of one write(2) are one
      * REQ_APPEND, and the output of patch(1) is a private file until its rename. */
     bool holds_writes;
+    bool asks_recursion; /* plan() refuses removals, with advice that depends on what the user asked to remove */
 
     /* ---- shape; pure functions of the path, any thread ---- */
     bool (*always_directory)(void *ctx, const char *path);
