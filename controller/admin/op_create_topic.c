@@ -3,6 +3,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
+#include "controller/bootstrap/poller.h"
 #include "controller/config/value.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
@@ -237,6 +238,8 @@ void topic_send_creation(
     g_autoptr(TopicAssignment) t = NULL;
     g_autofree char *path = path_join("/brokers/topics", op->name);
     guint partitions = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->partitions;
+    if (partitions > 0)
+        poller_expect_topic(a->readers->config.poller, op->name);
     if (partitions == 0 && !apply)
         return;
     if (partitions == 0) { /* Kafka has no such topic, so only the mount gets the directory */

@@ -4,6 +4,7 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <string.h>
+#include "controller/bootstrap/bare_topics.h"
 #include "controller/bootstrap/own_moves.h"
 #include "controller/bootstrap/schedule.h"
 #include "controller/client/request.h"
@@ -35,6 +36,7 @@ struct poller {
     struct poller_config config;
     pthread_t thread;
     bool started;
+    struct bare_topics *bare_topics;
 
     /* The thread's own. A sweep reads everything, for `settled` or after a lost connection. */
     struct reader *reader;
@@ -294,8 +296,11 @@ static void step_sweep(struct poller *p)
         note_settings(p, p->sweep_began);
         malloc_trim(0);
     }
-    if (r.connected ? last && !p->moving : !in_reach(&p->base))
+    bool ends = r.connected ? last && !p->moving : !in_reach(&p->base);
+    if (ends && p->settling.length > 0) {
+        bare_topics_warn(p->bare_topics, NEVER);
         answer_all(&p->settling);
+    }
     g_free(r.why);
 }
 
@@ -341,6 +346,7 @@ static void run_job(struct poller *p)
         return;
     int64_t began = monotonic_ms();
     struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){path, topics}, true);
+    bare_topics_defer(p->bare_topics, path, monotonic_ms());
     pthread_mutex_lock(&p->lock);
     if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS)
         note_stall(p, r.why);
@@ -359,8 +365,10 @@ static void apply_edits(struct poller *p)
     GQueue edits = p->edits;
     g_queue_init(&p->edits);
     pthread_mutex_unlock(&p->lock);
-    for (const GList *l = edits.head; l; l = l->next)
+    for (const GList *l = edits.head; l; l = l->next) {
         reader_apply(p->reader, l->data);
+        bare_topics_note(p->bare_topics, l->data, monotonic_ms());
+    }
     answer_all(&edits);
 }
 
@@ -389,13 +397,15 @@ static void *run(void *poller)
         int64_t due;
         step *next = next_step(p, &due);
         bool is_due = due <= monotonic_ms();
-        if (!is_due && p->jobs.length + p->edits.length == 0) {
-            wait_until(p, due);
+        int64_t wake_ms = MIN(due, bare_topics_due(p->bare_topics));
+        if (wake_ms > monotonic_ms() && p->jobs.length + p->edits.length == 0) {
+            wait_until(p, wake_ms);
             continue;
         }
         pthread_mutex_unlock(&p->lock);
         apply_edits(p);
         run_job(p);
+        bare_topics_warn(p->bare_topics, monotonic_ms());
         if (is_due)
             next(p);
         pthread_mutex_lock(&p->lock);
@@ -433,6 +443,11 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms)
 {
     return await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
+}
+
+void poller_expect_topic(struct poller *p, const char *topic)
+{
+    bare_topics_forget(p->bare_topics, topic);
 }
 
 bool poller_has_all_topics(struct poller *p)
@@ -504,6 +519,7 @@ static void stop(struct store *store)
     pthread_mutex_unlock(&p->lock);
     if (p->started)
         pthread_join(p->thread, NULL);
+    bare_topics_warn(p->bare_topics, NEVER);
     answer_all(&p->edits);
     answer_all(&p->settling);
     answer_all(&p->barriers);
@@ -522,6 +538,7 @@ struct poller *poller_new(const struct poller_config *config)
     pthread_condattr_t monotonic;
     *p = (struct poller){.base.ops = &ops,
             .config = *config,
+            .bare_topics = bare_topics_new(config->mirror, config->errors),
             .schedule.refresh_ms = config->refresh_ms,
             .own_moves.entries = reassignment_list_new(),
             .lost_ms = NEVER};
@@ -536,6 +553,7 @@ struct poller *poller_new(const struct poller_config *config)
 void poller_free(struct poller *p)
 {
     reader_close(p->reader);
+    bare_topics_free(p->bare_topics);
     g_queue_clear_full(&p->cycle, part_free);
     g_queue_clear_full(&p->sweep, part_free);
     g_array_unref(p->own_moves.entries);

@@ -63,6 +63,7 @@ static int describe_broker(
 
 /* The test defines these. */
 struct reading __wrap_poller_read(struct poller *p, const char *path, int64_t deadline_ms);
+void __wrap_poller_expect_topic(struct poller *p, const char *topic);
 void __wrap_poller_await_moves(struct poller *p, const GArray *moves);
 
 static void scripted_begin(void)
