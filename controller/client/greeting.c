@@ -60,11 +60,16 @@ static void authenticate(struct greeting *g, struct bytes *message)
     bytes_unref(message);
 }
 
+static int refuse_sasl(const struct security *s, char **ret_why)
+{
+    return explain(
+            EACCES, ret_why, "the listener does not use SASL: set security.protocol=%s", s->tls ? "SSL" : "PLAINTEXT");
+}
+
 static int refuse_mechanism(const struct security *s, const struct SaslHandshakeResponse *r, char **ret_why)
 {
     if (r->ErrorCode == ILLEGAL_SASL_STATE)
-        return explain(EACCES, ret_why, "the listener does not use SASL: set security.protocol=%s",
-                s->tls ? "SSL" : "PLAINTEXT");
+        return refuse_sasl(s, ret_why);
     g_autoptr(GString) offered = g_string_new(NULL);
     for (int32_t i = 0; i < r->Mechanisms.n; i++)
         g_string_append_printf(offered, "%s%s", i > 0 ? ", " : "", r->Mechanisms.items[i]);
@@ -130,6 +135,9 @@ static int take_challenge(struct greeting *g, const struct SaslAuthenticateRespo
 
 static int ask_handshake(struct greeting *g, char **ret_why)
 {
+    struct wire_versions handshake = g->versions[SaslHandshakeRequest_message.number];
+    if (handshake.first > handshake.last) /* Every Kafka offers the request, but a hosted broker does not. */
+        return refuse_sasl(g->security, ret_why);
     if (greeting_version(g, &SaslAuthenticateRequest_message, 0) < 0)
         return explain(
                 EOPNOTSUPP, ret_why, "the broker does not support SaslAuthenticate, which needs Kafka 1.0 or later");
