@@ -146,6 +146,7 @@ events() {
     mkdir "$M/brokers/topics/new"
     is "$(jq -c .partitions "$M/brokers/topics/new/.data")" '{}' "a topic without data would end the next controller"
     refused "$EPERM" rm -r "$M/brokers/topics/orders"
+    reason 'mkdir admin/delete_topics/orders'
     is "$(jq -c .partitions "$M/brokers/topics/orders/.data")" '{"0":[1,2]}' "what rm -r takes away first"
     zk create /config/users/anna '{"version":1,"config":{"producer_byte_rate":"5"}}'
     settle

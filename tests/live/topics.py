@@ -44,13 +44,29 @@ def settled_waits_for_the_states_of_new_partitions(c):
 @story
 def removing_a_topic_directory_prints_the_command_that_deletes_it(c):
     c.full_topic('unwanted')
-    c.refused('rm -r brokers/topics/unwanted', 'EPERM')
-    reason = c.refused('rm brokers/topics/unwanted/.data', 'EPERM')
+    for command in 'rm brokers/topics/unwanted/.data', 'rm -rf brokers/topics/unwanted/partitions', 'rm -r brokers/topics/unwanted':
+        c.refused(command, 'EPERM')
+        reason = c.read('.state/errors').splitlines()[-1]
+        find('mkdir admin/delete_topics/unwanted$', reason)
     c.intact('unwanted')
     c.sh(printed_command(reason))
     c.settle()
     assert not c.exists('brokers/topics/unwanted'), f'the printed command did not delete the topic: {reason}'
     c.shows('topics unwanted', 'none')
+
+
+@story
+def a_directory_without_partitions_is_a_topic_or_gives_a_warning(c):
+    equal(c.warning('mkdir -p brokers/topics/placed_at_once/partitions/0'), '')
+    warning = c.warning('mkdir brokers/topics/placed_from_bare')
+    if 'znodes' in c.traits:
+        equal(warning, '')
+        c.sh('test -s brokers/topics/placed_from_bare/.data; mkdir -p brokers/topics/placed_from_bare/partitions/0')
+    else:
+        c.shows('topics placed_from_bare', 'none')
+        equal(c.warning(find('mkdir -p .*', warning)), '')
+    c.settle()
+    c.shows('replica-counts placed_from_bare', '1')
 
 
 @story_on('znodes')
