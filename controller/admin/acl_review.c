@@ -7,6 +7,7 @@
 #include "controller/config/node_name.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/settings.h"
+#include "fs/base/text.h"
 
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
 
@@ -96,6 +97,58 @@ static void tell_entries(struct review *review, const char *path, const GArray *
     }
 }
 
+/* ---- the result ---- */
+
+/* Kafka also lets a user describe what that user may use or change. */
+static bool allows(const GArray *acls, const char *operation)
+{
+    static const char *const with_describe[] = {"Read", "Write", "Delete", "Alter", NULL};
+    for (guint i = 0; i < acls->len; i++) {
+        const struct acl *acl = &g_array_index(acls, struct acl, i);
+        const char *name = acl_operation_name(acl->operation);
+        if (acl->permission != ACL_ALLOW || !name)
+            continue;
+        if (strcmp(name, operation) == 0 || strcmp(name, "All") == 0 ||
+                (strcmp(operation, "Describe") == 0 && g_strv_contains(with_describe, name)) ||
+                (strcmp(operation, "DescribeConfigs") == 0 && strcmp(name, "AlterConfigs") == 0))
+            return true;
+    }
+    return false;
+}
+
+/* The operations whose last Allow entry goes, joined by "or". To be freed. */
+static char *operations_lost(const GArray *before, const GArray *after)
+{
+    g_autoptr(GHashTable) lost = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < before->len; i++) {
+        const struct acl *acl = &g_array_index(before, struct acl, i);
+        const char *name = acl_operation_name(acl->operation);
+        if (acl->permission == ACL_ALLOW && name && !allows(after, name))
+            g_hash_table_add(lost, (char *)name);
+    }
+    g_autoptr(GPtrArray) names = text_sorted_keys(lost);
+    g_ptr_array_add(names, NULL);
+    return g_strjoinv(" or ", (char **)names->pdata);
+}
+
+/* The writer may have stopped at the held line, before the one that would have replaced an entry. */
+static void tell_result(struct review *review, const GArray *before, const GArray *after)
+{
+    g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < after->len; i++)
+        g_ptr_array_add(lines, acl_line(&g_array_index(after, struct acl, i)));
+    g_ptr_array_sort(lines, text_compare);
+    g_autofree char *lost = operations_lost(before, after), *list = moves_list(lines);
+    g_autoptr(GString) text = g_string_new("afterwards ");
+    if (*lost)
+        g_string_append_printf(text, "no entry allows %s, and ", lost);
+    if (after->len == 0)
+        g_string_append(text, "the file has no entries");
+    else
+        g_string_append_printf(text, "the file has %u entr%s: %s", after->len, after->len == 1 ? "y" : "ies", list);
+    review_result(review, "%s", text->str);
+}
+
 void acl_review(const struct admin *a, const struct acl_resource *r, const GArray *before, const GArray *after)
 {
     g_autofree char *path = acl_path(r), *term = g_strconcat("the number of entries in ", path + 1, NULL);
@@ -109,4 +162,5 @@ void acl_review(const struct admin *a, const struct acl_resource *r, const GArra
                 " is true, which it may be");
         review_bind(a->write->review, "whether it locks other users out", "it may");
     }
+    tell_result(a->write->review, before, after);
 }

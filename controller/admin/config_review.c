@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/configs.h"
+#include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/effective.h"
 #include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
@@ -197,6 +198,21 @@ static int64_t sum(int64_t a, int64_t b)
     return a < 0 || b < 0 || a > INT64_MAX - b ? -1 : a + b;
 }
 
+/* For how long a count holds that spares some messages. How fast a partition will grow is unknown. */
+static char *horizon(const struct usage *u)
+{
+    bool by_age = false, by_size = false;
+    for (guint i = 0; i < u->topics->len; i++) {
+        const struct topic_usage *t = &g_array_index(u->topics, struct topic_usage, i);
+        by_age |= t->retention_ms >= 0;
+        by_size |= t->retention_bytes >= 0;
+    }
+    const char *growth = by_size ? ", and more as partitions grow" : "";
+    if (by_age)
+        return g_strdup_printf(" within %d minutes%s", HELD_MINUTES, growth);
+    return g_strconcat(" now", growth, NULL);
+}
+
 static void tell_messages(const struct judgement *j)
 {
     struct review *r = j->admin->write->review;
@@ -219,12 +235,12 @@ static void tell_messages(const struct judgement *j)
     }
     if (!any)
         return;
-    g_autofree char *all = usage_messages(j->usage.uncounted, messages, at_least);
+    g_autofree char *all = usage_messages(j->usage.uncounted, messages, at_least), *when = horizon(&j->usage);
     if (!expires || messages < 0 || expiring < 0)
         review_loss(r, "%s %s", all, expires ? "may expire" : "would be kept less safely");
     else
         review_loss(r, "%s %" PRId64 " of %" PRId64 " messages expire%s", at_least ? "at least" : "up to", expiring,
-                messages, expiring < messages ? " now" : "");
+                messages, expiring < messages ? when : "");
     g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
     g_autofree char *read_by = usage_readers(groups);
     review_loss(r, "%s", read_by);
@@ -262,6 +278,7 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
     struct judgement j = {
             .admin = a, .update = u, .after = after, .changed = changed, .effective = effective, .harms = harms};
     usage_init(&j.usage, USAGE_READERS);
+    j.usage.ahead_ms = HELD_MINUTES * INT64_C(60000);
     find_harmed(&j);
     if (u->entity.kind != ENTITY_TOPIC)
         tell_keys(&j);
@@ -314,6 +331,23 @@ static bool lines_stop(const struct admin *a, const struct entity_update *u, GHa
     return review_holds(&trial, /* refused= */ false);
 }
 
+/* The writer of lines may have stopped at the held one. */
+static void tell_result(const struct entity_update *u, struct review *r)
+{
+    g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i];
+        g_string_append_printf(text, "%s%s", i > 0 ? ", " : "", text_clip(key));
+        if (!protected_is_secret(&u->entity, key))
+            g_string_append_printf(text, "=%s", text_clip(g_hash_table_lookup(u->after, key)));
+    }
+    if (keys->len == 0)
+        review_result(r, "afterwards the file has no keys");
+    else
+        review_result(r, "afterwards the file has %u key%s: %s", keys->len, keys->len == 1 ? "" : "s", text->str);
+}
+
 void config_review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -338,4 +372,6 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
         review_bind(a->write->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
     }
     judge(a, u, u->after);
+    if (op->scope == SCOPE_KEYS || op->scope == SCOPE_LINES)
+        tell_result(u, a->write->review);
 }

@@ -67,6 +67,31 @@ const char *group_change_skips(const struct group_change *c)
             loses_place && !unknown ? ", and those that arrive before it starts" : "");
 }
 
+/* The distance between two offsets is an upper bound even where the partition's ends are unknown. */
+static int64_t count_reread(const struct target *t)
+{
+    int64_t reached = t->committed;
+    if (!t->uncounted && t->end >= 0)
+        reached = MIN(reached, t->end);
+    return MAX(reached - t->offset, 0);
+}
+
+const char *group_change_rereads(const struct group_change *c)
+{
+    int64_t sum = 0;
+    bool unknown = false;
+    WIRE_FOREACH (t, c->targets) {
+        if (t->offset < 0)
+            continue;
+        unknown |= c->group->view == VIEW_MAY_BE_STALE;
+        sum = add_saturating(sum, count_reread(t));
+    }
+    if (sum == 0 && !unknown)
+        return NULL;
+    g_autofree char *messages = usage_messages(/* uncounted= */ false, unknown ? -1 : sum, /* at_least= */ false);
+    return query_format(c->query, "%s reads %s again", c->group->name, messages);
+}
+
 /* ---- undo ---- */
 
 static void append_words(GString *out, const GString *lines)

@@ -15,6 +15,8 @@ struct group_change {
 bool group_change_begin(struct group_change *c, struct plan *plan);
 /* How many messages the group can miss through the targets, in words. NULL: none. */
 const char *group_change_skips(const struct group_change *c);
+/* How many it reads a second time, likewise. */
+const char *group_change_rereads(const struct group_change *c);
 /* Adds the steps that restore the targets that the record names, or all if it names none. */
 void group_change_undo(const struct group_change *c, struct plan *plan);
 

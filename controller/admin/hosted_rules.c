@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/config/java_text.h"
 #include "controller/config/requirements.h"
+#include "controller/config/topic_config.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
@@ -114,4 +115,23 @@ int hosted_rules_check(const struct admin *a, const struct entity_update *u, con
     if (!is_hosted || u->entity.kind == ENTITY_BROKER)
         return 0;
     return u->entity.kind == ENTITY_TOPIC ? check_topic(a, u, asked, ret_why) : check_quotas(u, ret_why);
+}
+
+void hosted_rules_foresee(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    static const char protocol_key[] = "inter.broker.protocol.version";
+    bool is_hosted = a->brokers.default_int != NULL;
+    if (!is_hosted || u->entity.kind != ENTITY_TOPIC)
+        return;
+    g_autofree char *of_retention = topic_config_retention_warning(u->after);
+    if (of_retention)
+        plan_warn(plan, "%s", of_retention);
+    const struct config_def *def = config_def_broker(&a->dialect, protocol_key);
+    g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
+    for (guint i = 0; def && i < brokers->len; i++) {
+        g_autofree char *own = a->brokers.file_value(a->brokers.ctx, g_array_index(brokers, int32_t, i), protocol_key);
+        g_autofree char *of_format = topic_config_protocol_warning(own ? own : def->value, u->after);
+        if (of_format)
+            plan_warn(plan, "%s", of_format);
+    }
 }

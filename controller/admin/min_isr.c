@@ -96,10 +96,10 @@ static void tell_unknown(const struct admin *a, const char *why, struct plan *pl
     }
 }
 
-void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
+static void check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
     bool of_topic = u->entity.kind == ENTITY_TOPIC;
-    if (!changes_min_isr(u) || !keeps_eligible_leaders(a->mirror) || (u->op->validate_only && !a->write->review))
+    if (!keeps_eligible_leaders(a->mirror))
         return;
     /* A topic has just been read with its config. Only a reading of all topics has the eligible leaders. */
     g_autoptr(GPtrArray) offline = of_topic ? find_offline(a->mirror, &u->entity, /* recoverable= */ false) : NULL;
@@ -113,4 +113,16 @@ void min_isr_check_offline(const struct admin *a, const struct entity_update *u,
     g_autoptr(GPtrArray) stranded = find_offline(a->mirror, &u->entity, /* recoverable= */ true);
     if (stranded->len > 0)
         tell_partitions(a, stranded, plan);
+}
+
+void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    if (changes_min_isr(u) && (!u->op->validate_only || a->write->review))
+        check_offline(a, u, plan);
+}
+
+void min_isr_check_dropped(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    if (g_hash_table_contains(u->before, MIN_ISR) && !g_hash_table_contains(u->after, MIN_ISR))
+        check_offline(a, u, plan);
 }

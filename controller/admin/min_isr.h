@@ -12,3 +12,5 @@
 bool min_isr_is_repeated(const struct entity_update *u);
 /* Warns of the partitions that the write would leave offline, and tells the review. It blocks. */
 void min_isr_check_offline(const struct admin *a, const struct entity_update *u, struct plan *plan);
+/* The same for the first lines of a value that lack the key, once it is known that they are held. */
+void min_isr_check_dropped(const struct admin *a, const struct entity_update *u, struct plan *plan);

@@ -67,9 +67,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (count <= present)
         return;
     review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
-    if (present > 0 && lookup_is_internal(op->topic))
-        review_loss(a->write->review, "keys will map to other partitions, so after a restart Kafka may no longer find "
-                                      "committed offsets or transactions in this internal topic");
+    if (present > 0 && lookup_is_internal(op->topic)) /* the warning of prepare() says what follows */
+        review_loss(a->write->review, "keys will map to other partitions");
     else if (present > 0)
         review_compaction(a, op->topic);
 }

@@ -10,6 +10,8 @@
 #include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 
+#define LAST_ENTRY "the last entry was removed, which opens the resource if allow.everyone.if.no.acl.found is set"
+
 struct acl_update {
     const struct alter_acls *op;
     const struct acl_resource *resource; /* by the name of its node */
@@ -139,8 +141,7 @@ static void check_named(const struct acl_update *u, struct plan *plan)
         return;
     }
     if (u->before->len > 0 && u->after->len == 0)
-        plan_warn(
-                plan, "the last entry was removed, which opens the resource if allow.everyone.if.no.acl.found is set");
+        plan_warn(plan, LAST_ENTRY);
     if (u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
             !has_extra(u->after, u->before, ACL_DENY))
         plan->type = PLAN_NOTHING;
@@ -218,7 +219,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     acl_warn_of_unmatched(
             &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
-    if (!u->op->expected)
+    if (!u->op->expected && !review_is_preview(a->write->review)) /* a review names each of them as a loss */
         acl_warn_of_dropped(u->before, u->after, plan);
     for (guint i = 0; i < u->after->len; i++) {
         const struct acl *acl = &g_array_index(u->after, struct acl, i);
@@ -247,6 +248,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
     acl_review(a, u->resource, u->before, u->after);
+    if (u->before->len > 0 && u->after->len == 0) /* without a guard, a document or rm gets this far too */
+        plan_warn(plan, LAST_ENTRY);
 }
 
 /* ---- as znodes ---- */

@@ -183,7 +183,7 @@ static void warn_of_unread_controllers(const struct admin *a, const struct entit
 {
     bool drops = g_strcmp0(g_hash_table_lookup(u->before, UNCLEAN), "false") == 0 &&
                  !g_hash_table_contains(u->after, UNCLEAN);
-    if (!drops || u->entity.kind != ENTITY_TOPIC || u->op->validate_only)
+    if (!drops || u->entity.kind != ENTITY_TOPIC)
         return;
     __attribute__((cleanup(unclean_default_clear))) struct unclean_default inherited;
     unclean_default_read(a->write->query, &inherited);
@@ -199,7 +199,7 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
         plan_refuse_with(plan, err, why);
     else if (u->op->document && u->node.shown != u->node.now)
         refuse_stale_value(u, plan);
-    if (plan->type == PLAN_TXN)
+    if (plan->type == PLAN_TXN && !u->op->validate_only)
         warn_of_unread_controllers(a, u, plan);
 }
 
@@ -268,6 +268,13 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
         plan_refuse_with(plan, err, why);
 }
 
+static void warn_of_missing_topic(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    if (a->live && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC &&
+            !lookup_topic_exists(a->mirror, u->entity.name))
+        plan_warn(plan, "topic %s does not exist, so this configuration has no effect", u->entity.name);
+}
+
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -278,9 +285,18 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
                            g_hash_table_size(u->before) == g_hash_table_size(u->after);
     if (u->op->validate_only || removes_nothing)
         plan->type = PLAN_NOTHING;
-    else if (a->live && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC &&
-             !lookup_topic_exists(a->mirror, u->entity.name))
-        plan_warn(plan, "topic %s does not exist, so this configuration has no effect", u->entity.name);
+    else
+        warn_of_missing_topic(a, u, plan);
+}
+
+/* The first lines of a value are spared some checks. Once they are held, they are the whole value. */
+static void foresee_for_znodes(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct entity_update *u = state;
+    if (u->op->validate_only && a->guard)
+        warn_of_unread_controllers(a, u, plan);
+    warn_of_missing_topic(a, u, plan);
+    hosted_rules_foresee(a, u, plan);
 }
 
 void config_put_znode(const struct admin *a, void *state, struct plan *plan)
@@ -334,7 +350,9 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
                 "%s%s",
                 key, word, u->node.exists ? "/.data" : "");
     } else if (value && u->entity.kind == ENTITY_BROKER && !config_entity_def(&u->entity, key)) {
-        plan_warn(plan, "unknown broker key %s (Kafka accepts any key): check its spelling", text_clip(key));
+        bool is_new = g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0;
+        if (!is_new || !review_is_preview(a->write->review)) /* a held line has warn_of_unknown_keys() already */
+            plan_warn(plan, "unknown broker key %s (Kafka accepts any key): check its spelling", text_clip(key));
     }
 }
 
@@ -395,6 +413,17 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
         plan->type = PLAN_NOTHING;
 }
 
+/* As foresee_for_znodes(). */
+static void foresee_for_requests(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct entity_update *u = state;
+    if (!u->op->validate_only)
+        return;
+    if (a->guard)
+        warn_of_unread_controllers(a, u, plan);
+    min_isr_check_dropped(a, u, plan);
+}
+
 /* Kafka takes one change for each user in a request. */
 static void send_credential(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
@@ -448,8 +477,11 @@ void admin_alter_config(const struct admin *a, const struct alter_config *op, st
     static const struct operation type = {.prepare = prepare,
             .guard = config_guard,
             .review = config_review,
-            .znodes = {.validate = check_for_znodes, .execute = config_put_znode},
-            .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
+            .znodes = {.validate = check_for_znodes, .execute = config_put_znode, .foresee = foresee_for_znodes},
+            .requests = {.validate = check_for_requests,
+                    .execute = send_requests,
+                    .rehearse = rehearse,
+                    .foresee = foresee_for_requests},
             .undo = config_undo};
     struct entity_update u = {.op = op};
     admin_run(a, &type, &u, ret);

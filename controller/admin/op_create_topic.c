@@ -1,5 +1,6 @@
 /* Creating a topic, with its configuration. */
 #include "controller/admin/configs.h"
+#include "controller/admin/hosted_rules.h"
 #include "controller/admin/record.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
@@ -84,6 +85,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_bind_topic(a, op->name);
     review_bind(a->write->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");
     review_change(a->write->review, "%s", text->str);
+    if (op->config && review_needs_rehearsal(a->write->review))
+        hosted_rules_foresee(a, &c->config, plan);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -51,7 +51,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (c->targets.n > 0)
         review_loss(a->write->review, "%s; %s", group_change_skips(c), targets_describe(c->query, &c->targets, false));
     if (d->may_hide)
-        review_change(a->write->review, "not everything is known: " HIDDEN);
+        review_main_change(a->write->review, "not everything is known: " HIDDEN);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

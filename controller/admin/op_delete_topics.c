@@ -77,9 +77,9 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_bind_topic(a, name);
         if (topic_may_have_messages(a, name))
             usage_add(&u, name);
-        else if (!plan->carried_out)
-            review_change(a->write->review, "marks %s for deletion, which %s", name,
-                    lookup_topic_exists(a->mirror, name) ? "has no partitions" : "does not exist");
+        else if (!plan->carried_out) /* a topic that does not exist has a warning */
+            review_change(a->write->review, "marks %s for deletion%s", name,
+                    lookup_topic_exists(a->mirror, name) ? ", which has no partitions" : "");
     }
     usage_read(a->write->query, &u);
     for (guint i = 0; i < u.topics->len; i++)
@@ -221,19 +221,56 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
     }
 }
 
-static void report_dead_holders(const struct admin *a, const struct deletion *d, GHashTable *probes)
+/* Returns a warning (char *) for each. */
+static GPtrArray *find_dead_holders(
+        const struct admin *a, const char *name, const struct topic_assignment *t, GHashTable *probes)
 {
-    g_autofree char *path = path_join("/admin/delete_topics", d->name);
+    GPtrArray *warnings = g_ptr_array_new_with_free_func(g_free);
     GHashTableIter it;
     gpointer id, probe;
     g_hash_table_iter_init(&it, probes);
     while (g_hash_table_iter_next(&it, &id, &probe))
-        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT &&
-                holds(d->topic, GPOINTER_TO_INT(id)))
-            journal_error(a->errors, 0, path, "broker %d holds replicas of %s and is down: %s", GPOINTER_TO_INT(id),
-                    d->name,
-                    writer_is_kraft(a) ? "it will keep their data in -stray directories, which you must remove"
-                                       : "the deletion finishes when the broker returns");
+        if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT && holds(t, GPOINTER_TO_INT(id)))
+            g_ptr_array_add(warnings,
+                    g_strdup_printf("broker %d holds replicas of %s and is down: %s", GPOINTER_TO_INT(id), name,
+                            writer_is_kraft(a) ? "it will keep their data in -stray directories, which you must remove"
+                                               : "the deletion finishes when the broker returns"));
+    return warnings;
+}
+
+static void report_dead_holders(const struct admin *a, const struct deletion *d, GHashTable *probes)
+{
+    g_autofree char *path = path_join("/admin/delete_topics", d->name);
+    g_autoptr(GPtrArray) warnings = find_dead_holders(a, d->name, d->topic, probes);
+    for (guint i = 0; i < warnings->len; i++)
+        journal_error(a->errors, 0, path, "%s", (char *)warnings->pdata[i]);
+}
+
+static bool has_unregistered_holder(struct mirror *m, const struct topic_assignment *t)
+{
+    for (guint i = 0; i < t->partitions->len; i++) {
+        const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
+        for (uint32_t k = 0; k < ids->n; k++)
+            if (!lookup_is_registered(m, ids->id[k]))
+                return true;
+    }
+    return false;
+}
+
+/* The review has just asked each registered holder for its logs, so without a doubt those are up. */
+static void foresee_dead_holders(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
+    for (size_t i = 0; i < op->n; i++) {
+        g_autoptr(TopicAssignment) t = topic_assignment_read(a->mirror, op->names[i], NULL);
+        if (!t || !(a->write->review->doubt || has_unregistered_holder(a->mirror, t)))
+            continue;
+        probe_holders(a, t, probes);
+        g_autoptr(GPtrArray) warnings = find_dead_holders(a, op->names[i], t, probes);
+        for (guint k = 0; k < warnings->len; k++)
+            plan_warn(plan, "%s", (char *)warnings->pdata[k]);
+    }
 }
 
 static bool shows_deletions(struct mirror *m, const void *arg)
@@ -287,7 +324,7 @@ void admin_delete_topics(const struct admin *a, const struct delete_topics *op, 
     static const struct operation type = {.guard = guard,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = put_markers},
-            .requests = {.validate = note_shown, .execute = send_requests},
+            .requests = {.validate = note_shown, .execute = send_requests, .foresee = foresee_dead_holders},
             .undo = undo};
     g_autofree char *part = op->n == 1 ? path_join("/brokers/topics", op->names[0]) : g_strdup("/brokers/topics");
     g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(deletion_free);

@@ -105,8 +105,6 @@ static void name_moves_of_others(const struct admin *a, const struct batch *b, s
         return;
     g_autofree char *list = moves_list(names);
     plan_warn(plan, "this cancels moves that this mount did not start: %s", list);
-    if (a->write->review)
-        review_change(a->write->review, "this mount did not start the moves of %s", list);
 }
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)
@@ -168,8 +166,8 @@ static void review_move(const struct admin *a, struct batch *b, const struct mov
     g_autofree char *min_isr = needed > 0 ? g_strdup_printf("%" G_GINT64_FORMAT, needed) : g_strdup("unknown");
     g_autofree char *of_min_isr = g_strconcat(MIN_ISR " of topic ", m->topic, NULL);
     review_bind(a->write->review, of_min_isr, "%s", min_isr);
-    review_loss(a->write->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s%s", name, now->str,
-            then->str, target->n, m->target->n, min_isr, m->target->n < needed ? ", which it cannot meet" : "");
+    review_loss(a->write->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s", name, now->str, then->str,
+            target->n, m->target->n, min_isr);
     for (uint32_t i = 0; i < m->target->n; i++) {
         if (lookup_is_registered(a->mirror, m->target->id[i]))
             continue;
@@ -177,6 +175,33 @@ static void review_move(const struct admin *a, struct batch *b, const struct mov
         review_bind(a->write->review, of_broker, "no");
         review_loss(a->write->review, "%s keeps a replica on broker %d, which is down", name, m->target->id[i]);
     }
+}
+
+/* A move that the file lists may not have begun, and ends all the same. */
+static void review_ended(const struct admin *a, const struct batch *b)
+{
+    g_autoptr(GArray) listed = reassignment_entries(b->listing.now);
+    g_autoptr(GHashTable) targets = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < listed->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
+        if (!e->why)
+            g_hash_table_insert(targets, partition_name(e->topic, e->partition), e->replicas);
+    }
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        g_autofree char *name = partition_name(m->topic, m->partition);
+        const struct broker_ids *earlier = g_hash_table_lookup(targets, name);
+        bool ends = earlier && !broker_ids_equal(earlier, m->target);
+        if (m->in_progress)
+            ends = !partition_has_target(partition_of(a, b, m), m->target);
+        if (ends)
+            g_ptr_array_add(names, g_steal_pointer(&name));
+    }
+    if (names->len == 0)
+        return;
+    g_autofree char *list = moves_list(names);
+    review_main_change(a->write->review, "ends the running move%s of %s", names->len == 1 ? "" : "s", list);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -189,8 +214,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         reassign_review_unguarded(a, b, plan);
     if (!b->asked) {
         review_bind(a->write->review, "whether it cancels all moves", "yes");
-        review_change(a->write->review, "cancels the reassignment");
+        review_main_change(a->write->review, "cancels the reassignment");
     }
+    review_ended(a, b);
+    reassign_review_takeover(a, b, plan);
     if (b->start)
         reassign_refuse_new_risks(a, b, plan);
 }
@@ -337,7 +364,9 @@ static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
             .guard = reassign_guard,
             .review = review,
             .znodes = {.validate = check_for_znodes, .execute = put_znode, .acts_at_once = true},
-            .requests = {.validate = reassign_check_for_requests, .execute = reassign_send_requests},
+            .requests = {.validate = reassign_check_for_requests,
+                    .execute = reassign_send_requests,
+                    .foresee = reassign_foresee_cancels},
             .undo = undo};
     b->topics = topic_cache_new();
     b->moves = g_array_new(FALSE, FALSE, sizeof(struct move));

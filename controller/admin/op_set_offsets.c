@@ -68,6 +68,25 @@ static void validate(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
 }
 
+/* The writer may have stopped at the held line, before those for the other partitions. */
+static void tell_result(const struct group_change *c, struct review *review)
+{
+    g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) others = g_ptr_array_new_with_free_func(g_free);
+    WIRE_FOREACH (t, c->targets)
+        g_hash_table_add(changed, (char *)target_name(c->query, t));
+    WIRE_FOREACH (p, c->group->offsets) {
+        g_autofree char *name = partition_name(p->topic, p->partition);
+        if (p->committed >= 0 && !g_hash_table_contains(changed, name))
+            g_ptr_array_add(others, g_strdup_printf("%s at %" PRId64, name, p->committed));
+    }
+    g_autofree char *list = moves_list(others);
+    if (others->len == 0)
+        review_result(review, "afterwards the file has no other offset");
+    else
+        review_result(review, "afterwards the file still has %s", list);
+}
+
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     struct setting *s = state;
@@ -82,10 +101,13 @@ static void review(const struct admin *a, void *state, struct plan *plan)
                 query_format(q, "the offset of group %s in %s", c->group->name, target_name(q, t)),
                 "%" PRId64 " %" PRId64 " %s", t->committed, t->offset, t->position->metadata ?: "");
     targets_pin(a, &c->targets);
-    const char *skips = group_change_skips(c);
+    const char *skips = group_change_skips(c), *rereads = group_change_rereads(c);
     if (skips)
         review_loss(a->write->review, "%s", skips);
+    if (rereads)
+        review_result(a->write->review, "%s", rereads);
     review_change(a->write->review, "%s", targets_describe(q, &c->targets, /* from_start= */ false));
+    tell_result(c, a->write->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -62,12 +62,18 @@ static void execute(const struct admin *a, void *state, struct plan *plan)
         outcome_done(plan, NULL);
 }
 
+static void foresee(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct setting *s = state;
+    throttle_foresee_set(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, s->after, plan);
+}
+
 void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret)
 {
     static const struct operation type = {.prepare = prepare,
             .review = review,
-            .znodes = {.execute = execute, .acts_at_once = true},
-            .requests = {.execute = execute},
+            .znodes = {.execute = execute, .foresee = foresee, .acts_at_once = true},
+            .requests = {.execute = execute, .foresee = foresee},
             .undo = undo};
     admin_run(a, &type, &(struct setting){.text = text}, ret);
 }

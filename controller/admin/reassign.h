@@ -44,6 +44,8 @@ void reassign_select(const struct admin *a, struct batch *b);
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan);
 void reassign_note_waiting(const struct batch *b, struct plan *plan);
 void reassign_review_waiting(const struct admin *a, const struct batch *b);
+/* What reassign_take_over() would do and warn of. That is a change even if no replica changes. */
+void reassign_review_takeover(const struct admin *a, const struct batch *b, struct plan *plan);
 /* With `start`. The first adds the moves that still fit their partitions. */
 void reassign_add_waiting(const struct admin *a, struct batch *b, GArray *entries);
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan);
@@ -71,4 +73,4 @@ void reassign_check_defaults(const struct admin *a, const struct batch *b, struc
 
 /* ---- reassign_requests.c ---- */
 
-operation_step reassign_check_for_requests, reassign_send_requests;
+operation_step reassign_check_for_requests, reassign_foresee_cancels, reassign_send_requests;

@@ -98,6 +98,30 @@ void reassign_take_over(const struct admin *a, const struct batch *b, struct pla
         throttle_take_over(a->throttle, a->write->query, b->asked, plan);
 }
 
+void reassign_review_takeover(const struct admin *a, const struct batch *b, struct plan *plan)
+{
+    struct review *review = a->write->review;
+    bool may_be_held = review->mode == CONFIRM_ALL || review->takes;
+    if (!b->asked || !a->throttle || !review_is_preview(review) || !may_be_held || plan->type != PLAN_TXN)
+        return;
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        if (m->in_progress && partition_has_target(partition_of(a, b, m), m->target) &&
+                !throttle_owns(a->throttle, m->topic, m->partition, m->target))
+            g_ptr_array_add(names, partition_name(m->topic, m->partition));
+    }
+    g_autofree char *list = moves_list(names);
+    const struct throttle_rate rate = throttle_get(a->throttle);
+    bool adopts = throttle_foresee_takeover(a->throttle, a->write->query, b->asked, plan);
+    if (names->len > 0 && rate.bytes > 0)
+        review_main_change(review, "takes over the running moves of %s, which get the throttle %s", list, rate.word);
+    else if (names->len > 0 && adopts)
+        review_main_change(review, "takes over the running moves of %s", list);
+    else if (adopts)
+        review_main_change(review, "takes over what an earlier attempt at this plan has left");
+}
+
 void reassign_note_waiting(const struct batch *b, struct plan *plan)
 {
     const GPtrArray *added = b->pacing ? b->pacing->added : NULL;
@@ -136,7 +160,7 @@ void reassign_review_waiting(const struct admin *a, const struct batch *b)
     }
     g_autofree char *list = moves_list(names);
     if (names->len > 0)
-        review_change(a->write->review, "%s the waiting moves of %s", b->asked ? "replaces" : "drops", list);
+        review_main_change(a->write->review, "%s the waiting moves of %s", b->asked ? "replaces" : "drops", list);
 }
 
 /* ---- waiting moves that have got a place ---- */

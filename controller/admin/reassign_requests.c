@@ -43,6 +43,25 @@ static enum cancel_cost cancel_cost(struct mirror *tree, const struct move *m, c
     return !has_original ? COSTS_MESSAGES : has_copy ? COSTS_COPY : COSTS_NOTHING;
 }
 
+static void warn_of_second_copy(const struct move *m, struct plan *plan)
+{
+    plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
+            m->topic, m->partition);
+}
+
+void reassign_foresee_cancels(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct batch *b = state;
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, m);
+        bool changes_target = !m->cancels && m->in_progress && !partition_has_target(p, m->target);
+        if (changes_target && writer_is_kraft(a) && needs_cancel(b->kafka4, m, p) &&
+                cancel_cost(a->mirror, m, p) == COSTS_COPY)
+            warn_of_second_copy(m, plan);
+    }
+}
+
 /* Before a new target on KRaft. Without a cancel, the old target's replicas count as original ones from then on. */
 static bool cancels_first(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
@@ -51,8 +70,7 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
     if (cost == COSTS_NOTHING || !needs_cancel(b->kafka4, m, p))
         return cost == COSTS_NOTHING;
     if (cost == COSTS_COPY)
-        plan_warn(plan, "%s-%d: KRaft reaches this target only after a cancel, so added replicas are copied again",
-                m->topic, m->partition);
+        warn_of_second_copy(m, plan);
     else
         plan_refuse(plan, EBUSY,
                 "%s-%d: KRaft reaches this target only after a cancel, which could lose messages. Wait until the move "

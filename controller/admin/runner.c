@@ -26,6 +26,10 @@ static void review(const struct admin *a, const struct operation *type, const st
         struct plan *plan)
 {
     type->review(a, op, plan);
+    if (plan->type != PLAN_REFUSE && review_needs_rehearsal(a->write->review))
+        run_step(way->foresee, a, op, plan);
+    if (plan->type != PLAN_REFUSE) /* a refusal, also that of a later operation, takes the place of the warnings */
+        review_keep_warnings(a->write->review, plan->reason);
     if (plan->type != PLAN_TXN || !(plan->carried_out || way->acts_at_once))
         return;
     if (review_needs_rehearsal(a->write->review))

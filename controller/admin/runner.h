@@ -14,7 +14,10 @@ struct operation_way {
     operation_step *validate; /* what only this kind checks; may be NULL */
     operation_step *execute;  /* NULL: the operation is refused there */
     operation_step *rehearse; /* lets the cluster validate a write that is about to be held; may be NULL */
-    bool acts_at_once;        /* `execute` may work outside the transaction, as requests always do */
+    /* For such a write, adds the warnings that would come only when it is carried out. It changes nothing. Those of
+     * an `execute` that only fills the transaction need no such step. May be NULL. */
+    operation_step *foresee;
+    bool acts_at_once; /* `execute` may work outside the transaction, as requests always do */
 };
 
 struct operation {

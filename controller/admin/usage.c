@@ -26,7 +26,7 @@ void usage_explain(const struct usage *u, struct review *r)
 {
     if (!u->unknown)
         return;
-    review_change(r, "not everything is known: %s", u->unknown);
+    review_main_change(r, "not everything is known: %s", u->unknown);
     review_doubt(r, u->unknown);
 }
 

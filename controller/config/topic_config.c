@@ -77,17 +77,27 @@ static char *broker_value(const struct dynamic_broker *broker, const struct conf
 static const char format_key[] = "message.format.version";
 
 /* From inter-broker protocol 3.0 on there is one message format, whatever topics and brokers say. */
-static bool formats_are_one(const struct dynamic_broker *broker)
+static bool protocol_has_one_format(const char *protocol)
 {
-    g_autofree char *protocol = dynamic_broker_value(broker, "inter.broker.protocol.version");
     return config_version_order(protocol) >= config_version_order("3.0-IV1");
 }
 
+static bool formats_are_one(const struct dynamic_broker *broker)
+{
+    g_autofree char *protocol = dynamic_broker_value(broker, "inter.broker.protocol.version");
+    return protocol_has_one_format(protocol);
+}
+
 /* TopicConfigHandler.excludedConfigs */
+static bool protocol_ignores(const char *protocol, const char *format)
+{
+    return protocol_has_one_format(protocol) || config_version_order(format) > config_version_order(protocol);
+}
+
 static bool format_ignored(const struct dynamic_broker *broker, const char *format)
 {
     g_autofree char *protocol = dynamic_broker_value(broker, "inter.broker.protocol.version");
-    return formats_are_one(broker) || config_version_order(format) > config_version_order(protocol);
+    return protocol_ignores(protocol, format);
 }
 
 /* The topic's own value, if it counts. */
@@ -139,10 +149,16 @@ GPtrArray *topic_config_keys(const struct dialect *d, GHashTable *overrides)
 
 char *topic_config_format_warning(const struct dynamic_broker *broker, GHashTable *overrides)
 {
+    g_autofree char *protocol = dynamic_broker_value(broker, "inter.broker.protocol.version");
+    return topic_config_protocol_warning(protocol, overrides);
+}
+
+char *topic_config_protocol_warning(const char *protocol, GHashTable *overrides)
+{
     const char *format = g_hash_table_lookup(overrides, format_key);
-    if (!format || !format_ignored(broker, format))
+    if (!format || !protocol_ignores(protocol, format))
         return NULL;
-    if (!formats_are_one(broker))
+    if (!protocol_has_one_format(protocol))
         return g_strdup_printf(
                 "message.format.version=%s is above the inter-broker protocol version; it is ignored", format);
     if (config_version_order(format) >= config_version_order("0.11.0-IV0"))

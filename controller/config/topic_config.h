@@ -20,3 +20,5 @@ GPtrArray *topic_config_keys(const struct dialect *d, GHashTable *overrides);
  * retention below the limit of the timestamp difference. */
 char *topic_config_format_warning(const struct dynamic_broker *broker, GHashTable *overrides);
 char *topic_config_retention_warning(GHashTable *overrides);
+/* The first of them, for a broker with this inter.broker.protocol.version. */
+char *topic_config_protocol_warning(const char *protocol, GHashTable *overrides);

@@ -208,6 +208,13 @@ static int read_all_moves(
     return 0;
 }
 
+void throttle_foresee_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan)
+{
+    take_turn(t, deadline_ms);
+    read_all_moves(t, /* matters= */ false, rate, plan, NULL);
+    end_turn(t);
+}
+
 bool throttle_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan)
 {
     struct first_failure f = {.throttle = t};

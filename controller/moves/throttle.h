@@ -71,6 +71,9 @@ bool throttle_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate 
 /* A plan (struct reassignment_entry) is being carried out. Its running moves become this mount's, and so does the
  * throttle that an earlier attempt has left. `q` is needed only for a polled tree. `t` may be NULL. */
 void throttle_take_over(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan);
+/* The warnings of those two, without any change. The second returns whether a throttle would be taken over. */
+void throttle_foresee_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan);
+bool throttle_foresee_takeover(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan);
 /* Around `moves` (struct move) that an operation starts outside its transaction. The first may make the plan a refusal,
  * and the second must follow even then. `t` may be NULL. */
 void throttle_begin_moves(struct throttle *t, int64_t deadline_ms, const GArray *moves, struct plan *plan);

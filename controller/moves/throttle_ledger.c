@@ -233,16 +233,28 @@ bool throttle_ledger_is_shared(const struct throttle_ledger *l)
     return g_hash_table_find(l->entities, involves_others, NULL) != NULL;
 }
 
-bool throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item)
+void throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item)
 {
-    return g_hash_table_add(topic_entity(l, topic)->sides[side].ours, g_strdup(item));
+    g_hash_table_add(topic_entity(l, topic)->sides[side].ours, g_strdup(item));
 }
 
-bool throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker)
+void throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker)
 {
-    struct entity *e = broker_entity(l, broker);
-    e->adopts = true;
-    return !entity_has_ours(e);
+    broker_entity(l, broker)->adopts = true;
+}
+
+bool throttle_ledger_has_item(const struct throttle_ledger *l, const char *topic, int side, const char *item)
+{
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
+    const struct entity *e = g_hash_table_lookup(l->entities, path);
+    return e && g_hash_table_contains(e->sides[side].ours, item);
+}
+
+bool throttle_ledger_has_rates(const struct throttle_ledger *l, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
+    const struct entity *e = g_hash_table_lookup(l->entities, path);
+    return e && entity_has_ours(e);
 }
 
 void throttle_ledger_leave(struct throttle_ledger *l)

@@ -13,6 +13,7 @@ struct takeover {
     bool has_unthrottled; /* a move that has not begun has no throttle */
     bool adopted;         /* something is */
     bool has_rate;        /* `.state/admin/throttle` is not none */
+    bool is_trial;        /* the throttle stays as it is */
 };
 
 static bool is_running(const struct partition_assignment *p, const struct reassignment_entry *e)
@@ -85,9 +86,13 @@ static bool describes_move(const struct trace *trace, const struct broker_ids *t
 
 static void adopt_rates(struct takeover *k, const struct broker_ids *brokers)
 {
-    for (uint32_t i = 0; i < brokers->n; i++)
-        if (throttle_ledger_adopt_rates(k->throttle->w.ledger, brokers->id[i]))
+    struct throttle_ledger *ledger = k->throttle->w.ledger;
+    for (uint32_t i = 0; i < brokers->n; i++) {
+        if (!throttle_ledger_has_rates(ledger, brokers->id[i]))
             g_hash_table_add(k->brokers, GINT_TO_POINTER(brokers->id[i]));
+        if (!k->is_trial)
+            throttle_ledger_adopt_rates(ledger, brokers->id[i]);
+    }
     k->adopted = true;
 }
 
@@ -98,7 +103,9 @@ static bool adopt_items(
     bool any = false;
     for (uint32_t i = 0; i < listed->n; i++) {
         g_autofree char *item = g_strdup_printf("%d:%d", e->partition, listed->id[i]);
-        any |= throttle_ledger_adopt_item(k->throttle->w.ledger, e->topic, side, item);
+        any |= !throttle_ledger_has_item(k->throttle->w.ledger, e->topic, side, item);
+        if (!k->is_trial)
+            throttle_ledger_adopt_item(k->throttle->w.ledger, e->topic, side, item);
     }
     return any;
 }
@@ -127,7 +134,7 @@ static bool adopt_move(struct takeover *k, const struct reassignment_entry *e, c
         adopt_rates(k, p->replicas);
         adopt_rates(k, e->replicas);
     }
-    if (runs || (is_unbegun && !k->has_rate))
+    if (!k->is_trial && (runs || (is_unbegun && !k->has_rate)))
         throttle_moves_take_over(&t->moves, e, runs);
     return true;
 }
@@ -213,26 +220,52 @@ static void warn_of_unread(struct takeover *k, const GArray *entries, GHashTable
     }
 }
 
+static void warn_of_unthrottled(const struct takeover *k, struct plan *plan)
+{
+    if (!k->has_rate && k->has_unthrottled)
+        plan_warn(plan, "the plan had a throttle, but its other moves start without one. To set one, write %s",
+                &THROTTLE_FILE[1]);
+}
+
+/* True: something is adopted, and the caller has the lock. */
+static bool adopt_plan(struct takeover *k, struct query *q, const GArray *entries, struct plan *plan)
+{
+    struct throttle *t = k->throttle;
+    k->has_rate = throttle_get(t).bytes > 0;
+    if (!k->has_rate && !has_begun(k, entries)) /* the common case, which needs no request */
+        return false;
+    g_autoptr(GHashTable) all_lists = throttle_read_lists(t->w.config.mirror, q, entries);
+    warn_of_unread(k, entries, all_lists, plan);
+    pthread_mutex_lock(&t->w.lock);
+    adopt_moves(k, entries, all_lists, /* begun= */ true);
+    /* Without a sign of an earlier attempt, somebody has set the throttle by hand, and will remove it. */
+    if (k->has_rate || k->adopted)
+        adopt_moves(k, entries, all_lists, /* begun= */ false);
+    if (!k->adopted)
+        pthread_mutex_unlock(&t->w.lock);
+    return k->adopted;
+}
+
+bool throttle_foresee_takeover(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan)
+{
+    g_autoptr(GHashTable) topics = topic_cache_new(), brokers = g_hash_table_new(NULL, NULL);
+    struct takeover k = {.throttle = t, .topics = topics, .brokers = brokers, .is_trial = true};
+    if (!adopt_plan(&k, q, entries, plan))
+        return false;
+    pthread_mutex_unlock(&t->w.lock);
+    warn_of_rates(&k, q, plan);
+    warn_of_unthrottled(&k, plan);
+    return true;
+}
+
 void throttle_take_over(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan)
 {
     if (!t)
         return;
     g_autoptr(GHashTable) topics = topic_cache_new(), brokers = g_hash_table_new(NULL, NULL);
-    bool has_rate = throttle_get(t).bytes > 0;
-    struct takeover k = {.throttle = t, .has_rate = has_rate, .topics = topics, .brokers = brokers};
-    if (!has_rate && !has_begun(&k, entries)) /* the common case, which needs no request */
+    struct takeover k = {.throttle = t, .topics = topics, .brokers = brokers};
+    if (!adopt_plan(&k, q, entries, plan))
         return;
-    g_autoptr(GHashTable) all_lists = throttle_read_lists(t->w.config.mirror, q, entries);
-    warn_of_unread(&k, entries, all_lists, plan);
-    pthread_mutex_lock(&t->w.lock);
-    adopt_moves(&k, entries, all_lists, /* begun= */ true);
-    /* Without a sign of an earlier attempt, somebody has set the throttle by hand, and will remove it. */
-    if (has_rate || k.adopted)
-        adopt_moves(&k, entries, all_lists, /* begun= */ false);
-    if (!k.adopted) {
-        pthread_mutex_unlock(&t->w.lock);
-        return;
-    }
     t->operations++; /* the rates must still be there when they are read for the warning */
     throttle_update_needs(t);
     int err = throttle_start_thread(t);
@@ -240,9 +273,7 @@ void throttle_take_over(struct throttle *t, struct query *q, const GArray *entri
     warn_of_rates(&k, q, plan);
     if (err != 0)
         plan_warn(plan, "cannot start a thread, so the throttle that was taken over stays: %s", g_strerror(err));
-    if (!has_rate && k.has_unthrottled)
-        plan_warn(plan, "the plan had a throttle, but its other moves start without one. To set one, write %s",
-                &THROTTLE_FILE[1]);
+    warn_of_unthrottled(&k, plan);
     pthread_mutex_lock(&t->w.lock);
     t->operations--;
     throttle_wake_now(t);

@@ -107,12 +107,12 @@ static void count(struct query *q, const struct topic_info *t, struct topic_usag
 
 static void read_messages(struct query *q, struct usage *u, struct inventory *v)
 {
-    int64_t now_ms = g_get_real_time() / 1000;
+    int64_t then_ms = g_get_real_time() / 1000 + u->ahead_ms;
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_info *t = inventory_topic(v, wanted_at(u, k)->name);
         if (t && wanted_at(u, k)->retention_ms >= 0)
             WIRE_FOREACH (p, t->partitions)
-                p->time_ms = MAX(now_ms - wanted_at(u, k)->retention_ms, 1);
+                p->time_ms = MAX(then_ms - wanted_at(u, k)->retention_ms, 1);
     }
     g_autoptr(GPtrArray) logs = NULL; /* The hosted reader reads the logs with the offsets. */
     if (query_is_live(q) && !v->whole)

@@ -10,7 +10,7 @@ struct topic_usage {
     bool uncounted;   /* as in struct topic_info; its numbers are unknown then, except for staged sizes */
     bool empty;       /* it is known to have no message */
     int64_t messages; /* offsets, so an upper bound */
-    int64_t expiring; /* at most so many are beyond the limits now */
+    int64_t expiring; /* at most so many are beyond the limits, at the end of `ahead_ms` */
     bool at_least;    /* an end offset stands still, so those two are no upper bounds */
     int64_t bytes;    /* of all replicas */
     char *last_write;
@@ -27,6 +27,7 @@ struct usage {
     GArray *topics; /* struct topic_usage */
     enum usage_detail detail;
     bool find_hidden;
+    int64_t ahead_ms; /* messages that get too old within this time count as expiring */
 
     bool uncounted; /* some topic is */
     char *unknown;  /* the first reason why something is unknown */

@@ -160,7 +160,7 @@ passwords() {
     [ ! -e $F ]
     confirm "$ID"
     add $F 'Allow Read * User:b'
-    held '*User:a loses Read from any host; covers 1 line*' 'add $F "-Allow Read * User:a"'
+    held '*User:a loses Read from any host; afterwards *; covers 1 line*' 'add $F "-Allow Read * User:a"'
     refused "$ENOENT" add $F '-Allow Read * User:typo'
     holds
     held '*User:a loses Read*User:c is denied All*' 'add $F "-Allow Read * User:a" "Deny All * User:c"'

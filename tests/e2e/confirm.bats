@@ -4,7 +4,7 @@ load ../lib/mount
 load ../lib/held
 
 SECRET=c2VjcmV0
-LINE='; covers 1 line, later ones were not received'
+LINE='; afterwards the file has *; covers 1 line'
 
 # Topics t and u keep their messages for ever.
 setup() {
@@ -159,7 +159,7 @@ call("mkdir", "admin/delete_topics/u")'
 }
 
 @test "the lines of one write are held whole, and later ones are not taken" {
-    held 'config/topics/t: retention.ms -1 -> 7; flush.ms unset -> 2; segment.ms unset -> 1; *covers 3 lines, *' \
+    held 'config/topics/t: retention.ms -1 -> 7; flush.ms unset -> 2; segment.ms unset -> 1; *covers 3 lines' \
         'at_once segment.ms=1 retention.ms=7 flush.ms=2 >>config/topics/t'
     is "$(config t)" retention.ms=-1
     confirm "$ID"
@@ -167,7 +167,7 @@ call("mkdir", "admin/delete_topics/u")'
     held "config/topics/u: retention.ms -1 -> 7; *$LINE" \
         '{ echo segment.ms=1; echo retention.ms=7; echo flush.ms=2; } >>config/topics/u'
     is "$(config u)" 'retention.ms=-1 segment.ms=1'
-    held 'config/topics/u: retention.ms -1 -> 7; *covers 2 lines, *' \
+    held 'config/topics/u: retention.ms -1 -> 7; *; afterwards the file has 2 keys: retention.ms=7, segment.ms=3; covers 2 lines' \
         '{ echo segment.ms=3; echo retention.ms=7; echo flush.ms=2; } >config/topics/u'
     is "$(config u)" 'retention.ms=-1 segment.ms=1'
     confirm "$ID"
@@ -313,7 +313,7 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
     confirm "$ID"
     sed s/bob/rob/ kafka-acl/Topic/t | diff -u kafka-acl/Topic/t - >"$W/change" || true
     run ! patch kafka-acl/Topic/t "$W/change"
-    [[ $(cat .state/held/*) == ??????" kafka-acl/Topic/t: User:bob loses Read from any host; User:rob is allowed Read from any host" ]]
+    [[ $(cat .state/held/*) == ??????" kafka-acl/Topic/t: User:bob loses Read from any host; User:rob is allowed Read from any host; afterwards "* ]]
     ls .state/held >.state/confirm
     is "$(ls kafka-acl/Topic) $(grep -c rob kafka-acl/Topic/t)" 't 1'
 }
@@ -323,5 +323,5 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
     kill_broker 2
     settle
     refused "$EBUSY" confirm "$ID"
-    held '*; t-0 keeps a replica on broker 2, which is down' 'plan t 0 2 >admin/reassign_partitions'
+    held '*; t-0 keeps a replica on broker 2, which is down; would warn: *' 'plan t 0 2 >admin/reassign_partitions'
 }

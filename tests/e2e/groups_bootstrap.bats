@@ -110,7 +110,7 @@ join() {
 @test "a confirmation skips no more than was shown" {
     begin confirm
     commit 't 0 5'
-    held '*g can skip up to 15 messages; t-0 5 -> 20; covers 1 line*' 'commit "t * latest"'
+    held '*g can skip up to 15 messages; t-0 5 -> 20; afterwards *; covers 1 line*' 'commit "t * latest"'
     stage "t 0 3 24 $DAY"
     confirm "$ID"
     is "$(stored)" '20 5'

@@ -190,7 +190,7 @@ END
     local first
     begin -o confirm
     write 't 0 4'
-    held "$G/offsets: g can skip any messages*; t-0 4 -> 90; covers 1 line*" 'write "t 0 90"'
+    held "$G/offsets: g can skip any messages*; t-0 4 -> 90; afterwards *; covers 1 line*" 'write "t 0 90"'
     first=$ID
     held '*t-0 4 -> 90;*' 'write "t 0 90"'
     holds "$first"

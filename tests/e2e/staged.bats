@@ -171,7 +171,7 @@ EOF
     settle
     is "$(ranges)" '10 100 30 100'
     stage "t 0 10 100 $(date -ud tomorrow +%FT%TZ)"
-    held '*up to 70 of 160 messages expire now; read by g*' 'echo retention.ms=999 >>config/topics/t'
+    held '*up to 70 of 160 messages expire within 15 minutes; read by g*' 'echo retention.ms=999 >>config/topics/t'
 }
 
 @test "a topic that is staged as empty is deleted without being held" {
@@ -313,7 +313,7 @@ moves_keep_sizes() {
     begin -o confirm
     stage "t * 0 5 $DAY"
     size 't 0 * 10'
-    held '*up to 5 of 10 messages expire now*' 'echo retention.bytes=1000 >>config/topics/t'
+    held '*up to 5 of 10 messages expire now, and more as partitions grow;*' 'echo retention.bytes=1000 >>config/topics/t'
 }
 
 @test "adopted messages cannot be staged, and no earlier staged value hides them" {

@@ -166,7 +166,7 @@ by_hand() {
     other 'apply 0:3 1:3'
     mount_again b -o confirm=all
     refused "$EPERM" rm "$W/b/$PLAN"
-    M=$W/b reason 'this mount did not start the moves of t-0, t-1'
+    M=$W/b reason 'would warn: this cancels moves that this mount did not start: t-0, t-1'
     touch .
     rm "$PLAN"
     grep 'cancels moves that this mount did not start: t-1$' .state/errors

@@ -163,7 +163,7 @@ class RetentionOfABroker(Expiry):
 
     def line(self):
         topics = rf'(\S+, )*{self.name}(, \S+)*'
-        messages = r'up to 100 of \d+ messages expire( now)?' if self.real else f'{UNCOUNTED} may expire'
+        messages = r'up to 100 of \d+ messages expire( within 15 minutes)?' if self.real else f'{UNCOUNTED} may expire'
         return f'log.retention.ms {3 * DAY} -> 168; retention.ms {3 * DAY} -> 168 for {topics}; {messages}; read by [^;]*'
 
     def clean_up(self):
@@ -188,7 +188,8 @@ class LowerFactor(Row):
         return document(partitions=[{'topic': self.name, 'partition': 0, 'replicas': [1]}])
 
     def line(self):
-        return rf'{self.name}-0 \[1,2\] -> \[1\], replication factor 2 -> 1, min.insync.replicas 2, which it cannot meet'
+        return (rf'{self.name}-0 \[1,2\] -> \[1\], replication factor 2 -> 1, min.insync.replicas 2; '
+                rf'would warn: {self.name}-0 will have fewer replicas \(1\) than min.insync.replicas \(2\), [^;]*')
 
     def harmed(self):
         self.c.shows('moves', 'none')
@@ -219,7 +220,7 @@ class PartitionsOfAnInternalTopic(PartitionsOfACompactedTopic):
         self.c.topic(self.name)
 
     def line(self):
-        return f'partitions of {self.name} 1 -> 2; keys will map to other partitions, .* internal topic'
+        return f'partitions of {self.name} 1 -> 2; keys will map to other partitions; would warn: .* internal topic[^;]*'
 
 
 # ---- access ----

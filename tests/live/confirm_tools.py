@@ -27,7 +27,7 @@ APPENDERS = {
     'vim': VIM + """ -c 'try | execute "w >> {}" | q | finally | cq | endtry' "$W/new" """,
     'python': PYTHON + ' "{}" a < "$W/new"',
 }
-LINES = '(; covers 1 line, later ones were not received)?'
+LINES = '(; afterwards [^;]*)?(; covers 1 line)?'
 
 
 def shows(row, response):

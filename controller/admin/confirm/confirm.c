@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/confirm/held_writes.h"
+#include "controller/admin/confirm/summary.h"
 #include "fs/base/encoding.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -19,6 +20,8 @@ static bool plan_reviewed(
     planner->plan(planner->ctx, request, review, ret);
     /* A transaction can be made of several operations, so it is judged when it is complete. */
     bool stopped = review_holds(review, ret->type == PLAN_REFUSE);
+    if (stopped && ret->type != PLAN_REFUSE)
+        review_keep_warnings(review, ret->reason);
     if (stopped)
         plan_clear(ret);
     return !stopped;
@@ -35,7 +38,7 @@ static void supersede(const struct admin *a, const struct review *review, bool e
     }
 }
 
-/* Lines are judged as they arrive, and their writer may have had more. */
+/* Lines are judged as they arrive. Whether their writer had more cannot be seen, but it can count them. */
 static void note_lines(const struct request *request, struct review *review)
 {
     if (request->type != REQ_APPEND && !request->dry_run)
@@ -43,12 +46,12 @@ static void note_lines(const struct request *request, struct review *review)
     size_t n = 0;
     for (size_t i = 0; i < request->value->len; i++)
         n += request->value->data[i] == '\n' || i + 1 == request->value->len;
-    review_change(review, "covers %zu line%s, later ones were not received", n, n == 1 ? "" : "s");
+    review_result(review, "covers %zu line%s", n, n == 1 ? "" : "s");
 }
 
 static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
 {
-    enum { SHOWN_CHARACTERS = 1000 };
+    review_tell_warnings(review);
     note_lines(request, review);
     supersede(a, review, /* except_same= */ true);
     g_autoptr(HeldWrite) w = held_writes_add(a->held, request, review);
@@ -60,11 +63,13 @@ static void hold(const struct admin *a, const struct request *request, struct re
                 MAX_HELD, MAX_HELD_BYTES >> 20);
         return;
     }
-    const char *text = w->review.text->str;
-    bool cut = g_utf8_strlen(text, -1) > SHOWN_CHARACTERS;
-    g_autofree char *shown = cut ? g_utf8_substring(text, 0, SHOWN_CHARACTERS) : g_strdup(text);
-    plan_refuse(ret, EPERM, "held as %s: %s%s%s. To apply it: echo %s > .state/confirm", w->id, shown,
-            cut ? "... The rest is in .state/held/" : "", cut ? w->id : "", w->id);
+    g_autofree char *summary = review_summary(&w->review);
+    if (summary)
+        plan_refuse(ret, EPERM, "held as %s: %s The rest is in .state/held/%s. To apply it: echo %s > .state/confirm",
+                w->id, summary, w->id, w->id);
+    else
+        plan_refuse(
+                ret, EPERM, "held as %s: %s. To apply it: echo %s > .state/confirm", w->id, w->review.text->str, w->id);
 }
 
 static void plan_new(

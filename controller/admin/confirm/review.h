@@ -6,12 +6,21 @@
 
 enum confirm_mode { CONFIRM_NONE, CONFIRM_LOSSES, CONFIRM_ALL };
 
+/* What a clause of the text tells. Where the text must be cut, the changes go first. */
+enum clause_kind { CLAUSE_RESULT, CLAUSE_LOSS, CLAUSE_WARNING, CLAUSE_CHANGE, N_CLAUSE_KINDS };
+struct clause {
+    enum clause_kind kind;
+    size_t start, len; /* in the text */
+};
+
 struct review {
     enum confirm_mode mode;
     const struct review *confirmed; /* the review that the user has seen; NULL: the request is new */
     uid_t confirmer;
 
     GString *text;
+    GArray *clauses;     /* struct clause */
+    GPtrArray *warnings; /* char*: those that the text lacks so far */
     bool changes, takes; /* it changes something; it takes something away, or that is unknown */
     GHashTable *terms;   /* name -> digest of the facts that the text rests on */
     GHashTable *entities, *keys;
@@ -32,6 +41,13 @@ void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNU
 /* Each adds a clause to the text, which must hold no secret. */
 void review_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* A change that is told even where the text must be cut. */
+void review_main_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* A clause that sums the others up. It is no reason to hold the write. */
+void review_result(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* Keeps the warnings of a plan (lines; may be NULL) for the text. They are no reason to hold the write, and no terms.
+ */
+void review_keep_warnings(struct review *r, const char *lines);
 /* The same write in words whose meaning cannot change, such as a number for `latest`. */
 void review_pin(struct review *r, const char *value);
 /* A term may be new only because the cluster has not answered. The first reason is kept. */
@@ -39,6 +55,8 @@ void review_doubt(struct review *r, const char *why);
 
 /* ---- the verdict ---- */
 
+/* Is the request new, so that the user may get to see this review? `r` may be NULL. */
+bool review_is_preview(const struct review *r);
 /* Is the write held, or does its confirmation fail? Nothing else decides that. A write that is `refused` anyway is not
  * held. Once it has said yes, it goes on saying so, because an operation has been left out. */
 bool review_holds(struct review *r, bool refused);
@@ -49,5 +67,7 @@ const char *review_new_term(const struct review *r, const struct review *other);
 bool review_same(const struct review *a, const struct review *b);
 /* Do both write the same key, or one of them the whole entity? */
 bool review_overlaps(const struct review *a, const struct review *b);
+/* Completes the text with the warnings that it does not have yet. */
+void review_tell_warnings(struct review *r);
 /* An estimate of its memory. */
 size_t review_size(const struct review *r);

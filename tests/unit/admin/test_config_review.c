@@ -13,7 +13,8 @@
 #define BROKER "/config/brokers/"
 #define DEFAULT BROKER "<default>"
 #define ALL "; up to 100 of 100 messages expire; read by billing"
-#define OLD "; up to 40 of 100 messages expire now; read by billing"
+#define OLD "; up to 40 of 100 messages expire within 15 minutes; read by billing"
+#define OLD_OR_LARGE "; up to 40 of 100 messages expire within 15 minutes, and more as partitions grow; read by billing"
 #define NONE "; up to 0 of 100 messages expire now; read by billing"
 #define UNSAFE "; up to 100 messages would be kept less safely; read by billing"
 #define SECRET "c2VjcmV0"
@@ -50,11 +51,12 @@ static const struct review_case cases[] = {
         {"no retention limit", TOPIC, "retention.ms=-1", NULL, {"retention.ms=8"}},
         {"a size limit", TOPIC, "retention.bytes=5", "retention.bytes -1 (default) -> 5; up to 10 of 100 *",
                 .limits = "-1 5"},
-        {"both limits", TOPIC, "retention.bytes=5\nretention.ms=7", "retention.bytes * -> 5; retention.ms * -> 7" OLD,
-                .limits = "7 5"},
+        {"both limits", TOPIC, "retention.bytes=5\nretention.ms=7",
+                "retention.bytes * -> 5; retention.ms * -> 7" OLD_OR_LARGE, .limits = "7 5"},
         {"compaction begins", TOPIC, "cleanup.policy=compact", "cleanup.policy delete (default) -> compact" ALL},
-        {"deletion begins", TOPIC, "cleanup.policy=compact,delete", "cleanup.policy compact -> compact,delete" OLD,
-                {"cleanup.policy=compact retention.bytes=5"}, .limits = "604800000 5"},
+        {"deletion begins", TOPIC, "cleanup.policy=compact,delete",
+                "cleanup.policy compact -> compact,delete" OLD_OR_LARGE, {"cleanup.policy=compact retention.bytes=5"},
+                .limits = "604800000 5"},
         {"a policy ends", TOPIC, "cleanup.policy=compact", NULL, {"cleanup.policy=compact,delete"}},
         {"retention of a compacted topic", TOPIC, "retention.ms=7", "retention.ms * -> 7" NONE,
                 {"cleanup.policy=compact"}},
@@ -108,7 +110,7 @@ static const struct review_case cases[] = {
         /* brokers */
         {"the default", DEFAULT, "log.retention.ms=7",
                 "log.retention.ms unset -> 7; retention.ms 604800000 -> 7 for a, b; up to 80 of 200 messages expire "
-                "now; read by audit, billing"},
+                "within 15 minutes; read by audit, billing"},
         {"the default spares overrides", DEFAULT, "log.retention.ms=7", "* -> 7 for a" OLD, {.b = "retention.ms=9"}},
         {"the default spares empty topics", DEFAULT, "log.retention.ms=7", "* -> 7 for a" OLD, {.empty = "b"}},
         {"the default spares a broker's own value", DEFAULT, "log.retention.ms=7", "* -> 7 for a" OLD,
@@ -141,8 +143,8 @@ static const struct review_case cases[] = {
         {"unknown counts", TOPIC, "retention.ms=7",
                 "* -> 7; an unknown number of messages may expire; read by billing; not everything is known: denied",
                 {.no_counts = true}},
-        {"unknown groups", TOPIC, "retention.ms=7", "* expire now; groups unknown; not everything is known: denied",
-                {.no_groups = true}},
+        {"unknown groups", TOPIC, "retention.ms=7",
+                "* expire within 15 minutes; groups unknown; not everything is known: denied", {.no_groups = true}},
         {"topics that the tree lacks", DEFAULT, "log.retention.ms=7", "*; other topics may lose messages too: hidden",
                 {.empty = "ab", .hidden_topics = true}},
         {"a better default for topics that the tree lacks", DEFAULT, "log.retention.ms=-1", NULL,
@@ -308,7 +310,8 @@ static void test_case(void **state)
     limits[0] = '\0';
 
     g_autofree char *got = write_lines(REQ_APPEND, c->path, c->lines);
-    g_autofree char *want = c->text ? g_strdup_printf("EPERM: held as 020304: %s; covers *", c->text) : NULL;
+    g_autofree char *want =
+            c->text ? g_strdup_printf("EPERM: held as 020304: %s; afterwards the file has *; covers *", c->text) : NULL;
     assert_matches(c->lines, got, want ? want : "applied");
     if (c->limits)
         assert_string_equal(limits, c->limits);

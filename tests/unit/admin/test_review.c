@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/admin/confirm/review.h"
+#include "controller/admin/confirm/summary.h"
 
 /* `claims`: words such as `a` for a whole entity, and `a.x` for a key. */
 static void claim_all(struct review *r, const char *claims)
@@ -120,6 +120,41 @@ static void the_size_counts_text_terms_and_claims(void **state)
     assert_true(review_size(&r) > (size_t)4 * LEN);
 }
 
+static void warnings_are_told_once_and_decide_nothing(void **state)
+{
+    __attribute__((cleanup(review_clear))) struct review r;
+    review_init(&r, CONFIRM_ALL);
+    review_keep_warnings(&r, "odd\nbroker 1 is full");
+    review_keep_warnings(&r, "odd");
+    review_result(&r, "afterwards");
+    assert_false(review_holds(&r, false));
+    review_loss(&r, "broker 1 is full");
+    review_tell_warnings(&r);
+    assert_string_equal(r.text->str, "afterwards; broker 1 is full; would warn: odd");
+    assert_int_equal(g_hash_table_size(r.terms), 0);
+    assert_null(review_summary(&r));
+}
+
+static void a_summary_keeps_each_important_kind(void **state)
+{
+    g_autofree char *names = g_strnfill(5000, 'x');
+    __attribute__((cleanup(review_clear))) struct review r;
+    review_init(&r, CONFIRM_ALL);
+    for (int i = 0; i < 500; i++)
+        review_change(&r, "change %d", i);
+    review_loss(&r, "shorter for %s", names);
+    for (int i = 0; i < 500; i++)
+        review_loss(&r, "loss %d", i);
+    review_keep_warnings(&r, "the only warning");
+    review_tell_warnings(&r);
+    review_result(&r, "covers 1 line");
+    g_autofree char *summary = review_summary(&r);
+    assert_true(g_pattern_match_simple(
+            "*shorter for x*x...; loss 0; *; would warn: the only warning; covers 1 line; 4?? more losses...",
+            summary));
+    assert_true(strlen(summary) < SUMMARY_CHARACTERS + 30);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -127,6 +162,8 @@ int main(void)
             cmocka_unit_test(a_confirmation_may_do_less_but_nothing_else),
             cmocka_unit_test(the_mode_decides_what_stops),
             cmocka_unit_test(the_text_is_one_line_without_the_facts),
+            cmocka_unit_test(warnings_are_told_once_and_decide_nothing),
+            cmocka_unit_test(a_summary_keeps_each_important_kind),
             cmocka_unit_test(the_size_counts_text_terms_and_claims),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -38,8 +38,8 @@ static void test_a_shorter_retention_is_validated_and_held(void **state)
 {
     fake_commit("billing", "orders", 0, 40);
     fake_mount(MOUNT_CONFIRM);
-    assert_held(
-            fs_append(ORDERS, "retention.ms=" TEN_HOURS "\n"), "up to 160 of 180 messages expire now; read by billing");
+    assert_held(fs_append(ORDERS, "retention.ms=" TEN_HOURS "\n"),
+            "up to 160 of 180 messages expire within 15 minutes; read by billing");
     assert_contains(fake.validations->str, SET("retention.ms", TEN_HOURS));
     assert_sends(fs_confirm(), ALTER_TOPIC("orders", SET("retention.ms", TEN_HOURS)));
 }
