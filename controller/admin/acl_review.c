@@ -126,6 +126,8 @@ static char *operations_lost(const GArray *before, const GArray *after)
         if (acl->permission == ACL_ALLOW && name && !allows(after, name))
             g_hash_table_add(lost, (char *)name);
     }
+    if (after->len == 0 && g_hash_table_contains(lost, "All"))
+        return g_strdup("anything");
     g_autoptr(GPtrArray) names = text_sorted_keys(lost);
     g_ptr_array_add(names, NULL);
     return g_strjoinv(" or ", (char **)names->pdata);

@@ -67,25 +67,25 @@ const char *group_change_skips(const struct group_change *c)
             loses_place && !unknown ? ", and those that arrive before it starts" : "");
 }
 
-/* The distance between two offsets is an upper bound even where the partition's ends are unknown. */
+/* The distance between two offsets is an upper bound even where the partition's ends are unknown. Without an
+ * offset, auto.offset.reset may send the group to the start. */
 static int64_t count_reread(const struct target *t)
 {
     int64_t reached = t->committed;
     if (!t->uncounted && t->end >= 0)
         reached = MIN(reached, t->end);
-    return MAX(reached - t->offset, 0);
+    int64_t next = t->offset;
+    if (next < 0)
+        next = MAX(t->start, 0);
+    return MAX(reached - next, 0);
 }
 
 const char *group_change_rereads(const struct group_change *c)
 {
     int64_t sum = 0;
-    bool unknown = false;
-    WIRE_FOREACH (t, c->targets) {
-        if (t->offset < 0)
-            continue;
-        unknown |= c->group->view == VIEW_MAY_BE_STALE;
+    bool unknown = c->targets.n > 0 && c->group->view == VIEW_MAY_BE_STALE;
+    WIRE_FOREACH (t, c->targets)
         sum = add_saturating(sum, count_reread(t));
-    }
     if (sum == 0 && !unknown)
         return NULL;
     g_autofree char *messages = usage_messages(/* uncounted= */ false, unknown ? -1 : sum, /* at_least= */ false);

@@ -50,6 +50,9 @@ static void review(const struct admin *a, void *state, struct plan *plan)
             c->targets.n == 1 ? "" : "s");
     if (c->targets.n > 0)
         review_loss(a->write->review, "%s; %s", group_change_skips(c), targets_describe(c->query, &c->targets, false));
+    const char *rereads = group_change_rereads(c);
+    if (rereads)
+        review_result(a->write->review, "%s", rereads);
     if (d->may_hide)
         review_main_change(a->write->review, "not everything is known: " HIDDEN);
 }

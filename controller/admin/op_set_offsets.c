@@ -107,6 +107,12 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (rereads)
         review_result(a->write->review, "%s", rereads);
     review_change(a->write->review, "%s", targets_describe(q, &c->targets, /* from_start= */ false));
+    int32_t annotated = 0;
+    WIRE_FOREACH (t, c->targets)
+        annotated += t->position->metadata && *t->position->metadata;
+    if (annotated > 0)
+        review_change(
+                a->write->review, "sets the metadata string of %d offset%s", annotated, annotated == 1 ? "" : "s");
     tell_result(c, a->write->review);
 }
 

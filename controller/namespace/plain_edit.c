@@ -129,6 +129,8 @@ static void review_op(const struct admin *a, const struct op *op)
     bool shown = may_show(op->path, op->data);
     review_change(a->write->review, "%s %s%s%s", verbs[op->type], op->path + 1, shown ? ": " : "",
             shown ? text_clip(op->data->data) : "");
+    if (op->type == OP_DELETE && strcmp(op->path, "/controller") == 0)
+        review_result(a->write->review, "the brokers then elect a controller again");
     if (live_rules_need_noguard(a, op))
         review_loss(a->write->review, "its effect on Kafka is unknown");
 }

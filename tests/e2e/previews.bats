@@ -118,6 +118,15 @@ foretold_everywhere() {
         'printf "%s\n" "t 0 70" "t 1 70" >$G/offsets'
 }
 
+@test "confirm=all says what a write does where the values do not show it" {
+    echo 'Allow All * User:a' >>kafka-acl/Group/g
+    remount -o confirm=all
+    settle
+    held '*; afterwards no entry allows anything, *' 'echo "-Allow All * User:a" >>kafka-acl/Group/g'
+    held '*t-0 50 -> 50; sets the metadata string of 1 offset; *' 'echo "t 0 50 metadata=x" >>$G/offsets'
+    held '*removes controller; the brokers then elect a controller again' 'rm controller'
+}
+
 @test "a long line keeps its loss and its warning in .state/errors" {
     local lines=() i
     remount -o confirm
@@ -141,6 +150,8 @@ foretold_everywhere() {
     echo 't * 5 65 -' >.state/topics/t/offsets || confirm "$(grep -l stages .state/held/* | xargs basename)"
     held '*: g reads up to 100 messages again; *' 'echo "t * earliest" >>$G/offsets'
     held '*: g can skip up to 3 messages; g reads up to 10 messages again; *' 'at_once "t 0 53" "t 1 50" >>$G/offsets'
+    held '*; g reads up to 45 messages again; t-0 50 -> *' 'echo "t 0 none" >>$G/offsets'
+    held '*; g reads up to 100 messages again' 'rmdir $G'
 }
 
 # There is no broker 9, so moves to it keep running.
@@ -161,7 +172,7 @@ foretold_everywhere() {
     held '*; ends the running move of t-0*' 'plan t 0 1,2 >admin/reassign_partitions'
     held '*' 'echo 1 >.state/admin/max_moves'
     confirm "$ID"
-    held '*' 'echo "$both" >admin/reassign_partitions'
+    held '*' "echo '$both' >admin/reassign_partitions"
     confirm "$ID"
     held '*; drops the waiting moves of t-1; cancels the reassignment; ends the running move of t-0' \
         'rm admin/reassign_partitions'
