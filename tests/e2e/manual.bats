@@ -62,6 +62,18 @@ kafkafs_lag_unknown 3'
     is "$(export_lag missing)" 'kafkafs_lag_unknown 1'
 }
 
+@test "confirm.md: by id, and from a preview" {
+    start_kafkafs -o guard
+    topic orders '{"0":[1]}'
+    settle
+    echo 'orders 0 0 100 -' >"$M/.state/topics/orders/offsets"
+    stop_kafkafs
+    start_kafkafs -o confirm=all
+    cd "$M"
+    HOME=$W/user examples confirm.md
+    is "$(jq -cS .config config/topics/orders)" '{"flush.ms":"1000","retention.ms":"7","segment.ms":"900000"}'
+}
+
 @test "errors.md: a refusal" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'
@@ -100,9 +112,9 @@ kafkafs_lag_unknown 3'
 }
 
 @test "control: a script fails at its first failing command" {
-    PASSWORD=x run -1 "$BATS_TEST_DIRNAME/../lib/manual.py" 'recipes.md#Onboard an application' tests/live/manual_recipes.py
-    [[ $output == *'+failed: bash: '*'brokers/topics/carts: No such file'* ]]
-    [ ! -e kafka-acl ]
+    run -1 examples metrics.md "/var/lib/prometheus/node-exporter=$PWD/missing"
+    [[ $output == *'+failed: '*'missing/kafka_lag.prom.new: No such file'* ]]
+    [[ $output != *'mv: '* ]]
 }
 
 @test "commands.md: each command of the tables has an effect" {

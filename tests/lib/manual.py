@@ -5,7 +5,8 @@
 
 An example follows the comment <!-- TEST -->. A `console` block shows its output, in which ... stands for any text within a
 line. An `sh` block must only succeed. HEADING selects one section; an empty one, the text before the first. OLD=NEW replaces
-text in the commands, such as an address. $KAFKAFS is the program.
+text in the commands, such as an address. $KAFKAFS is the program. After `kafkafs --run` without a command, the commands up to
+`exit` run in its shell.
 """
 import difflib
 import re
@@ -15,7 +16,7 @@ import sys
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
-ID = '3fa9c1'  # stands for the random id of a held write; in a command, for the one that was shown last
+ID = '3fa9c1'  # stands for the random id of a held write; in a command, for the only one that is held
 # Its warnings are dropped, because they depend on the machine: a default port may be taken.
 PRELUDE = '''
 kafkafs() {
@@ -23,6 +24,7 @@ kafkafs() {
     { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { [ -z "$warnings" ] || echo "$warnings"; return 1; }
 }
 '''
+END_OF_SHELL = 'END_OF_SHELL'
 
 
 def section(address):
@@ -34,6 +36,18 @@ def section(address):
     return ''.join(part for part in others if part.startswith(f'{heading}\n')) if heading else first
 
 
+def code_of(command, output):
+    if re.fullmatch(r'kafkafs .*--run \S+\n', command):
+        return f'SHELL=bash "$KAFKAFS" {command.removeprefix("kafkafs ").strip()} <<"{END_OF_SHELL}" || echo "exit status $?"'
+    if command == 'exit\n':
+        return END_OF_SHELL
+    # If several writes are held, the id is not one word, and the command fails.
+    code = re.sub(rf'{ID}(?=.*?(\S*\.state)/confirm)', r'"$(ls \1/held | paste -sd,)"', command)
+    code = re.sub(rf'(\S*\.state/held)/{ID}', r'\1/"$(ls \1)"', code)
+    # a command that shows no output must at least succeed
+    return code if output else f'{{ {code}}} || echo "exit status $?"'
+
+
 def steps(text, test):
     """Yields the text of each command on the page, the shell code that runs it, and the output that the page shows."""
     for kind, block in re.findall(rf'^<!-- {re.escape(test)} -->\n```(console|sh)\n(.*?)^```$', text, re.M | re.S):
@@ -41,11 +55,7 @@ def steps(text, test):
             yield block, f'output=$(exec 2>&1; set -e\n{block}); [ $? = 0 ] || echo "failed: $output"', ''
             continue
         for command, output in re.findall(r'^\$ (.*\n)((?:(?!\$ ).*\n)*)', re.sub(r'(?m)^# .*\n', '', block), re.M):
-            code = command.replace(ID, '$id')
-            if held := re.match(r'cat (\S*\.state/held)/', command):
-                code = f'id=$(ls {held[1]}); {code}'
-            # a command that shows no output must at least succeed
-            yield f'$ {command}', code if output else f'{{ {code}}} || echo "exit status $?"', output
+            yield f'$ {command}', code_of(command, output), output
 
 
 def main(address, test, *replacements):

@@ -8,7 +8,7 @@ import jvm
 from clusters import LISTENERS, SETTINGS, Real
 from manual_tasks import examples
 from servers import Kraft, ZooKeeperMode
-from story import equal, find, scaled
+from story import equal, eventually, find, scaled
 from suite import suite
 
 ORDERS = '1,2,3/2,3,1/3,1,2/1,3,2'
@@ -47,7 +47,8 @@ class Site(Real):
         self.catch_up()
         self.users_source = self.source.replace(self.servers.bootstrap(), self.servers.bootstrap('SASL_PLAINTEXT'))
         (self.dir / 'client.properties').write_text(login('operator', 'SCRAM-SHA-256'))
-        self.env.update(HOME=str(self.dir), PATH=f'{self.dir}:{os.environ["PATH"]}', PASSWORD='secret')
+        self.env.update(HOME=str(self.dir), PATH=f'{self.dir}:{os.environ["PATH"]}', PASSWORD='secret',
+                        XDG_STATE_HOME=str(self.dir / 'state'))
 
     def follow(self, address, directory='mnt'):
         command = examples(address, 'manual_recipes.py', f'kafka://broker:9093={self.users_source}')
@@ -55,12 +56,12 @@ class Site(Real):
         assert status == 0, f'{output}\n{self.attempt("tail -n 3 ~/*/.state/errors")[1]}'
 
     def close(self):
-        for name in 'mnt', 'prod', 'clone':
-            subprocess.run(['fusermount3', '-uzq', self.dir / name])
+        subprocess.run(['fusermount3', '-uzq', self.dir / 'mnt'])
         super().close()
 
     def balance_leaders(self):
-        self.follow('recipes.md#Balance the leaders')
+        if 'topic' in self.sh('cd ~/mnt/.state; cat settled plans/preferred_leaders'):
+            self.follow('recipes.md#Balance the leaders')
         self.shows('leaders orders', '/'.join(replicas[0] for replicas in self.ask('replicas orders').split('/')))
 
 
@@ -69,8 +70,10 @@ def readme(c):
     c.given('commit profiles users 0')
     c.follow('../README.md', '')
     c.catch_up()
-    c.shows('config topics/orders', 'none')
+    c.shows('config topics/orders', 'compression.type=zstd')
     c.shows('count orders:0', '100')
+    c.sh(f'cd ~; {c.kafkafs} -o write --command-config=client.properties --run {c.users_source} -- sh ~/state/kafkafs/*')
+    c.shows('config topics/orders', 'none')
 
 
 def unused_topics(c):
@@ -80,6 +83,18 @@ def unused_topics(c):
     c.produce('recent', days=13)
     c.follow('recipes.md#Delete unused topics')
     c.shows('topics', '__consumer_offsets orders recent users')
+
+
+def what_recipes_get_wrong(c):
+    """The warnings of the page are true: an expired topic looks unused, and one that cannot spare a broker is listed."""
+    c.topic('expired', '1,2', 'retention.ms=1000')
+    c.produce('expired')
+    eventually(lambda: find(r'(?m)^expired \d+ 0 \S+ 0$', c.sh('cat ~/mnt/.state/tables/topics')))
+    equal(c.sh('cat ~/mnt/.state/partitions/at_min_isr').strip(), 'expired-0')
+    find('^no: .*expired-0', c.sh('cat ~/mnt/.state/brokers/1/safe_to_stop'))
+    c.given('delete expired')
+    c.shows('topics expired', 'none')
+    c.catch_up()
 
 
 def rewind(c):
@@ -126,6 +141,8 @@ def rebalance(c):
     c.servers.start(4)
     c.shows('brokers', '1 2 3 4')
     c.follow('recipes.md#Add a broker and rebalance')
+    c.follow('recipes.md#Limit the load')
+    c.follow('recipes.md#Apply a plan')
     c.shows('moves', 'none')
     counts = Counter(broker for topic in c.ask('topics').split() for broker in c.ask(f'replicas {topic}') if broker.isdigit())
     assert len(counts) == 4 and max(counts.values()) - min(counts.values()) <= 1, counts
@@ -142,6 +159,8 @@ def removal(c):
     c.topic('late', '5,4,1/4,5,2')
     c.produce('late:0')
     c.follow('recipes.md#Remove several brokers')
+    c.follow('recipes.md#Apply a plan')
+    equal(c.sh('cat ~/mnt/.state/plans/drain/4,5').strip(), '{"version":1,"partitions":[]}')
     c.shows('moves', 'none')
     c.catch_up()
     equal({broker for topic in c.ask('topics').split() for broker in c.ask(f'replicas {topic}') if broker.isdigit()}, set('123'))
@@ -158,6 +177,8 @@ def onboarding(c):
         command = jvm.command(str(c.dir / 'client'), *words, '--bootstrap-server', c.address(1, 'SASL_PLAINTEXT'), '--topic', 'carts')
         return subprocess.run(command, input=text, capture_output=True, text=True, cwd=c.dir, timeout=jvm.LIMIT).stdout
 
+    if c.users_source.startswith('zk://'):
+        c.sh('cd ~/mnt; ! mkdir config/users/shop && ls .state/held > .state/confirm')
     c.follow('recipes.md#Onboard an application')
     c.shows('replica-counts carts', '3/3/3/3/3/3')
     c.shows('quotas user=shop', 'producer_byte_rate=1048576')
@@ -178,6 +199,6 @@ def recipes(run):
         c = run.cluster(Site, run.judge(version), f'recipes-{version}')
         c.start(mode, version)
         c.follow('recipes.md#', '')
-        for test in readme, health, unused_topics, rewind, rolling_restart, rebalance, removal, onboarding:
+        for test in readme, health, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding:
             run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
         c.close()

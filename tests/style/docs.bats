@@ -13,7 +13,7 @@ setup() {
 
 @test "control: planted mistakes are found" {
     # shellcheck disable=SC2016 # Markdown
-    printf '%s\n' '[a](gone.md) [b](install.md#gone) `core/gone.c`' '```console' '$ true' '```' >docs/new.md
+    printf '%s\n' '[a](gone.md) [b](install.md#gone) `core/gone.c`' '```console' '$ ls .state/held > .state/confirm' '```' >docs/new.md
     printf '%s\n' '\fIgone.md\fR' >>controller/program/man/kafkafs.1
     sed -i '/^| .server/s/.broker\/., //' controller/README.md
     sed -i 's|"tables/disks"|"tables/drives"|' controller/state/table.c
@@ -23,7 +23,8 @@ setup() {
     run -1 tests/style/docs
     for expected in 'link to gone.md' 'link to install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
         'no docs/gone.md' 'row of controller/server' 'describe .state/tables/drives' 'no row for tables/disks' \
-        'excerpt is not in controller/state/topic_offsets.c' 'the manual has' 'README.md has more' 'names docs/limits.md'; do
+        'excerpt is not in controller/state/topic_offsets.c' 'the manual has' 'README.md has more' 'names docs/limits.md' \
+        'new.md: confirm by id'; do
         grep -F "$expected" <<<"$output"
     done
 }
