@@ -46,9 +46,9 @@ int batch_file_open(const char *path, struct batch_file **ret, char **ret_why)
         int err = errno;
         return explain(-err, ret_why,
                 err == EACCES ? "%s: %s; run kafkafs as the user who runs Kafka, or grant read access with `setfacl -m "
-                                "u:%s:r`"
+                                "u:%u:r`"
                               : "%s: %s",
-                path, strerror(err), g_get_user_name());
+                path, strerror(err), geteuid());
     }
     struct batch_file *f = g_new0(struct batch_file, 1);
     f->path = g_strdup(path);

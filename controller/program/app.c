@@ -11,6 +11,7 @@
 #include "controller/program/daemon.h"
 #include "fs/base/explain.h"
 #include "fs/base/log.h"
+#include "fs/base/procfs.h"
 #include "fs/fuse/guardian.h"
 #include "fs/fuse/mount.h"
 
@@ -268,7 +269,7 @@ static int serve_until_signal(struct app *a, char **why)
     if (unguarded < 0)
         log_warning("cannot start the guardian process, so a kill -9 of kafkafs may leave programs that use the "
                     "mount hanging: %s",
-                strerror(-unguarded));
+                procfs_is_mounted() ? strerror(-unguarded) : PROCFS_IS_MISSING);
     int rc = signals_start(stop, a);
     if (rc < 0)
         return explain(rc, why, "cannot start a thread: %s", strerror(-rc));

@@ -14,6 +14,7 @@
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
 #include "controller/program/run_child.h"
+#include "controller/program/run_namespace.h"
 #include "controller/program/run_place.h"
 #include "controller/program/run_report.h"
 #include "fs/base/explain.h"
@@ -146,6 +147,7 @@ int run_command(const struct options *o)
     struct run_end end = {.status = RUN_FAILED};
     g_autofree char *why = NULL;
     bool is_shared = options_pass_to_fuse(o, "allow_other") || options_pass_to_fuse(o, "allow_root");
+    bool is_shell = run_child_is_interactive(o->operands), is_in_namespace = false;
     pid_t self = getpid(), daemon = -1;
     int ready_fd = -1;
     int rc = find_source(o, &a.source, &why);
@@ -153,6 +155,10 @@ int run_command(const struct options *o)
         rc = run_signals_take(&signals);
     if (rc == 0)
         rc = run_place_make(a.source.name, is_shared, &a.mountpoint, &why);
+    if (rc == 0)
+        rc = run_gain_right_to_mount(a.mountpoint, &is_in_namespace, &why);
+    if (is_in_namespace && is_shell)
+        daemon_fail(RUN_NAMESPACE_NOTE);
     if (rc == 0 && (daemon = daemon_fork(&ready_fd)) < 0)
         rc = daemon;
     if (daemon == 0)
@@ -161,6 +167,8 @@ int run_command(const struct options *o)
         end = supervise(&a, daemon, ready_fd, &signals);
     else
         daemon_fail(why ? why : strerror(-rc));
+    if (is_in_namespace && !is_shell && end.status != 0 && end.signal == 0) /* It may be the cause. */
+        daemon_fail(RUN_NAMESPACE_NOTE);
     if (a.mountpoint)
         run_place_remove(a.mountpoint);
     app_close(&a);

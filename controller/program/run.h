@@ -4,9 +4,10 @@
  * The daemon has a session of its own, so the terminal's signals do not reach it. It does all the tidying up, because
  * the first process may be killed.
  *
- *   run_place.h   the private directory, and the right to mount on it
- *   run_child.h   the command
- *   run_report.h  what the user is told at the start and at the end
+ *   run_place.h      the private directory
+ *   run_namespace.h  the right to mount on it
+ *   run_child.h      the command
+ *   run_report.h     what the user is told at the start and at the end
  */
 #include "controller/program/options.h"
 

@@ -15,6 +15,7 @@
 
 /* How long a command that is told to end can still use the mount, for its traps. */
 enum { GRACE_MS = 2000 };
+enum { STOPPED_POLL_MS = 100 };
 
 int run_signals_take(struct run_signals *ret)
 {
@@ -92,15 +93,52 @@ static _Noreturn void execute(char *const *command, const char *mountpoint, cons
 
 /* ---- in the parent ---- */
 
-/* True: it has ended. A child that stops takes this process with it, so that the caller's shell sees a stopped job. */
+/* False also if /proc does not tell, or belongs to another PID namespace. */
+static bool has_gone_on(pid_t child, pid_t parent)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/status", child), *status = NULL;
+    g_autofree char *parent_line = g_strdup_printf("\nPPid:\t%d\n", parent);
+    if (!g_file_get_contents(path, &status, NULL, NULL) || !strstr(status, parent_line))
+        return false;
+    return !strstr(status, "\nState:\tT") && !strstr(status, "\nState:\tt");
+}
+
+/* Only a parent is told that a process goes on, and a stopped parent hears nothing. So another process looks. */
+static _Noreturn void continue_parent_with(pid_t child, pid_t parent)
+{
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    prctl(PR_SET_NAME, "kafkafs-watch");
+    setpgid(0, 0);
+    while (getppid() == parent) {
+        if (has_gone_on(child, parent))
+            kill(parent, SIGCONT);
+        g_usleep(STOPPED_POLL_MS * 1000L);
+    }
+    _exit(0);
+}
+
+/* Stops this process, so that the caller's shell sees a stopped job, until either of the two is continued. */
+static void stop_with(pid_t child)
+{
+    pid_t self = getpid(), watcher = fork();
+    if (watcher == 0)
+        continue_parent_with(child, self);
+    raise(SIGSTOP);
+    kill(child, SIGCONT);
+    if (watcher > 0) {
+        kill(watcher, SIGKILL);
+        waitpid(watcher, NULL, 0);
+    }
+}
+
+/* True: it has ended. */
 static bool reap(pid_t child, struct run_end *ret)
 {
     int status;
     if (waitpid(child, &status, WNOHANG | WUNTRACED) != child)
         return false;
     if (WIFSTOPPED(status)) {
-        raise(SIGSTOP);
-        kill(child, SIGCONT);
+        stop_with(child);
         return false;
     }
     if (WIFEXITED(status))

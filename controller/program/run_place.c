@@ -3,17 +3,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glib.h>
-#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 #include "fs/base/explain.h"
-#include "fs/fuse/mount.h"
 #include "fs/fuse/mountpoint.h"
-
-#define WITHOUT_FUSE "--cat reads files without a mount"
 
 char *run_place_name(const char *source)
 {
@@ -29,8 +25,6 @@ char *run_place_name(const char *source)
     return g_strndup(*start ? start : "cluster", MAX_LEN);
 }
 
-/* ---- the right to mount ---- */
-
 static int check_device(char **ret_why)
 {
     enum { MISC_MAJOR = 10, FUSE_MINOR = 229 };
@@ -45,42 +39,6 @@ static int check_device(char **ret_why)
         return 0;
     return explain(-err, ret_why, "/dev/fuse: %s. A container needs --device /dev/fuse; " WITHOUT_FUSE, strerror(err));
 }
-
-static bool write_file(const char *path, const char *text)
-{
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
-    if (fd < 0)
-        return false;
-    bool written = write(fd, text, strlen(text)) >= 0;
-    int err = errno;
-    close(fd);
-    errno = err;
-    return written;
-}
-
-/* The daemon keeps the namespace's capabilities. The command loses them when it is executed. */
-static bool enter_namespace(void)
-{
-    g_autofree char *uid_map = g_strdup_printf("%u %u 1", geteuid(), geteuid());
-    g_autofree char *gid_map = g_strdup_printf("%u %u 1", getegid(), getegid());
-    return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file("/proc/self/setgroups", "deny") &&
-           write_file("/proc/self/uid_map", uid_map) && write_file("/proc/self/gid_map", gid_map);
-}
-
-static int gain_right_to_mount(const char *mountpoint, char **ret_why)
-{
-    if (mount_is_possible(mountpoint))
-        return 0;
-    int err = enter_namespace() ? 0 : errno;
-    if (err == 0 && mount_is_possible(mountpoint))
-        return 0;
-    return explain(-EPERM, ret_why,
-            "cannot mount: fusermount3 is missing or not allowed to, and a user namespace does not help (%s). Install "
-            "the package fuse3, or give a container --cap-add SYS_ADMIN; " WITHOUT_FUSE,
-            strerror(err != 0 ? err : EPERM));
-}
-
-/* ---- the directory ---- */
 
 /* A script that empties /tmp does not look into the user's runtime directory. */
 static const char *choose_parent(void)
@@ -108,7 +66,7 @@ int run_place_make(const char *source, bool is_shared, char **ret_mountpoint, ch
         rc = -errno;
         return explain(rc, ret_why, "cannot create %s: %s", *ret_mountpoint, strerror(-rc));
     }
-    return gain_right_to_mount(*ret_mountpoint, ret_why);
+    return 0;
 }
 
 void run_place_remove(const char *mountpoint)

@@ -14,6 +14,7 @@
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "controller/program/run_place.h"
+#include "fs/base/account.h"
 #include "fs/base/text.h"
 
 /* Of each kind of leftover. */
@@ -92,12 +93,14 @@ static void report_moves(struct throttle *throttle)
 
 /* ---- the undo script ---- */
 
+/* NULL: the user has no home. */
 static char *state_directory_of_user(void)
 {
     const char *state = getenv("XDG_STATE_HOME");
     if (state && g_path_is_absolute(state))
         return g_build_filename(state, "kafkafs", NULL);
-    return g_build_filename(g_get_home_dir(), ".local", "state", "kafkafs", NULL);
+    g_autofree char *home = account_home();
+    return home ? g_build_filename(home, ".local", "state", "kafkafs", NULL) : NULL;
 }
 
 static bool write_all(int fd, const char *text)
@@ -133,7 +136,7 @@ static char *save_in(const char *directory, const char *source, const char *text
 static void save_undo(const struct app *a, struct undo_script *undo)
 {
     g_autofree char *text = undo_script_text(undo, a->mirror), *directory = state_directory_of_user();
-    g_autofree char *path = save_in(directory, a->source.name, text);
+    g_autofree char *path = directory ? save_in(directory, a->source.name, text) : NULL;
     if (!path) /* A container often has no writable home. */
         path = save_in(g_get_tmp_dir(), a->source.name, text);
     if (!path)

@@ -5,9 +5,13 @@
 #include <string.h>
 #include "fs/base/explain.h"
 #include "fs/base/line_reader.h"
+#include "fs/base/procfs.h"
 
 static int refuse(int err, const char *file, char **ret_why)
 {
+    bool is_descriptor = g_str_has_prefix(file, "/dev/fd/") || strcmp(file, "/dev/stdin") == 0;
+    if (is_descriptor && !procfs_is_mounted())
+        return explain(-err, ret_why, "%s: " PROCFS_IS_MISSING, file);
     return explain(-err, ret_why, "%s: %s", file, g_strerror(err));
 }
 

@@ -1,6 +1,9 @@
 #include "fs/net/jaas.h"
 
 #include <string.h>
+#include <unistd.h>
+#include "fs/base/account.h"
+#include "fs/base/log.h"
 
 /* Besides these, each of ; = { } is a token. */
 enum { TOKEN_END = 0, TOKEN_TEXT = 256 };
@@ -137,14 +140,18 @@ static char *expand(const char *value)
     g_autofree char *directory = strstr(value, "${") ? g_get_current_dir() : NULL;
     if (!directory)
         return g_strdup(value);
-    const char *const known[][2] = {{"${/}", "/"}, {"${file.separator}", "/"}, {"${user.home}", g_get_home_dir()},
-            {"${user.name}", g_get_user_name()}, {"${user.dir}", directory}};
+    g_autofree char *home = account_home(), *user = account_name();
+    const char *const known[][3] = {{"${/}", "/"}, {"${file.separator}", "/"}, {"${user.home}", home, "HOME"},
+            {"${user.name}", user, "USER"}, {"${user.dir}", directory}};
     GString *out = g_string_new(NULL);
     while (*value) {
         size_t i = 0;
         while (i < G_N_ELEMENTS(known) && strncmp(value, known[i][0], strlen(known[i][0])) != 0)
             i++;
-        if (i < G_N_ELEMENTS(known)) {
+        if (i < G_N_ELEMENTS(known) && !known[i][1])
+            log_warning("%s in the JAAS file is not replaced, because uid %u is not in the user database: set %s",
+                    known[i][0], getuid(), known[i][2]);
+        if (i < G_N_ELEMENTS(known) && known[i][1]) {
             g_string_append(out, known[i][1]);
             value += strlen(known[i][0]);
         } else {

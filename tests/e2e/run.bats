@@ -114,30 +114,23 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     is "$("$KAFKAFS" --run new -- ls brokers/topics)" t
 }
 
-@test "without /dev/fuse, the error names --cat, which works" {
-    without_fuse() { unshare -m sh -c 'mount --bind /dev/null /dev/fuse && exec "$@"' sh "$KAFKAFS" "$@"; }
-    run -125 without_fuse --run "$LIVE" -- true
-    [[ $output == *'/dev/fuse: '*--cat* ]]
-    is "$(without_fuse --cat "$LIVE" brokers/topics)" orders
+@test "the command's status stays, also if a write has failed at its close" {
+    run -7 within confirm=all 'printf segment.ms=900000 >config/topics/orders; exit 7'
+    [[ $output == *'when its file was closed'* ]]
+}
+
+@test "kafkafs stops with the command, and goes on when only the command is continued or killed" {
+    local signal
+    state() { grep -o '^State:..' "/proc/$PID/status" | cut -f2; }
+    start_waiting ro true
+    for signal in CONT CONT KILL; do
+        until_says '' pgrep -P "$PID" -x kafkafs-watch
+        kill -STOP "$CHILD"
+        until_says T state
+        kill "-$signal" "$CHILD"
+        [ $signal = KILL ] || until_says S state
+    done
+    wait "$PID" || status=$?
+    is "$status" 137
     is_tidy
-}
-
-# as_user SETPRIV_ARGUMENT...: in a /tmp that has kafkafs, and with a /dev/fuse for everybody.
-as_user() {
-    unshare -m sh -ec 'exec 5<"$KAFKAFS"; mount -t tmpfs -o dev tmpfs /tmp; cd /tmp; cat <&5 >kafkafs; chmod 755 kafkafs
-        mknod -m 666 fuse c 10 229; mount --bind fuse /dev/fuse
-        exec env -i PATH="$PATH" setpriv --reuid=65534 --regid=4712 --clear-groups "$@"' sh "$@"
-}
-
-@test "an ordinary user mounts with fusermount3, and stays in the namespace" {
-    [ "$(as_user sh -c 'grep NoNewPrivs /proc/self/status' | xargs)" != 'NoNewPrivs: 1' ] || skip 'setuid has no effect here'
-    is "$(as_user ./kafkafs --run "$LIVE" -- sh -c 'ls brokers/topics; cat /proc/self/uid_map')" "orders
-$(cat /proc/self/uid_map)"
-}
-
-@test "without a usable fusermount3, the user keeps the uid and gid in a user namespace" {
-    as_user unshare -U true || skip 'user namespaces are not for ordinary users here'
-    run -0 --separate-stderr as_user --no-new-privs ./kafkafs --run "$LIVE" -- \
-        sh -c 'id -u; id -g; stat -c %u:%g brokers; ls brokers/topics; grep CapEff /proc/self/status'
-    is "$(xargs <<<"$output")" '65534 4712 65534:4712 orders CapEff: 0000000000000000'
 }

@@ -8,6 +8,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "fs/base/procfs.h"
 #include "fs/base/directory.h"
 #include "fs/store/local/lmdb_format.h"
 #include "fs/store/local/local.h"
@@ -96,6 +97,8 @@ static int take_lock(int dir_fd, const char *dir, bool read_only, int *ret_fd, c
 
 int lmdb_dir_open(const char *dir, bool create, bool read_only, struct lmdb_dir *ret, char **ret_why)
 {
+    if (!procfs_is_mounted()) /* LMDB opens its file by name, so it gets one below /proc/self/fd. */
+        return explain(-ENOTSUP, ret_why, "%s: cannot open a store, because " PROCFS_IS_MISSING, dir);
     int fd = open_directory(dir, create, ret_why);
     if (fd < 0)
         return fd;
