@@ -62,6 +62,18 @@ agrees_with_mount() {
     [[ $(requests .state/check) == *DescribeAcls*DescribeClientQuotas* ]]
 }
 
+@test "no topic is missing among more than are read one by one" {
+    local n
+    for n in {1..51}; do
+        M=$H topic "t$n" '{"0":[1]}'
+        echo "flush.ms=$n" >"$H/config/topics/t$n"
+    done
+    M=$H settle
+    is "$(show config/topics/t{1..51} | jq -r '.config["flush.ms"]' | xargs)" "$(echo {1..51})"
+    is "$(show brokers/topics/t{1..51}/partitions | grep -c '^0$')" 51
+    is "$(show .state/topics/t{1..51}/0/assignment | grep -c '^1$')" 51
+}
+
 @test "a failing path gives its reason and status 1, and the others are printed" {
     echo 31 >"$P/error.DescribeAcls"
     run -1 --separate-stderr show nothing /brokers//topics/../topics/ '' controller/x kafka-acl .state/topics/other/0/assignment

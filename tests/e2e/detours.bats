@@ -66,6 +66,17 @@ ALL_SIZES=$'orders 0 1 0\norders 0 2 0\norders 0 3 0'
     run -1 grep localhost "$S/targets"
 }
 
+@test "--connect-to changes the name that the proxy is asked for" {
+    local scheme
+    start_hidden_cluster
+    for scheme in socks5h socks5; do
+        rm -f "$S/targets"
+        is "$(sizes "${THROUGH/socks5h/$scheme}" --connect-to=127.0.0.2::127.0.0.3:)" "$ALL_SIZES"
+        grep -x "127.0.0.3 $(port 2)" "$S/targets"
+        run -1 grep 127.0.0.2 "$S/targets"
+    done
+}
+
 @test "two brokers that are led to one are not taken for each other" {
     start_hidden_cluster
     run -0 sizes "--connect-to=:$(port 3):127.0.0.1:$(port 2)" --connect-to=::127.0.0.1:
