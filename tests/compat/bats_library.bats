@@ -35,6 +35,15 @@ teardown() {
     [ -d "$KAFKAFS_CLUSTER/broker-1/orders-0" ]
 }
 
+@test "--with-offsets" {
+    kafkafs_start
+    mkdir -p "$KAFKAFS_MOUNT/brokers/topics/t/partitions/0"
+    kafkafs_settle
+    echo 't 0 0 5 -' >"$KAFKAFS_MOUNT/.state/topics/t/offsets"
+    kafkafs_start --clone="kafka://$KAFKAFS_BOOTSTRAP" --with-offsets
+    [ "$(cat "$KAFKAFS_MOUNT/.state/topics/t/offsets")" = 't 0 0 5 -' ]
+}
+
 @test "kafkafs_errors and kafkafs_settle take another mount" {
     kafkafs_start
     local first=$KAFKAFS_MOUNT

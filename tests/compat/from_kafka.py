@@ -2,7 +2,8 @@
 """usage: from_kafka.py PROGRAM
 
 For make-data. Starts a real Kafka 4 with a dead broker and a move that waits for it. PROGRAM then stores that cluster in
-the current directory: as kafka.dump and kafka-clone through kafka://, and as kraft-clone from the metadata log.
+the current directory: as kafka.dump and kafka-clone through kafka://, and as kraft-clone from the metadata log. A release
+that has --with-offsets also stores offsets-clone.
 """
 import subprocess
 import sys
@@ -32,6 +33,10 @@ def store(program):
             subprocess.run([program, '--dump', c.source], stdout=dump, check=True)
         subprocess.run([program, '--clone', c.source, 'kafka-clone'], check=True)
         subprocess.run([program, '--clone', c.log_dir(c.servers.controller) / '__cluster_metadata-0', 'kraft-clone'], check=True)
+        if '--with-offsets' in subprocess.run([program, '--help'], capture_output=True, text=True).stdout:
+            c.produce('orders', 100, 10, 0)
+            c.given('trim orders 10', 'commit billing orders 40')
+            subprocess.run([program, '--clone', '--with-offsets', c.source, 'offsets-clone'], check=True)
     return int(report.failed)
 
 

@@ -175,11 +175,11 @@ kafka_dump_is_cloned() {
 }
 
 @test "directories and clones have every node, with its data and stat fields" {
-    for_each opens_whole cluster clone kraft-clone kafka-clone
+    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone
 }
 
 @test "dumps load and mount with every node" {
-    for_each dump_opens_whole cluster clone kraft-clone kafka-clone
+    for_each dump_opens_whole cluster clone kraft-clone kafka-clone offsets-clone
 }
 
 @test "a dump of kafka:// loads and mounts with every node, and can be cloned" {
@@ -231,6 +231,25 @@ kafka_dump_is_cloned() {
         [ $name = clone ] || grep '"SCRAM-SHA-512":"salt=.*,iterations=4096"' "$M/config/users/shop/.data"
         stop_kafkafs
     done
+}
+
+@test "staged offsets and sizes of 3d71102 keep their meaning" {
+    unpack 3d71102 cluster
+    mount_writable -o guard
+    is "$(head -n 2 "$M/.state/topics/clicks/offsets" | xargs)" 'clicks 0 100 5000000000 2026-12-01T00:00:00Z clicks 1 7 7 -'
+    is "$(grep '^clicks 0' "$M/.state/tables/replicas" | xargs)" 'clicks 0 1 6000000000 clicks 0 2 5'
+    is "$(<"$M/.state/groups/audit/lag")" 10
+    refused "$EBUSY" append "$M/.state/admin/delete_records" 'clicks 0 latest'
+    append "$M/.state/admin/delete_records" 'clicks 0 200'
+    grep '^clicks 0 200 5000000000 ' "$M/.state/topics/clicks/offsets"
+}
+
+@test "a clone with offsets of 3d71102 keeps its offsets, sizes, disks and groups" {
+    unpack 3d71102 offsets-clone
+    mount_writable -o guard
+    grep -x 'orders 4574 90 2026-12-29T20:54:31Z 1' "$M/.state/tables/topics"
+    is "$(<"$M/.state/groups/billing/offsets")" 'orders 0 40 100 60'
+    is "$(awk '$1 == 1 { print $4, $4 - $3 - $2 }' "$M/.state/tables/disks")" '12636766208 15818249' 'total and other bytes'
 }
 
 @test "long and encoded names of c748ae4 keep their files" {
