@@ -254,20 +254,31 @@ void journal_record(struct journal *events, const char *what)
     log_notice("%s", line->str + TIME_LEN);
 }
 
-void journal_error_va(struct journal *errors, int err, const char *path, const char *fmt, va_list ap)
+static void add_error(struct journal *errors, int err, const char *path, const char *what, bool echoes)
 {
     const char *name = err == 0 ? "WARN" : errno_name(err);
     g_autoptr(GString) line = begin_line();
-    g_string_append_printf(line, "%s %s: ", name ? name : "EUNKNOWN", path);
-    g_string_append_vprintf(line, fmt, ap);
+    g_string_append_printf(line, "%s %s: %s", name ? name : "EUNKNOWN", path, what);
     append_line(errors, line);
-    if (errors->echo) {
+    if (errors->echo && echoes) {
         g_autoptr(GString) printable = g_string_new(NULL);
         text_append_printable(printable, line->str + TIME_LEN, line->len - TIME_LEN);
         errors->echo(errors->echo_arg, err, path, printable->str);
     }
     if (errors->kept)
         log_line(err == EIO || err == EROFS ? LOG_LEVEL_ERROR : LOG_LEVEL_WARNING, "%s", line->str + TIME_LEN);
+}
+
+void journal_error_quietly(struct journal *errors, int err, const char *path, const char *what)
+{
+    add_error(errors, err, path, what, /* echoes= */ false);
+}
+
+void journal_error_va(struct journal *errors, int err, const char *path, const char *fmt, va_list ap)
+{
+    g_autoptr(GString) what = g_string_new(NULL);
+    g_string_append_vprintf(what, fmt, ap);
+    add_error(errors, err, path, what->str, /* echoes= */ true);
 }
 
 void journal_error(struct journal *errors, int err, const char *path, const char *fmt, ...)

@@ -46,5 +46,7 @@ void journal_record(struct journal *events, const char *what);
 /* A line of `.state/errors`: `<time> <errno name> <path>: <what>`. `err` 0 is written as WARN. */
 void journal_error(struct journal *errors, int err, const char *path, const char *fmt, ...)
         __attribute__((format(printf, 4, 5)));
+/* The same without the echo, for what the user knows already. */
+void journal_error_quietly(struct journal *errors, int err, const char *path, const char *what);
 void journal_error_va(struct journal *errors, int err, const char *path, const char *fmt, va_list ap)
         __attribute__((format(printf, 4, 0)));

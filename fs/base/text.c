@@ -63,6 +63,12 @@ const char *text_clip(const char *text)
     return buf;
 }
 
+char *text_without_secret(const char *text)
+{
+    size_t public = before_secret(text);
+    return public == SIZE_MAX ? g_strdup(text) : g_strdup_printf("%.*s...", (int)public, text);
+}
+
 static void append_escaped(GString *out, const char *text)
 {
     for (; *text; text++)

@@ -19,6 +19,9 @@ void text_append_printable(GString *out, const char *text, size_t len);
  * of a few buffers of the thread, good until the fourth call. */
 const char *text_clip(const char *text);
 
+/* The same without a limit on the length. To be freed. */
+char *text_without_secret(const char *text);
+
 /* Appends the line `key=value`. A control character in either is written as `\xNN`, so that it cannot begin another. */
 void text_append_pair(GString *out, const char *key, const char *value);
 

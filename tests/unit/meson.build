@@ -35,7 +35,7 @@ fake_cluster = declare_dependency(dependencies: [cluster_dep, source_dep],
 # room: what its tests link with, and their names: ROOM/test_NAME.c
 rooms = {
     'base': [base_dep, ['config_providers', 'descriptors', 'encoding', 'errno_name', 'journal', 'line_reader', 'log',
-        'process_watch', 'queue', 'settle', 'worker']],
+        'process_watch', 'queue', 'settle', 'units', 'worker']],
     'tree': [memory_tree, ['cover', 'file_name', 'mirror', 'path', 'plan', 'txn']],
     'net': [net_dep, ['detour', 'host_name', 'jaas', 'jks', 'scram', 'socks', 'tls']],
     'client': [mock_broker, ['addresses', 'client', 'timeouts', 'token']],
