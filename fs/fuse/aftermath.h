@@ -8,7 +8,7 @@ void aftermath_stale(const struct edit *e, struct bytes *shown);
  * this is that write. */
 bool aftermath_restores_stale(const struct edit *e);
 
-/* A write was held (struct plan). */
+/* A write was held (struct plan), or declined at the terminal. */
 void aftermath_held(const struct edit *e);
 /* Is this vim restoring its backup after that? It is no new write, which would replace the held one. True once. */
 bool aftermath_restores_held(const struct edit *e);

@@ -125,16 +125,43 @@ static uint64_t signals_after(const char *status, const char *key)
     return line ? g_ascii_strtoull(line + strlen(key), NULL, 16) : 0;
 }
 
-bool caller_is_only_notified(fuse_req_t req)
+#define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal) - 1))
+#define NEWS_SIGNALS (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
+
+static uint64_t pending_signals(const char *status)
 {
-    const uint64_t news = 1U << (SIGCHLD - 1) | 1U << (SIGURG - 1) | 1U << (SIGWINCH - 1);
-    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
-    uint64_t pending = signals_after(status, "\nSigPnd:") | signals_after(status, "\nShdPnd:");
-    return pending != 0 && (pending & ~news) == 0;
+    return signals_after(status, "\nSigPnd:") | signals_after(status, "\nShdPnd:");
 }
 
-/* Fields of /proc/PID/stat, counted behind the name (proc(5): 9, 22 and 52). */
-enum { STAT_FLAGS = 9 - 3, STAT_STARTED = 22 - 3, STAT_EXIT_CODE = 52 - 3 };
+bool caller_is_only_notified(fuse_req_t req)
+{
+    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    uint64_t pending = pending_signals(status);
+    return pending != 0 && (pending & ~NEWS_SIGNALS) == 0;
+}
+
+bool process_is_told_to_end(pid_t pid, bool otherwise)
+{
+    const uint64_t job_control =
+            SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU);
+    const uint64_t requests_to_end =
+            SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT) | SIGNAL_BIT(SIGTERM);
+    g_autofree char *status = read_proc(proc_pid(pid), "status", NULL);
+    if (!status)
+        return otherwise;
+    uint64_t handled = signals_after(status, "\nSigCgt:") | signals_after(status, "\nSigBlk:");
+    uint64_t fatal = ~(handled | NEWS_SIGNALS | job_control);
+    return (pending_signals(status) & ~signals_after(status, "\nSigIgn:") & (fatal | requests_to_end)) != 0;
+}
+
+/* Fields of /proc/PID/stat, counted behind the name (proc(5): 5, 8, 9, 22 and 52). */
+enum {
+    STAT_GROUP = 5 - 3,
+    STAT_FOREGROUND = 8 - 3,
+    STAT_FLAGS = 9 - 3,
+    STAT_STARTED = 22 - 3,
+    STAT_EXIT_CODE = 52 - 3
+};
 
 static GStrv stat_fields(pid_t pid)
 {
@@ -144,6 +171,14 @@ static GStrv stat_fields(pid_t pid)
         return NULL;
     g_auto(GStrv) fields = g_strsplit(name_end + 2, " ", -1);
     return g_strv_length(fields) > STAT_EXIT_CODE ? g_steal_pointer(&fields) : NULL;
+}
+
+bool process_is_in_foreground(pid_t pid, pid_t session)
+{
+    if (pid <= 0 || getsid(pid) != session)
+        return false;
+    g_auto(GStrv) fields = stat_fields(proc_pid(pid));
+    return fields && strcmp(fields[STAT_GROUP], fields[STAT_FOREGROUND]) == 0;
 }
 
 bool caller_is_killed(fuse_req_t req)

@@ -13,6 +13,12 @@ enum purpose caller_purpose(fuse_req_t req);
 bool caller_opens_to_write(fuse_req_t req);
 /* Are its pending signals all of those that only bring news: SIGCHLD, SIGURG, SIGWINCH? */
 bool caller_is_only_notified(fuse_req_t req);
+/* Does a signal wait for this thread that ends it or asks it to end, such as that of Ctrl-C? A thread that waits for a
+ * FUSE request takes no signal, not even SIGKILL, and the kernel reports only the first. `otherwise`: the result if
+ * /proc does not tell. */
+bool process_is_told_to_end(pid_t pid, bool otherwise);
+/* Is it in the foreground process group of this session's terminal? */
+bool process_is_in_foreground(pid_t pid, pid_t session);
 /* Has it been killed by a signal, and closes its files for that reason? */
 bool caller_is_killed(fuse_req_t req);
 /* Is `thread` a thread of the calling process? */

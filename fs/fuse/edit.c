@@ -1,8 +1,12 @@
 #include "fs/fuse/edit.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
+#include "fs/base/terminal.h"
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/caller.h"
+#include "fs/fuse/prompts.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/tree/path.h"
@@ -89,6 +93,8 @@ static bool conclude(struct edit *e, int err)
         err = 0;
     if (err != 0 && !e->explained)
         explain_failure(e, err, /* of_source= */ false, refusal_words(err));
+    if (e->agreed)
+        prompts_end(m->prompts, e);
     if (err == 0 && e->more) {
         begin_step(e, e->step + 1);
         return true;
@@ -307,6 +313,10 @@ static bool plan_once(struct edit *e)
             .dry_run = e->dry_run,
             .selection = e->handle ? e->handle->selection : SELECTION_NONE,
             .is_cut = e->is_cut,
+            .appends = e->handle && (e->handle->flags & O_APPEND),
+            .can_ask = !e->cannot_ask && edit_can_ask(m, e->pid),
+            .agreed = e->agreed,
+            .interrupted = e->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req)),
             .mode = e->mode,
             .user = e->user,
             .by_owner = e->user == 0 || e->user == m->config.uid,
@@ -339,6 +349,9 @@ static bool plan_once(struct edit *e)
     case PLAN_COMMAND:
         e->errors_end = journal_end(m->errors);
         plan.command(plan.command_ctx, e->path, e->gen, command_answered, e);
+        break;
+    case PLAN_ASK:
+        prompts_add(m->prompts, e, g_steal_pointer(&plan.prompt));
         break;
     }
     plan_clear(&plan);
@@ -392,6 +405,33 @@ void edit_submit(struct edit *e)
     m->edits++;
     pthread_mutex_unlock(&m->lock);
     plan_edit(e);
+}
+
+bool edit_can_ask(const struct mount *m, pid_t pid)
+{
+    return m->config.terminal && process_is_in_foreground(pid, terminal_session(m->config.terminal));
+}
+
+void edit_go_on(struct edit *e)
+{
+    begin_step(e, e->step);
+    plan_edit(e);
+}
+
+/* Whoever has said no needs no reason, unless the shell will not show the failure. */
+void edit_decline(struct edit *e, const char *why)
+{
+    g_autofree char *text = g_strconcat("nothing was applied, because ", why ? why : "the answer was no", NULL);
+    if (why || e->at_close)
+        journal_error(e->mount->errors, EPERM, subject(e, false), "%s", text);
+    else
+        journal_error_quietly(e->mount->errors, EPERM, subject(e, false), text);
+    e->explained = true;
+    if (e->handle) /* Some programs repeat a failed write, and later lines may count on this one. */
+        e->handle->failed = EPERM;
+    aftermath_held(e);
+    if (conclude(e, EPERM))
+        plan_edit(e);
 }
 
 void edit_wait(struct mount *m, struct handle *h)

@@ -4,6 +4,7 @@
  *
  *   op       op_*() (ops_*.c) or a write (write*.c) makes an edit, fills in what is asked for, and submits it;
  *   plan     the policy says what that means for the tree as it is now: a transaction, a command, a refusal;
+ *   ask      a plan may need a person's yes first (prompts.h); the edit is then planned again;
  *   submit   the transaction goes to the store. If the tree has changed since, a new plan is made, on the store thread;
  *   reply    `finish`, which stands right above the function that made the edit, gets the outcome. It answers the
  *            request and frees the edit, or submits it again.
@@ -37,6 +38,10 @@ struct edit {
     int64_t offset;
     /* The kernel does to `path` (and `new_path`) what the request asks for by itself, once it has succeeded. */
     bool kernel_knows;
+    bool in_create;        /* it has a handle, but its request is a create, for which the kernel locks the directory */
+    bool at_close;         /* its request is a close, whose error a shell ignores */
+    bool cannot_ask;       /* nobody waits for its outcome, or its caller has left the foreground */
+    struct prompt *agreed; /* prompts.c's */
 
     void (*finish)(struct edit *e, int err);
     /* ---- for `finish`; references are dropped by edit_free() ---- */
@@ -71,6 +76,11 @@ void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
 /* The planner's work, for worker_new(). */
 void edits_plan(void *unused, GPtrArray *edits);
+/* For struct prompts_config. */
+void edit_go_on(struct edit *e);
+void edit_decline(struct edit *e, const char *why);
+/* request.can_ask for this caller. */
+bool edit_can_ask(const struct mount *m, pid_t pid);
 /* policy.plan_blocks or plans_state; `path` may be NULL. */
 bool edit_plan_blocks(const struct mount *m, const char *path);
 

@@ -18,6 +18,7 @@
 struct copies;
 struct notifier;
 struct pending_list;
+struct prompts;
 struct stamps;
 
 /* The kernel keeps what it knows of a znode until it is told otherwise (notify.h). */
@@ -67,6 +68,7 @@ struct mount {
     struct notifier *notifier;
     struct worker *planner; /* for plans that wait for a server; NULL: none does */
     struct pending_list *pending;
+    struct prompts *prompts; /* NULL without config.terminal */
     pthread_mutex_t feeding; /* held by mount_feed(); protects the end of `serving` */
     pthread_t loop;          /* in mount_serve() */
     pthread_mutex_t lock;    /* protects the members below */

@@ -14,6 +14,7 @@
 #include "fs/fuse/gate.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
+#include "fs/fuse/prompts.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/stamps.h"
 #include "fs/fuse/temporary.h"
@@ -105,6 +106,7 @@ static char *take_fuse_says(const char *otherwise)
 
 static void mount_free(struct mount *m)
 {
+    prompts_free(m->prompts);
     worker_free(m->planner);
     worker_free(m->last);
     notifier_free(m->notifier);
@@ -165,6 +167,12 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
     m->notifier = notifier_new(m);
+    int rc = config->terminal ? prompts_new(&(struct prompts_config){m, edit_go_on, edit_decline}, &m->prompts) : 0;
+    if (rc < 0) {
+        *ret_why = g_strdup_printf("cannot start a thread: %s", strerror(-rc));
+        mount_free(m);
+        return rc;
+    }
 
     struct fuse_args args = FUSE_ARGS_INIT(0, NULL);
     fuse_opt_add_arg(&args, "kafkafs");
@@ -299,6 +307,7 @@ static void set_looping(struct mount *m, bool looping)
 static void finish(struct mount *m)
 {
     pending_list_close(m->pending);
+    prompts_close(m->prompts);
     edits_drain(m);
     pthread_mutex_lock(&m->feeding);
     atomic_store(&m->serving, false);
@@ -339,6 +348,7 @@ void mount_stop(struct mount *m)
     bool looping = m->looping && !m->stopping;
     m->stopping = true;
     pthread_mutex_unlock(&m->lock);
+    prompts_close(m->prompts); /* The notifier may be waiting for a lock that a question holds. */
     if (looping)
         notifier_stop(m->notifier);
     fuse_session_exit(m->session);

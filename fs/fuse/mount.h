@@ -7,6 +7,7 @@
 #include "fs/tree/policy.h"
 
 struct mount;
+struct terminal; /* fs/base/terminal.h */
 
 struct mount_config {
     const char *source;      /* shown in the mount table */
@@ -21,6 +22,7 @@ struct mount_config {
     struct settle *settle;
     struct journal *events, *errors;
     const struct policy *policy;
+    struct terminal *terminal; /* where plans may ask (PLAN_ASK); NULL: they may not */
 };
 
 /* Mounts, and prepares the session. 0 or -errno with one line. The store's feed must call mount_feed() from here on. */

@@ -14,7 +14,7 @@ struct notice {
     enum notice_type type;
     uint64_t parent, ino;
     char *name;
-    gen_t gen; /* held until delivered */
+    gen_t gen; /* held until delivered; 0: none is */
 };
 
 struct poll {
@@ -24,18 +24,19 @@ struct poll {
 
 struct notifier {
     struct mount *mount;
-    pthread_t thread;
-    bool started;
-    pthread_mutex_t stopping; /* whoever ends it; protects `started` */
-    pid_t tid;                /* of the thread; set before it is needed */
+    pthread_mutex_t stopping; /* whoever ends it */
     pthread_mutex_t lock;     /* protects all below */
+    GArray *threads;          /* pthread_t; only the last takes notices, and the others end after theirs */
+    pid_t tid;                /* of the last; set before it is needed */
     struct sleeper sleeper;
     bool stop, news;
-    GPtrArray *queue;         /* struct notice */
+    GQueue queue;             /* struct notice */
     GHashTable *queued_inode; /* &notice->ino -> NOTICE_INODE in the queue */
-    GPtrArray *reviving;      /* the batch in work, while a name in it is being revived */
-    guint reviving_from;
-    GArray *polls; /* struct poll */
+    struct notice *sending;   /* by the last thread; NULL: none */
+    bool reviving;            /* the name of that notice */
+    GPtrArray *avoided;       /* the arrays of notifier_avoid() */
+    GQueue put_off;           /* struct notice */
+    GArray *polls;            /* struct poll */
     atomic_uint n_polls;
 };
 
@@ -53,7 +54,8 @@ struct notifier *notifier_new(struct mount *m)
     pthread_mutex_init(&n->stopping, NULL);
     pthread_mutex_init(&n->lock, NULL);
     sleeper_init(&n->sleeper);
-    n->queue = g_ptr_array_new_with_free_func(notice_free);
+    n->threads = g_array_new(FALSE, FALSE, sizeof(pthread_t));
+    n->avoided = g_ptr_array_new();
     n->queued_inode = g_hash_table_new(g_int64_hash, g_int64_equal);
     n->polls = g_array_new(FALSE, FALSE, sizeof(struct poll));
     return n;
@@ -78,7 +80,10 @@ void notifier_free(struct notifier *n)
         drop_poll(&g_array_index(n->polls, struct poll, i));
     g_array_unref(n->polls);
     g_hash_table_unref(n->queued_inode);
-    g_ptr_array_unref(n->queue);
+    g_queue_clear_full(&n->queue, notice_free);
+    g_queue_clear_full(&n->put_off, notice_free);
+    g_ptr_array_unref(n->avoided);
+    g_array_unref(n->threads);
     sleeper_destroy(&n->sleeper);
     pthread_mutex_destroy(&n->lock);
     pthread_mutex_destroy(&n->stopping);
@@ -97,7 +102,7 @@ static void queue(struct notifier *n, enum notice_type type, uint64_t parent, ui
     settle_hold(n->mount->settle, gen);
     if (type == NOTICE_INODE)
         g_hash_table_insert(n->queued_inode, &notice->ino, notice);
-    g_ptr_array_add(n->queue, notice);
+    g_queue_push_tail(&n->queue, notice);
 }
 
 void notify_entry(struct notifier *n, uint64_t parent, const char *name, gen_t gen)
@@ -160,35 +165,33 @@ static char *shown_path(struct mount *m, uint64_t ino)
     return g_string_free(g_steal_pointer(&shown), FALSE);
 }
 
+static void set_reviving(struct notifier *n, const struct notice *notice, bool reviving)
+{
+    pthread_mutex_lock(&n->lock);
+    if (n->sending == notice)
+        n->reviving = reviving;
+    pthread_mutex_unlock(&n->lock);
+}
+
 /* The kernel still knows the inode, but has dropped its name to save memory, and so would tell no watcher of the
  * deletion. This looks the name up through the mount, as any program would, and gets the dying inode. */
-static void revive(struct notifier *n, GPtrArray *batch, guint index)
+static void revive(struct notifier *n, const struct notice *notice)
 {
-    const struct notice *notice = g_ptr_array_index(batch, index);
     g_autofree char *path = shown_path(n->mount, notice->ino);
     if (!path)
         return;
     fuse_lowlevel_notify_inval_entry(n->mount->session, notice->parent, notice->name, strlen(notice->name));
-    pthread_mutex_lock(&n->lock);
-    n->reviving = batch;
-    n->reviving_from = index;
-    pthread_mutex_unlock(&n->lock);
+    set_reviving(n, notice, true);
     int fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
     if (fd >= 0)
         close(fd);
-    pthread_mutex_lock(&n->lock);
-    n->reviving = NULL;
-    pthread_mutex_unlock(&n->lock);
+    set_reviving(n, notice, false);
 }
 
-static uint64_t find_deleted(const GPtrArray *notices, guint from, uint64_t parent, const char *name)
+static uint64_t deleted_ino(const struct notice *notice, uint64_t parent, const char *name)
 {
-    for (guint i = from; i < notices->len; i++) {
-        const struct notice *notice = g_ptr_array_index(notices, i);
-        if (notice->type == NOTICE_DELETED && notice->parent == parent && strcmp(notice->name, name) == 0)
-            return notice->ino;
-    }
-    return 0;
+    bool matches = notice->type == NOTICE_DELETED && notice->parent == parent && strcmp(notice->name, name) == 0;
+    return matches ? notice->ino : 0;
 }
 
 struct inode *notify_find_dying(struct notifier *n, pid_t pid, uint64_t parent, const char *name)
@@ -196,9 +199,9 @@ struct inode *notify_find_dying(struct notifier *n, pid_t pid, uint64_t parent, 
     uint64_t ino = 0;
     pthread_mutex_lock(&n->lock);
     if (n->reviving && pid == n->tid) {
-        ino = find_deleted(n->reviving, n->reviving_from, parent, name);
-        if (ino == 0)
-            ino = find_deleted(n->queue, 0, parent, name);
+        ino = deleted_ino(n->sending, parent, name);
+        for (const GList *l = n->queue.head; l && ino == 0; l = l->next)
+            ino = deleted_ino(l->data, parent, name);
     }
     pthread_mutex_unlock(&n->lock);
     struct inode *i = ino != 0 ? inode_get(n->mount->inodes, ino) : NULL;
@@ -209,10 +212,9 @@ struct inode *notify_find_dying(struct notifier *n, pid_t pid, uint64_t parent, 
 
 /* The kernel may have forgotten the name or the inode. Then there is nothing to tell it, and its error does not matter.
  */
-static void deliver(struct notifier *n, GPtrArray *batch, guint index)
+static void deliver(struct notifier *n, const struct notice *notice)
 {
     struct fuse_session *session = n->mount->session;
-    const struct notice *notice = g_ptr_array_index(batch, index);
     size_t len = notice->name ? strlen(notice->name) : 0;
     switch (notice->type) {
     case NOTICE_ENTRY:
@@ -222,7 +224,7 @@ static void deliver(struct notifier *n, GPtrArray *batch, guint index)
         if (fuse_lowlevel_notify_delete(session, notice->parent, notice->ino, notice->name, len) != -ENOENT ||
                 !inode_known(n->mount->inodes, notice->ino))
             break;
-        revive(n, batch, index);
+        revive(n, notice);
         fuse_lowlevel_notify_delete(session, notice->parent, notice->ino, notice->name, len);
         break;
     case NOTICE_INODE:
@@ -237,13 +239,60 @@ static void deliver(struct notifier *n, GPtrArray *batch, guint index)
     }
 }
 
-static void deliver_batch(struct notifier *n, GPtrArray *batch)
+/* With the lock held. */
+static bool is_avoided(const struct notifier *n, uint64_t ino)
 {
-    for (guint i = 0; i < batch->len; i++) {
-        deliver(n, batch, i);
-        settle_release(n->mount->settle, ((struct notice *)g_ptr_array_index(batch, i))->gen);
+    for (guint i = 0; i < n->avoided->len; i++) {
+        const GArray *inodes = n->avoided->pdata[i];
+        for (guint k = 0; k < inodes->len; k++)
+            if (g_array_index(inodes, uint64_t, k) == ino)
+                return true;
     }
-    g_ptr_array_unref(batch);
+    return false;
+}
+
+/* With the lock held. */
+static bool needs_avoided_lock(const struct notifier *n, const struct notice *notice)
+{
+    return is_avoided(n, notice->parent) || (notice->type == NOTICE_DELETED && is_avoided(n, notice->ino));
+}
+
+/* With the lock held. Returns what can be told without the lock that the notice needs, or NULL. */
+static struct notice *put_off(struct notifier *n, struct notice *notice)
+{
+    if (notice->type == NOTICE_INODE) { /* No lookup is being answered in a directory that is locked. */
+        notice->parent = 0;
+        return notice;
+    }
+    if (!is_avoided(n, notice->parent)) /* The name can go now. Only the watchers of the inode have to wait. */
+        queue(n, NOTICE_ENTRY, notice->parent, 0, notice->name, notice->gen);
+    g_queue_push_tail(&n->put_off, notice);
+    return NULL;
+}
+
+/* Called with the lock held, which is released meanwhile. */
+static void deliver_next(struct notifier *n)
+{
+    struct notice *notice = g_queue_pop_head(&n->queue);
+    gen_t gen = notice->gen;
+    if (notice->type == NOTICE_INODE)
+        g_hash_table_remove(n->queued_inode, &notice->ino);
+    if (needs_avoided_lock(n, notice))
+        notice = put_off(n, notice);
+    if (notice) {
+        n->sending = notice;
+        pthread_mutex_unlock(&n->lock);
+        deliver(n, notice);
+        pthread_mutex_lock(&n->lock);
+        gen = notice->gen;
+        if (n->sending == notice)
+            n->sending = NULL;
+        notice_free(notice);
+    }
+    pthread_mutex_unlock(&n->lock);
+    if (gen != 0)
+        settle_release(n->mount->settle, gen);
+    pthread_mutex_lock(&n->lock);
 }
 
 static void wake_polls(struct notifier *n, GArray *polls)
@@ -278,15 +327,11 @@ static void *run(void *arg)
     struct notifier *n = arg;
     pthread_setname_np(pthread_self(), "notify");
     pthread_mutex_lock(&n->lock);
+    const guint place = n->threads->len;
     n->tid = gettid();
-    while (!n->stop) {
-        if (n->queue->len > 0) {
-            GPtrArray *batch = n->queue;
-            n->queue = g_ptr_array_new_with_free_func(notice_free);
-            g_hash_table_remove_all(n->queued_inode);
-            pthread_mutex_unlock(&n->lock);
-            deliver_batch(n, batch);
-            pthread_mutex_lock(&n->lock);
+    while (!n->stop && n->threads->len == place) {
+        if (n->queue.length > 0) {
+            deliver_next(n);
         } else if (n->news) {
             n->news = false;
             GArray *woken = take_woken(n);
@@ -301,29 +346,66 @@ static void *run(void *arg)
     return NULL;
 }
 
+/* With the lock held. 0 or an errno. */
+static int start_thread(struct notifier *n)
+{
+    pthread_t thread;
+    if (n->stop)
+        return 0;
+    int err = pthread_create(&thread, NULL, run, n);
+    if (err == 0)
+        g_array_append_val(n->threads, thread);
+    return err;
+}
+
 int notifier_start(struct notifier *n)
 {
-    int err = pthread_create(&n->thread, NULL, run, n);
-    n->started = err == 0;
+    pthread_mutex_lock(&n->lock);
+    int err = start_thread(n);
+    pthread_mutex_unlock(&n->lock);
     return -err;
+}
+
+void notifier_avoid(struct notifier *n, const GArray *inodes)
+{
+    gen_t gen = 0;
+    pthread_mutex_lock(&n->lock);
+    g_ptr_array_add(n->avoided, (GArray *)inodes);
+    if (!n->stop && n->sending && needs_avoided_lock(n, n->sending) && start_thread(n) == 0) {
+        gen = n->sending->gen;
+        n->sending->gen = 0;
+        n->sending = NULL;
+        n->reviving = false;
+    }
+    pthread_mutex_unlock(&n->lock);
+    if (gen != 0)
+        settle_release(n->mount->settle, gen);
+}
+
+void notifier_allow(struct notifier *n, const GArray *inodes, gen_t gen)
+{
+    pthread_mutex_lock(&n->lock);
+    g_ptr_array_remove(n->avoided, (GArray *)inodes);
+    for (struct notice *notice; (notice = g_queue_pop_head(&n->put_off)); notice_free(notice))
+        queue(n, notice->type, notice->parent, notice->ino, notice->name, gen);
+    sleeper_wake(&n->sleeper, &n->lock);
 }
 
 void notifier_stop(struct notifier *n)
 {
     pthread_mutex_lock(&n->stopping);
     pthread_mutex_lock(&n->lock);
+    guint running = n->stop ? 0 : n->threads->len;
+    GQueue dropped = n->queue;
     n->stop = true;
-    GPtrArray *dropped = n->queue;
-    n->queue = g_ptr_array_new_with_free_func(notice_free);
+    g_queue_init(&n->queue);
     g_hash_table_remove_all(n->queued_inode);
     sleeper_wake(&n->sleeper, &n->lock);
-    if (n->started)
-        pthread_join(n->thread, NULL);
-    n->started = false;
+    for (guint i = 0; i < running; i++)
+        pthread_join(g_array_index(n->threads, pthread_t, i), NULL);
     pthread_mutex_unlock(&n->stopping);
-    for (guint i = 0; i < dropped->len; i++)
-        settle_release(n->mount->settle, ((struct notice *)g_ptr_array_index(dropped, i))->gen);
-    g_ptr_array_unref(dropped);
+    for (struct notice *notice; (notice = g_queue_pop_head(&dropped)); notice_free(notice))
+        settle_release(n->mount->settle, notice->gen);
 }
 
 /* ---- poll ---- */

@@ -19,6 +19,15 @@ int notifier_start(struct notifier *n);
 void notifier_stop(struct notifier *n);
 void notifier_free(struct notifier *n);
 
+/*
+ * A request that waits for a person keeps its locks for minutes. Between these two calls, the notices that need the
+ * lock of one of the inodes (uint64_t) are put off, and hold no generation; they then take `gen`. If the thread is
+ * waiting for such a lock already, another one takes its place. The array is borrowed until the second call. Any
+ * thread.
+ */
+void notifier_avoid(struct notifier *n, const GArray *inodes);
+void notifier_allow(struct notifier *n, const GArray *inodes, gen_t gen);
+
 struct mount *notifier_mount(const struct notifier *n);
 /* Queues the notices of a commit. Store thread. (invalidate.c) */
 void notify_commit(struct notifier *n, const struct commit *commit);

@@ -52,6 +52,7 @@ static void truncate_at_open(fuse_req_t req, struct handle *h, bool create)
     e->node = inode_node(e->mount->inodes, h->inode);
     e->value = bytes_new("", 0);
     e->count = create;
+    e->in_create = create;
     edit_submit(e);
 }
 

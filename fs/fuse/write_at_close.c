@@ -35,6 +35,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
             .raw = m->raw,
             .copy = h->copy,
             .dry_run = true,
+            .can_ask = edit_can_ask(m, fuse_req_ctx(req)->pid),
     };
     struct plan plan = {0};
     m->policy->plan(m->policy->ctx, &request, &plan);

@@ -10,12 +10,13 @@ static bool is_unmade(struct mount *m, struct inode *i)
     return !inode_has_node(m->inodes, i) && i->staged->size == 0;
 }
 
-static void offer_empty(fuse_req_t req, struct inode *i, void (*finish)(struct edit *e, int err))
+static void offer_empty(fuse_req_t req, struct inode *i, bool is_awaited, void (*finish)(struct edit *e, int err))
 {
     struct edit *e = edit_new(req, REQ_SET, i->staged->path, finish);
     e->set_or_create = !i->staged->data; /* somebody else may have made it */
     e->value = bytes_new("", 0);
     e->inode = inode_ref(i);
+    e->cannot_ask = !is_awaited;
     edit_submit(e);
 }
 
@@ -33,7 +34,7 @@ bool empty_touch(fuse_req_t req, struct inode *i)
 {
     bool unmade = is_unmade(mount_of(req), i);
     if (unmade)
-        offer_empty(req, i, touched);
+        offer_empty(req, i, /* is_awaited= */ true, touched);
     return unmade;
 }
 
@@ -57,7 +58,7 @@ void empty_warn(struct mount *m, struct inode *i)
 void empty_release(fuse_req_t req, struct handle *h)
 {
     if (h->created && is_unmade(mount_of(req), h->inode) && !h->inode->staged->refused)
-        offer_empty(req, h->inode, released);
+        offer_empty(req, h->inode, /* is_awaited= */ false, released);
     else if (h->fresh && !h->created)
         empty_warn(mount_of(req), h->inode);
 }

@@ -130,6 +130,7 @@ static void begin(fuse_req_t req, struct handle *h, struct append append)
 {
     struct edit *e = value_edit(req, h, REQ_APPEND, appended);
     e->arg = g_memdup2(&append, sizeof append);
+    e->at_close = append.answer == ANSWER_FLUSH;
     append_next(e);
 }
 

@@ -145,6 +145,8 @@ void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t c
     struct edit *e = staged_edit(req, h, staging_len(h->staging), committed);
     e->count = count;
     e->arg = GINT_TO_POINTER(answer);
+    e->at_close = answer == ANSWER_FLUSH;
+    e->cannot_ask = answer == ANSWER_NONE;
     edit_submit(e);
 }
 

@@ -5,6 +5,14 @@
 #include <string.h>
 #include "fs/base/text.h"
 
+size_t request_count_lines(const struct request *request)
+{
+    size_t n = 0;
+    for (size_t i = 0; request->value && i < request->value->len; i++)
+        n += request->value->data[i] == '\n' || i + 1 == request->value->len;
+    return n;
+}
+
 void plan_refuse_with(struct plan *ret, int err, char *reason)
 {
     ret->type = PLAN_REFUSE;
@@ -30,7 +38,8 @@ void plan_warn(struct plan *ret, const char *fmt, ...)
     va_end(ap);
     g_autoptr(GString) line = g_string_new(NULL);
     text_append_printable(line, text, strlen(text));
-    const char *added = ret->reason && strlen(ret->reason) > ENOUGH ? "more warnings were left out" : line->str;
+    bool is_full = !ret->keeps_all_warnings && ret->reason && strlen(ret->reason) > ENOUGH;
+    const char *added = is_full ? "more warnings were left out" : line->str;
     if (ret->reason && strstr(ret->reason, added))
         return;
     g_autofree char *before = ret->reason;
@@ -72,6 +81,8 @@ void plan_clear(struct plan *plan)
     g_free(plan->reason);
     completions_run(&plan->completions, TXN_NOT_COMMITTED);
     txn_free(plan->txn);
+    if (plan->prompt)
+        plan->prompt->free(plan->prompt);
     *plan = (struct plan){0};
 }
 

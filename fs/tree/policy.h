@@ -37,6 +37,16 @@ enum request_type {
 /* A file of `.state` can take only its own lines from a text that is meant for several files. */
 enum selection { SELECTION_NONE, SELECTION_EMPTY, SELECTION_FOUND };
 
+/* What a person must agree to before a request is carried out (PLAN_ASK). The policy may embed it in a struct of its
+ * own. */
+struct prompt {
+    char *text;   /* whole lines that say what the request would do */
+    char *series; /* requests with equal values repeat each other, so one answer can cover them; NULL: it always asks */
+    char *sequel; /* another series that such an answer covers; may be NULL */
+    int minutes;  /* for how long the text holds */
+    void (*free)(struct prompt *p);
+};
+
 struct request {
     enum request_type type;
     const char *path;
@@ -48,16 +58,20 @@ struct request {
     bool raw; /* the mount is `-o raw` */
     /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */
     bool copy;
-    bool temporary;           /* REQ_UNLINK: of a temporary file, which no guard protects (fs/fuse/temporary.h) */
-    bool dry_run;             /* only a refusal counts: any other plan is dropped */
-    enum selection selection; /* REQ_APPEND: the highest of the earlier plans for this open file */
-    bool is_cut;              /* REQ_APPEND: the writer seems to have more lines */
-    mode_t mode;              /* REQ_MKDIR: as asked for, before the umask */
-    uid_t user;               /* who asks */
-    bool by_owner;            /* that is the mount's owner, or root */
-    unsigned recursion;       /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
-    unsigned step;            /* how many plans with `more` have succeeded for it */
-    int64_t arrived_ms;       /* CLOCK_MONOTONIC: when it began to wait for its plan */
+    bool temporary;              /* REQ_UNLINK: of a temporary file, which no guard protects (fs/fuse/temporary.h) */
+    bool dry_run;                /* only a refusal counts: any other plan is dropped */
+    enum selection selection;    /* REQ_APPEND: the highest of the earlier plans for this open file */
+    bool is_cut;                 /* REQ_APPEND: the writer seems to have more lines */
+    bool appends;                /* the file was opened with O_APPEND */
+    bool can_ask;                /* its caller waits in the foreground of a terminal, so the plan may be PLAN_ASK */
+    const struct prompt *agreed; /* of its last plan, if the answer was yes */
+    bool interrupted;            /* after the first step: its caller has been told to end */
+    mode_t mode;                 /* REQ_MKDIR: as asked for, before the umask */
+    uid_t user;                  /* who asks */
+    bool by_owner;               /* that is the mount's owner, or root */
+    unsigned recursion;          /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
+    unsigned step;               /* how many plans with `more` have succeeded for it */
+    int64_t arrived_ms;          /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
 
 enum plan_type {
@@ -65,6 +79,7 @@ enum plan_type {
     PLAN_NOTHING, /* succeeds, nothing is to be done */
     PLAN_TXN,     /* commit `txn`; the request succeeds with it */
     PLAN_COMMAND, /* call `command`; the request succeeds or fails with its answer */
+    PLAN_ASK,     /* the request waits for the answer to `prompt`; after a yes it is planned again */
 };
 
 enum txn_fate { TXN_COMMITTED, TXN_IN_DOUBT, TXN_NOT_COMMITTED };
@@ -92,6 +107,8 @@ struct plan {
      * positive errno (the reason has then been written to `.state/errors`). `gen` is held by the caller until then. */
     void (*command)(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     void *command_ctx;
+    struct prompt *prompt;          /* PLAN_ASK; owned by the plan */
+    bool keeps_all_warnings;        /* plan_warn() leaves none out, however many there are */
     struct completion *completions; /* plan_on_end(); owned by the plan */
     struct record *record;          /* the policy's own: what it keeps of the change, until a completion frees it */
     bool reviewed;                  /* the policy's own: the transaction has met the rules of a live cluster */
@@ -198,6 +215,9 @@ static inline bool policy_plans_state(const struct policy *p, const char *path)
 {
     return p->plans_state && p->plans_state(p->ctx, path);
 }
+
+/* The lines of its value, with an unfinished last one. */
+size_t request_count_lines(const struct request *request);
 
 /* Plain ZooKeeper: create, set, delete; a rename is create + delete of a leaf in one transaction (EPERM for a
  * directory; EEXIST, or a set, where the target exists). fs/tree/plan.c. */

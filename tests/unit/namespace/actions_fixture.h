@@ -170,6 +170,9 @@ static char *describe(const struct plan *plan, const char *path)
         if (plan->plan_again)
             g_string_append(out, " (again)");
         break;
+    case PLAN_ASK:
+        g_string_append_printf(out, "ask: %s", plan->prompt->text);
+        break;
     }
     return g_string_free(out, FALSE);
 }
