@@ -80,9 +80,10 @@ static char *entry_text(const struct acl *acl, const char *verb)
             strcmp(acl->host, "*") == 0 ? "any host" : "host ", strcmp(acl->host, "*") == 0 ? "" : acl->host);
 }
 
-/* Brokers list entries in any order, so each is a term of its own. */
-static void tell_entries(struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
+/* Brokers list entries in any order, so each is a term of its own. Returns how many the other side lacks. */
+static guint tell_entries(struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
 {
+    guint changed = 0;
     for (guint i = 0; i < side->len; i++) {
         const struct acl *acl = &g_array_index(side, struct acl, i);
         bool denies = acl->permission == ACL_DENY, stays = acls_contain(other, acl);
@@ -94,7 +95,9 @@ static void tell_entries(struct review *review, const char *path, const GArray *
         review_bind(review, term, "%d %d", is_old, stays);
         if (!stays)
             (is_old || denies ? review_loss : review_change)(review, "%s", is_old ? gone : entry);
+        changed += !stays;
     }
+    return changed;
 }
 
 /* ---- the result ---- */
@@ -140,7 +143,8 @@ static void tell_result(struct review *review, const GArray *before, const GArra
     for (guint i = 0; i < after->len; i++)
         g_ptr_array_add(lines, acl_line(&g_array_index(after, struct acl, i)));
     g_ptr_array_sort(lines, text_compare);
-    g_autofree char *lost = operations_lost(before, after), *list = moves_list(lines);
+    g_ptr_array_add(lines, NULL);
+    g_autofree char *lost = operations_lost(before, after), *list = g_strjoinv(", ", (char **)lines->pdata);
     g_autoptr(GString) text = g_string_new("afterwards ");
     if (*lost)
         g_string_append_printf(text, "no entry allows %s, and ", lost);
@@ -156,8 +160,10 @@ void acl_review(const struct admin *a, const struct acl_resource *r, const GArra
     g_autofree char *path = acl_path(r), *term = g_strconcat("the number of entries in ", path + 1, NULL);
     review_claim(a->write->review, path, NULL);
     review_bind(a->write->review, term, "%u", before->len);
-    tell_entries(a->write->review, path, before, after, /* is_old= */ true);
-    tell_entries(a->write->review, path, after, before, /* is_old= */ false);
+    guint removed = tell_entries(a->write->review, path, before, after, /* is_old= */ true);
+    guint added = tell_entries(a->write->review, path, after, before, /* is_old= */ false);
+    if (removed + added > 2)
+        review_lead(a->write->review, "removes %u and adds %u entries", removed, added);
     if (before->len == 0 && after->len > 0 && may_lock_out(a, r, after)) {
         review_loss(a->write->review,
                 "as the first ACL of this resource, it locks all other users out if " ALLOW_EVERYONE

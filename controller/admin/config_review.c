@@ -1,6 +1,7 @@
 /* What a config write would change and take away. */
 #include <inttypes.h>
 #include <string.h>
+#include "controller/admin/config_words.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/effective.h"
@@ -138,9 +139,9 @@ static void find_harmed(struct judgement *j)
 
 static char *shift_text(const struct protected_key *k, struct shift s, bool of_topic)
 {
-    return g_strdup_printf("%s %s%s -> %s%s", k->name, s.now ? text_clip(s.now) : "unknown",
-            of_topic && s.now_inherited ? " (default)" : "", s.then ? text_clip(s.then) : "unknown",
-            of_topic && s.then_inherited ? " (default)" : "");
+    g_autofree char *now = config_value_words(k->name, s.now ? s.now : "unknown", of_topic && s.now_inherited);
+    g_autofree char *then = config_value_words(k->name, s.then ? s.then : "unknown", of_topic && s.then_inherited);
+    return g_strdup_printf("%s %s -> %s", k->name, now, then);
 }
 
 static void free_text(void *text)
@@ -193,11 +194,6 @@ static void tell_shifts(struct judgement *j)
                 ((GString *)g_hash_table_lookup(topics, texts->pdata[i]))->str);
 }
 
-static int64_t sum(int64_t a, int64_t b)
-{
-    return a < 0 || b < 0 || a > INT64_MAX - b ? -1 : a + b;
-}
-
 /* For how long a count holds that spares some messages. How fast a partition will grow is unknown. */
 static char *horizon(const struct usage *u)
 {
@@ -227,8 +223,8 @@ static void tell_messages(const struct judgement *j)
         any = true;
         at_least |= t->at_least;
         expires |= h->expires;
-        messages = sum(messages, t->messages);
-        expiring = sum(expiring, h->unbounded ? t->messages : t->expiring);
+        messages = usage_sum(messages, t->messages);
+        expiring = usage_sum(expiring, h->unbounded ? t->messages : t->expiring);
         groups_known &= t->groups != NULL;
         for (guint k = 0; t->groups && k < t->groups->len; k++)
             g_hash_table_add(readers, t->groups->pdata[k]);
@@ -251,6 +247,24 @@ static void tell_messages(const struct judgement *j)
     usage_explain(&j->usage, r);
 }
 
+/* A topic's default costs requests, so it is read only for a text that somebody will see. */
+static char *value_text(const struct judgement *j, const char *key, const char *value)
+{
+    const struct config_entity *e = &j->update->entity;
+    const struct review *r = j->admin->write->review;
+    bool is_shown = review_is_preview(r) && (r->mode == CONFIRM_ALL || r->takes);
+    if (value)
+        return config_value_words(key, value, /* is_default= */ false);
+    const char *inherited = is_shown && e->kind == ENTITY_TOPIC ? effective_default(j->effective, e->name, key) : NULL;
+    return inherited ? config_value_words(key, inherited, /* is_default= */ true) : g_strdup("unset");
+}
+
+static void tell_change(const struct judgement *j, const char *key, const char *old, const char *value)
+{
+    g_autofree char *name = text_without_secret(key), *now = value_text(j, key, old), *then = value_text(j, key, value);
+    review_change(j->admin->write->review, "%s %s -> %s", name, now, then);
+}
+
 /* Nothing can restore an old secret, because neither the record nor the undo script has it. */
 static void tell_keys(const struct judgement *j)
 {
@@ -260,8 +274,7 @@ static void tell_keys(const struct judgement *j)
         const char *key = j->changed->pdata[i];
         const char *old = g_hash_table_lookup(j->update->before, key), *value = g_hash_table_lookup(j->after, key);
         if (!protected_is_secret(e, key))
-            review_change(r, "%s %s -> %s", text_clip(key), old ? text_clip(old) : "unset",
-                    value ? text_clip(value) : "unset");
+            tell_change(j, key, old, value);
         else if (!old)
             review_change(r, "sets the secret %s", text_clip(key));
         else
@@ -280,12 +293,15 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
     usage_init(&j.usage, USAGE_READERS);
     j.usage.ahead_ms = HELD_MINUTES * INT64_C(60000);
     find_harmed(&j);
-    if (u->entity.kind != ENTITY_TOPIC)
+    if (u->entity.kind == ENTITY_TOPIC) {
+        tell_shifts(&j);
         tell_keys(&j);
-    tell_shifts(&j);
-    if (u->entity.kind == ENTITY_TOPIC)
+        tell_messages(&j);
+    } else { /* The totals come before the topics, which can be thousands. */
         tell_keys(&j);
-    tell_messages(&j);
+        tell_messages(&j);
+        tell_shifts(&j);
+    }
     if (j.usage.hidden) {
         review_loss(a->write->review, "other topics may lose messages too: %s", j.usage.hidden);
         review_doubt(a->write->review, j.usage.hidden);
@@ -296,12 +312,15 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
 
 /* ---- the step ---- */
 
-static void bind_key(const struct entity_update *u, const char *key, struct review *r)
+/* Binds the review to the key, and adds its new value to the text of the series. */
+static void bind_key(const struct entity_update *u, const char *key, struct review *r, GString *series)
 {
     const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
     const struct credential *credential = config_credential(u->op, key);
     if (credential) /* each plan has another salt */
         value = credential->fingerprint;
+    g_string_append_printf(
+            series, "\n%zu %s %zd %s", strlen(key), key, value ? (ssize_t)strlen(value) : -1, value ? value : "");
     g_autofree char *name = g_strdup_printf("the value of %s in %s", text_clip(key), u->path + 1);
     review_bind(r, name, "%s %zd %s %s", key, old ? (ssize_t)strlen(old) : -1, old ? old : "", value ? value : "\n");
 }
@@ -331,16 +350,18 @@ static bool lines_stop(const struct admin *a, const struct entity_update *u, GHa
     return review_holds(&trial, /* refused= */ false);
 }
 
-/* The writer of lines may have stopped at the held one. */
+/* The writer of lines may have stopped at the held one, and `>` drops the keys that it does not name. */
 static void tell_result(const struct entity_update *u, struct review *r)
 {
     g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);
     g_autoptr(GString) text = g_string_new(NULL);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i];
-        g_string_append_printf(text, "%s%s", i > 0 ? ", " : "", text_clip(key));
+        g_autofree char *name = text_without_secret(key),
+                        *value = text_without_secret(g_hash_table_lookup(u->after, key));
+        g_string_append_printf(text, "%s%s", i > 0 ? ", " : "", name);
         if (!protected_is_secret(&u->entity, key))
-            g_string_append_printf(text, "=%s", text_clip(g_hash_table_lookup(u->after, key)));
+            g_string_append_printf(text, "=%s", value);
     }
     if (keys->len == 0)
         review_result(r, "afterwards the file has no keys");
@@ -357,12 +378,15 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     bool may_be_partial = op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after);
     if (may_be_partial && !a->write->review->takes && !lines_stop(a, u, all))
         return;
+    g_autoptr(GString) series = g_string_new(NULL);
+    g_string_printf(series, "configs of kind %d%s", u->entity.kind, op->scope == SCOPE_NODE ? ", removed" : "");
     for (guint i = 0; op->scope == SCOPE_KEYS && i < op->edits->len; i++) {
         review_claim(a->write->review, u->path, g_array_index(op->edits, struct config_edit, i).key);
-        bind_key(u, g_array_index(op->edits, struct config_edit, i).key, a->write->review);
+        bind_key(u, g_array_index(op->edits, struct config_edit, i).key, a->write->review, series);
     }
     for (guint i = 0; op->scope != SCOPE_KEYS && i < keys->len; i++)
-        bind_key(u, keys->pdata[i], a->write->review);
+        bind_key(u, keys->pdata[i], a->write->review, series);
+    review_series(a->write->review, series->str, NULL);
     if (op->scope != SCOPE_KEYS)
         review_claim(a->write->review, u->path, NULL);
     if (u->entity.kind == ENTITY_TOPIC)
@@ -372,6 +396,6 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
         review_bind(a->write->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
     }
     judge(a, u, u->after);
-    if (op->scope == SCOPE_KEYS || op->scope == SCOPE_LINES)
+    if (op->scope == SCOPE_KEYS ? op->edits->len > 1 : op->scope != SCOPE_NODE)
         tell_result(u, a->write->review);
 }

@@ -171,6 +171,7 @@ void config_undo(const struct admin *a, void *state, struct plan *plan)
     plan->record->kind = !throttles ? UNDO_OTHER : only_adds_throttle ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
     if (u->op->temporary)
         g_ptr_array_set_size(keys, 0);
+    plan->record->alters_cluster |= u->op->scope == SCOPE_NODE && u->node.exists;
     if (keys->len == 0)
         undo_nothing(plan, u->op->temporary ? "it was a temporary file" : "no value changed");
     else if (undo_as_document(u, keys, plan))

@@ -135,7 +135,7 @@ static void ask_brokers(const struct effective *e, const char *key, const GArray
         settings_ask(e->admin->write->query, brokers);
 }
 
-static const struct inherited *find_inherited(struct effective *e, const char *key, int32_t broker)
+static const struct inherited *read_once(struct effective *e, const char *key, int32_t broker)
 {
     g_autofree char *name = g_strdup_printf("%d %s", broker, key);
     struct inherited *i = g_hash_table_lookup(e->inherited, name);
@@ -144,6 +144,12 @@ static const struct inherited *find_inherited(struct effective *e, const char *k
         read_inherited(e, config_def_find(config_release(&e->admin->dialect)->topic, key), broker, i);
         g_hash_table_insert(e->inherited, g_steal_pointer(&name), i);
     }
+    return i;
+}
+
+static const struct inherited *find_inherited(struct effective *e, const char *key, int32_t broker)
+{
+    const struct inherited *i = read_once(e, key, broker);
     if (!i->stored || !i->then)
         note_unknown(e, i->why);
     return i;
@@ -288,6 +294,26 @@ GPtrArray *effective_values(struct effective *e, const char *topic, const char *
     if (values->len == 0)
         g_ptr_array_add(values, own);
     return values;
+}
+
+const char *effective_default(struct effective *e, const char *topic, const char *key)
+{
+    const GArray *hosts = find_topic(e, topic)->hosts;
+    g_autoptr(GArray) running = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    const char *value = NULL;
+    if (!config_def_find(config_release(&e->admin->dialect)->topic, key) || strcmp(key, UNCLEAN) == 0)
+        return NULL; /* The controllers decide on unclean elections. */
+    for (guint b = 0; b < hosts->len; b++)
+        if (lookup_is_registered(e->admin->mirror, g_array_index(hosts, int32_t, b)))
+            g_array_append_val(running, g_array_index(hosts, int32_t, b));
+    ask_brokers(e, key, running);
+    for (guint b = 0; b < running->len; b++) {
+        const char *own = read_once(e, key, g_array_index(running, int32_t, b))->running;
+        if (!own || (value && strcmp(own, value) != 0))
+            return NULL;
+        value = own;
+    }
+    return value;
 }
 
 bool effective_has_policy(struct effective *e, const char *topic, const char *policy)

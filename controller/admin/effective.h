@@ -25,6 +25,9 @@ struct shift effective_shift(struct effective *e, const char *topic, const struc
 struct shift effective_default_shift(struct effective *e, const struct protected_key *k);
 /* The values (char*, or NULL) that the key has afterwards, on each broker that holds the topic. Not empty. */
 GPtrArray *effective_values(struct effective *e, const char *topic, const char *key);
+/* The value that the topic's running brokers give a key which it does not set. NULL if they differ, or if one does not
+ * tell. That is no reason for effective_unknown(). */
+const char *effective_default(struct effective *e, const char *topic, const char *key);
 /* May the topic's cleanup.policy contain `policy` afterwards? */
 bool effective_has_policy(struct effective *e, const char *topic, const char *policy);
 /* Why a value was unknown; NULL: none was. */

@@ -72,18 +72,13 @@ static void tell(const struct admin *a, const char *partitions, struct plan *pla
 
 static void tell_partitions(const struct admin *a, const GPtrArray *names, struct plan *plan)
 {
-    enum { MAX_NAMED = 10 };
-    g_autoptr(GString) text = g_string_new(names->len == 1 ? "the offline partition" : "the offline partitions");
-    for (guint i = 0; i < names->len; i++) {
+    g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
+    g_autofree char *text = g_strdup_printf("the offline partition%s %s", names->len == 1 ? "" : "s", list);
+    for (guint i = 0; a->write->review && i < names->len; i++) {
         g_autofree char *term = g_strdup_printf("whether %s is offline", (char *)names->pdata[i]);
-        if (i < MAX_NAMED)
-            g_string_append_printf(text, "%s %s", i > 0 ? "," : "", (char *)names->pdata[i]);
-        if (a->write->review)
-            review_bind(a->write->review, term, "yes");
+        review_bind(a->write->review, term, "yes");
     }
-    if (names->len > MAX_NAMED)
-        g_string_append_printf(text, " and %u more", names->len - MAX_NAMED);
-    tell(a, text->str, plan);
+    tell(a, text, plan);
 }
 
 static void tell_unknown(const struct admin *a, const char *why, struct plan *plan)

@@ -66,6 +66,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_bind(a->write->review, term, "%u %u", present, count);
     if (count <= present)
         return;
+    g_autofree char *series = review_partition_series(op->topic);
+    review_series(a->write->review, series, NULL);
     review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
     if (present > 0 && lookup_is_internal(op->topic)) /* the warning of prepare() says what follows */
         review_loss(a->write->review, "keys will map to other partitions");

@@ -1,4 +1,5 @@
 /* Creating a topic, with its configuration. */
+#include "controller/admin/config_words.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/record.h"
@@ -78,9 +79,14 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     g_string_printf(text, "creates topic %s with %u partition%s", op->name, partitions, partitions == 1 ? "" : "s");
     if (factor > 0)
         g_string_append_printf(text, ", replication factor %" G_GINT64_FORMAT, factor);
-    for (guint i = 0; i < keys->len; i++)
-        g_string_append_printf(text, ", %s=%s", text_clip(keys->pdata[i]),
-                text_clip(g_hash_table_lookup(c->config.after, keys->pdata[i])));
+    for (guint i = 0; i < keys->len; i++) {
+        g_autofree char *key = text_without_secret(keys->pdata[i]);
+        g_autofree char *value =
+                config_value_words(key, g_hash_table_lookup(c->config.after, keys->pdata[i]), /* is_default= */ false);
+        g_string_append_printf(text, ", %s=%s", key, value);
+    }
+    g_autofree char *its_partitions = review_partition_series(op->name); /* `mkdir -p` adds them one by one. */
+    review_series(a->write->review, "new topics", its_partitions);
     review_claim(a->write->review, path, NULL);
     review_bind_topic(a, op->name);
     review_bind(a->write->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");

@@ -74,7 +74,15 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
 
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
-    for_each_topic(topic_creation.review, a, state, plan);
+    const struct batch *b = state;
+    int64_t partitions = 0;
+    for_each_topic(topic_creation.review, a, b, plan);
+    if (b->n < 2)
+        return;
+    for (size_t i = 0; i < b->n; i++)
+        partitions += b->topics[i].op->partitions;
+    review_lead(a->write->review, "creates %zu topics with %" G_GINT64_FORMAT " partitions", b->n, partitions);
+    review_series(a->write->review, NULL, NULL); /* One answer is not meant for any number of topics. */
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

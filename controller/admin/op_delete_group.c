@@ -54,12 +54,13 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (rereads)
         review_result(a->write->review, "%s", rereads);
     if (d->may_hide)
-        review_main_change(a->write->review, "not everything is known: " HIDDEN);
+        review_change(a->write->review, "not everything is known: " HIDDEN);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct deletion *d = state;
+    plan->record->alters_cluster = true;
     if (d->may_hide)
         undo_comment(plan, NULL, HIDDEN);
     else if (d->change.targets.n == 0)

@@ -8,6 +8,7 @@
 #include "controller/kafka/staged.h"
 #include "controller/readers/groups.h"
 #include "fs/base/text.h"
+#include "fs/base/units.h"
 
 #define CLEANUP_POLICY "cleanup.policy"
 #define WRONG_POLICY "Kafka deletes no records of topic %s, which has " CLEANUP_POLICY "=%s"
@@ -137,7 +138,8 @@ static void check_policies(const struct admin *a, void *state, struct plan *plan
 
 /* ---- for -o confirm, and the record ---- */
 
-static void review_topic(
+/* Returns the number of messages; negative: unknown. */
+static int64_t review_topic(
         const struct admin *a, struct query *q, const target_list *targets, const struct topic_usage *topic)
 {
     int64_t sum = 0;
@@ -147,9 +149,11 @@ static void review_topic(
     g_autofree char *readers = usage_readers(topic->groups);
     const char *of = topic->at_least ? "of at least" : "of";
     const char *all = topic->messages < 0 ? "" : query_format(q, " %s %" PRId64, of, topic->messages);
-    const char *bytes = topic->bytes < 0 ? "unknown" : query_format(q, "%" PRId64, topic->bytes);
-    review_loss(a->write->review, "deletes %s%s from topic %s (%s bytes in all, last write %s); %s; start %s", messages,
-            all, topic->name, bytes, topic->last_write ?: "unknown", readers, targets_describe(q, targets, true));
+    g_autofree char *size = topic->bytes < 0 ? g_strdup("an unknown size") : units_bytes(topic->bytes);
+    g_autofree char *last_write = usage_last_write(topic);
+    review_loss(a->write->review, "deletes %s%s from topic %s, which has %s in all replicas, last write %s; %s",
+            messages, all, topic->name, size, last_write, readers);
+    return topic->uncounted ? -1 : sum;
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -169,8 +173,13 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         usage_add(&usage, of_topic.items->topic);
     usage_read(a->write->query, &usage);
     guint k = 0;
+    int64_t total = 0;
     FOREACH_TOPIC_OF (of_topic, &op->targets)
-        review_topic(a, q, &of_topic, &g_array_index(usage.topics, struct topic_usage, k++));
+        total = usage_sum(total, review_topic(a, q, &of_topic, &g_array_index(usage.topics, struct topic_usage, k++)));
+    g_autofree char *messages = usage_messages(usage.uncounted, total, /* at_least= */ false);
+    if (k > 1)
+        review_lead(a->write->review, "deletes %s from %u topics", messages, k);
+    review_result(a->write->review, "start %s", targets_describe(q, &op->targets, /* from_start= */ true));
     usage_explain(&usage, a->write->review);
 }
 

@@ -4,6 +4,7 @@
 #include "controller/admin/writer.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
+#include "fs/base/units.h"
 #include "fs/tree/path.h"
 
 enum { PROBE_MS = 4000 };
@@ -37,6 +38,31 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
                     op->names[i], op->names[i]);
 }
 
+/* Whoever deletes an idle topic believes that nobody writes to it. So a confirmation compares the end offsets if the
+ * preview showed an old last write, whatever the last write is by then. */
+static void bind_idleness(struct review *r, const struct topic_usage *t)
+{
+    g_autofree char *term = g_strdup_printf("the end offsets of topic %s", t->name);
+    bool is_idle = !t->empty && usage_is_idle(t);
+    if (r->confirmed ? review_has_term(r->confirmed, term) : is_idle)
+        review_bind(r, term, "%" G_GINT64_FORMAT " %d", t->ends, t->at_least);
+}
+
+static void tell_totals(struct review *r, const struct usage *u)
+{
+    int64_t messages = 0, bytes = 0;
+    bool at_least = false;
+    for (guint i = 0; i < u->topics->len; i++) {
+        const struct topic_usage *t = &g_array_index(u->topics, struct topic_usage, i);
+        messages = usage_sum(messages, t->messages);
+        bytes = usage_sum(bytes, t->bytes);
+        at_least |= t->at_least;
+    }
+    g_autofree char *count = usage_messages(u->uncounted, messages, at_least),
+                    *size = bytes < 0 ? NULL : units_bytes(bytes);
+    review_lead(r, "deletes %u topics with %s%s%s", u->topics->len, count, size ? " and " : "", size ? size : "");
+}
+
 static void tell_loss(const struct admin *a, const struct topic_usage *t)
 {
     bool unread = t->groups && t->groups->len == 0;
@@ -46,12 +72,16 @@ static void tell_loss(const struct admin *a, const struct topic_usage *t)
     g_autofree char *of_groups = g_strdup_printf("whether groups use topic %s", t->name);
     g_autoptr(GString) text = g_string_new(NULL);
     g_string_printf(text, "deletes %s with %s", t->name, messages);
-    if (t->bytes >= 0)
-        g_string_append_printf(text, ", %" G_GINT64_FORMAT " bytes in all replicas", t->bytes);
+    g_autofree char *size = t->bytes < 0 ? NULL : units_bytes(t->bytes), *last_write = usage_last_write(t);
+    if (t->empty && t->ends > 0)
+        g_string_append_printf(text, " (it once had up to %" G_GINT64_FORMAT ")", t->ends);
+    if (size)
+        g_string_append_printf(text, ", %s in all replicas", size);
     else if (!t->uncounted)
         g_string_append(text, ", size unknown");
     if (!t->empty && !t->uncounted)
-        g_string_append_printf(text, ", last write %s", t->last_write ? t->last_write : "unknown");
+        g_string_append_printf(text, ", last write %s", last_write);
+    bind_idleness(a->write->review, t);
     (t->empty && unread ? review_change : review_loss)(a->write->review, "%s, %s", text->str, readers);
     if (!t->empty)
         review_bind(a->write->review, of_messages, "yes");
@@ -84,12 +114,20 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     usage_read(a->write->query, &u);
     for (guint i = 0; i < u.topics->len; i++)
         tell_loss(a, &g_array_index(u.topics, struct topic_usage, i));
+    if (u.topics->len > 1)
+        tell_totals(a->write->review, &u);
     usage_explain(&u, a->write->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_comment(plan, NULL, "a deletion cannot be cancelled once it has started");
+    const struct delete_topics *op = ((struct deletions *)state)->op;
+    bool is_real = false; /* On a polled cluster, a topic without partitions is only a directory of the mount. */
+    for (size_t i = 0; i < op->n; i++)
+        is_real |= admin_is_polled(a) ? topic_may_have_messages(a, op->names[i])
+                                      : lookup_topic_exists(a->mirror, op->names[i]);
+    plan->record->alters_cluster = is_real || plan->record->sent;
 }
 
 /* ---- as markers ---- */

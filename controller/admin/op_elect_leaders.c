@@ -24,20 +24,24 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const GArray *partitions = state;
-    g_autoptr(GString) names = g_string_new(NULL);
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < partitions->len; i++) {
         const struct reassignment_entry *e = &g_array_index(partitions, struct reassignment_entry, i);
-        g_string_append_printf(names, "%s%s-%d", i > 0 ? ", " : "", e->topic, e->partition);
+        g_ptr_array_add(names, partition_name(e->topic, e->partition));
+        review_bind(a->write->review, "the partitions of the election", "%s", (char *)names->pdata[i]);
     }
+    g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
     review_claim(a->write->review, PREFERRED_ELECTION, NULL);
-    review_bind(a->write->review, "the partitions of the election", "%s", names->str);
-    if (partitions->len > 0)
-        review_change(a->write->review, "elects the preferred leaders of %s", names->str);
+    if (names->len > REVIEW_MAX_PARTITIONS)
+        review_change(a->write->review, "elects the preferred leaders of %u partitions: %s", names->len, list);
+    else if (names->len > 0)
+        review_change(a->write->review, "elects the preferred leaders of %s", list);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_comment(plan, NULL, "an election cannot be reverted");
+    plan->record->alters_cluster = ((const GArray *)state)->len > 0;
 }
 
 /* Entries that wait already stay. */

@@ -7,7 +7,6 @@
 #include "controller/kafka/json.h"
 #include "controller/kafka/staged.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/readers/settings.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -29,33 +28,9 @@ static void find_unregistered(
     }
 }
 
-/* Only a plan that lowers the number of replicas is worth requests. 0: unknown. */
-static int64_t min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers)
+static void warn_of_cordons(
+        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
 {
-    enum { MAX_REREADS = 20 };
-    g_autofree char *path = path_join("/config/topics", topic);
-    if (lowers && !g_hash_table_contains(b->reread, topic) && g_hash_table_size(b->reread) < MAX_REREADS)
-        query_reread(a->write->query, path, NULL);
-    if (lowers)
-        g_hash_table_add(b->reread, (char *)topic);
-    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
-    const char *own = g_hash_table_lookup(config, MIN_ISR);
-    if (!own && lowers && !b->default_min_isr &&
-            settings_of_cluster(a->write->query, MIN_ISR, &b->default_min_isr, NULL) != 0)
-        b->default_min_isr = g_strdup("0");
-    return own || b->default_min_isr ? g_ascii_strtoll(own ? own : b->default_min_isr, NULL, 10) : 0;
-}
-
-static void warn_of_target(const struct admin *a, struct batch *b, const struct move *m,
-        const struct partition_assignment *p, struct plan *plan)
-{
-    int64_t needed = min_in_sync(a, b, m->topic, m->target->n < p->replicas->n - p->removing->n);
-    if (m->target->n < needed)
-        plan_warn(plan,
-                "%s-%d will have fewer replicas (%u) than " MIN_ISR " (%" G_GINT64_FORMAT "), so producers with "
-                "acks=all fail, or get fewer copies than they expect",
-                m->topic, m->partition, m->target->n, needed);
     for (uint32_t i = 0; i < m->target->n; i++)
         if (!broker_ids_contain(p->replicas, m->target->id[i]) && lookup_is_cordoned(a->mirror, m->target->id[i]))
             plan_warn(plan, "broker %d is cordoned, and Kafka 4 gives it no new replicas", m->target->id[i]);
@@ -88,8 +63,36 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     if (a->live && target)
         find_unregistered(a, &m, origin, !partition_has_target(p, target), plan);
     if (a->live && target && !partition_has_target(p, target))
-        warn_of_target(a, b, &m, p, plan);
+        warn_of_cordons(a, &m, p, plan);
     g_array_append_val(b->moves, m);
+}
+
+/* Partitions with the same numbers share one warning. */
+static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct plan *plan)
+{
+    g_autoptr(GHashTable) by_text =
+            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_ptr_array_unref);
+    for (guint i = 0; i < b->moves->len; i++) {
+        const struct move *m = &g_array_index(b->moves, struct move, i);
+        const struct partition_assignment *p = partition_of(a, b, m);
+        if (m->cancels || partition_has_target(p, m->target))
+            continue;
+        int64_t needed = reassign_min_in_sync(a, b, m->topic, m->target->n < p->replicas->n - p->removing->n);
+        if (m->target->n >= needed)
+            continue;
+        g_autofree char *text = g_strdup_printf("will have fewer replicas (%u) than " MIN_ISR " (%" G_GINT64_FORMAT
+                                                "), so producers with "
+                                                "acks=all fail, or get fewer copies than they expect",
+                m->target->n, needed);
+        if (!g_hash_table_contains(by_text, text))
+            g_hash_table_insert(by_text, g_strdup(text), g_ptr_array_new_with_free_func(g_free));
+        g_ptr_array_add(g_hash_table_lookup(by_text, text), partition_name(m->topic, m->partition));
+    }
+    g_autoptr(GPtrArray) texts = text_sorted_keys(by_text);
+    for (guint i = 0; i < texts->len; i++) {
+        g_autofree char *list = reassign_list(a, b, g_hash_table_lookup(by_text, texts->pdata[i]));
+        plan_warn(plan, "%s %s", list, (char *)texts->pdata[i]);
+    }
 }
 
 /* On kafka://, the file lists the moves of all clients. */
@@ -103,7 +106,7 @@ static void name_moves_of_others(const struct admin *a, const struct batch *b, s
     }
     if (names->len == 0)
         return;
-    g_autofree char *list = moves_list(names);
+    g_autofree char *list = reassign_list(a, b, names);
     plan_warn(plan, "this cancels moves that this mount did not start: %s", list);
 }
 
@@ -130,6 +133,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         add_move(a, b, e, b->asked ? e->replicas : NULL, plan);
     }
     if (a->live && plan->type == PLAN_TXN) {
+        warn_of_few_replicas(a, b, plan);
         reassign_check_defaults(a, b, plan);
         reassign_check_space(a, b->moves, /* has_waited= */ b->start != NULL, plan);
         reassign_check_silent(a, b, plan);
@@ -138,89 +142,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         name_moves_of_others(a, b, plan);
 }
 
-/* ---- for -o confirm, and the record ---- */
-
-/* Of the replicas that the partition had before a move, and those that it is moving to, the smaller number. */
-static uint32_t assured_factor(const struct partition_assignment *p)
-{
-    return p->replicas->n - MAX(p->adding->n, p->removing->n);
-}
-
-static void review_move(const struct admin *a, struct batch *b, const struct move *m)
-{
-    const struct partition_assignment *p = partition_of(a, b, m);
-    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
-    g_autoptr(GString) now = g_string_new(NULL), then = g_string_new(NULL);
-    g_autofree char *name = partition_name(m->topic, m->partition);
-    bool lowers = !m->cancels && m->target->n < assured_factor(p);
-    json_append_ids(now, target);
-    json_append_ids(then, m->target);
-    reassign_bind_replicas(a, b, m->topic, m->partition, (struct replica_change){target, m->target, lowers});
-    if (partition_has_target(p, m->target))
-        return;
-    if (!lowers) {
-        review_change(a->write->review, "%s %s -> %s", name, now->str, then->str);
-        return;
-    }
-    int64_t needed = min_in_sync(a, b, m->topic, /* lowers= */ true);
-    g_autofree char *min_isr = needed > 0 ? g_strdup_printf("%" G_GINT64_FORMAT, needed) : g_strdup("unknown");
-    g_autofree char *of_min_isr = g_strconcat(MIN_ISR " of topic ", m->topic, NULL);
-    review_bind(a->write->review, of_min_isr, "%s", min_isr);
-    review_loss(a->write->review, "%s %s -> %s, replication factor %u -> %u, " MIN_ISR " %s", name, now->str, then->str,
-            target->n, m->target->n, min_isr);
-    for (uint32_t i = 0; i < m->target->n; i++) {
-        if (lookup_is_registered(a->mirror, m->target->id[i]))
-            continue;
-        g_autofree char *of_broker = g_strdup_printf("whether broker %d runs", m->target->id[i]);
-        review_bind(a->write->review, of_broker, "no");
-        review_loss(a->write->review, "%s keeps a replica on broker %d, which is down", name, m->target->id[i]);
-    }
-}
-
-/* A move that the file lists may not have begun, and ends all the same. */
-static void review_ended(const struct admin *a, const struct batch *b)
-{
-    g_autoptr(GArray) listed = reassignment_entries(b->listing.now);
-    g_autoptr(GHashTable) targets = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < listed->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
-        if (!e->why)
-            g_hash_table_insert(targets, partition_name(e->topic, e->partition), e->replicas);
-    }
-    for (guint i = 0; i < b->moves->len; i++) {
-        const struct move *m = &g_array_index(b->moves, struct move, i);
-        g_autofree char *name = partition_name(m->topic, m->partition);
-        const struct broker_ids *earlier = g_hash_table_lookup(targets, name);
-        bool ends = earlier && !broker_ids_equal(earlier, m->target);
-        if (m->in_progress)
-            ends = !partition_has_target(partition_of(a, b, m), m->target);
-        if (ends)
-            g_ptr_array_add(names, g_steal_pointer(&name));
-    }
-    if (names->len == 0)
-        return;
-    g_autofree char *list = moves_list(names);
-    review_main_change(a->write->review, "ends the running move%s of %s", names->len == 1 ? "" : "s", list);
-}
-
-static void review(const struct admin *a, void *state, struct plan *plan)
-{
-    struct batch *b = state;
-    for (guint i = 0; i < b->moves->len; i++)
-        review_move(a, b, &g_array_index(b->moves, struct move, i));
-    reassign_review_waiting(a, b);
-    if (!a->guard)
-        reassign_review_unguarded(a, b, plan);
-    if (!b->asked) {
-        review_bind(a->write->review, "whether it cancels all moves", "yes");
-        review_main_change(a->write->review, "cancels the reassignment");
-    }
-    review_ended(a, b);
-    reassign_review_takeover(a, b, plan);
-    if (b->start)
-        reassign_refuse_new_risks(a, b, plan);
-}
+/* ---- for the record ---- */
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
@@ -362,7 +284,7 @@ static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
 {
     static const struct operation type = {.prepare = prepare,
             .guard = reassign_guard,
-            .review = review,
+            .review = reassign_review,
             .znodes = {.validate = check_for_znodes, .execute = put_znode, .acts_at_once = true},
             .requests = {.validate = reassign_check_for_requests,
                     .execute = reassign_send_requests,

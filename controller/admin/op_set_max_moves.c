@@ -62,6 +62,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     if (s->before == 0 && mirror_exists(a->mirror, REASSIGN_PARTITIONS))
         plan->record->kind = UNDO_LATE_THROTTLE;
     undo_step(plan, condition, command);
+    plan->record->alters_cluster = false; /* It acts only through plans, which have records of their own. */
 }
 
 static void execute(const struct admin *a, void *state, struct plan *plan)

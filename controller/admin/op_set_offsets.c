@@ -80,9 +80,12 @@ static void tell_result(const struct group_change *c, struct review *review)
         if (p->committed >= 0 && !g_hash_table_contains(changed, name))
             g_ptr_array_add(others, g_strdup_printf("%s at %" PRId64, name, p->committed));
     }
-    g_autofree char *list = moves_list(others);
+    g_autofree char *list = review_partitions(others, REVIEW_MAX_PARTITIONS);
     if (others->len == 0)
         review_result(review, "afterwards the file has no other offset");
+    else if (others->len + (guint)c->targets.n > REVIEW_MAX_PARTITIONS)
+        review_result(
+                review, "afterwards the file still has %u other offset%s", others->len, others->len == 1 ? "" : "s");
     else
         review_result(review, "afterwards the file still has %s", list);
 }
@@ -113,7 +116,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     if (annotated > 0)
         review_change(
                 a->write->review, "sets the metadata string of %d offset%s", annotated, annotated == 1 ? "" : "s");
-    tell_result(c, a->write->review);
+    if (!skips && !rereads && c->targets.n > 1)
+        review_lead(a->write->review, "sets %d offsets of %s", c->targets.n, c->group->name);
+    if (!a->write->request->appends || request_count_lines(a->write->request) > 1)
+        tell_result(c, a->write->review);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -5,6 +5,7 @@
 #include "controller/admin/undo.h"
 #include "controller/kafka/lookup.h"
 #include "controller/moves/throttle.h"
+#include "fs/base/units.h"
 
 struct setting {
     const char *text;
@@ -29,13 +30,20 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
                 plan, "the rate is in bytes a second, so moves will hardly advance. Did you mean %sM?", s->after.word);
 }
 
+static char *rate_text(struct throttle_rate rate)
+{
+    g_autofree char *size = units_size(rate.bytes);
+    return rate.bytes > 0 ? g_strdup_printf("%s (%s/s)", rate.word, size) : g_strdup(rate.word);
+}
+
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
     review_claim(a->write->review, THROTTLE_FILE, NULL);
     review_bind(a->write->review, "the throttle", "%s %s", s->before.word, s->after.word);
+    g_autofree char *before = rate_text(s->before), *after = rate_text(s->after);
     if (changes(s))
-        review_change(a->write->review, "%s -> %s", s->before.word, s->after.word);
+        review_change(a->write->review, "%s -> %s", before, after);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -52,6 +60,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
             g_strdup_printf("%s[ \"$(cat %s)\" = %s ]", s->after.bytes > 0 ? "moves_end && " : "", file, s->after.word);
     plan->record->kind = late ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
     undo_step(plan, condition, command);
+    plan->record->alters_cluster = false; /* It acts only through plans, which have records of their own. */
 }
 
 static void execute(const struct admin *a, void *state, struct plan *plan)

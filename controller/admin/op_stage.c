@@ -1,5 +1,6 @@
 /* Telling a hosted cluster which offsets and sizes to report. */
 #include <string.h>
+#include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/staged_lines.h"
 #include "controller/admin/undo.h"
@@ -221,6 +222,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_nothing(plan, "staged values stay");
+    plan->record->alters_cluster = true;
 }
 
 /* prepare() has made the transaction, because only that shows whether anything changes. */

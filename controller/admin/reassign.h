@@ -18,6 +18,7 @@ struct batch {
     const char *clean_topic;  /* the last one that was found to forbid unclean elections */
     struct unclean_default unclean;
     GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
+    guint names_left;   /* how many more partitions the preview of a large batch may name */
     GHashTable *bound;  /* the set of the topics that the review has */
 
     GArray *sent;               /* struct move: those of `moves` that go to the cluster now; it owns nothing */
@@ -36,6 +37,16 @@ static inline const struct partition_assignment *partition_of(
     return p;
 }
 
+/* Can a preview name all its partitions? */
+static inline bool reassign_is_small(const struct batch *b)
+{
+    return b->moves->len + b->waiting->len <= REVIEW_MAX_PARTITIONS;
+}
+
+/* ---- reassign_review.c ---- */
+
+operation_step reassign_review;
+
 /* ---- reassign_pacing.c ---- */
 
 /* Fills `sent`, and tells the pacer of the other moves. */
@@ -53,10 +64,15 @@ void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, str
 /* ---- reassign_guards.c; the state is a struct batch ---- */
 
 operation_step reassign_guard;
-/* Holds what the guard would have refused. */
-operation_step reassign_review_unguarded;
+/* Why the guard would have refused the move, to be freed, or NULL. It binds the review to that. */
+char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m);
 /* Warns of the partitions that may be about to go offline, and tells the review. */
 operation_step reassign_check_silent;
+
+/* The topic's min.insync.replicas; 0: unknown. Only a plan that `lowers` the number of replicas is worth requests. */
+int64_t reassign_min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers);
+/* Partitions (char*) for a message. The preview of a large batch names at most `names_left`. To be freed. */
+char *reassign_list(const struct admin *a, const struct batch *b, const GPtrArray *names);
 
 /* Binds the review to a partition's replicas before and after the write, and to its topic. */
 struct replica_change {

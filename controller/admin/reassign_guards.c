@@ -1,8 +1,10 @@
 /* The moves and cancellations that could lose all messages of a partition, and what a confirmation rests on. */
+#include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
 #include "controller/kafka/json.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
+#include "fs/tree/path.h"
 
 #define LAST_IN_SYNC "%s-%d: this could delete the last in-sync replica"
 #define EMPTY_LEADER "%s-%d is offline, and an unclean election could make broker %d its leader without any messages"
@@ -87,22 +89,19 @@ void reassign_guard(const struct admin *a, void *state, struct plan *plan)
         unclean_default_warn(&b->unclean, plan);
 }
 
-void reassign_review_unguarded(const struct admin *a, void *state, struct plan *plan)
+char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m)
 {
-    struct batch *b = state;
-    for (guint i = 0; i < b->moves->len; i++) {
-        const struct move *m = &g_array_index(b->moves, struct move, i);
-        g_autofree char *term = g_strdup_printf("whether %s-%d could lose its messages", m->topic, m->partition);
-        bool drops = drops_last_in_sync(a, b, m);
-        int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
-        if (drops)
-            review_loss(a->write->review, LAST_IN_SYNC, m->topic, m->partition);
-        if (empty >= 0)
-            review_loss(a->write->review, EMPTY_LEADER, m->topic, m->partition, empty);
-        if (drops || empty >= 0)
-            review_bind(a->write->review, term, "yes");
-    }
-    unclean_default_warn(&b->unclean, plan);
+    g_autoptr(GString) text = g_string_new(NULL);
+    if (drops_last_in_sync(a, b, m))
+        g_string_printf(text, LAST_IN_SYNC, m->topic, m->partition);
+    int32_t empty = find_empty_leader(a, b, m, lookup_is_offline(a->mirror, m->topic, m->partition));
+    if (empty >= 0)
+        g_string_append_printf(text, "%s" EMPTY_LEADER, text->len > 0 ? "; " : "", m->topic, m->partition, empty);
+    if (text->len == 0)
+        return NULL;
+    g_autofree char *term = g_strdup_printf("whether %s-%d could lose its messages", m->topic, m->partition);
+    review_bind(a->write->review, term, "yes");
+    return g_strdup(text->str);
 }
 
 static bool has_only_silent_in_sync(const struct admin *a, const struct batch *b, const struct move *m)
@@ -133,6 +132,30 @@ void reassign_check_silent(const struct admin *a, void *state, struct plan *plan
             review_bind(a->write->review, term, "no");
         }
     }
+}
+
+int64_t reassign_min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers)
+{
+    enum { MAX_REREADS = 20 };
+    g_autofree char *path = path_join("/config/topics", topic);
+    if (lowers && !g_hash_table_contains(b->reread, topic) && g_hash_table_size(b->reread) < MAX_REREADS)
+        query_reread(a->write->query, path, NULL);
+    if (lowers)
+        g_hash_table_add(b->reread, (char *)topic);
+    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
+    g_autoptr(GHashTable) config = config_pairs(data);
+    const char *own = g_hash_table_lookup(config, MIN_ISR);
+    if (!own && lowers && !b->default_min_isr &&
+            settings_of_cluster(a->write->query, MIN_ISR, &b->default_min_isr, NULL) != 0)
+        b->default_min_isr = g_strdup("0");
+    return own || b->default_min_isr ? g_ascii_strtoll(own ? own : b->default_min_isr, NULL, 10) : 0;
+}
+
+char *reassign_list(const struct admin *a, const struct batch *b, const GPtrArray *names)
+{
+    if (!review_is_preview(a->write->review) || reassign_is_small(b))
+        return moves_list(names);
+    return review_partitions(names, b->names_left);
 }
 
 void reassign_bind_replicas(

@@ -94,8 +94,12 @@ void reassign_select(const struct admin *a, struct batch *b)
 
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    if (b->asked && a->write->request && !b->start)
-        throttle_take_over(a->throttle, a->write->query, b->asked, plan);
+    if (!b->asked || !a->write->request || b->start)
+        return;
+    bool has_adopted = throttle_take_over(a->throttle, a->write->query, b->asked, plan);
+    bool throttles_moves = a->throttle && throttle_get(a->throttle).bytes > 0 && b->listing.exists;
+    if (plan->record && (has_adopted || throttles_moves)) /* No replica needs to change for that. */
+        plan->record->alters_cluster = true;
 }
 
 void reassign_review_takeover(const struct admin *a, const struct batch *b, struct plan *plan)
@@ -111,15 +115,15 @@ void reassign_review_takeover(const struct admin *a, const struct batch *b, stru
                 !throttle_owns(a->throttle, m->topic, m->partition, m->target))
             g_ptr_array_add(names, partition_name(m->topic, m->partition));
     }
-    g_autofree char *list = moves_list(names);
+    g_autofree char *list = reassign_list(a, b, names);
     const struct throttle_rate rate = throttle_get(a->throttle);
     bool adopts = throttle_foresee_takeover(a->throttle, a->write->query, b->asked, plan);
     if (names->len > 0 && rate.bytes > 0)
-        review_main_change(review, "takes over the running moves of %s, which get the throttle %s", list, rate.word);
+        review_change(review, "takes over the running moves of %s, which get the throttle %s", list, rate.word);
     else if (names->len > 0 && adopts)
-        review_main_change(review, "takes over the running moves of %s", list);
+        review_change(review, "takes over the running moves of %s", list);
     else if (adopts)
-        review_main_change(review, "takes over what an earlier attempt at this plan has left");
+        review_change(review, "takes over what an earlier attempt at this plan has left");
 }
 
 void reassign_note_waiting(const struct batch *b, struct plan *plan)
@@ -158,9 +162,9 @@ void reassign_review_waiting(const struct admin *a, const struct batch *b)
         if (!b->asked || is_named)
             g_ptr_array_add(names, g_steal_pointer(&name));
     }
-    g_autofree char *list = moves_list(names);
+    g_autofree char *list = reassign_list(a, b, names);
     if (names->len > 0)
-        review_main_change(a->write->review, "%s the waiting moves of %s", b->asked ? "replaces" : "drops", list);
+        review_change(a->write->review, "%s the waiting moves of %s", b->asked ? "replaces" : "drops", list);
 }
 
 /* ---- waiting moves that have got a place ---- */

@@ -63,8 +63,12 @@ static void write_out(const struct record *r, enum txn_fate fate)
         journal_record(r->events, line);
         g_string_append(script, heading);
     }
-    if (lines->len > 0)
-        undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str);
+    if (lines->len == 0)
+        return;
+    undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str);
+    if (r->alters_cluster)
+        undo_script_note_change(
+                r->undo, fate == TXN_COMMITTED || r->applied ? CLUSTER_CHANGED : CLUSTER_MAY_HAVE_CHANGED);
 }
 
 static void end(void *record, enum txn_fate fate)

@@ -17,6 +17,7 @@ struct record {
     bool sent;                  /* the operation has worked outside the plan's transaction */
     bool applied, in_doubt;     /* a part of that work has taken effect; a part may have */
     bool contradicted;          /* if the part in doubt has taken effect, that may be the work of another client */
+    bool alters_cluster;        /* false: no value changes, or only a setting of the mount */
     enum undo_kind kind;
     char *command, *steps; /* undo.h; NULL: the change is not recorded */
 };

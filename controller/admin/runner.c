@@ -25,6 +25,7 @@ static void log_warnings(const struct admin *a, const char *warnings)
 static void review(const struct admin *a, const struct operation *type, const struct operation_way *way, void *op,
         struct plan *plan)
 {
+    a->write->review->operations++;
     type->review(a, op, plan);
     if (plan->type != PLAN_REFUSE && review_needs_rehearsal(a->write->review))
         run_step(way->foresee, a, op, plan);
@@ -45,6 +46,7 @@ static void run(const struct admin *a, const struct operation *type, void *op, s
     if (!plan->txn)
         plan_txn(plan, /* plan_again= */ true);
     plan->reviewed = true;
+    plan->keeps_all_warnings = review_is_preview(a->write->review);
     plan->carried_out = by_requests;
     if (!way->execute)
         plan_refuse(plan, EPERM, "this source does not support the operation");

@@ -223,18 +223,35 @@ static const char *shown_offset(struct query *q, int64_t offset)
     return offset < 0 ? "none" : query_format(q, "%" PRId64, offset);
 }
 
+/* Without an offset, a group may start anywhere. */
+static int64_t count_passed(const struct target *t, bool from_start)
+{
+    int64_t now = from_start || t->committed < 0 ? t->start : t->committed;
+    return MAX((t->offset < 0 ? t->end : t->offset) - MAX(now, 0), 0);
+}
+
+static int compare_passed(const void *a, const void *b, void *from_start)
+{
+    int64_t x = count_passed(a, *(bool *)from_start), y = count_passed(b, *(bool *)from_start);
+    return (x < y) - (x > y);
+}
+
 const char *targets_describe(struct query *q, const target_list *targets, bool from_start)
 {
-    enum { MAX_LISTED = 12 };
+    g_autoptr(GArray) listed = g_array_new(FALSE, FALSE, sizeof(struct target));
     g_autoptr(GString) text = g_string_new(NULL);
-    FOREACH_TOPIC_OF (of_topic, targets) {
-        for (int32_t k = 0; k < MIN(of_topic.n, MAX_LISTED); k++) {
-            const struct target *t = &of_topic.items[k];
-            g_string_append_printf(text, "%s%s %s -> %s", text->len > 0 ? ", " : "", target_name(q, t),
-                    shown_offset(q, from_start ? t->start : t->committed), shown_offset(q, t->offset));
-        }
-        if (of_topic.n > MAX_LISTED)
-            g_string_append_printf(text, " and %d more partitions", of_topic.n - MAX_LISTED);
+    g_array_append_vals(listed, targets->items, (guint)targets->n);
+    int32_t more = targets->n - REVIEW_MAX_PARTITIONS;
+    if (more > 0) {
+        g_array_sort_with_data(listed, compare_passed, &from_start);
+        g_array_set_size(listed, REVIEW_MAX_PARTITIONS);
     }
+    for (guint i = 0; i < listed->len; i++) {
+        const struct target *t = &g_array_index(listed, struct target, i);
+        g_string_append_printf(text, "%s%s %s -> %s", i > 0 ? ", " : "", target_name(q, t),
+                shown_offset(q, from_start ? t->start : t->committed), shown_offset(q, t->offset));
+    }
+    if (more > 0)
+        g_string_append_printf(text, " and %d more partition%s", more, more == 1 ? "" : "s");
     return query_format(q, "%s", text->str);
 }

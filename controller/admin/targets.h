@@ -36,5 +36,6 @@ target_list targets_of_topic(const target_list *all, const struct target *first)
 const char *target_name(struct query *q, const struct target *t);
 /* Binds a held write to the topics and to these numbers, which replace its text. */
 void targets_pin(const struct admin *a, const target_list *targets);
-/* "T-0 5 -> 20, T-1 ...", or a count for a topic with many. `from_start`: instead of the committed offset. */
+/* "T-0 5 -> 20, T-1 ... and 7 more partitions". Those that pass the most messages are named. `from_start`: instead of
+ * the committed offset. */
 const char *targets_describe(struct query *q, const target_list *targets, bool from_start);

@@ -82,6 +82,7 @@ void undo_add(struct plan *plan, const char *command, const char *lines)
 {
     struct record *r = plan->record;
     g_autofree char *script = r->steps, *logged = r->command;
+    r->alters_cluster = true;
     r->steps = g_strconcat(script ? script : "", lines, NULL);
     /* The log has either commands or a reason, so that it can be pasted. */
     if (!logged || g_str_has_prefix(logged, NOTHING))
@@ -121,5 +122,7 @@ void undo_comment(struct plan *plan, const char *command, const char *fmt, ...)
 void undo_nothing(struct plan *plan, const char *why)
 {
     g_autofree char *nothing = g_strconcat(NOTHING, why, NULL), *line = undo_comment_line(why);
+    bool alters_cluster = plan->record->alters_cluster;
     undo_add(plan, nothing, line);
+    plan->record->alters_cluster = alters_cluster;
 }

@@ -15,6 +15,7 @@ struct undo_script {
     pthread_mutex_t lock;
     GQueue changes; /* struct steps, newest first */
     size_t bytes, max_bytes, dropped;
+    enum cluster_change change;
 };
 
 struct undo_script *undo_script_new(size_t max_bytes)
@@ -59,12 +60,19 @@ void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *ste
     pthread_mutex_unlock(&s->lock);
 }
 
-bool undo_script_is_empty(struct undo_script *s)
+void undo_script_note_change(struct undo_script *s, enum cluster_change change)
 {
     pthread_mutex_lock(&s->lock);
-    bool is_empty = s->changes.length == 0;
+    s->change = MAX(s->change, change);
     pthread_mutex_unlock(&s->lock);
-    return is_empty;
+}
+
+enum cluster_change undo_script_change(struct undo_script *s)
+{
+    pthread_mutex_lock(&s->lock);
+    enum cluster_change change = s->change;
+    pthread_mutex_unlock(&s->lock);
+    return change;
 }
 
 static void append_cluster_check(GString *out, struct mirror *m)

@@ -15,5 +15,8 @@ enum undo_kind {
     UNDO_LATE_THROTTLE, /* it, or max_moves, was set during a move, so it is undone after that move */
 };
 void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps);
-bool undo_script_is_empty(struct undo_script *s);
+/* What the recorded writes have done together. */
+enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANGED };
+void undo_script_note_change(struct undo_script *s, enum cluster_change change);
+enum cluster_change undo_script_change(struct undo_script *s);
 char *undo_script_text(struct undo_script *s, struct mirror *m);

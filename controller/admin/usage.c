@@ -3,6 +3,13 @@
 #include <inttypes.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
+#include "controller/readers/fields.h"
+#include "fs/base/units.h"
+
+int64_t usage_sum(int64_t a, int64_t b)
+{
+    return a < 0 || b < 0 || a > INT64_MAX - b ? -1 : a + b;
+}
 
 char *usage_messages(bool uncounted, int64_t n, bool at_least)
 {
@@ -22,11 +29,32 @@ char *usage_readers(const GPtrArray *groups)
     return g_string_free(text, FALSE);
 }
 
+enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };
+
+bool usage_is_idle(const struct topic_usage *t)
+{
+    return t->last_write_ms >= 0 && g_get_real_time() / 1000 - t->last_write_ms > HOUR_MS;
+}
+
+char *usage_last_write(const struct topic_usage *t)
+{
+    if (t->last_write_ms < 0)
+        return g_strdup("unknown");
+    GString *text = g_string_new(NULL);
+    int64_t age_ms = g_get_real_time() / 1000 - t->last_write_ms;
+    append_time(text, t->last_write_ms, "");
+    if (usage_is_idle(t)) {
+        g_autofree char *age = units_duration(age_ms - age_ms % (age_ms < DAY_MS ? HOUR_MS : DAY_MS));
+        g_string_append_printf(text, " (%s ago)", age);
+    }
+    return g_string_free(text, FALSE);
+}
+
 void usage_explain(const struct usage *u, struct review *r)
 {
     if (!u->unknown)
         return;
-    review_main_change(r, "not everything is known: %s", u->unknown);
+    review_change(r, "not everything is known: %s", u->unknown);
     review_doubt(r, u->unknown);
 }
 

@@ -69,8 +69,9 @@ void throttle_resume(struct throttle *t, gen_t gen, bool starts_soon);
  */
 bool throttle_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan);
 /* A plan (struct reassignment_entry) is being carried out. Its running moves become this mount's, and so does the
- * throttle that an earlier attempt has left. `q` is needed only for a polled tree. `t` may be NULL. */
-void throttle_take_over(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan);
+ * throttle that an earlier attempt has left. `q` is needed only for a polled tree. `t` may be NULL. True: it has taken
+ * a throttle over. */
+bool throttle_take_over(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan);
 /* The warnings of those two, without any change. The second returns whether a throttle would be taken over. */
 void throttle_foresee_set(struct throttle *t, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan);
 bool throttle_foresee_takeover(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan);

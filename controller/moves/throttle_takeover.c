@@ -258,14 +258,14 @@ bool throttle_foresee_takeover(struct throttle *t, struct query *q, const GArray
     return true;
 }
 
-void throttle_take_over(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan)
+bool throttle_take_over(struct throttle *t, struct query *q, const GArray *entries, struct plan *plan)
 {
     if (!t)
-        return;
+        return false;
     g_autoptr(GHashTable) topics = topic_cache_new(), brokers = g_hash_table_new(NULL, NULL);
     struct takeover k = {.throttle = t, .topics = topics, .brokers = brokers};
     if (!adopt_plan(&k, q, entries, plan))
-        return;
+        return false;
     t->operations++; /* the rates must still be there when they are read for the warning */
     throttle_update_needs(t);
     int err = throttle_start_thread(t);
@@ -277,4 +277,5 @@ void throttle_take_over(struct throttle *t, struct query *q, const GArray *entri
     pthread_mutex_lock(&t->w.lock);
     t->operations--;
     throttle_wake_now(t);
+    return true;
 }

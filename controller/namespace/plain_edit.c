@@ -12,6 +12,7 @@
 #include "controller/namespace/polled_rules.h"
 #include "controller/namespace/schema.h"
 #include "fs/base/text.h"
+#include "fs/tree/path.h"
 
 #define MAX_SHOWN 4096 /* bytes of a plain value */
 
@@ -129,6 +130,10 @@ static void review_op(const struct admin *a, const struct op *op)
     bool shown = may_show(op->path, op->data);
     review_change(a->write->review, "%s %s%s%s", verbs[op->type], op->path + 1, shown ? ": " : "",
             shown ? text_clip(op->data->data) : "");
+    if (op->type == OP_CREATE && path_matches(op->path, "/brokers/topics/*/partitions")) {
+        g_autofree char *topic = path_component(op->path, 2), *series = review_partition_series(topic);
+        review_series(a->write->review, series, NULL);
+    }
     if (op->type == OP_DELETE && strcmp(op->path, "/controller") == 0)
         review_result(a->write->review, "the brokers then elect a controller again");
     if (live_rules_need_noguard(a, op))

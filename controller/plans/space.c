@@ -1,6 +1,7 @@
 #include "controller/plans/space.h"
 
 #include <inttypes.h>
+#include "fs/base/units.h"
 
 #define NO_BROKERS "this source has no brokers to ask"
 
@@ -397,8 +398,12 @@ static void warn_of_disks(const struct space_broker *b, GHashTable *told, GArray
             g_string_printf(text, "the copies exceed the free space of broker %d", b->id);
         else
             g_string_printf(text, "the copies take a disk of broker %d beyond %d %%", b->id, SPACE_LIMIT_PERCENT);
+        double incoming = disk->incoming + disk->reserved;
         g_string_append_printf(text, ": %s has %" PRId64 " of %" PRId64 " bytes free, and %s %.0f", disk->path,
-                disk->free, disk->total, b->shares->len > 1 ? "may get" : "gets", disk->incoming + disk->reserved);
+                disk->free, disk->total, b->shares->len > 1 ? "may get" : "gets", incoming);
+        g_autofree char *free_size = units_size(MAX(disk->free, 0)), *copies = units_size((int64_t)MIN(incoming, 9e18));
+        if (MAX((double)disk->free, incoming) >= 1000)
+            g_string_append_printf(text, " (%s free, %s to copy)", free_size, copies);
         add_warning(warnings, fill > 1 ? b->id : -1, g_string_free(text, FALSE));
     }
 }

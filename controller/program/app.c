@@ -2,7 +2,9 @@
 
 #include <errno.h>
 #include <malloc.h>
+#include <poll.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <time.h>
 #include <unistd.h>
 #include "controller/client/client.h"
@@ -12,6 +14,7 @@
 #include "fs/base/explain.h"
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
+#include "fs/base/terminal.h"
 #include "fs/fuse/guardian.h"
 #include "fs/fuse/mount.h"
 
@@ -128,6 +131,7 @@ static int open_mount(struct app *a, char **why)
             .events = a->events,
             .errors = a->errors,
             .policy = cluster_policy(a->cluster),
+            .terminal = a->terminal,
     };
     if (!a->mountpoint)
         return mount_open_local(&config, &a->mount, &a->socket, why);
@@ -168,6 +172,7 @@ void app_close(struct app *a)
     source_close(&a->source);
     cluster_free(a->cluster); /* its last answers go to the mount */
     mount_close(a->mount);
+    terminal_close(a->terminal);
     if (a->socket > 0)
         close(a->socket);
     source_clear(&a->source);
@@ -195,6 +200,7 @@ static void *serve(void *arg)
     pthread_setname_np(pthread_self(), "fuse");
     a->served = mount_serve(a->mount);
     set(a, &a->ended);
+    eventfd_write(a->end_event, 1);
     return NULL;
 }
 
@@ -234,6 +240,8 @@ static int serve_and_start(struct app *a)
         log_notice("%s is mounted at %s", a->source.name, a->mountpoint);
     if (started)
         a->ready(a);
+    while (a->each_second && poll(&(struct pollfd){.fd = a->end_event, .events = POLLIN}, 1, 1000) <= 0)
+        a->each_second(a);
     pthread_join(a->server, NULL);
     cluster_stop(a->cluster);
     pthread_join(a->starter, NULL);
@@ -244,9 +252,12 @@ int app_serve(struct app *a, char **why)
 {
     pthread_mutex_init(&a->lock, NULL);
     pthread_cond_init(&a->changed, NULL);
-    int rc = -pthread_create(&a->server, NULL, serve, a);
+    a->end_event = eventfd(0, EFD_CLOEXEC);
+    int rc = a->end_event < 0 ? -errno : -pthread_create(&a->server, NULL, serve, a);
     if (rc == 0)
         rc = serve_and_start(a);
+    if (a->end_event >= 0)
+        close(a->end_event);
     if (rc < 0)
         return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
     if (a->mountpoint)

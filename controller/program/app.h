@@ -9,10 +9,13 @@ struct app {
     /* Set by the caller, before app_open(). */
     const struct options *options;
     struct source source;
-    char *mountpoint;   /* absolute, and freed with the app; NULL: there is no kernel, only `socket` */
-    journal_echo *echo; /* gets each line of `.state/errors`, with `ctx`; may be NULL */
+    char *mountpoint;          /* absolute, and freed with the app; NULL: there is no kernel, only `socket` */
+    struct terminal *terminal; /* as in struct mount_config; closed with the app */
+    journal_echo *echo;        /* gets each line of `.state/errors`, with `ctx`; may be NULL */
     /* Called once the cluster has started, on the thread of app_serve(). */
     void (*ready)(struct app *a);
+    /* Called on that thread from then on, until the unmount. `ready` may set it. May be NULL. */
+    void (*each_second)(struct app *a);
     /* Called after the unmount, while the source is still open. May be NULL. */
     void (*unmounted)(struct app *a);
     void *ctx;
@@ -25,6 +28,7 @@ struct app {
     struct mount *mount;
     int socket; /* for fs/fuse/browser.h */
     pthread_t server, starter;
+    int end_event;        /* an eventfd, which is readable when the mount is gone */
     pthread_mutex_t lock; /* protects the members below */
     pthread_cond_t changed;
     bool started, ended;

@@ -16,80 +16,6 @@
 #define MAX_BROKERS 1000
 #define MAX_ID (UINT32_MAX - 1LL) /* the last number means nobody */
 
-const char options_help[] =
-        "  kafkafs --brokers=3 ~/cluster /mnt/kafka      host a new cluster of three brokers\n"
-        "  kafkafs kafka://broker:9092 /mnt/prod         mount a live cluster, read-only\n"
-        "  ls /mnt/prod/.state                           health, consumer lag, errors and more\n"
-        "  kafkafs -o confirm=all --run kafka://broker   a shell in the cluster, which holds each change\n"
-        "  kafkafs --check zk://zk1:2181/kafka           find problems in the metadata\n"
-        "  umount /mnt/prod\n"
-        "\n"
-        "usage: kafkafs [OPTION...] SOURCE MOUNTPOINT\n"
-        "\n"
-        "Mount a Kafka cluster's metadata as a filesystem. SOURCE is one of:\n"
-        "    kafka://HOST[:PORT][,...]       a live cluster, through its bootstrap servers\n"
-        "    kafka://                        the same, with bootstrap.servers of --command-config\n"
-        "    zk://HOST:PORT[,...][/CHROOT]   a live cluster, through ZooKeeper\n"
-        "    a cluster directory             kafkafs hosts the controller and brokers\n"
-        "    a KRaft metadata log, a ZooKeeper backup or a dump file (read-only)\n"
-        "\n"
-        "Other commands:\n"
-        "  --run SOURCE [-- COMMAND...]  mount, run a shell or COMMAND in the mount, and unmount\n"
-        "  --cat SOURCE PATH...     print files or list directories, without a mount\n"
-        "  --check SOURCE           report problems, including obstacles to a KRaft migration\n"
-        "  --dump SOURCE            print the tree, one line for each znode\n"
-        "  --load DIR               create a cluster directory from a dump on stdin\n"
-        "  --clone SOURCE DIR       create a cluster directory with the metadata of SOURCE\n"
-        "\n"
-        "Options:\n"
-        "  -b FILE, --broker=FILE   host or check the broker of this server.properties; repeatable\n"
-        "  --brokers=N              host brokers 1 to N, and create the files that are missing\n"
-        "  --chroot=PATH            cluster to use, if a backup or dump holds several\n"
-        "  --command-config=FILE    Kafka client properties (TLS, SASL)\n"
-        "  --token-command=CMD      shell command that prints an OAUTHBEARER token\n"
-        "  --proxy=socks5h://HOST:PORT  connect through this SOCKS5 proxy, such as that of ssh -D\n"
-        "  --connect-to=HOST:PORT:HOST2:PORT2  connect to the second address instead; repeatable\n"
-        "  --zk-auth-file=FILE      ZooKeeper credentials (digest lines or JAAS)\n"
-        "  --zk-tls-config-file=FILE  ZooKeeper TLS properties\n"
-        "  -f                       stay in the foreground and log to stderr\n"
-        "  -h, --help               show this help\n"
-        "  -V, --version            show the version\n"
-        "  -o OPT[,OPT...]          mount options:\n"
-        "                             ro              read-only\n"
-        "                             write           allow changes to a live cluster\n"
-        "                             confirm         write, but hold what cannot be taken back\n"
-        "                             confirm=all     hold every change\n"
-        "                             guard           apply the rules of a live mount to a hosted cluster\n"
-        "                             noguard         turn off the guards against accidents\n"
-        "                             notify          notify hosted brokers of each config change\n"
-        "                             raw             exact znode bytes, without validation\n"
-        "                             adopt           host log dirs that hold messages\n"
-        "                             allow_other     allow access by other users\n"
-        "                             uid=USER        file owner (default: the mounting user)\n"
-        "                             gid=GROUP       file group (default: that user's group)\n"
-        "                             umask=MASK      permission bits to clear (default: 022)\n"
-        "                             log=WHAT        what to log: all (default), errors or none\n"
-        "                             listen=ADDRESS  address of hosted brokers (default: 127.0.0.1)\n"
-        "                             listener=NAME   advertised listener of real brokers to use\n"
-        "                             refresh=SECONDS  polling interval of kafka:// (default: 5)\n"
-        "                             cluster_id=ID   refuse a kafka:// cluster with another id\n"
-        "                             config_change_expiry=SECONDS  notification lifetime (default: 900)\n"
-        "                             chroot=PATH     --chroot, for fstab\n"
-        "                             command_config=FILE  --command-config, for fstab\n"
-        "                             token_command=CMD  --token-command, for fstab\n"
-        "                             proxy=URL       --proxy, for fstab\n"
-        "                             connect_to=RULE  --connect-to, for fstab\n"
-        "\n"
-        "Options of --clone:\n"
-        "  --with-offsets           also copy a live cluster's offsets, sizes, disk capacities and groups\n"
-        "\n"
-        "Options of --check:\n"
-        "  --fail-on=LEVEL[,...]    levels that give status 1: error, kraft, note (default: error,kraft)\n"
-        "  --ignore=FILE            findings to ignore, one RULE PATH on each line\n"
-        "  --json                   print JSON\n"
-        "\n"
-        "See `man kafkafs` for the options, and `man 5 kafkafs` for the files in a mount.\n";
-
 enum {
     OPT_BROKERS = 256,
     OPT_CHROOT,
@@ -132,6 +58,8 @@ static const struct option long_options[] = {
         {"cat", no_argument, NULL, OPT_CAT},
         {"run", no_argument, NULL, OPT_RUN},
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
+        {"interactive", no_argument, NULL, 'i'},
+        {.name = "i", .has_arg = required_argument, .val = OPT_IGNORE}, /* the released abbreviation */
         {"ignore", required_argument, NULL, OPT_IGNORE},
         {"json", no_argument, NULL, OPT_JSON},
         {"with-offsets", no_argument, NULL, OPT_WITH_OFFSETS},
@@ -240,6 +168,18 @@ static bool set_token_command(struct options *o, const char *value)
     return set_text(&o->token_command, value);
 }
 
+static int set_proxy(struct options *o, const char *url, char **ret_why)
+{
+    g_ptr_array_add(o->detour_words, g_strconcat("--proxy=", url, NULL));
+    return detour_set_proxy(&o->detour, url, ret_why);
+}
+
+static int add_connect_to(struct options *o, const char *rule, char **ret_why)
+{
+    g_ptr_array_add(o->detour_words, g_strconcat("--connect-to=", rule, NULL));
+    return detour_add_rule(&o->detour, rule, ret_why);
+}
+
 static bool set_uid(struct options *o, const char *value)
 {
     int64_t id;
@@ -339,9 +279,9 @@ static int parse_fuse_option(struct options *o, const char *option, char **ret_w
         return 0;
     }
     if (g_str_has_prefix(option, "proxy="))
-        return detour_set_proxy(&o->detour, strchr(option, '=') + 1, ret_why);
+        return set_proxy(o, strchr(option, '=') + 1, ret_why);
     if (g_str_has_prefix(option, "connect_to=") || g_str_has_prefix(option, "connect-to="))
-        return detour_add_rule(&o->detour, strchr(option, '=') + 1, ret_why);
+        return add_connect_to(o, strchr(option, '=') + 1, ret_why);
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++)
         if (g_str_has_prefix(option, values[i].name)) {
             if (values[i].set(o, option + strlen(values[i].name)))
@@ -382,6 +322,14 @@ static int parse_levels(struct options *o, const char *list, char **ret_why)
     return 0;
 }
 
+static int set_command(struct options *o, enum command command, const char *word, char **ret_why)
+{
+    if (o->command != COMMAND_MOUNT && o->command != command)
+        return explain(-EINVAL, ret_why, "%s: give only one command at a time", word);
+    o->command = command;
+    return 0;
+}
+
 static int parse_option(struct options *o, int c, const char *argument, const char *word, char **ret_why)
 {
     int64_t n;
@@ -392,6 +340,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case 'f':
         o->foreground = true;
         return 0;
+    case 'i':
+        o->interactive = true;
+        return set_command(o, COMMAND_RUN, word, ret_why);
     case 'o':
         return parse_fuse_options(o, argument, ret_why);
     case 'h':
@@ -416,9 +367,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_TOKEN_COMMAND:
         return set_token_command(o, argument) ? 0 : explain(-EINVAL, ret_why, "--token-command is empty");
     case OPT_PROXY:
-        return detour_set_proxy(&o->detour, argument, ret_why);
+        return set_proxy(o, argument, ret_why);
     case OPT_CONNECT_TO:
-        return detour_add_rule(&o->detour, argument, ret_why);
+        return add_connect_to(o, argument, ret_why);
     case OPT_ZK_TLS:
         o->zk_tls_file = argument;
         return 0;
@@ -431,10 +382,7 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_CLONE:
     case OPT_CAT:
     case OPT_RUN:
-        if (o->command != COMMAND_MOUNT && o->command != COMMAND_CHECK + (enum command)(c - OPT_CHECK))
-            return explain(-EINVAL, ret_why, "%s: give only one command at a time", word);
-        o->command = COMMAND_CHECK + (enum command)(c - OPT_CHECK);
-        return 0;
+        return set_command(o, COMMAND_CHECK + (enum command)(c - OPT_CHECK), word, ret_why);
     case OPT_FAIL_ON:
         return parse_levels(o, argument, ret_why);
     case OPT_IGNORE:
@@ -460,7 +408,8 @@ static int take_operands(struct options *o, int n, char **arguments, int after_d
         return explain(-EINVAL, ret_why,
                 "usage: kafkafs --cat SOURCE PATH..., such as `kafkafs --cat kafka://broker:9092 .state/README`");
     if (n < 1)
-        return explain(-EINVAL, ret_why, "usage: kafkafs --run SOURCE [-- COMMAND [ARG...]]");
+        return explain(
+                -EINVAL, ret_why, "usage: kafkafs %s SOURCE [-- COMMAND [ARG...]]", o->interactive ? "-i" : "--run");
     /* Otherwise the command's options would be taken for ours. */
     if (o->command == COMMAND_RUN && n - after_dashes > 1)
         return explain(-EINVAL, ret_why, "one argument too many: %s. Put -- before the command", arguments[1]);
@@ -510,6 +459,22 @@ static int count_after_dashes(char **arguments)
     return *arguments ? (int)g_strv_length(arguments + 1) : 0;
 }
 
+static bool asks_to_run(const char *const *words)
+{
+    return g_strv_contains(words, "--run") || g_strv_contains(words, "-i") || g_strv_contains(words, "--interactive");
+}
+
+static int complete_interactive(struct options *o, char **ret_why)
+{
+    if (o->read_only)
+        return explain(-EINVAL, ret_why, "-i asks before each change, and -o ro allows none: use --run to only read");
+    if (o->raw)
+        return explain(-EINVAL, ret_why, "-i cannot judge the writes of -o raw: choose one of them");
+    if (o->confirm == CONFIRM_NONE)
+        o->confirm = CONFIRM_ALL;
+    return 0;
+}
+
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
 {
     *ret = (struct options){.config_change_expiry_ms = DEFAULT_EXPIRY_S * 1000,
@@ -521,12 +486,14 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
             .fail_on = 1U << CHECK_ERROR | 1U << CHECK_KRAFT};
     ret->broker_files = g_ptr_array_new_with_free_func(g_free);
     ret->fuse_options = g_ptr_array_new_with_free_func(g_free);
+    ret->detour_words = g_ptr_array_new_with_free_func(g_free);
+    ret->program = argv[0];
     int rc = 0, unparsed = 0;
     g_auto(GStrv) typed = g_strdupv(argv); /* getopt changes the order */
     opterr = 0;
     optind = 0; /* begins anew, for tests */
     while (rc == 0) {
-        int before = MAX(optind, 1), c = getopt_long(argc, argv, ":b:fo:hV", long_options, NULL);
+        int before = MAX(optind, 1), c = getopt_long(argc, argv, ":b:fio:hV", long_options, NULL);
         if (c == -1)
             break;
         unparsed = optind;
@@ -535,8 +502,10 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         bool is_long = g_str_has_prefix(word, "--") || optopt <= 0 || optopt > 255;
         rc = parse_option(ret, c, optarg, is_long ? word : letter, ret_why);
     }
-    if (rc < 0 && ret->command == COMMAND_MOUNT && g_strv_contains((const char *const *)typed, "--run"))
+    if (rc < 0 && ret->command == COMMAND_MOUNT && asks_to_run((const char *const *)typed))
         ret->command = COMMAND_RUN; /* Its exit status must not look like the command's. */
+    if (rc == 0 && ret->interactive && ret->command == COMMAND_RUN)
+        rc = complete_interactive(ret, ret_why);
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
     bool only_prints = ret->command == COMMAND_HELP || ret->command == COMMAND_VERSION;
@@ -559,6 +528,8 @@ void options_clear(struct options *o)
         g_ptr_array_unref(o->broker_files);
     if (o->fuse_options)
         g_ptr_array_unref(o->fuse_options);
+    if (o->detour_words)
+        g_ptr_array_unref(o->detour_words);
     g_free(o->listen);
     g_free(o->listener);
     g_free(o->cluster_id);

@@ -27,6 +27,8 @@ enum guard_option { GUARD_DEFAULT, GUARD_ON, GUARD_OFF };
 
 struct options {
     enum command command;
+    bool interactive;       /* -i, with COMMAND_RUN */
+    const char *program;    /* of argv */
     const char *source;     /* of argv */
     const char *mountpoint; /* of argv */
     const char *clone;      /* of argv: the new directory */
@@ -38,6 +40,7 @@ struct options {
     char *command_config;     /* NULL: not given */
     char *token_command;      /* NULL: not given */
     struct detour detour;     /* --proxy, --connect-to */
+    GPtrArray *detour_words;  /* char*: the same as long options */
     char *cluster_id;         /* NULL: not given */
     char *chroot;             /* a valid znode path; NULL: not given */
     int64_t refresh_ms;       /* -1: not given */

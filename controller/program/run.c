@@ -17,7 +17,11 @@
 #include "controller/program/run_namespace.h"
 #include "controller/program/run_place.h"
 #include "controller/program/run_report.h"
+#include "controller/program/run_undo.h"
 #include "fs/base/explain.h"
+#include "fs/base/procfs.h"
+#include "fs/base/terminal.h"
+#include "fs/base/text.h"
 #include "fs/fuse/mount.h"
 
 enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
@@ -26,6 +30,7 @@ enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
 
 struct session {
     bool greets;
+    const char *undo_command;
     atomic_bool is_ready;
     enum daemon_status status;
 };
@@ -42,6 +47,7 @@ static void ready(struct app *a)
 {
     struct session *s = a->ctx;
     s->is_ready = true;
+    run_follow_held_writes(a);
     if (s->greets)
         run_greet(a);
     daemon_ready(/* keeps_stderr= */ true);
@@ -51,6 +57,7 @@ static void unmounted(struct app *a)
 {
     struct session *s = a->ctx;
     run_report_end(a);
+    run_undo_save(a, s->undo_command);
     if (mount_has_failed_at_close(a->mount)) {
         daemon_fail("a write was refused or held when its file was closed; the reason is above");
         s->status = DAEMON_FAILED_UNSEEN;
@@ -61,7 +68,8 @@ static void unmounted(struct app *a)
 
 static enum daemon_status serve(struct app *a, pid_t parent)
 {
-    struct session session = {.greets = run_child_is_interactive(a->options->operands)};
+    g_autofree char *undo_command = run_undo_command(a->options, &a->source);
+    struct session session = {.greets = run_child_is_interactive(a->options->operands), .undo_command = undo_command};
     g_autofree char *mountpoint = g_strdup(a->mountpoint);
     a->ctx = &session;
     a->echo = echo;
@@ -140,6 +148,36 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     return end;
 }
 
+/* The first server stands for the cluster, with the chroot if there is one. */
+static char *question_for(const char *source)
+{
+    const char *scheme_end = g_path_is_absolute(source) ? NULL : strstr(source, "://");
+    g_autoptr(GString) name = g_string_new(NULL);
+    if (scheme_end) {
+        const char *servers = scheme_end + strlen("://"), *chroot = strchrnul(servers, '/');
+        text_append_printable(name, servers, strcspn(servers, ",/"));
+        text_append_printable(name, chroot, strlen(chroot));
+    } else {
+        text_append_printable(name, source, strlen(source));
+    }
+    return g_strdup_printf("Apply to %s?", name->str);
+}
+
+static int open_terminal(struct app *a, char **ret_why)
+{
+    if (!procfs_is_mounted())
+        return explain(-ENOTSUP, ret_why, "-i cannot tell which program is in the foreground: " PROCFS_IS_MISSING);
+    g_autofree char *question = question_for(a->source.name);
+    int rc = terminal_open(question, &a->terminal);
+    if (rc < 0)
+        return explain(rc, ret_why,
+                "-i needs a terminal to ask at, and there is none (/dev/tty: %s). In a script, use --run with -o "
+                "write, "
+                "or with -o confirm=all for a dry run; ssh, docker and kubectl need -t",
+                strerror(-rc));
+    return 0;
+}
+
 int run_command(const struct options *o)
 {
     struct app a = {.options = o};
@@ -153,6 +191,8 @@ int run_command(const struct options *o)
     int rc = find_source(o, &a.source, &why);
     if (rc == 0)
         rc = run_signals_take(&signals);
+    if (rc == 0 && o->interactive)
+        rc = open_terminal(&a, &why);
     if (rc == 0)
         rc = run_place_make(a.source.name, is_shared, &a.mountpoint, &why);
     if (rc == 0)
@@ -163,6 +203,7 @@ int run_command(const struct options *o)
         rc = daemon;
     if (daemon == 0)
         return serve(&a, self);
+    terminal_hand_over(a.terminal);
     if (rc == 0)
         end = supervise(&a, daemon, ready_fd, &signals);
     else

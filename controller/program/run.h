@@ -8,6 +8,9 @@
  *   run_namespace.h  the right to mount on it
  *   run_child.h      the command
  *   run_report.h     what the user is told at the start and at the end
+ *   run_undo.h       the undo script
+ *
+ * With -i, a third process asks at the terminal for the daemon (fs/base/terminal.h).
  */
 #include "controller/program/options.h"
 

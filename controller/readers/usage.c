@@ -87,8 +87,9 @@ static void count(struct query *q, const struct topic_info *t, struct topic_usag
     if (wanted->messages == UNKNOWN)
         return;
     wanted->empty = wanted->messages == 0;
-    wanted->expiring = 0;
+    wanted->expiring = wanted->ends = 0;
     WIRE_FOREACH (p, t->partitions) {
+        wanted->ends = add_saturating(wanted->ends, p->end);
         wanted->expiring = add_saturating(wanted->expiring, count_expiring(wanted, p, tiered));
         if (wanted->empty && may_hide_messages(p)) {
             query_fail(q, EBUSY, "%s-%d is under-replicated, and may have messages that are not committed", t->name,
@@ -128,11 +129,8 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
         if (!t || wanted->uncounted)
             continue;
         count(q, t, wanted);
-        if (u->detail == USAGE_ALL && topic_last_write_ms(t) >= 0) {
-            GString *text = g_string_new(NULL);
-            append_time(text, topic_last_write_ms(t), "");
-            wanted->last_write = g_string_free(text, FALSE);
-        }
+        if (u->detail == USAGE_ALL)
+            wanted->last_write_ms = topic_last_write_ms(t);
     }
 }
 

@@ -7,14 +7,15 @@ struct topic_usage {
     char *name;
     int64_t retention_ms, retention_bytes; /* the limits that `expiring` is counted for; negative: none */
 
-    bool uncounted;   /* as in struct topic_info; its numbers are unknown then, except for staged sizes */
-    bool empty;       /* it is known to have no message */
-    int64_t messages; /* offsets, so an upper bound */
-    int64_t expiring; /* at most so many are beyond the limits, at the end of `ahead_ms` */
-    bool at_least;    /* an end offset stands still, so those two are no upper bounds */
-    int64_t bytes;    /* of all replicas */
-    char *last_write;
-    GPtrArray *groups; /* char*; NULL: unknown */
+    bool uncounted;        /* as in struct topic_info; its numbers are unknown then, except for staged sizes */
+    bool empty;            /* it is known to have no message */
+    int64_t messages;      /* offsets, so an upper bound */
+    int64_t expiring;      /* at most so many are beyond the limits, at the end of `ahead_ms` */
+    bool at_least;         /* an end offset stands still, so those two are no upper bounds */
+    int64_t bytes;         /* of all replicas */
+    int64_t ends;          /* the sum of the end offsets: at most so many messages it has ever had */
+    int64_t last_write_ms; /* only with USAGE_ALL */
+    GPtrArray *groups;     /* char*; NULL: unknown */
 };
 
 enum usage_detail {

@@ -4,7 +4,6 @@ static void clear_topic(void *item)
 {
     struct topic_usage *t = item;
     g_free(t->name);
-    g_free(t->last_write);
     g_clear_pointer(&t->groups, g_ptr_array_unref);
 }
 
@@ -28,7 +27,9 @@ struct topic_usage *usage_add(struct usage *u, const char *topic)
             .retention_bytes = -1,
             .messages = -1,
             .expiring = -1,
-            .bytes = -1};
+            .bytes = -1,
+            .ends = -1,
+            .last_write_ms = -1};
     g_array_append_val(u->topics, t);
     return &g_array_index(u->topics, struct topic_usage, u->topics->len - 1);
 }

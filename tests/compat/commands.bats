@@ -48,6 +48,7 @@ begin() {
     mkdir socks
     mkfifo socks/port
     python3 -B "$BATS_TEST_DIRNAME/../lib/socks_proxy.py" socks >socks/port 3>&- 4>&- &
+    # shellcheck disable=SC2034 # teardown ends it.
     PROXY=$!
     read -r port <socks/port
     for option in --proxy=socks5{h,}://127.0.0.1:"$port" "-oproxy=socks5h://127.0.0.1:$port" \

@@ -180,7 +180,7 @@ passwords() {
     is_password 512 4096 hunter2-old
     confirm "$ID"
     is_password 512 4096 hunter2-new
-    held '*user u loses its credential SCRAM-SHA-512; *' 'add $U SCRAM-SHA-512='
+    held '*user u loses its credential SCRAM-SHA-512' 'add $U SCRAM-SHA-512='
 
     echo 'SCRAM-SHA-512=[password=hunter2]' >notes # a file that Kafka does not read keeps any text
     rm notes

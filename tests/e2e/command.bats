@@ -62,6 +62,7 @@ completed_in_zsh() {
 
 @test "bash completes options, and the last of a list after -o" {
     is "$(completed_in_bash "kafkafs --che")" --check
+    is "$(completed_in_bash "kafkafs --in")" --interactive
     is "$(completed_in_bash "kafkafs --b")" "--broker= --brokers="
     is "$(completed_in_bash "kafkafs --zk-a")" --zk-auth-file=
     is "$(completed_in_bash "kafkafs -o ro,ad")" ro,adopt
@@ -71,6 +72,7 @@ completed_in_zsh() {
 
 @test "zsh does too, and knows .state in a mount" {
     is "$(completed_in_zsh "kafkafs --che")" "kafkafs --check"
+    is "$(completed_in_zsh "kafkafs --in")" "kafkafs --interactive"
     is "$(completed_in_zsh "kafkafs --zk-a")" "kafkafs --zk-auth-file="
     is "$(completed_in_zsh "kafkafs -o ro,ad")" "kafkafs -o ro,adopt"
     is "$(completed_in_zsh "kafkafs --broker=$C/server-1")" "kafkafs --broker=$C/server-1.properties"

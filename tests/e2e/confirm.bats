@@ -4,7 +4,6 @@ load ../lib/mount
 load ../lib/held
 
 SECRET=c2VjcmV0
-LINE='; afterwards the file has *; covers 1 line'
 
 # Topics t and u keep their messages for ever.
 setup() {
@@ -73,10 +72,10 @@ call("mkdir", "admin/delete_topics/u")'
 
 @test "a repetition has the same id, and a different write to the key discards it" {
     local first other write
-    held 'config/topics/t: retention.bytes -1 (default) -> 5; *' 'echo retention.bytes=5 >>config/topics/t'
+    held 'config/topics/t: retention.bytes -1 (default) -> 5 (5 bytes); *' 'echo retention.bytes=5 >>config/topics/t'
     other=$ID
     for write in retention.ms=-1 retention.ms=8; do # one changes nothing, and one is held itself
-        held "config/topics/t: retention.ms -1 -> 7; any messages * may expire; read by no group$LINE" \
+        held 'config/topics/t: retention.ms -1 -> 7 (7 ms); any messages * may expire; read by no group' \
             'echo retention.ms=7 >>config/topics/t'
         first=$ID
         held '*' 'echo retention.ms=7 >>config/topics/t'
@@ -84,17 +83,17 @@ call("mkdir", "admin/delete_topics/u")'
         echo $write >>config/topics/t || true
         grep "the held write $first was discarded" .state/errors
     done
-    is_held '* -1 -> 8;*'
+    is_held '* -1 -> 8 *'
     refused "$ENOENT" confirm "$first"
     confirm "$ID"
-    held '* 8 -> 7;*' 'echo retention.ms=7 >>config/topics/t'
+    held '* 8 (8 ms) -> 7 *' 'echo retention.ms=7 >>config/topics/t'
     echo segment.ms=9 >>config/topics/t
     echo retention.ms=-1 >>config/topics/u
     refused "$EINVAL" eval 'echo segment.ms=soon >>config/topics/t'
     holds "$other" "$ID"
     refused "$EINVAL" eval 'echo retention.ms=7d >>config/topics/t'
     holds "$other"
-    held '* 8 -> 7;*' 'echo retention.ms=7 >>config/topics/t'
+    held '* 8 (8 ms) -> 7 *' 'echo retention.ms=7 >>config/topics/t'
     echo retention.ms=80 >>config/topics/t
     holds "$other"
     echo '{"version":1,"config":{"retention.ms":"80"}}' >config/topics/t
@@ -159,15 +158,15 @@ call("mkdir", "admin/delete_topics/u")'
 }
 
 @test "the lines of one write are held whole, and later ones are not taken" {
-    held 'config/topics/t: retention.ms -1 -> 7; flush.ms unset -> 2; segment.ms unset -> 1; *covers 3 lines' \
+    held 'config/topics/t: retention.ms -1 -> 7 (7 ms); flush.ms * -> 2 (2 ms); segment.ms * -> 1 (1 ms); *covers 3 lines' \
         'at_once segment.ms=1 retention.ms=7 flush.ms=2 >>config/topics/t'
     is "$(config t)" retention.ms=-1
     confirm "$ID"
     is "$(config t)" 'flush.ms=2 retention.ms=7 segment.ms=1'
-    held "config/topics/u: retention.ms -1 -> 7; *$LINE" \
+    held 'config/topics/u: retention.ms -1 -> 7 (7 ms); *read by no group*' \
         '{ echo segment.ms=1; echo retention.ms=7; echo flush.ms=2; } >>config/topics/u'
     is "$(config u)" 'retention.ms=-1 segment.ms=1'
-    held 'config/topics/u: retention.ms -1 -> 7; *; afterwards the file has 2 keys: retention.ms=7, segment.ms=3; covers 2 lines' \
+    held 'config/topics/u: retention.ms -1 -> 7 (7 ms); *; afterwards the file has 2 keys: retention.ms=7, segment.ms=3; covers 2 lines' \
         '{ echo segment.ms=3; echo retention.ms=7; echo flush.ms=2; } >config/topics/u'
     is "$(config u)" 'retention.ms=-1 segment.ms=1'
     confirm "$ID"
@@ -187,15 +186,15 @@ call("mkdir", "admin/delete_topics/u")'
     sed -i s/nothing// config/topics/t
     holds
     before=$(zxid && dump)
-    held 'brokers/topics/v: creates topic v with 2 partitions, replication factor 3, flush.ms=4' \
+    held 'brokers/topics/v: creates topic v with 2 partitions, replication factor 3, flush.ms=4 (4 ms)' \
         'put brokers/topics/v "{\"partitions\":2,\"replication_factor\":3,\"config\":{\"flush.ms\":\"4\"}}"'
     held '*: partitions of t 1 -> 2' 'mkdir brokers/topics/t/partitions/1'
-    held "config/topics/t: segment.ms 1 -> 5$LINE" 'echo segment.ms=5 >>config/topics/t'
-    held '*: log.cleaner.threads unset -> 2; *' 'echo log.cleaner.threads=2 >>config/brokers/1'
-    held '*: producer_byte_rate unset -> 6; *' 'echo producer_byte_rate=6 >>config/clients/app'
+    held 'config/topics/t: segment.ms 1 (1 ms) -> 5 (5 ms)' 'echo segment.ms=5 >>config/topics/t'
+    held '*: log.cleaner.threads unset -> 2' 'echo log.cleaner.threads=2 >>config/brokers/1'
+    held '*: producer_byte_rate unset -> 6 (6 bytes/s)' 'echo producer_byte_rate=6 >>config/clients/app'
     held '*: User:a is allowed Read from any host; as the first ACL *' 'acls "User:a Allow" >kafka-acl/Topic/t'
     held '*: elects the preferred leaders of u-0' 'plan u 0 2,1 >admin/preferred_replica_election'
-    held '*: t-0 ?1,2? -> ?1,3?' 'plan t 0 1,3 >admin/reassign_partitions'
+    held '*: reassigns 1 partition; t-0 ?1,2? -> ?1,3?' 'plan t 0 1,3 >admin/reassign_partitions'
     held '*: deletes u with *' 'mkdir admin/delete_topics/u'
     held 'notes: removes notes' 'rmdir notes'
     is "$(zxid && dump)" "$before"
@@ -240,7 +239,7 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
     mkdir config/users/a%0Ab
     credential YQ== >>config/users/a%0Ab/.data
     echo plugin.token=$SECRET >>config/brokers/1
-    held '*: user a*b loses its credential SCRAM-SHA-256 for a new one; *' 'credential Yg== >>config/users/a%0Ab/.data'
+    held '*: user a*b loses its credential SCRAM-SHA-256 for a new one' 'credential Yg== >>config/users/a%0Ab/.data'
     held '*: broker 1 loses its secret plugin.token for a new one; *' 'echo plugin.token=${SECRET}2 >>config/brokers/1'
     is "$(cat .state/held/* | wc -l) $(grep -c 'held as' .state/errors)" '4 4'
     run -1 grep -r '[[:cntrl:]]' .state/held .state/errors

@@ -50,8 +50,8 @@ harm_empty_topics() {
     begin confirm
     before=$(zxid)
     echo 29 >"$P/error.ListOffsets"
-    held '*-> 7; an unknown number of messages may expire; *not everything is known: *' 'echo retention.ms=7 >>config/topics/t'
-    held '*-> 7 for t, u; an unknown number of messages *' 'echo log.retention.ms=7 >>"config/brokers/<default>"'
+    held '*-> 7 (7 ms); an unknown number of messages may expire; *not everything is known: *' 'echo retention.ms=7 >>config/topics/t'
+    held '*; an unknown number of messages *-> 7 (7 ms) for t, u*' 'echo log.retention.ms=7 >>"config/brokers/<default>"'
     held '*is compacted and has an unknown number of messages*' 'mkdir brokers/topics/u/partitions/1'
     held '*deletes t with an unknown number of messages*last write unknown*' 'mkdir admin/delete_topics/t'
     rm "$P/error.ListOffsets" .state/held/*
@@ -71,10 +71,10 @@ harm_empty_topics() {
     echo retention.ms=8 >>config/topics/t
     echo 29 >"$P/error.ListOffsets"
     echo 'own 2' >"$P/spoil.DescribeConfigs"
-    held '* 8 -> unknown (default); *not every value is known: broker 2 *' 'echo retention.ms= >>config/topics/t'
+    held '* 8 (8 ms) -> unknown (default); *not every value is known: broker 2 *' 'echo retention.ms= >>config/topics/t'
     echo 'own t' >"$P/spoil.DescribeConfigs"
     held '*the topic may be compacted *' 'mkdir brokers/topics/t/partitions/1'
-    held '*-> 7 for t, u; *not every value is known: *' 'echo log.retention.ms=7 >>"config/brokers/<default>"'
+    held '*not every value is known: *-> 7 (7 ms) for t, u*' 'echo log.retention.ms=7 >>"config/brokers/<default>"'
     refused '' eval 'echo retention.ms=7 >>config/topics/t'
     reason 'config'
     is "$(field "$H/config/topics/t" '.config[]')" 8
@@ -87,7 +87,7 @@ harm_empty_topics() {
     begin confirm=all
     held '*creates topic v*' 'topic v "{\"0\":[1]}"'
     held '*partitions of t 1 -> 2' 'mkdir brokers/topics/t/partitions/1'
-    held '*segment.ms unset -> 5*' 'echo segment.ms=5 >>config/topics/t'
+    held '*segment.ms * -> 5 *' 'echo segment.ms=5 >>config/topics/t'
     held '*producer_byte_rate unset -> 6*' 'echo producer_byte_rate=6 >>config/clients/app'
     held '*User:a is denied*' 'acls "User:a Deny" >kafka-acl/Topic/t'
     held '*elects *' 'plan u 0 2,1 >admin/preferred_replica_election'
@@ -116,4 +116,53 @@ harm_empty_topics() {
     confirm "$ID"
     M=$H settle
     M=$H gone t
+}
+
+@test "a confirmed write whose outcome is unknown is no longer held, so it cannot be sent twice" {
+    begin confirm=all
+    held '*partitions of t 1 -> 2' 'mkdir brokers/topics/t/partitions/1'
+    touch "$P/hangup.CreatePartitions"
+    refused 'timed out' confirm "$ID"
+    reason 'the outcome is unknown'
+    rm "$P/hangup.CreatePartitions"
+    holds
+    : >"$P/requests"
+    refused "$ENOENT" confirm "$ID"
+    is "$(sent CreatePartitions)" ''
+}
+
+# The topics, and the number of held writes.
+outcome() { echo "$(cd "$H/brokers/topics" && echo *) $(find .state/held -type f | wc -l)"; }
+# interrupted_confirmation SIGNAL: the signal reaches the writer of three ids while the first write is being sent.
+interrupted_confirmation() {
+    local name writer
+    begin confirm=all
+    for name in a b c; do
+        held "*creates topic $name*" "topic $name '{\"0\":[1]}'"
+        echo "$ID" >>"$W/ids"
+    done
+    pause "$PROXY"
+    env --default-signal=INT dd status=none <"$W/ids" >.state/confirm 3>&- &
+    writer=$!
+    until_says '[0-9]* 0x1 0x* 0x15 *' cat "/proc/$writer/syscall" # It waits in the write of 21 bytes to stdout.
+    kill "-$1" $writer
+    resume
+    wait $writer || true
+    M=$H settle
+}
+
+@test "SIGINT ends a confirmation after the current write, and the others stay held" {
+    interrupted_confirmation INT
+    is "$(outcome)" 'a t u 2'
+    reason 'interrupted after 1 of the writes; the other 2 stay held'
+}
+
+@test "so does SIGKILL" {
+    interrupted_confirmation KILL
+    is "$(outcome)" 'a t u 2'
+}
+
+@test "control: a resized window does not end it" {
+    interrupted_confirmation WINCH
+    is "$(outcome)" 'a b c t u 0'
 }

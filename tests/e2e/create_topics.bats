@@ -58,7 +58,7 @@ END
 @test "-o confirm=all holds the document as a whole" {
     start_kafkafs -o confirm=all,refresh=0
     cd "$M"
-    held "$FILE: creates topic a with 1 partition; creates topic b with 2 partitions" \
+    held "$FILE: creates 2 topics with 3 partitions; creates topic a with 1 partition; creates topic b with 2 partitions" \
         "create '\"a\":{\"partitions\":1},\"b\":{\"partitions\":2}'"
     is "$(topics)" 1
     confirm "$ID"

@@ -110,7 +110,7 @@ join() {
 @test "a confirmation skips no more than was shown" {
     begin confirm
     commit 't 0 5'
-    held '*g can skip up to 15 messages; t-0 5 -> 20; afterwards *; covers 1 line*' 'commit "t * latest"'
+    held '*g can skip up to 15 messages; t-0 5 -> 20' 'commit "t * latest"'
     stage "t 0 3 24 $DAY"
     confirm "$ID"
     is "$(stored)" '20 5'
@@ -156,7 +156,7 @@ END
 @test "a confirmed delete_records spares new messages, and a topic that was made again" {
     given slow 't 0 8'
     begin confirm,noguard
-    held '*deletes up to 17 messages of 22 from topic t (*read by g, slow; * 3 -> 20*' 'trim "t 0 latest"'
+    held '*deletes up to 17 messages of 22 from topic t, *read by g, slow; * 3 -> 20*' 'trim "t 0 latest"'
     stage "t 0 3 23 $DAY"
     is "$(starts)" '3 0'
     confirm "$ID"

@@ -124,7 +124,7 @@ ECANCELED='Operation canceled'
     confirmed apply "${ALL[@]}"
     is "$(running)" 0
     refused "$EPERM" rm "$PLAN"
-    reason 'drops the waiting moves of t-1, t-2, t-3, t-4, t-5'
+    reason 'drops the waiting moves of t-1, t-2, t-3, t-4 and 1 more'
     cancel=$(ls .state/held)
     refused "$EPERM" max_moves 2
     basename -a .state/held/* | grep -v "$cancel" >.state/confirm

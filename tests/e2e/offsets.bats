@@ -190,18 +190,18 @@ END
     local first
     begin -o confirm
     write 't 0 4'
-    held "$G/offsets: g can skip any messages*; t-0 4 -> 90; afterwards *; covers 1 line*" 'write "t 0 90"'
+    held "$G/offsets: g can skip any messages*; t-0 4 -> 90" 'write "t 0 90"'
     first=$ID
-    held '*t-0 4 -> 90;*' 'write "t 0 90"'
+    held '*t-0 4 -> 90' 'write "t 0 90"'
     holds "$first"
-    held '*t-0 4 -> 9;*' 'write "t 0 9"'
+    held '*t-0 4 -> 9' 'write "t 0 9"'
     holds "$ID"
     confirm "$ID"
-    held '*t-1 6 -> none;*' 'write "t 1 none"'
+    held '*t-1 6 -> none' 'write "t 1 none"'
     put consumers/g/offsets/t/1 7
     refused "$EBUSY" confirm "$ID"
     reason "the offset of group g in t-1"
-    held '*delete_records: deletes any messages* from topic t *read by g; start t-0 0 -> 3;*' 'echo t 0 3 >.state/admin/delete_records'
+    held '*delete_records: deletes any messages* from topic t, *read by g; start t-0 0 -> 3' 'echo t 0 3 >.state/admin/delete_records'
     held "$G: deletes group g with 2 offsets;*" 'rmdir $G'
     is "$(offsets)" "9 7"
     confirm "$ID"

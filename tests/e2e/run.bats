@@ -2,6 +2,7 @@
 # shellcheck disable=SC2016,SC2154 # The commands expand their own variables, and `run` sets stderr.
 load ../lib/mount
 load ../lib/run
+load ../lib/proxy
 
 # within OPTIONS SCRIPT
 within() { "$KAFKAFS" -o "$1" --run "$LIVE" -- bash -c "$2"; }
@@ -67,6 +68,28 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     XDG_STATE_HOME=/dev/null/state TMPDIR=$W run -0 within write 'echo segment.ms=800000 >>config/topics/orders'
     [[ $output == *'cannot save the undo script in /dev/null/state'* ]]
     grep 800000 "$W"/undo-*.sh
+}
+
+@test "the printed undo command works as it is, from any directory" {
+    mkdir "it's here"
+    echo "bootstrap.servers=${LIVE//127.0.0.1/127.0.0.2}" | sed s,kafka://,, >"it's here/client"
+    XDG_STATE_HOME="$W/it's here" run -0 "$KAFKAFS" -o confirm --command-config="it's here/client" --connect-to=127.0.0.2::127.0.0.1: \
+        --run kafka:// -- bash -c 'echo flush.ms=1 >>config/topics/orders; echo flush.ms=2 >>config/topics/orders'
+    cd /
+    sh -c "${output##*To undo that: }"
+    is "$(field "$M/config/topics/orders" .config)" '{}'
+}
+
+@test "the cluster is called changed only if it was" {
+    echo flush.ms=1 >>"$M/config/topics/orders"
+    run -0 within write 'echo flush.ms=1 >>config/topics/orders; echo 1M >.state/admin/throttle; echo 2 >.state/admin/max_moves
+        cat config/topics/orders >$W/same; cat $W/same >config/topics/orders; mkdir brokers/topics/bare admin/delete_topics/bare
+        cat .state/plans/preferred_leaders >admin/preferred_replica_election; '"${move/1,3/1,2}"
+    [[ $output != *changed* && ! -e $XDG_STATE_HOME ]]
+    H=$M start_proxy
+    touch "$P/hangup.CreatePartitions"
+    LIVE=$C run -1 within write 'mkdir brokers/topics/orders/partitions/1'
+    [[ $output == *'the cluster may have been changed'* ]]
 }
 
 @test "a running move and its throttle are named, and an ended one is not" {

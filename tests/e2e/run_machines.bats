@@ -18,7 +18,7 @@ as_user() {
 # For PREPARE. The kernel gives a process in a chroot no user namespace.
 CHROOT='mkdir root; mount --rbind / root; enter="chroot root"'
 # After a command, this lists the mounts and mount points that --run has left.
-THEN_LEFTOVERS='"$@"; status=$?; grep /tmp/kafkafs /proc/self/mounts; ls -d /tmp/kafkafs.* 2>/dev/null; exit $status'
+THEN_LEFTOVERS='"$@"; status=$?; grep -F " /tmp/kafkafs." /proc/self/mounts; ls -d /tmp/kafkafs.* 2>/dev/null; exit $status'
 
 needs_namespaces() {
     as_user unshare -U true || skip 'user namespaces are not for ordinary users here'

@@ -2,26 +2,8 @@
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
 load ../lib/mount
 load ../lib/run
+load ../lib/terminal
 
-terminal() { tmux -S "$W/tmux" -f /dev/null "$@" 3>&- 4>&-; }
-teardown() {
-    [ -n "${BATS_TEST_COMPLETED-}" ] || terminal capture-pane -p
-    terminal kill-server
-    end_cluster
-}
-
-# The prompt shows how deep the shell is, and the last status.
-open_terminal() {
-    printf '%s\n' '#!/bin/sh' 'PS1="inner \$?> " exec bash --norc' >shell
-    chmod +x shell
-    terminal new-session -d -x 400 -y 100 env HISTFILE= SHELL="$W/shell" 'PS1=outer $?> ' bash --norc
-    sees 'outer 0>'
-}
-screen() { terminal capture-pane -p | grep .; }
-# sees PATTERN: waits until the screen ends so.
-sees() { until_says "*$1" screen; }
-enter() { terminal send-keys -l "$1"$'\n'; }
-press() { terminal send-keys "$1"; }
 # A command in the foreground that has started, and waits for a key.
 WAITS='sh -c "echo wait\"\"ing; exec cat"'
 
@@ -32,7 +14,7 @@ WAITS='sh -c "echo wait\"\"ing; exec cat"'
     enter 'echo segment.ms=900000 >>config/topics/orders'
     sees 'held as *segment.ms*Operation not permitted*inner 1>'
     enter "$(screen | sed -n 's/.*To apply it: //p')"
-    sees 'inner 0>'
+    sees $'confirm\nkafkafs: applied ?????? config/topics/orders: segment.ms * -> 900000 (15 minutes)\ninner 0>'
     grep 900000 "$M/config/topics/orders"
     enter exit
     sees 'the cluster was changed*outer 0>'

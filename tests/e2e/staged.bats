@@ -156,13 +156,13 @@ EOF
     size 't * * 1000' 'plain 0 1 7'
     mkdir $G
     commit 't * earliest'
-    held "*deletes t with up to 180 messages, 4000 bytes in all replicas, last write $DAY, read by g" \
+    held "*deletes t with up to 180 messages, 4000 bytes (4 kB) in all replicas, last write $DAY (* years ago), read by g" \
         'mkdir admin/delete_topics/t'
     held '*deletes plain with any messages (a hosted cluster does not count them), 7 bytes in all replicas, read by no group' \
         'mkdir admin/delete_topics/plain'
     held '*g can skip up to 30 messages; t-1 10 -> 40*' 'commit "t 1 40"'
     confirm "$ID"
-    held "*deletes up to 20 messages of 180 from topic t (4000 bytes in all, last write $DAY); read by g; start t-1 10 -> 30*" \
+    held "*deletes up to 20 messages of 180 from topic t, which has 4000 bytes (4 kB) in all replicas, last write $DAY (* ago); read by g; start t-1 10 -> 30*" \
         'trim "t 1 30"'
     confirm "$ID"
     is "$(ranges)" '10 100 30 100'

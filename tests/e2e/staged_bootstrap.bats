@@ -49,7 +49,7 @@ starts() { cut -d' ' -f3 "$H/.state/topics/t/offsets" | xargs; }
 
 @test "a held line counts staged messages" {
     connect -o confirm
-    held '*deletes t with up to 92 messages, 5400 bytes in all replicas, last write 2020-12-02T00:00:00Z, read by no group' \
+    held '*deletes t with up to 92 messages, 5400 bytes (5.4 kB) in all replicas, last write 2020-12-02T00:00:00Z (* years ago), read by no group' \
         'mkdir admin/delete_topics/t'
 }
 

@@ -13,10 +13,10 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    tidy                   static analysis with clang-tidy'
 
 # files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
-ASAN_E2E=(staged staged_bootstrap groups_bootstrap clone_offsets max_moves throttle_shared run detours addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved)
-TSAN_E2E=(staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing)
+ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap clone_offsets max_moves throttle_shared run detours addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved)
+TSAN_E2E=(ask staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing)
 # those that run with the static file, with it on an old kernel, and with the oldest libraries
-STATIC_E2E=(delete connecting mount run run_machines)
+STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
 OLD_KERNEL_E2E=(mount security run run_machines)
 OLD_LIBRARIES_E2E=(writing values files mount run run_machines)
 

@@ -1,6 +1,6 @@
 """A confirmation does no more than its line showed, and the record says who gave it."""
 from held import confirm, confirming, delete, held_ids, hold
-from story import equal, find, story, write_acls, write_plan
+from story import equal, find, story, story_on, write_acls, write_plan
 
 NEEDS = 'primary',
 
@@ -91,3 +91,20 @@ def the_record_names_the_writer_and_the_confirmer(c):
         c.shows('config topics/witnessed', 'retention.ms=7')
         events = c.logged('events', lambda: (c.sh(as_user(4001, 4000, 'echo retention.ms=-1 >> config/topics/witnessed')), c.settle()))
         equal('confirmed' in find('user 4001 .*witnessed.*', events), False)
+
+
+@story_on('real')
+def a_producer_that_returns_stops_the_deletion_of_an_idle_topic(c):
+    c.topic('revived', '1', 'retention.ms=-1')
+    c.produce('revived', 5, days=23)
+    try:
+        with confirming(c):
+            held_id, line = hold(c, 'mkdir admin/delete_topics/revived')
+            find('up to 5 messages', line)
+            c.produce('revived', 500, days=0)
+            if 'last write unknown' in line:  # Kafka 2.8 does not tell it.
+                return
+            c.refused(f'echo {held_id} > .state/confirm', 'EBUSY', 'the end offsets of topic revived')
+        c.shows('count revived', '505')
+    finally:
+        delete(c, 'revived')

@@ -86,7 +86,7 @@ def a_cancel_says_which_moves_end(c):
     with previewing(c):
         c.settle()
         held, line = hold(c, f'rm {PLAN}')
-        find('cancels the reassignment; ends the running move of called_off-0', line)
+        find('cancels the reassignment; .*; ends the running move of called_off-0', line)
         c.shows('moves', 'called_off-0')
         confirm(c, held)
         c.shows('moves', 'none')

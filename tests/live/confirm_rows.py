@@ -164,7 +164,7 @@ class RetentionOfABroker(Expiry):
     def line(self):
         topics = rf'(\S+, )*{self.name}(, \S+)*'
         messages = r'up to 100 of \d+ messages expire( within 15 minutes)?' if self.real else f'{UNCOUNTED} may expire'
-        return f'log.retention.ms {3 * DAY} -> 168; retention.ms {3 * DAY} -> 168 for {topics}; {messages}; read by [^;]*'
+        return f'log.retention.ms {3 * DAY} -> 168; {messages}; read by [^;]*; retention.ms {3 * DAY} -> 168 for {topics}'
 
     def clean_up(self):
         self.c.given(f'set-config {self.resource} log.retention.ms=')
@@ -188,7 +188,7 @@ class LowerFactor(Row):
         return document(partitions=[{'topic': self.name, 'partition': 0, 'replicas': [1]}])
 
     def line(self):
-        return (rf'{self.name}-0 \[1,2\] -> \[1\], replication factor 2 -> 1, min.insync.replicas 2; '
+        return (rf'reassigns 1 partition; {self.name}-0 \[1,2\] -> \[1\], replication factor 2 -> 1, min.insync.replicas 2; '
                 rf'would warn: {self.name}-0 will have fewer replicas \(1\) than min.insync.replicas \(2\), [^;]*')
 
     def harmed(self):

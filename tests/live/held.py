@@ -1,7 +1,10 @@
 """What the stories of -o confirm are written with."""
+import re
+
 from story import equal, eventually, find
 
 DAY = 86400000
+UNIT = r'(about )?[\d.]+ [A-Za-z]+(/s| ago)?'
 
 
 def confirming(c, *options):
@@ -13,13 +16,15 @@ def held_ids(c):
 
 
 def hold(c, command):
-    """The command fails, changes nothing, and adds one held write. Returns its id and the rest of its line."""
+    """The command fails, changes nothing, and adds one held write. Returns its id and the rest of its line, in which
+    numbers stand alone: tests/e2e/previews.bats checks their units."""
     before = held_ids(c)
     reason = c.refused(command, 'EPERM', 'held as')
     new = [name for name in held_ids(c) if name not in before]
     assert len(new) == 1, f'`{command}` left {len(new)} held writes: {c.attempt("cat .state/held/*")[1]}'
     find(f'held as {new[0]}: .*echo {new[0]} > .state/confirm', reason)
     line, = c.read(f'.state/held/{new[0]}').splitlines()
+    line = re.sub(rf' \({UNIT}\)', '', re.sub(rf'\({UNIT}, default\)', '(default)', line))
     return new[0], find(f'^{new[0]} (.*)', line)
 
 

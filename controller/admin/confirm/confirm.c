@@ -3,10 +3,12 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/confirm/held_writes.h"
-#include "controller/admin/confirm/summary.h"
 #include "fs/base/encoding.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
+
+/* A line of `.state/errors` has at most 64 KiB. */
+enum { MAX_LOGGED_TEXT = 60000 };
 
 static const char *path_of(const struct request *r)
 {
@@ -38,15 +40,16 @@ static void supersede(const struct admin *a, const struct review *review, bool e
     }
 }
 
-/* Lines are judged as they arrive. Whether their writer had more cannot be seen, but it can count them. */
+/* Lines are judged as they arrive. Whether their writer had more cannot be seen, but it can count them. One line is
+ * worth a mention only in an ACL file, where the next one often replaces what it removes. */
 static void note_lines(const struct request *request, struct review *review)
 {
+    struct acl_resource resource;
     if (request->type != REQ_APPEND && !request->dry_run)
         return;
-    size_t n = 0;
-    for (size_t i = 0; i < request->value->len; i++)
-        n += request->value->data[i] == '\n' || i + 1 == request->value->len;
-    review_result(review, "covers %zu line%s", n, n == 1 ? "" : "s");
+    size_t n = request_count_lines(request);
+    if (n > 1 || (!request->in_state && acl_resource_of(request->path, &resource)))
+        review_result(review, "covers %zu line%s", n, n == 1 ? "" : "s");
 }
 
 static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
@@ -63,24 +66,95 @@ static void hold(const struct admin *a, const struct request *request, struct re
                 MAX_HELD, MAX_HELD_BYTES >> 20);
         return;
     }
-    g_autofree char *summary = review_summary(&w->review);
-    if (summary)
-        plan_refuse(ret, EPERM, "held as %s: %s The rest is in .state/held/%s. To apply it: echo %s > .state/confirm",
-                w->id, summary, w->id, w->id);
-    else
-        plan_refuse(
-                ret, EPERM, "held as %s: %s. To apply it: echo %s > .state/confirm", w->id, w->review.text->str, w->id);
+    const char *text = w->review.text->str;
+    if (w->review.text->len <= MAX_LOGGED_TEXT) {
+        plan_refuse(ret, EPERM, "held as %s: %s. To apply it: echo %s > .state/confirm", w->id, text, w->id);
+        return;
+    }
+    g_autofree char *start = g_utf8_substring(text, 0, 1000);
+    plan_refuse(ret, EPERM, "held as %s: %s... The rest is in .state/held/%s. To apply it: echo %s > .state/confirm",
+            w->id, start, w->id, w->id);
 }
 
-static void plan_new(
-        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+/* A write that waits at the terminal is not in `.state/held`, so nothing else can confirm or replace it meanwhile. */
+struct asked_write {
+    struct prompt prompt; /* first */
+    struct review review;
+};
+
+static void asked_write_free(struct prompt *prompt)
+{
+    review_clear(&((struct asked_write *)prompt)->review);
+    g_free(prompt->text);
+    g_free(prompt);
+}
+
+/* Takes the review over. `stale`: what has changed since the answer to an earlier question, or NULL. */
+static void ask(const struct admin *a, const struct request *request, struct review *review, const char *stale,
+        struct plan *ret)
+{
+    review_tell_warnings(review);
+    supersede(a, review, /* except_same= */ false);
+    g_autofree char *file = held_file(request);
+    GString *text = g_string_new(NULL);
+    if (stale) {
+        g_string_append(text, "kafkafs: not applied yet, because this has changed since the question: ");
+        text_append_printable(text, stale, strlen(stale));
+        g_string_append_c(text, '\n');
+    }
+    text_append_printable(text, file, strlen(file));
+    g_string_append_printf(text, ": %s\n", review->text->str);
+    bool may_repeat = !stale && !review->takes && review->operations == 1;
+    struct asked_write *w = g_new(struct asked_write, 1);
+    w->review = *review;
+    *review = (struct review){0};
+    w->prompt = (struct prompt){.text = g_string_free(text, FALSE),
+            .series = may_repeat ? w->review.series : NULL,
+            .sequel = w->review.sequel,
+            .minutes = HELD_MINUTES,
+            .free = asked_write_free};
+    *ret = (struct plan){.type = PLAN_ASK, .prompt = &w->prompt};
+}
+
+static void plan_new(const struct admin *a, const struct request_planner *planner, const struct request *request,
+        const char *stale, struct plan *ret)
 {
     __attribute__((cleanup(review_clear))) struct review review;
     review_init(&review, a->confirm);
-    if (!plan_reviewed(planner, request, &review, ret))
+    bool passed = plan_reviewed(planner, request, &review, ret);
+    if (!passed && request->can_ask)
+        ask(a, request, &review, stale, ret);
+    else if (!passed)
         hold(a, request, &review, ret);
     else if (!request->dry_run)
         supersede(a, &review, /* except_same= */ false);
+}
+
+/* ---- a request that the user has agreed to ---- */
+
+/* Plans it with a new review, which the caller clears. False: that has a term which `shown` lacks. */
+static bool plan_shown(const struct request_planner *planner, const struct request *request, const struct review *shown,
+        uid_t confirmer, struct review *review, struct plan *ret)
+{
+    review_init(review, shown->mode);
+    review->confirmed = shown;
+    review->confirmer = confirmer;
+    return plan_reviewed(planner, request, review, ret);
+}
+
+static void plan_agreed(
+        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+{
+    const struct review *shown = &((const struct asked_write *)request->agreed)->review;
+    g_autoptr(Bytes) pinned = shown->pinned ? bytes_from_string(shown->pinned) : NULL;
+    struct request again = *request;
+    __attribute__((cleanup(review_clear))) struct review review;
+    if (pinned)
+        again.value = pinned;
+    if (plan_shown(planner, &again, shown, request->user, &review, ret))
+        supersede(a, &review, /* except_same= */ false);
+    else
+        plan_new(a, planner, request, review_new_term(&review, shown), ret);
 }
 
 /* ---- a confirmation: one step of the request for each id ---- */
@@ -143,24 +217,29 @@ static GPtrArray *find_due(
 /* A write stays held until its transaction ends, because a conflict makes the same step run again. */
 struct release {
     struct held_writes *held;
-    char id[HELD_ID_LEN + 1];
+    struct held_write *write; /* a reference */
 };
 
 static void release_end(void *arg, enum txn_fate fate)
 {
     g_autofree struct release *r = arg;
-    if (fate != TXN_NOT_COMMITTED)
-        held_writes_remove(r->held, r->id);
+    if (fate == TXN_COMMITTED)
+        held_writes_applied(r->held, r->write);
+    else if (fate == TXN_IN_DOUBT)
+        held_writes_remove(r->held, r->write->id);
+    held_write_unref(r->write);
 }
 
-static void release(const struct admin *a, const struct held_write *w, struct plan *plan)
+/* A write whose outcome is unknown must not be sent twice, so only one that was never sent stays held. */
+static void release(const struct admin *a, struct held_write *w, struct plan *plan)
 {
     bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && !plan->final;
     if (plan->type == PLAN_TXN) {
         struct release *r = g_new(struct release, 1);
-        r->held = a->held;
-        memcpy(r->id, w->id, sizeof r->id);
+        *r = (struct release){a->held, g_atomic_rc_box_acquire(w)};
         plan_on_end(plan, release_end, r);
+    } else if (plan->type != PLAN_REFUSE) {
+        held_writes_applied(a->held, w);
     } else if (!may_work_later) {
         held_writes_remove(a->held, w->id);
     }
@@ -188,14 +267,16 @@ static void plan_confirmation(
     g_autoptr(GPtrArray) due = find_due(a, planner, request, ret);
     if (!due)
         return;
-    const struct held_write *w = due->pdata[0];
+    if (request->interrupted) { /* After EINTR, the caller would repeat the write. */
+        plan_refuse(ret, ECANCELED, "the confirmation was interrupted after %u of the writes; the other %u stay held",
+                request->step, due->len);
+        return;
+    }
+    struct held_write *w = due->pdata[0];
     struct request again = w->request;
     __attribute__((cleanup(review_clear))) struct review review;
-    review_init(&review, a->confirm);
-    review.confirmed = &w->review;
-    review.confirmer = request->user;
     again.arrived_ms = request->arrived_ms;
-    bool passed = plan_reviewed(planner, &again, &review, ret);
+    bool passed = plan_shown(planner, &again, &w->review, request->user, &review, ret);
     bool undecided = !passed && review.doubt && g_strcmp0(review.doubt, w->review.doubt) != 0;
     if (undecided)
         plan_refuse(ret, EBUSY, "not applied, and still held, because its effect is unknown now: %s", review.doubt);
@@ -223,9 +304,12 @@ void confirm_plan(
             ret->type = PLAN_NOTHING;
         else
             plan_refuse_with(ret, ENOENT, NULL);
-    } else if (request->temporary) { /* it must not stay on the cluster */
+    } else if (request->temporary || (request->dry_run && request->can_ask)) {
+        /* The first must not stay on the cluster. For the second, the question comes with the whole value. */
         planner->plan(planner->ctx, request, NULL, ret);
+    } else if (request->agreed) {
+        plan_agreed(a, planner, request, ret);
     } else {
-        plan_new(a, planner, request, ret);
+        plan_new(a, planner, request, NULL, ret);
     }
 }

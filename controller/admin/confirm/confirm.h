@@ -2,6 +2,8 @@
 /*
  * -o confirm. A request is planned with a review, in which its operations say what they would do. If that stops it, the
  * request itself is kept. A confirmation plans it again, and lets it through only if the new review has no new term.
+ *
+ * With -i, the request waits for an answer instead (PLAN_ASK). A yes plans it again in the same way.
  */
 #include "controller/admin/admin.h"
 

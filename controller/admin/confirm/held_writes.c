@@ -7,7 +7,9 @@
 struct held_writes {
     struct held_config config;
     pthread_mutex_t lock;
-    GPtrArray *all; /* struct held_write */
+    GPtrArray *all;     /* struct held_write */
+    GPtrArray *expired; /* likewise, between enter() and leave() */
+    held_observer *_Atomic observer;
 };
 
 static void clear_write(void *item)
@@ -24,10 +26,15 @@ void held_write_unref(struct held_write *w)
     g_atomic_rc_box_release_full(w, clear_write);
 }
 
+char *held_file(const struct request *request)
+{
+    const char *path = (request->new_path ? request->new_path : request->path) + 1;
+    return request->in_state ? g_strdup(path) : name_encode_path(path);
+}
+
 char *held_write_line(const struct held_write *w)
 {
-    const char *path = (w->request.new_path ? w->request.new_path : w->request.path) + 1;
-    g_autofree char *file = w->request.in_state ? g_strdup(path) : name_encode_path(path);
+    g_autofree char *file = held_file(&w->request);
     return g_strdup_printf("%s %s: %s", w->id, file, w->review.text->str);
 }
 
@@ -68,10 +75,37 @@ static int64_t enter(struct held_writes *h)
 {
     int64_t now_ms = h->config.now_ms(h->config.ctx);
     pthread_mutex_lock(&h->lock);
+    h->expired = list_new();
     for (guint i = h->all->len; i-- > 0;)
         if (write_at(h, i)->expires_ms <= now_ms)
-            g_ptr_array_remove_index(h->all, i);
+            g_ptr_array_insert(h->expired, 0, g_ptr_array_steal_index(h->all, i));
     return now_ms;
+}
+
+static void report(struct held_writes *h, enum held_event event, const struct held_write *w)
+{
+    held_observer *observer = h->observer;
+    if (observer)
+        observer(event, w);
+}
+
+static void leave(struct held_writes *h)
+{
+    g_autoptr(GPtrArray) expired = g_steal_pointer(&h->expired);
+    pthread_mutex_unlock(&h->lock);
+    for (guint i = 0; i < expired->len; i++)
+        report(h, HELD_EXPIRED, expired->pdata[i]);
+}
+
+void held_writes_observe(struct held_writes *h, held_observer *observer)
+{
+    h->observer = observer;
+}
+
+void held_writes_expire(struct held_writes *h)
+{
+    enter(h);
+    leave(h);
 }
 
 /* The length of the list if there is none. */
@@ -93,6 +127,7 @@ static struct held_write *write_new(const struct request *request, struct review
     g_clear_pointer(&review->pinned, g_free);
     w->request.seen = NULL; /* the terms take its place */
     w->request.dry_run = false;
+    w->request.agreed = NULL;
     w->review = *review;
     w->size = sizeof *w + review_size(review) + (w->request.value ? w->request.value->len : 0);
     *review = (struct review){0};
@@ -120,7 +155,7 @@ struct held_write *held_writes_add(struct held_writes *h, const struct request *
         g_snprintf(w->id, sizeof w->id, "%06x", h->config.random(h->config.ctx) & 0xffffff);
     if (fits)
         g_ptr_array_insert(h->all, (gint)place, g_atomic_rc_box_acquire(w));
-    pthread_mutex_unlock(&h->lock);
+    leave(h);
     return fits ? g_steal_pointer(&w) : NULL;
 }
 
@@ -135,7 +170,7 @@ GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *rev
         else
             i++;
     }
-    pthread_mutex_unlock(&h->lock);
+    leave(h);
     return removed;
 }
 
@@ -146,8 +181,14 @@ bool held_writes_remove(struct held_writes *h, const char *id)
     bool found = i < h->all->len;
     if (found)
         g_ptr_array_remove_index(h->all, i);
-    pthread_mutex_unlock(&h->lock);
+    leave(h);
     return found;
+}
+
+void held_writes_applied(struct held_writes *h, const struct held_write *w)
+{
+    held_writes_remove(h, w->id);
+    report(h, HELD_APPLIED, w);
 }
 
 struct held_write *held_writes_find(struct held_writes *h, const char *id)
@@ -155,7 +196,7 @@ struct held_write *held_writes_find(struct held_writes *h, const char *id)
     enter(h);
     guint i = index_of(h, id);
     struct held_write *w = i < h->all->len ? g_atomic_rc_box_acquire(write_at(h, i)) : NULL;
-    pthread_mutex_unlock(&h->lock);
+    leave(h);
     return w;
 }
 
@@ -165,6 +206,6 @@ GPtrArray *held_writes_list(struct held_writes *h)
     enter(h);
     for (guint i = 0; i < h->all->len; i++)
         g_ptr_array_add(list, g_atomic_rc_box_acquire(write_at(h, i)));
-    pthread_mutex_unlock(&h->lock);
+    leave(h);
     return list;
 }

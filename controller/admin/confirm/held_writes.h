@@ -16,6 +16,8 @@ typedef struct held_write {
 
 void held_write_unref(struct held_write *w);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(HeldWrite, held_write_unref)
+/* The file that the request changes, from the mount's root. To be freed. */
+char *held_file(const struct request *request);
 /* `ID FILE: TEXT`, without a newline. To be freed. */
 char *held_write_line(const struct held_write *w);
 bool held_is_id(const char *text);
@@ -29,6 +31,13 @@ struct held_config {
 struct held_writes *held_writes_new(const struct held_config *config);
 void held_writes_free(struct held_writes *h);
 
+enum held_event { HELD_APPLIED, HELD_EXPIRED };
+/* Called on any thread, without a lock. */
+typedef void held_observer(enum held_event event, const struct held_write *w);
+void held_writes_observe(struct held_writes *h, held_observer *observer);
+/* Drops what has expired, as every other function does too. */
+void held_writes_expire(struct held_writes *h);
+
 /* Holds a copy of the request, and takes the review over. A write with the same terms is replaced, and passes on its id
  * and its place. Returns a reference; NULL: there is no room. */
 struct held_write *held_writes_add(struct held_writes *h, const struct request *request, struct review *review);
@@ -37,6 +46,8 @@ struct held_write *held_writes_add(struct held_writes *h, const struct request *
 GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *review, bool except_same);
 /* False: there is no such write. */
 bool held_writes_remove(struct held_writes *h, const char *id);
+/* Removes a write that has been carried out. */
+void held_writes_applied(struct held_writes *h, const struct held_write *w);
 /* A reference, or NULL. */
 struct held_write *held_writes_find(struct held_writes *h, const char *id);
 /* References to all (struct held_write). */

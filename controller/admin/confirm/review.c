@@ -7,7 +7,7 @@ void review_init(struct review *r, enum confirm_mode mode)
 {
     *r = (struct review){.mode = mode,
             .text = g_string_new(NULL),
-            .clauses = g_array_new(FALSE, FALSE, sizeof(struct clause)),
+            .clauses = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .warnings = g_ptr_array_new_with_free_func(g_free),
             .terms = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
             .entities = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
@@ -19,13 +19,15 @@ void review_clear(struct review *r)
     if (!r->text)
         return;
     g_string_free(r->text, TRUE);
-    g_array_unref(r->clauses);
+    g_hash_table_unref(r->clauses);
     g_ptr_array_unref(r->warnings);
     g_hash_table_unref(r->terms);
     g_hash_table_unref(r->entities);
     g_hash_table_unref(r->keys);
     g_free(r->doubt);
     g_free(r->pinned);
+    g_free(r->series);
+    g_free(r->sequel);
     *r = (struct review){0};
 }
 
@@ -49,26 +51,25 @@ void review_bind(struct review *r, const char *name, const char *fmt, ...)
     g_hash_table_replace(r->terms, g_strdup(name), g_compute_checksum_for_string(G_CHECKSUM_SHA256, all, -1));
 }
 
-static void append_clause(struct review *r, enum clause_kind kind, const char *text)
+static void append_clause(struct review *r, const char *text)
 {
     g_string_append(r->text, r->text->len > 0 ? "; " : "");
-    struct clause clause = {.kind = kind, .start = r->text->len};
+    size_t start = r->text->len;
     text_append_printable(r->text, text, strlen(text));
-    clause.len = r->text->len - clause.start;
-    g_array_append_val(r->clauses, clause);
+    g_hash_table_add(r->clauses, g_strdup(r->text->str + start));
 }
 
-G_GNUC_PRINTF(3, 0) static void add_clause(struct review *r, enum clause_kind kind, const char *fmt, va_list args)
+G_GNUC_PRINTF(2, 0) static void add_clause(struct review *r, const char *fmt, va_list args)
 {
     g_autofree char *text = g_strdup_vprintf(fmt, args);
-    append_clause(r, kind, text);
+    append_clause(r, text);
 }
 
 void review_change(struct review *r, const char *fmt, ...)
 {
     va_list args;
     va_start(args, fmt);
-    add_clause(r, CLAUSE_CHANGE, fmt, args);
+    add_clause(r, fmt, args);
     va_end(args);
     r->changes = true;
 }
@@ -77,25 +78,28 @@ void review_loss(struct review *r, const char *fmt, ...)
 {
     va_list args;
     va_start(args, fmt);
-    add_clause(r, CLAUSE_LOSS, fmt, args);
+    add_clause(r, fmt, args);
     va_end(args);
     r->changes = r->takes = true;
 }
 
-void review_main_change(struct review *r, const char *fmt, ...)
+void review_lead(struct review *r, const char *fmt, ...)
 {
+    g_autofree char *rest = g_strdup(r->text->str);
     va_list args;
+    g_string_truncate(r->text, 0);
     va_start(args, fmt);
-    add_clause(r, CLAUSE_RESULT, fmt, args);
+    add_clause(r, fmt, args);
     va_end(args);
-    r->changes = true;
+    if (*rest)
+        g_string_append_printf(r->text, "; %s", rest);
 }
 
 void review_result(struct review *r, const char *fmt, ...)
 {
     va_list args;
     va_start(args, fmt);
-    add_clause(r, CLAUSE_RESULT, fmt, args);
+    add_clause(r, fmt, args);
     va_end(args);
 }
 
@@ -107,24 +111,13 @@ void review_keep_warnings(struct review *r, const char *lines)
             g_ptr_array_add(r->warnings, g_strdup(*line));
 }
 
-static bool has_clause(const struct review *r, const char *text)
-{
-    size_t len = strlen(text);
-    for (guint i = 0; i < r->clauses->len; i++) {
-        const struct clause *c = &g_array_index(r->clauses, struct clause, i);
-        if (c->len == len && memcmp(r->text->str + c->start, text, len) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* A warning is worded for a write that has been made, so it is quoted as one. */
 void review_tell_warnings(struct review *r)
 {
     for (guint i = 0; i < r->warnings->len; i++) {
         g_autofree char *text = g_strconcat("would warn: ", r->warnings->pdata[i], NULL);
-        if (!has_clause(r, r->warnings->pdata[i]))
-            append_clause(r, CLAUSE_WARNING, text);
+        if (!g_hash_table_contains(r->clauses, r->warnings->pdata[i]))
+            append_clause(r, text);
     }
     g_ptr_array_set_size(r->warnings, 0);
 }
@@ -139,6 +132,34 @@ void review_doubt(struct review *r, const char *why)
 {
     if (!r->doubt)
         r->doubt = g_strdup(why);
+}
+
+/* A series is kept as a digest, because it can hold a secret. */
+void review_series(struct review *r, const char *series, const char *sequel)
+{
+    g_clear_pointer(&r->series, g_free);
+    g_clear_pointer(&r->sequel, g_free);
+    if (series)
+        r->series = g_compute_checksum_for_string(G_CHECKSUM_SHA256, series, -1);
+    if (sequel)
+        r->sequel = g_compute_checksum_for_string(G_CHECKSUM_SHA256, sequel, -1);
+}
+
+char *review_partition_series(const char *topic)
+{
+    return g_strconcat("the partitions of ", topic, NULL);
+}
+
+char *review_partitions(const GPtrArray *names, guint max)
+{
+    if (max == 0)
+        return g_strdup_printf("%u partition%s", names->len, names->len == 1 ? "" : "s");
+    GString *list = g_string_new(NULL);
+    for (guint i = 0; i < MIN(names->len, max); i++)
+        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (char *)names->pdata[i]);
+    if (names->len > max)
+        g_string_append_printf(list, " and %u more", names->len - max);
+    return g_string_free(list, FALSE);
 }
 
 bool review_is_preview(const struct review *r)
@@ -177,6 +198,11 @@ const char *review_new_term(const struct review *r, const struct review *other)
     return first;
 }
 
+bool review_has_term(const struct review *r, const char *name)
+{
+    return r && g_hash_table_contains(r->terms, name);
+}
+
 bool review_same(const struct review *a, const struct review *b)
 {
     return g_hash_table_size(a->terms) == g_hash_table_size(b->terms) && !review_new_term(a, b);
@@ -200,8 +226,8 @@ bool review_overlaps(const struct review *a, const struct review *b)
 size_t review_size(const struct review *r)
 {
     enum { PER_ENTRY = 128 }; /* its slot, its digest and their allocations */
-    GHashTable *tables[] = {r->terms, r->entities, r->keys};
-    size_t size = r->text->allocated_len + r->clauses->len * sizeof(struct clause);
+    GHashTable *tables[] = {r->clauses, r->terms, r->entities, r->keys};
+    size_t size = r->text->allocated_len;
     for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
         GHashTableIter it;
         gpointer name;

@@ -82,7 +82,7 @@ static const struct review_case cases[] = {
                 {"remote.storage.enable=true remote.log.delete.on.disable=true"}},
         {"another key", TOPIC, "segment.ms=1"},
         {"another key beside a loss", TOPIC, "segment.ms=1\nretention.ms=7",
-                "retention.ms *; segment.ms unset -> 1" OLD},
+                "retention.ms *; segment.ms 604800000 (default) -> 1" OLD},
         {"another key with confirm=all", TOPIC, "segment.ms=1", "segment.ms 2 -> 1", {"segment.ms=2", .all = true}},
         {"no change with confirm=all", TOPIC, "segment.ms=2", NULL, {"segment.ms=2", .all = true}},
 
@@ -109,23 +109,24 @@ static const struct review_case cases[] = {
 
         /* brokers */
         {"the default", DEFAULT, "log.retention.ms=7",
-                "log.retention.ms unset -> 7; retention.ms 604800000 -> 7 for a, b; up to 80 of 200 messages expire "
-                "within 15 minutes; read by audit, billing"},
-        {"the default spares overrides", DEFAULT, "log.retention.ms=7", "* -> 7 for a" OLD, {.b = "retention.ms=9"}},
-        {"the default spares empty topics", DEFAULT, "log.retention.ms=7", "* -> 7 for a" OLD, {.empty = "b"}},
-        {"the default spares a broker's own value", DEFAULT, "log.retention.ms=7", "* -> 7 for a" OLD,
+                "log.retention.ms unset -> 7; up to 80 of 200 messages expire within 15 minutes; read by audit, "
+                "billing; retention.ms 604800000 -> 7 for a, b"},
+        {"the default spares overrides", DEFAULT, "log.retention.ms=7", "*" OLD "; * -> 7 for a",
+                {.b = "retention.ms=9"}},
+        {"the default spares empty topics", DEFAULT, "log.retention.ms=7", "*" OLD "; * -> 7 for a", {.empty = "b"}},
+        {"the default spares a broker's own value", DEFAULT, "log.retention.ms=7", "*" OLD "; * -> 7 for a",
                 {.own = {[3] = "log.retention.ms=9"}}},
         {"the default for no topic", DEFAULT, "log.retention.ms=7", NULL, {"retention.ms=9", .empty = "b"}},
         {"a better default", DEFAULT, "log.retention.ms=9", NULL, {.defaults = "log.retention.ms=8"}},
         {"the default on brokers that differ", DEFAULT, "log.retention.ms=7",
-                "* 60000 -> 7 for b; * 604800000 -> 7 for a; *", {.file = {[3] = "log.retention.minutes=1"}}},
+                "* 60000 -> 7 for b; * 604800000 -> 7 for a", {.file = {[3] = "log.retention.minutes=1"}}},
         {"the default is removed", DEFAULT,
-                "log.retention.ms=", "log.retention.ms -1 -> unset; * -1 -> 604800000 for a" OLD,
+                "log.retention.ms=", "log.retention.ms -1 -> unset" OLD "; * -1 -> 604800000 for a",
                 {.defaults = "log.retention.ms=-1", .file = {[3] = "log.retention.ms=-1"}}},
-        {"the default policy", DEFAULT, "log.cleanup.policy=compact", "* cleanup.policy delete -> compact for a" ALL,
-                {.b = "cleanup.policy=delete"}},
-        {"one broker", BROKER "2", "log.retention.ms=7", "* 604800000 -> 7 for a" OLD, .limits = "7 -1"},
-        {"one broker falls back to the default", BROKER "2", "log.retention.ms=", "* 8 -> 7 for a" OLD,
+        {"the default policy", DEFAULT, "log.cleanup.policy=compact",
+                "*" ALL "; cleanup.policy delete -> compact for a", {.b = "cleanup.policy=delete"}},
+        {"one broker", BROKER "2", "log.retention.ms=7", "*" OLD "; * 604800000 -> 7 for a", .limits = "7 -1"},
+        {"one broker falls back to the default", BROKER "2", "log.retention.ms=", "*" OLD "; * 8 -> 7 for a",
                 {.defaults = "log.retention.ms=7", .own = {[2] = "log.retention.ms=8"}}},
         {"another broker key", DEFAULT, "log.cleaner.threads=2"},
 
@@ -137,7 +138,7 @@ static const struct review_case cases[] = {
                 "retention.ms unknown (default) -> 999999999" OLD "; * broker 2 *", {.silent = 2}},
         {"no limit with a silent broker", TOPIC, "retention.ms=-1", NULL, {.silent = 2}},
         {"a silent broker without replicas", TOPIC, "retention.ms=999999999", NULL, {.silent = 3}},
-        {"the default with a silent broker", DEFAULT, "log.retention.ms=999999999", "* unknown -> 999999999 for b; *",
+        {"the default with a silent broker", DEFAULT, "log.retention.ms=999999999", "* unknown -> 999999999 for b",
                 {.silent = 3}},
         {"an empty topic", TOPIC, "retention.ms=7", NULL, {.empty = "a"}},
         {"unknown counts", TOPIC, "retention.ms=7",
@@ -159,7 +160,8 @@ static const struct review_case cases[] = {
         {"a credential is removed", "/config/users/u", "SCRAM-SHA-256=", "user u loses its credential SCRAM-SHA-256",
                 {.user = CREDENTIAL("Yg==")}},
         {"a plugin's key may be a secret", BROKER "1", "plugin.token=" SECRET "2",
-                "broker 1 loses its secret plugin.token for a new one", {.own = {[1] = "plugin.token=" SECRET}}},
+                "broker 1 loses its secret plugin.token for a new one; would warn: *",
+                {.own = {[1] = "plugin.token=" SECRET}}},
 
         /* confirming */
         {"confirm: another key has changed", TOPIC, "retention.ms=7", "*", .later = {"segment.ms=1"}, .changed = ""},
@@ -172,7 +174,7 @@ static const struct review_case cases[] = {
                 .later = {"cleanup.policy=delete"}, .changed = "settings of topic a"},
         {"confirm: another topic has messages", DEFAULT, "log.retention.ms=7", "*", {.empty = "b"},
                 .changed = "topic b"},
-        {"confirm: a preview has become a loss", TOPIC, "retention.ms=7", "retention.ms unset -> 7",
+        {"confirm: a preview has become a loss", TOPIC, "retention.ms=7", "retention.ms 604800000 (default) -> 7",
                 {.empty = "a", .all = true}, .changed = "topic a"},
         {"confirm: topics are hidden now", DEFAULT, "log.retention.ms=7", "*", .later = {.hidden_topics = true},
                 .changed = "still held*hidden"},
@@ -297,6 +299,15 @@ static char *write_lines(enum request_type type, const char *path, const char *l
     return describe(&plan, path);
 }
 
+/* tests/e2e/previews.bats checks those. */
+static char *without_units(const char *line)
+{
+    g_autoptr(GRegex) alone = g_regex_new(" \\((about )?[0-9.]+ \\w+\\)", 0, 0, NULL);
+    g_autoptr(GRegex) with_default = g_regex_new("\\((about )?[0-9.]+ \\w+, default\\)", 0, 0, NULL);
+    g_autofree char *rest = g_regex_replace_literal(alone, line, -1, 0, "", 0, NULL);
+    return g_regex_replace_literal(with_default, rest, -1, 0, "(default)", 0, NULL);
+}
+
 static void test_case(void **state)
 {
     const struct review_case *c = *state;
@@ -309,9 +320,9 @@ static void test_case(void **state)
     actions.admin.brokers.validate = accept_all;
     limits[0] = '\0';
 
-    g_autofree char *got = write_lines(REQ_APPEND, c->path, c->lines);
-    g_autofree char *want =
-            c->text ? g_strdup_printf("EPERM: held as 020304: %s; afterwards the file has *; covers *", c->text) : NULL;
+    g_autofree char *line = write_lines(REQ_APPEND, c->path, c->lines), *got = without_units(line);
+    const char *end = strchr(c->lines, '\n') ? "; afterwards the file has *; covers *" : ". To apply it: *";
+    g_autofree char *want = c->text ? g_strdup_printf("EPERM: held as 020304: %s%s", c->text, end) : NULL;
     assert_matches(c->lines, got, want ? want : "applied");
     if (c->limits)
         assert_string_equal(limits, c->limits);

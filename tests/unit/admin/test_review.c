@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include <string.h>
-#include "controller/admin/confirm/summary.h"
+#include "controller/admin/confirm/review.h"
 
 /* `claims`: words such as `a` for a whole entity, and `a.x` for a key. */
 static void claim_all(struct review *r, const char *claims)
@@ -132,27 +132,20 @@ static void warnings_are_told_once_and_decide_nothing(void **state)
     review_tell_warnings(&r);
     assert_string_equal(r.text->str, "afterwards; broker 1 is full; would warn: odd");
     assert_int_equal(g_hash_table_size(r.terms), 0);
-    assert_null(review_summary(&r));
 }
 
-static void a_summary_keeps_each_important_kind(void **state)
+static void the_totals_come_first_and_five_partitions_are_named(void **state)
 {
-    g_autofree char *names = g_strnfill(5000, 'x');
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     __attribute__((cleanup(review_clear))) struct review r;
     review_init(&r, CONFIRM_ALL);
-    for (int i = 0; i < 500; i++)
-        review_change(&r, "change %d", i);
-    review_loss(&r, "shorter for %s", names);
-    for (int i = 0; i < 500; i++)
-        review_loss(&r, "loss %d", i);
-    review_keep_warnings(&r, "the only warning");
-    review_tell_warnings(&r);
-    review_result(&r, "covers 1 line");
-    g_autofree char *summary = review_summary(&r);
-    assert_true(g_pattern_match_simple(
-            "*shorter for x*x...; loss 0; *; would warn: the only warning; covers 1 line; 4?? more losses...",
-            summary));
-    assert_true(strlen(summary) < SUMMARY_CHARACTERS + 30);
+    for (int i = 0; i < 7; i++)
+        g_ptr_array_add(names, g_strdup_printf("t-%d", i));
+    g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
+    review_result(&r, "%s", list);
+    review_lead(&r, "%u in all", names->len);
+    assert_string_equal(r.text->str, "7 in all; t-0, t-1, t-2, t-3, t-4 and 2 more");
+    assert_false(review_holds(&r, false));
 }
 
 int main(void)
@@ -163,7 +156,7 @@ int main(void)
             cmocka_unit_test(the_mode_decides_what_stops),
             cmocka_unit_test(the_text_is_one_line_without_the_facts),
             cmocka_unit_test(warnings_are_told_once_and_decide_nothing),
-            cmocka_unit_test(a_summary_keeps_each_important_kind),
+            cmocka_unit_test(the_totals_come_first_and_five_partitions_are_named),
             cmocka_unit_test(the_size_counts_text_terms_and_claims),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

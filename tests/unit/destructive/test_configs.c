@@ -83,7 +83,8 @@ static void test_a_cluster_default_counts_the_topics_that_inherit_it(void **stat
     fake_mount(MOUNT_CONFIRM);
     fake_add_topic("audit", 1, "12", 50);
     assert_held(fs_append("/config/brokers/<default>", "log.retention.ms=" TEN_HOURS "\n"),
-            "for audit; up to 40 of 50 messages expire");
+            "up to 40 of 50 messages expire within 15 minutes; read by no group; retention.ms 604800000 (7 days) -> "
+            "36000000 (10 hours) for audit");
     assert_sends(fs_confirm(), ALTER_BROKER("''", SET("log.retention.ms", TEN_HOURS)));
 }
 
@@ -107,7 +108,7 @@ static void test_a_change_that_loses_nothing_passes(void **state)
 static void test_confirm_all_holds_a_harmless_change(void **state)
 {
     fake_mount(MOUNT_CONFIRM_ALL);
-    assert_held(fs_append(ORDERS, "segment.ms=60000\n"), "segment.ms unset -> 60000");
+    assert_held(fs_append(ORDERS, "segment.ms=60000\n"), "segment.ms 604800000 (7 days, default) -> 60000 (1 minute)");
     assert_sends(fs_confirm(), ALTER_TOPIC("orders", SET("segment.ms", "60000")));
 }
 

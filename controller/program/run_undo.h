@@ -1,0 +1,10 @@
+#pragma once
+/* The undo script that --run leaves, and the command that runs it. */
+#include "controller/program/app.h"
+
+/* A command that mounts the same cluster in the same way, up to the `--`. It has absolute paths, so call this
+ * before changing the directory. To be freed. */
+char *run_undo_command(const struct options *o, const struct source *source);
+/* After the unmount: if the cluster may have been changed, saves the script, and says how to run it with that command.
+ */
+void run_undo_save(const struct app *a, const char *command);

@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# A real terminal: tmux, with a bash that has job control. Loaded after run.bash.
+
+terminal() { tmux -S "$W/tmux" -f /dev/null "$@" 3>&- 4>&-; }
+teardown() {
+    local pid
+    [ -n "${BATS_TEST_COMPLETED-}" ] || screen
+    terminal kill-server
+    for pid in ${PROXY-} ${ENSEMBLE_PID-}; do kill "$pid"; done
+    is_tidy && end_cluster
+}
+
+# open_terminal [SHELL]: that is the user's shell (default: bash). Its prompt is `inner STATUS>`, and that of the bash
+# which starts kafkafs `outer STATUS>`.
+open_terminal() {
+    case ${1-bash} in
+    bash) echo 'PS1="inner \$?> " exec bash --norc' ;;
+    dash) echo 'PS1="inner \$?> " ENV= exec dash -i' ;;
+    zsh) echo 'PS1="inner %?> " exec zsh -f +o prompt_sp' ;;
+    esac | sed '1i #!/bin/sh' >shell
+    chmod +x shell
+    terminal new-session -d -x 400 -y 100 env HISTFILE= HOME="$W" SHELL="$W/shell" 'PS1=outer $?> ' bash --norc
+    sees 'outer 0>'
+}
+# What is visible, and the same with all that has scrolled off.
+visible() { terminal capture-pane -p -J "$@" | sed 's/ *$//' | grep -v '^~\?$'; }
+screen() { visible -S -; }
+# sees PATTERN: waits until the screen ends so.
+sees() { until_says "*$1" screen; }
+enter() { terminal send-keys -l "$1"$'\n'; }
+press() { terminal send-keys "$1"; }
+
+# ---- for -i ----
+
+# interact [ARGUMENT...]: starts kafkafs -i in the terminal, by default on LIVE, and waits for the shell. I is the mount.
+interact() {
+    enter "\"\$KAFKAFS\" -i ${*:-\$LIVE}"
+    sees 'inner 0>'
+    # shellcheck disable=SC2034 # The tests read it.
+    I=$(echo "$XDG_RUNTIME_DIR"/*/*)
+}
+questions() { screen | grep -c '^Apply to '; }
+# asked N [PATTERN]: waits until the Nth question is open. PATTERN is the line above it.
+asked() {
+    until_says "$1" questions
+    sees "${2-}"$'\nApply to *[?] [[]y/N*]'
+}
+# The settings of the terminal.
+mode() { stty -g -F "$(terminal display-message -p '#{pane_tty}')"; }
