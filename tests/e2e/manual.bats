@@ -62,6 +62,15 @@ kafkafs_lag_unknown 3'
     is "$(export_lag missing)" 'kafkafs_lag_unknown 1'
 }
 
+@test "interactive.md: a typo is declined, and one answer covers a loop" {
+    start_live_cluster
+    topic payments '{"0":[1]}'
+    settle
+    echo 'orders 0 0 100 2026-01-01T00:00:00Z' >"$M/.state/topics/orders/offsets"
+    XDG_STATE_HOME=$W/state examples interactive.md "kafka://broker:9092=$LIVE"
+    is "$(jq -c .config "$M"/config/topics/{orders,payments} | uniq)" '{"compression.type":"zstd"}'
+}
+
 @test "confirm.md: by id, and from a preview" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'
@@ -71,7 +80,7 @@ kafkafs_lag_unknown 3'
     start_kafkafs -o confirm=all
     cd "$M"
     HOME=$W/user examples confirm.md
-    is "$(jq -cS .config config/topics/orders)" '{"flush.ms":"1000","retention.ms":"7","segment.ms":"900000"}'
+    is "$(jq -cS .config config/topics/orders)" '{"compression.type":"zstd","flush.ms":"1000","segment.ms":"900000"}'
 }
 
 @test "errors.md: a refusal" {

@@ -5,10 +5,13 @@
 
 An example follows the comment <!-- TEST -->. A `console` block shows its output, in which ... stands for any text within a
 line. An `sh` block must only succeed. HEADING selects one section; an empty one, the text before the first. OLD=NEW replaces
-text in the commands, such as an address. $KAFKAFS is the program. After `kafkafs --run` without a command, the commands up to
-`exit` run in its shell.
+text in the commands, such as an address. $KAFKAFS is the program. After `kafkafs --run` or `-i` without a command, the commands
+up to `exit` run in its shell. If the page shows questions, the shell gets a terminal, at which the page's answers are typed.
 """
+import contextlib
 import difflib
+import os
+import pty
 import re
 import shlex
 import subprocess
@@ -25,6 +28,7 @@ kafkafs() {
 }
 '''
 END_OF_SHELL = 'END_OF_SHELL'
+QUESTION = r'\[y/N(?:/a)?\] '
 
 
 def section(address):
@@ -37,7 +41,7 @@ def section(address):
 
 
 def code_of(command, output):
-    if re.fullmatch(r'kafkafs .*--run \S+\n', command):
+    if re.fullmatch(r'kafkafs (.* )?(--run|-i) \S+\n', command):
         return f'SHELL=bash "$KAFKAFS" {command.removeprefix("kafkafs ").strip()} <<"{END_OF_SHELL}" || echo "exit status $?"'
     if command == 'exit\n':
         return END_OF_SHELL
@@ -58,6 +62,21 @@ def steps(text, test):
             yield f'$ {command}', code_of(command, output), output
 
 
+def run_in_terminal(command, answers):
+    """Returns what the terminal shows. A question that the page does not have gets no."""
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.execvp(command[0], command)
+    seen = b''
+    with contextlib.suppress(OSError):  # The end of the output is EIO.
+        while piece := os.read(terminal, 65536):
+            seen += piece
+            if re.search(rf'{QUESTION}\Z'.encode(), seen):
+                os.write(terminal, f'{answers.pop(0) if answers else "n"}\n'.encode())
+    os.waitpid(pid, 0)
+    return seen.decode().replace('\r\n', '\n')
+
+
 def main(address, test, *replacements):
     shown, script = '', [PRELUDE]
     for text, code, output in steps(section(address), test):
@@ -67,8 +86,11 @@ def main(address, test, *replacements):
         script += f'printf %s {shlex.quote(text)}', code
     if not shown:
         sys.exit(f'{address} has no example for {test}')
-    seen = subprocess.run(['bash', '-c', '\n'.join(script)], text=True,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+    command = ['bash', '-c', '\n'.join(script)]
+    if answers := re.findall(f'{QUESTION}(.*)', shown):
+        seen = run_in_terminal(command, answers)
+    else:
+        seen = subprocess.run(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
     seen = re.sub(r'(?m)(?:^|(?<=applied: ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
     if not re.fullmatch('.*'.join(map(re.escape, shown.split('...'))), seen):
         sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))

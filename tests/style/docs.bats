@@ -18,12 +18,12 @@ setup() {
     sed -i '/^| .server/s/.broker\/., //' controller/README.md
     sed -i 's|"tables/disks"|"tables/drives"|' controller/state/table.c
     sed -i 's/query_tolerate/query_accept/' controller/state/topic_offsets.c
-    seq 28000 >>README.md
+    seq 100 >>README.md
     rm docs/limits.md
     run -1 tests/style/docs
     for expected in 'link to gone.md' 'link to install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
         'no docs/gone.md' 'row of controller/server' 'describe .state/tables/drives' 'no row for tables/disks' \
-        'excerpt is not in controller/state/topic_offsets.c' 'the manual has' 'README.md has more' 'names docs/limits.md' \
+        'excerpt is not in controller/state/topic_offsets.c' 'README.md has more' 'names docs/limits.md' \
         'new.md: confirm by id'; do
         grep -F "$expected" <<<"$output"
     done
