@@ -41,7 +41,6 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_comment(plan, NULL, "an election cannot be reverted");
-    plan->record->alters_cluster = ((const GArray *)state)->len > 0;
 }
 
 /* Entries that wait already stay. */

@@ -29,7 +29,7 @@ static const char *describe_access(const struct app *a)
     if (!a->source.can.writable)
         return "read-only";
     if (a->options->interactive && a->options->confirm == CONFIRM_ALL)
-        return "writable, and each change asks first";
+        return "writable, and each change asks first (`a` answers for its repetitions too)";
     if (a->options->interactive)
         return "writable, and a change that takes something away asks first";
     if (a->options->confirm == CONFIRM_ALL)

@@ -53,6 +53,43 @@ release_directory() {
     is "$(questions)" $n 'questions after a write without effect and an invalid one'
 }
 
+@test "each kind of call asks once, and changes nothing before a yes" {
+    local write before n=0
+    echo flush.ms=1 >>"$M/config/topics/orders"
+    mkdir "$M/.state/groups/g"
+    echo 'orders 0 0' >"$M/.state/groups/g/offsets"
+    echo '{"version":1,"config":{"flush.ms":"2"}}' >new
+    settle
+    before=$("$KAFKAFS" --dump "$LIVE" 2>/dev/null | sed 's/ czxid.*cversion=[0-9]*//')
+    open_terminal
+    interact
+    while read -r write; do
+        enter "$write; echo ended $((++n))"
+        asked $n
+        enter n
+        sees "ended $n"$'\ninner 0>'
+    done <<'END'
+touch admin/delete_topics/orders
+echo why >admin/delete_topics/orders
+: >admin/delete_topics/orders
+echo '{"version":1,"topics":["orders"]}' >admin/delete_topics/.data
+cp $W/new config/topics/orders
+rsync -I $W/new config/topics/orders
+sed -i 's/"1"/"2"/' config/topics/orders
+printf flush.ms=2 >>config/topics/orders
+printf '%s\n' flush.ms=2 segment.ms=900000 >config/topics/orders
+python3 -c 'f = open("config/topics/orders", "a"); f.write("flush.ms=2\n"); f.flush()' 2>/dev/null
+rm config/topics/orders
+echo '{"partitions":1}' >brokers/topics/new
+echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}' >admin/reassign_partitions
+echo 'orders 0 none' >.state/groups/g/offsets
+rmdir .state/groups/g
+END
+    is "$(questions) $(ls "$I/.state/held")" "$n "
+    is "$("$KAFKAFS" --dump "$LIVE" 2>/dev/null | sed 's/ czxid.*cversion=[0-9]*//')" "$before"
+    is "$(cut -d' ' -f1-3 "$M/.state/groups/g/offsets")" 'orders 0 0'
+}
+
 @test "the question does not use the command's input or output, and the call returns the real outcome" {
     H=$M start_proxy
     open_terminal
@@ -237,6 +274,26 @@ creates_with_one_answer() {
     sees 'inner 1>'
     cat "$I/.state/settled"
     is "$(ls "$I/admin/delete_topics")" ''
+}
+
+@test "nor does a change that came while the write was still being checked" {
+    more_topics a
+    echo flush.ms=1 >>"$M/config/topics/orders"
+    H=$M start_proxy
+    open_terminal
+    interact -o refresh=0 "$C"
+    ls "$I/config/topics"
+    echo flush.ms=1 >>"$M/config/topics/a"
+    settle
+    # The validation of the write waits, and meanwhile this read finds a new file in the locked directory.
+    touch "$P/slow.IncrementalAlterConfigs"
+    enter 'rm config/topics/orders'
+    until_says '*IncrementalAlterConfigs*' cat "$P/requests"
+    timeout 30 cat "$I/.state/settled"
+    asked 1
+    enter n
+    sees 'inner 1>'
+    is "$(cd "$I/config/topics" && echo *)" 'a orders'
 }
 
 @test "while a write waits, its file can be deleted by another client" {

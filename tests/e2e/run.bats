@@ -84,7 +84,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     echo flush.ms=1 >>"$M/config/topics/orders"
     run -0 within write 'echo flush.ms=1 >>config/topics/orders; echo 1M >.state/admin/throttle; echo 2 >.state/admin/max_moves
         cat config/topics/orders >$W/same; cat $W/same >config/topics/orders; mkdir brokers/topics/bare admin/delete_topics/bare
-        cat .state/plans/preferred_leaders >admin/preferred_replica_election; '"${move/1,3/1,2}"
+        '"${move/1,3/1,2}"
     [[ $output != *changed* && ! -e $XDG_STATE_HOME ]]
     H=$M start_proxy
     touch "$P/hangup.CreatePartitions"
