@@ -2,9 +2,9 @@
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
 load ../lib/mount
 load ../lib/run
-load ../lib/terminal
 load ../lib/ensemble
 load ../lib/proxy
+load ../lib/terminal
 
 # config TOPIC: the keys that it has in the cluster.
 config() { if [ -e "$M/config/topics/$1" ]; then field "$M/config/topics/$1" '.config | to_entries | map("\(.key)=\(.value)") | sort'; fi; }
@@ -277,14 +277,12 @@ creates_with_one_answer() {
 }
 
 @test "nor does a change that came while the write was still being checked" {
-    more_topics a
     echo flush.ms=1 >>"$M/config/topics/orders"
     H=$M start_proxy
     open_terminal
     interact -o refresh=0 "$C"
     ls "$I/config/topics"
-    echo flush.ms=1 >>"$M/config/topics/a"
-    settle
+    more_topics a
     # The validation of the write waits, and meanwhile this read finds a new file in the locked directory.
     touch "$P/slow.IncrementalAlterConfigs"
     enter 'rm config/topics/orders'

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A real terminal: tmux, with a bash that has job control. Loaded after run.bash.
+# A real terminal: tmux, with a bash that has job control. Load it last, because it defines teardown.
 
 terminal() { tmux -S "$W/tmux" -f /dev/null "$@" 3>&- 4>&-; }
 teardown() {
