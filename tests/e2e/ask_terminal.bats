@@ -156,11 +156,12 @@ in_shell() {
 RAW='sh -c "stty raw -echo; stty -g >$W/raw; mkdir admin/delete_topics/orders; cat $W/go; stty sane"'
 
 @test "a raw terminal gets its mode back after an answer, a killed writer and a killed daemon" {
-    local n=0 ending daemon
+    local n=0 ending daemon program=${KAFKAFS##*/}
     mkfifo go
     open_terminal
     interact
-    daemon=$(pgrep -x kafkafs -P "$(writer kafkafs)")
+    program=${program:0:15} # The kernel keeps this much of the static file's name.
+    daemon=$(pgrep -x "$program" -P "$(writer "$program")")
     for ending in 'enter n' 'kill $(writer mkdir)' "kill -9 $daemon"; do
         enter "$RAW"
         asked $((++n))
