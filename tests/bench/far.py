@@ -107,7 +107,7 @@ def tasks_with_confirm_all(names: list[str], groups: list[str]) -> Iterator[tupl
     offsets = f'.state/groups/{groups[0]}/offsets'
     yield 'a skip and its confirmation', f'! echo "{names[0]} * latest" >> {offsets} && ls .state/held > .state/confirm'
     yield 'hold a rewind', f'! echo "{names[0]} * earliest" >> {offsets} && grep -q again .state/held/* && rm .state/held/*'
-    yield 'hold a config', f'! echo segment.ms=8000000 >> config/topics/{names[3]} && grep -q "segment.ms .*default" .state/held/*'
+    yield 'hold a config', f'! echo flush.ms=8000000 >> config/topics/{names[1]} && grep -q "flush.ms .*default" .state/held/*'
     yield 'confirm it', 'ls .state/held > .state/confirm'
 
 
