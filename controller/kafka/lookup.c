@@ -222,12 +222,7 @@ bool partition_has_target(const struct partition_assignment *p, const struct bro
 char *moves_list(const GPtrArray *names)
 {
     enum { MAX_NAMED = 20 };
-    GString *list = g_string_new(NULL);
-    for (guint i = 0; i < MIN(names->len, MAX_NAMED); i++)
-        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (char *)names->pdata[i]);
-    if (names->len > MAX_NAMED)
-        g_string_append_printf(list, " and %u more", names->len - MAX_NAMED);
-    return g_string_free(list, FALSE);
+    return text_list(names, MAX_NAMED);
 }
 
 char *reassignment_names(const GArray *entries)

@@ -90,6 +90,16 @@ void text_append_pair(GString *out, const char *key, const char *value)
     g_string_append_c(out, '\n');
 }
 
+char *text_list(const GPtrArray *names, guint max)
+{
+    GString *list = g_string_new(NULL);
+    for (guint i = 0; i < MIN(names->len, max); i++)
+        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (char *)names->pdata[i]);
+    if (names->len > max)
+        g_string_append_printf(list, " and %u more", names->len - max);
+    return g_string_free(list, FALSE);
+}
+
 int text_compare(const void *a, const void *b)
 {
     return strcmp(*(const char *const *)a, *(const char *const *)b);

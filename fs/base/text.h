@@ -25,6 +25,9 @@ char *text_without_secret(const char *text);
 /* Appends the line `key=value`. A control character in either is written as `\xNN`, so that it cannot begin another. */
 void text_append_pair(GString *out, const char *key, const char *value);
 
+/* The first `max` names (char *), and a count of the rest: "a, b and 7 more". To be freed. */
+char *text_list(const GPtrArray *names, guint max);
+
 /* strcmp() for sorting an array of char *. */
 int text_compare(const void *a, const void *b);
 /* The keys of a table (char *), copied and sorted. */

@@ -154,12 +154,7 @@ char *review_partitions(const GPtrArray *names, guint max)
 {
     if (max == 0)
         return g_strdup_printf("%u partition%s", names->len, names->len == 1 ? "" : "s");
-    GString *list = g_string_new(NULL);
-    for (guint i = 0; i < MIN(names->len, max); i++)
-        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (char *)names->pdata[i]);
-    if (names->len > max)
-        g_string_append_printf(list, " and %u more", names->len - max);
-    return g_string_free(list, FALSE);
+    return text_list(names, max);
 }
 
 bool review_is_preview(const struct review *r)
