@@ -28,10 +28,9 @@ struct admin {
     void *random_ctx;
     struct journal *events, *errors; /* these three only with `live` */
     struct undo_script *undo;
-    struct throttle *throttle; /* throttle.h; NULL only in tests */
-    struct pacer *pacer;       /* pacer.h; likewise */
-    bool live;                 /* a write that cannot take effect is refused, and the others are recorded */
-    bool guard;                /* accidents are refused; only with `live` */
+    struct mover *mover; /* mover/mover.h; NULL only in tests */
+    bool live;           /* a write that cannot take effect is refused, and the others are recorded */
+    bool guard;          /* accidents are refused; only with `live` */
 
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;
@@ -133,10 +132,8 @@ void admin_set_max_moves(const struct admin *a, const char *text, struct plan *r
 /* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. NULL cancels every move
  * that admin/reassign_partitions lists. */
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret);
+/* The same for a client of the hosted brokers, or a copied assignment. The moves go into the transaction at once. */
+void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret);
 
 /* For a valid plan of a write: NULL if its log_dirs change nothing, or else the reason, to be freed. It blocks. */
 char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan);
-
-/* For the pacer: starts moves that have waited. Their plan has been recorded already. */
-struct pacer_start;
-void admin_start_waiting(const struct admin *shared, struct pacer_start *start, struct plan *ret);

@@ -1,7 +1,6 @@
 /* Moving partitions, and cancelling moves. */
 #include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
-#include "controller/admin/reassign_space.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"
@@ -45,7 +44,7 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     if (!p && target && lookup_topic_exists(a->mirror, e->topic))
         plan_refuse(plan, EINVAL, "topic %s has no partition %d", e->topic, e->partition);
     else if (!p && target)
-        g_ptr_array_add(b->missing, e->topic);
+        g_ptr_array_add(b->facts.missing, e->topic);
     if (!p)
         return;
     if (a->live && lookup_topic_is_marked(a->mirror, e->topic) && (target || partition_is_moving(p))) {
@@ -99,9 +98,9 @@ static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct 
 static void name_moves_of_others(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; a->throttle && i < b->listed->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(b->listed, struct reassignment_entry, i);
-        if (!e->why && !throttle_owns(a->throttle, e->topic, e->partition, e->replicas))
+    for (guint i = 0; i < b->entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(b->entries, struct reassignment_entry, i);
+        if (!e->why && !mover_owns(a->mover, e->topic, e->partition, e->replicas))
             g_ptr_array_add(names, partition_name(e->topic, e->partition));
     }
     if (names->len == 0)
@@ -118,27 +117,28 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, err, "cannot read the current state of the partitions");
     if (err != 0 || !tree_node_reread(a, REASSIGN_PARTITIONS, &b->listing, plan))
         return;
-    if (b->start)
-        reassign_add_waiting(a, b, b->due);
-    bool has_moves = b->listing.exists || b->waiting->len > 0;
-    if (!b->asked && (!has_moves || b->listing.now == &bytes_denied)) {
+    bool cancels = b->kind == BATCH_CANCEL, has_moves = b->listing.exists || b->waiting->len > 0;
+    if (cancels && (!has_moves || b->listing.now == &bytes_denied)) {
         plan_refuse_with(plan, b->listing.exists ? EACCES : ENOENT, NULL);
         return;
     }
-    /* A move that another client has started since the last poll was never listed. */
-    b->listed = reassignment_entries(b->asked ? NULL : b->listing.shown);
-    const GArray *entries = b->asked ? b->asked : b->listed;
-    for (guint i = 0; i < entries->len && plan->type == PLAN_TXN; i++) {
-        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
-        add_move(a, b, e, b->asked ? e->replicas : NULL, plan);
+    if (cancels) { /* A move that another client has started since the last poll was never listed. */
+        g_array_unref(b->entries);
+        b->entries = reassignment_entries(b->listing.shown);
+    } else if (b->kind == BATCH_WAITING) {
+        reassign_add_waiting(a, b);
+    }
+    for (guint i = 0; i < b->entries->len && plan->type == PLAN_TXN; i++) {
+        const struct reassignment_entry *e = &g_array_index(b->entries, struct reassignment_entry, i);
+        add_move(a, b, e, cancels ? NULL : e->replicas, plan);
     }
     if (a->live && plan->type == PLAN_TXN) {
         warn_of_few_replicas(a, b, plan);
         reassign_check_defaults(a, b, plan);
-        reassign_check_space(a, b->moves, /* has_waited= */ b->start != NULL, plan);
+        reassign_check_space(a, b, plan);
         reassign_check_silent(a, b, plan);
     }
-    if (!b->asked && plan->type == PLAN_TXN)
+    if (cancels && plan->type == PLAN_TXN)
         name_moves_of_others(a, b, plan);
 }
 
@@ -147,7 +147,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
-    if (b->start)
+    if (b->kind == BATCH_WAITING)
         return;
     g_autoptr(GArray) way_back = reassignment_list_new();
     g_autoptr(GString) script = g_string_new(NULL);
@@ -184,9 +184,9 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct batch *b = state;
-    for (guint i = 0; i < b->missing->len; i++)
-        plan_warn(plan, "topic %s does not exist, so it is not moved", (char *)b->missing->pdata[i]);
-    if (b->asked && b->moves->len == 0)
+    for (guint i = 0; i < b->facts.missing->len; i++)
+        plan_warn(plan, "topic %s does not exist, so it is not moved", (char *)b->facts.missing->pdata[i]);
+    if (b->kind != BATCH_CANCEL && b->moves->len == 0)
         plan->type = PLAN_NOTHING;
 }
 
@@ -215,7 +215,7 @@ static void add_to_listing(const struct batch *b, struct plan *plan)
 /* Removing the node stops nothing, so the same transaction requests the moves back. */
 static void cancel_listing(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    const GArray *moves = b->moves, *listed = b->listed;
+    const GArray *moves = b->moves, *listed = b->entries;
     g_autoptr(GArray) back = reassignment_list_new();
     /* A controller may have begun a move that the tree does not show yet. */
     bool has_controller = mirror_exists(a->mirror, "/controller"), same = moves->len > 0 && moves->len == listed->len;
@@ -239,10 +239,10 @@ static void cancel_listing(const struct admin *a, const struct batch *b, struct 
 
 static void send_to_controller(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->sent, plan);
+    mover_throttle(a, b->sent, plan);
     if (plan->type == PLAN_TXN)
-        a->executor->reassign(a, b->sent, !b->asked, plan);
-    throttle_end_moves(a->throttle, plan->record->in_doubt);
+        a->executor->reassign(a, b->sent, b->kind == BATCH_CANCEL, plan);
+    b->write->in_doubt = plan->record->in_doubt;
 }
 
 static void add_to_transaction(const struct admin *a, const struct batch *b, struct plan *plan)
@@ -255,10 +255,10 @@ static void add_to_transaction(const struct admin *a, const struct batch *b, str
         record_name(plan, names->pdata[i]);
         reassignment_add(a->write->started, m->topic, m->partition, m->target);
     }
-    if (b->asked)
-        add_to_listing(b, plan);
-    else
+    if (b->kind == BATCH_CANCEL)
         cancel_listing(a, b, plan);
+    else
+        add_to_listing(b, plan);
     if (plan->type == PLAN_TXN)
         staged_follow_moves(a->mirror, a->write->started, plan);
 }
@@ -269,9 +269,9 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
     reassign_select(a, b);
     reassign_take_over(a, b, plan);
     b->is_sending = true;
-    if (b->asked ? b->sent->len == 0 : !b->listing.exists)
+    if (b->kind == BATCH_CANCEL ? !b->listing.exists : b->sent->len == 0)
         plan->carried_out = true;
-    else if (a->executor)
+    else if (a->executor && b->kind != BATCH_AT_ONCE)
         send_to_controller(a, b, plan);
     else
         add_to_transaction(a, b, plan);
@@ -293,11 +293,12 @@ static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
     b->topics = topic_cache_new();
     b->moves = g_array_new(FALSE, FALSE, sizeof(struct move));
     b->sent = g_array_new(FALSE, FALSE, sizeof(struct move));
-    b->silent = g_hash_table_new(NULL, NULL);
-    b->missing = g_ptr_array_new();
-    b->reread = g_hash_table_new(g_str_hash, g_str_equal);
+    b->facts.silent = g_hash_table_new(NULL, NULL);
+    b->facts.missing = g_ptr_array_new();
+    b->facts.reread = g_hash_table_new(g_str_hash, g_str_equal);
     b->bound = g_hash_table_new(g_str_hash, g_str_equal);
-    b->waiting = b->pacing ? pacer_waiting(a->pacer) : g_ptr_array_new();
+    b->waiting = b->write && b->kind != BATCH_WAITING ? move_queue_waiting(&mover_state(a->mover)->queue)
+                                                      : g_ptr_array_new();
     g_array_set_clear_func(b->moves, clear_move);
     admin_run(a, &type, b, ret);
 }
@@ -305,59 +306,54 @@ static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
 static void batch_clear(struct batch *b)
 {
     tree_node_clear(&b->listing);
-    g_clear_pointer(&b->listed, g_array_unref);
+    g_array_unref(b->entries);
     g_hash_table_unref(b->topics);
     g_array_unref(b->moves);
     g_array_unref(b->sent);
-    g_ptr_array_unref(b->missing);
+    g_ptr_array_unref(b->facts.missing);
     g_ptr_array_unref(b->waiting);
-    g_hash_table_unref(b->reread);
+    g_hash_table_unref(b->facts.reread);
     g_hash_table_unref(b->bound);
-    g_hash_table_unref(b->silent);
-    g_free(b->default_min_isr);
-    unclean_default_clear(&b->unclean);
+    g_hash_table_unref(b->facts.silent);
+    g_free(b->facts.default_min_isr);
+    unclean_default_clear(&b->facts.unclean);
 }
 
 /* Whoever cancels wants no new copies, even if the running moves cannot be stopped now. */
 static void drop_waiting(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     bool is_held = a->write->review && a->write->review->stopped;
-    b->pacing->drops = true;
+    b->write->drops = DROP_UNLESS_REFUSED;
     if (plan->type != PLAN_REFUSE || is_held || b->waiting->len == 0)
         return;
-    b->pacing->drops_anyway = true;
+    b->write->drops = DROP_ALWAYS;
     plan_refuse(plan, plan->err, "%s (the %u waiting moves were dropped all the same)",
             plan->reason ? plan->reason : g_strerror(plan->err), b->waiting->len);
 }
 
+#define AUTO_BATCH __attribute__((cleanup(batch_clear))) struct batch
+
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret)
 {
-    __attribute__((cleanup(batch_clear))) struct batch b = {.asked = entries};
-    if (a->write && a->write->request && pacer_is_active(a->pacer))
-        b.pacing = pacer_begin_write(a->pacer, ret);
+    AUTO_BATCH b = {.kind = entries ? BATCH_PLAN : BATCH_CANCEL,
+            .entries = entries ? g_array_ref((GArray *)entries) : reassignment_list_new(),
+            .write = a->mover ? mover_begin_write(a->mover, ret) : NULL};
     run_batch(a, &b, ret);
-    if (b.pacing && !entries)
+    if (b.write && b.kind == BATCH_CANCEL)
         drop_waiting(a, &b, ret);
 }
 
-/* A guard refuses with EBUSY, but so does a controller that cannot be reached. */
-static bool is_lasting(const struct batch *b, int err)
+void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret)
 {
-    return err == EINVAL || err == ENOENT || err == EACCES || err == EPERM || (err == EBUSY && !b->is_sending);
+    AUTO_BATCH b = {.kind = BATCH_AT_ONCE, .entries = g_array_ref((GArray *)entries)};
+    run_batch(a, &b, ret);
 }
 
-void admin_start_waiting(const struct admin *shared, struct pacer_start *start, struct plan *ret)
+bool reassign_start_waiting(const struct admin *a, struct waiting_batch *due, struct plan *ret)
 {
-    const struct request request = {.type = REQ_SET, .path = REASSIGN_PARTITIONS, .arrived_ms = monotonic_ms()};
-    __attribute__((cleanup(review_clear))) struct review review;
-    review_init(&review, shared->confirm);
-    review.confirmed = &review; /* it holds nothing: reassign_refuse_new_risks() judges it */
-    __attribute__((cleanup(write_end))) struct write_context write;
-    const struct admin a = write_begin(shared, &write, &request, shared->confirm == CONFIRM_NONE ? NULL : &review);
-    g_autoptr(GArray) due = reassignment_list_new();
-    __attribute__((cleanup(batch_clear))) struct batch b = {.asked = due, .due = due, .start = start};
-    run_batch(&a, &b, ret);
-    record_close(&request, ret);
-    throttle_join(a.throttle, write.started, ret);
-    start->is_lasting = ret->type == PLAN_REFUSE && is_lasting(&b, ret->err);
+    AUTO_BATCH b = {.kind = BATCH_WAITING, .entries = reassignment_list_new(), .due = due, .write = due->write};
+    run_batch(a, &b, ret);
+    int err = ret->type == PLAN_REFUSE ? ret->err : 0;
+    /* A guard refuses with EBUSY, but so does a controller that cannot be reached. */
+    return err == EINVAL || err == ENOENT || err == EACCES || err == EPERM || (err == EBUSY && !b.is_sending);
 }

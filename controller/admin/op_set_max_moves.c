@@ -3,7 +3,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/undo.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "fs/base/text.h"
 
 struct setting {
@@ -21,7 +21,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct setting *s = state;
     g_autofree char *word = g_strstrip(g_strdup(s->text));
     guint64 number = 0;
-    s->before = pacer_limit(a->pacer);
+    s->before = mover_limits(a->mover).max_moves;
     if (strchr(word, '\n'))
         plan_refuse(plan, EINVAL, "write one line, with a number or none");
     else if (strcmp(word, "none") != 0 && !g_ascii_string_to_unsigned(word, 10, 0, INT32_MAX, &number, NULL))
@@ -68,11 +68,9 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 static void execute(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    int err = pacer_set_limit(a->pacer, s->after);
+    mover_set_max_moves(a->mover, s->after);
     plan->carried_out = true;
-    if (err != 0)
-        plan_refuse(plan, err, "cannot start a thread");
-    else if (a->live)
+    if (a->live)
         outcome_done(plan, NULL);
 }
 

@@ -1,10 +1,10 @@
 /* Setting the throttle of this mount's moves. */
 #include <string.h>
+#include "controller/admin/mover/mover.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/lookup.h"
-#include "controller/moves/throttle.h"
 #include "fs/base/units.h"
 
 struct setting {
@@ -22,7 +22,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct setting *s = state;
     char *why = NULL;
     int err = throttle_rate_parse(s->text, &s->after, &why);
-    s->before = throttle_get(a->throttle);
+    s->before = mover_limits(a->mover).rate;
     if (err != 0)
         plan_refuse_with(plan, err, why);
     else if (changes(s) && s->after.bytes > 0 && s->after.bytes < 1000)
@@ -67,14 +67,15 @@ static void execute(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
     plan->carried_out = true;
-    if (throttle_set(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, s->after, plan) && a->live)
+    mover_set_rate(a, s->after, plan);
+    if (a->live)
         outcome_done(plan, NULL);
 }
 
 static void foresee(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    throttle_foresee_set(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, s->after, plan);
+    mover_foresee_rate(a, s->after, plan);
 }
 
 void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret)

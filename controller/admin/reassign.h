@@ -1,33 +1,54 @@
 #pragma once
 /* What the files of admin_reassign() share. */
 #include "controller/admin/moves.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/readers/unclean.h"
 
-struct batch {
-    const GArray *asked;      /* struct reassignment_entry; NULL: cancel all that admin/reassign_partitions lists */
-    struct tree_node listing; /* admin/reassign_partitions */
-    GArray *listed;           /* its entries, for a cancellation of all */
-    GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
-    GArray *moves;            /* struct move */
-    GPtrArray *missing;       /* the names of topics that do not exist */
-    char *default_min_isr;    /* NULL: not asked yet */
-    GHashTable *reread;       /* the topics whose config has been read again */
-    bool kafka4;              /* the controller may run it; known only where it matters */
-    bool lists_fenced;        /* the tree has all registered brokers; likewise */
-    const char *clean_topic;  /* the last one that was found to forbid unclean elections */
+enum batch_kind {
+    BATCH_PLAN,    /* A user's plan, under the mount's limits. */
+    BATCH_CANCEL,  /* It cancels all that admin/reassign_partitions lists. */
+    BATCH_WAITING, /* The moves of earlier plans that max_moves now lets start. */
+    BATCH_AT_ONCE, /* See admin_reassign_at_once(). */
+};
+
+struct waiting_batch {
+    const GPtrArray *moves; /* struct waiting_move */
+    const char **why_stale; /* For each move, this is set to NULL or to why it was left out. */
+    struct move_write *write;
+};
+
+/* What the checks of a batch have learned, so that each fact is asked for once. */
+struct batch_facts {
+    char *default_min_isr;   /* NULL: not asked yet */
+    GHashTable *reread;      /* the topics whose config has been read again */
+    bool kafka4;             /* the controller may run it; known only where it matters */
+    bool lists_fenced;       /* the tree has all registered brokers; likewise */
+    const char *clean_topic; /* the last one that was found to forbid unclean elections */
     struct unclean_default unclean;
     GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
-    guint names_left;   /* how many more partitions the preview of a large batch may name */
-    GHashTable *bound;  /* the set of the topics that the review has */
-
-    GArray *sent;               /* struct move: those of `moves` that go to the cluster now; it owns nothing */
-    struct pacer_write *pacing; /* NULL: the pacer has no part in this write */
-    GPtrArray *waiting;         /* struct waiting_move: what waited before it */
-    struct pacer_start *start;  /* NULL unless the pacer asks */
-    GArray *due;                /* `asked`, if it does */
-    bool is_sending;            /* the checks are over */
+    GPtrArray *missing; /* the names of topics that do not exist */
 };
+
+struct batch {
+    enum batch_kind kind;
+    GArray *entries;           /* struct reassignment_entry: what it is to start or cancel */
+    struct waiting_batch *due; /* only for BATCH_WAITING */
+    struct move_write *write;  /* NULL: the mover has no part in it */
+    GPtrArray *waiting;        /* struct waiting_move: what waited before a user's write */
+
+    struct tree_node listing; /* admin/reassign_partitions */
+    GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
+    GArray *moves;            /* struct move: the entries, checked against the tree */
+    struct batch_facts facts;
+    guint names_left;  /* how many more partitions the preview of a large batch may name */
+    GHashTable *bound; /* the set of the topics that the review has */
+
+    GArray *sent;    /* struct move: those of `moves` that go to the cluster now; it owns nothing */
+    bool is_sending; /* the checks are over */
+};
+
+/* Needs the mover's turn. Their plan has been recorded already. Returns true if a refusal would be repeated. */
+bool reassign_start_waiting(const struct admin *a, struct waiting_batch *due, struct plan *ret);
 
 static inline const struct partition_assignment *partition_of(
         const struct admin *a, const struct batch *b, const struct move *m)
@@ -49,7 +70,7 @@ operation_step reassign_review;
 
 /* ---- reassign_pacing.c ---- */
 
-/* Fills `sent`, and tells the pacer of the other moves. */
+/* Fills `sent`, and queues the other moves. */
 void reassign_select(const struct admin *a, struct batch *b);
 /* Before and after `sent` is sent. */
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan);
@@ -57,8 +78,8 @@ void reassign_note_waiting(const struct batch *b, struct plan *plan);
 void reassign_review_waiting(const struct admin *a, const struct batch *b);
 /* What reassign_take_over() would do and warn of. That is a change even if no replica changes. */
 void reassign_review_takeover(const struct admin *a, const struct batch *b, struct plan *plan);
-/* With `start`. The first adds the moves that still fit their partitions. */
-void reassign_add_waiting(const struct admin *a, struct batch *b, GArray *entries);
+/* For BATCH_WAITING. The first adds the moves that still fit their partitions. */
+void reassign_add_waiting(const struct admin *a, struct batch *b);
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan);
 
 /* ---- reassign_guards.c; the state is a struct batch ---- */
@@ -86,6 +107,12 @@ void reassign_bind_replicas(
 
 /* Warns of the protected keys that get worse on a new broker, and tells the review. */
 void reassign_check_defaults(const struct admin *a, const struct batch *b, struct plan *plan);
+
+/* ---- reassign_space.c ---- */
+
+/* Warns of each disk that the copies take beyond the limit, and of unknown sizes. It tells the review only of copies
+ * that exceed the free bytes. Waiting moves are checked only for that, because their plan got the other warnings. */
+void reassign_check_space(const struct admin *a, struct batch *b, struct plan *plan);
 
 /* ---- reassign_requests.c ---- */
 

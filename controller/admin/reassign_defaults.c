@@ -60,7 +60,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
     for (guint i = 0; i < settings->len; i++) {
         const struct broker_settings *s = &g_array_index(settings, struct broker_settings, i);
         if (s->err == ETIMEDOUT)
-            g_hash_table_add(b->silent, GINT_TO_POINTER(s->id));
+            g_hash_table_add(b->facts.silent, GINT_TO_POINTER(s->id));
         if (!s->effective) {
             plan_warn(plan,
                     "a moved replica gets the defaults of its new broker, such as the retention, and those of "

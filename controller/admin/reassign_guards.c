@@ -38,10 +38,10 @@ static bool forbids_unclean_elections(const struct admin *a, struct batch *b, co
     const char *own = g_hash_table_lookup(config, UNCLEAN);
     if (own)
         return g_ascii_strcasecmp(own, "false") == 0;
-    if (!b->unclean.read)
-        unclean_default_read(a->write->query, &b->unclean);
-    if (b->unclean.on || !b->unclean.unknown)
-        return !b->unclean.on;
+    if (!b->facts.unclean.read)
+        unclean_default_read(a->write->query, &b->facts.unclean);
+    if (b->facts.unclean.on || !b->facts.unclean.unknown)
+        return !b->facts.unclean.on;
     settings_of_cluster(a->write->query, UNCLEAN, &of_broker, NULL);
     return of_broker && g_ascii_strcasecmp(of_broker, "false") == 0;
 }
@@ -54,9 +54,9 @@ static int32_t find_empty_leader(const struct admin *a, struct batch *b, const s
     g_autoptr(BrokerIds) empty = broker_ids_without(m->target, p->replicas);
     if (empty->n == 0 || !leaderless)
         return -1;
-    if (g_strcmp0(b->clean_topic, m->topic) != 0 && !forbids_unclean_elections(a, b, m->topic))
+    if (g_strcmp0(b->facts.clean_topic, m->topic) != 0 && !forbids_unclean_elections(a, b, m->topic))
         return empty->id[0];
-    b->clean_topic = m->topic;
+    b->facts.clean_topic = m->topic;
     return -1;
 }
 
@@ -86,7 +86,7 @@ void reassign_guard(const struct admin *a, void *state, struct plan *plan)
     for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++)
         guard_move(a, b, &g_array_index(b->moves, struct move, i), plan);
     if (plan->type == PLAN_TXN)
-        unclean_default_warn(&b->unclean, plan);
+        unclean_default_warn(&b->facts.unclean, plan);
 }
 
 char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m)
@@ -108,7 +108,7 @@ static bool has_only_silent_in_sync(const struct admin *a, const struct batch *b
 {
     g_autoptr(BrokerIds) isr = lookup_in_sync(a->mirror, m->topic, m->partition);
     for (uint32_t i = 0; isr && i < isr->n; i++)
-        if (!g_hash_table_contains(b->silent, GINT_TO_POINTER(isr->id[i])))
+        if (!g_hash_table_contains(b->facts.silent, GINT_TO_POINTER(isr->id[i])))
             return false;
     return isr && !lookup_is_offline(a->mirror, m->topic, m->partition);
 }
@@ -117,7 +117,7 @@ static bool has_only_silent_in_sync(const struct admin *a, const struct batch *b
 void reassign_check_silent(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
-    for (guint i = 0; g_hash_table_size(b->silent) > 0 && i < b->moves->len; i++) {
+    for (guint i = 0; g_hash_table_size(b->facts.silent) > 0 && i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         int32_t empty = find_empty_leader(a, b, m, has_only_silent_in_sync(a, b, m));
         if (empty < 0)
@@ -138,17 +138,17 @@ int64_t reassign_min_in_sync(const struct admin *a, struct batch *b, const char 
 {
     enum { MAX_REREADS = 20 };
     g_autofree char *path = path_join("/config/topics", topic);
-    if (lowers && !g_hash_table_contains(b->reread, topic) && g_hash_table_size(b->reread) < MAX_REREADS)
+    if (lowers && !g_hash_table_contains(b->facts.reread, topic) && g_hash_table_size(b->facts.reread) < MAX_REREADS)
         query_reread(a->write->query, path, NULL);
     if (lowers)
-        g_hash_table_add(b->reread, (char *)topic);
+        g_hash_table_add(b->facts.reread, (char *)topic);
     g_autoptr(Bytes) data = lookup_data(a->mirror, path);
     g_autoptr(GHashTable) config = config_pairs(data);
     const char *own = g_hash_table_lookup(config, MIN_ISR);
-    if (!own && lowers && !b->default_min_isr &&
-            settings_of_cluster(a->write->query, MIN_ISR, &b->default_min_isr, NULL) != 0)
-        b->default_min_isr = g_strdup("0");
-    return own || b->default_min_isr ? g_ascii_strtoll(own ? own : b->default_min_isr, NULL, 10) : 0;
+    if (!own && lowers && !b->facts.default_min_isr &&
+            settings_of_cluster(a->write->query, MIN_ISR, &b->facts.default_min_isr, NULL) != 0)
+        b->facts.default_min_isr = g_strdup("0");
+    return own || b->facts.default_min_isr ? g_ascii_strtoll(own ? own : b->facts.default_min_isr, NULL, 10) : 0;
 }
 
 char *reassign_list(const struct admin *a, const struct batch *b, const GPtrArray *names)

@@ -1,20 +1,9 @@
 /* Which moves of a plan are sent now, and which wait for a place under max_moves. */
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
+#include "controller/moves/pacer.h"
 
 /* ---- a write ---- */
-
-static GHashTable *listed_partitions(const struct batch *b)
-{
-    GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GArray) listed = reassignment_entries(b->listing.now);
-    for (guint i = 0; i < listed->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
-        if (!e->why)
-            g_hash_table_add(names, partition_name(e->topic, e->partition));
-    }
-    return names;
-}
 
 /* An entry that the controller has not read yet would still move the partition. */
 static bool is_finished(const struct partition_assignment *p, const struct move *m, GHashTable *listed)
@@ -30,7 +19,7 @@ static void count_running(const struct admin *a, const struct batch *b, struct p
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         if (m->in_progress && partition_has_target(p, m->target) &&
-                !throttle_owns(a->throttle, m->topic, m->partition, m->target))
+                !mover_owns(a->mover, m->topic, m->partition, m->target))
             places_occupy(places, p->adding);
     }
 }
@@ -45,7 +34,7 @@ static bool has_place(const struct partition_assignment *p, const struct move *m
 static void let_wait(const struct admin *a, const struct batch *b, const struct move *m)
 {
     const struct topic_assignment *topic = topic_cache_topic(b->topics, a->mirror, m->topic);
-    g_ptr_array_add(b->pacing->added, waiting_move_new(m->topic, topic->topic_id, partition_of(a, b, m), m->target));
+    g_ptr_array_add(b->write->added, waiting_move_new(m->topic, topic->topic_id, partition_of(a, b, m), m->target));
 }
 
 static void keep_review(const struct review *review, GHashTable *reviewed)
@@ -58,7 +47,7 @@ static void keep_review(const struct review *review, GHashTable *reviewed)
 
 static void select_paced(const struct admin *a, struct batch *b, GHashTable *listed)
 {
-    __attribute__((cleanup(places_clear))) struct places places = pacer_places(a->pacer);
+    __attribute__((cleanup(places_clear))) struct places places = pacer_places(mover_state(a->mover), monotonic_ms());
     count_running(a, b, &places);
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
@@ -70,15 +59,15 @@ static void select_paced(const struct admin *a, struct batch *b, GHashTable *lis
         else
             let_wait(a, b, m);
     }
-    if (a->write->review && b->pacing->added->len > 0)
-        keep_review(a->write->review, b->pacing->reviewed);
+    if (a->write->review && b->write->added->len > 0)
+        keep_review(a->write->review, b->write->reviewed);
 }
 
 void reassign_select(const struct admin *a, struct batch *b)
 {
-    bool is_plan = b->asked && a->write->request;
-    g_autoptr(GHashTable) listed = listed_partitions(b);
-    if (is_plan && b->pacing && pacer_limit(a->pacer) > 0)
+    bool is_plan = b->kind == BATCH_PLAN || b->kind == BATCH_WAITING;
+    g_autoptr(GHashTable) listed = reassignment_targets(b->listing.now);
+    if (b->kind == BATCH_PLAN && mover_limits(a->mover).max_moves > 0)
         select_paced(a, b, listed);
     else
         for (guint i = 0; i < b->moves->len; i++) {
@@ -86,18 +75,18 @@ void reassign_select(const struct admin *a, struct batch *b)
             if (!is_plan || !is_finished(partition_of(a, b, m), m, listed))
                 g_array_append_val(b->sent, *m);
         }
-    for (guint i = 0; is_plan && b->pacing && i < b->moves->len; i++) {
+    for (guint i = 0; b->kind == BATCH_PLAN && b->write && i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
-        reassignment_add(b->pacing->replaced, m->topic, m->partition, NULL);
+        reassignment_add(b->write->replaced, m->topic, m->partition, NULL);
     }
 }
 
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan)
 {
-    if (!b->asked || !a->write->request || b->start)
+    if (b->kind != BATCH_PLAN || !b->write)
         return;
-    bool has_adopted = throttle_take_over(a->throttle, a->write->query, b->asked, plan);
-    bool throttles_moves = a->throttle && throttle_get(a->throttle).bytes > 0 && b->listing.exists;
+    bool has_adopted = mover_take_over(a, b->entries, /* is_trial= */ false, plan);
+    bool throttles_moves = mover_limits(a->mover).rate.bytes > 0 && b->listing.exists;
     if (plan->record && (has_adopted || throttles_moves)) /* No replica needs to change for that. */
         plan->record->alters_cluster = true;
 }
@@ -106,18 +95,18 @@ void reassign_review_takeover(const struct admin *a, const struct batch *b, stru
 {
     struct review *review = a->write->review;
     bool may_be_held = review->mode == CONFIRM_ALL || review->takes;
-    if (!b->asked || !a->throttle || !review_is_preview(review) || !may_be_held || plan->type != PLAN_TXN)
+    if (b->kind != BATCH_PLAN || !b->write || !review_is_preview(review) || !may_be_held || plan->type != PLAN_TXN)
         return;
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         if (m->in_progress && partition_has_target(partition_of(a, b, m), m->target) &&
-                !throttle_owns(a->throttle, m->topic, m->partition, m->target))
+                !mover_owns(a->mover, m->topic, m->partition, m->target))
             g_ptr_array_add(names, partition_name(m->topic, m->partition));
     }
     g_autofree char *list = reassign_list(a, b, names);
-    const struct throttle_rate rate = throttle_get(a->throttle);
-    bool adopts = throttle_foresee_takeover(a->throttle, a->write->query, b->asked, plan);
+    const struct throttle_rate rate = mover_limits(a->mover).rate;
+    bool adopts = mover_take_over(a, b->entries, /* is_trial= */ true, plan);
     if (names->len > 0 && rate.bytes > 0)
         review_change(review, "takes over the running moves of %s, which get the throttle %s", list, rate.word);
     else if (names->len > 0 && adopts)
@@ -128,7 +117,7 @@ void reassign_review_takeover(const struct admin *a, const struct batch *b, stru
 
 void reassign_note_waiting(const struct batch *b, struct plan *plan)
 {
-    const GPtrArray *added = b->pacing ? b->pacing->added : NULL;
+    const GPtrArray *added = b->write ? b->write->added : NULL;
     if (!added || added->len == 0)
         return;
     if (plan->type == PLAN_REFUSE) {
@@ -157,25 +146,26 @@ void reassign_review_waiting(const struct admin *a, const struct batch *b)
         const struct waiting_move *m = b->waiting->pdata[i];
         g_autofree char *name = partition_name(m->topic, m->partition);
         bool is_named = g_hash_table_contains(named, name);
-        if (!b->asked && !is_named)
+        if (b->kind == BATCH_CANCEL && !is_named)
             reassign_bind_replicas(a, b, m->topic, m->partition, (struct replica_change){m->target, m->from, false});
-        if (!b->asked || is_named)
+        if (b->kind == BATCH_CANCEL || is_named)
             g_ptr_array_add(names, g_steal_pointer(&name));
     }
     g_autofree char *list = reassign_list(a, b, names);
     if (names->len > 0)
-        review_change(a->write->review, "%s the waiting moves of %s", b->asked ? "replaces" : "drops", list);
+        review_change(
+                a->write->review, "%s the waiting moves of %s", b->kind == BATCH_CANCEL ? "drops" : "replaces", list);
 }
 
 /* ---- waiting moves that have got a place ---- */
 
-void reassign_add_waiting(const struct admin *a, struct batch *b, GArray *entries)
+void reassign_add_waiting(const struct admin *a, struct batch *b)
 {
-    for (guint i = 0; i < b->start->moves->len; i++) {
-        const struct waiting_move *m = b->start->moves->pdata[i];
-        b->start->why_stale[i] = waiting_move_why_stale(m, topic_cache_topic(b->topics, a->mirror, m->topic));
-        if (!b->start->why_stale[i])
-            reassignment_add(entries, m->topic, m->partition, m->target);
+    for (guint i = 0; i < b->due->moves->len; i++) {
+        const struct waiting_move *m = b->due->moves->pdata[i];
+        b->due->why_stale[i] = waiting_move_why_stale(m, topic_cache_topic(b->topics, a->mirror, m->topic));
+        if (!b->due->why_stale[i])
+            reassignment_add(b->entries, m->topic, m->partition, m->target);
     }
 }
 
@@ -186,7 +176,7 @@ void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, str
     GHashTableIter it;
     g_hash_table_iter_init(&it, a->write->review->terms);
     for (void *name; a->write->review->takes && g_hash_table_iter_next(&it, &name, NULL);)
-        if (!g_hash_table_contains(b->start->reviewed, name)) {
+        if (!g_hash_table_contains(mover_state(a->mover)->reviewed, name)) {
             plan_refuse(
                     plan, EPERM, "it needs a confirmation now: %s. Write the plan again", a->write->review->text->str);
             return;

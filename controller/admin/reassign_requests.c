@@ -56,7 +56,7 @@ void reassign_foresee_cancels(const struct admin *a, void *state, struct plan *p
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         bool changes_target = !m->cancels && m->in_progress && !partition_has_target(p, m->target);
-        if (changes_target && writer_is_kraft(a) && needs_cancel(b->kafka4, m, p) &&
+        if (changes_target && writer_is_kraft(a) && needs_cancel(b->facts.kafka4, m, p) &&
                 cancel_cost(a->mirror, m, p) == COSTS_COPY)
             warn_of_second_copy(m, plan);
     }
@@ -67,7 +67,7 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
         const struct partition_assignment *p, struct plan *plan)
 {
     enum cancel_cost cost = cancel_cost(a->mirror, m, p);
-    if (cost == COSTS_NOTHING || !needs_cancel(b->kafka4, m, p))
+    if (cost == COSTS_NOTHING || !needs_cancel(b->facts.kafka4, m, p))
         return cost == COSTS_NOTHING;
     if (cost == COSTS_COPY)
         warn_of_second_copy(m, plan);
@@ -85,7 +85,7 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
 static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
-    if (!m->unregistered || (writer_is_kraft(a) && !b->lists_fenced && !m->in_progress))
+    if (!m->unregistered || (writer_is_kraft(a) && !b->facts.lists_fenced && !m->in_progress))
         return;
     for (uint32_t i = 0; i < m->target->n; i++) {
         int32_t id = m->target->id[i];
@@ -107,8 +107,8 @@ static void find_release(const struct admin *a, struct batch *b, struct plan *pl
         matters |= m->unregistered || (m->in_progress && !m->cancels);
     }
     struct dialect finalized = matters ? dialect_of(a->mirror) : (struct dialect){0};
-    b->kafka4 = b->lists_fenced = finalized.kraft && dialect_is_kafka4(&finalized);
-    if (!finalized.kraft || b->kafka4)
+    b->facts.kafka4 = b->facts.lists_fenced = finalized.kraft && dialect_is_kafka4(&finalized);
+    if (!finalized.kraft || b->facts.kafka4)
         return;
     g_autoptr(Request) versions = writer_api_versions(a);
     if (!versions) {
@@ -117,8 +117,8 @@ static void find_release(const struct admin *a, struct batch *b, struct plan *pl
                 "its version");
         return;
     }
-    b->kafka4 = api_versions_show_kafka4(versions->response);
-    b->lists_fenced = api_versions_offer(versions->response, &DescribeClusterRequest_message, 2);
+    b->facts.kafka4 = api_versions_show_kafka4(versions->response);
+    b->facts.lists_fenced = api_versions_offer(versions->response, &DescribeClusterRequest_message, 2);
 }
 
 void reassign_check_for_requests(const struct admin *a, void *state, struct plan *plan)
@@ -128,9 +128,9 @@ void reassign_check_for_requests(const struct admin *a, void *state, struct plan
     int err = tree_unreadable(a->mirror, REASSIGN_PARTITIONS, "moves", &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
-    else if (b->missing->len > 0)
+    else if (b->facts.missing->len > 0)
         plan_refuse(plan, ENOENT, "topic %s does not exist, or this user may not describe it",
-                (char *)b->missing->pdata[0]);
+                (char *)b->facts.missing->pdata[0]);
     else
         find_release(a, b, plan);
     for (guint i = 0; i < b->moves->len && plan->type == PLAN_TXN; i++) {
@@ -177,13 +177,15 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
         return;
     reassign_take_over(a, b, plan);
     b->is_sending = true;
-    throttle_begin_moves(a->throttle, query_route(a->write->query, TO_CONTROLLER).deadline_ms, b->sent, plan);
+    if (b->write)
+        mover_throttle(a, b->sent, plan);
     send_moves(a, cancels, plan);
     send_moves(a, sent, plan);
     if (plan->type == PLAN_REFUSE)
         report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
-    throttle_end_moves(a->throttle, plan->record->in_doubt);
+    if (b->write)
+        b->write->in_doubt = plan->record->in_doubt;
     if (plan->type == PLAN_TXN || plan->record->applied)
         poller_await_moves(a->readers->config.poller, b->sent);
     reassign_note_waiting(b, plan);

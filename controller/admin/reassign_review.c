@@ -71,8 +71,7 @@ static void review_move(
     g_autofree char *risk = a->guard ? NULL : reassign_unguarded_risk(a, b, m);
     if (!changes && !item.ends_move && !risk)
         return;
-    item.is_foreign = item.ends_move && a->throttle &&
-                      !throttle_owns(a->throttle, m->topic, m->partition, listed ? listed : earlier);
+    item.is_foreign = item.ends_move && !mover_owns(a->mover, m->topic, m->partition, listed ? listed : earlier);
     item.rank = rank_of(&item, risk != NULL);
     item.name = partition_name(m->topic, m->partition);
     item.text = g_string_new(item.name);
@@ -92,14 +91,8 @@ static void review_move(
 static GArray *review_moves(const struct admin *a, struct batch *b)
 {
     GArray *items = g_array_new(FALSE, FALSE, sizeof(struct item));
-    g_autoptr(GArray) listed = reassignment_entries(b->listing.now);
-    g_autoptr(GHashTable) targets = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GHashTable) targets = reassignment_targets(b->listing.now);
     g_array_set_clear_func(items, item_clear);
-    for (guint i = 0; i < listed->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
-        if (!e->why)
-            g_hash_table_insert(targets, partition_name(e->topic, e->partition), e->replicas);
-    }
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         g_autofree char *name = partition_name(m->topic, m->partition);
@@ -120,15 +113,15 @@ static void tell_totals(struct review *r, const struct batch *b, const GArray *i
         lowered += g_array_index(items, struct item, i).lowers;
         at_risk += g_array_index(items, struct item, i).rank == RANK_LOSES_MESSAGES;
     }
-    g_autoptr(GString) text = g_string_new(b->asked ? "reassigns" : "cancels the reassignment");
-    if (b->asked || items->len > 1)
-        g_string_append_printf(
-                text, "%s %u partition%s", b->asked ? "" : " of", items->len, items->len == 1 ? "" : "s");
+    bool cancels = b->kind == BATCH_CANCEL;
+    g_autoptr(GString) text = g_string_new(cancels ? "cancels the reassignment" : "reassigns");
+    if (!cancels || items->len > 1)
+        g_string_append_printf(text, "%s %u partition%s", cancels ? " of" : "", items->len, items->len == 1 ? "" : "s");
     if (lowered > 0 && items->len > 1)
         g_string_append_printf(text, ", %u with a lower replication factor", lowered);
     if (at_risk > 0 && items->len > 1)
         g_string_append_printf(text, ", %u at risk of losing all messages", at_risk);
-    if (!b->asked || items->len > 0)
+    if (cancels || items->len > 0)
         review_lead(r, "%s", text->str);
 }
 
@@ -176,12 +169,12 @@ void reassign_review(const struct admin *a, void *state, struct plan *plan)
     b->names_left = REVIEW_MAX_PARTITIONS - MIN(items->len, REVIEW_MAX_PARTITIONS);
     reassign_review_waiting(a, b);
     if (!a->guard)
-        unclean_default_warn(&b->unclean, plan);
-    if (!b->asked) {
+        unclean_default_warn(&b->facts.unclean, plan);
+    if (b->kind == BATCH_CANCEL) {
         review_bind(r, "whether it cancels all moves", "yes");
         r->changes = true;
     }
     reassign_review_takeover(a, b, plan);
-    if (b->start)
+    if (b->kind == BATCH_WAITING)
         reassign_refuse_new_risks(a, b, plan);
 }

@@ -1,8 +1,5 @@
-#include "controller/admin/reassign_space.h"
-
-#include "controller/admin/write.h"
-#include "controller/kafka/move.h"
-#include "controller/moves/pacer.h"
+/* Do the copies of a written plan fit on the disks? */
+#include "controller/admin/reassign.h"
 #include "controller/readers/disk_space.h"
 
 /* A partition with replicas that may have something to fetch. */
@@ -107,7 +104,7 @@ static void check(struct survey *s, bool has_waited, struct plan *plan)
     const struct admin *a = s->admin;
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
     g_autoptr(GArray) listed = reassignment_entries(listing);
-    g_autoptr(GArray) waiting = pacer_unbegun(has_waited ? NULL : a->pacer);
+    g_autoptr(GArray) waiting = mover_unbegun(has_waited ? NULL : a->mover);
     for (guint i = 0; i < waiting->len; i++) {
         const struct reassignment_entry *e = &g_array_index(waiting, struct reassignment_entry, i);
         reassignment_add(listed, e->topic, e->partition, e->replicas);
@@ -135,17 +132,15 @@ static void check(struct survey *s, bool has_waited, struct plan *plan)
     }
 }
 
-void reassign_check_space(const struct admin *a, const GArray *moves, bool has_waited, struct plan *plan)
+void reassign_check_space(const struct admin *a, struct batch *b, struct plan *plan)
 {
-    if (!a->live)
-        return;
-    g_autoptr(GHashTable) topics = topic_cache_new();
+    const GArray *moves = b->moves;
     g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL), receivers = g_hash_table_new(NULL, NULL);
     g_autoptr(GArray) transfers = g_array_new(FALSE, FALSE, sizeof(struct transfer));
     g_array_set_clear_func(transfers, clear_transfer);
-    struct survey s = {a, topics, transfers, named, receivers};
+    struct survey s = {a, b->topics, transfers, named, receivers};
     for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
         add_written(&s, &g_array_index(moves, struct move, i));
     if (g_hash_table_size(receivers) > 0)
-        check(&s, has_waited, plan);
+        check(&s, /* has_waited= */ b->kind == BATCH_WAITING, plan);
 }

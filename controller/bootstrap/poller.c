@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <string.h>
 #include "controller/bootstrap/bare_topics.h"
-#include "controller/bootstrap/own_moves.h"
+#include "controller/kafka/own_moves.h"
 #include "controller/bootstrap/schedule.h"
 #include "controller/client/request.h"
 #include "controller/kafka/lookup.h"

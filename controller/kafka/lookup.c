@@ -191,6 +191,18 @@ void reassignment_add(GArray *entries, const char *topic, int32_t partition, str
     g_array_append_val(entries, e);
 }
 
+GHashTable *reassignment_targets(const struct bytes *plan)
+{
+    GHashTable *targets = moves_by_name_new();
+    g_autoptr(GArray) entries = reassignment_entries(plan);
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        if (!e->why)
+            g_hash_table_replace(targets, partition_name(e->topic, e->partition), broker_ids_ref(e->replicas));
+    }
+    return targets;
+}
+
 void reassignment_keep_last(GArray *entries)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);

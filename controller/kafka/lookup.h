@@ -65,5 +65,7 @@ char *moves_list(const GPtrArray *names);
 char *reassignment_names(const GArray *entries);
 /* TOPIC-PARTITION -> a target (struct broker_ids). It owns both. */
 GHashTable *moves_by_name_new(void);
+/* Such a table for the valid entries of a plan, which may be NULL. */
+GHashTable *reassignment_targets(const struct bytes *plan);
 /* Leaves only the last entry of each partition. */
 void reassignment_keep_last(GArray *entries);

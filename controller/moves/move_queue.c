@@ -127,6 +127,24 @@ void move_queue_remove_all(struct move_queue *q)
     q->waiting = 0;
 }
 
+bool move_queue_waits_for(
+        const struct move_queue *q, const char *topic, int32_t partition, const struct broker_ids *target)
+{
+    g_autofree char *name = partition_name(topic, partition);
+    const GList *link = g_hash_table_lookup(q->links, name);
+    const struct waiting_move *m = link ? link->data : NULL;
+    return m && !m->started && broker_ids_equal(m->target, target);
+}
+
+GPtrArray *move_queue_waiting(const struct move_queue *q)
+{
+    GPtrArray *moves = g_ptr_array_new();
+    for (const GList *l = q->moves.head; l; l = l->next)
+        if (!((const struct waiting_move *)l->data)->started)
+            g_ptr_array_add(moves, l->data);
+    return moves;
+}
+
 static bool are_running(const GArray *registered, const struct broker_ids *brokers)
 {
     for (uint32_t i = 0; i < brokers->n; i++)
@@ -169,21 +187,16 @@ void move_queue_forget_begun(struct move_queue *q, struct mirror *m)
         return;
     g_autoptr(GHashTable) topics = topic_cache_new();
     g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
-    g_autoptr(GArray) listed = reassignment_entries(listing);
-    g_autoptr(GHashTable) unbegun = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (guint i = 0; i < listed->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(listed, struct reassignment_entry, i);
-        const struct partition_assignment *p = NULL;
-        if (!e->why)
-            p = topic_cache_partition(topics, m, e->topic, e->partition, NULL);
-        if (p && !partition_has_target(p, e->replicas))
-            g_hash_table_add(unbegun, partition_name(e->topic, e->partition));
-    }
+    g_autoptr(GHashTable) targets = reassignment_targets(listing);
     for (GList *l = q->moves.head, *next; l; l = next) {
         const struct waiting_move *move = l->data;
-        g_autofree char *name = move->started ? partition_name(move->topic, move->partition) : NULL;
         next = l->next;
-        if (name && !g_hash_table_contains(unbegun, name))
+        if (!move->started)
+            continue;
+        g_autofree char *name = partition_name(move->topic, move->partition);
+        const struct broker_ids *listed = g_hash_table_lookup(targets, name);
+        const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
+        if (!listed || !p || partition_has_target(p, listed))
             move_queue_remove(q, move->topic, move->partition);
     }
 }

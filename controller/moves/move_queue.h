@@ -1,5 +1,8 @@
 #pragma once
-/* The moves that wait for a place under `.state/admin/max_moves`, in the order of their plans. Pure. */
+/*
+ * The moves that wait under `.state/admin/max_moves`, in the order of their plans. A broker has max_moves places, and
+ * each replica that is being copied to it takes one. Pure.
+ */
 #include "controller/kafka/lookup.h"
 
 struct waiting_move {
@@ -45,6 +48,11 @@ void move_queue_clear(struct move_queue *q);
 void move_queue_add(struct move_queue *q, struct waiting_move *m);
 void move_queue_remove(struct move_queue *q, const char *topic, int32_t partition);
 void move_queue_remove_all(struct move_queue *q);
+/* Does this very move wait in the queue? */
+bool move_queue_waits_for(
+        const struct move_queue *q, const char *topic, int32_t partition, const struct broker_ids *target);
+/* Returns the moves (struct waiting_move, borrowed) that have not been started. */
+GPtrArray *move_queue_waiting(const struct move_queue *q);
 /* The moves (struct waiting_move, borrowed) that get a place now. One to a broker that is down goes on waiting. */
 GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struct places *places);
 void move_queue_mark_started(struct move_queue *q, struct waiting_move *m);

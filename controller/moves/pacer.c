@@ -1,266 +1,205 @@
 #include "controller/moves/pacer.h"
 
 #include <errno.h>
-#include <string.h>
-#include "controller/moves/pacer_core.h"
-#include "fs/base/log.h"
-#include "fs/tree/path.h"
+#include "controller/kafka/own_moves.h"
 
-void pacer_take_turn(struct pacer *p)
+enum {
+    MIN_POLL_MS = 100,
+    BUSY_POLL_MS = 500,   /* The longest pause while a move waits for one that copies. */
+    IDLE_POLL_MS = 2000,  /* The longest pause otherwise. */
+    UNSEEN_MS = 35000,    /* A requested move shows within this time, or no longer holds a place. */
+    QUICK_MOVE_MS = 1000, /* A move with few messages ends within this time. */
+    RETRY_MS = 500,
+    MAX_RETRY_MS = 5000,
+    PATIENCE_MS = 20000, /* `.state/settled` waits this long while moves cannot be started. */
+    MAX_CONFLICTS = 100,
+};
+
+/* A line that the pacer would repeat for each batch is logged once. */
+G_GNUC_PRINTF(3, 4) static void report_once(struct reconciler *r, int err, const char *fmt, ...)
 {
-    while (sem_wait(&p->turn) != 0)
-        ;
+    va_list args;
+    va_start(args, fmt);
+    char *line = g_strdup_vprintf(fmt, args);
+    va_end(args);
+    if (g_hash_table_add(r->reported, line))
+        r->config.report(r->config.ctx, err, REASSIGN_PARTITIONS, line);
 }
 
-/* If the running moves are unknown, the file must not look complete. */
-static struct bytes *listing_with_queue(const struct pacer *p)
+static void skip(struct reconciler *r, const struct waiting_move *m, int err, const char *why)
 {
-    g_autoptr(Bytes) stored = lookup_data(p->config.mirror, REASSIGN_PARTITIONS);
-    if (p->queue.moves.length == 0 || bytes_error(stored) != 0)
+    g_autofree char *line = g_strdup_printf("the waiting move of %s-%d was skipped: %s", m->topic, m->partition, why);
+    r->config.report(r->config.ctx, err, REASSIGN_PARTITIONS, line);
+    r->skipped++;
+    move_queue_remove(&r->queue, m->topic, m->partition);
+}
+
+void pacer_wake(struct reconciler *r, int64_t now_ms)
+{
+    struct pacer *p = &r->pacer;
+    if (!p->is_active && r->queue.moves.length > 0) {
+        *p = (struct pacer){.is_active = true, .started_ms = now_ms, .copying_ms = now_ms, .healthy_ms = now_ms};
+        g_hash_table_remove_all(r->reported);
+    }
+    p->has_news = p->is_active;
+}
+
+int64_t pacer_busy_until(const struct reconciler *r)
+{
+    return r->config.is_live && r->queue.waiting > 0 ? r->pacer.started_ms + QUICK_MOVE_MS : 0;
+}
+
+static int last_error(const struct pacer *p)
+{
+    return p->read_err != 0 ? p->read_err : p->start_err;
+}
+
+int pacer_failure(const struct reconciler *r)
+{
+    return r->pacer.is_blocked && r->queue.waiting > 0 ? last_error(&r->pacer) : 0;
+}
+
+struct places pacer_places(const struct reconciler *r, int64_t now_ms)
+{
+    g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
+    return places_count(r->config.tree, r->limits.max_moves, running);
+}
+
+/* ---- results ---- */
+
+void pacer_read(struct reconciler *r, struct read_result result, int64_t now_ms)
+{
+    struct pacer *p = &r->pacer;
+    p->read_err = result.err;
+    p->read_work_ms = result.work_ms;
+    p->read_ms = now_ms;
+    p->has_news = p->is_active;
+}
+
+static void note_started(struct reconciler *r, const GPtrArray *moves, const struct start_result *result)
+{
+    g_auto(GStrv) warnings = g_strsplit(result->text ? result->text : "", "\n", -1);
+    for (char **line = warnings; *line; line++)
+        report_once(r, 0, "%s", *line);
+    for (guint i = 0; i < moves->len; i++) {
+        if (result->why_stale[i])
+            skip(r, moves->pdata[i], ECANCELED, result->why_stale[i]);
+        else
+            move_queue_mark_started(&r->queue, moves->pdata[i]);
+    }
+}
+
+void pacer_started(struct reconciler *r, const GPtrArray *moves, const struct start_result *result, int64_t now_ms)
+{
+    struct pacer *p = &r->pacer;
+    const char *why = result->text ? result->text : g_strerror(result->err);
+    p->has_news = true;
+    if (result->outcome == START_CONFLICT && ++p->failed_starts < MAX_CONFLICTS)
+        return;
+    if (result->outcome == START_CONFLICT || result->outcome == START_FAILED) {
+        report_once(r, result->err, "cannot start the waiting moves, and will try again: %s", why);
+        p->start_err = result->err;
+        p->retry_ms = now_ms + MIN(RETRY_MS << MIN(p->failed_starts, 4), MAX_RETRY_MS);
+        p->failed_starts++;
+        return;
+    }
+    p->start_err = 0;
+    p->failed_starts = 0;
+    if (result->outcome == START_DONE) {
+        note_started(r, moves, result);
+        p->started_ms = p->copying_ms = now_ms;
+        p->max_batch = p->max_batch > moves->len ? 0 : 2 * p->max_batch;
+    } else if (moves->len == 1) {
+        skip(r, moves->pdata[0], result->err, why);
+    } else {
+        p->max_batch = moves->len / 2;
+    }
+}
+
+/* ---- how long `.state/settled` waits ---- */
+
+static bool is_copying(struct reconciler *r, int64_t now_ms)
+{
+    struct pacer *p = &r->pacer;
+    if (!r->config.is_live || p->read_err != 0)
+        return false;
+    g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
+    struct own_moves moves = {.entries = running, .copying_ms = p->copying_ms};
+    guint counted = running->len;
+    bool is_pending = own_moves_pending(&moves, r->config.tree, now_ms);
+    /* A move counts while it is listed, which is before and after its topic shows it. Its throttle goes only then. */
+    bool has_unseen = running->len < counted && p->start_err == 0;
+    p->copying_ms = moves.copying_ms;
+    return is_pending || (has_unseen && now_ms - p->copying_ms < UNSEEN_MS);
+}
+
+/* A plan that is held up by a failure must not look as if it had settled. */
+static void judge_progress(struct reconciler *r, int64_t now_ms)
+{
+    struct pacer *p = &r->pacer;
+    int err = last_error(p);
+    bool copies = is_copying(r, now_ms), was_blocked = p->is_blocked;
+    if (err == 0 || copies)
+        p->healthy_ms = now_ms;
+    p->is_progressing = copies || (err != 0 && now_ms - p->healthy_ms < PATIENCE_MS);
+    p->is_blocked = r->queue.waiting > 0 && !p->is_progressing;
+    p->is_active = p->is_progressing || r->queue.moves.length > 0;
+    if (!p->is_blocked || was_blocked || !r->config.is_live)
+        return;
+    g_autofree char *line = g_strdup_printf("%u moves are still waiting, because %s", r->queue.waiting,
+            err != 0 ? "they cannot be started now: see .state/source and the lines above"
+                     : "their brokers are down, or busy with moves that cannot go on");
+    r->config.report(r->config.ctx, err, REASSIGN_PARTITIONS, line);
+}
+
+/* ---- the next step ---- */
+
+/* Moves that have just begun may be small. A poll takes at most a tenth of the time of the broker that answers it. */
+static int64_t next_read_ms(const struct reconciler *r)
+{
+    const struct pacer *p = &r->pacer;
+    int64_t pause_ms = IDLE_POLL_MS, longest_ms = r->queue.waiting > 0 ? BUSY_POLL_MS : IDLE_POLL_MS;
+    if (r->config.is_polled && !p->is_blocked && p->read_err == 0)
+        pause_ms = CLAMP((p->read_ms - p->started_ms) / 10, MIN_POLL_MS, longest_ms);
+    return p->read_ms + MAX(pause_ms, p->read_work_ms * 10);
+}
+
+/* Returns NULL if no move can start. */
+static GPtrArray *choose_moves(struct reconciler *r, int64_t now_ms)
+{
+    struct pacer *p = &r->pacer;
+    if (r->queue.waiting == 0)
+        p->start_err = 0;
+    if (r->queue.waiting == 0 || p->read_err != 0 || now_ms < p->retry_ms)
         return NULL;
-    g_autoptr(GArray) entries = reassignment_entries(stored);
-    move_queue_list(&p->queue, /* waiting= */ false, entries);
-    reassignment_keep_last(entries);
-    return reassignment_encode(entries, NULL);
+    __attribute__((cleanup(places_clear))) struct places places = pacer_places(r, now_ms);
+    g_autoptr(GPtrArray) chosen = move_queue_choose(&r->queue, r->config.tree, &places);
+    if (p->max_batch > 0 && chosen->len > p->max_batch)
+        g_ptr_array_set_size(chosen, (gint)p->max_batch);
+    if (chosen->len > 0)
+        return g_steal_pointer(&chosen);
+    p->start_err = 0;
+    return NULL;
 }
 
-void pacer_show(struct pacer *p, gen_t gen)
+static int64_t next_retry_ms(const struct pacer *p)
 {
-    g_autoptr(Bytes) before = p->cover;
-    p->cover = listing_with_queue(p);
-    if (bytes_equal(before, p->cover))
-        return;
-    struct change change = {.path = REASSIGN_PARTITIONS, .data = p->cover};
-    struct commit commit = {.time_ms = g_get_real_time() / 1000, .gen = gen, .changes = &change, .is_cover = true};
-    mirror_cover(p->config.mirror, &commit);
-    p->config.covered(p->config.ctx, &commit);
+    return p->start_err != 0 && p->read_err == 0 ? p->retry_ms : NEVER_MS;
 }
 
-/* With the lock, which it releases. `gen` is held by the caller. */
-static void wake(struct pacer *p, gen_t gen)
+struct step pacer_next(struct reconciler *r, int64_t now_ms)
 {
-    gen_t newer = 0;
-    if (p->started && !p->stopping && (p->gen == 0 || gen < p->gen)) {
-        settle_hold(p->config.settle, gen);
-        newer = p->gen;
-        p->gen = gen;
-        p->is_pacing = true;
+    struct pacer *p = &r->pacer;
+    if (p->is_active && now_ms >= next_read_ms(r))
+        return (struct step){.type = STEP_READ};
+    if (p->is_active && (p->has_news || now_ms >= next_retry_ms(p))) {
+        p->has_news = false;
+        move_queue_forget_begun(&r->queue, r->config.tree);
+        GPtrArray *moves = choose_moves(r, now_ms);
+        if (moves)
+            return (struct step){.type = STEP_START, .items = moves};
+        judge_progress(r, now_ms);
     }
-    p->woken = true;
-    sleeper_wake(&p->sleeper, &p->lock);
-    if (newer != 0)
-        settle_release(p->config.settle, newer);
-}
-
-/* ---- events ---- */
-
-gen_t pacer_hold_cause(struct pacer *p)
-{
-    if (!p->is_pacing)
-        return 0;
-    pthread_mutex_lock(&p->lock);
-    gen_t gen = p->gen;
-    if (gen != 0)
-        settle_hold(p->config.settle, gen);
-    pthread_mutex_unlock(&p->lock);
-    return gen;
-}
-
-void pacer_feed(struct pacer *p, const struct commit *commit)
-{
-    bool matters = false;
-    for (size_t i = 0; p->is_pacing && !matters && i < commit->n_changes; i++) {
-        const char *path = commit->changes[i].path;
-        matters = path_is_under(path, "/brokers") || strcmp(path, REASSIGN_PARTITIONS) == 0;
-    }
-    if (!matters)
-        return;
-    pthread_mutex_lock(&p->lock);
-    wake(p, commit->gen);
-}
-
-/* The reader must not fail for trouble that is over. */
-uint64_t pacer_settling(struct pacer *p)
-{
-    if (!p)
-        return 0;
-    if (p->stalled != 0) {
-        gen_t gen = settle_hold_now(p->config.settle);
-        pthread_mutex_lock(&p->lock);
-        p->hurried = true;
-        wake(p, gen);
-        settle_release(p->config.settle, gen);
-    }
-    return p->reported;
-}
-
-/* Everybody who is waiting at that time learns of a skipped move, and later readers do not. */
-int pacer_settled(struct pacer *p, uint64_t at_open)
-{
-    if (!p)
-        return 0;
-    uint64_t skipped = p->skipped;
-    p->reported = skipped;
-    return skipped > at_open ? ECANCELED : p->stalled;
-}
-
-/* ---- reading ---- */
-
-int32_t pacer_limit(struct pacer *p)
-{
-    return p ? p->limit : 0;
-}
-
-bool pacer_is_active(struct pacer *p)
-{
-    return p && (p->limit > 0 || p->is_pacing);
-}
-
-uint64_t pacer_skipped(struct pacer *p)
-{
-    return p ? p->skipped : 0;
-}
-
-GArray *pacer_unbegun(struct pacer *p)
-{
-    GArray *entries = reassignment_list_new();
-    if (!p)
-        return entries;
-    pthread_mutex_lock(&p->lock);
-    move_queue_list(&p->queue, /* waiting= */ p->stopping, entries);
-    pthread_mutex_unlock(&p->lock);
-    return entries;
-}
-
-/* ---- writes ---- */
-
-int pacer_set_limit(struct pacer *p, int32_t limit)
-{
-    gen_t gen = settle_hold_now(p->config.settle);
-    pthread_mutex_lock(&p->lock);
-    bool needs_thread = limit > 0 && !p->started && !p->stopping;
-    int err = needs_thread ? pthread_create(&p->thread, NULL, pacer_run, p) : 0;
-    if (err == 0) {
-        p->started |= needs_thread;
-        p->limit = limit;
-    }
-    wake(p, gen);
-    settle_release(p->config.settle, gen);
-    return err;
-}
-
-static void apply_write(struct pacer *p, struct pacer_write *w)
-{
-    for (guint i = 0; i < w->replaced->len; i++) {
-        const struct reassignment_entry *e = &g_array_index(w->replaced, struct reassignment_entry, i);
-        move_queue_remove(&p->queue, e->topic, e->partition);
-    }
-    if (p->queue.moves.length == 0)
-        g_hash_table_remove_all(p->reviewed);
-    GHashTableIter it;
-    g_hash_table_iter_init(&it, w->reviewed);
-    for (void *name; g_hash_table_iter_next(&it, &name, NULL);)
-        g_hash_table_add(p->reviewed, g_strdup(name));
-    g_ptr_array_set_free_func(w->added, NULL);
-    for (guint i = 0; i < w->added->len; i++)
-        move_queue_add(&p->queue, w->added->pdata[i]);
-}
-
-static void end_write(void *pacer, enum txn_fate fate)
-{
-    struct pacer *p = pacer;
-    struct pacer_write *w = &p->write;
-    gen_t gen = settle_hold_now(p->config.settle);
-    pthread_mutex_lock(&p->lock);
-    if (fate == TXN_COMMITTED)
-        apply_write(p, w);
-    if (w->drops_anyway || (w->drops && fate != TXN_NOT_COMMITTED))
-        move_queue_remove_all(&p->queue);
-    if (p->queue.waiting == 0)
-        p->stalled = 0;
-    pacer_show(p, gen);
-    g_array_unref(w->replaced);
-    g_ptr_array_unref(w->added);
-    g_hash_table_unref(w->reviewed);
-    if (p->queue.moves.length > 0 || p->is_pacing)
-        wake(p, gen);
-    else
-        pthread_mutex_unlock(&p->lock);
-    if (p->queue.waiting == 0)
-        throttle_end_waiting(p->config.throttle);
-    sem_post(&p->turn);
-    settle_release(p->config.settle, gen);
-}
-
-struct pacer_write *pacer_begin_write(struct pacer *p, struct plan *plan)
-{
-    pacer_take_turn(p);
-    p->write = (struct pacer_write){.replaced = reassignment_list_new(),
-            .added = g_ptr_array_new_with_free_func(waiting_move_free),
-            .reviewed = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
-    plan_on_end(plan, end_write, p);
-    return &p->write;
-}
-
-GPtrArray *pacer_waiting(struct pacer *p)
-{
-    GPtrArray *moves = g_ptr_array_new();
-    for (const GList *l = p->queue.moves.head; l; l = l->next)
-        if (!((const struct waiting_move *)l->data)->started)
-            g_ptr_array_add(moves, l->data);
-    return moves;
-}
-
-struct places pacer_places(struct pacer *p)
-{
-    g_autoptr(GArray) running = throttle_own_moves(p->config.throttle);
-    return places_count(p->config.mirror, p->limit, running);
-}
-
-/* ---- life ---- */
-
-struct pacer *pacer_new(const struct pacer_config *config)
-{
-    struct pacer *p = g_new0(struct pacer, 1);
-    p->config = *config;
-    p->reviewed = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    sem_init(&p->turn, 0, 1);
-    pthread_mutex_init(&p->lock, NULL);
-    sleeper_init(&p->sleeper);
-    move_queue_init(&p->queue);
-    return p;
-}
-
-void pacer_stop(struct pacer *p)
-{
-    pthread_mutex_lock(&p->lock);
-    bool runs = p->started && !p->stopping;
-    p->stopping = true;
-    sleeper_wake(&p->sleeper, &p->lock);
-    if (!runs)
-        return;
-    pthread_join(p->thread, NULL);
-    pthread_mutex_lock(&p->lock);
-    gen_t gen = p->gen;
-    p->gen = 0;
-    pthread_mutex_unlock(&p->lock);
-    g_autoptr(GArray) dropped = pacer_unbegun(p);
-    g_autofree char *list = reassignment_names(dropped);
-    if (dropped->len > 0) {
-        p->stalled = ESHUTDOWN;
-        log_warning("the waiting moves were dropped: %s. To continue, write the same plan in another mount", list);
-    }
-    if (gen != 0)
-        settle_release(p->config.settle, gen);
-}
-
-void pacer_free(struct pacer *p)
-{
-    move_queue_clear(&p->queue);
-    bytes_unref(p->cover);
-    g_hash_table_unref(p->reviewed);
-    sleeper_destroy(&p->sleeper);
-    pthread_mutex_destroy(&p->lock);
-    sem_destroy(&p->turn);
-    g_free(p);
+    return (struct step){
+            .type = STEP_WAIT, .until_ms = p->is_active ? MIN(next_read_ms(r), next_retry_ms(p)) : NEVER_MS};
 }

@@ -26,14 +26,9 @@ static const char *value_of(const struct entity *e, int side, struct throttle_re
 
 /* ---- sets and lists ---- */
 
-static GHashTable *set_new(void)
-{
-    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-}
-
 GHashTable *throttle_items(const char *value)
 {
-    GHashTable *set = set_new();
+    GHashTable *set = text_set_new();
     g_auto(GStrv) items = g_strsplit(value ? value : "", ",", -1);
     for (char **item = items; *item; item++)
         if (*g_strstrip(*item))
@@ -108,9 +103,14 @@ void throttle_ledger_free(struct throttle_ledger *l)
     g_free(l);
 }
 
+static gboolean is_in_use(void *path, void *entity, void *unused)
+{
+    return !is_idle(path, entity, NULL);
+}
+
 bool throttle_ledger_is_empty(const struct throttle_ledger *l)
 {
-    return g_hash_table_size(l->entities) == 0;
+    return !g_hash_table_find(l->entities, is_in_use, NULL);
 }
 
 /* ---- what is needed ---- */
@@ -123,7 +123,7 @@ static struct entity *find_or_add(struct throttle_ledger *l, const char *path)
     e = g_new0(struct entity, 1);
     e->path = g_strdup(path);
     for (int i = 0; i < THROTTLE_SIDES; i++)
-        e->sides[i] = (struct side){.needed = set_new(), .ours = set_new()};
+        e->sides[i] = (struct side){.needed = text_set_new(), .ours = text_set_new()};
     g_hash_table_insert(l->entities, e->path, e);
     return e;
 }
@@ -233,28 +233,28 @@ bool throttle_ledger_is_shared(const struct throttle_ledger *l)
     return g_hash_table_find(l->entities, involves_others, NULL) != NULL;
 }
 
-void throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item)
+static gboolean is_watched(void *path, void *entity, void *unused)
 {
-    g_hash_table_add(topic_entity(l, topic)->sides[side].ours, g_strdup(item));
+    const struct entity *e = entity;
+    return e->contested_ms != 0 || e->linger_ms != 0;
 }
 
-void throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker)
+bool throttle_ledger_is_watching(const struct throttle_ledger *l)
 {
-    broker_entity(l, broker)->adopts = true;
+    return g_hash_table_find(l->entities, is_watched, NULL) != NULL;
 }
 
-bool throttle_ledger_has_item(const struct throttle_ledger *l, const char *topic, int side, const char *item)
+bool throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item, bool is_trial)
 {
-    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
-    const struct entity *e = g_hash_table_lookup(l->entities, path);
-    return e && g_hash_table_contains(e->sides[side].ours, item);
+    GHashTable *ours = topic_entity(l, topic)->sides[side].ours;
+    return is_trial ? !g_hash_table_contains(ours, item) : g_hash_table_add(ours, g_strdup(item));
 }
 
-bool throttle_ledger_has_rates(const struct throttle_ledger *l, int32_t broker)
+bool throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker, bool is_trial)
 {
-    g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
-    const struct entity *e = g_hash_table_lookup(l->entities, path);
-    return e && entity_has_ours(e);
+    struct entity *e = broker_entity(l, broker);
+    e->adopts |= !is_trial;
+    return !entity_has_ours(e);
 }
 
 void throttle_ledger_leave(struct throttle_ledger *l)

@@ -50,12 +50,13 @@ enum throttle_use { THROTTLE_UNUSED, THROTTLE_MAY_BE_USED, THROTTLE_USED };
 void throttle_ledger_share(struct throttle_ledger *l, GHashTable *uses);
 /* Do such moves use one of its brokers? */
 bool throttle_ledger_is_shared(const struct throttle_ledger *l);
-/* Makes an item of a topic's list ours, or whatever rates the broker has. */
-void throttle_ledger_adopt_item(struct throttle_ledger *l, const char *topic, int side, const char *item);
-void throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker);
-/* Is it ours already? */
-bool throttle_ledger_has_item(const struct throttle_ledger *l, const char *topic, int side, const char *item);
-bool throttle_ledger_has_rates(const struct throttle_ledger *l, int32_t broker);
+/* Is a broker's rate being watched for a few seconds, because another client may be about to change it? */
+bool throttle_ledger_is_watching(const struct throttle_ledger *l);
+/* Unless it is a trial, these make an item of a topic's list ours, or whatever rates the broker has. They return false
+ * if that was ours already. */
+bool throttle_ledger_adopt_item(
+        struct throttle_ledger *l, const char *topic, int side, const char *item, bool is_trial);
+bool throttle_ledger_adopt_rates(struct throttle_ledger *l, int32_t broker, bool is_trial);
 /* The mount is ending, so it cannot wait for the moves of others. */
 void throttle_ledger_leave(struct throttle_ledger *l);
 

@@ -1,6 +1,6 @@
 /* The moves of other clients, and the brokers whose rate they need. The cluster is the only record of them. */
 #include <string.h>
-#include "controller/moves/throttle_core.h"
+#include "controller/moves/throttle.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -43,19 +43,16 @@ static GArray *running_moves(struct mirror *m, bool polled)
     return moves;
 }
 
-/* The moves whose throttle, if they have one, is not this mount's. */
-static GArray *find_others(struct throttle *t)
+GArray *throttle_find_others(const struct reconciler *r)
 {
-    g_autoptr(GArray) moves = running_moves(t->w.config.mirror, t->w.config.readers->config.poller != NULL);
+    g_autoptr(GArray) moves = running_moves(r->config.tree, r->config.is_polled);
     GArray *others = reassignment_list_new();
-    pthread_mutex_lock(&t->w.lock);
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
-        enum move_owner owner = throttle_moves_owner(&t->moves, e->topic, e->partition, e->replicas);
-        if (owner == MOVE_OF_OTHER || (owner == MOVE_OF_THIS_MOUNT && t->rate.bytes == 0))
+        enum move_owner owner = started_moves_owner(&r->started, e->topic, e->partition, e->replicas);
+        if (owner == MOVE_OF_OTHER || (owner == MOVE_OF_THIS_MOUNT && r->limits.rate.bytes == 0))
             reassignment_add(others, e->topic, e->partition, e->replicas);
     }
-    pthread_mutex_unlock(&t->w.lock);
     return others;
 }
 
@@ -71,26 +68,30 @@ static void free_lists(void *item)
     g_free(lists);
 }
 
+/* Returns NULL if the node, or the directory that would list it, cannot be read. */
 static GHashTable *config_in_tree(struct mirror *m, const char *topic)
 {
     g_autofree char *path = path_join("/config/topics", topic);
-    g_autoptr(Bytes) data = lookup_data(m, path);
-    return tree_unreadable(m, path, "configuration", NULL) == 0 ? config_pairs(data) : NULL;
+    g_autoptr(Bytes) data = lookup_data(m, mirror_exists(m, path) ? path : "/config/topics");
+    return bytes_error(data) == 0 ? config_pairs(data) : NULL;
 }
 
-GHashTable *throttle_read_lists(struct mirror *m, struct query *q, const GArray *moves)
+GPtrArray *throttle_topics_of(const GArray *moves)
 {
-    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_lists);
     g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < moves->len; i++)
         if (!g_array_index(moves, struct reassignment_entry, i).why)
             g_hash_table_add(names, g_array_index(moves, struct reassignment_entry, i).topic);
-    g_autoptr(GPtrArray) topics = text_sorted_keys(names);
-    g_autoptr(GHashTable) told =
-            q && topics->len > 0 ? query_reread_overrides(q, topics, throttle_list_keys, NULL) : NULL;
+    return text_sorted_keys(names);
+}
+
+GHashTable *throttle_lists_of(struct mirror *tree, const GArray *moves, GHashTable *overrides)
+{
+    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_lists);
+    g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
     for (guint i = 0; i < topics->len; i++) {
-        g_autoptr(GHashTable) stored = told ? NULL : config_in_tree(m, topics->pdata[i]);
-        GHashTable *config = told ? g_hash_table_lookup(told, topics->pdata[i]) : stored;
+        g_autoptr(GHashTable) stored = overrides ? NULL : config_in_tree(tree, topics->pdata[i]);
+        GHashTable *config = overrides ? g_hash_table_lookup(overrides, topics->pdata[i]) : stored;
         if (!config)
             continue;
         struct throttle_lists *lists = g_new0(struct throttle_lists, 1);
@@ -127,42 +128,33 @@ static bool note_uses(GHashTable *uses, const struct throttle_lists *lists, int 
     return any;
 }
 
-static bool is_own(struct throttle *t, const struct reassignment_entry *e)
+enum move_kind throttle_add_uses(const struct partition_assignment *p, const struct reassignment_entry *move,
+        GHashTable *all_lists, GHashTable *uses)
 {
-    pthread_mutex_lock(&t->w.lock);
-    enum move_owner owner = throttle_moves_owner(&t->moves, e->topic, e->partition, e->replicas);
-    pthread_mutex_unlock(&t->w.lock);
-    return owner != MOVE_OF_OTHER;
+    g_autoptr(BrokerIds) origin = p ? broker_ids_without(p->replicas, p->adding) : NULL;
+    g_autoptr(BrokerIds) added = p ? broker_ids_without(move->replicas, origin) : NULL;
+    if (!added || added->n == 0)
+        return MOVE_COPIES_NOTHING;
+    const struct throttle_lists *lists = g_hash_table_lookup(all_lists, move->topic);
+    bool is_throttled = note_uses(uses, lists, THROTTLE_LEADER, move->partition, origin);
+    is_throttled |= note_uses(uses, lists, THROTTLE_FOLLOWER, move->partition, added);
+    return is_throttled ? MOVE_THROTTLED : MOVE_UNTHROTTLED;
 }
 
-void throttle_read_others(struct throttle *t, struct other_moves *ret)
+void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable *all_lists, struct other_moves *ret)
 {
-    struct mirror *m = t->w.config.mirror;
-    bool polled = t->w.config.readers->config.poller != NULL;
-    g_autoptr(GArray) others = find_others(t);
-    AUTO_QUERY q;
-    query_init(&q, t->w.config.readers, THROTTLE_FILE);
-    if (polled)
-        q.deadline_ms = t->w.deadline_ms;
-    g_autoptr(GHashTable) all_lists = throttle_read_lists(m, &q, others);
     g_autoptr(GHashTable) uses = g_hash_table_new(NULL, NULL), topics = topic_cache_new();
     for (guint i = 0; i < others->len; i++) {
         const struct reassignment_entry *e = &g_array_index(others, struct reassignment_entry, i);
-        const struct partition_assignment *p = topic_cache_partition(topics, m, e->topic, e->partition, NULL);
-        g_autoptr(BrokerIds) origin = p ? broker_ids_without(p->replicas, p->adding) : NULL;
-        g_autoptr(BrokerIds) added = p ? broker_ids_without(e->replicas, origin) : NULL;
-        if (!added || added->n == 0)
-            continue;
-        const struct throttle_lists *lists = g_hash_table_lookup(all_lists, e->topic);
-        bool is_throttled = note_uses(uses, lists, THROTTLE_LEADER, e->partition, origin);
-        is_throttled |= note_uses(uses, lists, THROTTLE_FOLLOWER, e->partition, added);
-        if (!ret || is_own(t, e))
+        const struct partition_assignment *p =
+                topic_cache_partition(topics, r->config.tree, e->topic, e->partition, NULL);
+        enum move_kind kind = throttle_add_uses(p, e, all_lists, uses);
+        bool is_own = started_moves_owner(&r->started, e->topic, e->partition, e->replicas) != MOVE_OF_OTHER;
+        if (!ret || is_own || kind == MOVE_COPIES_NOTHING)
             continue;
         g_ptr_array_add(ret->all, partition_name(e->topic, e->partition));
-        if (is_throttled)
+        if (kind == MOVE_THROTTLED)
             g_ptr_array_add(ret->throttled, partition_name(e->topic, e->partition));
     }
-    pthread_mutex_lock(&t->w.lock);
-    throttle_ledger_share(t->w.ledger, uses);
-    pthread_mutex_unlock(&t->w.lock);
+    throttle_ledger_share(r->ledger, uses);
 }

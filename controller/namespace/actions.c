@@ -6,7 +6,7 @@
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
-#include "controller/moves/throttle.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
@@ -235,6 +235,10 @@ static void plan_value(const struct actions *a, const struct request *r, struct 
     if (ret->type == PLAN_TXN && strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
         g_autoptr(GArray) entries = reassignment_entries(stored);
         staged_follow_moves(a->admin.mirror, entries, ret);
+        if (a->admin.mover && !r->copy) { /* A backup is restored as it is, with its throttles. */
+            mover_begin_write(a->admin.mover, ret);
+            mover_take_over(&a->admin, entries, /* is_trial= */ false, ret);
+        }
     }
 }
 
@@ -500,7 +504,7 @@ void actions_plan_reviewed(
     record_close(request, ret);
     if (ret->type == PLAN_TXN && !ret->carried_out && (a->external ? !request->raw : a->notify || a->admin.live))
         notifications_add(ret->txn, /* encode= */ a->admin.live);
-    throttle_join(a->admin.throttle, write.started, ret);
+    mover_join(&a->admin, ret);
     if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
         ret->command_ctx = (void *)shared;
 }

@@ -6,7 +6,7 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"
@@ -132,13 +132,11 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
                 why, bootstrap);
     }
     g_autoptr(GArray) entries = reassignment_entries(stored);
-    bool is_operation = a->live || pacer_is_active(a->pacer);
+    bool is_operation = a->live || mover_is_pacing(a->mover);
     if (why && a->live)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (is_operation)
         admin_reassign(a, entries, ret);
-    else if (!a->write->request->copy) /* a backup is restored as it is, with its throttles */
-        throttle_take_over(a->throttle, NULL, entries, ret);
     return is_operation;
 }
 

@@ -5,7 +5,7 @@
 #include <sys/random.h>
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
@@ -63,7 +63,9 @@ static bool plan_blocks(void *ctx, const char *path)
     const struct kafka_policy *p = ctx;
     if (p->actions.admin.live)
         return actions_may_block(NULL, path);
-    return p->actions.admin.pacer && strcmp(path, REASSIGN_PARTITIONS) == 0; /* it waits for its turn */
+    /* A write that starts moves waits for the mover's turn. A copied assignment can be one. */
+    bool is_assignment = path_child_of(path, "/brokers/topics") && mirror_exists(p->actions.admin.mirror, path);
+    return is_assignment || strcmp(path, REASSIGN_PARTITIONS) == 0;
 }
 
 static bool takes_lines(void *ctx, const char *path)
@@ -131,14 +133,13 @@ static uint64_t settling(void *ctx)
     const struct brokers_port *brokers = &p->actions.admin.brokers;
     if (brokers->look)
         brokers->look(brokers->ctx);
-    throttle_settling(p->actions.admin.throttle);
-    return pacer_settling(p->actions.admin.pacer);
+    return mover_settling(p->actions.admin.mover);
 }
 
 static int settled(void *ctx, uint64_t at_open)
 {
     const struct kafka_policy *p = ctx;
-    return pacer_settled(p->actions.admin.pacer, at_open);
+    return mover_settled(p->actions.admin.mover, at_open);
 }
 
 struct policy *kafka_policy_new(const struct kafka_policy_config *config)
@@ -178,14 +179,14 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .events = config->events,
                     .errors = config->errors,
                     .undo = config->live ? undo_script_new(UNDO_BYTES) : NULL,
-                    .throttle = config->throttle,
-                    .pacer = config->pacer,
                     .live = config->live,
                     .guard = config->guard},
             .external = config->executor || config->readers->config.poller,
             .notify = config->notify,
             .controller = config->controller,
     };
+    p->actions.admin.mover = mover_new(
+            &(struct mover_config){&p->actions.admin, config->store, config->settle, config->covered, config->ctx});
     shell_tools_install(&p->table, &p->actions.admin);
     p->state = state_new(&(struct state_config){
             .admin = &p->actions.admin, .controller = config->controller, .writable = !config->read_only});
@@ -203,6 +204,7 @@ void kafka_policy_free(struct policy *table)
     if (table) {
         struct kafka_policy *p = (struct kafka_policy *)table;
         state_free(p->state);
+        mover_free(p->actions.admin.mover);
         topic_index_free(p->actions.admin.topics);
         undo_script_free(p->actions.admin.undo);
         held_writes_free(p->actions.admin.held);
@@ -219,6 +221,7 @@ void kafka_policy_feed(struct policy *table, const struct commit *commit)
 {
     struct kafka_policy *p = (struct kafka_policy *)table;
     topic_index_feed(p->actions.admin.topics, commit);
+    mover_feed(p->actions.admin.mover, commit);
 }
 
 void kafka_policy_ready(struct policy *table)

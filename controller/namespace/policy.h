@@ -23,8 +23,10 @@ struct kafka_policy_config {
     struct readers *readers;
     struct journal *events, *errors;
     const struct executor *executor; /* of a cluster in ZooKeeper mode that runs elsewhere */
-    struct throttle *throttle;
-    struct pacer *pacer;
+    struct store *store;             /* these four as in struct mover_config */
+    struct settle *settle;
+    void (*covered)(void *ctx, const struct commit *commit);
+    void *ctx;
     bool read_only;
     bool live;                 /* writes follow the rules of a live cluster: it is one, or -o guard rehearses one */
     bool guard;                /* accidents are refused; only with `live` */

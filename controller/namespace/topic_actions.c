@@ -73,14 +73,12 @@ static void plan_first_value(
 /* The moves must be part of the transaction that sets the assignment, so they go through the znode. */
 static void plan_moves(const struct actions *a, const GArray *moves, struct plan *ret)
 {
-    struct admin by_znode = a->admin;
     struct plan more = {0};
-    by_znode.executor = NULL;
     if (a->admin.live && mirror_exists(a->admin.mirror, REASSIGN_PARTITIONS))
         plan_refuse(&more, EBUSY,
                 "the copy would change replicas while a reassignment is in progress: use admin/reassign_partitions");
     else
-        admin_reassign(&by_znode, moves, &more);
+        admin_reassign_at_once(&a->admin, moves, &more);
     admin_merge_plans(ret, &more);
 }
 

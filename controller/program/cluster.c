@@ -1,7 +1,7 @@
 #include "controller/program/cluster.h"
 #include <pthread.h>
 #include "controller/admin/live_brokers.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/engine/broker_files.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/engine.h"
@@ -17,14 +17,11 @@ struct cluster {
     struct controller_thread *controller;
     struct brokers_port brokers;
     struct readers *readers;
-    struct throttle *throttle;
-    struct pacer *pacer;
-    void (*covered)(void *ctx, const struct commit *commit); /* as in struct cluster_config */
-    void *ctx;
     struct policy *policy;
     struct engine *engine; /* NULL, like `server`, unless brokers are hosted */
     struct server *server;
     struct live_brokers live;
+    bool is_writable;
     pthread_mutex_t lock; /* protects the two flags below; held while threads are started */
     pthread_cond_t changed;
     bool settled, stopping;
@@ -70,43 +67,6 @@ static void host_brokers(struct cluster *c, const struct cluster_config *config,
     });
 }
 
-static void covered(void *cluster, const struct commit *commit)
-{
-    const struct cluster *c = cluster;
-    c->covered(c->ctx, commit);
-}
-
-static void start_waiting(void *cluster, struct pacer_start *start, struct plan *ret)
-{
-    const struct cluster *c = cluster;
-    admin_start_waiting(kafka_policy_admin(c->policy), start, ret);
-}
-
-static void open_moves(struct cluster *c, const struct cluster_config *config)
-{
-    c->covered = config->covered;
-    c->ctx = config->ctx;
-    c->throttle = throttle_new(&(struct throttle_config){
-            .mirror = config->mirror,
-            .settle = config->settle,
-            .events = config->events,
-            .errors = config->errors,
-            .readers = c->readers,
-            .store = config->store,
-    });
-    c->pacer = pacer_new(&(struct pacer_config){
-            .mirror = config->mirror,
-            .settle = config->settle,
-            .errors = config->errors,
-            .readers = c->readers,
-            .throttle = c->throttle,
-            .store = config->store,
-            .covered = covered,
-            .start = start_waiting,
-            .ctx = c,
-    });
-}
-
 /* Takes `known` over; NULL: no broker is hosted. */
 static struct cluster *new_cluster(const struct cluster_config *config, struct known_brokers *known)
 {
@@ -115,6 +75,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
     pthread_cond_init(&c->changed, NULL);
     c->dialect = dialect_of(config->mirror);
     c->settle = config->settle;
+    c->is_writable = !config->read_only;
     c->full_logs = full_logs_new(config->adopt, mirror_zxid(config->mirror));
     c->controller = controller_thread_new(&(struct controller_thread_config){
             .store = config->store,
@@ -144,7 +105,6 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .settle = config->settle,
             .errors = config->errors,
     });
-    open_moves(c, config);
     c->policy = kafka_policy_new(&(struct kafka_policy_config){
             .mirror = config->mirror,
             .controller = controller_thread_port(c->controller),
@@ -153,8 +113,10 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .events = config->events,
             .errors = config->errors,
             .executor = config->executor,
-            .throttle = c->throttle,
-            .pacer = c->pacer,
+            .store = config->store,
+            .settle = config->settle,
+            .covered = config->covered,
+            .ctx = config->ctx,
             .read_only = config->read_only,
             .live = config->live,
             .guard = config->guard,
@@ -190,14 +152,12 @@ const struct policy *cluster_policy(struct cluster *c)
 
 gen_t cluster_hold_cause(struct cluster *c)
 {
-    return pacer_hold_cause(c->pacer);
+    return mover_hold_cause(kafka_policy_admin(c->policy)->mover);
 }
 
 void cluster_feed(struct cluster *c, const struct commit *commit)
 {
     kafka_policy_feed(c->policy, commit);
-    pacer_feed(c->pacer, commit);
-    throttle_feed(c->throttle, commit);
     controller_thread_feed(c->controller, commit);
     if (c->engine)
         engine_feed(c->engine, commit);
@@ -232,11 +192,14 @@ static bool wait_settled(struct cluster *c, struct settle_waiter *waiter)
 
 static int start_threads(struct cluster *c)
 {
+    int rc = c->is_writable ? mover_start(kafka_policy_admin(c->policy)->mover) : 0;
+    if (rc < 0)
+        return rc;
     if (!c->engine) /* the controller thread still answers for `.state` */
         return controller_thread_start(c->controller);
     struct brokers_port brokers = engine_port(c->engine);
     struct controller_port controller = controller_thread_port(c->controller);
-    int rc = server_start(c->server, kafka_policy_admin(c->policy), &brokers, &controller);
+    rc = server_start(c->server, kafka_policy_admin(c->policy), &brokers, &controller);
     if (rc == 0)
         rc = controller_thread_start(c->controller);
     if (rc < 0)
@@ -267,8 +230,7 @@ void cluster_stop(struct cluster *c)
     c->stopping = true;
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
-    pacer_stop(c->pacer);
-    throttle_stop(c->throttle);
+    mover_stop(kafka_policy_admin(c->policy)->mover);
     if (c->server)
         server_stop(c->server);
     /* The controller first: it must not take the brokers' end for their death. */
@@ -282,8 +244,6 @@ void cluster_free(struct cluster *c)
     if (!c)
         return;
     kafka_policy_free(c->policy);
-    pacer_free(c->pacer);
-    throttle_free(c->throttle);
     readers_free(c->readers);
     engine_free(c->engine);
     server_free(c->server);

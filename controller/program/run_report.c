@@ -4,7 +4,7 @@
 #include "controller/admin/admin.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
@@ -90,24 +90,27 @@ static void report_held_writes(struct held_writes *held)
         run_say("%u more writes were held and not applied", writes->len - MAX_LINES);
 }
 
-static void report_waiting_moves(struct pacer *pacer)
+static void report_waiting_moves(struct mover *mover)
 {
-    g_autoptr(GArray) dropped = pacer_unbegun(pacer);
+    g_autoptr(GArray) dropped = mover_unbegun(mover);
     g_autofree char *list = reassignment_names(dropped);
     if (dropped->len > 0)
         run_say("these moves were still waiting, and were dropped: %s. To continue, write the same plan again", list);
-    if (pacer_skipped(pacer) > 0)
-        run_say("waiting moves that were skipped, for the reasons above: %" G_GUINT64_FORMAT, pacer_skipped(pacer));
+    if (mover_state(mover)->skipped > 0)
+        run_say("waiting moves that were skipped, for the reasons above: %" G_GUINT64_FORMAT,
+                mover_state(mover)->skipped);
 }
 
-static void report_moves(struct throttle *throttle)
+static void report_moves(struct mover *mover)
 {
     g_autofree char *why = NULL;
-    g_autoptr(GPtrArray) moves = throttle_running_moves(throttle, &why);
-    g_autoptr(GPtrArray) removals = throttle_leftovers(throttle);
+    g_autoptr(GArray) moves = mover_still_running(mover, &why);
+    g_autoptr(GPtrArray) removals = throttle_ledger_leftovers(mover_state(mover)->ledger);
     g_autoptr(GString) names = g_string_new(NULL);
-    for (guint i = 0; i < MIN(moves->len, MAX_LINES); i++)
-        g_string_append_printf(names, " %s", (char *)moves->pdata[i]);
+    for (guint i = 0; i < MIN(moves->len, MAX_LINES); i++) {
+        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+        g_string_append_printf(names, " %s-%d", e->topic, e->partition);
+    }
     if (moves->len > MAX_LINES)
         g_string_append_printf(names, " and %u more", moves->len - MAX_LINES);
     if (moves->len > 0 && why)
@@ -125,13 +128,13 @@ void run_report_end(const struct app *a)
     const struct admin *admin = kafka_policy_admin(cluster_policy(a->cluster));
     if (admin->held)
         report_held_writes(admin->held);
-    report_moves(admin->throttle);
-    report_waiting_moves(admin->pacer);
+    report_moves(admin->mover);
+    report_waiting_moves(admin->mover);
 }
 
 bool run_has_lost_moves(const struct app *a)
 {
-    struct pacer *pacer = kafka_policy_admin(cluster_policy(a->cluster))->pacer;
-    g_autoptr(GArray) dropped = pacer_unbegun(pacer);
-    return dropped->len > 0 || pacer_skipped(pacer) > 0;
+    struct mover *mover = kafka_policy_admin(cluster_policy(a->cluster))->mover;
+    g_autoptr(GArray) dropped = mover_unbegun(mover);
+    return dropped->len > 0 || mover_state(mover)->skipped > 0;
 }

@@ -92,7 +92,7 @@ static void plan(const struct admin *admin, void *about, struct plan *ret)
         if (t->Partitions.n > 0)
             result++;
     }
-    admin_reassign(admin, entries, ret);
+    admin_reassign_at_once(admin, entries, ret);
 }
 
 /* Removes all but the last entry of each partition from the request. */

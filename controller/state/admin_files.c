@@ -1,16 +1,16 @@
 /* What the files of `admin` show. namespace/state_actions.c plans the writes to them. */
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/state/files.h"
 
 void read_throttle(struct state_file *f)
 {
-    const struct throttle_rate rate = throttle_get(f->state->config.admin->throttle);
+    const struct throttle_rate rate = mover_limits(f->state->config.admin->mover).rate;
     g_string_append_printf(f->text, "%s\n", rate.word);
 }
 
 void read_max_moves(struct state_file *f)
 {
-    int32_t limit = pacer_limit(f->state->config.admin->pacer);
+    int32_t limit = mover_limits(f->state->config.admin->mover).max_moves;
     if (limit > 0)
         g_string_append_printf(f->text, "%d\n", limit);
     else

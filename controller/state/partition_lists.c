@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/config/config_edit.h"
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/readers/live.h"
 #include "controller/readers/settings.h"
 #include "controller/state/files.h"
@@ -186,7 +186,7 @@ static void add_unbegun(GString *list, const GArray *unbegun)
 /* The waiting moves are read first, or one could begin unseen between the two readings. */
 void read_partition_list(struct state_file *f)
 {
-    g_autoptr(GArray) unbegun = pacer_unbegun(f->variant == VIEW_REASSIGNING ? f->state->config.admin->pacer : NULL);
+    g_autoptr(GArray) unbegun = mover_unbegun(f->variant == VIEW_REASSIGNING ? f->state->config.admin->mover : NULL);
     if (partitions_need_brokers(f))
         read_from_brokers(f);
     else

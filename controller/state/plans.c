@@ -1,6 +1,6 @@
 /* `plans`. */
 #include <errno.h>
-#include "controller/moves/pacer.h"
+#include "controller/admin/mover/mover.h"
 #include "controller/plans/plans.h"
 #include "controller/readers/plan_facts.h"
 #include "controller/readers/reread.h"
@@ -26,13 +26,13 @@ static void deliver(struct state_file *f, struct draft *d, bool election)
 /* The tree lacks the waiting moves, so an empty drain could be followed by a move to that very broker. */
 static int read_facts(struct state_file *f, struct plan_needs needs, struct draft *d)
 {
-    struct pacer *pacer = f->state->config.admin->pacer;
-    g_autoptr(GArray) waiting = pacer_unbegun(pacer);
+    struct mover *mover = f->state->config.admin->mover;
+    g_autoptr(GArray) waiting = mover_unbegun(mover);
     g_autofree char *list = reassignment_names(waiting);
     if (waiting->len > 0)
         return explain(EBUSY, &d->why,
                 "these moves are waiting for a place: %s. Wait until they have ended, or cancel them", list);
-    d->is_paced = pacer_limit(pacer) > 0;
+    d->is_paced = mover_limits(mover).max_moves > 0;
     return read_plan_facts(f->query, needs, d);
 }
 

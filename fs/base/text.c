@@ -100,6 +100,11 @@ char *text_list(const GPtrArray *names, guint max)
     return g_string_free(list, FALSE);
 }
 
+GHashTable *text_set_new(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+}
+
 int text_compare(const void *a, const void *b)
 {
     return strcmp(*(const char *const *)a, *(const char *const *)b);

@@ -28,6 +28,8 @@ void text_append_pair(GString *out, const char *key, const char *value);
 /* The first `max` names (char *), and a count of the rest: "a, b and 7 more". To be freed. */
 char *text_list(const GPtrArray *names, guint max);
 
+/* An empty set that owns its strings. */
+GHashTable *text_set_new(void);
 /* strcmp() for sorting an array of char *. */
 int text_compare(const void *a, const void *b);
 /* The keys of a table (char *), copied and sorted. */

@@ -27,18 +27,24 @@ static void wake(struct txn *txn, void *semaphore)
     sem_post(semaphore);
 }
 
-void store_commit(struct store *s, struct settle *settle, struct txn *txn)
+void store_commit_in(struct store *s, gen_t gen, struct txn *txn)
 {
     sem_t done;
     sem_init(&done, 0, 0);
-    txn->gen = settle_hold_now(settle);
+    txn->gen = gen;
     txn->done = wake;
     txn->arg = &done;
     store_submit(s, txn);
     while (sem_wait(&done) != 0)
         ;
     sem_destroy(&done);
-    settle_release(settle, txn->gen);
+}
+
+void store_commit(struct store *s, struct settle *settle, struct txn *txn)
+{
+    gen_t gen = settle_hold_now(settle);
+    store_commit_in(s, gen, txn);
+    settle_release(settle, gen);
 }
 
 int64_t store_session_open(struct store *s)

@@ -65,6 +65,8 @@ size_t store_step(struct store *s);
 void store_submit(struct store *s, struct txn *txn);
 /* The same in the present generation. It sets `done`, and blocks until then. Not on the store thread. */
 void store_commit(struct store *s, struct settle *settle, struct txn *txn);
+/* The same in a generation that the caller holds. */
+void store_commit_in(struct store *s, gen_t gen, struct txn *txn);
 
 /* The embedded store only: a new session, which can own ephemeral nodes. Any thread. */
 int64_t store_session_open(struct store *s);

@@ -67,6 +67,14 @@ void plan_on_end(struct plan *plan, completion_function *function, void *arg)
     *last = g_memdup2(&(struct completion){function, arg, NULL}, sizeof **last);
 }
 
+bool plan_has_completion(const struct plan *plan, completion_function *function)
+{
+    const struct completion *c = plan->completions;
+    while (c && c->function != function)
+        c = c->next;
+    return c != NULL;
+}
+
 void completions_run(struct completion **list, enum txn_fate fate)
 {
     while (*list) {

@@ -230,6 +230,7 @@ void plan_warn(struct plan *ret, const char *fmt, ...) __attribute__((format(pri
 /* Makes `ret` a PLAN_TXN, and returns its transaction, which is still empty. */
 struct txn *plan_txn(struct plan *ret, bool plan_again);
 void plan_on_end(struct plan *plan, completion_function *function, void *arg);
+bool plan_has_completion(const struct plan *plan, completion_function *function);
 /* Calls them in the order in which they were added, and empties the list. */
 void completions_run(struct completion **list, enum txn_fate fate);
 /* Frees what the plan still owns. Its completions get TXN_NOT_COMMITTED. */

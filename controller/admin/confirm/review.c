@@ -159,14 +159,14 @@ char *review_partitions(const GPtrArray *names, guint max)
 
 bool review_is_preview(const struct review *r)
 {
-    return r && !r->confirmed;
+    return r && !r->confirmed && r->mode != CONFIRM_NONE;
 }
 
 static bool stops(const struct review *r)
 {
     if (r->confirmed)
         return review_new_term(r, r->confirmed) != NULL;
-    return r->mode == CONFIRM_ALL ? r->changes : r->takes;
+    return r->mode == CONFIRM_ALL ? r->changes : r->mode == CONFIRM_LOSSES && r->takes;
 }
 
 bool review_holds(struct review *r, bool refused)

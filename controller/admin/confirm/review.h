@@ -10,7 +10,7 @@ enum confirm_mode { CONFIRM_NONE, CONFIRM_LOSSES, CONFIRM_ALL };
 enum { REVIEW_MAX_PARTITIONS = 5 };
 
 struct review {
-    enum confirm_mode mode;
+    enum confirm_mode mode;         /* With CONFIRM_NONE it holds nothing, and only collects what it is told. */
     const struct review *confirmed; /* the review that the user has seen; NULL: the request is new */
     uid_t confirmer;
 

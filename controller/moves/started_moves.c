@@ -1,24 +1,20 @@
-#include "controller/moves/throttle_moves.h"
+#include "controller/moves/started_moves.h"
 
-#include "controller/kafka/lookup.h"
-#include "fs/base/text.h"
-
-struct own_move {
+struct started_move {
     char *topic;
     int32_t partition;
     struct broker_ids *target;
     struct broker_ids *origin; /* NULL: not read yet */
     enum throttle_urge urge;
     bool taken_over;
-    bool planned; /* it was taken over before it began, and may wait for long */
-    bool managed; /* its throttle is, or was, this mount's */
-    uint64_t batch;
-    int64_t doubt_ms;
+    bool managed;      /* Its throttle is, or was, this mount's. */
+    bool is_requested; /* The current write has added it. */
+    int64_t late_ms;   /* Until then it may start, although the tree does not show it. */
 };
 
 static void move_free(void *move)
 {
-    struct own_move *m = move;
+    struct started_move *m = move;
     g_free(m->topic);
     broker_ids_unref(m->target);
     broker_ids_unref(m->origin);
@@ -37,75 +33,70 @@ static char *name_of(const char *topic, int32_t partition, const struct broker_i
     return g_string_free(name, FALSE);
 }
 
-void throttle_moves_init(struct throttle_moves *o)
+void started_moves_init(struct started_moves *o)
 {
-    *o = (struct throttle_moves){.moves = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, move_free)};
+    *o = (struct started_moves){.moves = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, move_free)};
 }
 
-void throttle_moves_clear(struct throttle_moves *o)
+void started_moves_clear(struct started_moves *o)
 {
     g_hash_table_unref(o->moves);
 }
 
-static struct own_move *add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
+static struct started_move *add(
+        struct started_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
 {
     char *name = name_of(topic, partition, target);
-    const struct own_move *earlier = g_hash_table_lookup(o->moves, name);
-    struct own_move *m = g_new(struct own_move, 1);
-    *m = (struct own_move){g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START,
-            .taken_over = earlier && earlier->taken_over, .managed = earlier && earlier->managed, .batch = o->batch};
+    const struct started_move *earlier = g_hash_table_lookup(o->moves, name);
+    struct started_move *m = g_new(struct started_move, 1);
+    *m = (struct started_move){g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START};
+    if (earlier) {
+        m->taken_over = earlier->taken_over;
+        m->managed = earlier->managed;
+        m->late_ms = earlier->late_ms;
+    }
     g_hash_table_replace(o->moves, name, m);
     return m;
 }
 
-void throttle_moves_add(struct throttle_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
+void started_moves_add(struct started_moves *o, const char *topic, int32_t partition, struct broker_ids *target)
 {
-    add(o, topic, partition, target);
+    add(o, topic, partition, target)->is_requested = true;
 }
 
-void throttle_moves_take_over(struct throttle_moves *o, const struct reassignment_entry *e, bool has_begun)
+void started_moves_take_over(struct started_moves *o, const struct reassignment_entry *e)
 {
-    struct own_move *m = add(o, e->topic, e->partition, e->replicas);
-    m->taken_over = true;
-    m->planned = !has_begun;
-    o->has_planned |= m->planned;
+    add(o, e->topic, e->partition, e->replicas)->taken_over = true;
 }
 
-bool throttle_moves_end_planned(struct throttle_moves *o)
-{
-    bool had_planned = o->has_planned;
-    g_autoptr(GList) all = had_planned ? g_hash_table_get_values(o->moves) : NULL;
-    for (const GList *l = all; l; l = l->next)
-        ((struct own_move *)l->data)->planned = false;
-    o->has_planned = false;
-    return had_planned;
-}
-
-enum move_owner throttle_moves_owner(
-        const struct throttle_moves *o, const char *topic, int32_t partition, const struct broker_ids *target)
+enum move_owner started_moves_owner(
+        const struct started_moves *o, const char *topic, int32_t partition, const struct broker_ids *target)
 {
     g_autofree char *name = name_of(topic, partition, target);
-    const struct own_move *m = g_hash_table_lookup(o->moves, name);
+    const struct started_move *m = g_hash_table_lookup(o->moves, name);
     if (!m)
         return MOVE_OF_OTHER;
     return m->managed ? MOVE_WITH_OUR_THROTTLE : MOVE_OF_THIS_MOUNT;
 }
 
-void throttle_moves_doubt(struct throttle_moves *o, uint64_t batch, int64_t until_ms)
-{
-    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
-    for (const GList *l = all; l; l = l->next)
-        if (((struct own_move *)l->data)->batch == batch)
-            ((struct own_move *)l->data)->doubt_ms = until_ms;
-}
-
-void throttle_moves_renew(struct throttle_moves *o)
+void started_moves_end_request(struct started_moves *o, int64_t late_ms)
 {
     g_autoptr(GList) all = g_hash_table_get_values(o->moves);
     for (const GList *l = all; l; l = l->next) {
-        struct own_move *m = l->data;
+        struct started_move *m = l->data;
+        if (m->is_requested)
+            m->late_ms = MAX(m->late_ms, late_ms);
+        m->is_requested = false;
+    }
+}
+
+void started_moves_renew(struct started_moves *o)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
+    for (const GList *l = all; l; l = l->next) {
+        struct started_move *m = l->data;
         m->urge = THROTTLE_SET;
-        m->taken_over = m->planned = false;
+        m->taken_over = false;
     }
 }
 
@@ -121,7 +112,7 @@ static GHashTable *listed_names(const struct bytes *listing)
     return names;
 }
 
-static bool is_moving(const char *name, const struct own_move *m, const struct partition_assignment *p)
+static bool is_moving(const char *name, const struct started_move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
     g_autofree char *now = name_of(m->topic, m->partition, target);
@@ -129,13 +120,13 @@ static bool is_moving(const char *name, const struct own_move *m, const struct p
 }
 
 static bool is_shown(
-        const char *name, const struct own_move *move, struct mirror *m, GHashTable *listed, GHashTable *topics)
+        const char *name, const struct started_move *move, struct mirror *m, GHashTable *listed, GHashTable *topics)
 {
     const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
     return p && (g_hash_table_contains(listed, name) || is_moving(name, move, p));
 }
 
-GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m, int64_t now_ms)
+GArray *started_moves_running(const struct started_moves *o, struct mirror *m, int64_t now_ms)
 {
     GArray *running = reassignment_list_new();
     g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
@@ -143,9 +134,9 @@ GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m,
     GHashTableIter it;
     g_hash_table_iter_init(&it, o->moves);
     for (void *name, *value; g_hash_table_iter_next(&it, &name, &value);) {
-        const struct own_move *move = value;
+        const struct started_move *move = value;
         const struct partition_assignment *p = topic_cache_partition(topics, m, move->topic, move->partition, NULL);
-        bool may_start = now_ms < move->doubt_ms && p && !partition_has_target(p, move->target);
+        bool may_start = now_ms < move->late_ms && p && !partition_has_target(p, move->target);
         if (bytes_error(listing) != 0 || may_start || is_shown(name, move, m, listed, topics))
             reassignment_add(running, move->topic, move->partition, move->target);
     }
@@ -153,8 +144,11 @@ GArray *throttle_moves_running(const struct throttle_moves *o, struct mirror *m,
 }
 
 /* A move is listed before its topic shows it, so the list is read first. If the list is unknown, none has ended. */
-bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t now_ms, bool forget)
+bool started_moves_find_ended(
+        struct started_moves *o, struct mirror *m, const struct move_queue *queue, int64_t now_ms, bool forget)
 {
+    if (g_hash_table_size(o->moves) == 0)
+        return false;
     g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
     if (bytes_error(listing) != 0)
         return false;
@@ -163,27 +157,28 @@ bool throttle_moves_ended(struct throttle_moves *o, struct mirror *m, int64_t no
     GHashTableIter it;
     g_hash_table_iter_init(&it, o->moves);
     for (void *name, *value; g_hash_table_iter_next(&it, &name, &value);) {
-        struct own_move *move = value;
+        struct started_move *move = value;
         if (is_shown(name, move, m, listed, topics)) {
-            move->doubt_ms = 0;
-        } else if (now_ms >= move->doubt_ms && !move->planned) {
+            move->late_ms = 0;
+        } else if (now_ms >= move->late_ms &&
+                   !move_queue_waits_for(queue, move->topic, move->partition, move->target)) {
             ended = true;
             if (forget)
                 g_hash_table_iter_remove(&it);
         }
     }
     if (forget)
-        o->running = g_hash_table_size(o->moves);
+        o->remaining = g_hash_table_size(o->moves);
     return ended;
 }
 
-GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m, bool has_rate)
+GArray *started_moves_needs(struct started_moves *o, struct mirror *m, bool has_rate)
 {
     GArray *needs = g_array_new(FALSE, FALSE, sizeof(struct throttle_need));
     g_autoptr(GHashTable) topics = topic_cache_new();
     g_autoptr(GList) all = g_hash_table_get_values(o->moves);
     for (const GList *l = all; l; l = l->next) {
-        struct own_move *move = l->data;
+        struct started_move *move = l->data;
         const struct partition_assignment *p =
                 move->origin ? NULL : topic_cache_partition(topics, m, move->topic, move->partition, NULL);
         if (p)
@@ -197,17 +192,4 @@ GArray *throttle_moves_needs(struct throttle_moves *o, struct mirror *m, bool ha
         move->managed |= has_rate || move->taken_over;
     }
     return needs;
-}
-
-GPtrArray *throttle_moves_names(const struct throttle_moves *o)
-{
-    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GList) all = g_hash_table_get_values(o->moves);
-    for (const GList *l = all; l; l = l->next) {
-        const struct own_move *move = l->data;
-        if (!move->planned)
-            g_ptr_array_add(names, g_strdup_printf("%s-%d", move->topic, move->partition));
-    }
-    g_ptr_array_sort(names, text_compare);
-    return names;
 }

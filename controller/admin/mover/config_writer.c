@@ -2,7 +2,7 @@
 #include <string.h>
 #include "controller/config/notifications.h"
 #include "controller/kafka/znode_edits.h"
-#include "controller/moves/throttle_core.h"
+#include "controller/admin/mover/mover_core.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/store/store.h"
@@ -17,9 +17,8 @@ enum {
 
 /* Entities that are written together. One that is finished, or has failed, leaves `open`. */
 struct slice {
-    struct throttle_writer *w;
+    struct config_writer *w;
     GPtrArray *open;
-    struct throttle_failures failures;
 };
 
 static const char *topic_of(const char *path)
@@ -34,9 +33,32 @@ static void finish(struct slice *s, const char *path)
         g_ptr_array_remove_index(s->open, at);
 }
 
+void mover_log_failure(struct mover *m, const char *path, int err, const char *why)
+{
+    struct journal *errors = m->config.admin->errors;
+    if (GPOINTER_TO_INT(g_hash_table_lookup(m->failures, path)) == err)
+        return;
+    g_hash_table_replace(m->failures, g_strdup(path), GINT_TO_POINTER(err));
+    if (err == EHOSTDOWN)
+        journal_error(errors, 0, path, "%s, so its throttle is updated when it returns", why);
+    else
+        journal_error(errors, err, path, "cannot update the throttle, and will try again: %s", why);
+}
+
+static void note_failure(struct config_writer *w, const char *path, int err, const char *why)
+{
+    if (w->logs_failures || err == EHOSTDOWN)
+        mover_log_failure(w->mover, path, err, why);
+    if (w->err != 0 || err == EHOSTDOWN)
+        return;
+    w->err = err;
+    w->why = g_strdup_printf("%s: %s%s", path + 1, why,
+            err == EACCES ? " (a throttle needs DescribeConfigs and AlterConfigs on the cluster and the topics)" : "");
+}
+
 static void fail(struct slice *s, const char *path, int err, const char *why)
 {
-    s->failures.failed(s->failures.ctx, path, err, why);
+    note_failure(s->w, path, err, why);
     finish(s, path);
 }
 
@@ -46,28 +68,26 @@ static void fail_all(struct slice *s, int err, const char *why)
         fail(s, s->open->pdata[0], err, why);
 }
 
-static void doubt(struct throttle_writer *w, const struct throttle_change *c)
+static void doubt(const struct config_writer *w, const struct throttle_change *c)
 {
-    pthread_mutex_lock(&w->lock);
-    throttle_ledger_doubt(w->ledger, c->path, monotonic_ms() + THROTTLE_DOUBT_MS);
-    pthread_mutex_unlock(&w->lock);
+    throttle_ledger_doubt(w->mover->state.ledger, c->path, monotonic_ms() + LATE_REQUEST_MS);
 }
 
-void throttle_query_init(const struct throttle_writer *w, struct query *q)
+void mover_begin_query(const struct mover *m, int64_t deadline_ms, struct query *q)
 {
-    query_init(q, w->config.readers, THROTTLE_FILE);
-    q->deadline_ms = w->deadline_ms;
+    query_init(q, m->config.admin->readers, THROTTLE_FILE);
+    q->deadline_ms = deadline_ms;
 }
 
 /* A replaced rate is named, so that the log can restore it after a crash. */
-void throttle_record(const struct throttle_writer *w, const struct throttle_change *c)
+void config_writer_record(const struct mover *m, const struct throttle_change *c)
 {
     g_autoptr(GString) line = g_string_new(NULL);
     g_string_printf(line, "throttle changed %s", c->path);
     for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
         g_string_append_printf(line, "%s %s %s -> %s", e == c->edits ? ":" : ";", e->key,
                 e->before ? text_clip(e->before) : "unset", e->after ? text_clip(e->after) : "unset");
-    journal_record(w->config.events, line->str);
+    journal_record(m->config.admin->events, line->str);
 }
 
 /* ---- the next change of an entity ---- */
@@ -80,7 +100,7 @@ static GArray *results_of(const struct throttle_change *c)
     return edits;
 }
 
-static int put_znode(const struct throttle_writer *w, const struct throttle_change *c, const struct tree_node *node,
+static int put_znode(const struct config_writer *w, const struct throttle_change *c, const struct tree_node *node,
         struct txn *txn, char **ret_why)
 {
     g_autoptr(GArray) edits = results_of(c);
@@ -95,8 +115,8 @@ static int put_znode(const struct throttle_writer *w, const struct throttle_chan
         txn_expect(txn, txn_delete(txn, c->path, -1), &node->seen);
         return 0;
     }
-    int err = config_encode(&w->dialect, node->now, after, &(struct alter_config){.scope = SCOPE_KEYS, .edits = edits},
-            &value, ret_why);
+    int err = config_encode(&w->mover->config.admin->dialect, node->now, after,
+            &(struct alter_config){.scope = SCOPE_KEYS, .edits = edits}, &value, ret_why);
     if (err != 0)
         return err;
     g_autofree char *topic = topic_of(c->path) ? path_join("/brokers/topics", topic_of(c->path)) : NULL;
@@ -124,13 +144,12 @@ static gboolean is_hidden_throttle(void *key, void *value, void *unused)
     return strstr(key, ".replication.throttled.") && strcmp(value, HIDDEN_VALUE) == 0;
 }
 
-/* With the lock. Adds the change, if there is one, to `changes`, and to `txn` unless that is NULL. */
-static int add_change(
-        struct throttle_writer *w, const char *path, bool observes, GPtrArray *changes, struct txn *txn, char **ret_why)
+/* Adds the change, if there is one, to `changes`, and to `txn` unless that is NULL. */
+static int add_change(struct config_writer *w, const char *path, GPtrArray *changes, struct txn *txn, char **ret_why)
 {
-    struct mirror *m = w->config.mirror;
+    struct mirror *m = w->mover->state.config.tree;
     if (topic_of(path) && !lookup_topic_exists(m, topic_of(path))) {
-        throttle_ledger_forget(w->ledger, path);
+        throttle_ledger_forget(w->mover->state.ledger, path);
         return 0;
     }
     int err = tree_unreadable(m, path, "configuration", ret_why);
@@ -143,9 +162,8 @@ static int add_change(
     if (config && g_hash_table_find(config, is_hidden_throttle, NULL))
         return explain(EOPNOTSUPP, ret_why, "the broker hides the value of its rate, so it could not be restored");
     const struct throttle_reading reading = {config, topic ? topic->topic_id : ""};
-    if (observes)
-        throttle_ledger_observe(w->ledger, path, reading, monotonic_ms());
-    struct throttle_change *c = throttle_ledger_change(w->ledger, path, reading);
+    throttle_ledger_observe(w->mover->state.ledger, path, reading, monotonic_ms());
+    struct throttle_change *c = throttle_ledger_change(w->mover->state.ledger, path, reading);
     if (!c)
         return 0;
     err = check_edits(c, ret_why);
@@ -160,15 +178,13 @@ static int add_change(
 
 static GPtrArray *next_changes(struct slice *s, struct txn *txn)
 {
-    struct throttle_writer *w = s->w;
+    struct config_writer *w = s->w;
     GPtrArray *changes = g_ptr_array_new_with_free_func(throttle_change_free);
     while (changes->len < s->open->len && (!txn || txn_size(txn) < MAX_TXN_BYTES)) {
         const char *path = s->open->pdata[changes->len];
         g_autofree char *why = NULL;
         guint before = changes->len;
-        pthread_mutex_lock(&w->lock);
-        int err = add_change(w, path, /* observes= */ w->joined == 0, changes, txn, &why);
-        pthread_mutex_unlock(&w->lock);
+        int err = add_change(w, path, changes, txn, &why);
         if (err != 0)
             fail(s, path, err, why);
         else if (changes->len == before)
@@ -179,67 +195,37 @@ static GPtrArray *next_changes(struct slice *s, struct txn *txn)
 
 /* ---- as znodes ---- */
 
-GPtrArray *throttle_write_into(
-        struct throttle_writer *w, const GPtrArray *paths, struct txn *txn, struct throttle_failures failures)
+void config_writer_add(struct config_writer *w, const GPtrArray *paths, struct txn *txn)
 {
-    GPtrArray *changes = g_ptr_array_new_with_free_func(throttle_change_free);
     struct txn *own = txn_new(TXN_CLIENT);
     for (guint i = 0; i < paths->len; i++) {
         g_autofree char *why = NULL;
-        int err = add_change(w, paths->pdata[i], /* observes= */ false, changes, own, &why);
+        int err = add_change(w, paths->pdata[i], w->mover->write.changes, own, &why);
         if (err != 0)
-            failures.failed(failures.ctx, paths->pdata[i], err, why);
+            note_failure(w, paths->pdata[i], err, why);
     }
     notifications_add(own, /* encode= */ false);
     txn_append(txn, own);
-    return changes;
-}
-
-static void wake(struct txn *txn, void *semaphore)
-{
-    sem_post(semaphore);
-}
-
-static void commit(const struct throttle_writer *w, struct txn *txn)
-{
-    sem_t done;
-    sem_init(&done, 0, 0);
-    txn->gen = w->gen;
-    txn->done = wake;
-    txn->arg = &done;
-    store_submit(w->config.store, txn);
-    while (sem_wait(&done) != 0)
-        ;
-    sem_destroy(&done);
-}
-
-/* 0, or an errno with a reason. */
-static int catch_up(const struct throttle_writer *w, char **ret_why)
-{
-    struct txn *txn = txn_new(TXN_CLIENT);
-    commit(w, txn);
-    int err = zerr_errno(txn->rc);
-    txn_free(txn);
-    return err == 0 ? 0 : explain(err, ret_why, "cannot read the tree: %s", g_strerror(err));
 }
 
 static void write_znodes(struct slice *s)
 {
     struct txn *txn = txn_new(TXN_CLIENT);
     g_autoptr(GPtrArray) changes = next_changes(s, txn);
-    g_autofree char *why = NULL;
+    AUTO_QUERY q;
+    mover_begin_query(s->w->mover, s->w->deadline_ms, &q);
     notifications_add(txn, /* encode= */ false);
     if (changes->len > 0)
-        commit(s->w, txn);
+        store_commit_in(s->w->mover->config.store, s->w->mover->gen, txn);
     for (guint i = 0; i < changes->len; i++)
         if (txn->rc == ZOK)
-            throttle_record(s->w, changes->pdata[i]);
+            config_writer_record(s->w->mover, changes->pdata[i]);
         else if (txn->in_doubt)
             doubt(s->w, changes->pdata[i]);
     bool conflict = txn->rc == ZBADVERSION || txn->rc == ZNODEEXISTS || txn->rc == ZNONODE;
-    int err = conflict ? catch_up(s->w, &why) : zerr_errno(txn->rc);
+    int err = conflict ? query_catch_up(&q) : zerr_errno(txn->rc);
     if (err != 0)
-        fail_all(s, err, why ? why : g_strerror(err));
+        fail_all(s, err, g_strerror(err));
     txn_free(txn);
 }
 
@@ -251,10 +237,10 @@ static int32_t addressee(const char *path)
     return !topic_of(path) && path_number(path_name(path), &broker) ? broker : TO_CONTROLLER;
 }
 
-static int read_configs(const struct throttle_writer *w, const GPtrArray *paths, char **ret_why)
+static int read_configs(const struct config_writer *w, const GPtrArray *paths, char **ret_why)
 {
     AUTO_QUERY q;
-    throttle_query_init(w, &q);
+    mover_begin_query(w->mover, w->deadline_ms, &q);
     if (!topic_of(paths->pdata[0]))
         return query_reread(&q, paths->pdata[0], ret_why);
     g_autoptr(GPtrArray) topics = g_ptr_array_new_with_free_func(g_free);
@@ -299,7 +285,7 @@ static void send_changes(struct slice *s, GPtrArray *changes)
 {
     g_autoptr(Request) r = alter_request(changes);
     AUTO_QUERY q;
-    throttle_query_init(s->w, &q);
+    mover_begin_query(s->w->mover, s->w->deadline_ms, &q);
     const struct route route = query_route(&q, addressee(s->open->pdata[0]));
     request_call(r, &route);
     for (guint i = 0; i < changes->len;) {
@@ -307,7 +293,7 @@ static void send_changes(struct slice *s, GPtrArray *changes)
         if (check_result(r, c))
             doubt(s->w, c);
         if (r->err == 0) {
-            throttle_record(s->w, changes->pdata[i++]);
+            config_writer_record(s->w->mover, changes->pdata[i++]);
             continue;
         }
         fail(s, c->path, r->err, r->why);
@@ -333,7 +319,7 @@ static void await_shown(struct slice *s, GPtrArray *changes)
         bool gives_up = read_configs(s->w, s->open, NULL) != 0 || monotonic_ms() >= end_ms;
         for (guint i = changes->len; i-- > 0;) {
             const struct throttle_change *c = changes->pdata[i];
-            bool shown = shows(s->w->config.mirror, c);
+            bool shown = shows(s->w->mover->state.config.tree, c);
             if (!shown && gives_up) {
                 doubt(s->w, c);
                 finish(s, c->path);
@@ -358,7 +344,7 @@ static void prepare_requests(struct slice *s)
 {
     g_autofree char *why = NULL;
     int32_t broker = addressee(s->open->pdata[0]);
-    bool down = broker != TO_CONTROLLER && !lookup_is_registered(s->w->config.mirror, broker);
+    bool down = broker != TO_CONTROLLER && !lookup_is_registered(s->w->mover->state.config.tree, broker);
     int err = down ? explain(EHOSTDOWN, &why, "broker %d is not running", broker) : read_configs(s->w, s->open, &why);
     if (err != 0)
         fail_all(s, err, why);
@@ -366,11 +352,11 @@ static void prepare_requests(struct slice *s)
 
 /* ---- both ---- */
 
-guint throttle_write(struct throttle_writer *w, const GPtrArray *paths, guint from, struct throttle_failures failures)
+guint config_writer_send(struct config_writer *w, const GPtrArray *paths, guint from)
 {
     g_autoptr(GPtrArray) open = g_ptr_array_new();
-    struct slice s = {w, open, failures};
-    bool polled = w->config.readers->config.poller != NULL;
+    struct slice s = {w, open};
+    bool polled = w->mover->state.config.is_polled;
     do
         g_ptr_array_add(open, paths->pdata[from++]);
     while (from < paths->len && open->len < SLICE &&
@@ -381,14 +367,4 @@ guint throttle_write(struct throttle_writer *w, const GPtrArray *paths, guint fr
         (polled ? write_requests : write_znodes)(&s);
     fail_all(&s, EAGAIN, "another client keeps changing it");
     return from;
-}
-
-int throttle_read_moves(struct throttle_writer *w, char **ret_why)
-{
-    if (!w->config.readers->config.poller)
-        return catch_up(w, ret_why);
-    AUTO_QUERY q;
-    throttle_query_init(w, &q);
-    int err = query_reread(&q, "/brokers/topics", ret_why);
-    return err != 0 ? err : tree_unreadable(w->config.mirror, REASSIGN_PARTITIONS, "moves", ret_why);
 }

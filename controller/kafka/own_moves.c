@@ -1,4 +1,4 @@
-#include "controller/bootstrap/own_moves.h"
+#include "controller/kafka/own_moves.h"
 
 #include "controller/kafka/lookup.h"
 

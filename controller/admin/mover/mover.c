@@ -1,0 +1,246 @@
+#include "controller/admin/mover/mover.h"
+
+#include <errno.h>
+#include "controller/admin/mover/mover_core.h"
+#include "controller/moves/pacer.h"
+
+/* ---- events ---- */
+
+void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other)
+{
+    pthread_mutex_unlock(&m->lock);
+    if (one != 0)
+        settle_release(m->config.settle, one);
+    if (other != 0)
+        settle_release(m->config.settle, other);
+}
+
+/* Releases the lock. `.state/settled` then waits in generation `gen`, which the caller holds, for any news. */
+static void wake(struct mover *m, gen_t gen)
+{
+    gen_t newer = 0;
+    if (!m->is_stopping && reconciler_has_news(&m->state) && (m->news_gen == 0 || gen < m->news_gen)) {
+        settle_hold(m->config.settle, gen);
+        newer = m->news_gen;
+        m->news_gen = gen;
+    }
+    pthread_cond_broadcast(&m->changed);
+    mover_unlock_and_release(m, newer, 0);
+}
+
+static void wake_now(struct mover *m)
+{
+    gen_t gen = settle_hold_now(m->config.settle);
+    wake(m, gen);
+    settle_release(m->config.settle, gen);
+}
+
+gen_t mover_hold_cause(struct mover *m)
+{
+    if (!m->is_active)
+        return 0;
+    pthread_mutex_lock(&m->lock);
+    gen_t gen = m->work_gen == 0 || (m->news_gen != 0 && m->news_gen < m->work_gen) ? m->news_gen : m->work_gen;
+    if (!m->state.pacer.is_active)
+        gen = 0;
+    if (gen != 0)
+        settle_hold(m->config.settle, gen);
+    pthread_mutex_unlock(&m->lock);
+    return gen;
+}
+
+void mover_feed(struct mover *m, const struct commit *commit)
+{
+    if (!m->is_active)
+        return;
+    pthread_mutex_lock(&m->lock);
+    reconciler_feed(&m->state, commit);
+    wake(m, commit->gen);
+}
+
+uint64_t mover_settling(struct mover *m)
+{
+    pthread_mutex_lock(&m->lock);
+    uint64_t told = m->skips_told;
+    reconciler_retry(&m->state);
+    wake_now(m);
+    return told;
+}
+
+/* Everybody who is waiting at that time learns of a skipped move, and later readers do not. */
+int mover_settled(struct mover *m, uint64_t at_open)
+{
+    pthread_mutex_lock(&m->lock);
+    m->skips_told = m->state.skipped;
+    int err = pacer_failure(&m->state);
+    if (m->is_stopping && m->state.queue.waiting > 0)
+        err = ESHUTDOWN;
+    if (m->state.skipped > at_open)
+        err = ECANCELED;
+    pthread_mutex_unlock(&m->lock);
+    return err;
+}
+
+/* ---- what the mount shows ---- */
+
+/* If the running moves are unknown, the file must not look complete. */
+static struct bytes *listing_with_queue(const struct reconciler *r)
+{
+    g_autoptr(Bytes) stored = lookup_data(r->config.tree, REASSIGN_PARTITIONS);
+    if (r->queue.moves.length == 0 || bytes_error(stored) != 0)
+        return NULL;
+    g_autoptr(GArray) entries = reassignment_entries(stored);
+    move_queue_list(&r->queue, /* waiting= */ false, entries);
+    reassignment_keep_last(entries);
+    return reassignment_encode(entries, NULL);
+}
+
+void mover_show(struct mover *m, gen_t gen)
+{
+    g_autoptr(Bytes) before = m->cover;
+    m->cover = listing_with_queue(&m->state);
+    if (bytes_equal(before, m->cover))
+        return;
+    struct change change = {.path = REASSIGN_PARTITIONS, .data = m->cover};
+    struct commit commit = {.time_ms = g_get_real_time() / 1000, .gen = gen, .changes = &change, .is_cover = true};
+    mirror_cover(m->state.config.tree, &commit);
+    m->config.covered(m->config.ctx, &commit);
+}
+
+struct move_limits mover_limits(struct mover *m)
+{
+    if (!m)
+        return (struct move_limits){.rate = THROTTLE_NONE};
+    pthread_mutex_lock(&m->lock);
+    struct move_limits limits = m->state.limits;
+    pthread_mutex_unlock(&m->lock);
+    return limits;
+}
+
+bool mover_is_pacing(struct mover *m)
+{
+    if (!m)
+        return false;
+    pthread_mutex_lock(&m->lock);
+    bool is_pacing = m->state.limits.max_moves > 0 || m->state.pacer.is_active;
+    pthread_mutex_unlock(&m->lock);
+    return is_pacing;
+}
+
+bool mover_owns(struct mover *m, const char *topic, int32_t partition, const struct broker_ids *target)
+{
+    if (!m)
+        return true;
+    pthread_mutex_lock(&m->lock);
+    bool owns = started_moves_owner(&m->state.started, topic, partition, target) != MOVE_OF_OTHER;
+    pthread_mutex_unlock(&m->lock);
+    return owns;
+}
+
+GArray *mover_unbegun(struct mover *m)
+{
+    GArray *entries = reassignment_list_new();
+    if (!m)
+        return entries;
+    pthread_mutex_lock(&m->lock);
+    move_queue_list(&m->state.queue, /* waiting= */ m->is_stopping, entries);
+    pthread_mutex_unlock(&m->lock);
+    return entries;
+}
+
+/* ---- writes ---- */
+
+void mover_take_turn(struct mover *m)
+{
+    pthread_mutex_lock(&m->lock);
+    while (m->turn != TURN_FREE) {
+        m->write_waits = true;
+        pthread_cond_wait(&m->changed, &m->lock);
+    }
+    m->write_waits = false;
+    m->turn = TURN_OF_WRITE;
+    m->gen = settle_hold_now(m->config.settle);
+    reconciler_begin_write(&m->state, &m->write, monotonic_ms());
+    pthread_mutex_unlock(&m->lock);
+}
+
+void mover_end_write(struct mover *m, enum txn_fate fate)
+{
+    for (guint i = 0; fate == TXN_COMMITTED && i < m->write.changes->len; i++)
+        config_writer_record(m, m->write.changes->pdata[i]);
+    pthread_mutex_lock(&m->lock);
+    reconciler_end_write(&m->state, &m->write, fate, monotonic_ms());
+    m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);
+    mover_show(m, m->gen);
+    pthread_mutex_unlock(&m->lock);
+}
+
+void mover_end_turn(void *mover, enum txn_fate fate)
+{
+    struct mover *m = mover;
+    gen_t gen = m->gen;
+    mover_end_write(m, fate);
+    pthread_mutex_lock(&m->lock);
+    m->turn = TURN_FREE;
+    wake(m, gen);
+    settle_release(m->config.settle, gen);
+}
+
+struct move_write *mover_begin_write(struct mover *m, struct plan *plan)
+{
+    if (!plan_has_completion(plan, mover_end_turn)) {
+        mover_take_turn(m);
+        plan_on_end(plan, mover_end_turn, m);
+    }
+    return &m->write;
+}
+
+const struct reconciler *mover_state(const struct mover *m)
+{
+    return &m->state;
+}
+
+void mover_set_max_moves(struct mover *m, int32_t limit)
+{
+    pthread_mutex_lock(&m->lock);
+    m->state.limits.max_moves = limit;
+    pacer_wake(&m->state, monotonic_ms());
+    wake_now(m);
+}
+
+/* ---- life ---- */
+
+static void report(void *errors, int err, const char *path, const char *text)
+{
+    journal_error(errors, err, path, "%s", text);
+}
+
+struct mover *mover_new(const struct mover_config *config)
+{
+    const struct admin *a = config->admin;
+    struct mover *m = g_new0(struct mover, 1);
+    pthread_condattr_t monotonic;
+    m->config = *config;
+    m->failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    pthread_mutex_init(&m->lock, NULL);
+    pthread_condattr_init(&monotonic);
+    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
+    pthread_cond_init(&m->changed, &monotonic);
+    pthread_condattr_destroy(&monotonic);
+    reconciler_init(&m->state, &(struct reconciler_config){.tree = a->mirror,
+                                       .is_live = a->readers->config.client != NULL,
+                                       .is_polled = admin_is_polled(a),
+                                       .report = report,
+                                       .ctx = a->errors});
+    return m;
+}
+
+void mover_free(struct mover *m)
+{
+    reconciler_clear(&m->state);
+    bytes_unref(m->cover);
+    g_hash_table_unref(m->failures);
+    pthread_cond_destroy(&m->changed);
+    pthread_mutex_destroy(&m->lock);
+    g_free(m);
+}

@@ -1,0 +1,184 @@
+/* The thread that carries out the reconciler's steps. */
+#include <errno.h>
+#include "controller/admin/mover/mover_core.h"
+#include "controller/admin/reassign.h"
+#include "controller/admin/record.h"
+#include "controller/bootstrap/poller.h"
+#include "controller/moves/pacer.h"
+#include "fs/store/store.h"
+
+/* For a reading, or for one request of the throttle with its readings. */
+enum { STEP_MS = 10000 };
+
+/* ---- the steps; each is called without the lock, and returns with it ---- */
+
+static void read_step(struct mover *m)
+{
+    const struct readers_config *c = &m->config.admin->readers->config;
+    struct read_result result = {0};
+    if (c->poller) {
+        struct reading r = poller_read(c->poller, PART_TOPICS, monotonic_ms() + STEP_MS);
+        result.work_ms = r.work_us / 1000;
+        result.err = r.err != 0 ? r.err : tree_unreadable(c->tree, REASSIGN_PARTITIONS, "moves", NULL);
+        g_free(r.why);
+    } else if (c->store && !c->source.health(c->source.ctx).up) {
+        result.err = ETIMEDOUT;
+    }
+    pthread_mutex_lock(&m->lock);
+    pacer_read(&m->state, result, monotonic_ms());
+}
+
+/* On a hosted cluster, the moves start with the plan's transaction. */
+static enum start_outcome commit_plan(const struct mover *m, struct plan *plan)
+{
+    store_commit_in(m->config.store, m->gen, plan->txn);
+    int rc = plan->txn->rc;
+    completions_run(&plan->completions, rc == ZOK ? TXN_COMMITTED : TXN_NOT_COMMITTED);
+    if (rc == ZOK)
+        return START_DONE;
+    plan_refuse(plan, zerr_errno(rc), "the store has refused the change");
+    return rc == ZBADVERSION || rc == ZNODEEXISTS || rc == ZNONODE ? START_CONFLICT : START_FAILED;
+}
+
+/* The moves pass the checks of a write again, because the cluster may have changed while they waited. */
+static enum start_outcome start_moves(struct mover *m, struct waiting_batch *batch, struct plan *plan)
+{
+    const struct request request = {.type = REQ_SET, .path = REASSIGN_PARTITIONS, .arrived_ms = monotonic_ms()};
+    __attribute__((cleanup(review_clear))) struct review review;
+    __attribute__((cleanup(write_end))) struct write_context write;
+    review_init(&review, CONFIRM_NONE);
+    const struct admin a = write_begin(m->config.admin, &write, &request, m->config.admin->held ? &review : NULL);
+    bool is_refused_for_good = reassign_start_waiting(&a, batch, plan);
+    record_close(&request, plan);
+    if (plan->type == PLAN_TXN && !plan->carried_out)
+        mover_join_with_turn(&a, plan);
+    if (plan->type == PLAN_REFUSE)
+        return is_refused_for_good ? START_REFUSED : START_FAILED;
+    return plan->type == PLAN_TXN && !plan->carried_out ? commit_plan(m, plan) : START_DONE;
+}
+
+static void start_step(struct mover *m, const GPtrArray *moves)
+{
+    g_autofree const char **why_stale = g_new0(const char *, moves->len);
+    struct waiting_batch batch = {.moves = moves, .why_stale = why_stale, .write = &m->write};
+    struct plan plan = {0};
+    pthread_mutex_lock(&m->lock);
+    reconciler_begin_write(&m->state, &m->write, monotonic_ms());
+    pthread_mutex_unlock(&m->lock);
+    enum start_outcome outcome = start_moves(m, &batch, &plan);
+    g_autofree char *text = g_steal_pointer(&plan.reason);
+    const struct start_result result = {outcome, plan.err, text, why_stale};
+    plan_clear(&plan);
+    mover_end_write(m, outcome == START_DONE ? TXN_COMMITTED : TXN_NOT_COMMITTED);
+    pthread_mutex_lock(&m->lock);
+    pacer_started(&m->state, moves, &result, monotonic_ms());
+}
+
+/* An outage is no news about the throttle while there is nothing to change. */
+static void survey_step(struct mover *m)
+{
+    g_autofree char *why = NULL;
+    int err = mover_survey(m, monotonic_ms() + STEP_MS, NULL, &why);
+    if (err != 0 && m->state.cleanup.wanted_ms != 0)
+        mover_log_failure(m, THROTTLE_FILE, err, why);
+    pthread_mutex_lock(&m->lock);
+    if (!m->state.cleanup.is_unfinished)
+        g_hash_table_remove_all(m->failures);
+    throttle_surveyed(&m->state, err, monotonic_ms());
+}
+
+static void edit_step(struct mover *m, const GPtrArray *paths)
+{
+    struct config_writer w = {.mover = m, .deadline_ms = monotonic_ms() + STEP_MS, .logs_failures = true};
+    guint count = config_writer_send(&w, paths, 0);
+    g_free(w.why);
+    pthread_mutex_lock(&m->lock);
+    throttle_edited(&m->state, count, w.err != 0, monotonic_ms());
+}
+
+/* ---- the loop; these are called with the lock ---- */
+
+static void carry_out(struct mover *m, struct step step)
+{
+    m->turn = TURN_OF_STEP;
+    m->gen = m->work_gen;
+    pthread_mutex_unlock(&m->lock);
+    if (step.type == STEP_READ)
+        read_step(m);
+    else if (step.type == STEP_START)
+        start_step(m, step.items);
+    else if (step.type == STEP_SURVEY)
+        survey_step(m);
+    else
+        edit_step(m, step.items);
+    g_clear_pointer(&step.items, g_ptr_array_unref);
+    m->turn = TURN_FREE;
+    pthread_cond_broadcast(&m->changed);
+}
+
+/* News that the reconciler has looked at becomes part of its work. Returns a generation to release, or 0. */
+static gen_t hand_over_news(struct mover *m)
+{
+    if (m->news_gen == 0 || reconciler_has_news(&m->state))
+        return 0;
+    gen_t news = m->news_gen, work = m->work_gen;
+    m->news_gen = 0;
+    m->work_gen = work == 0 ? news : MIN(work, news);
+    return work == 0 ? 0 : MAX(work, news);
+}
+
+/* Returns when the next step is due, which is 0 if it has just done something. */
+static int64_t advance(struct mover *m)
+{
+    bool queue_may_change = m->state.pacer.has_news;
+    struct step step = reconciler_next(&m->state, monotonic_ms());
+    gen_t newer = hand_over_news(m), finished = 0;
+    m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);
+    if (m->work_gen == 0 && (step.type != STEP_WAIT || step.delays_settled || queue_may_change))
+        m->work_gen = settle_hold_now(m->config.settle);
+    if (queue_may_change)
+        mover_show(m, m->news_gen != 0 ? MIN(m->news_gen, m->work_gen) : m->work_gen);
+    if (step.type != STEP_WAIT) {
+        carry_out(m, step);
+    } else if (!step.delays_settled) {
+        finished = m->work_gen;
+        m->work_gen = 0;
+    }
+    if (newer == 0 && finished == 0)
+        return step.type == STEP_WAIT ? step.until_ms : 0;
+    mover_unlock_and_release(m, newer, finished);
+    pthread_mutex_lock(&m->lock);
+    return 0;
+}
+
+int64_t mover_advance(struct mover *m)
+{
+    pthread_mutex_lock(&m->lock);
+    int64_t due_ms = advance(m);
+    pthread_mutex_unlock(&m->lock);
+    return due_ms;
+}
+
+static void *run(void *mover)
+{
+    struct mover *m = mover;
+    pthread_setname_np(pthread_self(), "mover");
+    pthread_mutex_lock(&m->lock);
+    while (!m->is_stopping) {
+        int64_t due_ms = m->turn == TURN_FREE && !m->write_waits ? advance(m) : NEVER_MS;
+        const struct timespec due = {.tv_sec = due_ms / 1000, .tv_nsec = due_ms % 1000 * 1000000};
+        if (due_ms == NEVER_MS)
+            pthread_cond_wait(&m->changed, &m->lock);
+        else if (due_ms != 0)
+            pthread_cond_timedwait(&m->changed, &m->lock, &due);
+    }
+    pthread_mutex_unlock(&m->lock);
+    return NULL;
+}
+
+int mover_start(struct mover *m)
+{
+    int err = pthread_create(&m->thread, NULL, run, m);
+    m->has_thread = err == 0;
+    return -err;
+}

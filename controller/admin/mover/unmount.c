@@ -1,0 +1,75 @@
+/* The end of the mover, and what it leaves in the cluster. */
+#include "controller/admin/mover/mover_core.h"
+#include "fs/base/log.h"
+
+/* For the last readings and edits. */
+enum { LAST_MS = 5000 };
+
+static void clean_up_at_unmount(struct mover *m)
+{
+    struct config_writer w = {.mover = m, .deadline_ms = monotonic_ms() + LAST_MS, .logs_failures = true};
+    throttle_ledger_leave(m->state.ledger);
+    int err = mover_survey(m, w.deadline_ms, NULL, &w.why);
+    if (err == 0) {
+        g_autoptr(GPtrArray) paths = throttle_update(&m->state, THROTTLE_WATCHED);
+        for (guint i = 0; i < paths->len && monotonic_ms() < w.deadline_ms;)
+            i = config_writer_send(&w, paths, i);
+    } else {
+        mover_log_failure(m, THROTTLE_FILE, err, w.why);
+    }
+    g_free(w.why);
+}
+
+/* Lifting the throttle would let a move flood the brokers, at a moment when nobody watches. */
+static void log_leftovers(struct mover *m)
+{
+    g_autoptr(GArray) dropped = mover_unbegun(m);
+    g_autofree char *list = reassignment_names(dropped);
+    g_autoptr(GPtrArray) lines = throttle_ledger_leftovers(m->state.ledger);
+    if (dropped->len > 0)
+        log_warning("the waiting moves were dropped: %s. To continue, write the same plan in another mount", list);
+    if (lines->len > 0)
+        log_warning("the throttle stays in the cluster, because a move is running or a config could not be changed. A "
+                    "later mount removes it if the same plan is written again; --check lists it when no move is "
+                    "running");
+    for (guint i = 0; i < lines->len; i++)
+        log_notice("to remove the throttle: %s", (char *)lines->pdata[i]);
+}
+
+void mover_stop(struct mover *m)
+{
+    pthread_mutex_lock(&m->lock);
+    m->is_stopping = true;
+    pthread_cond_broadcast(&m->changed);
+    pthread_mutex_unlock(&m->lock);
+    if (m->has_thread)
+        pthread_join(m->thread, NULL);
+    m->has_thread = false;
+    mover_take_turn(m);
+    if (!throttle_ledger_is_empty(m->state.ledger))
+        clean_up_at_unmount(m);
+    mover_end_turn(m, TXN_COMMITTED);
+    log_leftovers(m);
+    pthread_mutex_lock(&m->lock);
+    gen_t news = m->news_gen, work = m->work_gen;
+    m->news_gen = m->work_gen = 0;
+    mover_unlock_and_release(m, news, work);
+}
+
+static int compare_entries(const void *a, const void *b)
+{
+    const struct reassignment_entry *x = a, *y = b;
+    int order = g_strcmp0(x->topic, y->topic);
+    return order != 0 ? order : id_compare(&x->partition, &y->partition);
+}
+
+GArray *mover_still_running(struct mover *m, char **ret_why)
+{
+    mover_take_turn(m);
+    if (g_hash_table_size(m->state.started.moves) > 0)
+        mover_read_moves(m, monotonic_ms() + LAST_MS, ret_why);
+    GArray *running = started_moves_running(&m->state.started, m->state.config.tree, monotonic_ms());
+    mover_end_turn(m, TXN_COMMITTED);
+    g_array_sort(running, compare_entries);
+    return running;
+}
