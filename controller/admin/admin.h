@@ -135,5 +135,10 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
 /* The same for a client of the hosted brokers, or a copied assignment. The moves go into the transaction at once. */
 void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret);
 
+/* Would one of the entries start a move that names a cordoned broker? Then the plan is a refusal. `space` has what the
+ * brokers have just reported, and may be NULL. */
+struct space;
+bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, struct space *space, struct plan *plan);
+
 /* For a valid plan of a write: NULL if its log_dirs change nothing, or else the reason, to be freed. It blocks. */
 char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan);

@@ -27,14 +27,6 @@ static void find_unregistered(
     }
 }
 
-static void warn_of_cordons(
-        const struct admin *a, const struct move *m, const struct partition_assignment *p, struct plan *plan)
-{
-    for (uint32_t i = 0; i < m->target->n; i++)
-        if (!broker_ids_contain(p->replicas, m->target->id[i]) && lookup_is_cordoned(a->mirror, m->target->id[i]))
-            plan_warn(plan, "broker %d is cordoned, and Kafka 4 gives it no new replicas", m->target->id[i]);
-}
-
 /* `target` NULL cancels. */
 static void add_move(const struct admin *a, struct batch *b, const struct reassignment_entry *e,
         struct broker_ids *target, struct plan *plan)
@@ -61,8 +53,6 @@ static void add_move(const struct admin *a, struct batch *b, const struct reassi
     m.in_progress = partition_is_moving(p);
     if (a->live && target)
         find_unregistered(a, &m, origin, !partition_has_target(p, target), plan);
-    if (a->live && target && !partition_has_target(p, target))
-        warn_of_cordons(a, &m, p, plan);
     g_array_append_val(b->moves, m);
 }
 
@@ -138,6 +128,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         reassign_check_space(a, b, plan);
         reassign_check_silent(a, b, plan);
     }
+    if ((b->kind == BATCH_PLAN || b->kind == BATCH_WAITING) && plan->type == PLAN_TXN)
+        admin_refuse_cordoned(a, b->entries, b->facts.space, plan);
     if (cancels && plan->type == PLAN_TXN)
         name_moves_of_others(a, b, plan);
 }
@@ -294,6 +286,7 @@ static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
     b->moves = g_array_new(FALSE, FALSE, sizeof(struct move));
     b->sent = g_array_new(FALSE, FALSE, sizeof(struct move));
     b->facts.silent = g_hash_table_new(NULL, NULL);
+    b->facts.space = space_new();
     b->facts.missing = g_ptr_array_new();
     b->facts.reread = g_hash_table_new(g_str_hash, g_str_equal);
     b->bound = g_hash_table_new(g_str_hash, g_str_equal);
@@ -315,6 +308,7 @@ static void batch_clear(struct batch *b)
     g_hash_table_unref(b->facts.reread);
     g_hash_table_unref(b->bound);
     g_hash_table_unref(b->facts.silent);
+    space_free(b->facts.space);
     g_free(b->facts.default_min_isr);
     unclean_default_clear(&b->facts.unclean);
 }

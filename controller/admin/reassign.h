@@ -2,6 +2,7 @@
 /* What the files of admin_reassign() share. */
 #include "controller/admin/moves.h"
 #include "controller/admin/mover/mover.h"
+#include "controller/plans/space.h"
 #include "controller/readers/unclean.h"
 
 enum batch_kind {
@@ -26,6 +27,7 @@ struct batch_facts {
     const char *clean_topic; /* the last one that was found to forbid unclean elections */
     struct unclean_default unclean;
     GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
+    Space *space;       /* what reassign_check_space() has learned from the brokers */
     GPtrArray *missing; /* the names of topics that do not exist */
 };
 

@@ -57,15 +57,25 @@ static void add_running(struct survey *s, const struct reassignment_entry *e)
         g_array_append_vals(s->transfers, &(struct transfer){e->topic, p, broker_ids_ref(e->replicas), NULL}, 1);
 }
 
-/* A broker that neither receives nor has a size to tell is not asked, so that its silence costs nothing. */
+/* Kafka 4.1, whose last metadata.version this is, has no cordons. */
+static bool can_cordon(const struct admin *a)
+{
+    enum { LAST_VERSION_WITHOUT_CORDONS = 27 };
+    return admin_is_polled(a) && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
+}
+
+/* A broker that neither receives nor has a size or a cordon to tell is not asked, so that its silence costs nothing. */
 static void ask_brokers(const struct survey *s, Space *space)
 {
     g_autoptr(GHashTable) wanted = g_hash_table_new(NULL, NULL);
+    bool with_kept = can_cordon(s->admin);
     for (guint i = 0; i < s->transfers->len; i++) {
         const struct transfer *t = &g_array_index(s->transfers, struct transfer, i);
         bool fetches = !t->added || t->added->n > 0 || partition_is_moving(t->partition);
         for (uint32_t k = 0; fetches && k < t->partition->replicas->n; k++)
             g_hash_table_add(wanted, GINT_TO_POINTER(t->partition->replicas->id[k]));
+        for (uint32_t k = 0; with_kept && !partition_has_target(t->partition, t->begun) && k < t->begun->n; k++)
+            g_hash_table_add(wanted, GINT_TO_POINTER(t->begun->id[k]));
     }
     g_autoptr(GArray) ids = lookup_brokers(s->admin->mirror);
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
@@ -99,7 +109,7 @@ static void tell(const struct admin *a, const struct space_warning *w, struct pl
     review_bind(a->write->review, term, "no");
 }
 
-static void check(struct survey *s, bool has_waited, struct plan *plan)
+static void check(struct survey *s, Space *space, bool has_waited, struct plan *plan)
 {
     const struct admin *a = s->admin;
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
@@ -112,7 +122,6 @@ static void check(struct survey *s, bool has_waited, struct plan *plan)
     reassignment_keep_last(listed);
     for (guint i = 0; i < listed->len; i++)
         add_running(s, &g_array_index(listed, struct reassignment_entry, i));
-    g_autoptr(Space) space = space_new();
     if (query_is_live(a->write->query))
         ask_brokers(s, space);
     else if (a->write->query->reader)
@@ -141,6 +150,7 @@ void reassign_check_space(const struct admin *a, struct batch *b, struct plan *p
     struct survey s = {a, b->topics, transfers, named, receivers};
     for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
         add_written(&s, &g_array_index(moves, struct move, i));
-    if (g_hash_table_size(receivers) > 0)
-        check(&s, /* has_waited= */ b->kind == BATCH_WAITING, plan);
+    bool asks_for_cordons = b->kind != BATCH_CANCEL && can_cordon(a);
+    if (g_hash_table_size(receivers) > 0 || asks_for_cordons)
+        check(&s, b->facts.space, /* has_waited= */ b->kind == BATCH_WAITING, plan);
 }

@@ -137,6 +137,8 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (is_operation)
         admin_reassign(a, entries, ret);
+    else if (!a->write->request->copy) /* A backup is restored as it is. */
+        return admin_refuse_cordoned(a, entries, NULL, ret);
     return is_operation;
 }
 

@@ -15,7 +15,11 @@ static int leave_stopped_brokers(struct replica_map *map)
     for (guint i = 0; i < partitions->len; i++) {
         struct map_partition *p = partitions->pdata[i];
         for (uint32_t k = 0; k < p->n; k++) {
-            int err = p->on[k] >= map->n_up ? map_place(map, p, k) : 0;
+            if (p->on[k] < map->n_up)
+                continue;
+            int err = map_place(map, p, k);
+            if (err == 0)
+                err = map_unpin(map, p);
             if (err != 0)
                 return err;
         }
@@ -28,6 +32,8 @@ static uint32_t find_crowded(const struct replica_map *map, const struct map_par
 {
     uint32_t best = NOBODY;
     uint64_t highest = UINT64_C(2) << 32;
+    if (map_is_pinned(map, p))
+        return NOBODY;
     for (uint32_t k = 0; k < p->n; k++) {
         const struct map_broker *b = &map->brokers[p->on[k]];
         uint64_t crowding = (uint64_t)map_in_rack(map, p, p->on[k]) << 32 | b->replicas;

@@ -6,7 +6,6 @@
 struct draft draft_new(struct mirror *tree)
 {
     return (struct draft){.tree = tree,
-            .cordoned = g_array_new(FALSE, FALSE, sizeof(int32_t)),
             .space = space_new(),
             .entries = reassignment_list_new(),
             .warnings = g_ptr_array_new_with_free_func(g_free)};
@@ -14,7 +13,6 @@ struct draft draft_new(struct mirror *tree)
 
 void draft_clear(struct draft *d)
 {
-    g_array_unref(d->cordoned);
     space_free(d->space);
     g_array_unref(d->entries);
     g_ptr_array_unref(d->warnings);

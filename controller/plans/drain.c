@@ -19,7 +19,7 @@ static int replace(struct replica_map *map, struct map_partition *p)
     for (uint32_t k = 0; err == 0 && k < p->n; k++)
         if (broker_ids_contain(map->scope.drained, p->was->replicas->id[k]))
             err = map_place(map, p, k);
-    return err;
+    return err != 0 ? err : map_unpin(map, p);
 }
 
 /* Large partitions have the fewest choices, so they come first. An early choice cannot know which later ones are

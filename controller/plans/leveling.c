@@ -64,7 +64,7 @@ static struct unit_entry *unit_at(const struct leveling *v, uint32_t broker, uin
 static bool is_unit(const struct leveling *v, const struct map_partition *p, uint32_t position)
 {
     enum unit unit = v->rules.unit;
-    return v->map->brokers[p->on[position]].usable &&
+    return v->map->brokers[p->on[position]].usable && !map_is_pinned(v->map, p) &&
            (unit == UNIT_REPLICA || (unit == UNIT_FOLLOWER) == (position > 0));
 }
 

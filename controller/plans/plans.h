@@ -4,7 +4,6 @@
 
 struct draft {
     struct mirror *tree;
-    GArray *cordoned; /* brokers (int32_t) that take no new replicas, besides those that the tree shows */
     Space *space;
     GArray *entries;     /* struct reassignment_entry: the plan */
     GPtrArray *warnings; /* char *: what its reader should know before applying it */

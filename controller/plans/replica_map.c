@@ -61,9 +61,8 @@ static void read_brokers(struct replica_map *map)
             continue;
         struct map_broker *b = &map->brokers[index];
         bool drained = broker_ids_contain(map->scope.drained, b->id);
-        b->usable = !drained && !lookup_is_cordoned(d->tree, b->id);
-        for (guint k = 0; k < d->cordoned->len; k++)
-            b->usable &= g_array_index(d->cordoned, int32_t, k) != b->id;
+        b->cordoned = !drained && (lookup_is_cordoned(d->tree, b->id) || space_cordon(b->space) == CORDON_ALL_DIRS);
+        b->usable = !drained && !b->cordoned;
         map->n_usable += b->usable;
         if (!told->rack)
             continue;
@@ -215,6 +214,14 @@ uint32_t map_position(const struct map_partition *p, uint32_t broker)
         if (p->on[k] == broker)
             return k;
     return NOBODY;
+}
+
+bool map_is_pinned(const struct replica_map *map, const struct map_partition *p)
+{
+    for (uint32_t k = 0; k < p->n; k++)
+        if (map->brokers[p->on[k]].cordoned)
+            return true;
+    return false;
 }
 
 bool map_was_on(const struct replica_map *map, const struct map_partition *p, uint32_t broker)

@@ -12,6 +12,7 @@ struct map_broker {
     uint32_t former_rack; /* the same, as if none were drained */
     bool has_rack;
     bool usable;                /* registered, and neither cordoned nor drained */
+    bool cordoned;              /* and not drained */
     uint32_t replicas, leaders; /* of all topics; preferred leaders */
     uint32_t had_replicas, had_leaders;
     struct space_broker *space;
@@ -58,6 +59,9 @@ void map_clear(struct replica_map *map);
 uint32_t map_index(const struct replica_map *map, int32_t id);
 /* NOBODY: the partition has no replica there. */
 uint32_t map_position(const struct map_partition *p, uint32_t broker);
+/* Has it a replica on a cordoned broker? Kafka refuses any target that names one, so the partition cannot change unless
+ * that replica moves too. */
+bool map_is_pinned(const struct replica_map *map, const struct map_partition *p);
 bool map_was_on(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
 /* How many of its replicas are in the rack of this broker. */
 uint32_t map_in_rack(const struct replica_map *map, const struct map_partition *p, uint32_t broker);

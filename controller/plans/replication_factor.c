@@ -5,7 +5,7 @@
 #include "fs/base/explain.h"
 
 /* The lowest is dropped first. */
-enum rank { RANK_DOWN, RANK_OUT_OF_SYNC, RANK_IN_SYNC, RANK_PREFERRED, RANK_LEADER };
+enum rank { RANK_DOWN, RANK_OUT_OF_SYNC, RANK_CORDONED, RANK_IN_SYNC, RANK_PREFERRED, RANK_LEADER };
 
 struct resizing {
     struct replica_map *map;
@@ -16,11 +16,15 @@ static enum rank rank_of(const struct resizing *r, const struct map_partition *p
 {
     const struct leader_and_isr *state = &r->states[p - r->map->partitions];
     int32_t id = r->map->brokers[broker].id;
-    return broker >= r->map->n_up                ? RANK_DOWN
-           : id == state->leader                 ? RANK_LEADER
-           : !broker_ids_contain(state->isr, id) ? RANK_OUT_OF_SYNC
-           : id == p->was->replicas->id[0]       ? RANK_PREFERRED
-                                                 : RANK_IN_SYNC;
+    if (broker >= r->map->n_up)
+        return RANK_DOWN;
+    if (id != state->leader && !broker_ids_contain(state->isr, id))
+        return RANK_OUT_OF_SYNC;
+    if (r->map->brokers[broker].cordoned)
+        return RANK_CORDONED;
+    if (id == state->leader)
+        return RANK_LEADER;
+    return id == p->was->replicas->id[0] ? RANK_PREFERRED : RANK_IN_SYNC;
 }
 
 /* Of the lowest rank, then in the fullest rack, then cordoned, then with the most of the topic, and of all topics. */
@@ -44,7 +48,8 @@ static uint32_t choose_dropped(const struct resizing *r, const struct map_partit
     return best;
 }
 
-/* A move to a broker that is down may never end, so such a replica is replaced too. */
+/* A move to a broker that is down may never end, and Kafka refuses one that keeps a cordoned broker. So such a replica
+ * is replaced too. */
 static int resize(const struct resizing *r, struct map_partition *p, uint32_t factor)
 {
     struct replica_map *map = r->map;
@@ -59,7 +64,7 @@ static int resize(const struct resizing *r, struct map_partition *p, uint32_t fa
         if (err != 0)
             return err;
     }
-    return 0;
+    return map_unpin(map, p);
 }
 
 /* Only the choices of resize() are open: another broker for an added replica, or another replica of the same rank. */
@@ -77,8 +82,9 @@ static void restore_order(const struct resizing *r, struct map_partition *p)
     struct replica_map *map = r->map;
     const struct broker_ids *was = p->was->replicas;
     uint32_t next = 0;
-    if (map_position(p, map_index(map, was->id[0])) == NOBODY)
-        map_put(map, p, next++, map_index(map, r->states[p - map->partitions].leader));
+    uint32_t leader = map_index(map, r->states[p - map->partitions].leader);
+    if (map_position(p, map_index(map, was->id[0])) == NOBODY && map_position(p, leader) != NOBODY)
+        map_put(map, p, next++, leader);
     for (uint32_t k = 0; k < was->n; k++) {
         uint32_t b = map_index(map, was->id[k]), position = map_position(p, b);
         if (position != NOBODY && position >= next)

@@ -24,7 +24,7 @@ bool map_has_room(const struct replica_map *map, const struct map_partition *p, 
 
 bool map_may_move(const struct replica_map *map, const struct map_partition *p, uint32_t from, uint32_t to)
 {
-    if (!map->brokers[to].usable || map_position(p, to) != NOBODY)
+    if (!map->brokers[to].usable || map_position(p, to) != NOBODY || map_is_pinned(map, p))
         return false;
     return map->brokers[to].rack == map->brokers[from].rack || map_in_rack(map, p, to) < map_in_rack(map, p, from);
 }
@@ -90,6 +90,15 @@ int map_place(struct replica_map *map, struct map_partition *p, uint32_t positio
     bool drains_several = map->scope.drained && map->scope.drained->n > 1;
     return explain(EINVAL, &map->draft->why, "%s-%d has no spare broker: every other live broker holds a replica%s%s",
             p->topic, p->was->partition, drains_several ? " or is drained" : "", has_cordoned ? " or is cordoned" : "");
+}
+
+int map_unpin(struct replica_map *map, struct map_partition *p)
+{
+    int err = 0;
+    for (uint32_t k = 0; err == 0 && k < p->n; k++)
+        if (map->brokers[p->on[k]].cordoned)
+            err = map_place(map, p, k);
+    return err;
 }
 
 /* ---- the copies of a finished plan ---- */

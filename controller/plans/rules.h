@@ -4,7 +4,8 @@
 
 /* Would the broker stay within the limit of space with this replica? */
 bool map_has_room(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
-/* Is `to` usable and spare, and would its rack have no more of the partition than that of `from` has now? */
+/* Is the partition not pinned, is `to` usable and spare, and would its rack have no more of the partition than that of
+ * `from` has now? */
 bool map_may_move(const struct replica_map *map, const struct map_partition *p, uint32_t from, uint32_t to);
 
 /* The best usable broker for that position, other than those that the partition has. NOBODY: none is spare. In order:
@@ -16,6 +17,8 @@ bool map_may_move(const struct replica_map *map, const struct map_partition *p, 
 uint32_t map_choose(const struct replica_map *map, const struct map_partition *p, uint32_t position);
 /* Puts the best broker there, which may be the one that is there, or fails. */
 int map_place(struct replica_map *map, struct map_partition *p, uint32_t position);
+/* Does that for each replica on a cordoned broker. */
+int map_unpin(struct replica_map *map, struct map_partition *p);
 
 /* For a plan that counts replicas: spreads each topic where that changes no count, and takes copies off disks that are
  * too full. */

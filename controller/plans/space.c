@@ -7,7 +7,6 @@
 
 /* A file system. Sums are doubles, because a broker can report any size. */
 struct disk {
-    char *path; /* of its first log dir */
     uint64_t device;
     int64_t free, total;
     double reserved;
@@ -18,6 +17,8 @@ struct disk {
 struct share {
     struct disk *disk;
     double bytes;
+    char *path;  /* The broker's first log dir on it. */
+    char *other; /* Another one that counts as the same disk only because of its figures, or NULL. */
 };
 
 struct open_dir {
@@ -30,6 +31,7 @@ struct space_broker {
     int32_t id;
     char *unknown;
     bool lacks_free;
+    enum cordon cordon;
     GArray *dirs;     /* struct open_dir: those that take new replicas, the one with the fewest logs first */
     GArray *shares;   /* struct share */
     GPtrArray *disks; /* of all its dirs; NULL where the size is unknown */
@@ -65,11 +67,11 @@ static void free_broker(void *item)
     g_free(b);
 }
 
-static void free_disk(void *item)
+static void clear_share(void *item)
 {
-    struct disk *disk = item;
-    g_free(disk->path);
-    g_free(disk);
+    struct share *share = item;
+    g_free(share->path);
+    g_free(share->other);
 }
 
 Space *space_new(void)
@@ -77,7 +79,7 @@ Space *space_new(void)
     Space *s = g_new0(Space, 1);
     s->brokers = g_hash_table_new_full(NULL, NULL, NULL, free_broker);
     s->logs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
-    s->disks = g_ptr_array_new_with_free_func(free_disk);
+    s->disks = g_ptr_array_new_with_free_func(g_free);
     return s;
 }
 
@@ -101,6 +103,7 @@ struct space_broker *space_broker(Space *s, int32_t id)
             .dirs = g_array_new(FALSE, FALSE, sizeof(struct open_dir)),
             .shares = g_array_new(FALSE, FALSE, sizeof(struct share)),
             .copies = g_array_new(FALSE, FALSE, sizeof(int64_t))};
+    g_array_set_clear_func(b->shares, clear_share);
     g_hash_table_insert(s->brokers, GINT_TO_POINTER(id), b);
     return b;
 }
@@ -128,7 +131,7 @@ static struct disk *find_disk(const struct space_broker *b, const struct space_d
         if (looks_the_same(share_at(b, i)->disk, dir))
             return share_at(b, i)->disk;
     struct disk *disk = g_new(struct disk, 1);
-    *disk = (struct disk){.path = g_strdup(dir->path), .device = dir->device, .free = dir->free, .total = dir->total};
+    *disk = (struct disk){.device = dir->device, .free = dir->free, .total = dir->total};
     g_ptr_array_add(disks, disk);
     return disk;
 }
@@ -145,7 +148,9 @@ void space_add_dir(struct space_broker *b, const struct space_dir *dir)
     while (open.share < b->shares->len && share_at(b, open.share)->disk != disk)
         open.share++;
     if (open.share == b->shares->len)
-        g_array_append_vals(b->shares, &(struct share){.disk = disk}, 1);
+        g_array_append_vals(b->shares, &(struct share){.disk = disk, .path = g_strdup(dir->path)}, 1);
+    else if (dir->device == 0 && !share_at(b, open.share)->other)
+        share_at(b, open.share)->other = g_strdup(dir->path);
     guint place = 0;
     while (place < b->dirs->len && g_array_index(b->dirs, struct open_dir, place).logs < open.logs)
         place++;
@@ -169,6 +174,16 @@ void space_set_unknown(struct space_broker *b, const char *why)
     b->space->has_brokers = true;
     g_free(b->unknown);
     b->unknown = g_strdup(why);
+}
+
+void space_set_cordon(struct space_broker *b, enum cordon cordon)
+{
+    b->cordon = cordon;
+}
+
+enum cordon space_cordon(const struct space_broker *b)
+{
+    return b->cordon;
 }
 
 const char *space_unknown(const struct space_broker *b)
@@ -399,11 +414,15 @@ static void warn_of_disks(const struct space_broker *b, GHashTable *told, GArray
         else
             g_string_printf(text, "the copies take a disk of broker %d beyond %d %%", b->id, SPACE_LIMIT_PERCENT);
         double incoming = disk->incoming + disk->reserved;
-        g_string_append_printf(text, ": %s has %" PRId64 " of %" PRId64 " bytes free, and %s %.0f", disk->path,
-                disk->free, disk->total, b->shares->len > 1 ? "may get" : "gets", incoming);
+        g_string_append_printf(text, ": %s has %" PRId64 " of %" PRId64 " bytes free, and %s %.0f",
+                share_at(b, i)->path, disk->free, disk->total, b->shares->len > 1 ? "may get" : "gets", incoming);
         g_autofree char *free_size = units_size(MAX(disk->free, 0)), *copies = units_size((int64_t)MIN(incoming, 9e18));
         if (MAX((double)disk->free, incoming) >= 1000)
             g_string_append_printf(text, " (%s free, %s to copy)", free_size, copies);
+        if (share_at(b, i)->other)
+            g_string_append_printf(text,
+                    ". Log dirs with equal figures, such as this one and %s, were counted as one disk",
+                    share_at(b, i)->other);
         add_warning(warnings, fill > 1 ? b->id : -1, g_string_free(text, FALSE));
     }
 }

@@ -32,9 +32,13 @@ void space_add_dir(struct space_broker *b, const struct space_dir *dir);
 /* `dir`: the place of its log dir among those that were added. */
 void space_add_log(struct space_broker *b, uint32_t dir, const char *topic, int32_t partition, int64_t bytes);
 void space_set_unknown(struct space_broker *b, const char *why);
+/* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
+enum cordon { CORDON_UNTOLD, CORDON_NOT_ALL_DIRS, CORDON_ALL_DIRS };
+void space_set_cordon(struct space_broker *b, enum cordon cordon);
 
 /* ---- questions ---- */
 
+enum cordon space_cordon(const struct space_broker *b);
 /* Why the broker has not reported its log dirs. NULL: it has. */
 const char *space_unknown(const struct space_broker *b);
 /* The bytes that a new replica copies. NO_SIZE: no replica that is in sync has reported its log. */

@@ -133,6 +133,16 @@ static void warn_of_empty_brokers(const struct replica_map *map)
             filled->id, name->str);
 }
 
+static void warn_of_unpinned(const struct replica_map *map)
+{
+    for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_up; b++)
+        if (b->cordoned && b->replicas < b->had_replicas)
+            draft_warn(map->draft,
+                    "the plan also takes some replicas (%u) off broker %d, because Kafka refuses any target that names "
+                    "a cordoned broker",
+                    b->had_replicas - b->replicas, b->id);
+}
+
 void warn_of_plan(const struct replica_map *map)
 {
     bool of_cluster = !map->scope.topic && !map->scope.drained;
@@ -140,6 +150,7 @@ void warn_of_plan(const struct replica_map *map)
         warn_of_missing_rack(map);
     warn_of_lagging_replica(map);
     warn_of_lost_racks(map);
+    warn_of_unpinned(map);
     if (map->scope.drained)
         warn_of_empty_brokers(map);
     g_autoptr(GArray) of_space = space_warnings(map->draft->space);
@@ -168,6 +179,7 @@ void warn_of_cordoned_brokers(const struct replica_map *map)
     for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_up; b++)
         if (!b->usable && b->replicas > 0)
             draft_warn(map->draft,
-                    "broker %d is cordoned, and keeps its replicas. To move them, use .state/plans/drain/%d", b->id,
-                    b->id);
+                    "broker %d is cordoned, and keeps its replicas. The plan leaves out their partitions (%u), because "
+                    "Kafka refuses any target that names it. To move them, use .state/plans/drain/%d",
+                    b->id, b->replicas, b->id);
 }

@@ -27,6 +27,16 @@ static void add_live_dir(
                 space_add_log(b, place, t->Name, log->PartitionIndex, log->PartitionSize);
 }
 
+static bool is_cordoned(const struct DescribeLogDirsResponse *response)
+{
+    bool some = false, usable = false;
+    WIRE_FOREACH (dir, response->Results) {
+        some |= dir->IsCordoned;
+        usable |= !dir->IsCordoned && dir->ErrorCode == KERR_NONE;
+    }
+    return some && !usable;
+}
+
 const struct DescribeLogDirsResponse *disk_space_receive(Request *r, Space *space)
 {
     struct space_broker *b = space_broker(space, r->broker);
@@ -35,6 +45,8 @@ const struct DescribeLogDirsResponse *disk_space_receive(Request *r, Space *spac
         space_set_unknown(b, r->why);
         return NULL;
     }
+    if (r->question.version >= FIRST_VERSION_WITH_CORDONS)
+        space_set_cordon(b, is_cordoned(response) ? CORDON_ALL_DIRS : CORDON_NOT_ALL_DIRS);
     uint32_t place = 0;
     WIRE_FOREACH (dir, response->Results)
         if (dir->ErrorCode == KERR_NONE && !log_dir_is_remote(dir->LogDir))

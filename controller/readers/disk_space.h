@@ -3,6 +3,9 @@
 #include "controller/plans/space.h"
 #include "controller/readers/inventory.h"
 
+/* Of DescribeLogDirs. */
+enum { FIRST_VERSION_WITH_CORDONS = 5 };
+
 /* Asks a live broker for all its logs, and does not wait. The query owns the request. A broker that is silent fails it
  * after CLIENT_SILENCE_MS, and one that is only slow after a few seconds, unless the response is `required`. */
 Request *disk_space_ask(struct query *q, int32_t broker, bool required);

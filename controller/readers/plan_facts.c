@@ -69,27 +69,13 @@ static int find_hidden_topics(struct query *q, struct plan_needs needs, const GP
 
 /* ---- cordoned brokers ---- */
 
-static bool is_cordoned(const struct DescribeLogDirsResponse *response)
+static void warn_of_untold_cordons(struct query *q, struct plan_needs needs, const GPtrArray *requests)
 {
-    bool some = false, usable = false;
-    WIRE_FOREACH (dir, response->Results) {
-        some |= dir->IsCordoned;
-        usable |= !dir->IsCordoned && dir->ErrorCode == KERR_NONE;
-    }
-    return some && !usable;
-}
-
-/* Only the broker knows what its properties file cordons, and whether a list names all its log dirs. */
-static void find_cordoned(struct query *q, struct plan_needs needs, const GPtrArray *requests, struct draft *d)
-{
-    enum { FIRST_VERSION_THAT_TELLS = 5 };
     for (guint i = 0; i < requests->len; i++) {
         const Request *r = requests->pdata[i];
         if (broker_ids_contain(needs.drained, r->broker))
             continue;
-        if (r->err == 0 && is_cordoned(r->response))
-            g_array_append_val(d->cordoned, r->broker);
-        bool withheld = r->err != 0 && r->question.version >= FIRST_VERSION_THAT_TELLS;
+        bool withheld = r->err != 0 && r->question.version >= FIRST_VERSION_WITH_CORDONS;
         if (query_is_polled(q) && (is_silent(r) || withheld))
             query_log(q, 0, "the plan may use broker %d, which may be down or cordoned: %s", r->broker, r->why);
     }
@@ -111,7 +97,7 @@ static int ask_live_brokers(struct query *q, struct plan_needs needs, struct dra
         disk_space_receive(requests->pdata[i], d->space);
     int err = polled ? find_hidden_topics(q, needs, requests, d) : 0;
     if (err == 0 && !needs.places_nothing)
-        find_cordoned(q, needs, requests, d);
+        warn_of_untold_cordons(q, needs, requests);
     return err;
 }
 
