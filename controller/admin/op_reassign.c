@@ -128,6 +128,12 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         reassign_check_space(a, b, plan);
         reassign_check_silent(a, b, plan);
     }
+    if (a->live && b->kind == BATCH_PLAN && plan->type == PLAN_TXN)
+        reassign_check_racks(a, b, plan);
+    if (b->write && !cancels && plan->type == PLAN_TXN)
+        mover_warn_of_shared_rates(a, b->entries, mover_limits(a->mover).rate, plan);
+    if (b->kind == BATCH_AT_ONCE && a->write->request && mover_limits(a->mover).max_moves > 0)
+        plan_warn(plan, "max_moves does not apply to the moves of a copied assignment");
     if ((b->kind == BATCH_PLAN || b->kind == BATCH_WAITING) && plan->type == PLAN_TXN)
         admin_refuse_cordoned(a, b->entries, b->facts.space, plan);
     if (cancels && plan->type == PLAN_TXN)

@@ -42,6 +42,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *before = word_of(s->before), *after = word_of(s->after);
     review_claim(a->write->review, MAX_MOVES_FILE, NULL);
     review_bind(a->write->review, "max_moves", "%s %s", before, after);
+    struct review_limits *limits = &a->write->review->limits;
+    *limits = (struct review_limits){
+            .role = LIMITS_SET, .which = LIMIT_MAX_MOVES, .before = s->before, .after = s->after};
+    g_strlcpy(limits->word, after, sizeof limits->word);
     if (s->before != s->after)
         review_change(a->write->review, "%s -> %s", before, after);
 }

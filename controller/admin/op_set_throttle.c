@@ -42,6 +42,10 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_claim(a->write->review, THROTTLE_FILE, NULL);
     review_bind(a->write->review, "the throttle", "%s %s", s->before.word, s->after.word);
     g_autofree char *before = rate_text(s->before), *after = rate_text(s->after);
+    struct review_limits *limits = &a->write->review->limits;
+    *limits = (struct review_limits){
+            .role = LIMITS_SET, .which = LIMIT_THROTTLE, .before = s->before.bytes, .after = s->after.bytes};
+    g_strlcpy(limits->word, s->after.word, sizeof limits->word);
     if (changes(s))
         review_change(a->write->review, "%s -> %s", before, after);
 }

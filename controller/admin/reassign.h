@@ -70,6 +70,12 @@ static inline bool reassign_is_small(const struct batch *b)
 
 operation_step reassign_review;
 
+/* ---- reassign_totals.c ---- */
+
+/* Appends the copies, the limits and the brokers' changes to the first clause, and binds the review to the limits. */
+void reassign_tell_totals(const struct admin *a, const struct batch *b, GString *text);
+void reassign_check_racks(const struct admin *a, const struct batch *b, struct plan *plan);
+
 /* ---- reassign_pacing.c ---- */
 
 /* Fills `sent`, and queues the other moves. */

@@ -106,7 +106,7 @@ static int compare_ranks(const void *a, const void *b)
     return (int)((const struct item *)a)->rank - (int)((const struct item *)b)->rank;
 }
 
-static void tell_totals(struct review *r, const struct batch *b, const GArray *items)
+static void tell_totals(const struct admin *a, const struct batch *b, const GArray *items)
 {
     guint lowered = 0, at_risk = 0;
     for (guint i = 0; i < items->len; i++) {
@@ -121,8 +121,10 @@ static void tell_totals(struct review *r, const struct batch *b, const GArray *i
         g_string_append_printf(text, ", %u with a lower replication factor", lowered);
     if (at_risk > 0 && items->len > 1)
         g_string_append_printf(text, ", %u at risk of losing all messages", at_risk);
+    if (b->kind == BATCH_PLAN && items->len > 0)
+        reassign_tell_totals(a, b, text);
     if (cancels || items->len > 0)
-        review_lead(r, "%s", text->str);
+        review_lead(a->write->review, "%s", text->str);
 }
 
 static void tell_partitions(struct review *r, const GArray *items)
@@ -163,7 +165,7 @@ void reassign_review(const struct admin *a, void *state, struct plan *plan)
     struct review *r = a->write->review;
     g_autoptr(GArray) items = review_moves(a, b);
     g_array_sort(items, compare_ranks);
-    tell_totals(r, b, items);
+    tell_totals(a, b, items);
     tell_partitions(r, items);
     tell_ended(r, items);
     b->names_left = REVIEW_MAX_PARTITIONS - MIN(items->len, REVIEW_MAX_PARTITIONS);

@@ -42,9 +42,12 @@ enum move_kind { MOVE_COPIES_NOTHING, MOVE_UNTHROTTLED, MOVE_THROTTLED };
 enum move_kind throttle_add_uses(const struct partition_assignment *p, const struct reassignment_entry *move,
         GHashTable *all_lists, GHashTable *uses);
 
+/* Returns the set of the brokers that the throttle of `moves` (struct reassignment_entry) would be set on. */
+GHashTable *throttle_brokers_of(struct mirror *tree, const GArray *moves);
+
 /* The names (TOPIC-PARTITION) of the moves that copy data and that this mount did not start. */
 struct other_moves {
-    GPtrArray *throttled, *all;
+    GPtrArray *throttled, *unthrottled;
 };
 /* Tells the ledger which brokers throttle the moves of throttle_find_others(). `ret` may be NULL. */
 void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable *all_lists, struct other_moves *ret);

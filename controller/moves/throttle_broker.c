@@ -156,8 +156,10 @@ void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int
 /* A mount that ends cannot remove its rate later. The owner of the running move will remove its own. */
 static bool release(const struct entity *e, const struct side *s, const char *now, struct throttle_edit *edit)
 {
-    if (!is_held(e))
+    if (!is_held(e)) {
+        edit->restores_rate = gives_way(e, s, now) && s->original;
         return gives_way(e, s, now) && replace_with(edit, s->original);
+    }
     bool returns = e->leaving && !e->kept && s->borrowed && is_ours(s, now) && !g_str_equal(now, s->borrowed);
     return returns && replace_with(edit, s->borrowed);
 }

@@ -75,6 +75,7 @@ struct throttle_edit {
     enum config_op op;
     char *operand;        /* of `op` */
     char *before, *after; /* NULL: no override */
+    bool restores_rate;   /* It puts back the rate that a broker had before the moves. */
 };
 
 struct throttle_change {

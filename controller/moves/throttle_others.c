@@ -141,6 +141,17 @@ enum move_kind throttle_add_uses(const struct partition_assignment *p, const str
     return is_throttled ? MOVE_THROTTLED : MOVE_UNTHROTTLED;
 }
 
+GHashTable *throttle_brokers_of(struct mirror *tree, const GArray *moves)
+{
+    GHashTable *brokers = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) topics = topic_cache_new(), no_lists = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < moves->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+        throttle_add_uses(topic_cache_partition(topics, tree, e->topic, e->partition, NULL), e, no_lists, brokers);
+    }
+    return brokers;
+}
+
 void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable *all_lists, struct other_moves *ret)
 {
     g_autoptr(GHashTable) uses = g_hash_table_new(NULL, NULL), topics = topic_cache_new();
@@ -152,9 +163,8 @@ void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable
         bool is_own = started_moves_owner(&r->started, e->topic, e->partition, e->replicas) != MOVE_OF_OTHER;
         if (!ret || is_own || kind == MOVE_COPIES_NOTHING)
             continue;
-        g_ptr_array_add(ret->all, partition_name(e->topic, e->partition));
-        if (kind == MOVE_THROTTLED)
-            g_ptr_array_add(ret->throttled, partition_name(e->topic, e->partition));
+        g_ptr_array_add(
+                kind == MOVE_THROTTLED ? ret->throttled : ret->unthrottled, partition_name(e->topic, e->partition));
     }
     throttle_ledger_share(r->ledger, uses);
 }

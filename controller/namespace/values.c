@@ -259,6 +259,7 @@ static bool check_entry(const cJSON *entry, int i, GHashTable *seen, char **ret_
 
 static bool check_entries(const cJSON *doc, bool with_replicas, char **ret_why)
 {
+    enum { MAX_REPLICAS = 1000 }; /* No cluster has more brokers, and the work grows with the square of a list. */
     if (!check_object(doc, ret_why) || !check_version(doc, 1, /* required= */ false, ret_why))
         return false;
     const cJSON *entries = cJSON_GetObjectItemCaseSensitive(doc, "partitions"), *entry;
@@ -279,6 +280,9 @@ static bool check_entries(const cJSON *doc, bool with_replicas, char **ret_why)
         g_snprintf(where, sizeof(where), "partitions[%d].replicas", i);
         if (with_replicas && !replicas)
             return bad_value(ret_why, "%s is missing", where);
+        if (with_replicas && cJSON_GetArraySize(replicas) > MAX_REPLICAS)
+            return bad_value(ret_why, "%s: the list has %d entries, and a partition can have at most %d replicas",
+                    where, cJSON_GetArraySize(replicas), MAX_REPLICAS);
         if (with_replicas && !check_broker_ids(replicas, where, /* may_be_empty= */ false, NULL, ret_why))
             return false;
         i++;

@@ -83,7 +83,7 @@ static void report_held_writes(struct held_writes *held)
 {
     g_autoptr(GPtrArray) writes = held_writes_list(held);
     for (guint i = 0; i < MIN(writes->len, MAX_LINES); i++) {
-        g_autofree char *line = held_write_line(writes->pdata[i]);
+        g_autofree char *line = held_write_line(held, writes->pdata[i]);
         run_say("held and not applied: %s", line);
     }
     if (writes->len > MAX_LINES)

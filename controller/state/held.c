@@ -7,7 +7,7 @@ void read_held(struct state_file *f)
     struct held_writes *held = f->state->config.admin->held;
     g_autoptr(GPtrArray) all = f->n == 0 ? held_writes_list(held) : NULL;
     g_autoptr(HeldWrite) w = f->n == 1 ? held_writes_find(held, f->names[0]) : NULL;
-    g_autofree char *line = w ? held_write_line(w) : NULL;
+    g_autofree char *line = w ? held_write_line(held, w) : NULL;
     if (all)
         state_directory(&f->content, NULL, STATE_FILE);
     for (guint k = 0; all && k < all->len; k++)

@@ -52,11 +52,20 @@ static void note_lines(const struct request *request, struct review *review)
         review_result(review, "covers %zu line%s", n, n == 1 ? "" : "s");
 }
 
+/* Completes the review, and returns the text that the user gets to see. */
+static char *finish_review(const struct admin *a, struct review *review)
+{
+    g_autoptr(GPtrArray) all = review->limits.role == LIMITS_USED ? held_writes_list(a->held) : NULL;
+    limits_note_held(review, all);
+    return limits_text(review, all);
+}
+
 static void hold(const struct admin *a, const struct request *request, struct review *review, struct plan *ret)
 {
     review_tell_warnings(review);
     note_lines(request, review);
     supersede(a, review, /* except_same= */ true);
+    g_autofree char *text = finish_review(a, review);
     g_autoptr(HeldWrite) w = held_writes_add(a->held, request, review);
     ret->final = ret->held = true;
     if (!w) {
@@ -66,8 +75,7 @@ static void hold(const struct admin *a, const struct request *request, struct re
                 MAX_HELD, MAX_HELD_BYTES >> 20);
         return;
     }
-    const char *text = w->review.text->str;
-    if (w->review.text->len <= MAX_LOGGED_TEXT) {
+    if (strlen(text) <= MAX_LOGGED_TEXT) {
         plan_refuse(ret, EPERM, "held as %s: %s. To apply it: echo %s > .state/confirm", w->id, text, w->id);
         return;
     }
@@ -95,7 +103,7 @@ static void ask(const struct admin *a, const struct request *request, struct rev
 {
     review_tell_warnings(review);
     supersede(a, review, /* except_same= */ false);
-    g_autofree char *file = held_file(request);
+    g_autofree char *file = held_file(request), *effect = finish_review(a, review);
     GString *text = g_string_new(NULL);
     if (stale) {
         g_string_append(text, "kafkafs: not applied yet, because this has changed since the question: ");
@@ -103,7 +111,7 @@ static void ask(const struct admin *a, const struct request *request, struct rev
         g_string_append_c(text, '\n');
     }
     text_append_printable(text, file, strlen(file));
-    g_string_append_printf(text, ": %s\n", review->text->str);
+    g_string_append_printf(text, ": %s\n", effect);
     bool may_repeat = !stale && !review->takes && review->operations == 1;
     struct asked_write *w = g_new(struct asked_write, 1);
     w->review = *review;
@@ -132,14 +140,29 @@ static void plan_new(const struct admin *a, const struct request_planner *planne
 
 /* ---- a request that the user has agreed to ---- */
 
-/* Plans it with a new review, which the caller clears. False: that has a term which `shown` lacks. */
-static bool plan_shown(const struct request_planner *planner, const struct request *request, const struct review *shown,
-        uid_t confirmer, struct review *review, struct plan *ret)
+/* Who has agreed to what. */
+struct consent {
+    const struct review *shown;
+    uid_t user;
+    GHashTable *ids; /* The set of all that the same confirmation names. It is NULL for an answer at the terminal. */
+};
+
+/* Plans it with a new review, which the caller clears. False: that has a term which the shown one lacks. */
+static bool plan_shown(const struct admin *a, const struct request_planner *planner, const struct request *request,
+        struct consent consent, struct review *review, struct plan *ret)
 {
-    review_init(review, shown->mode);
-    review->confirmed = shown;
-    review->confirmer = confirmer;
-    return plan_reviewed(planner, request, review, ret);
+    g_autoptr(GPtrArray) all = consent.shown->limits.role == LIMITS_USED ? held_writes_list(a->held) : NULL;
+    review_init(review, consent.shown->mode);
+    review->confirmed = consent.shown;
+    review->confirmer = consent.user;
+    for (enum limit which = 0; all && which < N_LIMITS; which++)
+        if (!consent.ids || !held_writes_have_set(a->held, consent.ids, which))
+            review->limits.required[which] = limits_required(consent.shown, all, which);
+    bool passed = plan_reviewed(planner, request, review, ret);
+    g_autofree char *missed = limits_still_held(consent.shown, all);
+    if (passed && missed && ret->type == PLAN_TXN)
+        plan_warn(ret, "the moves start without these limits, which are still held: %s", missed);
+    return passed;
 }
 
 static void plan_agreed(
@@ -151,7 +174,7 @@ static void plan_agreed(
     __attribute__((cleanup(review_clear))) struct review review;
     if (pinned)
         again.value = pinned;
-    if (plan_shown(planner, &again, shown, request->user, &review, ret))
+    if (plan_shown(a, planner, &again, (struct consent){shown, request->user, NULL}, &review, ret))
         supersede(a, &review, /* except_same= */ false);
     else
         plan_new(a, planner, request, review_new_term(&review, shown), ret);
@@ -272,11 +295,12 @@ static void plan_confirmation(
                 request->step, due->len);
         return;
     }
-    struct held_write *w = due->pdata[0];
+    g_autoptr(GHashTable) ids = parse_ids(request->value, ret);
+    struct held_write *w = due->pdata[limits_next_write(due)];
     struct request again = w->request;
     __attribute__((cleanup(review_clear))) struct review review;
     again.arrived_ms = request->arrived_ms;
-    bool passed = plan_shown(planner, &again, &w->review, request->user, &review, ret);
+    bool passed = plan_shown(a, planner, &again, (struct consent){&w->review, request->user, ids}, &review, ret);
     bool undecided = !passed && review.doubt && g_strcmp0(review.doubt, w->review.doubt) != 0;
     if (undecided)
         plan_refuse(ret, EBUSY, "not applied, and still held, because its effect is unknown now: %s", review.doubt);

@@ -10,6 +10,7 @@ struct held_writes {
     GPtrArray *all;     /* struct held_write */
     GPtrArray *expired; /* likewise, between enter() and leave() */
     held_observer *_Atomic observer;
+    char limit_ids[N_LIMITS][HELD_ID_LEN + 1]; /* of the writes that have last set them */
 };
 
 static void clear_write(void *item)
@@ -32,10 +33,11 @@ char *held_file(const struct request *request)
     return request->in_state ? g_strdup(path) : name_encode_path(path);
 }
 
-char *held_write_line(const struct held_write *w)
+char *held_write_line(struct held_writes *h, const struct held_write *w)
 {
-    g_autofree char *file = held_file(&w->request);
-    return g_strdup_printf("%s %s: %s", w->id, file, w->review.text->str);
+    g_autoptr(GPtrArray) all = w->review.limits.role == LIMITS_USED ? held_writes_list(h) : NULL;
+    g_autofree char *file = held_file(&w->request), *text = limits_text(&w->review, all);
+    return g_strdup_printf("%s %s: %s", w->id, file, text);
 }
 
 bool held_is_id(const char *text)
@@ -188,7 +190,19 @@ bool held_writes_remove(struct held_writes *h, const char *id)
 void held_writes_applied(struct held_writes *h, const struct held_write *w)
 {
     held_writes_remove(h, w->id);
+    enter(h);
+    if (w->review.limits.role == LIMITS_SET)
+        memcpy(h->limit_ids[w->review.limits.which], w->id, sizeof w->id);
+    leave(h);
     report(h, HELD_APPLIED, w);
+}
+
+bool held_writes_have_set(struct held_writes *h, GHashTable *ids, enum limit which)
+{
+    enter(h);
+    bool have = g_hash_table_contains(ids, h->limit_ids[which]);
+    leave(h);
+    return have;
 }
 
 struct held_write *held_writes_find(struct held_writes *h, const char *id)

@@ -5,6 +5,8 @@
 
 enum { HELD_ID_LEN = 6, HELD_MINUTES = 15, MAX_HELD = 4096, MAX_HELD_BYTES = 64 << 20 };
 
+struct held_writes;
+
 /* It never changes, and is shared by reference. */
 typedef struct held_write {
     char id[HELD_ID_LEN + 1];
@@ -19,7 +21,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(HeldWrite, held_write_unref)
 /* The file that the request changes, from the mount's root. To be freed. */
 char *held_file(const struct request *request);
 /* `ID FILE: TEXT`, without a newline. To be freed. */
-char *held_write_line(const struct held_write *w);
+char *held_write_line(struct held_writes *h, const struct held_write *w);
 bool held_is_id(const char *text);
 
 struct held_config {
@@ -48,6 +50,8 @@ GPtrArray *held_writes_supersede(struct held_writes *h, const struct review *rev
 bool held_writes_remove(struct held_writes *h, const char *id);
 /* Removes a write that has been carried out. */
 void held_writes_applied(struct held_writes *h, const struct held_write *w);
+/* Has one of these ids (a set) made the last change to this limit? */
+bool held_writes_have_set(struct held_writes *h, GHashTable *ids, enum limit which);
 /* A reference, or NULL. */
 struct held_write *held_writes_find(struct held_writes *h, const char *id);
 /* References to all (struct held_write). */

@@ -3,6 +3,7 @@
 #include <glib.h>
 #include <stdbool.h>
 #include <sys/types.h>
+#include "controller/admin/confirm/limits.h"
 
 enum confirm_mode { CONFIRM_NONE, CONFIRM_LOSSES, CONFIRM_ALL };
 
@@ -24,7 +25,8 @@ struct review {
     char *doubt;           /* why some of its effect is unknown; NULL: none is */
     unsigned operations;   /* how many have told it something */
     char *series, *sequel; /* as in struct prompt; they count only for a single operation */
-    bool stopped;          /* review_holds() has said yes */
+    struct review_limits limits;
+    bool stopped; /* review_holds() has said yes */
 };
 
 void review_init(struct review *r, enum confirm_mode mode);

@@ -88,6 +88,12 @@ void config_writer_record(const struct mover *m, const struct throttle_change *c
         g_string_append_printf(line, "%s %s %s -> %s", e == c->edits ? ":" : ";", e->key,
                 e->before ? text_clip(e->before) : "unset", e->after ? text_clip(e->after) : "unset");
     journal_record(m->config.admin->events, line->str);
+    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
+        if (e->restores_rate)
+            journal_error(m->config.admin->errors, 0, c->path,
+                    "the earlier rate %s was restored, although no move uses it. If an earlier plan has left it: "
+                    "echo %s= >> %s",
+                    text_clip(e->after), e->key, c->path + 1);
 }
 
 /* ---- the next change of an entity ---- */

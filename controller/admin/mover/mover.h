@@ -9,6 +9,7 @@
  *   mover.c          the turn, events, and what the mount shows
  *   steps.c          the thread
  *   throttling.c     the throttle's part in a write
+ *   warnings.c       what that does to other clients
  *   config_writer.c  the throttle's edits, as znodes or as requests
  *   unmount.c        what is left at the end
  */
@@ -86,5 +87,7 @@ const struct reconciler *mover_state(const struct mover *m);
 /* The running moves of `entries` (struct reassignment_entry) become this mount's, and so does the throttle that an
  * earlier attempt has left. A trial only adds the warnings. Returns whether there is such a throttle. */
 bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial, struct plan *plan);
+/* Warns if `rate` for the `own` moves (struct reassignment_entry) replaces that of another client's running move. */
+void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct throttle_rate rate, struct plan *plan);
 /* Sets the throttle of `moves` (struct move) that are about to be requested. It may make the plan a refusal. */
 void mover_throttle(const struct admin *a, const GArray *moves, struct plan *plan);

@@ -50,6 +50,15 @@ int mover_survey(struct mover *m, int64_t deadline_ms, struct other_moves *ret_o
 /* The part of mover_join() that needs the turn. */
 void mover_join_with_turn(const struct admin *a, struct plan *plan);
 
+/* ---- warnings.c; these need the turn ---- */
+
+/* Returns the table of throttle_lists_of(). */
+GHashTable *mover_read_lists(struct query *q, const GArray *moves);
+void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, struct plan *plan);
+/* For a write of the rate. */
+void mover_warn_of_others(
+        const struct admin *a, const struct other_moves *others, struct throttle_rate rate, struct plan *plan);
+
 /* ---- config_writer.c; these need the turn ---- */
 
 struct config_writer {

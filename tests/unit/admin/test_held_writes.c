@@ -161,7 +161,7 @@ static void a_reference_outlives_the_request_and_the_entry(void **state)
     from[1] = to[1] = '?';
     bytes_unref(value);
     assert_true(held_writes_remove(held, w->id));
-    g_autofree char *line = held_write_line(w);
+    g_autofree char *line = held_write_line(held, w);
     assert_string_equal(line, "000001 dir/to: a loss");
     assert_string_equal(w->request.path, "/from");
     assert_string_equal(w->request.value->data, "value");
