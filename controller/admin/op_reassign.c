@@ -174,7 +174,13 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *line = g_strconcat(document->data, "\n", NULL);
     g_autofree char *command = undo_write_command(line, strlen(line), ">", "admin/reassign_partitions");
     plan->record->kind = UNDO_MOVES;
-    undo_add(plan, command, g_string_append(script, "reassign\n")->str);
+    const struct move_limits limits = mover_limits(a->mover);
+    g_string_append_printf(script, "reassign %s ", limits.rate.bytes > 0 ? limits.rate.word : "\"$late_throttle\"");
+    if (limits.max_moves > 0)
+        g_string_append_printf(script, "%d\n", limits.max_moves);
+    else
+        g_string_append(script, "\"$late_max_moves\"\n");
+    undo_add(plan, command, script->str);
 }
 
 /* ---- as a znode ---- */

@@ -50,23 +50,15 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_change(a->write->review, "%s -> %s", before, after);
 }
 
-/* Like the throttle, the limit stays until the moves that the script has started are over. */
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    const char *file = &MAX_MOVES_FILE[1];
     if (s->before == s->after) {
         undo_nothing(plan, "max_moves did not change");
         return;
     }
     g_autofree char *before = word_of(s->before), *after = word_of(s->after);
-    g_autofree char *command = g_strdup_printf("echo %s > %s", before, file);
-    g_autofree char *condition =
-            g_strdup_printf("%s[ \"$(cat %s)\" = %s ]", s->after > 0 ? "moves_end && " : "", file, after);
-    if (s->before == 0 && mirror_exists(a->mirror, REASSIGN_PARTITIONS))
-        plan->record->kind = UNDO_LATE_THROTTLE;
-    undo_step(plan, condition, command);
-    plan->record->alters_cluster = false; /* It acts only through plans, which have records of their own. */
+    undo_limit(plan, "max_moves", before, after, mirror_exists(a->mirror, REASSIGN_PARTITIONS));
 }
 
 static void execute(const struct admin *a, void *state, struct plan *plan)

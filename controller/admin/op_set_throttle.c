@@ -53,18 +53,12 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct setting *s = state;
-    const char *file = &THROTTLE_FILE[1];
     if (!changes(s)) {
         undo_nothing(plan, "the throttle did not change");
         return;
     }
-    bool late = s->before.bytes == 0 && mirror_exists(a->mirror, REASSIGN_PARTITIONS);
-    g_autofree char *command = g_strdup_printf("echo %s > %s", s->before.word, file);
-    g_autofree char *condition =
-            g_strdup_printf("%s[ \"$(cat %s)\" = %s ]", s->after.bytes > 0 ? "moves_end && " : "", file, s->after.word);
-    plan->record->kind = late ? UNDO_LATE_THROTTLE : UNDO_THROTTLE;
-    undo_step(plan, condition, command);
-    plan->record->alters_cluster = false; /* It acts only through plans, which have records of their own. */
+    plan->record->kind = UNDO_THROTTLE;
+    undo_limit(plan, "throttle", s->before.word, s->after.word, mirror_exists(a->mirror, REASSIGN_PARTITIONS));
 }
 
 static void execute(const struct admin *a, void *state, struct plan *plan)

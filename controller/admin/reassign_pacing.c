@@ -163,7 +163,7 @@ void reassign_add_waiting(const struct admin *a, struct batch *b)
 {
     for (guint i = 0; i < b->due->moves->len; i++) {
         const struct waiting_move *m = b->due->moves->pdata[i];
-        b->due->why_stale[i] = waiting_move_why_stale(m, topic_cache_topic(b->topics, a->mirror, m->topic));
+        b->due->why_stale[i] = waiting_move_why_stale(m, a->mirror, b->topics);
         if (!b->due->why_stale[i])
             reassignment_add(b->entries, m->topic, m->partition, m->target);
     }

@@ -66,6 +66,8 @@ static void write_out(const struct record *r, enum txn_fate fate)
     if (lines->len == 0)
         return;
     undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str);
+    if (r->first_step)
+        undo_script_add(r->undo, UNDO_OTHER, r->first_step);
     if (r->alters_cluster)
         undo_script_note_change(
                 r->undo, fate == TXN_COMMITTED || r->applied ? CLUSTER_CHANGED : CLUSTER_MAY_HAVE_CHANGED);
@@ -108,6 +110,7 @@ void record_forget_undo(struct record *r)
 {
     g_clear_pointer(&r->command, g_free);
     g_clear_pointer(&r->steps, g_free);
+    g_clear_pointer(&r->first_step, g_free);
 }
 
 static void add_change(struct record *r, enum op_type type, const char *path)

@@ -20,6 +20,7 @@ struct record {
     bool alters_cluster;        /* false: no value changes, or only a setting of the mount */
     enum undo_kind kind;
     char *command, *steps; /* undo.h; NULL: the change is not recorded */
+    char *first_step;      /* It comes before the steps of all older changes, wherever `kind` puts the others. */
 };
 
 struct record *record_begin(const struct admin *a, struct plan *plan);

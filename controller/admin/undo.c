@@ -8,7 +8,7 @@
 #define NOTHING "nothing, "
 
 const char undo_functions[] =
-        "status=0 moves= moved=\n"
+        "status=0 moves= moved= late_throttle=none late_max_moves=none\n"
         "skipped() { printf 'skipped, changed since: %s\\n' \"$1\" >&2; }\n"
         "failed() { printf 'failed: %s\\n' \"$1\" >&2; tail -n 1 .state/errors >&2; status=1; }\n"
         "load() { text=; [ ! -e \"$1\" ] || text=$(tr -d ' \\t\\r\\n' <\"$1\") || { status=1; false; }; }\n"
@@ -42,10 +42,35 @@ const char undo_functions[] =
         "}\n"
         "move() { moved=\"$moved \\\"$1\\\",\\\"partition\\\":$2,\"\n"
         "    moves=\"$moves,{\\\"topic\\\":\\\"$1\\\",\\\"partition\\\":$2,\\\"replicas\\\":$3}\"; }\n"
+        "# borrow NAME VALUE: sets a limit that a plan had, unless this mount has its own or holds the write\n"
+        "borrow() {\n"
+        "    [ \"$2\" != none ] || return 0\n"
+        "    limited=1\n"
+        "    own=$(cat \".state/admin/$1\") || return\n"
+        "    [ \"$own\" = none ] || return 0\n"
+        "    if echo \"$2\" >\".state/admin/$1\"; then borrowed=\"$borrowed $1\"\n"
+        "    else grep -qs \"^[0-9a-f]* .state/admin/$1: \" .state/held/*; fi\n"
+        "}\n"
+        "# reassign THROTTLE MAX_MOVES: starts the moves, and waits for them if they have limits\n"
         "reassign() {\n"
-        "    [ -z \"$moves\" ] || printf '{\"version\":1,\"partitions\":[%s]}\\n' \"${moves#,}\" \\\n"
-        "        >admin/reassign_partitions || failed reassignment\n"
+        "    limited= borrowed=\n"
+        "    [ -z \"$moves\" ] || {\n"
+        "        borrow throttle \"$1\" && borrow max_moves \"$2\" &&\n"
+        "            printf '{\"version\":1,\"partitions\":[%s]}\\n' \"${moves#,}\" >admin/reassign_partitions\n"
+        "    } || failed reassignment\n"
         "    moves=\n"
+        "    [ -z \"$limited\" ] || moves_end || return\n"
+        "    for name in $borrowed; do echo none >\".state/admin/$name\" || failed \"echo none > .state/admin/$name\"; "
+        "done\n"
+        "}\n"
+        "# restore NAME VALUE OLD: a limit belongs to one mount, so another mount has nothing to restore\n"
+        "restore() {\n"
+        "    step=\"echo $3 > .state/admin/$1\"\n"
+        "    case $(cat \".state/admin/$1\") in\n"
+        "    \"$2\") { [ \"$2\" = none ] || moves_end; } && echo \"$3\" >\".state/admin/$1\" || failed \"$step\" ;;\n"
+        "    none | \"$3\") ;;\n"
+        "    *) skipped \"$step\" ;;\n"
+        "    esac\n"
         "}\n";
 
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file)
@@ -97,6 +122,19 @@ void undo_step(struct plan *plan, const char *condition, const char *command)
     g_autofree char *lines =
             g_strdup_printf("if %s\nthen %s || failed %s\nelse skipped %s\nfi\n", condition, command, name, name);
     undo_add(plan, command, lines);
+}
+
+void undo_limit(struct plan *plan, const char *name, const char *before, const char *after, bool during_moves)
+{
+    struct record *r = plan->record;
+    g_autofree char *command = g_strdup_printf("echo %s > .state/admin/%s", before, name);
+    g_autofree char *step = g_strdup_printf("restore %s %s %s\n", name, after, before);
+    undo_add(plan, command, step);
+    r->alters_cluster = false; /* It acts only through plans, which have records of their own. */
+    if (!during_moves || strcmp(before, "none") != 0)
+        return;
+    r->kind = UNDO_LATE_THROTTLE;
+    r->first_step = g_strdup_printf("\nlate_%s=%s # for the plans that were running when it was set\n", name, after);
 }
 
 char *undo_comment_line(const char *text)

@@ -21,6 +21,8 @@ void undo_require_same_topic(GString *condition, struct mirror *m, const char *t
 
 /* The script runs `command` if `condition` holds. */
 void undo_step(struct plan *plan, const char *condition, const char *command);
+/* For a change of `.state/admin/NAME`. The script keeps the limit until the moves that it has started are over. */
+void undo_limit(struct plan *plan, const char *name, const char *before, const char *after, bool during_moves);
 /* The script gets a comment with the reason. `command` is NULL if there is no way back. */
 void undo_comment(struct plan *plan, const char *command, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* The change had no effect, so there is nothing to undo. */

@@ -24,11 +24,14 @@ void waiting_move_free(void *move)
     g_free(m);
 }
 
-const char *waiting_move_why_stale(const struct waiting_move *m, const struct topic_assignment *topic)
+const char *waiting_move_why_stale(const struct waiting_move *m, struct mirror *tree, GHashTable *topics)
 {
+    const struct topic_assignment *topic = topic_cache_topic(topics, tree, m->topic);
     const struct partition_assignment *p = topic ? topic_assignment_find(topic, m->partition) : NULL;
     if (!p)
         return "it no longer exists";
+    if (lookup_topic_is_marked(tree, m->topic))
+        return "its topic is being deleted";
     if (m->topic_id[0] && topic->topic_id[0] && strcmp(m->topic_id, topic->topic_id) != 0)
         return "its topic was deleted and created again";
     if (!partition_has_target(p, m->from) && !partition_has_target(p, m->target))

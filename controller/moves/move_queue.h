@@ -17,8 +17,8 @@ struct waiting_move {
 struct waiting_move *waiting_move_new(
         const char *topic, const char *topic_id, const struct partition_assignment *p, struct broker_ids *target);
 void waiting_move_free(void *move);
-/* Why it no longer fits the topic, which may be NULL; NULL: it fits. A move that has been made meanwhile fits. */
-const char *waiting_move_why_stale(const struct waiting_move *m, const struct topic_assignment *topic);
+/* Returns why it no longer fits its topic, or NULL. A move that has been made meanwhile fits. `topics` is a cache. */
+const char *waiting_move_why_stale(const struct waiting_move *m, struct mirror *tree, GHashTable *topics);
 
 /* ---- places ---- */
 

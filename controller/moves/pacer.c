@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include "controller/kafka/own_moves.h"
+#include "fs/base/text.h"
 
 enum {
     MIN_POLL_MS = 100,
@@ -133,6 +134,18 @@ static bool is_copying(struct reconciler *r, int64_t now_ms)
     return is_pending || (has_unseen && now_ms - p->copying_ms < UNSEEN_MS);
 }
 
+/* A move is checked when it gets a place. Behind moves that cannot go on, it would never be. */
+static void skip_deleted(struct reconciler *r)
+{
+    g_autoptr(GPtrArray) waiting = move_queue_waiting(&r->queue);
+    g_autoptr(GHashTable) topics = topic_cache_new();
+    for (guint i = 0; i < waiting->len; i++) {
+        const struct waiting_move *m = waiting->pdata[i];
+        if (!lookup_topic_exists(r->config.tree, m->topic) || lookup_topic_is_marked(r->config.tree, m->topic))
+            skip(r, m, ECANCELED, waiting_move_why_stale(m, r->config.tree, topics) ?: "its topic was deleted");
+    }
+}
+
 /* A plan that is held up by a failure must not look as if it had settled. */
 static void judge_progress(struct reconciler *r, int64_t now_ms)
 {
@@ -142,6 +155,8 @@ static void judge_progress(struct reconciler *r, int64_t now_ms)
     if (err == 0 || copies)
         p->healthy_ms = now_ms;
     p->is_progressing = copies || (err != 0 && now_ms - p->healthy_ms < PATIENCE_MS);
+    if (!p->is_progressing && err == 0)
+        skip_deleted(r);
     p->is_blocked = r->queue.waiting > 0 && !p->is_progressing;
     p->is_active = p->is_progressing || r->queue.moves.length > 0;
     if (!p->is_blocked || was_blocked || !r->config.is_live)
@@ -150,6 +165,53 @@ static void judge_progress(struct reconciler *r, int64_t now_ms)
             err != 0 ? "they cannot be started now: see .state/source and the lines above"
                      : "their brokers are down, or busy with moves that cannot go on");
     r->config.report(r->config.ctx, err, REASSIGN_PARTITIONS, line);
+}
+
+/* A move needs the brokers that it adds, and one that leads. Returns true if it adds any to the set `down`. */
+static bool needs_dead_broker(
+        struct mirror *tree, GHashTable *topics, const struct reassignment_entry *e, GHashTable *down)
+{
+    const struct partition_assignment *p = topic_cache_partition(topics, tree, e->topic, e->partition, NULL);
+    g_autoptr(BrokerIds) origin = p ? broker_ids_without(p->replicas, p->adding) : NULL;
+    g_autoptr(BrokerIds) added = p ? broker_ids_without(e->replicas, origin) : NULL;
+    if (!p || added->n == 0)
+        return false;
+    const struct broker_ids *needed = lookup_is_offline(tree, e->topic, e->partition) ? p->replicas : added;
+    bool any = false;
+    for (uint32_t k = 0; k < needed->n; k++) {
+        if (lookup_is_registered(tree, needed->id[k]))
+            continue;
+        g_hash_table_add(down, GINT_TO_POINTER(needed->id[k]));
+        any = true;
+    }
+    return any;
+}
+
+void pacer_warn_of_dead_brokers(const struct reconciler *r, int64_t now_ms)
+{
+    struct mirror *tree = r->config.tree;
+    if (r->queue.waiting == 0 &&
+            (g_hash_table_size(r->started.moves) == 0 || !mirror_exists(tree, REASSIGN_PARTITIONS)))
+        return;
+    g_autoptr(GArray) moves = started_moves_running(&r->started, tree, now_ms);
+    g_autoptr(GHashTable) topics = topic_cache_new(), down = g_hash_table_new(NULL, NULL);
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    move_queue_list(&r->queue, /* waiting= */ true, moves);
+    for (guint i = 0; i < moves->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+        if (needs_dead_broker(tree, topics, e, down))
+            g_ptr_array_add(names, partition_name(e->topic, e->partition));
+    }
+    if (names->len == 0)
+        return;
+    g_ptr_array_sort(names, text_compare);
+    g_autoptr(GArray) ids = ids_sorted_keys(down);
+    g_autoptr(GString) line = g_string_new("the moves have not ended, because they wait for brokers that are down (");
+    for (guint i = 0; i < ids->len; i++)
+        g_string_append_printf(line, "%s%d", i > 0 ? "," : "", g_array_index(ids, int32_t, i));
+    g_autofree char *list = moves_list(names);
+    g_string_append_printf(line, "): %s", list);
+    r->config.report(r->config.ctx, 0, "/.state/settled", line->str);
 }
 
 /* ---- the next step ---- */

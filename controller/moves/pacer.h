@@ -13,6 +13,8 @@ struct step pacer_next(struct reconciler *r, int64_t now_ms);
 int64_t pacer_busy_until(const struct reconciler *r);
 /* The errno of a lasting failure to start the waiting moves, or 0. */
 int pacer_failure(const struct reconciler *r);
+/* For a reader of `.state/settled`, who may take its return for the end of the moves. */
+void pacer_warn_of_dead_brokers(const struct reconciler *r, int64_t now_ms);
 /* The places that this mount's running moves leave free. */
 struct places pacer_places(const struct reconciler *r, int64_t now_ms);
 

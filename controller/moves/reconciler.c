@@ -1,6 +1,7 @@
 #include "controller/moves/reconciler.h"
 
 #include <string.h>
+#include "controller/moves/backlog.h"
 #include "controller/moves/pacer.h"
 #include "controller/moves/throttle.h"
 #include "fs/base/text.h"
@@ -23,24 +24,29 @@ void reconciler_clear(struct reconciler *r)
     started_moves_clear(&r->started);
     throttle_ledger_free(r->ledger);
     g_clear_pointer(&r->cleanup.paths, g_ptr_array_unref);
+    g_clear_pointer(&r->backlogs.trends, g_hash_table_unref);
     g_hash_table_unref(r->reviewed);
     g_hash_table_unref(r->reported);
+}
+
+static struct step sooner(struct step step, struct step wait)
+{
+    step.until_ms = MIN(step.until_ms, wait.until_ms);
+    return step;
 }
 
 /* Starts come before the cleanup, because the next move often needs the rates of the one that has just ended. */
 struct step reconciler_next(struct reconciler *r, int64_t now_ms)
 {
     throttle_take_news(r, now_ms);
-    struct step pacing = {.type = STEP_WAIT, .until_ms = NEVER_MS};
+    struct step step = {.type = STEP_WAIT, .until_ms = NEVER_MS};
     if (!r->cleanup.goes_first)
-        pacing = pacer_next(r, now_ms);
-    struct step step = pacing;
-    if (pacing.type == STEP_WAIT) {
-        step = throttle_next(r, r->cleanup.goes_first ? 0 : pacer_busy_until(r), now_ms);
-        step.until_ms = MIN(step.until_ms, pacing.until_ms);
-    }
-    step.delays_settled =
-            pacing.type != STEP_WAIT || r->pacer.is_progressing || r->cleanup.wanted_ms != 0 || r->cleanup.paths;
+        step = pacer_next(r, now_ms);
+    if (step.type == STEP_WAIT)
+        step = sooner(throttle_next(r, r->cleanup.goes_first ? 0 : pacer_busy_until(r), now_ms), step);
+    if (step.type == STEP_WAIT)
+        step = sooner(backlog_next(r, now_ms), step);
+    step.delays_settled = r->pacer.is_progressing || r->cleanup.wanted_ms != 0;
     return step;
 }
 

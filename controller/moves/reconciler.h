@@ -8,6 +8,7 @@
  *   move_queue.h       the moves that wait under max_moves
  *   started_moves.h    the moves that this mount has requested
  *   throttle.h         when the throttle's configs are updated, and whose moves share them
+ *   backlog.h          whether a throttled copy falls behind
  *   throttle_ledger.h  what the moves need in those configs, and what this mount has put there
  *
  * Nothing of this is stored. A plan that is written again finds the same state in the cluster.
@@ -67,6 +68,12 @@ struct cleanup {
     bool is_unfinished; /* The last one has left something to do or to watch. */
 };
 
+/* The state of backlog.c. */
+struct backlogs {
+    GHashTable *trends; /* One for each copy of the last measurement, or NULL. */
+    int64_t due_ms, began_ms;
+};
+
 struct reconciler {
     struct reconciler_config config;
     struct move_limits limits;
@@ -75,6 +82,7 @@ struct reconciler {
     struct throttle_ledger *ledger;
     struct pacer pacer;
     struct cleanup cleanup;
+    struct backlogs backlogs;
     GHashTable *reviewed; /* The names of the facts that -o confirm has seen of the waiting moves' plans. */
     GHashTable *reported; /* The lines that the pacer has logged for these plans. */
     uint64_t skipped;     /* How many waiting moves have been skipped in all. */
@@ -86,18 +94,19 @@ void reconciler_clear(struct reconciler *r);
 /* ---- steps ---- */
 
 enum step_type {
-    STEP_WAIT,   /* Until `until_ms`, or an event. */
-    STEP_READ,   /* Read the running moves, and call pacer_read(). */
-    STEP_START,  /* Start the `items` (struct waiting_move) as a write, and call pacer_started(). */
-    STEP_SURVEY, /* Read the running moves and the throttles of other clients, and call throttle_surveyed(). */
-    STEP_EDIT,   /* Update the configs of some of the first `items` (paths), and call throttle_edited(). */
+    STEP_WAIT,    /* Until `until_ms`, or an event. */
+    STEP_READ,    /* Read the running moves, and call pacer_read(). */
+    STEP_START,   /* Start the `items` (struct waiting_move) as a write, and call pacer_started(). */
+    STEP_SURVEY,  /* Read the running moves and the throttles of other clients, and call throttle_surveyed(). */
+    STEP_EDIT,    /* Update the configs of some of the first `items` (paths), and call throttle_edited(). */
+    STEP_MEASURE, /* Read the sizes of the throttled copies, and call backlog_measured(). */
 };
 
 struct step {
     enum step_type type;
     GPtrArray *items; /* The caller gets a reference. */
     int64_t until_ms;
-    bool delays_settled;
+    bool delays_settled; /* For STEP_WAIT. `.state/settled` waits for any other step. */
 };
 
 struct step reconciler_next(struct reconciler *r, int64_t now_ms);

@@ -11,6 +11,14 @@ enum {
     MOVES_PER_MS = 100,   /* About this many can be compared with the tree in a millisecond. */
 };
 
+void throttle_set_rate(struct reconciler *r, struct throttle_rate rate)
+{
+    if (rate.bytes != r->limits.rate.bytes)
+        g_clear_pointer(&r->backlogs.trends, g_hash_table_unref);
+    r->limits.rate = rate;
+    started_moves_renew(&r->started);
+}
+
 void throttle_forget_ended(struct reconciler *r, int64_t now_ms)
 {
     started_moves_find_ended(&r->started, r->config.tree, &r->queue, now_ms, /* forget= */ true);

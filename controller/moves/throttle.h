@@ -16,6 +16,7 @@ void throttle_surveyed(struct reconciler *r, int err, int64_t now_ms);
 /* The first `count` paths of the step have been tried. */
 void throttle_edited(struct reconciler *r, guint count, bool has_failed, int64_t now_ms);
 
+void throttle_set_rate(struct reconciler *r, struct throttle_rate rate);
 /* Forgets the moves that the tree shows as ended. */
 void throttle_forget_ended(struct reconciler *r, int64_t now_ms);
 /* Tells the ledger what the started moves need, and returns the paths of the selected entities. */

@@ -161,6 +161,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .plan_blocks = config->read_only ? NULL : plan_blocks,
             .plans_state = config->read_only ? NULL : plans_state,
             .takes_lines = config->read_only ? NULL : takes_lines,
+            .takes_number = state_is_limit,
             .settling = settling,
             .settled = settled,
             .why_fixed = state_why_fixed,

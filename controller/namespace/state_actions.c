@@ -50,6 +50,11 @@ bool state_has_operation(const char *path)
     return operation_of(path) || strcmp(path, GROUPS) == 0 || path_child_of(path, GROUPS);
 }
 
+bool state_is_limit(const char *path)
+{
+    return strcmp(path, THROTTLE_FILE) == 0 || strcmp(path, MAX_MOVES_FILE) == 0;
+}
+
 void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autoptr(Bytes) text = r->value ? written_text_clean(r->value) : NULL;

@@ -8,3 +8,5 @@ void plan_state_write(const struct actions *a, const struct request *r, struct p
 
 /* create_topics.c */
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
+/* Is it `throttle` or `max_moves`? */
+bool state_is_limit(const char *path);

@@ -1,6 +1,7 @@
 /*
  * Writing to the files of `.state` that take lines or a JSON object. Programs cut their output anywhere, and a cut name
- * or number is still valid, so nothing unfinished is ever used. After a failure the handle takes nothing more.
+ * or number is still valid, so nothing unfinished is used, except in a file that takes only a number. After a failure
+ * the handle takes nothing more.
  */
 #include <errno.h>
 #include "fs/fuse/caller.h"
@@ -30,10 +31,10 @@ static void planned(struct edit *e, int err)
         staging_truncate(e->handle->staging, 0);
         e->handle->failed = err;
     }
-    value_answer(e, ANSWER_WRITE, err);
+    value_answer(e, e->at_close ? ANSWER_FLUSH : ANSWER_WRITE, err);
 }
 
-/* Plans the first `len` staged bytes, and keeps the rest. */
+/* Plans the first `len` staged bytes, and keeps the rest. A `count` of 0 answers a close. */
 static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type, size_t len, size_t count)
 {
     struct edit *e = virtual_edit(req, type, h->inode->virtual_file->path, planned);
@@ -42,7 +43,8 @@ static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type
     e->handle = handle_ref(h);
     e->value = bytes_new(staging_data(h->staging), len);
     e->count = count;
-    e->is_cut = left > 0 || count % BLOCK_BYTES == 0;
+    e->at_close = count == 0;
+    e->is_cut = left > 0 || (count > 0 && count % BLOCK_BYTES == 0);
     staging_set(h->staging, rest, left);
     atomic_store_explicit(&h->busy, true, memory_order_relaxed);
     edit_submit(e);
@@ -58,12 +60,17 @@ static size_t finished_lines(const struct staging *s, size_t added)
     return 0;
 }
 
-/* A blank first write is judged, because `echo "$UNSET"` makes one. */
-static bool is_trailing_blank(const struct handle *h, const char *data, size_t len)
+static bool is_blank(const char *data, size_t len)
 {
     while (len > 0 && g_ascii_isspace(data[len - 1]))
         len--;
-    return len == 0 && h->staging && staging_len(h->staging) == 0;
+    return len == 0;
+}
+
+/* A blank first write is judged, because `echo "$UNSET"` makes one. */
+static bool is_trailing_blank(const struct handle *h, const char *data, size_t len)
+{
+    return is_blank(data, len) && h->staging && staging_len(h->staging) == 0;
 }
 
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len)
@@ -111,11 +118,22 @@ static int refuse_rest(struct mount *m, struct handle *h)
     return 0;
 }
 
+/* A writer that was killed may have been cut short. */
+static bool has_number(fuse_req_t req, struct handle *h)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    if (!policy->takes_number || !policy->takes_number(h->inode->virtual_file->path))
+        return false;
+    return !is_blank(staging_data(h->staging), staging_len(h->staging)) && !caller_is_killed(req);
+}
+
 /* A child of the writer closes its copy of the file at any time. Several programs may write one document. */
 void virtual_lines_flush(fuse_req_t req, struct handle *h)
 {
     if (fuse_req_ctx(req)->pid != h->written_by && !caller_is(req, h->written_by))
         fuse_reply_err(req, 0);
+    else if (has_number(req, h))
+        plan_staged(req, h, REQ_APPEND, staging_len(h->staging), 0);
     else
         fuse_reply_err(req, staging_begins_object(h->staging) ? EINVAL : refuse_rest(mount_of(req), h));
 }

@@ -203,6 +203,8 @@ struct policy {
     /* Does such a file take only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET)?
      * Any other takes REQ_SET, at a final newline or at the close. NULL: none does. */
     bool (*takes_lines)(void *ctx, const char *path);
+    /* Is the one line of such a file a number? Then it needs no newline, and is taken at the close. May be NULL. */
+    bool (*takes_number)(const char *path);
     /* Why `.state` does not offer this change of the path, and what to do instead; to be freed. Any thread. The
      * function may be NULL. */
     char *(*why_fixed)(const char *path, enum request_type type);

@@ -77,6 +77,7 @@ int mover_settled(struct mover *m, uint64_t at_open)
         err = ESHUTDOWN;
     if (m->state.skipped > at_open)
         err = ECANCELED;
+    pacer_warn_of_dead_brokers(&m->state, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
     return err;
 }

@@ -4,7 +4,9 @@
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
+#include "controller/moves/backlog.h"
 #include "controller/moves/pacer.h"
+#include "controller/readers/inventory.h"
 #include "fs/store/store.h"
 
 /* For a reading, or for one request of the throttle with its readings. */
@@ -96,6 +98,44 @@ static void edit_step(struct mover *m, const GPtrArray *paths)
     throttle_edited(&m->state, count, w.err != 0, monotonic_ms());
 }
 
+/* The lag that a new replica reports can be 0 long before it has caught up, so the sizes of the logs are compared. */
+static void add_sample(GArray *samples, const struct inventory *v, const struct reassignment_entry *move)
+{
+    const struct partition_info *p = topic_partition_info(inventory_topic(v, move->topic), move->partition);
+    const struct replica_info *leader = p ? partition_replica(p, p->leader) : NULL;
+    struct backlog_sample sample = {move->topic, move->partition, 0};
+    for (uint32_t k = 0; leader && leader->bytes != UNKNOWN && k < move->replicas->n; k++) {
+        const struct replica_info *r = partition_replica(p, move->replicas->id[k]);
+        if (r && !r->in_sync && r->bytes != UNKNOWN)
+            sample.bytes = MAX(sample.bytes, leader->bytes - r->bytes);
+    }
+    if (sample.bytes > 0)
+        g_array_append_val(samples, sample);
+}
+
+static void measure_step(struct mover *m)
+{
+    const struct reconciler *r = &m->state;
+    g_autoptr(GArray) moves = started_moves_running(&r->started, r->config.tree, monotonic_ms());
+    g_autoptr(GArray) samples = g_array_new(FALSE, FALSE, sizeof(struct backlog_sample));
+    g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
+    const topic_names names = {.items = (const char **)topics->pdata, .n = (int32_t)topics->len};
+    struct inventory v;
+    AUTO_QUERY q;
+    mover_begin_query(m, monotonic_ms() + STEP_MS, &q);
+    q.quiet = true;
+    if (moves->len > 0 && q.reader && q.reader->topics(&q, &v, &names)) {
+        q.reader->logs(&q, &v);
+        for (guint i = 0; i < moves->len; i++) {
+            const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+            if (started_moves_owner(&r->started, e->topic, e->partition, e->replicas) == MOVE_WITH_OUR_THROTTLE)
+                add_sample(samples, &v, e);
+        }
+    }
+    pthread_mutex_lock(&m->lock);
+    backlog_measured(&m->state, samples, monotonic_ms());
+}
+
 /* ---- the loop; these are called with the lock ---- */
 
 static void carry_out(struct mover *m, struct step step)
@@ -109,8 +149,10 @@ static void carry_out(struct mover *m, struct step step)
         start_step(m, step.items);
     else if (step.type == STEP_SURVEY)
         survey_step(m);
-    else
+    else if (step.type == STEP_EDIT)
         edit_step(m, step.items);
+    else
+        measure_step(m);
     g_clear_pointer(&step.items, g_ptr_array_unref);
     m->turn = TURN_FREE;
     pthread_cond_broadcast(&m->changed);

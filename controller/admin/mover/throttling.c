@@ -96,8 +96,7 @@ void mover_set_rate(const struct admin *a, struct throttle_rate rate, struct pla
     struct mover *m = a->mover;
     mover_begin_write(m, plan);
     pthread_mutex_lock(&m->lock);
-    m->state.limits.rate = rate;
-    started_moves_renew(&m->state.started);
+    throttle_set_rate(&m->state, rate);
     pthread_mutex_unlock(&m->lock);
     bool has_moves = g_hash_table_size(m->state.started.moves) > 0;
     if (!throttle_ledger_is_empty(m->state.ledger) || (rate.bytes > 0 && has_moves))

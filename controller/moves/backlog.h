@@ -1,0 +1,15 @@
+#pragma once
+/* Notices a throttled copy that falls behind, because producers write faster than the rate allows. Pure. */
+#include "controller/moves/reconciler.h"
+
+/* Returns STEP_MEASURE or STEP_WAIT. */
+struct step backlog_next(struct reconciler *r, int64_t now_ms);
+
+/* The largest number of bytes that a new replica of a partition has yet to copy. */
+struct backlog_sample {
+    const char *topic;
+    int32_t partition;
+    int64_t bytes;
+};
+/* `samples` lacks the moves whose sizes are unknown. */
+void backlog_measured(struct reconciler *r, const GArray *samples, int64_t now_ms);
