@@ -123,6 +123,11 @@ void admin_delete_records(const struct admin *a, const char *text, struct plan *
 void admin_stage_offsets(const struct admin *a, const char *topic, const char *text, struct plan *ret);
 void admin_stage_sizes(const struct admin *a, const char *text, struct plan *ret);
 
+/* ---- brokers ---- */
+
+/* Only for a KRaft cluster on kafka://. */
+void admin_unregister_broker(const struct admin *a, int32_t broker, struct plan *ret);
+
 /* ---- moves ---- */
 
 /* `text`: whole lines. */

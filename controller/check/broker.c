@@ -236,3 +236,33 @@ void check_brokers(struct check *c)
         check_settings(c, c->settings->pdata[i]);
     c->racks = count_racks(c);
 }
+
+/* ---- KRaft's registrations ---- */
+
+static bool is_fenced_and_unused(struct look *l)
+{
+    const struct check *c = l->check;
+    int32_t id;
+    return read_int(path_name(l->path), &id) && !g_hash_table_contains(c->live, GINT_TO_POINTER(id)) && !c->unlisted &&
+           !check_is_unreadable(c, "/brokers/topics") && !g_hash_table_contains(c->hosts, GINT_TO_POINTER(id));
+}
+
+static const struct rule kraft_registrations[] = {
+        {"broker-fenced-unused", CHECK_NOTE, COST_NOTHING, is_fenced_and_unused,
+                .kraft = {CHECK_NOTE,
+                        "broker {name} is fenced and has no replica of the topics that were read, but is still "
+                        "registered",
+                        {"# if it will not return, in a kafka:// mount: rmdir .state/brokers/{name}\n"}}},
+};
+
+void check_fenced_brokers(struct check *c)
+{
+    g_autoptr(GPtrArray) names = check_children(c, "/kraft/brokers");
+    for (guint i = 0; i < names->len; i++) {
+        g_autofree char *path = path_join("/kraft/brokers", names->pdata[i]);
+        struct look l;
+        look_init(&l, c, path, NULL);
+        LOOK_AT(&l, kraft_registrations);
+        look_clear(&l);
+    }
+}

@@ -162,6 +162,8 @@ struct check_report *check_run(const struct check_source *source)
 
     check_brokers(&c);
     check_topics(&c);
+    if (c.dialect.kraft)
+        check_fenced_brokers(&c);
     if (dialect_has_znodes(&c.dialect))
         check_election(&c);
     check_cluster(&c);

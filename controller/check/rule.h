@@ -158,6 +158,7 @@ void read_epoch(struct check *c);
 /* The areas; each looks at its part of the tree. In this order. */
 void check_brokers(struct check *c);
 void check_topics(struct check *c);
+void check_fenced_brokers(struct check *c); /* after check_topics() */
 void check_election(struct check *c);
 void check_cluster(struct check *c);
 void check_requests(struct check *c);

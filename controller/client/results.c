@@ -42,6 +42,7 @@ static const struct error_meaning meanings[] = {
         {KERR_POLICY_VIOLATION, EINVAL, EFFECT_REFUSED, NULL},
         {KERR_GROUP_ID_NOT_FOUND, ENOENT, EFFECT_REFUSED,
                 "the group was deleted or has changed its protocol; try again"},
+        {KERR_BROKER_ID_NOT_REGISTERED, ENOENT, EFFECT_REFUSED, NULL},
         {KERR_RESOURCE_NOT_FOUND, ENOENT, EFFECT_REFUSED, NULL},
         {KERR_UNKNOWN_TOPIC_ID, ENOENT, EFFECT_REFUSED, NULL},
         {KERR_UNKNOWN_TOPIC_OR_PARTITION, ENOENT, EFFECT_REFUSED,

@@ -77,7 +77,9 @@ static bool plans_state(void *ctx, const char *path)
 {
     const struct kafka_policy *p = ctx;
     bool of_confirm = strcmp(path, CONFIRM_FILE) == 0 || path_is_under(path, HELD_DIRECTORY);
-    return of_confirm ? p->actions.admin.held != NULL : path_is_under(path, "/.state") && state_has_operation(path);
+    if (of_confirm)
+        return p->actions.admin.held != NULL;
+    return state_has_operation(path) || state_can_unregister(&p->actions.admin, path);
 }
 
 static void plan_with(void *ctx, const struct request *request, struct review *review, struct plan *ret)

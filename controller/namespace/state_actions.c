@@ -9,6 +9,7 @@
 #include "controller/state/advice.h"
 
 #define GROUPS "/.state/groups"
+#define BROKERS "/.state/brokers"
 
 /* `text` has the finished lines of one write(2), or a JSON object, without a NUL, a byte order mark or a CR. */
 typedef void file_operation(const struct admin *a, const char *text, struct plan *ret);
@@ -50,6 +51,12 @@ bool state_has_operation(const char *path)
     return operation_of(path) || strcmp(path, GROUPS) == 0 || path_child_of(path, GROUPS);
 }
 
+bool state_can_unregister(const struct admin *a, const char *path)
+{
+    bool is_broker = strcmp(path, BROKERS) == 0 || path_child_of(path, BROKERS);
+    return is_broker && admin_is_polled(a) && mirror_exists(a->mirror, DIALECT_KRAFT);
+}
+
 bool state_is_limit(const char *path)
 {
     return strcmp(path, THROTTLE_FILE) == 0 || strcmp(path, MAX_MOVES_FILE) == 0;
@@ -61,6 +68,8 @@ void plan_state_write(const struct actions *a, const struct request *r, struct p
     bool has_brokers = a->admin.readers->reader != NULL;
     const char *group = has_brokers ? path_child_of(r->path, GROUPS) : NULL;
     file_operation *operation = has_brokers ? operation_of(r->path) : NULL;
+    const char *broker = state_can_unregister(&a->admin, r->path) ? path_child_of(r->path, BROKERS) : NULL;
+    int32_t id;
     if (text && strlen(text->data) != text->len)
         plan_refuse_with(ret, EINVAL,
                 written_text_why_refused(r->value->data, r->value->len) ?: g_strdup("the text has a NUL byte"));
@@ -68,6 +77,8 @@ void plan_state_write(const struct actions *a, const struct request *r, struct p
         admin_create_group(&a->admin, group, ret);
     else if (group && r->type == REQ_RMDIR)
         admin_delete_group(&a->admin, group, ret);
+    else if (broker && r->type == REQ_RMDIR && path_number(broker, &id))
+        admin_unregister_broker(&a->admin, id, ret);
     else if (operation && text)
         operation(&a->admin, text->data, ret);
     else

@@ -10,3 +10,5 @@ void plan_state_write(const struct actions *a, const struct request *r, struct p
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
 /* Is it `throttle` or `max_moves`? */
 bool state_is_limit(const char *path);
+/* Is it `.state/brokers` or one of its entries, on a cluster where rmdir unregisters a broker? */
+bool state_can_unregister(const struct admin *a, const char *path);
