@@ -36,7 +36,12 @@ GHashTable *throttle_lists_of(struct mirror *tree, const GArray *moves, GHashTab
 /* Returns the names of those topics, sorted. */
 GPtrArray *throttle_topics_of(const GArray *moves);
 
-/* Returns the running moves (struct reassignment_entry) whose throttle, if they have one, is not this mount's. */
+/* Returns the running moves (struct reassignment_entry) of all clients. */
+GArray *throttle_running_moves(struct mirror *tree, bool is_polled);
+/* Returns the files of the brokers and topics that have a throttle which none of those moves uses, as far as the tree
+ * knows. If the moves are unknown, there are none. */
+GPtrArray *throttle_find_unused(struct mirror *tree, const GArray *running);
+/* Returns those moves whose throttle, if they have one, is not this mount's. */
 GArray *throttle_find_others(const struct reconciler *r);
 /* Adds the brokers that throttle this move to `uses`, which is described at throttle_ledger_share(). */
 enum move_kind { MOVE_COPIES_NOTHING, MOVE_UNTHROTTLED, MOVE_THROTTLED };

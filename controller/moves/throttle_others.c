@@ -26,7 +26,7 @@ static void add_moves_of_topic(GArray *moves, struct mirror *m, const char *topi
 }
 
 /* In ZooKeeper, a move that was requested from the controller is only in its topic's assignment. */
-static GArray *running_moves(struct mirror *m, bool polled)
+GArray *throttle_running_moves(struct mirror *m, bool polled)
 {
     g_autoptr(Bytes) listing = lookup_data(m, REASSIGN_PARTITIONS);
     g_autoptr(GArray) listed = reassignment_entries(listing);
@@ -45,7 +45,7 @@ static GArray *running_moves(struct mirror *m, bool polled)
 
 GArray *throttle_find_others(const struct reconciler *r)
 {
-    g_autoptr(GArray) moves = running_moves(r->config.tree, r->config.is_polled);
+    g_autoptr(GArray) moves = throttle_running_moves(r->config.tree, r->config.is_polled);
     GArray *others = reassignment_list_new();
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
@@ -167,4 +167,53 @@ void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable
                 kind == MOVE_THROTTLED ? ret->throttled : ret->unthrottled, partition_name(e->topic, e->partition));
     }
     throttle_ledger_share(r->ledger, uses);
+}
+
+/* ---- throttles that are left over ---- */
+
+static bool has_any(const struct bytes *data, const char *const *keys)
+{
+    if (!data || data->len == 0 || !strstr(data->data, ".replication.throttled."))
+        return false;
+    g_autoptr(GHashTable) config = config_pairs(data);
+    const char *leader = g_hash_table_lookup(config, keys[THROTTLE_LEADER]);
+    const char *follower = g_hash_table_lookup(config, keys[THROTTLE_FOLLOWER]);
+    return (leader && *leader) || (follower && *follower);
+}
+
+/* `used` is the set of the names that a move uses. */
+static void add_unused(
+        struct mirror *tree, const char *directory, const char *const *keys, GHashTable *used, GPtrArray *files)
+{
+    g_autoptr(GPtrArray) names = mirror_children(tree, directory);
+    for (guint i = 0; names && i < names->len; i++) {
+        g_autofree char *path = path_join(directory, names->pdata[i]);
+        g_autoptr(Bytes) data = lookup_data(tree, path);
+        if (has_any(data, keys) && !g_hash_table_contains(used, names->pdata[i]))
+            g_ptr_array_add(files, g_strdup(path + 1));
+    }
+}
+
+GPtrArray *throttle_find_unused(struct mirror *tree, const GArray *running)
+{
+    GPtrArray *files = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(Bytes) listing = lookup_data(tree, REASSIGN_PARTITIONS);
+    if (bytes_error(listing) != 0)
+        return files;
+    g_autoptr(GHashTable) lists = throttle_lists_of(tree, running, NULL), topics = topic_cache_new();
+    g_autoptr(GHashTable) uses = g_hash_table_new(NULL, NULL), used_topics = text_set_new(),
+                          used_brokers = text_set_new();
+    for (guint i = 0; i < running->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(running, struct reassignment_entry, i);
+        const struct partition_assignment *p = topic_cache_partition(topics, tree, e->topic, e->partition, NULL);
+        if (throttle_add_uses(p, e, lists, uses) == MOVE_THROTTLED)
+            g_hash_table_add(used_topics, g_strdup(e->topic));
+    }
+    g_autoptr(GArray) ids = ids_sorted_keys(uses);
+    for (guint i = 0; i < ids->len; i++)
+        g_hash_table_add(used_brokers, g_strdup_printf("%d", g_array_index(ids, int32_t, i)));
+    add_unused(tree, "/config/brokers", throttle_rate_keys, used_brokers, files);
+    add_unused(tree, "/config/topics", throttle_list_keys, used_topics, files);
+    g_ptr_array_sort(files, text_compare);
+    return files;
 }

@@ -14,6 +14,7 @@
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
 #include "controller/program/run_child.h"
+#include "controller/program/run_moves.h"
 #include "controller/program/run_namespace.h"
 #include "controller/program/run_place.h"
 #include "controller/program/run_report.h"
@@ -48,21 +49,24 @@ static void ready(struct app *a)
     struct session *s = a->ctx;
     s->is_ready = true;
     run_follow_held_writes(a);
-    if (s->greets)
+    if (s->greets) {
         run_greet(a);
+        run_moves_greet(a);
+    }
     daemon_ready(/* keeps_stderr= */ true);
 }
 
 static void unmounted(struct app *a)
 {
     struct session *s = a->ctx;
-    run_report_end(a);
+    run_report_held_writes(a);
+    bool has_lost_moves = run_moves_report(a, s->undo_command);
     run_undo_save(a, s->undo_command);
     if (mount_has_failed_at_close(a->mount)) {
         daemon_fail("a write was refused or held when its file was closed; the reason is above");
         s->status = DAEMON_FAILED_UNSEEN;
     }
-    if (run_has_lost_moves(a))
+    if (has_lost_moves)
         s->status = DAEMON_FAILED_UNSEEN;
 }
 

@@ -4,13 +4,12 @@
 #include "controller/admin/admin.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
-#include "controller/admin/mover/mover.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "fs/base/text.h"
 
-/* Of each kind of leftover. */
+/* Of the held writes at the end. */
 enum { MAX_LINES = 20 };
 
 void run_say(const char *fmt, ...)
@@ -79,8 +78,11 @@ void run_follow_held_writes(struct app *a)
 
 /* ---- what is left ---- */
 
-static void report_held_writes(struct held_writes *held)
+void run_report_held_writes(const struct app *a)
 {
+    struct held_writes *held = held_writes_of(a);
+    if (!held)
+        return;
     g_autoptr(GPtrArray) writes = held_writes_list(held);
     for (guint i = 0; i < MIN(writes->len, MAX_LINES); i++) {
         g_autofree char *line = held_write_line(held, writes->pdata[i]);
@@ -88,53 +90,4 @@ static void report_held_writes(struct held_writes *held)
     }
     if (writes->len > MAX_LINES)
         run_say("%u more writes were held and not applied", writes->len - MAX_LINES);
-}
-
-static void report_waiting_moves(struct mover *mover)
-{
-    g_autoptr(GArray) dropped = mover_unbegun(mover);
-    g_autofree char *list = reassignment_names(dropped);
-    if (dropped->len > 0)
-        run_say("these moves were still waiting, and were dropped: %s. To continue, write the same plan again", list);
-    if (mover_state(mover)->skipped > 0)
-        run_say("waiting moves that were skipped, for the reasons above: %" G_GUINT64_FORMAT,
-                mover_state(mover)->skipped);
-}
-
-static void report_moves(struct mover *mover)
-{
-    g_autofree char *why = NULL;
-    g_autoptr(GArray) moves = mover_still_running(mover, &why);
-    g_autoptr(GPtrArray) removals = throttle_ledger_leftovers(mover_state(mover)->ledger);
-    g_autoptr(GString) names = g_string_new(NULL);
-    for (guint i = 0; i < MIN(moves->len, MAX_LINES); i++) {
-        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
-        g_string_append_printf(names, " %s-%d", e->topic, e->partition);
-    }
-    if (moves->len > MAX_LINES)
-        g_string_append_printf(names, " and %u more", moves->len - MAX_LINES);
-    if (moves->len > 0 && why)
-        run_say("these moves may still be running:%s (%s)", names->str, why);
-    else if (moves->len > 0)
-        run_say("these moves are still running:%s", names->str);
-    if (removals->len > 0)
-        run_say("the throttle stays in the cluster. A later mount removes it if the same plan is written again");
-    for (guint i = 0; i < removals->len; i++)
-        run_say("to remove the throttle: %s", (char *)removals->pdata[i]);
-}
-
-void run_report_end(const struct app *a)
-{
-    const struct admin *admin = kafka_policy_admin(cluster_policy(a->cluster));
-    if (admin->held)
-        report_held_writes(admin->held);
-    report_moves(admin->mover);
-    report_waiting_moves(admin->mover);
-}
-
-bool run_has_lost_moves(const struct app *a)
-{
-    struct mover *mover = kafka_policy_admin(cluster_policy(a->cluster))->mover;
-    g_autoptr(GArray) dropped = mover_unbegun(mover);
-    return dropped->len > 0 || mover_state(mover)->skipped > 0;
 }

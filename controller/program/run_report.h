@@ -8,7 +8,5 @@ void run_say(const char *fmt, ...) G_GNUC_PRINTF(1, 2);
 void run_follow_held_writes(struct app *a);
 /* One line for an interactive shell. */
 void run_greet(const struct app *a);
-/* After the unmount: names what is left. */
-void run_report_end(const struct app *a);
-/* After the unmount: was a waiting move dropped or skipped? */
-bool run_has_lost_moves(const struct app *a);
+/* After the unmount: names the writes that are still held. */
+void run_report_held_writes(const struct app *a);

@@ -1,17 +1,12 @@
 #include "controller/program/run_undo.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include "controller/admin/admin.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"
-#include "controller/program/run_place.h"
+#include "controller/program/run_saved.h"
 #include "controller/program/run_report.h"
-#include "fs/base/account.h"
 #include "fs/base/text.h"
 
 /* ---- the command ---- */
@@ -79,56 +74,14 @@ char *run_undo_command(const struct options *o, const struct source *source)
 
 /* ---- the script ---- */
 
-/* NULL: the user has no home. */
-static char *state_directory_of_user(void)
-{
-    const char *state = getenv("XDG_STATE_HOME");
-    if (state && g_path_is_absolute(state))
-        return g_build_filename(state, "kafkafs", NULL);
-    g_autofree char *home = account_home();
-    return home ? g_build_filename(home, ".local", "state", "kafkafs", NULL) : NULL;
-}
-
-static bool write_all(int fd, const char *text)
-{
-    for (size_t left = strlen(text); left > 0;) {
-        ssize_t n = write(fd, text, left);
-        if (n < 0)
-            return false;
-        text += n;
-        left -= (size_t)n;
-    }
-    return fsync(fd) == 0 || errno == EINVAL;
-}
-
-/* Returns the path of a new file that only the user can read, or NULL after saying why. */
-static char *save_in(const char *directory, const char *source, const char *text)
-{
-    g_autoptr(GDateTime) now = g_date_time_new_now_utc();
-    g_autofree char *time = g_date_time_format(now, "%Y%m%dT%H%M%SZ"), *name = run_place_name(source);
-    g_autofree char *path = g_strdup_printf("%s/undo-%s-%s-XXXXXX.sh", directory, time, name);
-    int fd = g_mkdir_with_parents(directory, 0700) == 0 ? mkostemps(path, (int)strlen(".sh"), O_CLOEXEC) : -1;
-    int err = fd >= 0 && write_all(fd, text) ? 0 : errno;
-    if (fd >= 0)
-        close(fd);
-    if (err == 0)
-        return g_steal_pointer(&path);
-    if (fd >= 0) /* Half a script would undo half of the changes. */
-        unlink(path);
-    run_say("cannot save the undo script in %s: %s", directory, strerror(err));
-    return NULL;
-}
-
 void run_undo_save(const struct app *a, const char *command)
 {
     struct undo_script *undo = kafka_policy_admin(cluster_policy(a->cluster))->undo;
     enum cluster_change change = undo ? undo_script_change(undo) : CLUSTER_UNCHANGED;
     if (change == CLUSTER_UNCHANGED)
         return;
-    g_autofree char *text = undo_script_text(undo, a->mirror), *directory = state_directory_of_user();
-    g_autofree char *path = directory ? save_in(directory, a->source.name, text) : NULL;
-    if (!path) /* A container often has no writable home. */
-        path = save_in(g_get_tmp_dir(), a->source.name, text);
+    g_autofree char *text = undo_script_text(undo, a->mirror);
+    g_autofree char *path = run_save(a->source.name, &(struct saved_kind){"the undo script", "undo", ".sh"}, text);
     if (!path)
         return;
     g_autofree char *word = text_shell_word(path);
