@@ -64,7 +64,7 @@ static struct unit_entry *unit_at(const struct leveling *v, uint32_t broker, uin
 static bool is_unit(const struct leveling *v, const struct map_partition *p, uint32_t position)
 {
     enum unit unit = v->rules.unit;
-    return v->map->brokers[p->on[position]].usable && !map_is_pinned(v->map, p) &&
+    return v->map->brokers[p->on[position]].usable &&
            (unit == UNIT_REPLICA || (unit == UNIT_FOLLOWER) == (position > 0));
 }
 
@@ -84,8 +84,11 @@ static void find_targets(const struct leveling *v, const struct map_partition *p
     const struct replica_map *map = v->map;
     bool copies = v->rules.unit != UNIT_LEADERSHIP;
     uint32_t at_home = copies ? map_in_rack(map, p, from) : 0;
-    for (uint32_t w = 0; w < v->words; w++)
-        ret[w] = copies ? v->usable[w] : 0;
+    memset(ret, 0, v->words * sizeof(word));
+    if (map_is_pinned(map, p))
+        return;
+    if (copies)
+        memcpy(ret, v->usable, v->words * sizeof(word));
     for (uint32_t k = 0; k < p->n; k++) {
         uint32_t b = p->on[k];
         if (b >= v->n)

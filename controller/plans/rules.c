@@ -136,6 +136,7 @@ static void relieve_disks(struct replica_map *map, const GArray *copies)
             if (c->partition->bytes <= 0 || space_fill(map->brokers[from].space) <= SPACE_LIMIT)
                 continue;
             map_place(map, c->partition, c->position);
+            map->brokers[from].lacks_room |= broker_of(c) != from;
             moved |= broker_of(c) != from;
         }
     }

@@ -246,3 +246,18 @@ static int count_on(const struct cluster *c, int topic, int broker, bool leaders
         n += (topic < 0 || p->topic == topic) && (leaders ? p->on[0] == broker : holds(p, broker));
     return n;
 }
+
+/* The brokers of a partition that are in this condition, as a bit for each. */
+static inline unsigned replicas_in(const struct cluster *c, const struct partition *p, enum condition condition)
+{
+    unsigned set = 0;
+    for (int k = 0; k < p->n; k++)
+        set |= (unsigned)(c->condition[p->on[k]] == condition) << p->on[k];
+    return set;
+}
+
+/* Kafka refuses a target that names a cordoned broker, so a balance leaves such a partition alone if it can. */
+static inline bool is_left_out(const struct cluster *c, const struct partition *p)
+{
+    return replicas_in(c, p, CORDONED) != 0 && replicas_in(c, p, DOWN) == 0;
+}

@@ -123,27 +123,18 @@ static void assert_valid(const struct cluster *c, const struct partition *was, c
 {
     assert_int_equal(p->n, factor);
     assert_int_equal(__builtin_popcount(set_of(p)), factor);
-    for (int k = 0; k < p->n; k++)
-        assert_true(c->condition[p->on[k]] == USABLE || (c->condition[p->on[k]] == CORDONED && holds(was, p->on[k])));
+    assert_true(replicas_in(c, p, USABLE) == set_of(p) || (is_left_out(c, was) && memcmp(was, p, sizeof *p) == 0));
 }
 
 /* No replica that is free to move (a bit for its broker) has an emptier rack to go to. */
 static void assert_spread(const struct cluster *c, const struct partition *p, unsigned free)
 {
+    free = is_left_out(c, p) ? 0 : free;
     EACH_BROKER (from, c)
         EACH_BROKER (to, c)
             if (holds(p, from) && free >> from & 1 && c->condition[from] == USABLE && !holds(p, to) &&
                     c->condition[to] == USABLE)
                 assert_true(in_rack(c, p, from) <= in_rack(c, p, to) + 1);
-}
-
-/* Can these many replicas stand on brokers that run? */
-static bool has_room(const struct cluster *c, const struct partition *p, int factor)
-{
-    int room = 0;
-    EACH_BROKER (b, c)
-        room += c->condition[b] == USABLE || (c->condition[b] == CORDONED && holds(p, b));
-    return room >= factor;
 }
 
 /* ---- balance ---- */
@@ -160,13 +151,14 @@ static void assert_even(const struct cluster *c)
         EACH_BROKER (b, c) {
             if (c->condition[a] != USABLE || c->condition[b] != USABLE)
                 continue;
-            if (racks_allow || same_rack(c, a, b)) {
+            if (racks_allow || (same_rack(c, a, b) && count_in(c, CORDONED) == 0)) {
                 assert_true(replicas[a] <= replicas[b] + 1);
                 assert_true(leaders[a] <= leaders[b] + 1);
             }
             if (replicas[a] > replicas[b] + 1)
                 EACH_PARTITION (p, c)
-                    assert_true(!holds(p, a) || holds(p, b) || in_rack(c, p, b) >= in_rack(c, p, a));
+                    assert_true(
+                            is_left_out(c, p) || !holds(p, a) || holds(p, b) || in_rack(c, p, b) >= in_rack(c, p, a));
         }
 }
 
@@ -220,14 +212,14 @@ static void balance_evens_out_any_cluster(void **state)
         struct cluster before = random_cluster();
         bool possible = true;
         EACH_PARTITION (p, &before)
-            possible &= has_room(&before, p, p->n);
+            possible &= is_left_out(&before, p) || count_in(&before, USABLE) >= p->n;
         struct cluster after = expect(balance(&before), possible ? 0 : EINVAL);
         if (!possible)
             continue;
         for (int i = 0; i < before.n_partitions; i++) {
             const struct partition *was = &before.partitions[i], *p = &after.partitions[i];
             assert_valid(&after, was, p, was->n);
-            assert_true(count_racks(&after, p) >= count_racks(&before, was));
+            assert_true(count_racks(&after, p) >= count_racks(&before, was) || replicas_in(&before, was, CORDONED));
             assert_spread(&after, p, ~0U);
         }
         assert_even(&after);
@@ -265,22 +257,13 @@ static void uneven_leaders_cost_no_copy(void **state)
     assert_int_equal(count_copies(&c, &after), 0);
 }
 
-/* Broker 0 can give only to 1, since its partitions have a pinned replica in the rack of 2. */
-static void replicas_and_leaders_pass_along_a_chain(void **state)
+static void leaders_pass_along_a_chain(void **state)
 {
-    struct cluster c = {.n_brokers = 4, .rack = {1, 2, 3, 3}, .condition[3] = CORDONED};
-    ADD(&c, 0, 3, 0);
-    ADD(&c, 0, 3, 0);
-    ADD(&c, 1, 1);
-    struct cluster after = expect(balance(&c), 0);
-    for (int b = 0; b < 3; b++)
-        assert_int_equal(count_on(&after, -1, b, false), 1);
-
-    c = (struct cluster){.n_brokers = 3};
+    struct cluster c = {.n_brokers = 3};
     ADD(&c, 0, 0, 1);
     ADD(&c, 1, 0);
     ADD(&c, 2, 1, 2);
-    after = expect(balance(&c), 0);
+    struct cluster after = expect(balance(&c), 0);
     assert_int_equal(count_copies(&c, &after), 0);
     assert_even(&after);
 }
@@ -293,6 +276,11 @@ static void assert_resized(const struct cluster *c, const struct partition *was,
     EACH_BROKER (b, c)
         up |= (unsigned)(c->condition[b] != DOWN) << b;
     assert_valid(c, was, p, factor);
+    if (replicas_in(c, was, CORDONED) != 0) { /* It goes, and the other in-sync replicas are kept first. */
+        unsigned in_sync = was->isr & replicas_in(c, was, USABLE);
+        assert_int_equal(__builtin_popcount(kept & in_sync), MIN(factor, __builtin_popcount(in_sync)));
+        return;
+    }
     assert_true(holds(p, was->leader));
     assert_int_equal(__builtin_popcount(kept), MIN(factor, __builtin_popcount(set_of(was) & up)));
     assert_int_equal(__builtin_popcount(kept & was->isr), MIN(factor, __builtin_popcount(was->isr)));
@@ -313,7 +301,7 @@ static void a_topic_gets_any_factor_that_fits(void **state)
         int topic = before.partitions[below(before.n_partitions)].topic, factor = below(6);
         bool possible = factor > 0;
         EACH_PARTITION (p, &before)
-            possible &= p->topic != topic || p->n == factor || has_room(&before, p, factor);
+            possible &= p->topic != topic || p->n == factor || count_in(&before, USABLE) >= factor;
         struct cluster after = expect(resize(&before, topic, factor), possible ? 0 : EINVAL);
         if (!possible)
             continue;
@@ -420,7 +408,8 @@ static void a_drain_empties_any_brokers(void **state)
             int spare = 0;
             EACH_BROKER (b, &before)
                 spare += before.condition[b] == USABLE && !(drained >> b & 1) && !holds(p, b);
-            possible &= spare >= __builtin_popcount(set_of(p) & drained);
+            possible &= !(set_of(p) & drained) ||
+                        spare >= __builtin_popcount((set_of(p) & drained) | replicas_in(&before, p, CORDONED));
         }
         struct outcome o = drain(&before, drained);
         struct cluster rest = expect(o, possible ? 0 : EINVAL);
@@ -430,8 +419,9 @@ static void a_drain_empties_any_brokers(void **state)
             const struct partition *was = &before.partitions[i], *p = &rest.partitions[i];
             assert_int_equal(__builtin_popcount(set_of(p)), was->n);
             assert_int_equal(set_of(p) & drained, 0);
+            unsigned leaving = set_of(was) & drained ? drained | replicas_in(&before, was, CORDONED) : 0;
             for (int k = 0; k < p->n; k++)
-                assert_true(drained >> was->on[k] & 1 ? rest.condition[p->on[k]] == USABLE : p->on[k] == was->on[k]);
+                assert_true(leaving >> was->on[k] & 1 ? rest.condition[p->on[k]] == USABLE : p->on[k] == was->on[k]);
             loses_rack |= count_racks(&rest, p) < count_racks(&before, was);
         }
         if (loses_rack || count_in(&before, DOWN) == 0)
@@ -577,7 +567,7 @@ int main(void)
             cmocka_unit_test(balance_evens_out_any_cluster),
             cmocka_unit_test(a_new_broker_gets_its_share_of_each_topic),
             cmocka_unit_test(uneven_leaders_cost_no_copy),
-            cmocka_unit_test(replicas_and_leaders_pass_along_a_chain),
+            cmocka_unit_test(leaders_pass_along_a_chain),
             cmocka_unit_test(a_topic_gets_any_factor_that_fits),
             cmocka_unit_test(an_even_topic_stays_even),
             cmocka_unit_test(a_drain_empties_any_brokers),
