@@ -67,12 +67,14 @@ void reconciler_feed(struct reconciler *r, const struct commit *commit)
     for (size_t i = 0; i < commit->n_changes; i++) {
         const struct change *c = &commit->changes[i];
         bool is_listing = strcmp(c->path, REASSIGN_PARTITIONS) == 0;
-        if (r->pacer.is_active && (is_listing || path_is_under(c->path, "/brokers")))
+        if (r->pacer.is_active && (path_is_under(c->path, "/admin") || path_is_under(c->path, "/brokers")))
             r->pacer.has_news = true;
-        if (is_listing || path_child_of(c->path, "/brokers/topics"))
+        if (is_listing || path_child_of(c->path, "/brokers/topics")) {
             tell_throttle(r, NEWS_OF_MOVES);
-        else if (c->type != NODE_DELETED && path_child_of(c->path, "/brokers/ids")) /* It may have missed an edit. */
-            tell_throttle(r, NEWS_URGENT);
+            r->cleanup.surveyed_ms = 0; /* The survey of a running cleanup may lack a move. */
+        } else if (c->type != NODE_DELETED && path_child_of(c->path, "/brokers/ids")) {
+            tell_throttle(r, NEWS_URGENT); /* The broker may have missed an edit. */
+        }
     }
 }
 

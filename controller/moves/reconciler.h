@@ -55,13 +55,14 @@ struct pacer {
 
 enum throttle_news { NEWS_NONE, NEWS_OF_MOVES, NEWS_URGENT };
 
-/* The state of throttle.c. A cleanup is one STEP_SURVEY and the STEP_EDITs that follow from it. */
+/* The state of throttle.c. A cleanup is a STEP_SURVEY and the STEP_EDITs that follow from it. A long one repeats the
+ * survey. */
 struct cleanup {
     enum throttle_news news;
     int64_t wanted_ms;  /* Since when a cleanup has been needed, or 0. */
     int64_t routine_ms; /* When one is made without any news. */
     int64_t rested_ms;  /* No news is looked at before then. */
-    int64_t began_ms, backoff_ms;
+    int64_t began_ms, surveyed_ms, backoff_ms;
     GPtrArray *paths; /* The entities that the running cleanup has yet to edit. NULL if none is running. */
     bool goes_first;  /* Waiting moves do not interrupt it. */
     bool has_failed;

@@ -1,11 +1,13 @@
 /* When a cleanup runs. */
 #include "controller/moves/throttle.h"
+#include "fs/tree/path.h"
 
 enum {
     ROUTINE_MS = 2000, /* A polled tree may be read only on demand, and no event announces a config's return. */
     SHARED_ROUTINE_MS = 10000,
     MAX_PAUSE_MS = 60000,
     MAX_REST_MS = 1000,
+    SURVEY_LASTS_MS = 1000,
     MAX_DELAY_MS = 10000, /* Starts put a cleanup off for at most this long, */
     MAX_ENDED = 200,      /* or until this many moves have ended, because a topic's lists would fill up. */
     MOVES_PER_MS = 100,   /* About this many can be compared with the tree in a millisecond. */
@@ -54,9 +56,16 @@ void throttle_take_news(struct reconciler *r, int64_t now_ms)
         c->goes_first = true;
 }
 
+bool throttle_needs_survey(const char *path, int64_t surveyed_ms, int64_t now_ms)
+{
+    return path_child_of(path, "/config/brokers") && now_ms - surveyed_ms > SURVEY_LASTS_MS;
+}
+
 struct step throttle_next(struct reconciler *r, int64_t earliest_ms, int64_t now_ms)
 {
     struct cleanup *c = &r->cleanup;
+    if (c->paths && throttle_needs_survey(c->paths->pdata[0], c->surveyed_ms, now_ms))
+        return (struct step){.type = STEP_SURVEY};
     if (c->paths)
         return (struct step){.type = STEP_EDIT, .items = g_ptr_array_ref(c->paths)};
     if (throttle_ledger_is_empty(r->ledger))
@@ -95,11 +104,14 @@ static void end_cleanup(struct reconciler *r, int64_t now_ms)
 void throttle_surveyed(struct reconciler *r, int err, int64_t now_ms)
 {
     struct cleanup *c = &r->cleanup;
-    c->wanted_ms = 0;
-    c->has_failed = err != 0;
-    if (err == 0)
-        c->paths = throttle_update(r, THROTTLE_WATCHED);
-    if (!c->paths || c->paths->len == 0)
+    c->surveyed_ms = now_ms;
+    if (!c->paths) {
+        c->wanted_ms = 0;
+        c->has_failed = false;
+        c->paths = err == 0 ? throttle_update(r, THROTTLE_WATCHED) : NULL;
+    }
+    c->has_failed |= err != 0;
+    if (err != 0 || c->paths->len == 0)
         end_cleanup(r, now_ms);
 }
 

@@ -13,6 +13,8 @@ void throttle_take_news(struct reconciler *r, int64_t now_ms);
 struct step throttle_next(struct reconciler *r, int64_t earliest_ms, int64_t now_ms);
 /* Without an `err`, throttle_forget_ended() and throttle_note_others() have seen the current moves. */
 void throttle_surveyed(struct reconciler *r, int err, int64_t now_ms);
+/* Must the survey be repeated before this entity is edited? Another client may have come to need a rate. */
+bool throttle_needs_survey(const char *path, int64_t surveyed_ms, int64_t now_ms);
 /* The first `count` paths of the step have been tried. */
 void throttle_edited(struct reconciler *r, guint count, bool has_failed, int64_t now_ms);
 

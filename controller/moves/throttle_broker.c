@@ -103,8 +103,9 @@ static void observe_needed(const struct entity *e, struct side *s, const char *n
 
 /* The mount that has set another rate removes it, or puts ours back because it took that for a standing one. Its move
  * may have begun and ended between two readings, but unlike most people it sets both rates alike. */
-static void observe_unneeded(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
+static unsigned observe_unneeded(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
 {
+    unsigned restored = 0;
     bool may_be_of_move = e->shared || g_strcmp0(now[THROTTLE_LEADER], now[THROTTLE_FOLLOWER]) == 0;
     for (int i = 0; i < THROTTLE_SIDES; i++) {
         struct side *s = &e->sides[i];
@@ -113,9 +114,12 @@ static void observe_unneeded(struct entity *e, const char *const now[THROTTLE_SI
             continue;
         if (e->linger_ms == 0 && may_be_of_move && !is_restored)
             e->linger_ms = now_ms + LINGER_MS;
+        if (is_restored && s->original)
+            restored |= 1U << i;
         if (is_restored || now_ms >= e->linger_ms || e->leaving)
             forget(s);
     }
+    return restored;
 }
 
 /* What is left to the owner of the running move needs no removal by hand. */
@@ -129,7 +133,7 @@ static void observe_leaving(struct entity *e, const char *const now[THROTTLE_SID
     }
 }
 
-void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
+unsigned broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
 {
     bool needed = entity_is_needed(e);
     e->shared |= e->use == THROTTLE_USED;
@@ -141,14 +145,15 @@ void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int
     if (needed || is_held(e))
         e->linger_ms = 0;
     if (now_ms < e->doubt_ms)
-        return;
+        return 0;
     if (needed)
         for (int i = 0; i < THROTTLE_SIDES; i++)
             observe_needed(e, &e->sides[i], now[i]);
     else if (!is_held(e))
-        observe_unneeded(e, now, now_ms);
+        return observe_unneeded(e, now, now_ms);
     else if (e->leaving && !e->kept)
         observe_leaving(e, now);
+    return 0;
 }
 
 /* ---- edits ---- */
@@ -156,10 +161,8 @@ void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int
 /* A mount that ends cannot remove its rate later. The owner of the running move will remove its own. */
 static bool release(const struct entity *e, const struct side *s, const char *now, struct throttle_edit *edit)
 {
-    if (!is_held(e)) {
-        edit->restores_rate = gives_way(e, s, now) && s->original;
+    if (!is_held(e))
         return gives_way(e, s, now) && replace_with(edit, s->original);
-    }
     bool returns = e->leaving && !e->kept && s->borrowed && is_ours(s, now) && !g_str_equal(now, s->borrowed);
     return returns && replace_with(edit, s->borrowed);
 }

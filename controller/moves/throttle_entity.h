@@ -65,6 +65,7 @@ bool broker_is_pending(const struct entity *e);
 /* A move needs its rate, and none did just before. */
 void broker_begin_need(struct entity *e);
 void broker_adopt(struct entity *e, const char *const now[THROTTLE_SIDES]);
-void broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms);
+/* Returns what throttle_ledger_observe() does. */
+unsigned broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms);
 /* Sets `op`, `operand` and `after` of the edit, or returns false. */
 bool broker_edit(struct entity *e, struct side *s, const char *now, struct throttle_edit *edit);

@@ -7,6 +7,7 @@
 struct throttle_ledger {
     GHashTable *entities; /* path -> struct entity */
     GHashTable *uses;     /* as throttle_ledger_share() got it; NULL: none yet */
+    int64_t now_ms;       /* of the last reading */
 };
 
 const char *const throttle_list_keys[] = {
@@ -318,16 +319,18 @@ static bool is_settled(const struct entity *e, int side, const char *value)
     return is_met(s, present) && (e->is_topic || !e->shared || is_subset(s->needed, s->ours));
 }
 
-void throttle_ledger_observe(struct throttle_ledger *l, const char *path, struct throttle_reading r, int64_t now_ms)
+unsigned throttle_ledger_observe(struct throttle_ledger *l, const char *path, struct throttle_reading r, int64_t now_ms)
 {
     struct entity *e = g_hash_table_lookup(l->entities, path);
+    unsigned restored = 0;
     if (!e)
-        return;
+        return 0;
+    l->now_ms = now_ms;
     const char *const now[] = {value_of(e, THROTTLE_LEADER, r), value_of(e, THROTTLE_FOLLOWER, r)};
     bool recreated = e->id && *e->id && *r.id && strcmp(e->id, r.id) != 0, met = true;
     if (!e->is_topic) {
         broker_adopt(e, now);
-        broker_observe(e, now, now_ms);
+        restored = broker_observe(e, now, now_ms);
     }
     for (int i = 0; i < THROTTLE_SIDES; i++) {
         if (e->is_topic)
@@ -336,10 +339,11 @@ void throttle_ledger_observe(struct throttle_ledger *l, const char *path, struct
     }
     if (!e->id) /* what was taken over belongs to this very topic */
         e->id = g_strdup(r.id);
-    e->due = e->due && !met;
+    e->due = e->due && (!met || now_ms < e->doubt_ms); /* A removal of ours may still arrive. */
     e->own_node = e->own_node && entity_has_ours(e);
     if (is_idle(NULL, e, NULL))
         g_hash_table_remove(l->entities, path);
+    return restored;
 }
 
 void throttle_ledger_doubt(struct throttle_ledger *l, const char *path, int64_t until_ms)
@@ -396,10 +400,20 @@ static bool reduce_list(const struct side *s, const char *now, struct throttle_e
     return true;
 }
 
-/* While moves start, the items of ended ones stay, because the rates of their brokers have not been removed yet. */
-static bool edit_list(const struct entity *e, struct side *s, const char *now, struct throttle_edit *edit)
+static gboolean may_get_unneeded_rate(void *path, void *entity, void *ledger)
 {
-    return (e->due && extend_list(s, now, edit)) || (!e->starting && reduce_list(s, now, edit));
+    const struct entity *e = entity;
+    return !e->is_topic && !entity_is_needed(e) && ((const struct throttle_ledger *)ledger)->now_ms < e->doubt_ms;
+}
+
+/* The items of ended moves stay while moves start, and while an edit of a rate has an unknown outcome. The rates may
+ * not have been removed yet, and only the items would tell that to the next mount. */
+static bool edit_list(
+        struct throttle_ledger *l, const struct entity *e, struct side *s, const char *now, struct throttle_edit *edit)
+{
+    if (e->due && extend_list(s, now, edit))
+        return true;
+    return !e->starting && !g_hash_table_find(l->entities, may_get_unneeded_rate, l) && reduce_list(s, now, edit);
 }
 
 struct throttle_change *throttle_ledger_change(struct throttle_ledger *l, const char *path, struct throttle_reading r)
@@ -412,7 +426,7 @@ struct throttle_change *throttle_ledger_change(struct throttle_ledger *l, const 
         struct side *s = &e->sides[i];
         struct throttle_edit *edit = &c.edits[c.n];
         const char *now = value_of(e, i, r);
-        if (e->is_topic ? edit_list(e, s, now, edit) : broker_edit(e, s, now, edit)) {
+        if (e->is_topic ? edit_list(l, e, s, now, edit) : broker_edit(e, s, now, edit)) {
             edit->key = key_of(e, i);
             edit->before = g_strdup(now);
             c.n++;

@@ -75,7 +75,6 @@ struct throttle_edit {
     enum config_op op;
     char *operand;        /* of `op` */
     char *before, *after; /* NULL: no override */
-    bool restores_rate;   /* It puts back the rate that a broker had before the moves. */
 };
 
 struct throttle_change {
@@ -92,8 +91,10 @@ struct throttle_reading {
     const char *id;
 };
 
-/* Forgets what the entity no longer has. No edit of it may be under way, unless throttle_ledger_doubt() was told. */
-void throttle_ledger_observe(struct throttle_ledger *l, const char *path, struct throttle_reading r, int64_t now_ms);
+/* Forgets what the entity no longer has. No edit of it may be under way, unless throttle_ledger_doubt() was told.
+ * Returns a bit for each side on which a broker has its standing rate again after the last move. */
+unsigned throttle_ledger_observe(
+        struct throttle_ledger *l, const char *path, struct throttle_reading r, int64_t now_ms);
 /* The next edits; more may follow them. NULL: there are none. */
 struct throttle_change *throttle_ledger_change(struct throttle_ledger *l, const char *path, struct throttle_reading r);
 /* An edit may still appear until then. */

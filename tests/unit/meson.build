@@ -26,7 +26,8 @@ kraft_fixture = declare_dependency(dependencies: kraft_dep, link_with: static_li
     files('kraft/kraft_fixture.c', '../fixture/metadata_log.c'), include_directories: root, dependencies: [kraft_dep, cmocka]))
 # A test that links with this gets the fake cluster in place of the client and the monotonic clock.
 fake_cluster = declare_dependency(dependencies: [cluster_dep, source_dep],
-    link_args: ['-Wl,--wrap=client_ask', '-Wl,--wrap=g_get_monotonic_time', '-Wl,--wrap=g_usleep'],
+    link_args: ['-Wl,--wrap=client_ask', '-Wl,--wrap=g_get_monotonic_time', '-Wl,--wrap=g_usleep',
+        '-Wl,--wrap=mover_start'],
     link_with: static_library('fake_cluster', files('../fixture/fake/access.c', '../fixture/fake/client.c',
         '../fixture/fake/cluster.c', '../fixture/fake/configs.c', '../fixture/fake/groups.c', '../fixture/fake/logs.c',
         '../fixture/fake/mount.c', '../fixture/fake/nodes.c', '../fixture/fake/request_text.c', '../fixture/fake/topics.c'),
@@ -67,6 +68,7 @@ rooms = {
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'space',
         'topics']],
+    'mover': [fake_cluster, ['brokers', 'limits', 'pacing', 'simulation', 'throttling']],
     'evidence': [fake_cluster, ['group_lists', 'outcomes', 'settings', 'short_responses', 'stale_coordinators']],
 }
 # functions that a test puts its own in front of
@@ -87,6 +89,11 @@ wrapped = {
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
     'kraft/quorum': ['client_ask', 'g_get_monotonic_time', 'g_get_real_time'],
+    'mover/brokers': ['controller_thread_feed'],
+    'mover/limits': ['controller_thread_feed'],
+    'mover/pacing': ['controller_thread_feed'],
+    'mover/simulation': ['controller_thread_feed', 'log_line'],
+    'mover/throttling': ['controller_thread_feed'],
     'readers/fetch': ['mirror_count', 'pthread_cond_wait'],
     'state/views': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'store/intake': ['sem_clockwait'],

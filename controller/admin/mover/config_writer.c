@@ -45,7 +45,7 @@ void mover_log_failure(struct mover *m, const char *path, int err, const char *w
         journal_error(errors, err, path, "cannot update the throttle, and will try again: %s", why);
 }
 
-static void note_failure(struct config_writer *w, const char *path, int err, const char *why)
+void config_writer_fail(struct config_writer *w, const char *path, int err, const char *why)
 {
     if (w->logs_failures || err == EHOSTDOWN)
         mover_log_failure(w->mover, path, err, why);
@@ -58,7 +58,7 @@ static void note_failure(struct config_writer *w, const char *path, int err, con
 
 static void fail(struct slice *s, const char *path, int err, const char *why)
 {
-    note_failure(s->w, path, err, why);
+    config_writer_fail(s->w, path, err, why);
     finish(s, path);
 }
 
@@ -88,12 +88,6 @@ void config_writer_record(const struct mover *m, const struct throttle_change *c
         g_string_append_printf(line, "%s %s %s -> %s", e == c->edits ? ":" : ";", e->key,
                 e->before ? text_clip(e->before) : "unset", e->after ? text_clip(e->after) : "unset");
     journal_record(m->config.admin->events, line->str);
-    for (const struct throttle_edit *e = c->edits; e < c->edits + c->n; e++)
-        if (e->restores_rate)
-            journal_error(m->config.admin->errors, 0, c->path,
-                    "the earlier rate %s was restored, although no move uses it. If an earlier plan has left it: "
-                    "echo %s= >> %s",
-                    text_clip(e->after), e->key, c->path + 1);
 }
 
 /* ---- the next change of an entity ---- */
@@ -168,7 +162,14 @@ static int add_change(struct config_writer *w, const char *path, GPtrArray *chan
     if (config && g_hash_table_find(config, is_hidden_throttle, NULL))
         return explain(EOPNOTSUPP, ret_why, "the broker hides the value of its rate, so it could not be restored");
     const struct throttle_reading reading = {config, topic ? topic->topic_id : ""};
-    throttle_ledger_observe(w->mover->state.ledger, path, reading, monotonic_ms());
+    unsigned restored = throttle_ledger_observe(w->mover->state.ledger, path, reading, monotonic_ms());
+    for (int side = 0; side < THROTTLE_SIDES; side++)
+        if (restored & 1U << side)
+            journal_error(w->mover->config.admin->errors, 0, path,
+                    "the earlier rate %s was restored, although no move uses it. If an earlier plan has left it: "
+                    "echo %s= >> %s",
+                    text_clip(g_hash_table_lookup(config, throttle_rate_keys[side])), throttle_rate_keys[side],
+                    path + 1);
     struct throttle_change *c = throttle_ledger_change(w->mover->state.ledger, path, reading);
     if (!c)
         return 0;
@@ -191,10 +192,12 @@ static GPtrArray *next_changes(struct slice *s, struct txn *txn)
         g_autofree char *why = NULL;
         guint before = changes->len;
         int err = add_change(w, path, changes, txn, &why);
-        if (err != 0)
+        if (err != 0) {
             fail(s, path, err, why);
-        else if (changes->len == before)
+        } else if (changes->len == before) {
+            g_hash_table_remove(w->mover->failures, path);
             finish(s, path);
+        }
     }
     return changes;
 }
@@ -208,7 +211,7 @@ void config_writer_add(struct config_writer *w, const GPtrArray *paths, struct t
         g_autofree char *why = NULL;
         int err = add_change(w, paths->pdata[i], w->mover->write.changes, own, &why);
         if (err != 0)
-            note_failure(w, paths->pdata[i], err, why);
+            config_writer_fail(w, paths->pdata[i], err, why);
     }
     notifications_add(own, /* encode= */ false);
     txn_append(txn, own);

@@ -47,6 +47,9 @@ void mover_end_write(struct mover *m, enum txn_fate fate);
 int mover_read_moves(struct mover *m, int64_t deadline_ms, char **ret_why);
 /* The same, and then it reads the throttles of other clients' moves. `ret_others` may be NULL. */
 int mover_survey(struct mover *m, int64_t deadline_ms, struct other_moves *ret_others, char **ret_why);
+/* Updates these entities. The caller has just made a survey. */
+struct config_writer;
+void mover_edit_all(struct config_writer *w, const GPtrArray *paths);
 /* The part of mover_join() that needs the turn. */
 void mover_join_with_turn(const struct admin *a, struct plan *plan);
 
@@ -71,6 +74,7 @@ struct config_writer {
 
 /* Logs the failure of an entity, unless it is the same as the last time. */
 void mover_log_failure(struct mover *m, const char *path, int err, const char *why);
+void config_writer_fail(struct config_writer *w, const char *path, int err, const char *why);
 /* Updates as many entities as one request can hold, from `paths[from]` on, and returns the next index. */
 guint config_writer_send(struct config_writer *w, const GPtrArray *paths, guint from);
 /* Adds the edits of all entities to `txn`, and to the changes of the mover's write. */

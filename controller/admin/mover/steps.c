@@ -83,9 +83,9 @@ static void survey_step(struct mover *m)
     int err = mover_survey(m, monotonic_ms() + STEP_MS, NULL, &why);
     if (err != 0 && m->state.cleanup.wanted_ms != 0)
         mover_log_failure(m, THROTTLE_FILE, err, why);
+    if (err == 0)
+        g_hash_table_remove(m->failures, THROTTLE_FILE);
     pthread_mutex_lock(&m->lock);
-    if (!m->state.cleanup.is_unfinished)
-        g_hash_table_remove_all(m->failures);
     throttle_surveyed(&m->state, err, monotonic_ms());
 }
 

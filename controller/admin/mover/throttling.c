@@ -42,10 +42,28 @@ int mover_survey(struct mover *m, int64_t deadline_ms, struct other_moves *ret_o
     if (err != 0)
         return err;
     pthread_mutex_lock(&m->lock);
-    throttle_forget_ended(&m->state, monotonic_ms());
+    if (!m->state.cleanup.paths) /* A running cleanup has passed the brokers of those that have ended since. */
+        throttle_forget_ended(&m->state, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
     read_others(m, deadline_ms, ret_others);
     return 0;
+}
+
+void mover_edit_all(struct config_writer *w, const GPtrArray *paths)
+{
+    int64_t surveyed_ms = monotonic_ms();
+    for (guint i = 0; i < paths->len; i = config_writer_send(w, paths, i)) {
+        if (!throttle_needs_survey(paths->pdata[i], surveyed_ms, monotonic_ms()))
+            continue;
+        g_autofree char *why = NULL;
+        int err = mover_read_moves(w->mover, w->deadline_ms, &why);
+        if (err != 0) {
+            config_writer_fail(w, paths->pdata[i], err, why);
+            return;
+        }
+        read_others(w->mover, w->deadline_ms, NULL);
+        surveyed_ms = monotonic_ms();
+    }
 }
 
 /* ---- a new rate ---- */
@@ -82,9 +100,8 @@ static void update_running_moves(const struct admin *a, struct throttle_rate rat
     struct config_writer w = {.mover = a->mover, .deadline_ms = deadline_of(a)};
     w.err = survey_and_warn(a, w.deadline_ms, rate, plan, &w.why);
     g_autoptr(GPtrArray) paths = throttle_update(&a->mover->state, THROTTLE_PENDING);
-    bool is_current = w.err == 0;
-    for (guint i = 0; is_current && i < paths->len;)
-        i = config_writer_send(&w, paths, i);
+    if (w.err == 0)
+        mover_edit_all(&w, paths);
     if (w.err != 0)
         plan_refuse(plan, w.err, "later moves get %s, but running ones only when a later attempt succeeds: %s",
                 rate.bytes > 0 ? rate.word : "no throttle", w.why);

@@ -12,8 +12,7 @@ static void clean_up_at_unmount(struct mover *m)
     int err = mover_survey(m, w.deadline_ms, NULL, &w.why);
     if (err == 0) {
         g_autoptr(GPtrArray) paths = throttle_update(&m->state, THROTTLE_WATCHED);
-        for (guint i = 0; i < paths->len && monotonic_ms() < w.deadline_ms;)
-            i = config_writer_send(&w, paths, i);
+        mover_edit_all(&w, paths);
     } else {
         mover_log_failure(m, THROTTLE_FILE, err, w.why);
     }
