@@ -194,7 +194,7 @@ call("mkdir", "admin/delete_topics/u")'
     held '*: producer_byte_rate unset -> 6 (6 bytes/s)' 'echo producer_byte_rate=6 >>config/clients/app'
     held '*: User:a is allowed Read from any host; as the first ACL *' 'acls "User:a Allow" >kafka-acl/Topic/t'
     held '*: elects the preferred leaders of u-0' 'plan u 0 2,1 >admin/preferred_replica_election'
-    held '*: reassigns 1 partition; t-0 ?1,2? -> ?1,3?' 'plan t 0 1,3 >admin/reassign_partitions'
+    held '*: reassigns 1 partition; copies 1 replica (0 bytes); no throttle, no max_moves; broker 2 loses *; t-0 ?1,2? -> ?1,3?' 'plan t 0 1,3 >admin/reassign_partitions'
     held '*: deletes u with *' 'mkdir admin/delete_topics/u'
     held 'notes: removes notes' 'rmdir notes'
     is "$(zxid && dump)" "$before"

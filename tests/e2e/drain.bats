@@ -69,14 +69,26 @@ replicas() {
     is "$(replicas two length)" 4
 }
 
-@test "a replica on a cordoned broker still counts for its rack" {
-    local id racks=(x a b b c)
-    for id in 1 2 3 4; do echo "broker.rack=${racks[id]}" >>"$C/server-$id.properties"; done
+@test "a drain moves a replica on a cordoned broker too, and a written plan must not keep it" {
     start_kafkafs
-    topic t '{"0":[1,2]}'
-    topic load '{"0":[4],"1":[4]}'
+    topic t '{"0":[1,2],"1":[1,3]}'
     echo 'cordoned.log.dirs=*' >>"$M/config/brokers/2"
-    is "$(jq -c '.partitions[0].replicas' "$PLANS/1")" '[4,2]'
+    settle
+    refused "$EINVAL" dd status=none of="$M/admin/reassign_partitions" \
+        <<<'{"partitions":[{"topic":"t","partition":1,"replicas":[4,3]},{"topic":"t","partition":0,"replicas":[4,2]}]}'
+    reason 't-0: broker 2 is cordoned'
+    is "$(replicas t .)" '[1,2,1,3]'
+    drain 1
+    is "$(replicas t unique)" '[3,4]'
+}
+
+@test "a replica list that is longer than any cluster is refused" {
+    start_kafkafs
+    topic t '{"0":[1]}'
+    long() { jq -nc "{partitions: [{topic: \"t\", partition: 0, replicas: [range($1)]}]}" >"$M/admin/reassign_partitions"; }
+    refused "$EINVAL" long 1001
+    reason 'at most 1000 replicas'
+    long 1000
 }
 
 @test "several brokers are drained together, and a drain to an empty broker names that form" {

@@ -41,6 +41,12 @@ ECANCELED='Operation canceled'
     for wrong in 0 -1 1.5 5K '1 2' 2147483648 None ''; do refused "$EINVAL" max_moves "$wrong"; done
     refused "$EINVAL" sh -c 'env printf "1\n2\n" >.state/admin/max_moves'
     is "$(cat .state/admin/max_moves)" 5
+    printf 7 >.state/admin/max_moves
+    printf 50M >.state/admin/throttle
+    refused "$EINVAL" sh -c 'printf 5x | cat >.state/admin/max_moves'
+    is "$(cat .state/admin/throttle)" 50M
+    run -137 python3 -c 'import os; os.write(os.open(".state/admin/max_moves", os.O_WRONLY), b"1"); os.kill(os.getpid(), 9)'
+    is "$(cat .state/admin/max_moves)" 7
     max_moves none
     is "$(cat .state/admin/max_moves)" none
     cd / && stop_kafkafs
@@ -106,6 +112,19 @@ ECANCELED='Operation canceled'
     [ ! -e "$PLAN" ]
     start_broker 2
     is "$(replicas)" '3 3,2 3 3 3,2 1'
+}
+
+@test "settled warns of a dead broker, and fails for a waiting move whose topic is being deleted" {
+    hosted
+    max_moves 1
+    apply 0:3 1:3
+    settle
+    run -1 grep 'have not ended' .state/errors
+    kill_broker 3
+    reason 'they wait for brokers that are down (3): t-0, t-1'
+    mkdir admin/delete_topics/t
+    refused "$ECANCELED" settle
+    grep 't-1 was skipped: its topic is being deleted' .state/errors
 }
 
 @test "rm drops the waiting moves, also when it was held while they started" {

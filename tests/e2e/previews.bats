@@ -168,7 +168,7 @@ foretold_everywhere() {
     held '*: takes over the running moves of t-0; would warn: this mount takes over the throttle * rate 5*' \
         'plan t 0 1,9 >admin/reassign_partitions'
     rm ".state/held/$ID"
-    held '*would warn: this does not apply to the running moves that this mount did not start: t-0*' \
+    held '*would warn: a broker has one rate, * the throttled moves that this mount did not start: t-0*' \
         'echo 6M >.state/admin/throttle'
     foretold 'plan t 0 1,9 >admin/reassign_partitions'
     plan t 0 1,9 >admin/reassign_partitions
@@ -197,7 +197,7 @@ named() { grep -oE '\bw-[0-9]+' ".state/held/$ID" | awk '!seen[$0]++' | xargs; }
     wide_topic
     remount -o confirm=all
     plan_for w 12 'if . > 9 then [1] else [1, 3] end' >"$W/plan"
-    held '*: reassigns 12 partitions, 2 with a lower replication factor; w-10 *; and 7 more; would warn: 2 partitions will have fewer replicas*' \
+    held '*: reassigns 12 partitions, 2 with a lower replication factor; copies 10 replicas *; w-10 *; and 7 more; would warn: 2 partitions will have fewer replicas*' \
         'cat "$W/plan" >admin/reassign_partitions'
     is "$(named)" 'w-10 w-11 w-0 w-1 w-2'
     confirm "$ID"

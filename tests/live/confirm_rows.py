@@ -188,7 +188,7 @@ class LowerFactor(Row):
         return document(partitions=[{'topic': self.name, 'partition': 0, 'replicas': [1]}])
 
     def line(self):
-        return (rf'reassigns 1 partition; {self.name}-0 \[1,2\] -> \[1\], replication factor 2 -> 1, min.insync.replicas 2; '
+        return (rf'reassigns 1 partition; .*; {self.name}-0 \[1,2\] -> \[1\], replication factor 2 -> 1, min.insync.replicas 2; '
                 rf'would warn: {self.name}-0 will have fewer replicas \(1\) than min.insync.replicas \(2\), [^;]*')
 
     def harmed(self):

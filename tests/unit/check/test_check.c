@@ -339,7 +339,8 @@ static void test_findings_of_an_absent_broker_begin_with_waiting(void **state)
     g_autoptr(GPtrArray) rules = check_tree_rules();
     for (guint i = 0; i < rules->len; i++) {
         g_autofree char *tree = check_tree(rules->pdata[i], false);
-        if (!strstr(tree, "\n/cluster ") || strstr(tree, "\n/brokers/ids/7 ")) /* the added lines would not load */
+        /* the added lines would not load */
+        if (!strstr(tree, "\n/cluster ") || strstr(tree, "\n/brokers/ids/7 ") || strstr(tree, "\n/kraft "))
             continue;
         for (size_t v = 0; v < G_N_ELEMENTS(variants); v++)
             for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++) {
@@ -444,7 +445,7 @@ static void test_no_rule_gives_zookeeper_advice_on_kraft(void **state)
     for (guint i = 0; i < rules->len; i++) {
         g_autofree char *znodes = check_tree(rules->pdata[i], false);
         g_autoptr(GString) text = g_string_new(znodes);
-        assert_int_equal(g_string_replace(text, "/brokers/seqid", "/kraft", 0), 1);
+        assert_true(strstr(znodes, "\n/kraft ") || g_string_replace(text, "/brokers/seqid", "/kraft", 0) == 1);
         struct check_report *r = check_text(text->str, NULL);
         g_autofree char *said = report_text(r, false);
         if (g_regex_match_simple("migrat|ZooKeeper|-o raw|delete_topics|\\brm ", said, 0, 0))

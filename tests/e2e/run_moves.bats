@@ -1,0 +1,87 @@
+# What --run leaves of an unfinished plan, and what the next shell learns. Broker 3 of the hosted cluster is paused.
+# shellcheck disable=SC2016 # --run and the shell in the terminal expand their commands.
+load ../lib/mount
+load ../lib/moves
+load ../lib/run
+load ../lib/terminal
+
+prepare() {
+    H=$M
+    topic t '{"0":[1],"1":[1],"2":[1]}'
+    other 'echo paused >.state/brokers/3/replication'
+    plan 0:3 1:3 2:3 >"$W/plan"
+}
+finish() { other 'echo running >.state/brokers/3/replication'; }
+replicas() { gojq -r '[.partitions[] | join(",")] | join(" ")' "$H/brokers/topics/t/.data"; }
+START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/plan >admin/reassign_partitions'
+
+@test "a closed terminal leaves a report, the next shell says so, and the report's command ends the plan" {
+    prepare
+    open_terminal
+    enter '"$KAFKAFS" -o write --run $LIVE'
+    sees 'is writable*inner 0>'
+    [[ $(screen) != *moves* && $(screen) != *throttle* ]]
+    enter "$START; echo sta''rted"
+    sees $'started\ninner 0>'
+    terminal kill-server
+    until_says '*/undo-*.sh' find "$XDG_STATE_HOME" -name 'undo-*'
+    is_tidy
+    report=$(cat "$XDG_STATE_HOME"/kafkafs/report-*.txt)
+    [[ $report == *'still running: t-0'*'the throttle stays'*'were dropped: t-1, t-2.'* ]]
+    is "$(stat -c %a "$XDG_STATE_HOME"/kafkafs/* | xargs)" '600 600 600'
+
+    open_terminal
+    enter '"$KAFKAFS" --run $LIVE'
+    sees 'these moves are running: t-0.*some of its moves (2) have not been made*inner 0>'
+    [[ $(screen) != *'no running move uses'* ]]
+    finish
+    enter 'exit'
+    sees 'outer 0>'
+    enter 'clear; "$KAFKAFS" --run $LIVE'
+    sees 'no running move uses: config/brokers/1, config/brokers/3, config/topics/t*inner 0>'
+
+    eval "${report##*to continue the moves: }"
+    is "$(replicas)/$(configs)" '3 3 3/'
+    enter 'exit'
+    sees 'outer 0>'
+    enter 'clear; "$KAFKAFS" --run $LIVE'
+    sees 'is read-only*inner 0>'
+    [[ $(screen) != *moves* && $(screen) != *throttle* ]]
+}
+
+@test "no report is saved for a finished plan, or for running moves without a throttle" {
+    prepare
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'cat $W/plan >admin/reassign_partitions'
+    finish
+    plan 0:2 1:2 >"$W/plan"
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c "$START; cat .state/settled"
+    is "$(find "$XDG_STATE_HOME" -type f -not -name 'undo-*')" ''
+}
+
+@test "the saved undo script borrows the plan's limits, unless the mount has its own" {
+    prepare
+    finish
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c "$START; cat .state/settled"
+    other 'echo paused >.state/brokers/1/replication'
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'echo 5K >.state/admin/throttle; sh "$0" && cat .state/admin/throttle .state/admin/max_moves' \
+        "$XDG_STATE_HOME"/kafkafs/undo-* >"$W/limits" 2>"$W/undo.log" 3>&- &
+    until_says '*waiting for a move*' cat "$W/undo.log"
+    is "$(replicas)/$(configs)" "1,3 3 3/$(rates 1 5000) $(rates 3 5000) t follower.replicas=0:1 leader.replicas=0:3"
+    other 'echo running >.state/brokers/1/replication'
+    wait $!
+    is "$(replicas)/$(configs)/$(xargs <"$W/limits")" '1 1 1//5K none'
+}
+
+@test "the undo script uses a throttle that was set during the plan, and moves nothing if it cannot set it" {
+    prepare
+    "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'cat $W/plan >admin/reassign_partitions; echo 2K >.state/admin/throttle; echo none >.state/admin/throttle'
+    finish
+    grep -v '^restore ' "$XDG_STATE_HOME"/kafkafs/undo-* >"$W/undo"
+    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh <(sed 's/^late_throttle=2K/late_throttle=0/' "$W/undo")
+    is "$(replicas)" '3 3 3'
+    run -1 "$KAFKAFS" -o confirm=all --run "$LIVE" -- sh "$W/undo"
+    [[ $output == *'throttle: none -> 2K'*'still held, and not in force: throttle 2K'* ]]
+    run -0 "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'sh "$0"; cat .state/admin/throttle; grep -c "rate unset -> 2000" .state/events' "$W/undo"
+    [[ $output == *$'none\n2'* && $output != *skipped* ]]
+    is "$(replicas)/$(configs)" '1 1 1/'
+}
