@@ -185,7 +185,7 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
         report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);
     if (b->write)
-        b->write->in_doubt = plan->record->in_doubt;
+        b->write->in_doubt = plan->record->in_doubt || (plan->type == PLAN_TXN && !shows_moves(a->mirror, sent));
     if (plan->type == PLAN_TXN || plan->record->applied)
         poller_await_moves(a->readers->config.poller, b->sent);
     reassign_note_waiting(b, plan);

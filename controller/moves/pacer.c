@@ -41,6 +41,7 @@ void pacer_wake(struct reconciler *r, int64_t now_ms)
     if (!p->is_active && r->queue.moves.length > 0) {
         *p = (struct pacer){.is_active = true, .started_ms = now_ms, .copying_ms = now_ms, .healthy_ms = now_ms};
         g_hash_table_remove_all(r->reported);
+        g_array_set_size(r->awaited, 0);
     }
     p->has_news = p->is_active;
 }
@@ -119,19 +120,41 @@ void pacer_started(struct reconciler *r, const GPtrArray *moves, const struct st
 
 /* ---- how long `.state/settled` waits ---- */
 
+void pacer_await_running(struct reconciler *r, int64_t now_ms)
+{
+    if (!r->config.is_live || !r->pacer.is_active)
+        return;
+    g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
+    for (guint i = 0; i < running->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(running, struct reassignment_entry, i);
+        reassignment_add(r->awaited, e->topic, e->partition, e->replicas);
+    }
+    reassignment_keep_last(r->awaited);
+}
+
+/* Removes the `entries` that have ended. */
+static bool any_goes_on(struct reconciler *r, GArray *entries, int64_t now_ms)
+{
+    struct own_moves moves = {.entries = entries, .copying_ms = r->pacer.copying_ms};
+    bool goes_on = own_moves_pending(&moves, r->config.tree, now_ms);
+    r->pacer.copying_ms = moves.copying_ms;
+    return goes_on;
+}
+
 static bool is_copying(struct reconciler *r, int64_t now_ms)
 {
     struct pacer *p = &r->pacer;
     if (!r->config.is_live || p->read_err != 0)
         return false;
+    /* The controller stops listing a move a moment before the brokers learn of its end. */
+    if (any_goes_on(r, r->awaited, now_ms))
+        return true;
+    /* A move is listed before its topic shows it. */
     g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
-    struct own_moves moves = {.entries = running, .copying_ms = p->copying_ms};
     guint counted = running->len;
-    bool is_pending = own_moves_pending(&moves, r->config.tree, now_ms);
-    /* A move counts while it is listed, which is before and after its topic shows it. Its throttle goes only then. */
-    bool has_unseen = running->len < counted && p->start_err == 0;
-    p->copying_ms = moves.copying_ms;
-    return is_pending || (has_unseen && now_ms - p->copying_ms < UNSEEN_MS);
+    if (any_goes_on(r, running, now_ms))
+        return true;
+    return running->len < counted && p->start_err == 0 && now_ms - p->copying_ms < UNSEEN_MS;
 }
 
 /* A move is checked when it gets a place. Behind moves that cannot go on, it would never be. */

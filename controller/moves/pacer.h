@@ -7,6 +7,8 @@
 
 /* The queue or the limit has changed. */
 void pacer_wake(struct reconciler *r, int64_t now_ms);
+/* Makes `.state/settled` wait until the assignments show the end of the moves that run now. */
+void pacer_await_running(struct reconciler *r, int64_t now_ms);
 /* Returns STEP_READ, STEP_START or STEP_WAIT. */
 struct step pacer_next(struct reconciler *r, int64_t now_ms);
 /* Until then, the moves that have just started may turn out to be small, so that more can start. */

@@ -12,6 +12,7 @@ void reconciler_init(struct reconciler *r, const struct reconciler_config *confi
     *r = (struct reconciler){.config = *config,
             .limits.rate = THROTTLE_NONE,
             .ledger = throttle_ledger_new(),
+            .awaited = reassignment_list_new(),
             .reviewed = text_set_new(),
             .reported = text_set_new()};
     move_queue_init(&r->queue);
@@ -25,6 +26,7 @@ void reconciler_clear(struct reconciler *r)
     throttle_ledger_free(r->ledger);
     g_clear_pointer(&r->cleanup.paths, g_ptr_array_unref);
     g_clear_pointer(&r->backlogs.trends, g_hash_table_unref);
+    g_array_unref(r->awaited);
     g_hash_table_unref(r->reviewed);
     g_hash_table_unref(r->reported);
 }
@@ -130,6 +132,9 @@ void reconciler_end_write(struct reconciler *r, struct move_write *w, enum txn_f
     if (w->drops == DROP_ALWAYS || (w->drops == DROP_UNLESS_REFUSED && fate != TXN_NOT_COMMITTED))
         move_queue_remove_all(&r->queue);
     pacer_wake(r, now_ms);
+    if (w->drops != DROP_NOTHING || w->replaced->len > 0) /* The user may have given them other targets. */
+        g_array_set_size(r->awaited, 0);
+    pacer_await_running(r, now_ms);
     if (!throttle_ledger_is_empty(r->ledger))
         tell_throttle(r, NEWS_URGENT);
     g_array_unref(w->replaced);

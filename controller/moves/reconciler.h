@@ -84,6 +84,7 @@ struct reconciler {
     struct pacer pacer;
     struct cleanup cleanup;
     struct backlogs backlogs;
+    GArray *awaited;      /* See pacer_await_running(). It has struct reassignment_entry. */
     GHashTable *reviewed; /* The names of the facts that -o confirm has seen of the waiting moves' plans. */
     GHashTable *reported; /* The lines that the pacer has logged for these plans. */
     uint64_t skipped;     /* How many waiting moves have been skipped in all. */

@@ -21,6 +21,12 @@ static void spoil_reads(struct fake_call *call)
         ((struct ListPartitionReassignmentsResponse *)call->response)->ErrorCode = (int16_t)read_error;
 }
 
+static void hide_moves(struct fake_call *call)
+{
+    if (call->request == &AlterPartitionReassignmentsRequest_message)
+        fake_move(fake_partition("t", 0), NULL);
+}
+
 static int setup(void **state)
 {
     fake_begin();
@@ -78,6 +84,29 @@ static void settled_waits_for_the_last_move_and_the_polls_end_with_it(void **sta
     assert_int_equal(fs_settle(3 * SECOND), 0);
     assert_lacks(fs_errors(), "waiting");
     assert_int_equal(fake_step(), NEVER_MS);
+}
+
+static void settled_waits_until_the_brokers_show_the_end_of_the_last_move(void **state)
+{
+    begin("1", "0:2 1:2");
+    finish("t", 0);
+    fake_run_for(SECOND);
+    struct fake_partition *last = fake_partition("t", 1);
+    last->adding = ""; /* The controller no longer lists the move, but Metadata still has both replicas. */
+    assert_int_equal(fs_settle(5 * SECOND), EINPROGRESS);
+    fake_finish_move(last);
+    assert_int_equal(fs_settle(3 * SECOND), 0);
+}
+
+static void a_move_that_is_accepted_but_not_shown_keeps_its_throttle(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_ok(set_throttle("1K"));
+    fake.after = hide_moves;
+    assert_ok(apply("t", "0:2"));
+    assert_contains(fs_errors(), "does not show it");
+    fake_run_for(10 * SECOND);
+    assert_string_equal(throttles(), "1=1000 2=1000 t=0:1/0:2");
 }
 
 static void a_new_limit_applies_to_the_waiting_moves(void **state)
@@ -241,6 +270,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
             MOVES_TEST(each_broker_has_its_own_limit_and_a_free_place_is_used_within_half_a_second),
             MOVES_TEST(settled_waits_for_the_last_move_and_the_polls_end_with_it),
+            MOVES_TEST(settled_waits_until_the_brokers_show_the_end_of_the_last_move),
+            MOVES_TEST(a_move_that_is_accepted_but_not_shown_keeps_its_throttle),
             MOVES_TEST(a_new_limit_applies_to_the_waiting_moves),
             MOVES_TEST(a_second_plan_replaces_waiting_moves_and_a_cancel_drops_them),
             MOVES_TEST(the_running_moves_of_an_earlier_mount_count_when_the_plan_is_written_again),
