@@ -40,7 +40,8 @@ through_brokers() {
 }
 # warnings_after N: the texts of the warnings after line N of .state/errors.
 warnings_after() {
-    tail -n "+$(($1 + 1))" .state/errors | sed -En 's/^\S+ WARN \S+: ([0-9a-f]{6} \(\S+\): |broker [0-9]+: )?//p'
+    tail -n "+$(($1 + 1))" .state/errors | grep -v ' /.state/settled: ' |
+        sed -En 's/^\S+ WARN \S+: ([0-9a-f]{6} \(\S+\): |broker [0-9]+: )?//p'
 }
 # foretold SCRIPT: the write is held without a warning, and its line has once each warning that its confirmation gives.
 foretold() {
