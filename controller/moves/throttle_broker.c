@@ -140,7 +140,7 @@ unsigned broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES],
     for (int i = 0; e->due && e->starting && i < THROTTLE_SIDES; i++)
         if (e->shared || (now[i] && !is_ours(&e->sides[i], now[i])))
             e->contested_ms = now_ms + CONTESTED_MS;
-    if (!needed || now_ms >= e->contested_ms)
+    if (!needed || (now_ms >= e->contested_ms && now[THROTTLE_LEADER] && now[THROTTLE_FOLLOWER]))
         e->contested_ms = 0;
     if (needed || is_held(e))
         e->linger_ms = 0;

@@ -82,6 +82,13 @@ replicas() {
     is "$(replicas t unique)" '[3,4]'
 }
 
+@test "a plan lists its topics by name" {
+    start_kafkafs
+    for name in m z a; do topic $name '{"0":[1]}'; done
+    settle
+    is "$(jq -r '[.partitions[].topic] | join(" ")' "$PLANS/1")" 'a m z'
+}
+
 @test "a replica list that is longer than any cluster is refused" {
     start_kafkafs
     topic t '{"0":[1]}'

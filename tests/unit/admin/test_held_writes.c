@@ -6,6 +6,7 @@
 #include <cmocka.h>
 
 #include <string.h>
+#include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/kafka/lookup.h"
 #include "tests/fixture/seed.h"
@@ -270,6 +271,28 @@ static void random_calls_agree_with_a_model(void **state)
     }
 }
 
+static void plan_transaction(void *ctx, const struct request *request, struct review *review, struct plan *ret)
+{
+    plan_txn(ret, /* plan_again= */ true);
+}
+
+/* After a conflict the same step runs again, and a write with an unknown outcome must not be sent twice. */
+static void a_confirmed_write_stays_held_only_if_its_transaction_has_failed(void **state)
+{
+    for (enum txn_fate fate = TXN_COMMITTED; fate <= TXN_NOT_COMMITTED; fate++) {
+        g_autoptr(HeldWrite) w = add((struct setting){.entity = 1}, NULL);
+        g_autoptr(Bytes) id = bytes_from_string(w->id);
+        const struct request request = {
+                .type = REQ_SET, .path = CONFIRM_FILE, .value = id, .in_state = true, .by_owner = true};
+        struct plan plan;
+        confirm_plan(
+                &(struct admin){.held = held}, &(struct request_planner){.plan = plan_transaction}, &request, &plan);
+        completions_run(&plan.completions, fate);
+        plan_clear(&plan);
+        assert_int_equal(held_writes_remove(held, w->id), fate == TXN_NOT_COMMITTED);
+    }
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -282,6 +305,7 @@ int main(void)
             TEST(the_bytes_are_limited),
             TEST(a_reference_outlives_the_request_and_the_entry),
             TEST(an_id_is_six_lowercase_hex_digits),
+            TEST(a_confirmed_write_stays_held_only_if_its_transaction_has_failed),
             TEST(random_calls_agree_with_a_model),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

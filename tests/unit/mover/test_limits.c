@@ -181,6 +181,7 @@ static void the_same_confirmation_may_remove_a_limit_but_only_that_one(void **st
     plan = held(apply("t", "1:2"));
     assert_ok(confirm(held(set_max_moves("none")), ""));
     assert_int_equal(confirm(throttle, plan), EBUSY);
+    assert_contains(fs_errors(), "(earlier writes were applied: 1)");
 }
 
 static void a_plan_is_stale_if_a_held_limit_that_it_named_has_gone(void **state)

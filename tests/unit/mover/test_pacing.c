@@ -132,6 +132,10 @@ static void a_second_plan_replaces_waiting_moves_and_a_cancel_drops_them(void **
     assert_ok(fs_unlink(REASSIGN_PARTITIONS));
     assert_int_equal(fs_settle(MINUTE), 0);
     assert_string_equal(running(), "");
+    assert_ok(apply("t", "3:3 4:3"));
+    finish("t", 3);
+    fake_run_for(SECOND);
+    assert_string_equal(running(), "4");
 }
 
 static void the_running_moves_of_an_earlier_mount_count_when_the_plan_is_written_again(void **state)

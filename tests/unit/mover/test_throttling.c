@@ -79,6 +79,28 @@ static void each_move_loses_its_throttle_when_it_ends_and_then_the_mount_is_idle
     assert_int_equal(fake_step(), NEVER_MS);
 }
 
+static void read_slowly(struct fake_call *call)
+{
+    watch(call);
+    if (call->request == &ListPartitionReassignmentsRequest_message)
+        g_usleep(G_USEC_PER_SEC / 2);
+}
+
+static void a_large_cluster_is_read_rarely_except_while_a_rate_is_contested(void **state)
+{
+    set_rates(1, "700");
+    begin("0:2");
+    fake.before = read_slowly;
+    fake_run_for(SECOND);
+    set_rates(1, NULL);
+    fake_run_for(2 * SECOND);
+    assert_true(is_throttled("t", 0));
+    fake_run_for(MINUTE);
+    reads = 0;
+    fake_run_for(5 * MINUTE);
+    assert_in_range(reads, 10, 14);
+}
+
 static void a_rate_applies_to_a_running_move_and_none_lifts_it(void **state)
 {
     fake_mount(MOUNT_WRITE);
@@ -361,6 +383,17 @@ static void a_backlog_that_grows_for_a_minute_gets_one_warning_for_each_rate(voi
     assert_int_equal(count_of(fs_errors(), "backlog"), 1);
 }
 
+static void a_warning_names_all_growing_backlogs_in_order(void **state)
+{
+    begin("2:2 0:2 1:2");
+    for (int second = 0; second < 75; second++) {
+        fake_partition("t", 1)->end++;
+        fake_partition("t", 2)->end++;
+        produce_for(1, 100, 0);
+    }
+    assert_contains(fs_errors(), "by 18 kB, so at this rate they never end: t-0, t-1, t-2.");
+}
+
 static void a_copy_that_gains_in_bursts_or_stands_still_gets_no_warning(void **state)
 {
     begin("0:2");
@@ -376,6 +409,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             MOVES_TEST(each_move_loses_its_throttle_when_it_ends_and_then_the_mount_is_idle),
+            MOVES_TEST(a_large_cluster_is_read_rarely_except_while_a_rate_is_contested),
             MOVES_TEST(a_rate_applies_to_a_running_move_and_none_lifts_it),
             MOVES_TEST(a_restored_rate_gets_a_warning),
             MOVES_TEST(small_moves_keep_the_rates_between_them_but_the_lists_do_not_fill_up),
@@ -394,6 +428,7 @@ int main(void)
             MOVES_TEST(a_takeover_under_a_star_removes_the_rates_and_keeps_the_star),
             MOVES_TEST(a_standing_throttle_is_not_taken_over),
             MOVES_TEST(a_backlog_that_grows_for_a_minute_gets_one_warning_for_each_rate),
+            MOVES_TEST(a_warning_names_all_growing_backlogs_in_order),
             MOVES_TEST(a_copy_that_gains_in_bursts_or_stands_still_gets_no_warning),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -163,8 +163,9 @@ static void a_rate_that_is_removed_just_as_a_move_starts_is_set_again(void **sta
     for (int is_late = 0; is_late < 2; is_late++) {
         AUTO_WORLD w = world_new("1");
         start(&w, 1, 1);
-        g_hash_table_remove_all(w.config);
         w.now_ms += is_late ? 60000 : 100; /* later, it is the wish of an operator */
+        tidy(&w, 1, THROTTLE_KEEP);
+        g_hash_table_remove_all(w.config);
         tidy(&w, 1, THROTTLE_KEEP);
         assert_int_equal(g_strcmp0(rate_of(&w), is_late ? NULL : "1"), 0);
     }
