@@ -420,8 +420,6 @@ struct throttle_change *throttle_ledger_change(struct throttle_ledger *l, const 
 {
     struct entity *e = g_hash_table_lookup(l->entities, path);
     struct throttle_change c = {0};
-    if (e && !e->is_topic)
-        broker_adopt(e, (const char *[]){value_of(e, THROTTLE_LEADER, r), value_of(e, THROTTLE_FOLLOWER, r)});
     for (int i = 0; e && i < THROTTLE_SIDES; i++) {
         struct side *s = &e->sides[i];
         struct throttle_edit *edit = &c.edits[c.n];

@@ -95,7 +95,7 @@ struct throttle_reading {
  * Returns a bit for each side on which a broker has its standing rate again after the last move. */
 unsigned throttle_ledger_observe(
         struct throttle_ledger *l, const char *path, struct throttle_reading r, int64_t now_ms);
-/* The next edits; more may follow them. NULL: there are none. */
+/* The next edits for a reading that has been observed; more may follow them. NULL: there are none. */
 struct throttle_change *throttle_ledger_change(struct throttle_ledger *l, const char *path, struct throttle_reading r);
 /* An edit may still appear until then. */
 void throttle_ledger_doubt(struct throttle_ledger *l, const char *path, int64_t until_ms);

@@ -118,6 +118,7 @@ static void a_cordoned_log_dir_is_no_free_space(void **state)
     has_second_dir = is_second_dir_cordoned = true;
     fake_mount(MOUNT_CONFIRM);
     assert_held(apply("t", "0:14 1:14"), "the copies exceed the free space of broker 4: /logs has 1000 of");
+    assert_contains(fs_held(), "(1 kB free, 2 kB to copy)");
     assert_lacks(fs_held(), "counted as one");
 }
 
