@@ -75,7 +75,8 @@ static void review_move(
     item.rank = rank_of(&item, risk != NULL);
     item.name = partition_name(m->topic, m->partition);
     item.text = g_string_new(item.name);
-    json_append_ids(g_string_append(item.text, " "), changes || !earlier ? target : earlier);
+    bool shows_listed = !changes && !m->in_progress && listed;
+    json_append_ids(g_string_append(item.text, " "), shows_listed ? listed : target);
     json_append_ids(g_string_append(item.text, " -> "), m->target);
     if (item.ends_move && !reassign_is_small(b))
         g_string_append(item.text, item.is_foreign ? " (ends another client's move)" : " (ends a running move)");

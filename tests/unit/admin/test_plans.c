@@ -123,7 +123,8 @@ static void assert_valid(const struct cluster *c, const struct partition *was, c
 {
     assert_int_equal(p->n, factor);
     assert_int_equal(__builtin_popcount(set_of(p)), factor);
-    assert_true(replicas_in(c, p, USABLE) == set_of(p) || (is_left_out(c, was) && memcmp(was, p, sizeof *p) == 0));
+    bool is_unchanged = was->n == p->n && memcmp(was->on, p->on, (size_t)p->n * sizeof *p->on) == 0;
+    assert_true(replicas_in(c, p, USABLE) == set_of(p) || (is_left_out(c, was) && is_unchanged));
 }
 
 /* No replica that is free to move (a bit for its broker) has an emptier rack to go to. */
