@@ -13,6 +13,7 @@
 #define MOVE_BACK(partition, from, to)                                                                                 \
     "if has brokers/topics/one/.data " ID_A " && target one " partition " '" from "'\nthen move one " partition        \
     " '" to "'\nelse skipped one-" partition "\nfi\n"
+#define REASSIGN "reassign \"$late_throttle\" \"$late_max_moves\"\n"
 
 struct operation_case {
     const char *name;
@@ -69,8 +70,8 @@ static const struct operation_case operations[] = {
                         "{'PartitionIndex':1,'ErrorCode':$2}]}]}"}},
                 {{T "one", TOPIC(ID_A, "'0':[1,3],'1':[1,2]"), "one-0"},
                         {T "one", TOPIC(ID_A, "'0':[1,3],'1':[2,3]"), "one-1"}},
-                .undo = MOVE_BACK("0", "[1,3]", "[1,2]") MOVE_BACK("1", "[2,3]", "[1,2]") "reassign\n",
-                .undo_of_first = MOVE_BACK("0", "[1,3]", "[1,2]") "reassign\n"},
+                .undo = MOVE_BACK("0", "[1,3]", "[1,2]") MOVE_BACK("1", "[2,3]", "[1,2]") REASSIGN,
+                .undo_of_first = MOVE_BACK("0", "[1,3]", "[1,2]") REASSIGN},
         {"elect", REQ_CREATE, PREFERRED_ELECTION,
                 "{'version':1,'partitions':[{'topic':'one','partition':0},{'topic':'one','partition':1}]}",
                 {{&ElectLeadersRequest_message,
