@@ -135,6 +135,8 @@ try_repair() {
     repair=$("$KAFKAFS" --check "$C.dump" | repair_of "$rule")
     commands=$(commands_of "$repair")
     [ -n "$commands" ] || return 0
+    # Only a KRaft cluster has fenced brokers to unregister, so tests/live tries this repair.
+    [ "$rule" != broker-fenced-unused ] || return 0
     [[ ! $repair =~ -o\ (raw|noguard) ]] || options+=,${BASH_REMATCH[1]}
     # Requests need a controller. Elsewhere it would repair the damage itself, or fail on it.
     case $rule in

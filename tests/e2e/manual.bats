@@ -135,6 +135,8 @@ kafkafs_lag_unknown 3'
     commands=$(sed -nE 's/^\|.*\|.*\| `([^`]+)` \|$/\1/p' "$DOCS/commands.md")
     is "$(wc -l <<<"$commands")" "$(grep -c '^|.*|.*|.*`' "$DOCS/commands.md")" "commands in the tables"
     while read -r command; do
+        # Only a KRaft cluster has fenced brokers to unregister, so tests/live tries this command.
+        [[ $command != 'rmdir .state/brokers/'* ]] || continue
         before=$(cat .state/settled)
         output=$(eval "${command/ F / $W/F }") || fail "$command: $(tail -n 1 .state/errors)"
         # a read prints something, and a write changes the tree; here are no records to delete or moves to throttle
