@@ -169,13 +169,27 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         config_check_for_znodes(a, &c->config, plan);
 }
 
+/* Kafka gives every topic this znode. A copy brings its own, which `cp -n` would not write over an existing one. */
+static bool needs_empty_config(const struct admin *a, const struct creation *c)
+{
+    const struct request *request = a->write->request;
+    if (!a->checks_writes || c->op->config || (request && request->copy))
+        return false;
+    return mirror_exists(a->mirror, "/config/topics") && !mirror_exists(a->mirror, c->alter.path);
+}
+
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     struct creation *c = state;
     g_autofree char *path = path_join("/brokers/topics", c->op->name);
+    bool adds_empty_config = needs_empty_config(a, c);
     if (c->op->config)
         config_put_znode(a, &c->config, plan);
-    plan->plan_again = c->op->config && !lookup_topic_exists(a->mirror, c->op->name);
+    if (adds_empty_config) {
+        g_autoptr(GHashTable) no_keys = config_pairs(NULL);
+        txn_create(plan->txn, c->alter.path, config_entity_encode(no_keys), 0);
+    }
+    plan->plan_again = (c->op->config || adds_empty_config) && !lookup_topic_exists(a->mirror, c->op->name);
     plan->result_op = znode_put(plan->txn, path,
             a->checks_writes ? topic_value_for_controller(a, c->assignment) : bytes_ref(c->assignment), NULL);
 }
