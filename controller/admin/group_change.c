@@ -29,6 +29,27 @@ bool group_change_begin(struct group_change *c, struct plan *plan)
     return plan->type == PLAN_TXN;
 }
 
+struct made_group {
+    struct readers *readers;
+    char *name;
+};
+
+/* From then on the tree has the group. */
+static void forget_if_committed(void *arg, enum txn_fate fate)
+{
+    g_autofree struct made_group *g = arg;
+    if (fate == TXN_COMMITTED)
+        forget_group(g->readers, g->name);
+    g_free(g->name);
+}
+
+void group_change_stores(const struct admin *a, const char *name, struct plan *plan)
+{
+    struct made_group *made_group = g_new(struct made_group, 1);
+    *made_group = (struct made_group){a->readers, g_strdup(name)};
+    plan_on_end(plan, forget_if_committed, made_group);
+}
+
 /* ---- for -o confirm ---- */
 
 /* Without a valid offset, auto.offset.reset decides: the group may have been about to read all, or read nothing. */

@@ -13,6 +13,8 @@ struct group_change {
 
 /* Reads the group anew. False: the plan is a refusal, as for a group with members. */
 bool group_change_begin(struct group_change *c, struct plan *plan);
+/* The plan's transaction stores the group with this file name, which so far only the mount may know. */
+void group_change_stores(const struct admin *a, const char *name, struct plan *plan);
 /* How many messages the group can miss through the targets, in words. NULL: none. */
 const char *group_change_skips(const struct group_change *c);
 /* How many it reads a second time, likewise. */

@@ -137,31 +137,18 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes ---- */
 
-struct made_group {
-    struct readers *readers;
-    char *name;
-};
-
-/* From then on the tree has the group. */
-static void forget_if_committed(void *arg, enum txn_fate fate)
-{
-    g_autofree struct made_group *g = arg;
-    if (fate == TXN_COMMITTED)
-        forget_group(g->readers, g->name);
-    g_free(g->name);
-}
-
 static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct group_change *c = &((struct setting *)state)->change;
-    g_autoptr(GHashTable) parents = stored_parents_new();
+    AUTO_TREE_EDIT edit = tree_edit_begin(a->mirror, plan->txn);
     WIRE_FOREACH (t, c->targets) {
-        g_autofree char *path = stored_offset_path(c->group->id, t->topic, t->partition);
-        stored_offset_put(a->mirror, path, t->offset, parents, plan->txn);
+        const struct group_partition commit = {.topic = t->topic,
+                .partition = t->partition,
+                .committed = t->offset,
+                .metadata = t->position->metadata};
+        stored_offset_commit(&edit, c->group->id, &commit);
     }
-    struct made_group *made_group = g_new(struct made_group, 1);
-    *made_group = (struct made_group){a->readers, g_strdup(c->name)};
-    plan_on_end(plan, forget_if_committed, made_group);
+    group_change_stores(a, c->name, plan);
 }
 
 /* ---- as OffsetCommit and OffsetDelete ---- */

@@ -1,9 +1,7 @@
-#include <inttypes.h>
 #include <string.h>
 #include "controller/clone/clone_core.h"
+#include "controller/kafka/group_znodes.h"
 #include "fs/tree/path.h"
-
-#define GROUPS "/consumers"
 
 struct node {
     char *path;
@@ -68,7 +66,7 @@ void contents_free(struct contents *c)
 
 bool contents_replace(const char *path)
 {
-    return staged_is_path(path) || (path_is_under(path, GROUPS) && path_depth(path) > 1);
+    return staged_is_path(path) || (path_is_under(path, CONSUMERS) && path_depth(path) > 1);
 }
 
 /* Takes both over. `data` NULL: a directory. */
@@ -113,16 +111,15 @@ void contents_place_replica(struct contents *c, int32_t broker, int dir, const c
     g_ptr_array_add(c->replicas, g_strdup_printf("%s/%s-%d", log_dir, topic, partition));
 }
 
-void contents_add_group(struct contents *c, const char *group)
+void contents_add_group(struct contents *c, const char *path)
 {
-    add_node(c, path_join(GROUPS, group), NULL);
+    add_node(c, g_strdup(path), NULL);
     c->groups++;
 }
 
-void contents_add_commit(struct contents *c, const char *group, const char *topic, int32_t partition, int64_t offset)
+void contents_add_to_group(struct contents *c, const char *path, struct bytes *value)
 {
-    g_autofree char *text = g_strdup_printf("%" PRId64, offset);
-    add_node(c, g_strdup_printf(GROUPS "/%s/offsets/%s/%d", group, topic, partition), bytes_from_string(text));
+    add_node(c, g_strdup(path), value);
 }
 
 void contents_name(struct contents *c, const char *what, const char *name)

@@ -17,9 +17,9 @@ void contents_add_partition(struct contents *c, const char *topic, int32_t parti
 void contents_add_log_dir(struct contents *c, int32_t broker, const struct staged_disk *disk);
 /* The replica lies in this one of the broker's log dirs, counted from 0. */
 void contents_place_replica(struct contents *c, int32_t broker, int dir, const char *topic, int32_t partition);
-/* The names are valid znode names. Each group and each commit is added once. */
-void contents_add_group(struct contents *c, const char *group);
-void contents_add_commit(struct contents *c, const char *group, const char *topic, int32_t partition, int64_t offset);
+/* The znode of a group, and one below it, whose value is taken over. Each is added once. */
+void contents_add_group(struct contents *c, const char *path);
+void contents_add_to_group(struct contents *c, const char *path, struct bytes *value);
 
 /* A line of the report, which names all that were added with the same `what`. That text must outlive the contents. */
 void contents_name(struct contents *c, const char *what, const char *name);

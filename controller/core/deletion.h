@@ -35,6 +35,10 @@ void deletion_run(struct controller *c);
 void stop_replica_response(
         struct controller *c, int32_t broker_id, struct control_request *request, struct control_response *response);
 
+/* ---- deleted_offsets.c ---- */
+/* Removes what groups have committed in these topics (char*). False: some of it may remain. */
+bool deleted_offsets_remove(struct controller *c, const GPtrArray *names);
+
 /* ---- deletion_client.c (ControllerDeletionClient): the only way out for the deletion manager ---- */
 /* Removes the nodes of topics that are done: partition states, partitions, topic, configuration, marker. `names`:
  * char*. `done`: for each, whether it is gone now. */

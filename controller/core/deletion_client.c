@@ -3,6 +3,7 @@
  * The nodes of a topic go in one transaction: its partitions, the topic, its configuration, and last the mark. A large
  * topic needs several, in the same order. If the controller dies between them, the next one finds the mark and goes on.
  * If one fails, the last one fails, too, since the topic still has children. */
+#include <string.h>
 #include "controller/core/deletion.h"
 #include "controller/core/nodes.h"
 #include "controller/core/request_batch.h"
@@ -108,6 +109,11 @@ static bool delete_round(struct controller *c, struct job *jobs, guint n)
 
 void deletion_client_delete_topics(struct controller *c, GPtrArray *names, bool *done)
 {
+    /* The offsets go first: once the mark is gone, nothing would make a later controller remove them. */
+    if (!deleted_offsets_remove(c, names)) {
+        memset(done, 0, names->len * sizeof *done);
+        return;
+    }
     g_autofree struct job *jobs = g_new0(struct job, names->len);
     for (guint i = 0; i < names->len; i++) {
         jobs[i].name = names->pdata[i];

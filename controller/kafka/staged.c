@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include "controller/kafka/group_znodes.h"
 #include "controller/kafka/json.h"
 #include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
@@ -34,8 +35,8 @@ bool staged_has(struct mirror *tree, enum staged_kind kind, const char *topic)
 
 bool staged_is_path(const char *path)
 {
-    return path_is_under(path, STAGED_DISKS) || path_matches(path, OF_TOPIC) || path_matches(path, OF_TOPIC "/*") ||
-           path_matches(path, OF_TOPIC "/*/*");
+    return path_is_under(path, STAGED_DISKS) || path_is_under(path, ENCODED_GROUPS) || path_matches(path, OF_TOPIC) ||
+           path_matches(path, OF_TOPIC "/*") || path_matches(path, OF_TOPIC "/*/*");
 }
 
 /* Reads one number of a value, and the `separator` or the end that follows it. */

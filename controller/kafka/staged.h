@@ -19,7 +19,7 @@ enum staged_kind { STAGED_OFFSETS, STAGED_SIZES };
 char *staged_path(enum staged_kind kind, const char *topic, int32_t partition);
 /* Has any partition of the topic such a value? */
 bool staged_has(struct mirror *tree, enum staged_kind kind, const char *topic);
-/* Is it a topic's STAGED_NAME, or STAGED_DISKS, or below one of them? */
+/* Is it a topic's STAGED_NAME, STAGED_DISKS or ENCODED_GROUPS, or below one of them? */
 bool staged_is_path(const char *path);
 
 /* ---- offsets ---- */

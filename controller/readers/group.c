@@ -4,36 +4,50 @@
 #include <stdlib.h>
 #include <string.h>
 #include "controller/wire/messages.h"
+#include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 
 /* ---- names ---- */
 
-char *group_file_name(const char *id)
+char *group_encode_id(const char *id)
 {
     GString *name = g_string_new(*id ? "" : "%");
     append_encoded(name, id, strcmp(id, ".") == 0 || strcmp(id, "..") == 0 ? "." : "%/");
-    char shortened[NAME_MAX_BYTES + 1];
-    if (name->len > NAME_MAX_BYTES)
-        g_string_assign(name, name_shorten(name->str, id, shortened));
     return g_string_free(name, FALSE);
+}
+
+char *group_decode_id(const char *name)
+{
+    g_autofree char *id = strcmp(name, "%") == 0 ? g_strdup("") : decode_percent(name);
+    g_autofree char *again = id ? group_encode_id(id) : NULL;
+    return g_strcmp0(again, name) == 0 ? g_steal_pointer(&id) : NULL;
+}
+
+char *group_file_name(const char *id)
+{
+    g_autofree char *name = group_encode_id(id);
+    char shortened[NAME_MAX_BYTES + 1];
+    if (strlen(name) > NAME_MAX_BYTES)
+        return g_strdup(name_shorten(name, id, shortened));
+    return g_steal_pointer(&name);
 }
 
 char *group_id_of(const char *name)
 {
-    g_autofree char *id = strcmp(name, "%") == 0 ? g_strdup("") : decode_percent(name);
-    g_autofree char *again = id ? group_file_name(id) : NULL;
-    return g_strcmp0(again, name) == 0 ? g_steal_pointer(&id) : NULL;
+    if (strlen(name) > NAME_MAX_BYTES)
+        return NULL;
+    return group_decode_id(name);
 }
 
 /* Kafka takes the absolute value of Java's String.hashCode(), and 0 for the one hash that has none. */
 int32_t group_offsets_partition(const char *id, int32_t partitions)
 {
-    g_autofree gunichar2 *units = g_utf8_to_utf16(id, -1, NULL, NULL, NULL);
+    g_autoptr(GArray) units = text_utf16(id);
     if (!units)
         return -1;
     uint32_t hash = 0;
-    for (const gunichar2 *unit = units; *unit; unit++)
-        hash = 31 * hash + *unit;
+    for (guint i = 0; i < units->len; i++)
+        hash = 31 * hash + g_array_index(units, gunichar2, i);
     if ((int32_t)hash == INT32_MIN)
         return 0;
     return abs((int32_t)hash) % partitions;
@@ -152,6 +166,19 @@ struct group_partition *group_find_offset(const struct group *g, const char *top
     const struct group_partition key = {.topic = topic, .partition = partition};
     return g->offsets.n > 0 ? bsearch(&key, g->offsets.items, (size_t)g->offsets.n, sizeof key, compare_partitions)
                             : NULL;
+}
+
+struct group_member *group_find_member(const group_members *members, const char *id)
+{
+    WIRE_FOREACH (m, *members)
+        if (strcmp(m->id, id) == 0)
+            return m;
+    return NULL;
+}
+
+bool group_partition_is_processed(const struct group_partition *p)
+{
+    return p->lag == 0;
 }
 
 /* ---- files ---- */

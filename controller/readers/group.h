@@ -21,7 +21,9 @@ struct group_member {
     const char *id, *client, *host;
     group_partitions assigned;
     WIRE_ARRAY(const char *) subscribed; /* only of a stored group */
+    const char *znode;                   /* likewise: its name in `ids` and `owners` */
 };
+typedef WIRE_ARRAY(struct group_member) group_members;
 
 struct group {
     const char *id;
@@ -30,7 +32,7 @@ struct group {
     int32_t coordinator;
     enum group_view view;
     const char *state; /* NULL: not described */
-    WIRE_ARRAY(struct group_member) members;
+    group_members members;
     WIRE_ARRAY(const char *) subscribed;
     bool assignments_hidden; /* a classic group reveals neither them nor its subscriptions during a rebalance */
     bool offsets_fetched;
@@ -42,6 +44,10 @@ struct group {
 typedef WIRE_ARRAY(struct group) group_list;
 typedef WIRE_ARRAY(const char *) group_ids;
 
+/* A valid znode name, different for each id. Newly allocated. */
+char *group_encode_id(const char *id);
+/* The reverse. NULL: no id is encoded like this. */
+char *group_decode_id(const char *name);
 /* A valid file name, different for each id. Newly allocated. */
 char *group_file_name(const char *id);
 /* The reverse. NULL: no id has this name, or it is shortened. */
@@ -66,6 +72,11 @@ GHashTable *group_topics(const struct group *g);
 void group_merge_assignments(struct arena *memory, struct group *g);
 struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition);
 
+/* NULL: there is none. */
+struct group_member *group_find_member(const group_members *members, const char *id);
+
+/* Has a share group processed all messages of the partition? Its start offset can stay behind although it has. */
+bool group_partition_is_processed(const struct group_partition *p);
 /* False: unknown. It is negative for an offset beyond the end. */
 bool group_partition_lag(const struct group_partition *p, int64_t *ret);
 

@@ -7,7 +7,6 @@
 #include "controller/readers/live.h"
 #include "controller/readers/reread.h"
 #include "fs/base/text.h"
-#include "fs/tree/path.h"
 
 #define HIDDEN_OFFSETS "Kafka may hide the offsets of group %s: this user cannot describe all topics"
 
@@ -123,8 +122,6 @@ void add_new_group(struct query *q, const char *name)
     g_autofree char *id = group_id_of(name);
     if (!id)
         query_fail(q, EINVAL, "the name is a group id in UTF-8, with %%25 for %% and %%2F for /, and is not shortened");
-    else if (!q->facts.remote_brokers && !path_valid_name(id))
-        query_fail(q, EINVAL, "a hosted group is a znode, which cannot have this name");
     else if (select_group(q, name, &groups))
         query_fail(q, EEXIST, "the group exists");
     if (q->failure.err != ENOENT)

@@ -1,5 +1,5 @@
 #pragma once
-/* The groups of a hosted cluster, from `consumers/G/{ids,owners,offsets}`, for struct cluster_reader. */
+/* The groups of a hosted cluster, as stored_groups.h reads them, for struct cluster_reader. */
 #include "controller/readers/inventory.h"
 
 void hosted_list_groups(struct query *q, const char *wanted, group_list *groups);

@@ -2,51 +2,130 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include "controller/kafka/znode_edits.h"
+#include "controller/config/document.h"
 #include "fs/tree/path.h"
 
-#define CONSUMERS "/consumers"
+#define IDS "ids"
+#define OWNERS "owners"
 
-/* ---- reading ---- */
+/* ---- paths ---- */
+
+char *stored_group_path(const char *id)
+{
+    if (path_valid_name(id))
+        return path_join(CONSUMERS, id);
+    g_autofree char *name = group_encode_id(id);
+    return path_join(ENCODED_GROUPS, name);
+}
+
+static char *child_path(const char *id, const char *child)
+{
+    g_autofree char *group = stored_group_path(id);
+    return path_join(group, child);
+}
+
+static char *partition_path(const char *id, const char *child, const char *topic, int32_t partition)
+{
+    g_autofree char *parent = child_path(id, child);
+    return g_strdup_printf("%s/%s/%d", parent, topic, partition);
+}
+
+char *stored_offset_path(const char *id, const char *topic, int32_t partition)
+{
+    return partition_path(id, GROUP_OFFSETS, topic, partition);
+}
+
+/* ---- texts ---- */
 
 static const char *copy(struct arena *memory, const char *text)
 {
     return arena_text(memory, text, strlen(text));
 }
 
+/* Clients choose these texts, which may contain a NUL. To be freed. */
+static char *encode(const char *text)
+{
+    GString *encoded = g_string_new(NULL);
+    append_encoded(encoded, text, "%");
+    return g_string_free(encoded, FALSE);
+}
+
+static const char *decode(struct arena *memory, const char *encoded, const char *fallback)
+{
+    g_autofree char *text = encoded ? decode_percent(encoded) : NULL;
+    return text ? copy(memory, text) : fallback;
+}
+
+/* The value without the white space around it, to be freed. */
+static char *stripped(const struct bytes *data)
+{
+    return g_strstrip(g_strdup(data ? data->data : ""));
+}
+
+/* ---- reading ---- */
+
 bool stored_group_exists(struct mirror *tree, const char *id)
 {
-    g_autofree char *path = path_join(CONSUMERS, id);
-    return path_valid_name(id) && mirror_exists(tree, path);
+    g_autofree char *path = stored_group_path(id);
+    return mirror_exists(tree, path);
 }
 
 group_list stored_groups_list(struct mirror *tree, struct arena *memory)
 {
-    g_autoptr(GPtrArray) ids = mirror_children(tree, CONSUMERS);
+    g_autoptr(GPtrArray) ids = mirror_children(tree, CONSUMERS), names = mirror_children(tree, ENCODED_GROUPS);
     group_list groups = {0};
     for (guint k = 0; ids && k < ids->len; k++)
         groups_add(memory, &groups, ids->pdata[k]);
+    for (guint k = 0; names && k < names->len; k++) {
+        g_autofree char *id = group_decode_id(names->pdata[k]);
+        if (id && !path_valid_name(id))
+            groups_add(memory, &groups, id);
+    }
     groups_sort(&groups);
     return groups;
 }
 
-static struct group_member *add_member(struct arena *memory, struct group *g, const char *id)
+/* The partitions that have a znode below this child of the group. */
+static group_partitions list_partitions(struct mirror *tree, struct arena *memory, const char *id, const char *child)
+{
+    g_autofree char *top = child_path(id, child);
+    g_autoptr(GPtrArray) topics = mirror_children(tree, top);
+    group_partitions found = {0};
+    for (guint t = 0; topics && t < topics->len; t++) {
+        const char *topic = copy(memory, topics->pdata[t]);
+        g_autofree char *parent = path_join(top, topic);
+        g_autoptr(GPtrArray) names = mirror_children(tree, parent);
+        for (guint p = 0; names && p < names->len; p++) {
+            int32_t partition;
+            if (path_number(names->pdata[p], &partition))
+                group_partitions_add(memory, &found, topic, partition);
+        }
+    }
+    return found;
+}
+
+/* `registration` may be NULL. Only that of a staged member has these fields. */
+static struct group_member *add_member(
+        struct arena *memory, struct group *g, const char *znode, const cJSON *registration)
 {
     struct group_member *m = wire_add(memory, g->members);
-    *m = (struct group_member){.id = copy(memory, id), .client = "", .host = ""};
+    *m = (struct group_member){.znode = copy(memory, znode)};
+    m->id = decode(memory, cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(registration, "member")), m->znode);
+    m->client = decode(memory, cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(registration, "client")), "");
+    m->host = decode(memory, cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(registration, "host")), "");
     return m;
 }
 
 static void read_registrations(struct mirror *tree, struct arena *memory, struct group *g)
 {
-    g_autofree char *parent = g_strdup_printf(CONSUMERS "/%s/ids", g->id);
+    g_autofree char *parent = child_path(g->id, IDS);
     g_autoptr(GPtrArray) ids = mirror_children(tree, parent);
     for (guint k = 0; ids && k < ids->len; k++) {
         g_autofree char *path = path_join(parent, ids->pdata[k]);
         g_autoptr(Bytes) data = lookup_data(tree, path);
         g_autoptr(cJSON) registration = data ? json_parse_as_kafka(data->data, data->len) : NULL;
         const cJSON *subscription = cJSON_GetObjectItemCaseSensitive(registration, "subscription");
-        struct group_member *m = add_member(memory, g, ids->pdata[k]);
+        struct group_member *m = add_member(memory, g, ids->pdata[k], registration);
         if (!cJSON_IsObject(subscription))
             continue;
         for (const cJSON *topic = subscription->child; topic; topic = topic->next) {
@@ -57,125 +136,168 @@ static void read_registrations(struct mirror *tree, struct arena *memory, struct
     }
 }
 
-/* An owner is a thread: the id of its consumer, a dash and a number. */
-static void add_owner(struct arena *memory, struct group *g, const char *topic, int32_t partition, const char *owner)
+/* An owner is a consumer, or one of its threads: the consumer's name, a dash and a number. */
+static void add_owner(struct arena *memory, struct group *g, const struct group_partition *p, const char *owner)
 {
     const char *dash = strrchr(owner, '-');
     g_autofree char *consumer = g_strndup(owner, dash ? (gsize)(dash - owner) : 0);
     struct group_member *found = NULL;
     WIRE_FOREACH (m, g->members)
-        if (strcmp(m->id, owner) == 0 || (!found && strcmp(m->id, consumer) == 0))
+        if (strcmp(m->znode, owner) == 0 || (!found && strcmp(m->znode, consumer) == 0))
             found = m;
     if (!found)
-        found = add_member(memory, g, owner);
-    group_partitions_add(memory, &found->assigned, topic, partition);
+        found = add_member(memory, g, owner, NULL);
+    *wire_add(memory, found->assigned) = *p;
 }
 
-static int64_t parse_offset(const char *text)
+void stored_group_read_members(struct mirror *tree, struct arena *memory, struct group *g)
 {
+    read_registrations(tree, memory, g);
+    const group_partitions owned = list_partitions(tree, memory, g->id, OWNERS);
+    WIRE_FOREACH (p, owned) {
+        g_autofree char *path = partition_path(g->id, OWNERS, p->topic, p->partition);
+        g_autoptr(Bytes) data = NULL;
+        if (mirror_get(tree, path, &data, NULL) != ZOK)
+            continue;
+        g_autofree char *owner = stripped(data);
+        add_owner(memory, g, p, owner);
+    }
+    g->state = g->members.n > 0 ? "Stable" : "Empty";
+}
+
+static int64_t parse_offset(const struct bytes *data)
+{
+    g_autofree char *text = stripped(data);
     gint64 offset;
     if (!g_ascii_string_to_signed(text, 10, 0, INT64_MAX, &offset, NULL))
         return UNKNOWN;
     return offset;
 }
 
-static void add_offset(struct arena *memory, struct group *g, const char *topic, int32_t partition, const char *text)
+bool stored_offset_read(struct mirror *tree, struct arena *memory, const char *id, struct group_partition *p)
 {
-    group_partitions_add(memory, &g->offsets, topic, partition)->committed = parse_offset(text);
-}
-
-/* The value without the white space around it, to be freed. NULL: there is no such znode. */
-static char *read_text(struct mirror *tree, const char *path)
-{
-    g_autoptr(Bytes) data = NULL;
-    if (mirror_get(tree, path, &data, NULL) != ZOK)
-        return NULL;
-    return g_strstrip(g_strdup(data ? data->data : ""));
-}
-
-/* Calls `add` with the value of each `consumers/G/KIND/TOPIC/PARTITION`. */
-static void read_partitions(struct mirror *tree, struct arena *memory, struct group *g, const char *kind,
-        void (*add)(struct arena *memory, struct group *g, const char *topic, int32_t partition, const char *text))
-{
-    g_autofree char *top = g_strdup_printf(CONSUMERS "/%s/%s", g->id, kind);
-    g_autoptr(GPtrArray) topics = mirror_children(tree, top);
-    for (guint t = 0; topics && t < topics->len; t++) {
-        const char *topic = copy(memory, topics->pdata[t]);
-        g_autofree char *parent = path_join(top, topic);
-        g_autoptr(GPtrArray) names = mirror_children(tree, parent);
-        for (guint p = 0; names && p < names->len; p++) {
-            g_autofree char *path = path_join(parent, names->pdata[p]);
-            g_autofree char *text = read_text(tree, path);
-            int32_t partition;
-            if (text && path_number(names->pdata[p], &partition))
-                add(memory, g, topic, partition, text);
-        }
+    g_autofree char *offset_path = stored_offset_path(id, p->topic, p->partition);
+    g_autofree char *commit_path = partition_path(id, GROUP_COMMITS, p->topic, p->partition);
+    mirror_rdlock(tree); /* Both znodes must be seen as of the same transaction. */
+    const struct znode *offset = mirror_find(tree, offset_path), *commit = mirror_find(tree, commit_path);
+    if (offset) {
+        p->committed = parse_offset(znode_data(offset));
+        p->metadata = "";
     }
-}
-
-void stored_group_read_members(struct mirror *tree, struct arena *memory, struct group *g)
-{
-    read_registrations(tree, memory, g);
-    read_partitions(tree, memory, g, "owners", add_owner);
-    g->state = g->members.n > 0 ? "Stable" : "Empty";
+    if (offset && commit && znode_data(commit) && commit_is_current(znode_stat(commit), znode_stat(offset)))
+        p->metadata = decode(memory, znode_data(commit)->data, "");
+    mirror_unlock(tree);
+    return offset != NULL;
 }
 
 void stored_group_read_offsets(struct mirror *tree, struct arena *memory, struct group *g)
 {
-    read_partitions(tree, memory, g, "offsets", add_offset);
+    const group_partitions listed = list_partitions(tree, memory, g->id, GROUP_OFFSETS);
+    WIRE_FOREACH (p, listed)
+        if (stored_offset_read(tree, memory, g->id, p))
+            *wire_add(memory, g->offsets) = *p;
 }
 
-char *stored_offset_path(const char *id, const char *topic, int32_t partition)
+/* ---- writing offsets ---- */
+
+void stored_commit_znodes(const char *id, const struct group_partition *p,
+        void (*put)(void *arg, const char *path, struct bytes *value), void *arg)
 {
-    return g_strdup_printf(CONSUMERS "/%s/offsets/%s/%d", id, topic, partition);
+    g_autofree char *offset_path = stored_offset_path(id, p->topic, p->partition);
+    g_autofree char *commit_path = partition_path(id, GROUP_COMMITS, p->topic, p->partition);
+    g_autofree char *offset = g_strdup_printf("%" PRId64, p->committed);
+    g_autofree char *metadata = encode(p->metadata ? p->metadata : "");
+    put(arg, offset_path, bytes_from_string(offset));
+    put(arg, commit_path, bytes_from_string(metadata));
 }
 
-bool stored_offset_read(struct mirror *tree, const char *path, int64_t *ret)
+static void put_in_edit(void *edit, const char *path, struct bytes *value)
 {
-    g_autofree char *text = read_text(tree, path);
-    if (text)
-        *ret = parse_offset(text);
-    return text != NULL;
+    tree_edit_put(edit, path, value);
 }
 
-/* ---- writing ---- */
-
-GHashTable *stored_parents_new(void)
+void stored_offset_commit(struct tree_edit *e, const char *id, const struct group_partition *p)
 {
-    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-}
-
-void stored_offset_put(struct mirror *tree, const char *path, int64_t offset, GHashTable *parents, struct txn *txn)
-{
-    struct zstat seen;
-    bool exists = mirror_get(tree, path, NULL, &seen) == ZOK;
-    for (const char *slash = path; !exists && (slash = strchr(slash + 1, '/'));) {
-        g_autofree char *parent = g_strndup(path, (size_t)(slash - path));
-        if (!mirror_exists(tree, parent) && g_hash_table_add(parents, g_strdup(parent)))
-            txn_create(txn, parent, NULL, 0);
+    if (p->committed >= 0) {
+        stored_commit_znodes(id, p, put_in_edit, e);
+        return;
     }
-    if (offset >= 0) {
-        g_autofree char *text = g_strdup_printf("%" PRId64, offset);
-        znode_put(txn, path, bytes_from_string(text), exists ? &seen : NULL);
-    } else if (exists) {
-        txn_expect(txn, txn_delete(txn, path, -1), &seen);
-    }
-}
-
-static void delete_subtree(struct mirror *tree, const char *path, struct txn *txn)
-{
-    struct zstat seen;
-    g_autoptr(GPtrArray) names = mirror_children(tree, path);
-    for (guint k = 0; names && k < names->len; k++) {
-        g_autofree char *child = path_join(path, names->pdata[k]);
-        delete_subtree(tree, child, txn);
-    }
-    if (mirror_get(tree, path, NULL, &seen) == ZOK)
-        txn_expect(txn, txn_delete(txn, path, -1), &seen);
+    g_autofree char *group = stored_group_path(id);
+    g_autofree char *offset_path = stored_offset_path(id, p->topic, p->partition);
+    g_autofree char *commit_path = partition_path(id, GROUP_COMMITS, p->topic, p->partition);
+    tree_edit_mkdir(e, group);
+    tree_edit_remove(e, offset_path);
+    tree_edit_remove(e, commit_path);
 }
 
 void stored_group_delete(struct mirror *tree, const char *id, struct txn *txn)
 {
-    g_autofree char *path = path_join(CONSUMERS, id);
-    delete_subtree(tree, path, txn);
+    AUTO_TREE_EDIT edit = tree_edit_begin(tree, txn);
+    g_autofree char *path = stored_group_path(id);
+    tree_edit_remove(&edit, path);
+}
+
+/* ---- writing members ---- */
+
+static void add_encoded(cJSON *object, const char *key, const char *text)
+{
+    g_autofree char *encoded = encode(text);
+    cJSON_AddStringToObject(object, key, encoded);
+}
+
+static struct bytes *encode_registration(const struct group_member *m)
+{
+    g_autoptr(cJSON) registration = cJSON_CreateObject();
+    cJSON_AddNumberToObject(registration, "version", 1);
+    cJSON *subscription = cJSON_AddObjectToObject(registration, "subscription");
+    WIRE_FOREACH (p, m->assigned)
+        if (!cJSON_GetObjectItemCaseSensitive(subscription, p->topic))
+            cJSON_AddNumberToObject(subscription, p->topic, 1);
+    add_encoded(registration, "member", m->id);
+    add_encoded(registration, "client", m->client);
+    add_encoded(registration, "host", m->host);
+    return document_print(registration);
+}
+
+static void remove_member(struct tree_edit *e, const char *id, const struct group_member *m)
+{
+    g_autofree char *ids = child_path(id, IDS);
+    g_autofree char *registration = path_join(ids, m->znode);
+    if (path_valid_name(m->znode)) /* An owner without a registration can be any text. */
+        tree_edit_remove(e, registration);
+    WIRE_FOREACH (p, m->assigned) {
+        g_autofree char *owner = partition_path(id, OWNERS, p->topic, p->partition);
+        tree_edit_remove(e, owner);
+    }
+}
+
+/* The name has no space, because those around an owner are not read. */
+static void put_member(struct tree_edit *e, const char *id, const struct group_member *m)
+{
+    g_autofree char *encoded = group_encode_id(m->id);
+    g_autoptr(GString) name = g_string_new(NULL);
+    append_encoded(name, encoded, " ");
+    g_autofree char *ids = child_path(id, IDS);
+    g_autofree char *registration = path_join(ids, name->str);
+    tree_edit_put(e, registration, encode_registration(m));
+    WIRE_FOREACH (p, m->assigned) {
+        g_autofree char *owner = partition_path(id, OWNERS, p->topic, p->partition);
+        tree_edit_put(e, owner, bytes_from_string(name->str));
+    }
+}
+
+void stored_members_put(struct tree_edit *e, const struct group *g, const group_members *members)
+{
+    WIRE_FOREACH (old, g->members)
+        if (group_find_member(members, old->id))
+            remove_member(e, g->id, old);
+    WIRE_FOREACH (m, *members)
+        put_member(e, g->id, m);
+}
+
+void stored_members_remove(struct tree_edit *e, const char *id)
+{
+    g_autofree char *ids = child_path(id, IDS), *owners = child_path(id, OWNERS);
+    tree_edit_remove(e, ids);
+    tree_edit_remove(e, owners);
 }

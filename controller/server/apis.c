@@ -99,17 +99,25 @@ static const struct api *find_api(int16_t key)
     return NULL;
 }
 
+static bool is_about_groups(const struct api *api)
+{
+    return api->handle == handle_offset_commit || api->handle == handle_offset_fetch ||
+           api->handle == handle_delete_offsets || api->handle == handle_find_coordinator ||
+           api->handle == handle_describe_groups || api->handle == handle_delete_groups;
+}
+
 /* These encode each name and value that they store, so a clone can serve whatever its original had. */
 static bool may_have_nul(const struct api *api)
 {
     return api->handle == handle_describe_acls || api->handle == handle_create_acls ||
            api->handle == handle_delete_acls || api->handle == handle_describe_client_quotas ||
-           api->handle == handle_alter_client_quotas;
+           api->handle == handle_alter_client_quotas || is_about_groups(api);
 }
 
 /* False: `in->why` says what is wrong. */
 static bool read_body(struct call *call, const struct api *api, struct wire_reader *in)
 {
+    in->repairs_text = is_about_groups(api); /* librdkafka sends any bytes as the metadata of a commit. */
     call->request = wire_decode(call->header.request, call->header.version, in, call->memory);
     call->response = wire_new(call->memory, call->header.response);
     if (in->has_nul && !may_have_nul(api))

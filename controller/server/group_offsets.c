@@ -1,15 +1,16 @@
 /*
- * OffsetFetch, OffsetCommit and OffsetDelete (KafkaApis.scala, GroupCoordinator.scala), for the groups of `consumers/`.
+ * OffsetFetch, OffsetCommit and OffsetDelete (KafkaApis.scala, GroupCoordinator.scala), for the stored groups.
  *
- * Only the number is stored, so a commit's metadata string and leader epoch are dropped. Kafka deletes offsets with
- * their topic. Here they stay in the tree, and clients do not see them.
+ * A commit's leader epoch is dropped. An offset that was written by hand outlasts its topic, and clients then do not
+ * see it.
  */
 #include <errno.h>
+#include <string.h>
 #include "controller/readers/stored_groups.h"
 #include "controller/server/apis.h"
 #include "controller/server/coordinators.h"
 #include "controller/server/operation.h"
-#include "fs/tree/path.h"
+#include "fs/base/text.h"
 
 enum {
     /* In Kafka this version uses ZooKeeper, so every broker answers it. */
@@ -36,13 +37,13 @@ struct fetch {
     struct coordinators coordinators;
 };
 
-static struct OffsetFetchResponsePartitions *add_partition(
-        const struct fetch *f, struct OffsetFetchResponseTopics *topic, int32_t partition, int64_t offset)
+static void add_partition(
+        const struct fetch *f, struct OffsetFetchResponseTopics *topic, const struct group_partition *stored)
 {
     struct OffsetFetchResponsePartitions *p = wire_add(f->call->memory, topic->Partitions);
-    p->PartitionIndex = partition;
-    p->CommittedOffset = offset;
-    return p;
+    p->PartitionIndex = stored->partition;
+    p->CommittedOffset = stored->committed;
+    p->Metadata = stored->metadata;
 }
 
 /* The whole group fails, because Kafka's admin client takes a partition with an error for one without an offset. */
@@ -70,22 +71,20 @@ static void fetch_all(const struct fetch *f, struct OffsetFetchResponseGroup *re
         if (!topic || topic->Name != p->topic)
             topic = wire_add(f->call->memory, ret->Topics);
         topic->Name = p->topic;
-        add_partition(f, topic, p->partition, p->committed);
+        add_partition(f, topic, p);
     }
 }
 
-/* -1: there is none, or the group has failed. */
-static int64_t fetch_one(
+/* The offset is -1 if there is none, or the group has failed. */
+static struct group_partition fetch_one(
         const struct fetch *f, struct OffsetFetchResponseGroup *group, const char *topic, int32_t partition)
 {
-    if (group->ErrorCode != KERR_NONE || !path_valid_name(group->GroupId) ||
-            !partition_exists(f->tree, f->topics, topic, partition))
-        return -1;
-    g_autofree char *path = stored_offset_path(group->GroupId, topic, partition);
-    int64_t offset = -1;
-    if (stored_offset_read(f->tree, path, &offset) && offset < 0)
+    struct group_partition p = {.topic = topic, .partition = partition, .committed = -1, .metadata = ""};
+    if (group->ErrorCode != KERR_NONE || !partition_exists(f->tree, f->topics, topic, partition))
+        return p;
+    if (stored_offset_read(f->tree, f->call->memory, group->GroupId, &p) && p.committed < 0)
         refuse_invalid(f, group, topic, partition);
-    return offset;
+    return p;
 }
 
 static void fetch_group(
@@ -100,8 +99,10 @@ static void fetch_group(
     WIRE_FOREACH (asked, q->Topics) {
         struct OffsetFetchResponseTopics *topic = wire_add(f->call->memory, ret->Topics);
         topic->Name = asked->Name;
-        WIRE_FOREACH (partition, asked->PartitionIndexes)
-            add_partition(f, topic, *partition, fetch_one(f, ret, asked->Name, *partition));
+        WIRE_FOREACH (partition, asked->PartitionIndexes) {
+            const struct group_partition stored = fetch_one(f, ret, asked->Name, *partition);
+            add_partition(f, topic, &stored);
+        }
     }
     if (ret->ErrorCode != KERR_NONE && version >= GROUP_ERROR_VERSION)
         ret->Topics.n = 0;
@@ -116,6 +117,7 @@ static void add_unbatched(struct call *call, int16_t group_error, const struct O
         struct OffsetFetchResponsePartition *p = wire_add(call->memory, topic->Partitions);
         p->PartitionIndex = fetched->PartitionIndex;
         p->CommittedOffset = fetched->CommittedOffset;
+        p->Metadata = fetched->Metadata;
         p->ErrorCode = group_error;
         if (call->header.version == ZOOKEEPER_VERSION && group_error == KERR_NONE && p->CommittedOffset < 0)
             p->ErrorCode = KERR_UNKNOWN_TOPIC_OR_PARTITION;
@@ -162,9 +164,9 @@ void handle_offset_fetch(struct call *call)
 struct edit {
     const char *topic;
     int32_t partition;
-    int64_t offset; /* negative: none */
-    bool has_long_metadata;
-    int16_t *error; /* in the response */
+    int64_t offset;       /* negative: none */
+    const char *metadata; /* may be NULL */
+    int16_t *error;       /* in the response */
 };
 
 struct offsets_change {
@@ -213,11 +215,13 @@ static void plan_edits(const struct offsets_change *c, bool only_existing, struc
 {
     struct mirror *tree = c->call->server->config.mirror;
     struct txn *txn = plan_txn(ret, /* plan_again= */ true);
-    g_autoptr(GHashTable) parents = stored_parents_new();
+    AUTO_TREE_EDIT edit = tree_edit_begin(tree, txn);
     WIRE_FOREACH (e, c->edits) {
+        const struct group_partition commit = {
+                .topic = e->topic, .partition = e->partition, .committed = e->offset, .metadata = e->metadata};
         g_autofree char *path = stored_offset_path(c->group, e->topic, e->partition);
         if (*e->error == KERR_NONE && (!only_existing || mirror_exists(tree, path)))
-            stored_offset_put(tree, path, e->offset, parents, txn);
+            stored_offset_commit(&edit, c->group, &commit);
     }
     if (txn->n_ops == 0)
         ret->type = PLAN_NOTHING;
@@ -232,12 +236,19 @@ static enum kafka_error why_no_commit(const struct offsets_change *c)
     const struct OffsetCommitRequest *q = c->call->request;
     bool claims_membership = q->GenerationIdOrMemberEpoch >= 0;
     struct group g = {.id = c->group};
-    if (!path_valid_name(g.id))
+    if (strlen(g.id) > INT16_MAX) /* No list of groups could be sent with it. */
         return KERR_INVALID_GROUP_ID;
     if (!stored_group_exists(tree, g.id))
         return claims_membership ? KERR_ILLEGAL_GENERATION : KERR_NONE;
     stored_group_read_members(tree, c->call->memory, &g);
     return claims_membership || g.members.n > 0 ? KERR_UNKNOWN_MEMBER_ID : KERR_NONE;
+}
+
+/* The limit counts as Java's String.length() does. */
+static bool is_too_long(const char *metadata)
+{
+    g_autoptr(GArray) units = metadata ? text_utf16(metadata) : NULL;
+    return units && units->len > MAX_METADATA;
 }
 
 static void plan_commit(const struct admin *admin, void *about, struct plan *ret)
@@ -246,7 +257,7 @@ static void plan_commit(const struct admin *admin, void *about, struct plan *ret
     enum kafka_error refusal = why_no_commit(c);
     set_errors(c, refusal);
     WIRE_FOREACH (e, c->edits)
-        if (refusal == KERR_NONE && e->has_long_metadata)
+        if (refusal == KERR_NONE && is_too_long(e->metadata))
             *e->error = KERR_OFFSET_METADATA_TOO_LARGE;
     plan_edits(c, /* only_existing= */ false, ret);
 }
@@ -273,8 +284,7 @@ static void add_commits(struct offsets_change *c, const struct OffsetCommitReque
     }
     for (guint k = 0; k < last->len; k++) {
         const struct OffsetCommitRequestPartition *p = last->pdata[k];
-        bool is_long = p->CommittedMetadata && g_utf8_strlen(p->CommittedMetadata, -1) > MAX_METADATA;
-        add_edit(c, &(struct edit){asked->Name, p->PartitionIndex, p->CommittedOffset, is_long,
+        add_edit(c, &(struct edit){asked->Name, p->PartitionIndex, p->CommittedOffset, p->CommittedMetadata,
                             &topic->Partitions.items[k].ErrorCode});
     }
 }

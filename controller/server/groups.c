@@ -1,4 +1,4 @@
-/* ListGroups, DescribeGroups and DeleteGroups (GroupCoordinator.scala), for the groups of `consumers/`. All of them are
+/* ListGroups, DescribeGroups and DeleteGroups (GroupCoordinator.scala), for the stored groups. All of them are
  * classic groups. */
 #include "controller/readers/stored_groups.h"
 #include "controller/server/apis.h"

@@ -76,20 +76,40 @@ static int32_t read_length(struct decoder *d, unsigned size, bool nullable)
     return d->in->why ? 0 : (int32_t)len;
 }
 
+/* How many bytes Java replaces by one U+FFFD: the longest start of a valid character, or an encoded surrogate. */
+static size_t count_malformed(const uint8_t *text, size_t len)
+{
+    uint8_t first = text[0];
+    if (first < 0xE0 || first > 0xF4 || len < 2)
+        return 1;
+    bool is_overlong = (first == 0xE0 && text[1] < 0xA0) || (first == 0xF0 && text[1] < 0x90);
+    if (is_overlong || (first == 0xF4 && text[1] > 0x8F))
+        return 1;
+    size_t n = 1;
+    while (n < 3 && n < len && (text[n] & 0xC0) == 0x80)
+        n++;
+    return n;
+}
+
 /* For a string that is not plain UTF-8: it is valid if only NULs are in the way. */
 static const char *copy_with_nuls(struct decoder *d, const char *text, size_t len)
 {
     g_autoptr(GString) copy = g_string_sized_new(len + 1);
     const char *end = text + len, *stop;
-    for (; !g_utf8_validate_len(text, (size_t)(end - text), &stop); text = stop + 1) {
-        if (*stop != '\0') {
+    while (!g_utf8_validate_len(text, (size_t)(end - text), &stop)) {
+        g_string_append_len(copy, text, stop - text);
+        if (*stop == '\0') {
+            g_string_append(copy, TEXT_NUL);
+            d->in->has_nul = true;
+        } else if (d->in->repairs_text) {
+            g_string_append(copy, "\uFFFD");
+        } else {
             wire_fail(d->in, "a string is not valid UTF-8");
             return "";
         }
-        g_string_append(g_string_append_len(copy, text, stop - text), TEXT_NUL);
+        text = stop + count_malformed((const uint8_t *)stop, (size_t)(end - stop));
     }
     g_string_append_len(copy, text, end - text);
-    d->in->has_nul = true;
     return arena_text(d->memory, copy->str, copy->len);
 }
 

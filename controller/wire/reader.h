@@ -10,13 +10,14 @@
 
 struct wire_reader {
     const uint8_t *at, *end;
-    const char *why; /* static text; NULL: all went well */
-    bool has_nul;    /* a decoded string had a NUL inside */
+    const char *why;   /* static text; NULL: all went well */
+    bool has_nul;      /* a decoded string had a NUL inside */
+    bool repairs_text; /* as in Java, what is not UTF-8 in a string becomes U+FFFD instead of an error */
 };
 
 static inline struct wire_reader wire_reader_of(const void *data, size_t len)
 {
-    return (struct wire_reader){data, len > 0 ? (const uint8_t *)data + len : data, NULL, false};
+    return (struct wire_reader){data, len > 0 ? (const uint8_t *)data + len : data, NULL, false, false};
 }
 static inline size_t wire_left(const struct wire_reader *r)
 {

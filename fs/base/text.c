@@ -129,3 +129,18 @@ char *text_shell_word(const char *text)
         p++;
     return *text && !*p ? g_strdup(text) : g_shell_quote(text);
 }
+
+GArray *text_utf16(const char *text)
+{
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(gunichar2));
+    g_auto(GStrv) parts = g_strsplit(text, TEXT_NUL, -1);
+    for (char **part = parts; *part; part++) {
+        glong n;
+        g_autofree gunichar2 *units = g_utf8_to_utf16(*part, -1, NULL, &n, NULL);
+        if (!units)
+            return NULL;
+        bool precedes_nul = part[1] != NULL; /* The terminator of `units` then stands for that NUL. */
+        g_array_append_vals(all, units, (guint)n + precedes_nul);
+    }
+    return g_steal_pointer(&all);
+}

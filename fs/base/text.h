@@ -10,6 +10,8 @@ static inline bool text_at_nul(const char *text)
 {
     return text[0] == TEXT_NUL[0] && text[1] == TEXT_NUL[1];
 }
+/* The chars (gunichar2) of the Java string with this text, which may contain TEXT_NUL. NULL: it is not UTF-8. */
+GArray *text_utf16(const char *text);
 
 /* Appends `text` with every control character (C0, DEL, C1) and every byte that is not UTF-8 as `\xNN`, so that no
  * name can forge a line or drive a terminal. */

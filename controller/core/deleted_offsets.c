@@ -1,0 +1,139 @@
+/* GroupCoordinator.handleDeletedPartitions: committed offsets go with their topic. Offsets that were written into the
+ * tree by hand stay, as those of Kafka's ZooKeeper consumers did. */
+#include "controller/core/deletion.h"
+#include "controller/core/fenced.h"
+#include "controller/kafka/group_znodes.h"
+#include "fs/tree/mirror.h"
+#include "fs/tree/path.h"
+
+#define ATTEMPTS 8
+
+struct removal {
+    struct controller *controller;
+    GHashTable *topics; /* the set of the names of the deleted topics */
+    GPtrArray *txns;
+    GHashTable *planned; /* the set of the paths that the transactions delete */
+};
+
+static GPtrArray *children_of(const struct removal *r, const char *path)
+{
+    return r->controller->env.children(r->controller->env.ctx, path);
+}
+
+/* False: there is no such znode, or somebody has given it children, which must not hold up the topic's deletion. */
+static bool read_leaf(const struct removal *r, const char *path, struct zstat *ret)
+{
+    g_autoptr(GPtrArray) names = children_of(r, path);
+    return names && names->len == 0 && r->controller->env.get(r->controller->env.ctx, path, NULL, ret) == ZOK;
+}
+
+static struct txn *last_txn(const struct removal *r)
+{
+    return r->txns->pdata[r->txns->len - 1];
+}
+
+static void plan_delete(struct removal *r, const char *path, const struct zstat *seen)
+{
+    txn_expect(last_txn(r), txn_delete(last_txn(r), path, -1), seen);
+    g_hash_table_add(r->planned, g_strdup(path));
+}
+
+/* A directory with data has been written by somebody, and stays. */
+static void plan_delete_if_emptied(struct removal *r, const char *path)
+{
+    g_autoptr(Bytes) data = NULL;
+    struct zstat seen;
+    if (r->controller->env.get(r->controller->env.ctx, path, &data, &seen) != ZOK || data)
+        return;
+    g_autoptr(GPtrArray) names = children_of(r, path);
+    for (guint i = 0; names && i < names->len; i++) {
+        g_autofree char *child = path_join(path, names->pdata[i]);
+        if (!g_hash_table_contains(r->planned, child))
+            return;
+    }
+    plan_delete(r, path, &seen);
+}
+
+/* An offset and its commit are always in the same transaction, so a crash cannot make the offset look handwritten. */
+static void plan_topic(struct removal *r, const char *offsets, const char *commits)
+{
+    g_autoptr(GPtrArray) partitions = children_of(r, commits);
+    if (r->txns->len == 0)
+        g_ptr_array_add(r->txns, fenced_txn(r->controller));
+    for (guint i = 0; partitions && i < partitions->len; i++) {
+        g_autofree char *offset = path_join(offsets, partitions->pdata[i]);
+        g_autofree char *commit = path_join(commits, partitions->pdata[i]);
+        struct zstat of_offset, of_commit;
+        if (!read_leaf(r, commit, &of_commit))
+            continue;
+        if (txn_is_full(last_txn(r)))
+            g_ptr_array_add(r->txns, fenced_txn(r->controller));
+        if (read_leaf(r, offset, &of_offset) && commit_is_current(&of_commit, &of_offset))
+            plan_delete(r, offset, &of_offset);
+        plan_delete(r, commit, &of_commit);
+    }
+    plan_delete_if_emptied(r, offsets);
+    plan_delete_if_emptied(r, commits);
+}
+
+/* As in Kafka 3.9, a group without members goes with its last offset. */
+static void plan_group(struct removal *r, const char *group)
+{
+    g_autofree char *offsets = path_join(group, GROUP_OFFSETS), *commits = path_join(group, GROUP_COMMITS);
+    g_autoptr(GPtrArray) topics = children_of(r, commits);
+    bool is_affected = false;
+    for (guint i = 0; topics && i < topics->len; i++) {
+        if (!g_hash_table_contains(r->topics, topics->pdata[i]))
+            continue;
+        g_autofree char *its_offsets = path_join(offsets, topics->pdata[i]);
+        g_autofree char *its_commits = path_join(commits, topics->pdata[i]);
+        plan_topic(r, its_offsets, its_commits);
+        is_affected = true;
+    }
+    if (!is_affected)
+        return;
+    plan_delete_if_emptied(r, offsets);
+    plan_delete_if_emptied(r, commits);
+    plan_delete_if_emptied(r, group);
+}
+
+static void plan_groups_below(struct removal *r, const char *parent)
+{
+    g_autoptr(GArray) groups = r->controller->env.below(r->controller->env.ctx, parent, GROUP_COMMITS);
+    for (guint i = 0; i < groups->len; i++) {
+        g_autofree char *group = path_join(parent, g_array_index(groups, struct node_below, i).child);
+        plan_group(r, group);
+    }
+}
+
+static int try_removal(struct controller *c, GHashTable *topics)
+{
+    g_autoptr(GPtrArray) txns = txn_array_new();
+    g_autoptr(GHashTable) planned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    struct removal r = {c, topics, txns, planned};
+    plan_groups_below(&r, CONSUMERS);
+    plan_groups_below(&r, ENCODED_GROUPS);
+    fenced_run(c, txns);
+    for (guint i = 0; i < txns->len; i++) {
+        const struct txn *txn = txns->pdata[i];
+        if (txn->rc != ZOK)
+            return txn->rc;
+    }
+    return ZOK;
+}
+
+bool deleted_offsets_remove(struct controller *c, const GPtrArray *names)
+{
+    g_autoptr(GHashTable) topics = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < names->len; i++)
+        g_hash_table_add(topics, names->pdata[i]);
+    int rc = ZOK;
+    for (int attempt = 0; attempt < ATTEMPTS && !c->moved; attempt++) {
+        rc = try_removal(c, topics);
+        bool group_has_changed = rc == ZBADVERSION || rc == ZNOTEMPTY || rc == ZNONODE;
+        if (!group_has_changed)
+            break;
+    }
+    fenced_report(c, rc, CONSUMERS, "the offsets of a deleted topic could not be removed");
+    return rc == ZOK;
+}
