@@ -119,10 +119,13 @@ void admin_delete_group(const struct admin *a, const char *group, struct plan *r
 /* `text`: such lines, or the JSON of kafka-delete-records.sh. */
 void admin_delete_records(const struct admin *a, const char *text, struct plan *ret);
 
-/* ---- what a hosted cluster reports; `text`: whole lines (staged_lines.h). Both block. ---- */
+/* ---- what a hosted cluster reports; `text`: whole lines (staged_lines.h). These block. ---- */
 
 void admin_stage_offsets(const struct admin *a, const char *topic, const char *text, struct plan *ret);
 void admin_stage_sizes(const struct admin *a, const char *text, struct plan *ret);
+void admin_stage_disks(const struct admin *a, const char *text, struct plan *ret);
+/* `group`: the name of its directory. */
+void admin_stage_members(const struct admin *a, const char *group, const char *text, struct plan *ret);
 
 /* ---- brokers ---- */
 

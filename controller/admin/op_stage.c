@@ -1,9 +1,7 @@
 /* Telling a hosted cluster which offsets and sizes to report. */
 #include <string.h>
-#include "controller/admin/record.h"
-#include "controller/admin/runner.h"
 #include "controller/admin/staged_lines.h"
-#include "controller/admin/undo.h"
+#include "controller/admin/staging.h"
 #include "controller/readers/inventory.h"
 
 struct staging {
@@ -170,13 +168,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct staging *s = state;
     staged_lines lines;
     char *why = NULL;
-    if (s->query->facts.remote_brokers) {
-        plan_refuse(plan, EPERM,
-                "only a hosted cluster can be told which %s to report. To rehearse with those of this one, run "
-                "kafkafs --clone --with-offsets",
-                name_of(s->kind));
+    if (staging_refuses_live(a, name_of(s->kind), STAGING_CLONE_ADVICE, plan))
         return;
-    }
     if (!staged_lines_parse(s->query->memory, s->kind, s->text, &lines, &why)) {
         plan_refuse_with(plan, EINVAL, why);
         return;
@@ -197,12 +190,6 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     }
 }
 
-static void validate(const struct admin *a, void *state, struct plan *plan)
-{
-    if (plan->txn->n_ops == 0)
-        plan->type = PLAN_NOTHING;
-}
-
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct staging *s = state;
@@ -218,32 +205,15 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_change(a->write->review, "stages the %s of %u partition%s", name_of(s->kind), n, n == 1 ? "" : "s");
 }
 
-/* They are the setting of a rehearsal, and the script is tried in that setting. */
-static void undo(const struct admin *a, void *state, struct plan *plan)
-{
-    undo_nothing(plan, "staged values stay");
-    plan->record->alters_cluster = true;
-}
-
-/* prepare() has made the transaction, because only that shows whether anything changes. */
-static void keep_transaction(const struct admin *a, void *state, struct plan *plan)
-{
-}
-
 static void run(const struct admin *a, struct staging s, struct plan *ret)
 {
-    static const struct operation type = {.prepare = prepare,
-            .review = review,
-            .znodes = {.validate = validate, .execute = keep_transaction},
-            .requests = {.execute = keep_transaction},
-            .undo = undo};
     g_autoptr(GHashTable) assignments = topic_cache_new(), offsets = g_hash_table_new(NULL, NULL);
     g_autoptr(GHashTable) sizes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_array_unref);
     s.query = a->write->query;
     s.assignments = assignments;
     s.offsets = offsets;
     s.sizes = sizes;
-    admin_run(a, &type, &s, ret);
+    staging_run(a, prepare, review, &s, ret);
 }
 
 void admin_stage_offsets(const struct admin *a, const char *topic, const char *text, struct plan *ret)

@@ -19,6 +19,8 @@ static bool parse_number(const char *text, const char *name, int64_t *ret, char 
            json_fail(ret_why, "%s must be a whole number from 0, in digits only, not \"%s\"", name, text_clip(text));
 }
 
+/* ---- offsets and sizes ---- */
+
 static bool parse_last_write(const char *text, int64_t *ret_ms, char **ret_why)
 {
     *ret_ms = -1;
@@ -96,4 +98,132 @@ bool staged_lines_parse(
         return false;
     keep_last(ret);
     return true;
+}
+
+/* ---- disks ---- */
+
+/* The number of fields before a comment. */
+static guint count_fields(const char *const *field, guint n)
+{
+    guint used = 0;
+    while (used < n && *field[used] != '#')
+        used++;
+    return used;
+}
+
+/* The files print `-` for an empty text, and percent-encode what would shift their columns. */
+static bool parse_text(struct arena *memory, const char *field, const char *name, const char **ret, char **ret_why)
+{
+    g_autofree char *text = is_unknown(field) ? g_strdup("") : decode_percent(field);
+    if (!text)
+        return json_fail(ret_why, "%s must be UTF-8, with %%25 for %% and %%20 for a space", name);
+    *ret = arena_text(memory, text, strlen(text));
+    return true;
+}
+
+/* The path is the last field, and may have spaces. */
+static const char *join_path(struct arena *memory, const char *const *field, guint n)
+{
+    g_autoptr(GString) path = g_string_new(NULL);
+    for (guint k = 0; k < n; k++)
+        g_string_append_printf(path, "%s%s", k > 0 ? " " : "", field[k]);
+    if (path->len == 0 || is_unknown(path->str))
+        return NULL;
+    return arena_text(memory, path->str, path->len);
+}
+
+static bool parse_disk(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
+{
+    disk_lines *lines = list;
+    struct disk_line line;
+    n = count_fields(field, n);
+    if (n < 4)
+        return json_fail(ret_why, "expected BROKER BYTES FREE TOTAL [PATH]; BYTES is ignored, and can be -");
+    if (is_unknown(field[2]) && is_unknown(field[3]))
+        return true;
+    if (!field_id(field[0], "broker id", &line.broker, ret_why) ||
+            !parse_number(field[2], "FREE", &line.free, ret_why) ||
+            !parse_number(field[3], "TOTAL", &line.total, ret_why))
+        return false;
+    if (line.free > line.total)
+        return json_fail(ret_why, "FREE %" PRId64 " is more than TOTAL %" PRId64, line.free, line.total);
+    if (line.total == 0) /* Plans would take that disk for an unknown one, and fill it. */
+        return json_fail(ret_why, "TOTAL must be more than 0; a full disk has FREE 0");
+    line.path = join_path(memory, field + 4, n - 4);
+    *wire_add(memory, *lines) = line;
+    return true;
+}
+
+bool disk_lines_parse(struct arena *memory, const char *text, disk_lines *ret, char **ret_why)
+{
+    *ret = (disk_lines){0};
+    return lines_parse(memory, text, parse_disk, ret, ret_why);
+}
+
+/* ---- members ---- */
+
+static bool parse_assigned(struct arena *memory, char *name, group_partitions *list, char **ret_why)
+{
+    char *dash = strrchr(name, '-');
+    const char *topic;
+    int32_t partition;
+    if (!dash || !field_id(dash + 1, "", &partition, NULL))
+        return json_fail(ret_why, "\"%s\" is not a partition such as orders-0 or orders-*", text_clip(name));
+    *dash = '\0';
+    if (!field_topic(memory, name, &topic, ret_why))
+        return false;
+    group_partitions_add(memory, list, topic, partition);
+    return true;
+}
+
+/* People also type a space after each comma, or instead of it. */
+static bool parse_assignment(
+        struct arena *memory, const char *const *field, guint n, group_partitions *ret, char **ret_why)
+{
+    if (n == 1 && is_unknown(field[0]))
+        return true;
+    for (guint k = 0; k < n; k++) {
+        g_auto(GStrv) names = g_strsplit(field[k], ",", -1);
+        for (char **name = names; *name; name++)
+            if (**name && !parse_assigned(memory, *name, ret, ret_why))
+                return false;
+    }
+    return true;
+}
+
+static void replace_member(struct arena *memory, group_members *members, const struct group_member *m)
+{
+    int32_t kept = 0;
+    WIRE_FOREACH (earlier, *members)
+        if (strcmp(earlier->id, m->id) != 0)
+            members->items[kept++] = *earlier;
+    members->n = kept;
+    *wire_add(memory, *members) = *m;
+}
+
+static bool parse_member(struct arena *memory, const char *const *field, guint n, void *list, char **ret_why)
+{
+    struct member_lines *lines = list;
+    struct group_member m = {0};
+    if (strcmp(field[0], "none") == 0 && count_fields(field, n) == 1) {
+        *lines = (struct member_lines){.removes_all = true};
+        return true;
+    }
+    if (n < 4 || *field[3] == '#')
+        return json_fail(ret_why,
+                "expected MEMBER CLIENT HOST TOPIC-PARTITION,... with - for no partitions, or none to remove all "
+                "members");
+    if (!parse_text(memory, field[0], "MEMBER", &m.id, ret_why) ||
+            !parse_text(memory, field[1], "CLIENT", &m.client, ret_why) ||
+            !parse_text(memory, field[2], "HOST", &m.host, ret_why) ||
+            !parse_assignment(memory, field + 3, count_fields(field + 3, n - 3), &m.assigned, ret_why))
+        return false;
+    replace_member(memory, &lines->members, &m);
+    return true;
+}
+
+bool member_lines_parse(struct arena *memory, const char *text, struct member_lines *ret, char **ret_why)
+{
+    *ret = (struct member_lines){0};
+    return lines_parse(memory, text, parse_member, ret, ret_why);
 }

@@ -1,7 +1,10 @@
 #pragma once
-/* The lines that stage offsets and sizes: those of `topics/T/offsets` and `tables/replicas`. Pure. */
+/* The lines that tell a hosted cluster what to report. Each parser returns false with a reason, to be freed. Pure. */
 #include "controller/admin/line_fields.h"
 #include "controller/kafka/staged.h"
+#include "controller/readers/group.h"
+
+/* ---- `topics/T/offsets` and `tables/replicas` ---- */
 
 struct staged_line {
     const char *topic;
@@ -12,7 +15,27 @@ struct staged_line {
 };
 typedef WIRE_ARRAY(struct staged_line) staged_lines;
 
-/* Leaves out the lines whose numbers are unknown (`-`), and those that a later line replaces. False with a reason, to
- * be freed. */
+/* Leaves out the lines whose numbers are unknown (`-`), and those that a later line replaces. */
 bool staged_lines_parse(
         struct arena *memory, enum staged_kind kind, const char *text, staged_lines *ret, char **ret_why);
+
+/* ---- `tables/disks` ---- */
+
+struct disk_line {
+    int32_t broker; /* may be ALL_BROKERS */
+    int64_t free, total;
+    const char *path; /* NULL: all log dirs */
+};
+typedef WIRE_ARRAY(struct disk_line) disk_lines;
+
+/* Leaves out the lines whose numbers are unknown. */
+bool disk_lines_parse(struct arena *memory, const char *text, disk_lines *ret, char **ret_why);
+
+/* ---- `groups/G/members` ---- */
+
+struct member_lines {
+    bool removes_all;      /* a line is `none`; `members` then has only the lines after it */
+    group_members members; /* each once, in the order of their last lines; a partition may be ALL_PARTITIONS */
+};
+
+bool member_lines_parse(struct arena *memory, const char *text, struct member_lines *ret, char **ret_why);

@@ -26,6 +26,12 @@ static void stage_offsets(const struct admin *a, const char *text, struct plan *
     admin_stage_offsets(a, topic, text, ret);
 }
 
+static void stage_members(const struct admin *a, const char *text, struct plan *ret)
+{
+    g_autofree char *group = path_component(a->write->request->path, 2);
+    admin_stage_members(a, group, text, ret);
+}
+
 static file_operation *operation_of(const char *path)
 {
     static const struct {
@@ -37,8 +43,10 @@ static file_operation *operation_of(const char *path)
             {THROTTLE_FILE, admin_set_throttle},
             {MAX_MOVES_FILE, admin_set_max_moves},
             {GROUPS "/*/offsets", set_offsets},
+            {GROUPS "/*/members", stage_members},
             {"/.state/topics/*/offsets", stage_offsets},
             {"/.state/tables/replicas", admin_stage_sizes},
+            {"/.state/tables/disks", admin_stage_disks},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(files); i++)
         if (path_matches(path, files[i].pattern))
