@@ -62,6 +62,8 @@ static void check_has_read(struct query *q, struct group *g, const struct target
     bool valid = committed >= 0 && (committed <= t->end || t->uncounted);
     if (t->offset <= t->start || (valid && committed >= t->offset))
         return;
+    if (p && group_partition_is_processed(p)) /* The groups were read after the end of the partition. */
+        return;
     g_autofree char *file = text_shell_word(query_format(q, ".state/groups/%s/offsets", g->name));
     query_fail(q, EBUSY,
             "group %s has not read up to %" PRId64 " of these messages in %s. Wait for it, delete less, or mount with "

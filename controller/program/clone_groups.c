@@ -1,5 +1,6 @@
 #include "controller/program/clone_groups.h"
 
+#include "controller/readers/live.h"
 #include "controller/readers/stored_groups.h"
 #include "fs/tree/path.h"
 
@@ -17,6 +18,22 @@ static bool is_newer_than_tree(struct copy *c, const struct group_partition *p)
            !topic_cache_partition(c->topics, c->query->tree, p->topic, p->partition, NULL);
 }
 
+/* Its lag must have been read after the ends, or it would not cover the messages that have arrived in between. */
+static void move_to_processed_ends(struct copy *c, struct group *g)
+{
+    struct group again = {.id = g->id, .name = g->name, .type = g->type, .coordinator = g->coordinator};
+    const group_list one = {.items = &again, .n = 1};
+    g_autoptr(GPtrArray) requests = group_offsets_send(c->query, &one);
+    group_offsets_read(c->query, &one, requests);
+    WIRE_FOREACH (now, again.offsets) {
+        struct group_partition *p = group_find_offset(g, now->topic, now->partition);
+        const struct partition_info *log =
+                topic_partition_info(inventory_topic(c->inventory, now->topic), now->partition);
+        if (p && log && group_partition_is_processed(now))
+            p->committed = MAX(p->committed, log->end);
+    }
+}
+
 static void add_to_group(void *contents, const char *path, struct bytes *value)
 {
     contents_add_to_group(contents, path, value);
@@ -31,6 +48,8 @@ static void copy_group(struct copy *c, struct group *g)
     if (g->type == GROUP_SHARE || g->type == GROUP_STREAMS)
         contents_name(c->contents, "share and streams groups, which are consumer groups in the clone", g->name);
     group_merge_assignments(c->query->memory, g); /* leaves each partition once */
+    if (g->type == GROUP_SHARE)
+        move_to_processed_ends(c, g);
     WIRE_FOREACH (p, g->offsets) {
         if (p->committed < 0)
             continue;
