@@ -214,7 +214,7 @@ static void tell_messages(const struct judgement *j)
     struct review *r = j->admin->write->review;
     g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
     int64_t messages = 0, expiring = 0;
-    bool any = false, expires = false, at_least = false, groups_known = true;
+    bool any = false, expires = false, at_least = false, ages_unknown = false, groups_known = true;
     for (guint i = 0; i < j->harms->len; i++) {
         const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
         const struct harm *h = &g_array_index(j->harms, struct harm, i);
@@ -222,6 +222,7 @@ static void tell_messages(const struct judgement *j)
             continue;
         any = true;
         at_least |= t->at_least;
+        ages_unknown |= t->ages_unknown;
         expires |= h->expires;
         messages = usage_sum(messages, t->messages);
         expiring = usage_sum(expiring, h->unbounded ? t->messages : t->expiring);
@@ -240,6 +241,8 @@ static void tell_messages(const struct judgement *j)
     g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
     g_autofree char *read_by = usage_readers(groups);
     review_loss(r, "%s", read_by);
+    if (ages_unknown)
+        review_change(r, CLONE_TIMES ", so the real cluster may count fewer");
     if (effective_unknown(j->effective)) {
         review_loss(r, "not every value is known: %s", effective_unknown(j->effective));
         review_doubt(r, effective_unknown(j->effective));

@@ -56,7 +56,7 @@ void group_change_stores(const struct admin *a, const char *name, struct plan *p
 static int64_t count_skipped(const struct target *t)
 {
     bool valid = t->committed >= t->start && t->committed <= t->end;
-    return MAX((t->offset < 0 ? t->end : t->offset) - (valid ? t->committed : t->start), 0);
+    return MAX((t->offset < 0 ? t->end : target_highest(t)) - (valid ? t->committed : t->start), 0);
 }
 
 /* A hosted topic without staged offsets counts as having messages. */
@@ -95,7 +95,7 @@ static int64_t count_reread(const struct target *t)
     int64_t reached = t->committed;
     if (!t->uncounted && t->end >= 0)
         reached = MIN(reached, t->end);
-    int64_t next = t->offset;
+    int64_t next = target_lowest(t);
     if (next < 0)
         next = MAX(t->start, 0);
     return MAX(reached - next, 0);

@@ -146,7 +146,7 @@ static int64_t review_topic(
 {
     int64_t sum = 0;
     WIRE_FOREACH (t, *targets)
-        sum = add_saturating(sum, t->offset - t->start);
+        sum = add_saturating(sum, target_highest(t) - t->start);
     g_autofree char *messages = usage_messages(topic->uncounted, topic->uncounted ? -1 : sum, /* at_least= */ false);
     g_autofree char *readers = usage_readers(topic->groups);
     const char *of = topic->at_least ? "of at least" : "of";

@@ -152,15 +152,20 @@ static void stage_lines(struct staging *s, const staged_lines *lines)
 
 /* ---- the steps ---- */
 
-/* The file shows whole seconds, so writing it back keeps the milliseconds. */
-static struct bytes *encode_offsets(
-        struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets now)
+/* The file shows whole seconds, so writing it back keeps the milliseconds. Any other line replaces what a clone has
+ * copied, and its time is then that of every message. */
+static void put_offsets(
+        struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets now, struct plan *plan)
 {
     struct staged_offsets old;
-    bool has_time = staged_offsets_read(tree, topic, partition, &old) && old.last_write_ms >= 0;
-    if (has_time && now.last_write_ms == old.last_write_ms - old.last_write_ms % 1000)
+    bool is_valid = staged_offsets_read(tree, topic, partition, &old);
+    if (is_valid && old.last_write_ms >= 0 && now.last_write_ms == old.last_write_ms - old.last_write_ms % 1000)
         now.last_write_ms = old.last_write_ms;
-    return staged_offsets_encode(&now);
+    size_t n_ops = plan->txn->n_ops;
+    staged_put(tree, STAGED_OFFSETS, topic, partition, staged_offsets_encode(&now), plan);
+    g_autofree char *mark = staged_path(STAGED_CLONED, topic, partition);
+    if (plan->txn->n_ops > n_ops && mirror_exists(tree, mark))
+        txn_delete(plan->txn, mark, -1);
 }
 
 static void prepare(const struct admin *a, void *state, struct plan *plan)
@@ -184,7 +189,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         const struct staged_offsets *offsets = g_hash_table_lookup(s->offsets, p);
         const GArray *sizes = g_hash_table_lookup(s->sizes, p);
         if (offsets)
-            staged_put(a->mirror, s->kind, t->name, p->id, encode_offsets(a->mirror, t->name, p->id, *offsets), plan);
+            put_offsets(a->mirror, t->name, p->id, *offsets, plan);
         if (sizes)
             staged_put(a->mirror, s->kind, t->name, p->id, staged_sizes_encode(sizes), plan);
     }

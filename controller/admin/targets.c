@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/reread.h"
+#include "controller/admin/usage.h"
 #include "controller/readers/live.h"
 
 const char *target_name(struct query *q, const struct target *t)
@@ -17,6 +18,16 @@ target_list targets_of_topic(const target_list *all, const struct target *first)
     while (all->n > 0 && first + list.n < all->items + all->n && first[list.n].topic == first->topic)
         list.n++;
     return list;
+}
+
+int64_t target_highest(const struct target *t)
+{
+    return t->is_guess ? t->end : t->offset;
+}
+
+int64_t target_lowest(const struct target *t)
+{
+    return t->is_guess ? t->start : t->offset;
 }
 
 static int compare_targets(const void *a, const void *b)
@@ -39,7 +50,8 @@ static void add_target(struct expansion *e, const struct topic_info *topic, int3
 {
     const struct group_partition *old = e->group ? group_find_offset(e->group, topic->name, partition) : NULL;
     struct target t = {topic->name, partition, p, UNKNOWN, UNKNOWN, UNKNOWN, -1,
-            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false, topic->uncounted, false};
+            old ? MAX(old->committed, UNKNOWN) : UNKNOWN, old ? old->metadata : NULL, false, topic->uncounted, false,
+            false};
     if (!g_hash_table_add(e->taken, (char *)target_name(e->query, &t)))
         return;
     /* What the file shows can be written back, even if it is out of range or its topic has gone. */
@@ -130,6 +142,7 @@ static void set_number(
         t->end = p->end;
         t->leader = p->leader;
         t->stalled = p->stalled;
+        t->is_guess = p->is_guess;
     }
     if (t->position->kind == POSITION_NONE) {
         t->unchanged = t->committed < 0;
@@ -148,6 +161,8 @@ static void set_number(
                 "offset %" PRId64 " is outside %s, which runs from %" PRId64 " to %" PRId64
                 ". For its ends, write earliest or latest",
                 t->offset, target_name(q, t), t->start, t->end);
+    else if (t->is_guess)
+        t->unchanged = false;
     else if (of_group)
         t->unchanged = t->offset == t->committed &&
                        (!t->position->metadata || g_strcmp0(t->position->metadata, t->committed_metadata) == 0);
@@ -166,6 +181,27 @@ static bool reread_topics(const struct admin *a, const target_list *targets, str
            admin_reread(a,
                    one ? query_format(a->write->query, "/brokers/topics/%s", targets->items->topic) : "/brokers/topics",
                    plan);
+}
+
+static void warn_of_guesses(struct query *q, const target_list *targets, struct plan *plan)
+{
+    const struct target *first = NULL;
+    int32_t others = 0;
+    WIRE_FOREACH (t, *targets) {
+        if (t->is_guess && first)
+            others++;
+        else if (t->is_guess)
+            first = t;
+    }
+    if (!first)
+        return;
+    const char *more = "";
+    if (others > 0)
+        more = query_format(q, ". The same holds for %d more partition%s", others, others == 1 ? "" : "s");
+    plan_warn(plan,
+            "the position is a guess, because " CLONE_TIMES ": in %s it takes offset %" PRId64
+            " for that time, and the real cluster may find any from %" PRId64 " to %" PRId64 "%s",
+            target_name(q, first), first->offset, first->start, first->end, more);
 }
 
 bool targets_resolve(const struct admin *a, const position_list *positions, const struct group *group, target_list *ret,
@@ -187,6 +223,7 @@ bool targets_resolve(const struct admin *a, const position_list *positions, cons
     WIRE_FOREACH (t, *ret)
         if (!t->unchanged)
             set_number(q, t, topic_partition_info(inventory_topic(&v, t->topic), t->partition), group != NULL, unread);
+    warn_of_guesses(q, ret, plan);
     return !query_refuses(q, plan);
 }
 
@@ -210,12 +247,16 @@ void targets_reread_starts(struct query *q, target_list *targets)
 void targets_pin(const struct admin *a, const target_list *targets)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
+    bool has_guess = false;
     FOREACH_TOPIC_OF (of_topic, targets) {
         review_bind_topic(a, of_topic.items->topic);
-        WIRE_FOREACH (t, of_topic)
+        WIRE_FOREACH (t, of_topic) {
             position_append(lines, t->topic, t->partition, t->offset, t->position->metadata);
+            has_guess |= t->is_guess;
+        }
     }
-    review_pin(a->write->review, lines->str);
+    if (!has_guess) /* As a number, a guess could change nothing, and so no longer be the write that was held. */
+        review_pin(a->write->review, lines->str);
 }
 
 static const char *shown_offset(struct query *q, int64_t offset)

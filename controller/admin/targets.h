@@ -16,6 +16,7 @@ struct target {
     bool unchanged;
     bool uncounted; /* as in struct topic_info: no range is checked */
     bool stalled;   /* as in struct partition_info; set only for the review of a group */
+    bool is_guess;  /* as in struct partition_info; such a target is never `unchanged` */
 };
 typedef WIRE_ARRAY(struct target) target_list;
 
@@ -32,9 +33,13 @@ target_list targets_of_topic(const target_list *all, const struct target *first)
     for (target_list of_topic = targets_of_topic((all), (all)->items); (of_topic).n > 0;                               \
             (of_topic) = targets_of_topic((all), (of_topic).items + (of_topic).n))
 
+/* The highest and the lowest offset that the position can stand for, so that a clone never counts too few messages. */
+int64_t target_highest(const struct target *t);
+int64_t target_lowest(const struct target *t);
+
 /* TOPIC-PARTITION, in the query's memory. */
 const char *target_name(struct query *q, const struct target *t);
-/* Binds a held write to the topics and to these numbers, which replace its text. */
+/* Binds a held write to the topics and to these numbers, which replace its text unless one is a guess. */
 void targets_pin(const struct admin *a, const target_list *targets);
 /* "T-0 5 -> 20, T-1 ... and 7 more partitions". Those that pass the most messages are named. `from_start`: instead of
  * the committed offset. */

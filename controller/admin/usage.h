@@ -3,6 +3,8 @@
 #include "controller/admin/confirm/review.h"
 #include "controller/readers/usage.h"
 
+#define CLONE_TIMES "a clone knows at most the last write of each partition"
+
 struct admin;
 
 /* Negative, which means unknown, if either is. */

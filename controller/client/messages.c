@@ -21,6 +21,17 @@ static const struct ApiVersionsResponse_ApiVersion *find_api(
     return NULL;
 }
 
+bool api_versions_show_hosted(const struct ApiVersionsResponse *versions)
+{
+    enum { PRODUCE = 0 };
+    if (!versions)
+        return false;
+    WIRE_FOREACH (api, versions->ApiKeys)
+        if (api->ApiKey == PRODUCE)
+            return false;
+    return true;
+}
+
 bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version)
 {
     const struct ApiVersionsResponse_ApiVersion *api = find_api(versions, request);

@@ -14,6 +14,8 @@ enum { OPERATION_DESCRIBE = 8, OPERATION_DESCRIBE_CONFIGS = 10 };
 Request *api_versions_request(void);
 /* Does the broker offer this request in `version` or a later one? `versions` may be NULL. */
 bool api_versions_offer(const struct ApiVersionsResponse *versions, const struct wire_message *request, int version);
+/* Is it a hosted broker of kafkafs? Those show themselves by taking no messages. `versions` may be NULL. */
+bool api_versions_show_hosted(const struct ApiVersionsResponse *versions);
 /* Does this broker, or its KRaft controller, run Kafka 4 or later? */
 bool api_versions_show_kafka4(const struct ApiVersionsResponse *versions);
 

@@ -85,6 +85,8 @@ void contents_add_partition(struct contents *c, const char *topic, int32_t parti
 {
     add_node(c, staged_path(STAGED_OFFSETS, topic, partition), staged_offsets_encode(offsets));
     add_node(c, staged_path(STAGED_SIZES, topic, partition), staged_sizes_encode(sizes));
+    if (offsets->is_cloned && offsets->start < offsets->end)
+        add_node(c, staged_path(STAGED_CLONED, topic, partition), bytes_from_string(""));
     c->partitions++;
 }
 

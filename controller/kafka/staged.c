@@ -13,7 +13,8 @@
 
 static char *directory_of(enum staged_kind kind, const char *topic)
 {
-    static const char *const names[] = {[STAGED_OFFSETS] = "offsets", [STAGED_SIZES] = "sizes"};
+    static const char *const names[] = {
+            [STAGED_OFFSETS] = "offsets", [STAGED_SIZES] = "sizes", [STAGED_CLONED] = "cloned"};
     return g_strconcat("/brokers/topics/", topic, "/" STAGED_NAME "/", names[kind], NULL);
 }
 
@@ -74,8 +75,9 @@ static bool decode_offsets(const struct bytes *data, struct staged_offsets *ret)
 bool staged_offsets_read(struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets *ret)
 {
     g_autofree char *path = staged_path(STAGED_OFFSETS, topic, partition);
+    g_autofree char *mark = staged_path(STAGED_CLONED, topic, partition);
     g_autoptr(Bytes) data = NULL;
-    *ret = (struct staged_offsets){.last_write_ms = -1};
+    *ret = (struct staged_offsets){.last_write_ms = -1, .is_cloned = mirror_exists(tree, mark)};
     return mirror_get(tree, path, &data, NULL) != ZOK || decode_offsets(data, ret);
 }
 
@@ -91,6 +93,12 @@ int64_t staged_offset_at(const struct staged_offsets *offsets, int64_t time_ms)
     if (offsets->last_write_ms >= 0 && offsets->last_write_ms >= time_ms)
         return offsets->start;
     return offsets->end;
+}
+
+bool staged_offset_is_guess(const struct staged_offsets *offsets, int64_t time_ms)
+{
+    bool all_are_older = offsets->last_write_ms >= 0 && offsets->last_write_ms < time_ms;
+    return offsets->is_cloned && offsets->start < offsets->end && !all_are_older;
 }
 
 /* ---- sizes ---- */

@@ -13,7 +13,8 @@
 #define STAGED_NAME "staged"
 #define STAGED_DISKS "/cluster/staged_disks"
 
-enum staged_kind { STAGED_OFFSETS, STAGED_SIZES };
+/* The znode of STAGED_CLONED has no value. It exists where the offsets have `is_cloned`. */
+enum staged_kind { STAGED_OFFSETS, STAGED_SIZES, STAGED_CLONED };
 
 /* The znode of one partition, to be freed. */
 char *staged_path(enum staged_kind kind, const char *topic, int32_t partition);
@@ -27,6 +28,7 @@ bool staged_is_path(const char *path);
 struct staged_offsets {
     int64_t start, end;
     int64_t last_write_ms; /* of every message; -1: they have no time */
+    bool is_cloned;        /* the time is only that of the newest message, and -1 means that it is unknown */
 };
 
 /* A partition without a znode is empty. False: its znode is invalid. The caller looks for adopted messages. */
@@ -35,6 +37,8 @@ struct bytes *staged_offsets_encode(const struct staged_offsets *offsets);
 /* The first offset that is not older than this time; the end if there is none. As in Kafka, a message without a time is
  * older than any time. */
 int64_t staged_offset_at(const struct staged_offsets *offsets, int64_t time_ms);
+/* Could the original of a clone find another offset for this time? It may then be any from the start to the end. */
+bool staged_offset_is_guess(const struct staged_offsets *offsets, int64_t time_ms);
 
 /* ---- sizes ---- */
 

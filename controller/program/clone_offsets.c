@@ -207,8 +207,8 @@ static void copy_partition(struct copy *c, const struct topic_info *t, const str
     if (p->stalled)
         contents_leave_out(c->contents, "messages beyond the end offset, where too few replicas keep up",
                 query_format(q, "%s-%d", t->name, p->id));
-    contents_add_partition(
-            c->contents, t->name, p->id, &(struct staged_offsets){p->start, p->end, p->last_write_ms}, sizes);
+    const struct staged_offsets offsets = {p->start, p->end, p->last_write_ms, .is_cloned = true};
+    contents_add_partition(c->contents, t->name, p->id, &offsets, sizes);
     place_replicas(c, t, p, assigned);
 }
 

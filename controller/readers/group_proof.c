@@ -340,17 +340,9 @@ static void check_coordinators(struct query *q, struct group_proof *p, const str
         compare_with_earlier(q, p, groups, &probed);
 }
 
-/* Hosted brokers keep groups without an offsets topic. They show themselves by taking no messages. */
-static bool takes_messages(struct query *q, int32_t broker)
+static bool are_hosted(struct query *q, int32_t broker)
 {
-    enum { PRODUCE = 0 };
-    const struct ApiVersionsResponse *versions = request_wait(query_send(q, broker, api_versions_request()));
-    if (!versions)
-        return true;
-    WIRE_FOREACH (api, versions->ApiKeys)
-        if (api->ApiKey == PRODUCE)
-            return true;
-    return false;
+    return api_versions_show_hosted(request_wait(query_send(q, broker, api_versions_request())));
 }
 
 /* For a topic that is not shown. Returns its number of partitions: 0 if there is none, or UNKNOWN. */
@@ -358,8 +350,8 @@ static int32_t count_unshown(struct query *q, const struct group_proof *p, const
         const struct offsets_topic *topic, const group_list *groups)
 {
     bool is_unknown = topic->status == OFFSETS_UNKNOWN;
-    /* Any other tree would have the topic. */
-    if (is_unknown && (!q->facts.polled || !takes_messages(q, p->cluster->broker)))
+    /* Any other tree would have the topic, and hosted brokers keep groups without it. */
+    if (is_unknown && (!q->facts.polled || are_hosted(q, p->cluster->broker)))
         return 0;
     int32_t partitions = p->unreachable.err == 0 ? offsets_count_in_log_dirs(q, asked) : UNKNOWN;
     if (is_unknown && partitions == 0 && (groups->n > 0 || p->has_topic))

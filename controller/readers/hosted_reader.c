@@ -227,8 +227,10 @@ static void read_staged_offsets(struct query *q, const char *topic, struct parti
     p->start = staged.start;
     p->end = staged.end;
     p->last_write_ms = staged.last_write_ms;
-    if (p->time_ms != 0)
-        p->at_time = staged_offset_at(&staged, p->time_ms);
+    if (p->time_ms == 0)
+        return;
+    p->at_time = staged_offset_at(&staged, p->time_ms);
+    p->is_guess = staged_offset_is_guess(&staged, p->time_ms);
 }
 
 static void hosted_offsets(struct query *q, struct inventory *v, unsigned which)

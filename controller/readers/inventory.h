@@ -28,6 +28,7 @@ struct partition_info {
     bool stalled;    /* producers with acks=1 can go on while `end` stands still */
     int64_t time_ms; /* asked for with OFFSET_AT_TIME; 0: none */
     int64_t at_time; /* the first offset that is not older than that; the end if there is none */
+    bool is_guess;   /* a clone has chosen `at_time`, and its original may find any offset from `start` to `end` */
 };
 
 struct topic_info {

@@ -86,6 +86,30 @@ static int64_t value_of(const struct partition_info *p, int64_t timestamp,
     return MAX(timestamp == MAX_TIMESTAMP ? told->Timestamp : told->Offset, UNKNOWN);
 }
 
+/* A hosted broker names no leader epoch for an offset that its clone has guessed. Other brokers may name none for
+ * any offset. */
+static void find_guesses(struct query *q, const struct inventory *v, const Request *r)
+{
+    const struct ListOffsetsResponse *response = r->response;
+    g_autoptr(GPtrArray) without_epoch = g_ptr_array_new();
+    WIRE_FOREACH (t, response->Topics) {
+        WIRE_FOREACH (told, t->Partitions) {
+            struct partition_info *p = topic_partition_info(inventory_topic(v, t->Name), told->PartitionIndex);
+            if (p && told->Offset >= 0 && told->LeaderEpoch < 0)
+                g_ptr_array_add(without_epoch, p);
+        }
+    }
+    if (without_epoch->len == 0)
+        return;
+    const struct ApiVersionsResponse *versions = query_response(q, query_send(q, r->broker, api_versions_request()));
+    for (guint k = 0; k < without_epoch->len; k++) {
+        struct partition_info *p = without_epoch->pdata[k];
+        p->is_guess = api_versions_show_hosted(versions);
+        if (!versions)
+            p->at_time = UNKNOWN;
+    }
+}
+
 static void read_offsets(struct query *q, const struct inventory *v, Request *r)
 {
     const struct ListOffsetsRequest *request = r->body;
@@ -103,6 +127,8 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
                 *field_of(p, timestamp) = value_of(p, timestamp, told);
         }
     }
+    if (timestamp > 0)
+        find_guesses(q, v, r);
     WIRE_FOREACH (t, request->Topics) {
         const struct topic_info *topic = inventory_topic(v, t->Name);
         WIRE_FOREACH (p, t->Partitions)

@@ -67,7 +67,9 @@ static int64_t count_expiring(const struct topic_usage *wanted, const struct par
         return messages;
     if (wanted->retention_ms < 0)
         return 0;
-    return p->at_time == UNKNOWN ? messages : CLAMP(p->at_time - p->start, 0, messages);
+    if (p->at_time == UNKNOWN || p->is_guess)
+        return messages;
+    return CLAMP(p->at_time - p->start, 0, messages);
 }
 
 /* The logs of such a topic are only a part of it. */
@@ -91,6 +93,7 @@ static void count(struct query *q, const struct topic_info *t, struct topic_usag
     WIRE_FOREACH (p, t->partitions) {
         wanted->ends = add_saturating(wanted->ends, p->end);
         wanted->expiring = add_saturating(wanted->expiring, count_expiring(wanted, p, tiered));
+        wanted->ages_unknown |= p->is_guess;
         if (wanted->empty && may_hide_messages(p)) {
             query_fail(q, EBUSY, "%s-%d is under-replicated, and may have messages that are not committed", t->name,
                     p->id);

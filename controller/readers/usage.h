@@ -12,6 +12,7 @@ struct topic_usage {
     int64_t messages;      /* offsets, so an upper bound */
     int64_t expiring;      /* at most so many are beyond the limits, at the end of `ahead_ms` */
     bool at_least;         /* an end offset stands still, so those two are no upper bounds */
+    bool ages_unknown;     /* `expiring` includes messages whose age a clone does not know */
     int64_t bytes;         /* of all replicas */
     int64_t ends;          /* the sum of the end offsets: at most so many messages it has ever had */
     int64_t last_write_ms; /* only with USAGE_ALL */

@@ -3,6 +3,7 @@
  */
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/usage.h"
 #include "controller/broker/broker.h"
 #include "controller/config/manager.h"
 #include "controller/kafka/staged.h"
@@ -73,10 +74,14 @@ static enum kafka_error check_asked_offset(
 }
 
 /* A search by time that finds no message leaves the offset -1. */
-static void answer_staged(const struct call *call, const struct staged_offsets *log, int32_t epoch,
+static void answer_staged(struct call *call, const struct staged_offsets *log, int32_t epoch,
         const struct ListOffsetsRequest_ListOffsetsPartition *asked, offset_result *p)
 {
     int64_t time_ms = asked->Timestamp;
+    bool is_guess = time_ms >= 0 && staged_offset_is_guess(log, time_ms);
+    if (is_guess && call_first_time(call, "a guess"))
+        journal_error(call->server->config.errors, 0, "/",
+                "a client has looked up an offset by time, and the answer is a guess, because " CLONE_TIMES);
     if (time_ms == EARLIEST || time_ms == EARLIEST_LOCAL) {
         p->Offset = log->start;
     } else if (time_ms == LATEST) {
@@ -92,12 +97,13 @@ static void answer_staged(const struct call *call, const struct staged_offsets *
     } else {
         return;
     }
-    p->LeaderEpoch = epoch;
+    if (!is_guess) /* A mount of this broker tells a guess by the missing epoch. */
+        p->LeaderEpoch = epoch;
     if (call->header.version == 0 && asked->MaxNumOffsets > 0)
         *wire_add(call->memory, p->OldStyleOffsets) = p->Offset;
 }
 
-static void answer_offset(const struct call *call, const struct running_broker *b, const char *topic,
+static void answer_offset(struct call *call, const struct running_broker *b, const char *topic,
         const struct ListOffsetsRequest_ListOffsetsPartition *asked, offset_result *p)
 {
     const struct ListOffsetsRequest *q = call->request;

@@ -230,7 +230,7 @@ static void test_contents_replace_those_of_the_tree(void **state)
     struct contents *contents = contents_new();
     g_autoptr(GArray) sizes = g_array_new(FALSE, FALSE, sizeof(struct staged_size));
     g_array_append_vals(sizes, &(struct staged_size){1, 50}, 1);
-    contents_add_partition(contents, "t", 0, &(struct staged_offsets){2, 9, -1}, sizes);
+    contents_add_partition(contents, "t", 0, &(struct staged_offsets){2, 9, -1, false}, sizes);
     contents_add_group(contents, "/consumers/g");
     contents_add_to_group(contents, "/consumers/g/offsets/t/0", bytes_from_string("7"));
     contents_add_group(contents, "/consumers/idle");
