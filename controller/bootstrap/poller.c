@@ -483,7 +483,7 @@ static int load(struct store *store, node_visitor *visit, void *arg, char **ret_
     struct poller *p = of(store);
     const struct poller_config *c = &p->config;
     const struct reader_config reader = {
-            c->servers, c->cluster_id, c->client, c->mirror, p, publish, log_omission, c->scope};
+            c->servers, c->origin, c->cluster_id, c->client, c->mirror, p, publish, log_omission, c->scope};
     int rc = reader_open(&reader, &p->reader, ret_why);
     if (rc < 0)
         return rc;

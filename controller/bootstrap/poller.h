@@ -11,10 +11,10 @@
 struct poller;
 
 struct poller_config {
-    const char *servers, *cluster_id; /* as in reader_config */
-    const struct scope *scope;        /* likewise */
-    int64_t refresh_ms;               /* 0: only on demand */
-    struct client *client;            /* to be stopped before the store is closed */
+    const char *servers, *origin, *cluster_id; /* as in reader_config */
+    const struct scope *scope;                 /* likewise */
+    int64_t refresh_ms;                        /* 0: only on demand */
+    struct client *client;                     /* to be stopped before the store is closed */
     struct mirror *mirror;
     struct settle *settle;
     struct journal *events, *errors;

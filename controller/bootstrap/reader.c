@@ -157,7 +157,8 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
     r->read_ms = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     r->known = g_hash_table_new(NULL, NULL);
     r->vanished = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    int err = connection_init(&r->connection, config->client, config->servers, config->cluster_id, ret_why);
+    int err = connection_init(
+            &r->connection, config->client, config->servers, config->origin, config->cluster_id, ret_why);
     if (err == 0)
         err = load_scope(r, config->scope ? config->scope : &(struct scope){.parts = SCOPE_ALL}, ret_why);
     r->loaded = true;

@@ -26,6 +26,7 @@ struct omission {
 
 struct reader_config {
     const char *servers;    /* HOST[:PORT],... */
+    const char *origin;     /* their key and file, for errors; NULL: the command line */
     const char *cluster_id; /* NULL: the first one that answers */
     struct client *client;
     struct mirror *mirror;

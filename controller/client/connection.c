@@ -4,6 +4,8 @@
 #include <string.h>
 #include "fs/base/explain.h"
 
+#define SERVERS_FORM "HOST[:PORT][,HOST[:PORT]...]"
+
 enum { DEFAULT_PORT = 9092, CATCH_UP_MS = 10000 };
 
 static void clear_address(void *item)
@@ -30,25 +32,41 @@ static bool add_server(GArray *servers, const char *text)
     return true;
 }
 
-int connection_init(
-        struct connection *c, struct client *client, const char *servers, const char *cluster_id, char **ret_why)
+static int refuse_credentials(const char *origin, char **ret_why)
 {
-    static const char form[] = "kafka://HOST[:PORT][,HOST[:PORT]...]";
+    if (origin)
+        return explain(EINVAL, ret_why, "%s: credentials do not belong in the address: use sasl.jaas.config", origin);
+    return explain(EINVAL, ret_why, "credentials do not belong in the address: use --command-config=FILE");
+}
+
+static int refuse_server(const char *server, const char *origin, char **ret_why)
+{
+    if (origin)
+        return explain(EINVAL, ret_why,
+                "%s: '%s' is not a bootstrap server: use " SERVERS_FORM ", without quotes or a comment", origin,
+                server);
+    return explain(EINVAL, ret_why, "'%s' is not a bootstrap server: use kafka://" SERVERS_FORM, server);
+}
+
+int connection_init(struct connection *c, struct client *client, const char *servers, const char *origin,
+        const char *cluster_id, char **ret_why)
+{
     *c = (struct connection){.client = client,
             .servers = addresses_new(),
             .brokers = addresses_new(),
+            .origin = origin,
             .abandoned = request_list_new(),
             .cluster_id = g_strdup(cluster_id),
             .broker = -1,
             .controller = -1,
             .offset = -1};
     if (strchr(servers, '@')) /* not quoted: it may hold a password */
-        return explain(EINVAL, ret_why, "credentials do not belong in the address: use --command-config=FILE");
+        return refuse_credentials(origin, ret_why);
     g_auto(GStrv) names = g_strsplit(servers, ",", -1);
     for (char **name = names; *name; name++)
         if (!add_server(c->servers, g_strstrip(*name)))
-            return explain(EINVAL, ret_why, "'%s' is not a bootstrap server: use %s", *name, form);
-    return c->servers->len > 0 ? 0 : explain(EINVAL, ret_why, "no bootstrap server given: use %s", form);
+            return refuse_server(*name, origin, ret_why);
+    return c->servers->len > 0 ? 0 : explain(EINVAL, ret_why, "no bootstrap server given: use kafka://" SERVERS_FORM);
 }
 
 void connection_clear(struct connection *c)
@@ -237,6 +255,11 @@ static int ask_bootstrap_servers(struct connection *c, bool guesses, char **ret_
         g_string_append_printf(causes, "%s%s%s", i > 0 ? "; " : "", r->why,
                 r->err == EOPNOTSUPP ? " (is this a controller's port? Use a broker's)" : "");
     }
+    /* Once a server has responded, a failure is an outage and not a mistake in the file. */
+    bool has_ever_responded = c->brokers->len > 0;
+    if (c->origin && !has_ever_responded)
+        g_string_append_printf(
+                causes, " (the %s from %s)", c->servers->len == 1 ? "address is" : "addresses are", c->origin);
     return explain(ETIMEDOUT, ret_why, "%s", causes->str);
 }
 

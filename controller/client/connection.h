@@ -20,6 +20,7 @@ struct broker_address {
 struct connection {
     struct client *client;
     GArray *servers, *brokers; /* struct broker_address: as typed, and as last advertised */
+    const char *origin;        /* of the servers, as in connection_init() */
     char *cluster_id;          /* NULL: not known */
     int32_t broker;            /* the one that is read; -1: none is chosen */
     int32_t controller;        /* as in Metadata; on KRaft, a random broker */
@@ -31,9 +32,10 @@ struct connection {
     GPtrArray *abandoned; /* requests that may still be in flight */
 };
 
-/* `servers`: HOST[:PORT],... `cluster_id` may be NULL. Clear it even after a failure. */
-int connection_init(
-        struct connection *c, struct client *client, const char *servers, const char *cluster_id, char **ret_why);
+/* `servers`: HOST[:PORT],... `origin` is borrowed, and names their key and file in errors; it is NULL if they are from
+ * the command line. `cluster_id` may be NULL. Clear the connection even after a failure. */
+int connection_init(struct connection *c, struct client *client, const char *servers, const char *origin,
+        const char *cluster_id, char **ret_why);
 void connection_clear(struct connection *c);
 
 /* Takes over an ApiVersions request to the chosen broker, and waits. False: the broker is no longer the one to read. */

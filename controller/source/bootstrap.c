@@ -35,6 +35,13 @@ static char *url_of(const char *servers)
     return g_string_free(url, FALSE);
 }
 
+/* A properties file has no comment after a value, so url_of() takes all that precedes such a URL for a protocol. */
+static bool has_url_in_comment(const char *servers)
+{
+    const char *comment = strchr(servers, '#');
+    return comment && strstr(comment, "://");
+}
+
 /* Without a host, the servers are those of the properties file. */
 static int complete(struct source *s, char **ret_why)
 {
@@ -48,14 +55,19 @@ static int complete(struct source *s, char **ret_why)
     int rc = settings_read(file, &s->client_settings, ret_why);
     if (rc < 0)
         return rc;
-    const char *servers = g_hash_table_lookup(s->client_settings, "bootstrap.servers");
-    if (!servers) /* librdkafka has a second name for it. */
-        servers = g_hash_table_lookup(s->client_settings, "metadata.broker.list");
+    const char *key = "bootstrap.servers";
+    if (!g_hash_table_contains(s->client_settings, key)) /* librdkafka has a second name for it. */
+        key = "metadata.broker.list";
+    const char *servers = g_hash_table_lookup(s->client_settings, key);
     g_free(s->name);
     s->name = url_of(servers ? servers : "");
+    s->origin = g_strdup_printf("%s in %s", key, file);
     if (strcmp(s->name, SCHEME) == 0)
         return explain(-EINVAL, ret_why,
                 "no bootstrap server given: %s has no bootstrap.servers. Add it, or use kafka://HOST[:PORT]", file);
+    if (has_url_in_comment(servers))
+        fprintf(stderr, "kafkafs: warning: %s: the URL after # counts as a server; put a comment on its own line\n",
+                s->origin);
     return 0;
 }
 
@@ -120,8 +132,12 @@ static int read_once(const struct source *s, const struct source_reader *visitor
 {
     const struct source_options *o = &s->options;
     struct mirror *m = mirror_new(NULL, NULL);
-    struct reader_config config = {
-            .servers = s->name + strlen(SCHEME), .cluster_id = o->cluster_id, .mirror = m, .ctx = m, .publish = apply};
+    struct reader_config config = {.servers = s->name + strlen(SCHEME),
+            .origin = s->origin,
+            .cluster_id = o->cluster_id,
+            .mirror = m,
+            .ctx = m,
+            .publish = apply};
     struct reader *reader = NULL;
     int rc = source_client_new(s, &config.client, ret_why);
     if (rc == 0)
@@ -150,6 +166,7 @@ static int open_mount(
     int64_t refresh_ms = s->options.refresh_ms < 0 ? DEFAULT_REFRESH_MS : s->options.refresh_ms;
     m->poller = poller_new(&(struct poller_config){
             .servers = s->name + strlen(SCHEME),
+            .origin = s->origin,
             .cluster_id = s->options.cluster_id,
             .scope = s->scope,
             .refresh_ms = s->scope ? 0 : refresh_ms,

@@ -63,6 +63,7 @@ void source_clear(struct source *s)
         s->kind->free(s->state);
     g_clear_pointer(&s->client_settings, g_hash_table_unref);
     g_free(s->name);
+    g_free(s->origin);
     *s = (struct source){0};
 }
 

@@ -54,6 +54,7 @@ struct source {
     struct source_capabilities can;  /* the kind's, narrowed by the options */
     char *name;                      /* as the mount table shows it: a URL, or an absolute path without links */
     GHashTable *client_settings;     /* of --command-config, if the name needed them; else NULL */
+    char *origin;                    /* "KEY in FILE", if the name is from there; else NULL */
     const char *cluster_dir;         /* has the brokers' properties files; NULL unless it hosts brokers */
     const struct scope *scope;       /* may be set before source_open(): only this is needed, and only once */
     struct store *store;             /* set by source_open() */

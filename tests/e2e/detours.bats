@@ -146,3 +146,37 @@ END
     refused 'has no bootstrap.servers' "$KAFKAFS" --command-config=<(echo bootstrap.servers=) --dump kafka://
     refused 'or --command-config=FILE with bootstrap.servers' "$KAFKAFS" --dump kafka://
 }
+
+# offline ARGUMENT...: runs kafkafs with the file client.conf and without a network, so that no name resolves.
+offline() {
+    unshare -n "$KAFKAFS" --command-config="$W/client.conf" "$@"
+}
+
+@test "a malformed server in the file is reported with its key and file" {
+    for key in bootstrap.servers metadata.broker.list; do
+        for value in '"a:1"' "'a:1'" '[a:1]' 'a:1 b:1' 'a:1;b:1' 'a:1 # prod' :1 a:99999 a:1/kafka a:1,SSL://; do
+            echo "$key=$value" >"$W/client.conf"
+            run -1 offline --cat kafka:// brokers/ids
+            [[ $output == "kafkafs: $key in $W/client.conf: '"*"' is not a bootstrap server: use HOST"* ]]
+        done
+    done
+    echo bootstrap.servers=anna:secret@a:1 >"$W/client.conf"
+    run -1 offline --dump kafka://
+    [[ $output == *"bootstrap.servers in $W/client.conf: credentials"* && $output != *secret* ]]
+    echo 'bootstrap.servers=a:1 # was SSL://b:1' >"$W/client.conf"
+    refused "warning: bootstrap.servers in $W/client.conf: the URL after #" offline --dump kafka://
+}
+
+@test "an unreachable server names the file only if it is from there" {
+    local origin="from bootstrap.servers in $W/client.conf"
+    for value in '"a.invalid"' a.invalid:1 127.0.0.1:1,127.0.0.1:2; do
+        echo "bootstrap.servers=$value" >"$W/client.conf"
+        refused "$origin" offline --dump kafka://
+        refused "$origin" offline --cat kafka:// brokers/ids
+        refused "$origin" offline kafka:// "$M"
+    done
+    for source in kafka://127.0.0.1:1 'kafka://"a:1"'; do
+        run -1 offline --dump "$source"
+        [[ $output != *client.conf* ]]
+    done
+}

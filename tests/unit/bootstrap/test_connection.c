@@ -70,7 +70,7 @@ static int connect_to_broker_2(void **state)
     offsets[2] = 100;
     offsets[3] = 70;
     growth = 0;
-    return connection_init(&c, NULL, "b:1", NULL, NULL) != 0 || connection_ensure(&c, NULL) != 0 || c.broker != 2;
+    return connection_init(&c, NULL, "b:1", NULL, NULL, NULL) != 0 || connection_ensure(&c, NULL) != 0 || c.broker != 2;
 }
 
 static int disconnect(void **state)
