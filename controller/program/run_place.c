@@ -37,7 +37,12 @@ static int check_device(char **ret_why)
         close(fd);
     if (err == 0)
         return 0;
-    return explain(-err, ret_why, "/dev/fuse: %s. A container needs --device /dev/fuse; " WITHOUT_FUSE, strerror(err));
+    const char *remedy = "A container needs --device /dev/fuse";
+    if (err == EACCES)
+        remedy = "As root, run `chmod 666 /dev/fuse`";
+    else if (err == ENOENT)
+        remedy = "A container needs --device /dev/fuse, and any other machine `modprobe fuse`";
+    return explain(-err, ret_why, "/dev/fuse: %s. %s; " WITHOUT_FUSE, strerror(err), remedy);
 }
 
 /* A script that empties /tmp does not look into the user's runtime directory. */
