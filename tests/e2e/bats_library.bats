@@ -29,27 +29,104 @@ nothing_is_left() {
     nothing_is_left
 }
 
-@test "the tests that the manual shows pass" {
+save_manual_tests() {
     # shellcheck disable=SC2016 # Markdown
     sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/bats.md" >"$W/inner.bats"
-    run -0 "${BATS[@]}" "$W/inner.bats"
-    [[ $output == *"ok 1 "*"ok 2 "* ]]
 }
 
-@test "the example passes as an ordinary user" {
-    [ -e /etc/mtab ] || skip "without /etc/mtab, fusermount3 unmounts nothing for an ordinary user"
-    dir=$W
+# on_machine CHANGE COMMAND...: runs the command in a mount namespace, after the shell code CHANGE has run there as root.
+# /dev/fuse has Debian's usual mode, which it lacks without udev. Files that CHANGE puts in ./bin hide those of /usr/bin.
+on_machine() {
+    mkdir -p "$W/machine"
+    # shellcheck disable=SC2016 # the inner shell expands it
+    unshare -m sh -ec 'mount -t tmpfs none "$0"; cd "$0"; mkdir bin; mknod -m 666 fuse c 10 229; mount --bind fuse /dev/fuse
+        eval "$1"; shift
+        if [ -n "$(ls bin)" ]; then mount -t overlay -o lowerdir=bin:/usr/bin none /usr/bin; fi
+        cd /; exec "$@"' "$W/machine" "$@"
+}
+NO_FUSERMOUNT='mknod bin/fusermount3 c 0 0' # An overlay shows this device as a deleted file.
+NO_SETUID='install -m 755 /usr/bin/fusermount3 bin'
+
+give_files_to_user() {
+    local dir=$W
     while [ "$dir" != / ] && [ ! -k "$dir" ]; do
         chmod o+x "$dir"
         dir=$(dirname "$dir")
     done
     chown -R nobody "$W"
-    # Without udev /dev/fuse is root's. This mount namespace gets one with Debian's usual mode.
-    mkdir "$W/dev"
-    # shellcheck disable=SC2016 # the inner shell expands it
-    run -0 unshare -m sh -ec 'mount -t tmpfs none "$0"; mknod -m 666 "$0/fuse" c 10 229; mount --bind "$0/fuse" /dev/fuse
-        cd /; exec runuser -u nobody -- "$@"' "$W/dev" "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
+}
+
+# as_user CHANGE COMMAND...: on_machine as an ordinary user.
+as_user() {
+    give_files_to_user
+    on_machine "$1" runuser -u nobody -- "${@:2}"
+}
+
+needs_namespaces() {
+    as_user : unshare -Urm true || skip 'user namespaces are not for ordinary users here'
+}
+
+@test "the tests that the manual shows pass" {
+    save_manual_tests
+    run -0 "${BATS[@]}" "$W/inner.bats"
+    is "$(grep -c ^ok <<<"$output")" "$(grep -c ^@test "$BATS_TEST_DIRNAME/../../docs/bats.md")"
+    [ ! -e "$W/tmp/.local" ]
+}
+
+@test "the example passes as an ordinary user" {
+    run -0 as_user : "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
     is "$(grep -c ^ok <<<"$output")" 3
+}
+
+@test "without a usable fusermount3, the error names unshare, with which the manual's tests pass" {
+    needs_namespaces
+    save_manual_tests
+    for change in "$NO_FUSERMOUNT" "$NO_SETUID"; do
+        run -1 as_user "$change" "${BATS[@]}" "$W/inner.bats"
+        [[ ${lines[-1]} == '# kafkafs_start: '*'unshare -Urm bats'* ]]
+        run -0 as_user "$change" unshare -Urm "${BATS[@]}" "$W/inner.bats"
+        nothing_is_left
+    done
+}
+
+@test "without user namespaces either, the error names fuse3 and not unshare" {
+    save_manual_tests
+    give_files_to_user
+    # The kernel gives a process in a chroot no user namespace.
+    # shellcheck disable=SC2016 # the inner shell expands it
+    run -1 on_machine "$NO_FUSERMOUNT" sh -ec 'mkdir "$0"; mount --rbind / "$0"; exec chroot "$0" runuser -u nobody -- "$@"' \
+        "$W/machine/root" "${BATS[@]}" "$W/inner.bats"
+    [[ ${lines[-1]} == '# kafkafs_start: '*'Install the package fuse3'* && $output != *'unshare -Urm'* ]]
+}
+
+@test "without /dev/fuse or access to it, the error names the remedy" {
+    save_manual_tests
+    run -1 as_user 'chmod 600 fuse' "${BATS[@]}" "$W/inner.bats"
+    [[ ${lines[-1]} == '# kafkafs_start: /dev/fuse: '*'chmod 666 /dev/fuse'* ]]
+    run -1 as_user 'mkdir dev; cp -a /dev/null /dev/urandom /dev/fd dev; mount --bind dev /dev' "${BATS[@]}" "$W/inner.bats"
+    [[ ${lines[-1]} == '# kafkafs_start: /dev/fuse: '*'--device /dev/fuse'*'modprobe fuse'* ]]
+}
+
+@test "a mount that fails for another reason blames nothing on the machine" {
+    run_test 1 'kafkafs_start -- -o umask=9'
+    [[ ${lines[-1]} == '# kafkafs: '*umask* ]]
+}
+
+@test "without fusermount3, a killed test and a killed daemon leave no mount" {
+    needs_namespaces
+    # shellcheck disable=SC2016
+    printf '%s\n' 'setup() { bats_load_library kafkafs; kafkafs_start; }' \
+        '@test "stop" { kafkafs_stop; [ -z "$(findmnt "$KAFKAFS_MOUNT")" ]; }' \
+        '@test "daemon" { kill -9 "$(cat "$KAFKAFS_CLUSTER/metadata/lock")"; kafkafs_stop || true
+            [ -z "$(grep -F "$KAFKAFS_MOUNT" /proc/self/mounts)" ]; }' \
+        '@test "shell" { kill -9 $$; }' >"$W/inner.bats"
+    # The mounts are not visible from here, but a daemon ends only with its mount.
+    run -1 on_machine "$NO_FUSERMOUNT" "${BATS[@]}" "$W/inner.bats"
+    [[ $output == *$'\nok 1 stop\nok 2 daemon'* ]]
+    nothing_is_left
+    run -1 as_user "$NO_FUSERMOUNT" unshare -Urm "${BATS[@]}" "$W/inner.bats"
+    [[ $output == *$'\nok 1 stop\nok 2 daemon'* ]]
+    nothing_is_left
 }
 
 @test "settings, options and the bootstrap address reach the cluster; a passing test prints nothing" {

@@ -6,7 +6,7 @@
 # Mounts a new cluster and returns when it has settled. Each KEY=VALUE is a setting of every broker, and each OPTION is
 # passed to kafkafs. Exports KAFKAFS_MOUNT, KAFKAFS_CLUSTER (the directory with the log dirs) and KAFKAFS_BOOTSTRAP.
 kafkafs_start() {
-    local brokers=3 source='' cloning=() settings=() dir id file
+    local brokers=3 source='' cloning=() settings=() status=0 dir id file
     while [ $# -gt 0 ] && [ "$1" != -- ]; do
         if [[ $1 =~ ^--brokers=([1-9][0-9]*)$ ]]; then
             brokers=${BASH_REMATCH[1]}
@@ -47,7 +47,11 @@ kafkafs_start() {
     done
 
     _kafkafs_unmount_at_exit "$KAFKAFS_MOUNT"
-    "${KAFKAFS:-kafkafs}" "$@" "$KAFKAFS_CLUSTER" "$KAFKAFS_MOUNT" || return
+    "${KAFKAFS:-kafkafs}" "$@" "$KAFKAFS_CLUSTER" "$KAFKAFS_MOUNT" || status=$?
+    if [ "$status" != 0 ]; then
+        _kafkafs_print_remedy "$dir"
+        return "$status"
+    fi
     _KAFKAFS_STARTED+=("$dir")
     kafkafs_settle || return
     # The mount succeeds with a broker that cannot start; a test should not.
@@ -86,7 +90,7 @@ _kafkafs_stop() {
     local lock=$1 mount=$2 status=0
     if findmnt --mountpoint "$mount" >/dev/null; then # the test may have unmounted it
         kafkafs_errors "$mount" || status=1
-        fusermount3 -uz "$mount" || status=1
+        _kafkafs_unmount "$mount" || status=1
     fi
     # Unlike the unmount, the signal also ends a daemon whose mount is still in use.
     flock -n "$lock" true || kill "$(<"$lock")" 2>/dev/null || true
@@ -98,9 +102,30 @@ _kafkafs_stop() {
     return "$status"
 }
 
+# _kafkafs_unmount MOUNT: root needs no fusermount3, also in a user namespace, and may not have it. For other users,
+# fusermount3 fails without /etc/mtab, and a setuid umount does not.
+_kafkafs_unmount() {
+    umount -l "$1" 2>/dev/null || fusermount3 -uz "$1"
+}
+
+# _kafkafs_print_remedy DIR: after a failed mount, says what the machine lacks, if that is the cause. `--run` checks
+# the machine and explains its own failure. It enters a user namespace only if that is the one way to mount.
+_kafkafs_print_remedy() {
+    local probe=$1/probe namespace status=0
+    mkdir "$probe" || return 0
+    printf '%s\n' broker.id=1 log.dirs=broker-1 listeners=PLAINTEXT://127.0.0.1:0 >"$probe/server-1.properties"
+    namespace=$("${KAFKAFS:-kafkafs}" --run "$probe" -- readlink /proc/self/ns/user 2>"$probe/errors") || status=$?
+    if [ "$status" = 125 ]; then # This status means that --run itself has failed.
+        sed 's/^kafkafs:/kafkafs_start:/' "$probe/errors" >&2
+    elif [ "$status" = 0 ] && [ "$namespace" != "$(readlink /proc/self/ns/user)" ]; then
+        echo 'kafkafs_start: this user can mount only in a user namespace. Run the tests with: unshare -Urm bats ...' >&2
+    fi
+}
+
 # A test that is killed runs no teardown. This process reads a pipe, which closes when the test's shell is gone.
 _kafkafs_unmount_at_exit() {
-    local pipe
-    # shellcheck disable=SC2016,SC2034 # the inner shell expands $0; the pipe is only held
-    exec {pipe}> >(exec setsid -f sh -c 'read -r _; fusermount3 -uzq "$0"' "$1" >/dev/null 2>&1)
+    local pipe script
+    script="$(declare -f _kafkafs_unmount); read -r _; _kafkafs_unmount \"\$0\""
+    # shellcheck disable=SC2034 # the pipe is only held
+    exec {pipe}> >(exec setsid -f "$BASH" -c "$script" "$1" >/dev/null 2>&1)
 }
