@@ -21,25 +21,27 @@ static char *probe(const struct source_options *o)
     return g_str_has_prefix(o->source, SCHEME) ? g_strdup(o->source) : NULL;
 }
 
-/* Kafka's clients accept a protocol before each server, and ignore it. */
+/* Kafka's clients accept a protocol before each server, and ignore it. Text with a space or `#` is no protocol: in
+ * `a:1 # was SSL://b:1`, dropping it would lead to the cluster that the user has commented out. */
+static const char *without_protocol(const char *server)
+{
+    const char *end = strstr(server, "://");
+    if (!end || server + strcspn(server, " \t#") < end)
+        return server;
+    return end + strlen("://");
+}
+
 static char *url_of(const char *servers)
 {
     g_auto(GStrv) all = g_strsplit(servers, ",", -1);
     GString *url = g_string_new(SCHEME);
     for (char **server = all; *server; server++) {
-        const char *protocol_end = strstr(g_strstrip(*server), "://");
+        g_strstrip(*server);
         if (**server && url->len > strlen(SCHEME))
             g_string_append_c(url, ',');
-        g_string_append(url, protocol_end ? protocol_end + strlen("://") : *server);
+        g_string_append(url, without_protocol(*server));
     }
     return g_string_free(url, FALSE);
-}
-
-/* A properties file has no comment after a value, so url_of() takes all that precedes such a URL for a protocol. */
-static bool has_url_in_comment(const char *servers)
-{
-    const char *comment = strchr(servers, '#');
-    return comment && strstr(comment, "://");
 }
 
 /* Without a host, the servers are those of the properties file. */
@@ -65,9 +67,6 @@ static int complete(struct source *s, char **ret_why)
     if (strcmp(s->name, SCHEME) == 0)
         return explain(-EINVAL, ret_why,
                 "no bootstrap server given: %s has no bootstrap.servers. Add it, or use kafka://HOST[:PORT]", file);
-    if (has_url_in_comment(servers))
-        fprintf(stderr, "kafkafs: warning: %s: the URL after # counts as a server; put a comment on its own line\n",
-                s->origin);
     return 0;
 }
 

@@ -154,7 +154,8 @@ offline() {
 
 @test "a malformed server in the file is reported with its key and file" {
     for key in bootstrap.servers metadata.broker.list; do
-        for value in '"a:1"' "'a:1'" '[a:1]' 'a:1 b:1' 'a:1;b:1' 'a:1 # prod' :1 a:99999 a:1/kafka a:1,SSL://; do
+        for value in '"a:1"' "'a:1'" '[a:1]' 'a:1 b:1' 'a:1;b:1' 'a:1 # prod' :1 a:99999 a:1/kafka a:1,SSL:// \
+            'a:1 # was SSL://b:1'; do
             echo "$key=$value" >"$W/client.conf"
             run -1 offline --cat kafka:// brokers/ids
             [[ $output == "kafkafs: $key in $W/client.conf: '"*"' is not a bootstrap server: use HOST"* ]]
@@ -163,8 +164,6 @@ offline() {
     echo bootstrap.servers=anna:secret@a:1 >"$W/client.conf"
     run -1 offline --dump kafka://
     [[ $output == *"bootstrap.servers in $W/client.conf: credentials"* && $output != *secret* ]]
-    echo 'bootstrap.servers=a:1 # was SSL://b:1' >"$W/client.conf"
-    refused "warning: bootstrap.servers in $W/client.conf: the URL after #" offline --dump kafka://
 }
 
 @test "an unreachable server names the file only if it is from there" {
