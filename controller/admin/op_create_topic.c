@@ -169,11 +169,16 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         config_check_for_znodes(a, &c->config, plan);
 }
 
+/* mkdir(1) asks for all rights, and a program that copies a tree for those of the original or of its owner. */
+static bool is_copy(const struct request *r)
+{
+    return r && (r->copy || (r->type == REQ_MKDIR && r->mode != 0777));
+}
+
 /* Kafka gives every topic this znode. A copy brings its own, which `cp -n` would not write over an existing one. */
 static bool needs_empty_config(const struct admin *a, const struct creation *c)
 {
-    const struct request *request = a->write->request;
-    if (!a->checks_writes || c->op->config || (request && request->copy))
+    if (!a->checks_writes || c->op->config || is_copy(a->write->request))
         return false;
     return mirror_exists(a->mirror, "/config/topics") && !mirror_exists(a->mirror, c->alter.path);
 }

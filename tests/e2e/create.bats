@@ -106,3 +106,24 @@ leader-epoch-checkpoint partition.metadata"
     settle
     is "$(wc -l <"$M/.state/errors")" $((said + 2))
 }
+
+@test "with -o guard a new topic has its config file, unless it is a copy" {
+    cd /
+    stop_kafkafs
+    start_kafkafs -o guard
+    cd "$M"
+    mkdir -p brokers/topics/made/partitions/0
+    topic written '{"0":[1]}'
+    settle
+    is "$(jq -c .config config/topics/{made,written} | xargs)" '{} {}'
+    cp -r brokers/topics/written "$W/copied"
+    jq -c 'del(.topic_id)' brokers/topics/written/.data >"$W/copied/.data"
+    cp -r "$W/copied" brokers/topics/
+    [ -e brokers/topics/copied ]
+    [ ! -e config/topics/copied ]
+    cd /
+    stop_kafkafs
+    start_kafkafs
+    mkdir -p "$M/brokers/topics/unguarded/partitions/0"
+    [ ! -e "$M/config/topics/unguarded" ]
+}
