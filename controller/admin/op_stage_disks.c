@@ -51,21 +51,25 @@ static bool select_of_broker(struct staging *s, const struct disk_line *line, co
     return found;
 }
 
-static void select_log_dirs(struct staging *s, const struct disk_line *line, struct plan *plan)
+/* `brokers` also has the stopped ones without replicas, which the inventory lacks. */
+static void select_log_dirs(
+        struct staging *s, const struct broker_ids *brokers, const struct disk_line *line, struct plan *plan)
 {
     struct query *q = s->query;
     bool names_all = line->broker == ALL_BROKERS, found = false;
-    if (!names_all && !inventory_broker(&s->inventory, line->broker))
+    if (!names_all && !broker_ids_contain(brokers, line->broker))
         query_fail(q, ENOENT, "there is no broker %d", line->broker);
-    WIRE_FOREACH (b, s->inventory.brokers) {
-        if (!names_all && b->id != line->broker)
+    for (uint32_t k = 0; k < brokers->n; k++) {
+        int32_t id = brokers->id[k];
+        const struct broker_info *b = inventory_broker(&s->inventory, id);
+        if (!names_all && id != line->broker)
             continue;
-        if (b->responds)
+        if (b && b->responds)
             found |= select_of_broker(s, line, b);
         else if (names_all)
-            plan_warn(plan, "broker %d is not running, so its disk was not staged", b->id);
+            plan_warn(plan, "broker %d is not running, so its disk was not staged", id);
         else
-            query_fail(q, EBUSY, "broker %d is not running, so its disk cannot be staged", b->id);
+            query_fail(q, EBUSY, "broker %d is not running, so its disk cannot be staged", id);
     }
     if (found)
         return;
@@ -88,6 +92,11 @@ static void put_disk(struct tree_edit *e, const char *path, const struct disk_in
         tree_edit_put(e, path, g_steal_pointer(&value));
 }
 
+static void add_id(void *ids, const struct hosted_view *b)
+{
+    g_array_append_vals(ids, &b->id, 1);
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct staging *s = state;
@@ -100,10 +109,14 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse_with(plan, EINVAL, why);
         return;
     }
+    const struct brokers_port *port = q->readers->config.brokers;
+    g_autoptr(GArray) ids = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    port->inspect(port->ctx, -1, add_id, ids);
+    g_autoptr(BrokerIds) brokers = broker_ids_new((const int32_t *)ids->data, ids->len);
     if (q->reader->topics(q, &s->inventory, NULL))
         q->reader->logs(q, &s->inventory);
     for (int32_t k = 0; k < lines.n && q->failure.err == 0; k++)
-        select_log_dirs(s, &lines.items[k], plan);
+        select_log_dirs(s, brokers, &lines.items[k], plan);
     if (query_refuses(q, plan))
         return;
     AUTO_TREE_EDIT edit = tree_edit_begin(a->mirror, plan->txn);
