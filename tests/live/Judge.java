@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -45,6 +46,8 @@ public final class Judge {
     private Map<String, String> clientSettings;
     private Admin admin;
     private final Map<String, Member> members = new HashMap<>();
+    private final Map<String, Object> shareConsumers = new HashMap<>();
+    private final Map<String, Integer> received = new HashMap<>(); // by the member of each share group
 
     public static void main(String[] args) throws IOException {
         PrintStream responses = System.out;
@@ -110,6 +113,7 @@ public final class Judge {
             case "committed" -> committed(name);
             case "join" -> join(name, words.pop(), words.pop(), words.pop());
             case "share" -> share(name, words.pop());
+            case "process" -> process(name, Integer.parseInt(words.pop()));
             case "leave" -> members.remove(name + " " + words.pop()).leave();
             case "members" -> members(name);
             case "size" -> size(name);
@@ -480,11 +484,29 @@ public final class Judge {
     private Void share(String group, String topic) throws Exception {
         var type = Class.forName("org.apache.kafka.clients.consumer.KafkaShareConsumer");
         var strings = StringDeserializer.class.getName();
-        var consumer = type.getConstructor(Map.class)
-                .newInstance(settings("group.id=" + group, "key.deserializer=" + strings, "value.deserializer=" + strings));
+        setConfig(new ConfigResource(ConfigResource.Type.valueOf("GROUP"), group), Map.of("share.auto.offset.reset", "earliest"));
+        var consumer = type.getConstructor(Map.class).newInstance(settings("group.id=" + group, "fetch.max.wait.ms=20",
+                "key.deserializer=" + strings, "value.deserializer=" + strings));
+        shareConsumers.put(group, consumer);
         type.getMethod("subscribe", Collection.class).invoke(consumer, List.of(topic));
-        type.getMethod("poll", Duration.class).invoke(consumer, Duration.ofMillis(100));
+        received.put(group, poll(consumer));
         return null;
+    }
+
+    private static int poll(Object shareConsumer) throws Exception {
+        var method = shareConsumer.getClass().getMethod("poll", Duration.class);
+        return ((ConsumerRecords<?, ?>) method.invoke(shareConsumer, Duration.ofMillis(100))).count();
+    }
+
+    /** process GROUP COUNT: the member of a share group acknowledges at least so many messages, and leaves. */
+    private int process(String group, int count) throws Exception {
+        try (var consumer = (AutoCloseable) shareConsumers.remove(group)) {
+            long started = System.nanoTime();
+            while (received.get(group) < count && System.nanoTime() - started < LIMIT.toNanos())
+                received.merge(group, poll(consumer), Integer::sum);
+            consumer.getClass().getMethod("commitSync").invoke(consumer);
+            return received.get(group);
+        }
     }
 
     /** CLIENT=T-P,T-P for each member. */

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import re
+import shlex
 
 from held import confirming, delete, hold
 from story import equal, eventually, find, story_on
@@ -26,12 +27,14 @@ def fill(c):
 
 
 @contextlib.contextmanager
-def clone_of(c, name, option):
-    """Yields the clone, mounted with -o confirm, and its report."""
+def clone_of(c, name, option, prepare=None):
+    """Yields the clone, mounted with -o confirm, and its report. The command `prepare` changes the clone first."""
     directory = c.dir / f'{name}-cluster'
     report = c.sh(f'"$KAFKAFS" --clone {option} {c.source} "{directory}"')
     for file in directory.glob('*.properties'):
         file.write_text(re.sub(r'(listeners=.*:)\d+', r'\g<1>0', file.read_text()))
+    if prepare:
+        c.sh(f'"$KAFKAFS" --run "{directory}" -- bash -ec {shlex.quote(prepare)}')
     with c.second_mount(name, directory, 'confirm') as clone:
         eventually(lambda: clone.sh('test -e .state/controller/epoch'))
         clone.settle()

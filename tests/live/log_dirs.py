@@ -2,8 +2,11 @@
 from clone_offsets import clone_of
 from clusters import SETTINGS, Real
 from servers import Kraft, ZooKeeperMode
+from share_groups import a_share_group_that_has_processed_all_does_not_keep_the_messages
 from story import equal, eventually, find, write_plan
 from suite import suite
+
+SHARE_STATE = 'share.coordinator.state.topic.replication.factor=2\nshare.coordinator.state.topic.num.partitions=1\n'
 
 
 def with_second_dir(mode):
@@ -43,9 +46,9 @@ def a_clone_with_offsets_has_the_same_log_dirs_and_groups(c):
     with clone_of(c, 'with-offsets', '--with-offsets') as (clone, report):
         equal(sorted(clone.sh(disks).splitlines()), sorted(c.sh(disks).splitlines()))
         # The encoded name of a/b is the id of the other group.
-        find('percent-encoded: a%252Fb$', report)
-        equal(clone.sh('grep -r ^ consumers/a*/offsets/spread/[01] | sort'),
-              'consumers/a%252Fb/offsets/spread/0:1\nconsumers/a%2Fb/offsets/spread/1:2')
+        rows = 'grep ^a% .state/tables/offsets'
+        equal(clone.sh(rows), 'a%252Fb spread 1 2 10 8\na%2Fb spread 0 1 1 0')
+        equal(clone.sh(rows), c.sh(rows))
         if has_share_groups:
             find('^share and streams groups.*: workers$', report)
             find('^groups that had members.*: workers$', report)
@@ -57,11 +60,14 @@ def log_dirs(run):
     judge = run.judge('4.4.0')
     for scheme, mode, version, options in ('kafka', Kraft, '4.4.0', {'controller': 1}), ('zk', ZooKeeperMode, '3.9.1', {}):
         c = run.cluster(Real, judge, f'log-dirs-{scheme}')
-        c.servers = with_second_dir(mode)(c.dir, version, SETTINGS, **options)
+        c.servers = with_second_dir(mode)(c.dir, version, SETTINGS + SHARE_STATE, **options)
         c.servers.start(1, 2)
         c.source = f'{scheme}://{c.servers.zookeeper if scheme == "zk" else c.servers.bootstrap()}'
         c.attach()
         run.test(f'{c.name}: only a log dir that changes nothing is accepted', only_a_dir_that_changes_nothing_is_accepted, c)
         run.test(f'{c.name}: a clone with offsets has the same log dirs and groups',
                  a_clone_with_offsets_has_the_same_log_dirs_and_groups, c)
+        if scheme == 'kafka':
+            run.test(f'{c.name}: a share group that has processed all does not keep the messages',
+                     a_share_group_that_has_processed_all_does_not_keep_the_messages, c)
         c.close()
