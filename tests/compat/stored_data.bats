@@ -252,6 +252,15 @@ kafka_dump_is_cloned() {
     is "$(awk '$1 == 1 { print $4, $4 - $3 - $2 }' "$M/.state/tables/disks")" '12636766208 15818249' 'total and other bytes'
 }
 
+@test "the offsets that 3d71102 has stored outlast their topic" {
+    unpack 3d71102 offsets-clone
+    mount_writable -o guard
+    delete_topic orders
+    settle
+    [ ! -e "$M/brokers/topics/orders" ]
+    is "$(<"$M/consumers/billing/offsets/orders/0")" 40
+}
+
 @test "long and encoded names of c748ae4 keep their files" {
     local name long short
     long=long$(printf '%%40%.0s' {1..300})

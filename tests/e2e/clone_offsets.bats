@@ -2,6 +2,7 @@
 # (tests/lib/kafka_proxy.py). The clone is mounted at M. tests/live/clone_offsets.py has the same on real Kafka.
 load ../lib/mount
 load ../lib/ensemble
+load ../lib/held
 load ../lib/proxy
 
 # Broker 3 has two log dirs, and would not put all its replicas into the second one by itself.
@@ -92,6 +93,74 @@ zk_source() {
     mount_clone
     is "$(cd "$M/.state/groups" && echo *) $(cat "$M"/.state/groups/*/members)" "billing idle "
     is "$(cat "$M/.state/groups/billing/offsets")" "orders 0 100 500 400"
+}
+
+@test "groups keep their ids and metadata, and their offsets go with the topic" {
+    there "mkdir .state/groups/a%{,25}2Fb; echo 'orders 0 1 metadata=note' >>.state/groups/a%2Fb/offsets"
+    there "echo 'orders 0 2' >>.state/groups/a%252Fb/offsets"
+    clone
+    mount_clone -o guard
+    same_tables
+    echo 'orders 0 3' >>"$M/.state/groups/a%2Fb/offsets"
+    grep 'orders 0 1 metadata=note' "$M/.state/undo"
+    delete_topic orders
+    settle
+    is "$(ls "$M/.state/groups")" ''
+}
+
+# The messages of orders-0 and orders-2 may be older than BEFORE, although their last write is not.
+BEFORE=2026-01-01T00:00:00Z
+times_are_bounds() {
+    held '*up to 1050 of 1050 messages expire*the real cluster may count fewer*' \
+        'echo retention.ms=9000000000000 >>config/topics/orders'
+    held '*billing can skip up to 400 messages*is a guess*offset 0 for that time*any from 0 to 500*' \
+        "echo 'orders 0 $BEFORE' >>.state/groups/billing/offsets"
+    confirm "$ID"
+    held '*billing can skip up to 500 messages*' "echo 'orders 0 $BEFORE' >>.state/groups/billing/offsets"
+    confirm "$ID"
+    held '*deletes up to 500 messages of 1050*is a guess*' "echo 'orders 0 $BEFORE' >.state/admin/delete_records"
+    confirm "$ID"
+    is "$(<.state/groups/billing/offsets) $(head -n 1 .state/topics/orders/offsets | cut -d' ' -f3)" 'orders 0 0 500 500 0'
+}
+clone_without_retention() {
+    there 'echo retention.ms=-1 >>config/topics/orders'
+    clone
+    mount_clone "$@"
+    cd "$M" || return
+}
+
+@test "a count by time is an upper bound, and a position by time has a warning" {
+    clone_without_retention -o confirm
+    times_are_bounds
+}
+
+@test "so it is in a kafka:// mount of the clone" {
+    clone_without_retention
+    export -f times_are_bounds held is_held refused confirm at_once is fail
+    BEFORE=$BEFORE EPERM=$EPERM XDG_STATE_HOME=$W/state \
+        "$KAFKAFS" -o confirm --run "kafka://$(<.state/bootstrap)" -- bash -ec times_are_bounds
+    reason 'a client has looked up an offset by time, and the answer is a guess'
+}
+
+@test "a time after the last write is exact, and so is one that was staged by hand" {
+    clone_without_retention -o guard
+    echo 'orders 0 2026-02-01T00:00:00Z' >>.state/groups/billing/offsets
+    is "$(<.state/groups/billing/lag) $(<.state/errors)" '0 '
+    # Neither a new start nor the file's own lines tell the clone more.
+    echo 'orders 0 10' >.state/admin/delete_records
+    cp .state/topics/orders/offsets "$W/offsets"
+    cp "$W/offsets" .state/topics/orders/offsets
+    echo "orders * $BEFORE" >>.state/groups/billing/offsets
+    reason 'in orders-0 it takes offset 10 for that time, and the real cluster may find any from 10 to 500. The same holds for 2 more'
+    echo 'orders * 0 500 2026-01-03T00:00:00Z' >.state/topics/orders/offsets
+    cd /
+    stop_kafkafs
+    start_kafkafs -o confirm
+    cd "$M"
+    settle
+    echo "orders * $BEFORE" >.state/admin/delete_records
+    is "$(<.state/errors)" ''
+    held '*up to 0 of 1500 messages expire*read by billing' 'echo retention.ms=9000000000000 >>config/topics/orders'
 }
 
 @test "what an old Kafka cannot tell is left out, with a line" {

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include "controller/kafka/znode_edits.h"
 #include "tests/unit/core/world.h"
 
 struct scenario {
@@ -21,6 +22,29 @@ static void nothing(struct world *w)
 static void delete_one(struct world *w)
 {
     world_mark(w, "a");
+}
+
+static void commit(struct world *w, const char *group, const char *topic, int partitions)
+{
+    struct txn *txn = txn_new(TXN_CLIENT);
+    AUTO_TREE_EDIT edit = tree_edit_begin(w->tree.mirror, txn);
+    for (int p = 0; p < partitions; p++) {
+        g_autofree char *offset = g_strdup_printf("%s/offsets/%s/%d", group, topic, p);
+        g_autofree char *mark = g_strdup_printf("%s/commits/%s/%d", group, topic, p);
+        tree_edit_put(&edit, offset, bytes_from_string("7"));
+        tree_edit_put(&edit, mark, bytes_from_string(""));
+    }
+    assert_int_equal(tree_commit(&w->tree, txn), ZOK);
+}
+
+/* The offsets of `wide` need more than one transaction. */
+static void two_topics_with_groups(struct world *w)
+{
+    world_two_topics(w);
+    commit(w, "/consumers/wide", "a", 600);
+    commit(w, "/consumers/both", "a", 2);
+    commit(w, "/consumers/both", "b", 1);
+    world_set(w, "/consumers/both/offsets/a/1", "8");
 }
 
 static void expand(struct world *w)
@@ -83,6 +107,16 @@ static void bounce_all(struct world *w)
     }
 }
 
+static void bounce_and_expect_no_commits(struct world *w)
+{
+    bounce_all(w);
+    assert_false(world_exists(w, "/brokers/topics/a"));
+    assert_false(world_exists(w, "/consumers/wide"));
+    assert_false(world_exists(w, "/consumers/both/offsets/a/0"));
+    assert_true(world_exists(w, "/consumers/both/offsets/a/1"));
+    assert_true(world_exists(w, "/consumers/both/offsets/b/0"));
+}
+
 /* The next event is that somebody adds a partition to the topic as he finds it; the controller stays. */
 static void expand_b_and_bounce_3(struct world *w)
 {
@@ -97,6 +131,7 @@ static void expand_b_and_bounce_3(struct world *w)
 static const struct scenario scenarios[] = {
         {"create", nothing, world_two_topics, bounce_all},
         {"delete", world_two_topics, delete_one, bounce_all},
+        {"delete under groups", two_topics_with_groups, delete_one, bounce_and_expect_no_commits},
         {"expand", world_two_topics, expand, bounce_all},
         {"fail and return", world_two_topics, fail_and_return, bounce_all},
         {"reelect", world_two_topics, reelect, bounce_all},

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <string.h>
 #include "controller/readers/probe_ids.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 static GRand *dice;
@@ -94,6 +95,8 @@ static void ids_hash_to_the_partitions_of_kafka(void **state)
     assert_int_equal(group_offsets_partition("polygenelubricants", 50), 0);
     assert_int_equal(group_offsets_partition("grüße", 50), 23);
     assert_int_equal(group_offsets_partition("\U0001F600-app", 50), 49);
+    assert_int_equal(group_offsets_partition("a" TEXT_NUL "b", 50), (97 * 31 * 31 + 98) % 50);
+    assert_int_equal(group_offsets_partition("", 50), 0);
     assert_int_equal(group_offsets_partition("\xff", 50), -1);
 }
 
