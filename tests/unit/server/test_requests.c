@@ -16,6 +16,7 @@
 #include "controller/kraft/record_json.h"
 #include "controller/wire/header.h"
 #include "controller/wire/messages.h"
+#include "fs/base/text.h"
 #include "tests/fixture/memory_cluster.h"
 #include "tests/fixture/wire_json.h"
 
@@ -88,6 +89,28 @@ static void create_znode(struct memory_cluster *c, const char *row)
     plan_clear(&plan);
 }
 
+static gboolean append_expansion(const GMatchInfo *match, GString *out, void *unused)
+{
+    g_autofree char *hex = g_match_info_fetch(match, 1), *count = g_match_info_fetch(match, 2);
+    g_autofree char *text = g_match_info_fetch(match, 3);
+    if (strcmp(hex, "00") == 0)
+        g_string_append(out, TEXT_NUL);
+    else if (*hex)
+        g_string_append_c(out, (char)strtol(hex, NULL, 16));
+    else
+        for (int n = atoi(count); n > 0; n--)
+            g_string_append(out, text);
+    return FALSE;
+}
+
+/* JSON cannot hold bytes that are not UTF-8, and cJSON ends a string at a NUL. */
+static cJSON *parse_fields(const char *row)
+{
+    g_autoptr(GRegex) notation = g_regex_new("\\\\x([0-9a-f]{2})|<(\\d+) times ([^>]+)>", 0, 0, NULL);
+    g_autofree char *json = g_regex_replace_eval(notation, row, -1, 0, 0, append_expansion, NULL, NULL);
+    return cJSON_Parse(json);
+}
+
 static void as_the_table_says(void **state)
 {
     struct memory_cluster *c = memory_cluster_new(2);
@@ -100,7 +123,7 @@ static void as_the_table_says(void **state)
     for (char **line = lines; *line; line++) {
         if (**line == '>') {
             g_auto(GStrv) words = g_strsplit(asked = *line, " ", 5);
-            cJSON *fields = cJSON_Parse(words[4]);
+            cJSON *fields = parse_fields(words[4]);
             assert_non_null(fields);
             g_free(answer);
             memory_cluster_settle(c);

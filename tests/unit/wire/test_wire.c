@@ -227,6 +227,42 @@ static void test_nul_in_a_string_is_kept(void **state)
     arena_free(memory);
 }
 
+/* The expected texts are those of Java's new String(bytes, UTF_8). */
+static void test_text_is_repaired_as_in_java(void **state)
+{
+#define BAD "\uFFFD"
+    static const struct {
+        const char *hex, *text;
+    } cases[] = {
+            {"78ff79", "x" BAD "y"},
+            {"8080", BAD BAD},
+            {"c3", BAD},
+            {"c080", BAD BAD}, /* An overlong NUL must not pass for TEXT_NUL. */
+            {"e282", BAD},
+            {"e28278", BAD "x"},
+            {"e08080", BAD BAD BAD},
+            {"eda080", BAD},
+            {"f09f98", BAD},
+            {"f09f78", BAD "x"},
+            {"f0808080", BAD BAD BAD BAD},
+            {"f4908080", BAD BAD BAD BAD},
+            {"f580", BAD BAD},
+            {"e200c3a9ff00", BAD TEXT_NUL "é" BAD TEXT_NUL},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autofree char *hex = g_strdup_printf("%04zx%s", strlen(cases[i].hex) / 2, cases[i].hex);
+        g_autoptr(GByteArray) bytes = from_hex(hex);
+        struct arena *memory = arena_new();
+        struct wire_reader in = wire_reader_of(bytes->data, bytes->len);
+        in.repairs_text = true;
+        const struct FindCoordinatorRequest *q = wire_decode(&FindCoordinatorRequest_message, 0, &in, memory);
+        assert_non_null(q);
+        assert_string_equal(q->Key, cases[i].text);
+        assert_int_equal(in.has_nul, strstr(cases[i].text, TEXT_NUL) != NULL);
+        arena_free(memory);
+    }
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
@@ -235,6 +271,7 @@ int main(int argc, char **argv)
             cmocka_unit_test(test_every_version_of_every_message),
             cmocka_unit_test(test_what_is_no_message),
             cmocka_unit_test(test_nul_in_a_string_is_kept),
+            cmocka_unit_test(test_text_is_repaired_as_in_java),
     };
     if (argc != 2)
         return EXIT_FAILURE;
