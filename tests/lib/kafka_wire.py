@@ -2,7 +2,10 @@
 
     broker = Broker(9092)
     broker.ask('CreateTopics', 7, Topics=[{'Name': 'a', 'NumPartitions': 1, 'ReplicationFactor': 1}], timeoutMs=1000)
+
+In a string that is sent, '\\udc80' to '\\udcff' stand for single bytes, so that it need not be UTF-8.
 """
+import functools
 import os
 import re
 import socket
@@ -14,6 +17,7 @@ HEADER = re.compile(r'### (\w+): \w+ (\d+), versions ([\d+-]+), flexible ([\d+-]
 INTS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'uint16': 'H', 'int32': 'i', 'int64': 'q', 'float64': 'd'}
 
 
+@functools.cache
 def has(versions, version):
     if not versions or versions == 'none':
         return False
@@ -32,9 +36,9 @@ class Message:
         self.name, self.key, self.versions, self.flexible, self.fields = name, int(key), versions, flexible, []
 
 
-def read_table():
+def read_table(lines):
     messages = {}
-    for line in open(TABLE, encoding='utf-8'):
+    for line in lines:
         header = HEADER.match(line)
         if header:
             message = messages[header[1]] = Message(*header.groups())
@@ -48,7 +52,7 @@ def read_table():
     return messages
 
 
-MESSAGES = read_table()
+MESSAGES = read_table(open(TABLE, encoding='utf-8'))
 NAMES = {m.key: name[:-len('Request')] for name, m in MESSAGES.items() if name.endswith('Request')}
 
 
@@ -130,7 +134,7 @@ class Writer:
             for item in value or []:
                 self.value(f, False, item)
         elif f.kind == 'string':
-            text = None if value is None else value.encode()
+            text = None if value is None else value.encode(errors='surrogateescape')
             self.length('h', -1 if text is None else len(text))
             self.out += text or b''
         elif f.kind == 'bytes':
@@ -173,10 +177,13 @@ def default(f):
 
 def decode_response(key, version, data):
     """correlation id, {field: value}"""
-    message = MESSAGES[NAMES[key] + 'Response']
+    return decode(MESSAGES[NAMES[key] + 'Response'], version, data)
+
+
+def decode(message, version, data):
     reader = Reader(data, version, has(message.flexible, version))
     correlation = reader.number('i')
-    if reader.flexible and key != 18:
+    if reader.flexible and message.key != 18:
         assert reader.varint() == 0
     out = reader.struct(message.fields)
     assert reader.at == len(data), 'something stands behind the message'
@@ -184,7 +191,8 @@ def decode_response(key, version, data):
 
 
 class Broker:
-    def __init__(self, port, host='127.0.0.1'):
+    def __init__(self, port, host='127.0.0.1', client_id=None, messages=MESSAGES):
+        self.client_id, self.messages = client_id, messages
         self.socket = socket.create_connection((host, port), timeout=50)
 
     def exchange(self, request):
@@ -202,12 +210,13 @@ class Broker:
         return data
 
     def ask(self, name, version, **fields):
-        message = MESSAGES[name + 'Request']
+        message = self.messages[name + 'Request']
         writer = Writer(version, has(message.flexible, version))
-        writer.out += struct.pack('>hhih', message.key, version, 7, -1)
+        client = (self.client_id or '').encode()
+        writer.out += struct.pack('>hhih', message.key, version, 7, -1 if self.client_id is None else len(client)) + client
         if writer.flexible:
             writer.varint(0)
         writer.struct(message.fields, fields)
-        correlation, response = decode_response(message.key, version, self.exchange(bytes(writer.out)))
+        correlation, response = decode(self.messages[name + 'Response'], version, self.exchange(bytes(writer.out)))
         assert correlation == 7
         return response
