@@ -18,7 +18,13 @@ NO_ID = '0' * 32
 TOPICS = ['a', 'b', 'c', 'd.e', 'd_e', 'F-1']
 ODD_TOPICS = ['', '.', '..', 'a/b', 'a/partitions', '/', 'a b', 'é', 'none', 'x' * 249, 'x' * 250, '<default>', '__cluster_metadata']
 GROUPS = ['g', 'h', 'é %']
-READ = 'read'  # the topic with committed offsets; no request deletes it
+# '\udcff' is the byte 0xff (kafka_wire.py).
+ODD_GROUPS = ['', '.', '..', '/', 'a/b', 'a%2Fb', '%', 'g/offsets', '.data', ' g', 'a\0b', '\0', 'a\n\x1b\x7f\x85', '😀', '\ue000', 'a\udcff',
+              'x' * 255, 'x' * 256, 'x' * 256 + '/', 'x' * 32767]
+METADATA = [None, 'note', 'note\0', ' a\n%41 ', '😀', 'x' * 4096, 'é' * 4096, '😀' * 2048, '\0' * 4096, '\udcff' * 4096,
+            bytes.fromhex('ff 8080 c080 e28278 e08080 eda080 f09f9820 f09f78 f0808080 f4908080 f580 e200 c3a9 e282').decode(errors='surrogateescape')]
+LONG_METADATA = ['x' * 4097, '😀' * 2048 + 'x', '\0' * 4097, '\udcff' * 4097]
+READ = 'read'  # No request deletes this topic.
 NAMES = ['anna', 'ben', 'app@corp']
 ODD_NAMES = ['', '<default>', 'a b', 'a+b', 'a/clients/b', 'é', '*', '%41', 'clients', '.', '..', '.data']
 NUMBERS = ['-2', '-1', '0', '1', '2', '14', '100', '86400000', '2147483647', '2147483648', '9223372036854775807',
@@ -54,7 +60,8 @@ class Request:
     fields: dict
 
     def __str__(self):
-        return re.sub('x{200,}', lambda m: f'x*{len(m[0])}', f'{self.broker} {self.api} {self.version} {json.dumps(self.fields)}')
+        return re.sub(r'(x|(?:\\u\w{4}){1,2}?)\1{199,}', lambda m: f'{m[1]}*{len(m[0]) // len(m[1])}',
+                      f'{self.broker} {self.api} {self.version} {json.dumps(self.fields)}')
 
 
 def creation(name, *replicas):
@@ -95,12 +102,14 @@ class Generator(random.Random):
         requests = [create(creation('a', [1, 2], [2, 1]), creation('b', [1], [2], [1]), creation(self.moving, *[[1, ABSENT]] * 2),
                            creation(READ, [1], [2], [1], [2])),
                     reassign(self.moving, [0, 1], [2, ABSENT])]
-        for name in self.choices(list(APIS), [weight for weight, *_ in APIS.values()], k=length - len(requests)):
-            _, newest, to_controller, function = APIS[name]
-            self.broker = 1 if self.chance(to_controller) else 2
-            self.version = newest if self.chance(0.4) else self.randint(0, newest)
-            requests.append(Request(self.broker, name, self.version, function(self)))
-        return requests
+        names = self.choices(list(APIS), [weight for weight, *_ in APIS.values()], k=length - len(requests))
+        return requests + [self.request(name) for name in names]
+
+    def request(self, name):
+        _, newest, to_controller, function = APIS[name]
+        self.broker = 1 if self.chance(to_controller) else 2
+        self.version = newest if self.chance(0.4) else self.randint(0, newest)
+        return Request(self.broker, name, self.version, function(self))
 
     def chance(self, probability):
         return self.random() < probability
@@ -135,7 +144,10 @@ class Generator(random.Random):
         return self.pick(NAMES, ODD_NAMES)
 
     def group(self):
-        return self.pick(GROUPS, ['', 'a/b', '.', '..', 'g/offsets'])
+        return self.pick(GROUPS, ODD_GROUPS)
+
+    def read_topic(self):
+        return self.choice([READ, READ, 'a', 'b', 'c', self.moving])
 
     # ---- topics ----
 
@@ -372,20 +384,20 @@ class Generator(random.Random):
     def find_coordinator(self):
         return {'Key': self.group(), 'KeyType': self.pick([0, 1], [2, 3], 0.3), 'CoordinatorKeys': self.some(self.group)}
 
-    def group_partitions(self, indexes='Partitions', item=None, usual=(READ,)):
-        """Hosted offsets outlast their topic, so only a topic that stays gets any."""
-        return self.some(lambda: {'Name': self.pick(usual, [*ODD_TOPICS, 'doomed']), indexes: self.some(item or self.partition)})
+    def group_partitions(self, indexes='Partitions', item=None, usual=None):
+        return self.some(lambda: {'Name': self.pick([usual or self.read_topic()], [*ODD_TOPICS, 'doomed']), indexes: self.some(item or self.partition)})
 
     @api('OffsetCommit', 12, 9, 0.9)
     def offset_commit(self):
         def partition():
             return {'PartitionIndex': self.partition(), 'CommittedOffset': self.choice([0, 5, 2**63 - 1]),
-                    'CommittedLeaderEpoch': self.pick([-1], [0]), 'CommittedMetadata': self.pick([''], [None, 'note', 'x' * 4096])}
+                    'CommittedLeaderEpoch': self.pick([-1], [0]), 'CommittedMetadata': self.pick([''], METADATA, 0.5)}
         # Kafka keeps the offsets of version 0 apart, in ZooKeeper.
-        topics = self.group_partitions(item=partition, usual=[READ if self.version > 0 else 'none'])
+        topics = self.group_partitions(item=partition, usual='none' if self.version == 0 else None)
         if self.version > 0 and self.chance(0.1):  # with a valid one, or Kafka would keep an empty group for some minutes
-            topics.append({'Name': READ, 'Partitions': [{'PartitionIndex': 0}, {'PartitionIndex': 3, 'CommittedMetadata': 'x' * 4097}]})
-        return {'GroupId': self.choice(GROUPS), 'GenerationIdOrMemberEpoch': self.pick([-1], [-2, 0, 1]), 'MemberId': self.pick([''], ['app']),
+            too_long = {'PartitionIndex': 3, 'CommittedMetadata': self.choice(LONG_METADATA)}
+            topics.append({'Name': READ, 'Partitions': [{'PartitionIndex': 0}, too_long]})
+        return {'GroupId': self.group(), 'GenerationIdOrMemberEpoch': self.pick([-1], [-2, 0, 1]), 'MemberId': self.pick([''], ['app']),
                 'GroupInstanceId': self.pick([None], ['static']), 'Topics': topics}
 
     @api('OffsetFetch', 8, 9, 0.9)

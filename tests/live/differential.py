@@ -11,14 +11,18 @@ import re
 import socket
 
 import jvm
-from admin_requests import ABSENT, APIS, BROKER, GROUPS, NO_ID, TIMEOUT, TOPIC, Generator, Request, create, creation, reassign
+from admin_requests import ABSENT, APIS, BROKER, BROKER_LOGGER, GROUPS, NO_ID, TIMEOUT, TOPIC, Generator, Request, create, creation, reassign
+from group_members import EMBEDDED, Coordinator, decoded, stage
+from group_requests import SITUATIONS, GroupGenerator, commit, fetch, set_members, situations
 from kafka_wire import NAMES, Broker
 from mounted import Mounted
 from servers import Servers, ZooKeeperMode
 from story import equal, eventually, scaled
 from suite import suite
 
-ROUNDS, LENGTH = scaled(8, 20), 100
+ROUNDS, LENGTH = scaled(7, 20), 100
+GROUP_ROUNDS, GROUP_LENGTH = scaled(2, 5), 200
+DEFAULT_SEED = 1
 BROKERS = 1, 2
 PERMANENT = '__consumer_offsets', '__transaction_state', 'doomed'
 SETTINGS = ZooKeeperMode.AUTHORIZER + '''\
@@ -28,6 +32,7 @@ auto.create.topics.enable=false
 auto.leader.rebalance.enable=false
 log.segment.delete.delay.ms=60000
 log.cleaner.backoff.ms=3600000
+offsets.retention.check.interval.ms=86400000
 replica.fetch.backoff.ms=10
 replica.fetch.wait.max.ms=20
 transaction.state.log.num.partitions=1
@@ -40,7 +45,7 @@ ALL_ACLS = {'ResourceTypeFilter': 1, 'ResourceNameFilter': None, 'PatternTypeFil
 
 IGNORED = {'ErrorMessage', 'ThrottleTimeMs', 'ClusterId', 'Port', 'TotalBytes', 'UsableBytes', 'Documentation'}
 IDENTIFYING = ['ResourceType', 'PatternType', 'ResourceName', 'Name', 'Topic', 'TopicName', 'PartitionIndex', 'PartitionId', 'User', 'Mechanism',
-               'GroupId', 'TransactionalId', 'Key', 'NodeId', 'BrokerId', 'ApiKey', 'Principal', 'Operation', 'PermissionType']
+               'GroupId', 'MemberId', 'TransactionalId', 'Key', 'NodeId', 'BrokerId', 'ApiKey', 'Principal', 'Operation', 'PermissionType']
 OWN_SETTINGS = re.compile(r'Configs\[(listeners|log\.dirs|zookeeper\.connect)\]')
 
 
@@ -53,6 +58,9 @@ def identity(item, position):
 
 def facts(value, path=''):
     """The order of items counts only where they have no name, and in lists of replicas and of synonyms."""
+    field = path.rpartition('.')[2]
+    if field in EMBEDDED and value:
+        value = decoded(field, value)
     if isinstance(value, dict):
         return {fact for key in value.keys() - IGNORED - {'Entity'} for fact in facts(value[key], f'{path}.{key}'.lstrip('.'))}
     if isinstance(value, list) and all(isinstance(item, dict) for item in value):
@@ -67,7 +75,8 @@ def facts(value, path=''):
 # ---- the two clusters ----
 
 class Cluster:
-    """A subclass has settle(api), which returns when every broker has applied the changes of such a request."""
+    """A subclass has settle(api), which returns when every broker has applied the changes of such a request.
+    It also has set_members(group, members)."""
 
     def __init__(self, servers, addresses):
         self.servers, self.connections = servers, {}
@@ -91,8 +100,26 @@ class Cluster:
     def topics(self, broker=1):
         return {topic['Name']: topic for topic in self.ask(broker, 'Metadata', 12, Topics=None)['Topics']}
 
+    def groups(self):
+        """The state of each group."""
+        return {group['GroupId']: group['GroupState'] for group in self.ask(1, 'ListGroups', 5)['Groups']}
+
+    def offsets(self):
+        return self.ask(1, 'OffsetFetch', 9, **fetch(sorted({*GROUPS, *self.groups()})).fields)
+
+    def delete_idle_groups(self):
+        """Kafka drops all groups without members and offsets when any topic is deleted. Hosted brokers keep them."""
+        without_offsets = {group['GroupId'] for group in self.offsets()['Groups'] if not group['Topics']}
+        self.ask(1, 'DeleteGroups', 2, GroupsNames=[name for name, state in self.groups().items() if state == 'Empty' and name in without_offsets])
+
     def send(self, request):
         """The facts of the response."""
+        if request.api == 'Members':
+            self.set_members(request.fields['GroupId'], request.fields['Members'])
+            return set()
+        if request.api == 'DeleteTopics':
+            self.delete_idle_groups()
+
         def topic_id(match):
             return self.topics().get(match[1], {'TopicId': '34' * 16})['TopicId']
         log_dir = str(self.servers.log_dir(request.broker))
@@ -120,8 +147,8 @@ class Cluster:
         topics = [{'ResourceType': TOPIC, 'ResourceName': name} for name in self.topics()]
         responses = {'moves': self.ask(1, 'ListPartitionReassignments', 0), 'quotas': self.ask(1, 'DescribeClientQuotas', 1),
                      'users': self.ask(1, 'DescribeUserScramCredentials', 0), 'acls': self.ask(1, 'DescribeAcls', 3, **ALL_ACLS),
-                     'groups': self.ask(1, 'ListGroups', 5),
-                     'offsets': self.ask(1, 'OffsetFetch', 9, Groups=[{'GroupId': name, 'Topics': None} for name in GROUPS])}
+                     'groups': self.ask(1, 'ListGroups', 5), 'members': self.ask(1, 'DescribeGroups', 5, Groups=list(self.groups())),
+                     'offsets': self.offsets()}
         for broker in BROKERS:
             resources = topics + [{'ResourceType': BROKER, 'ResourceName': name} for name in ('', str(broker))]
             responses[f'topics{broker}'] = self.ask(broker, 'Metadata', 12, Topics=None)
@@ -145,7 +172,10 @@ class Cluster:
         topics = {name: topic for name, topic in self.topics().items() if name not in PERMANENT}
         for name, topic in topics.items():
             self.send(reassign(name, [p['PartitionIndex'] for p in topic['Partitions'] if ABSENT in p['ReplicaNodes']], [1]))
-        self.ask(1, 'DeleteGroups', 2, GroupsNames=GROUPS)
+        for name, state in self.groups().items():
+            if state != 'Empty':
+                self.set_members(name, [])
+        self.ask(1, 'DeleteGroups', 2, GroupsNames=list(self.groups()))
         self.delete(list(topics))
         self.ask(1, 'DeleteAcls', 3, Filters=[ALL_ACLS])
         self.ask(1, 'AlterUserScramCredentials', 0, Deletions=[
@@ -181,6 +211,10 @@ class Hosted(Cluster):
     def settle(self, api=None):
         self.mount.read('.state/settled')
 
+    def set_members(self, group, members):
+        """Kafka chooses the ids of members, so it must get them first."""
+        stage(self.mount.root, group, members)
+
 
 class Real(Cluster):
     def __init__(self, run):
@@ -192,6 +226,30 @@ class Real(Cluster):
         super().__init__(kafka, map(kafka.address, BROKERS))
         self.zk, self.sentinels = run.enter_context(kafka.session()), itertools.count()
         self.logs = [run.enter_context(open(kafka.log(broker), 'rb')) for broker in BROKERS]
+        self.coordinator, self.coordinator_log = Coordinator(self.ports[1]), run.enter_context(open(kafka.log(1), 'rb'))
+        level = {'Name': 'kafka.coordinator.group.GroupCoordinator', 'Value': 'INFO'}
+        response = self.ask(1, 'IncrementalAlterConfigs', 1, Resources=[{'ResourceType': BROKER_LOGGER, 'ResourceName': '1', 'Configs': [level]}])
+        equal(response['Responses'][0]['ErrorCode'], 0)
+
+    def set_members(self, group, members):
+        self.coordinator.leave(group)
+        if members:
+            self.coordinator.join(group, members)
+
+    def send(self, request):
+        """A topic can be gone before its offsets are. The coordinator logs their removal, also if there are none."""
+        if request.api != 'DeleteTopics':
+            return super().send(request)
+        self.coordinator_log.seek(0, os.SEEK_END)
+        before, found, text = self.topics(), super().send(request), bytearray()
+
+        def logged(topic):
+            text.extend(self.coordinator_log.read())
+            line = rf'offsets associated with deleted partitions:.* {re.escape(topic)}-\d+[,.]'
+            assert re.search(line.encode(), text), f'the offsets of {topic} are not removed'
+        for topic in before.keys() - self.topics().keys():
+            eventually(lambda: logged(topic))
+        return found
 
     def node(self, path):
         return json.loads(self.zk.read(path) or '{}')
@@ -243,12 +301,14 @@ class Real(Cluster):
 # name: (pattern of the request, pattern of the facts that may differ)
 ALLOWED = {
     'every broker coordinates transactions': ('^2 (DescribeTransactions |FindCoordinator [1-9].*"KeyType": 1)', ''),
-    'a commit stores only the offset': (' OffsetFetch |^metadata$', r"\.(Metadata='(|note|x+)'|CommittedLeaderEpoch=(-1|0))$"),
+    'the leader epoch of a commit is dropped': (' OffsetFetch |^metadata$', r'\.CommittedLeaderEpoch=(-1|0)$'),
     'Kafka omits NOT_COORDINATOR in OffsetFetch version 1': ('^2 OffsetFetch 1 ', r'^Topics\['),
     'commits take no space': (' DescribeLogDirs ', r'Topics\[__consumer_offsets\].*\.PartitionSize='),
     'fewer APIs': (' ApiVersions ', r'^(ApiKeys|SupportedFeatures|FinalizedFeatures)\['),
     'no loggers and client metrics': ('"ResourceType": (8|16)', r'^\w+\[(8|16),'),
     'no classes are loaded': (r'AlterConfigs .*"Name": "(metric\.reporters|[\w.]+\.class)"', r'^Responses\[4,'),
+    'max.connections can be 0': (r'AlterConfigs .*"max\.connections", "Value": "0".*"ValidateOnly": true', r'^Responses\[4,\d*\]\.ErrorCode=(0|42)$'),
+    'validation of a password needs the secret': (r'AlterConfigs .*(jaas\.config|\.password)", .*"ValidateOnly": true', r'^Responses\[4,\d+\]\.ErrorCode=(0|42)$'),
     'names that ZooKeeper rejects': (' IncrementalAlterConfigs ', r'^Responses\[2,(\.|\.\.|/)\]\.ErrorCode=(3|40)$'),
     'quota filters that ZooKeeper rejects': (r' DescribeClientQuotas .*"Match": "\.{0,2}"', '^(ErrorCode=(0|-1)|Entries=None)$'),
     'topics without partitions in a response': (r' (Offset(Commit|Fetch|Delete)|ElectLeaders) .*": \[\]', r'\]\.(Name|Topic)='),
@@ -258,6 +318,12 @@ ALLOWED = {
     'partitions without a valid replica': (r' CreateTopics .*"BrokerIds": \[(-1)?\]', r'^Topics\['),
     'quotas that are not finite': (r' AlterClientQuotas .*(Infinity|NaN)', 'ErrorCode='),
 }
+
+
+def abbreviated(fact):
+    """Group ids can be very long, and can have control characters."""
+    text = fact.encode('unicode_escape').decode()
+    return text if len(text) <= 300 else f'{text[:100]}...{text[-200:]}'
 
 
 def with_other_error(real, hosted):
@@ -273,23 +339,36 @@ def with_new_leader(real, hosted):
     return {place + fact for place in places for fact in ('LeaderId=-1', 'ErrorCode=5', 'LeaderId=1', 'ErrorCode=0')}
 
 
+def without_protocol_type(real, hosted):
+    """Kafka keeps the protocol type of a group whose members have left."""
+    places = {fact.removesuffix("ProtocolType='consumer'") for fact in real - hosted if fact.endswith(".ProtocolType='consumer'")}
+    return {f'{place}ProtocolType={name!r}' for place in places if f"{place}GroupState='Stable'" not in real for name in ('consumer', '')}
+
+
 def compare(request, real, hosted, allowed):
     """Lines about the facts that differ and may not. Counts the others in `allowed`."""
     differing = real ^ hosted
+    if not differing:
+        return []
     excuses = {'other errors for UNKNOWN_SERVER_ERROR': with_other_error(real, hosted),
-               'a new leader after a changed reassignment': with_new_leader(real, hosted)} | {
+               'a new leader after a changed reassignment': with_new_leader(real, hosted),
+               'no protocol type after the members have left': without_protocol_type(real, hosted)} | {
         name: {fact for fact in differing if re.search(of_fact, fact)}
         for name, (of_request, of_fact) in ALLOWED.items() if re.search(of_request, str(request))}
     for name, excused in excuses.items():
         allowed[name] += bool(excused & differing)
         differing -= excused
-    return [f'  {"Kafka " if fact in real else "hosted"} {fact}' for fact in sorted(differing)]
+    return [f'  {"Kafka " if fact in real else "hosted"} {abbreviated(fact)}' for fact in sorted(differing)]
 
 
-def agree(rounds, real, hosted):
+def agree(rounds, real, hosted, observe=None):
+    """`observe` gets the requests of each round, and Kafka's results."""
     allowed, faults = collections.Counter(), []
     for number, requests in enumerate(rounds):
-        for request, *results in zip([*requests, 'metadata'], real.play_round(requests), hosted.play_round(requests)):
+        expected = real.play_round(requests)
+        if observe:
+            observe(requests, expected)
+        for request, *results in zip([*requests, 'metadata'], expected, hosted.play_round(requests)):
             if lines := compare(request, *results, allowed):
                 faults.append((request, '\n'.join([f'round {number}: {request}', *lines[:8]])))
     print('# allowed differences:', dict(+allowed))
@@ -325,17 +404,59 @@ def control(real, hosted):
         raise AssertionError('error 36 instead of 0 is not noticed')
 
 
-def generate(seed):
-    generator = Generator(seed)
-    return [generator.round(number, LENGTH) for number in range(ROUNDS)]
+def group_control(real, hosted):
+    """Both clusters get the same group. Then each change on the hosted one must cause a difference of the expected kind."""
+    member = {'ClientId': 'app', 'Assignment': {'a': [0]}}
+    same = [commit('a/b', 'a', CommittedMetadata='note\0'), set_members('a/b', member)]
+    recreation = [Request(1, 'DeleteTopics', 5, {'TopicNames': ['a'], 'TimeoutMs': TIMEOUT}), create(creation('a', [1], [1]))]
+
+    def differences_after(changes):
+        for request in recreation[1], *same, *changes:
+            hosted.send(request)
+        lines = compare('metadata', expected, hosted.metadata(), collections.Counter())
+        hosted.clear()
+        return '\n'.join(lines)
+    for request in recreation[1], *same:
+        real.send(request)
+    expected = real.metadata()
+    real.clear()
+    equal(differences_after([]), '')
+    for changes, fact in [
+            ([set_members('a/b')], "GroupState='Empty'"),
+            ([set_members('a/b', member | {'MemberId': 'other'})], "MemberId='other'"),
+            ([set_members('a/b', member | {'ClientId': 'other'})], "ClientId='other'"),
+            ([set_members('a/b', member | {'Assignment': {'a': [1]}})], 'AssignedPartitions[a].Partitions=[1]'),
+            ([set_members('a/b'), commit('a/b', 'a', CommittedMetadata='note'), same[1]], "Metadata='note'"),
+            ([commit('a%2Fb', 'a')], "GroupId='a%2Fb'"),
+            (recreation, 'CommittedOffset=5')]:
+        found = differences_after(changes)
+        assert fact in found, f'{fact} is not noticed: {found}'
+    without_type = {fact.replace("ProtocolType='consumer'", "ProtocolType=''") for fact in expected}
+    assert compare('metadata', expected, without_type, collections.Counter()), 'a Stable group without a protocol type is not noticed'
+
+
+def generate(generator, rounds, length):
+    return [generator.round(number, length) for number in range(rounds)]
+
+
+def groups_agree(seed, real, hosted):
+    """Other seeds may miss a rare situation by chance."""
+    occurred = collections.Counter()
+    agree(generate(GroupGenerator(seed), GROUP_ROUNDS, GROUP_LENGTH), real, hosted, lambda *played: occurred.update(situations(*played)))
+    missing = sorted(SITUATIONS - occurred.keys())
+    print(f'# {len(occurred)} of {len(SITUATIONS)} situations occurred')
+    assert seed != DEFAULT_SEED or not missing, f'these situations did not occur: {missing}'
 
 
 @suite('differential')
 def differential(run):
-    seed = int(os.environ.get('SEED', '1'))
+    seed = int(os.environ.get('SEED', DEFAULT_SEED))
     real, hosted = (run.enter_context(contextlib.closing(kind(run))) for kind in (Real, Hosted))
     real.prepare()
     hosted.prepare()
     run.test('differential: every API and version of hosted brokers is generated', covers_apis, hosted)
     run.test('differential: control: a change on one cluster is noticed', control, real, hosted)
-    run.test(f'differential: {ROUNDS * LENGTH} requests of seed {seed} have the same results', agree, generate(seed), real, hosted)
+    run.test('differential: control: a change of a group on one cluster is noticed', group_control, real, hosted)
+    run.test(f'differential: {ROUNDS * LENGTH} requests of seed {seed} have the same results',
+             agree, generate(Generator(seed), ROUNDS, LENGTH), real, hosted)
+    run.test(f'differential: {GROUP_ROUNDS * GROUP_LENGTH} requests about groups of seed {seed} have the same results', groups_agree, seed, real, hosted)
