@@ -288,9 +288,12 @@ class Generator(random.Random):
 
     @api('AlterConfigs', 16, 2)
     def alter_configs(self):
+        def identity(resource):
+            is_known = resource['ResourceType'] in (TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS)
+            return resource['ResourceType'] if is_known else None, resource['ResourceName']
         request = self.alterations(lambda config: config)
-        # Kafka never responds if a resource is named twice.
-        return request | {'Resources': list({(r['ResourceType'], r['ResourceName']): r for r in request['Resources']}.values())}
+        # Kafka never responds if a resource is named twice, and takes all unknown types for the same.
+        return request | {'Resources': list({identity(r): r for r in request['Resources']}.values())}
 
     @api('IncrementalAlterConfigs', 28, 1)
     def incremental_alter_configs(self):
@@ -384,16 +387,17 @@ class Generator(random.Random):
     def find_coordinator(self):
         return {'Key': self.group(), 'KeyType': self.pick([0, 1], [2, 3], 0.3), 'CoordinatorKeys': self.some(self.group)}
 
-    def group_partitions(self, indexes='Partitions', item=None, usual=None):
-        return self.some(lambda: {'Name': self.pick([usual or self.read_topic()], [*ODD_TOPICS, 'doomed']), indexes: self.some(item or self.partition)})
+    def group_partitions(self, indexes='Partitions', item=None):
+        return self.some(lambda: {'Name': self.pick([self.read_topic()], [*ODD_TOPICS, 'doomed']), indexes: self.some(item or self.partition)})
 
     @api('OffsetCommit', 12, 9, 0.9)
     def offset_commit(self):
         def partition():
             return {'PartitionIndex': self.partition(), 'CommittedOffset': self.choice([0, 5, 2**63 - 1]),
                     'CommittedLeaderEpoch': self.pick([-1], [0]), 'CommittedMetadata': self.pick([''], METADATA, 0.5)}
-        # Kafka keeps the offsets of version 0 apart, in ZooKeeper.
-        topics = self.group_partitions(item=partition, usual='none' if self.version == 0 else None)
+        topics = self.group_partitions(item=partition)
+        if self.version == 0:  # Kafka keeps these offsets apart, in ZooKeeper, so none may be stored.
+            topics = [topic | {'Name': f'absent-{topic["Name"]}'} for topic in topics]
         if self.version > 0 and self.chance(0.1):  # with a valid one, or Kafka would keep an empty group for some minutes
             too_long = {'PartitionIndex': 3, 'CommittedMetadata': self.choice(LONG_METADATA)}
             topics.append({'Name': READ, 'Partitions': [{'PartitionIndex': 0}, too_long]})

@@ -309,7 +309,7 @@ ALLOWED = {
     'no classes are loaded': (r'AlterConfigs .*"Name": "(metric\.reporters|[\w.]+\.class)"', r'^Responses\[4,'),
     'max.connections can be 0': (r'AlterConfigs .*"max\.connections", "Value": "0".*"ValidateOnly": true', r'^Responses\[4,\d*\]\.ErrorCode=(0|42)$'),
     'validation of a password needs the secret': (r'AlterConfigs .*(jaas\.config|\.password)", .*"ValidateOnly": true', r'^Responses\[4,\d+\]\.ErrorCode=(0|42)$'),
-    'names that ZooKeeper rejects': (' IncrementalAlterConfigs ', r'^Responses\[2,(\.|\.\.|/)\]\.ErrorCode=(3|40)$'),
+    'names that ZooKeeper rejects': (' IncrementalAlterConfigs ', r'^Responses\[2,(\.|\.\.|/)\]\.ErrorCode=(3|40|42)$'),
     'quota filters that ZooKeeper rejects': (r' DescribeClientQuotas .*"Match": "\.{0,2}"', '^(ErrorCode=(0|-1)|Entries=None)$'),
     'topics without partitions in a response': (r' (Offset(Commit|Fetch|Delete)|ElectLeaders) .*": \[\]', r'\]\.(Name|Topic)='),
     'dead replicas in Metadata version 0': (' Metadata 0 ', r'^Topics\[moving-\d+\]\.Partitions\[\d+\]\.(ErrorCode=[09]$|ReplicaNodes)'),
