@@ -55,11 +55,9 @@ static void plan_delete_if_emptied(struct removal *r, const char *path)
 }
 
 /* An offset and its commit are always in the same transaction, so a crash cannot make the offset look handwritten. */
-static void plan_topic(struct removal *r, const char *offsets, const char *commits)
+static void plan_commits(struct removal *r, const char *offsets, const char *commits)
 {
     g_autoptr(GPtrArray) partitions = children_of(r, commits);
-    if (r->txns->len == 0)
-        g_ptr_array_add(r->txns, fenced_txn(r->controller));
     for (guint i = 0; partitions && i < partitions->len; i++) {
         g_autofree char *offset = path_join(offsets, partitions->pdata[i]);
         g_autofree char *commit = path_join(commits, partitions->pdata[i]);
@@ -72,8 +70,14 @@ static void plan_topic(struct removal *r, const char *offsets, const char *commi
             plan_delete(r, offset, &of_offset);
         plan_delete(r, commit, &of_commit);
     }
-    plan_delete_if_emptied(r, offsets);
-    plan_delete_if_emptied(r, commits);
+}
+
+static bool has_deleted_topic(const struct removal *r, const GPtrArray *topics)
+{
+    for (guint i = 0; i < topics->len; i++)
+        if (g_hash_table_contains(r->topics, topics->pdata[i]))
+            return true;
+    return false;
 }
 
 /* As in Kafka 3.9, a group without members goes with its last offset. */
@@ -81,17 +85,19 @@ static void plan_group(struct removal *r, const char *group)
 {
     g_autofree char *offsets = path_join(group, GROUP_OFFSETS), *commits = path_join(group, GROUP_COMMITS);
     g_autoptr(GPtrArray) topics = children_of(r, commits);
-    bool is_affected = false;
-    for (guint i = 0; topics && i < topics->len; i++) {
-        if (!g_hash_table_contains(r->topics, topics->pdata[i]))
-            continue;
+    if (!topics || !has_deleted_topic(r, topics))
+        return;
+    if (r->txns->len == 0)
+        g_ptr_array_add(r->txns, fenced_txn(r->controller));
+    for (guint i = 0; i < topics->len; i++) {
         g_autofree char *its_offsets = path_join(offsets, topics->pdata[i]);
         g_autofree char *its_commits = path_join(commits, topics->pdata[i]);
-        plan_topic(r, its_offsets, its_commits);
-        is_affected = true;
+        if (g_hash_table_contains(r->topics, topics->pdata[i]))
+            plan_commits(r, its_offsets, its_commits);
+        /* This is done for every topic, because the deletion of single offsets leaves empty directories. */
+        plan_delete_if_emptied(r, its_offsets);
+        plan_delete_if_emptied(r, its_commits);
     }
-    if (!is_affected)
-        return;
     plan_delete_if_emptied(r, offsets);
     plan_delete_if_emptied(r, commits);
     plan_delete_if_emptied(r, group);
