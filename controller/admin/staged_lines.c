@@ -115,8 +115,8 @@ static guint count_fields(const char *const *field, guint n)
 static bool parse_text(struct arena *memory, const char *field, const char *name, const char **ret, char **ret_why)
 {
     g_autofree char *text = is_unknown(field) ? g_strdup("") : decode_percent(field);
-    if (!text)
-        return json_fail(ret_why, "%s must be UTF-8, with %%25 for %% and %%20 for a space", name);
+    if (!text || strpbrk(field, " \t")) /* A comma in the first field has been taken for the separator. */
+        return json_fail(ret_why, "%s must be UTF-8, with %%25 for %%, %%20 for a space and %%2C for a comma", name);
     *ret = arena_text(memory, text, strlen(text));
     return true;
 }
@@ -126,7 +126,8 @@ static const char *join_path(struct arena *memory, const char *const *field, gui
 {
     g_autoptr(GString) path = g_string_new(NULL);
     for (guint k = 0; k < n; k++)
-        g_string_append_printf(path, "%s%s", k > 0 ? " " : "", field[k]);
+        if (*field[k])
+            g_string_append_printf(path, "%s%s", path->len > 0 ? " " : "", field[k]);
     if (path->len == 0 || is_unknown(path->str))
         return NULL;
     return arena_text(memory, path->str, path->len);
@@ -176,14 +177,14 @@ static bool parse_assigned(struct arena *memory, char *name, group_partitions *l
     return true;
 }
 
-/* People also type a space after each comma, or instead of it. */
+/* People also type a space after each comma, or instead of it, and spreadsheets put the list in quotes. */
 static bool parse_assignment(
         struct arena *memory, const char *const *field, guint n, group_partitions *ret, char **ret_why)
 {
     if (n == 1 && is_unknown(field[0]))
         return true;
     for (guint k = 0; k < n; k++) {
-        g_auto(GStrv) names = g_strsplit(field[k], ",", -1);
+        g_auto(GStrv) names = g_strsplit_set(field[k], ",\"", -1);
         for (char **name = names; *name; name++)
             if (**name && !parse_assigned(memory, *name, ret, ret_why))
                 return false;

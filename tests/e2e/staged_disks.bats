@@ -40,7 +40,7 @@ live() { XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(<.state/bo
     stage '* - 1 1'
     cp "$W/saved" $DISKS
     diff "$W/saved" $DISKS
-    printf '\xef\xbb\xbf1\t0\t11\t100\t-\r\n\r\n# a comment\r\n2,,12,100\r\n3 - 13 300 %s/3 # full\r\n9 - - - -\r\n' "$D" | cat >$DISKS
+    printf '\xef\xbb\xbf1\t0\t11\t100\t-\r\n\r\n# a comment\r\n2,,12,100,,\r\n3 - 13 300 %s/3 # full\r\n9 - - - -\r\n' "$D" | cat >$DISKS
     is "$(disks)" '600/11/100 0/12/100 0/13/300 0/20/200'
     is "$(<.state/errors)" ''
 }

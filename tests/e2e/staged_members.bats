@@ -53,7 +53,7 @@ live() { XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(<.state/bo
 }
 
 @test "lines are taken in the forms that people and tools write" {
-    printf '\xef\xbb\xbfa\tc\th\tt-0, t-1,\r\n\r\n# a comment\r\n"b", -, -, t-2, my-topic-0\r\n' | cat >$G/members
+    printf '\xef\xbb\xbfa\tc\th\tt-0, t-1,\r\n\r\n# a comment\r\n"b", -, -,"t-2,my-topic-0"\r\n' | cat >$G/members
     is "$(members)" 'a c h t-0,t-1|b - - my-topic-0,t-2'
     printf '%s\n' 'none # all have stopped' 'team/app%20%25%00 #1 é t-0 t-0 # the first' '.. c h t-1' 'none c h -' >$G/members
     is "$(members)" '.. c h t-1|none c h -|team/app%20%25%00 #1 é t-0'
@@ -89,6 +89,7 @@ EINVAL|b c h my-topic|"my-topic" is not a partition
 EINVAL|b c h t-0;t-1|is not a topic name
 EINVAL|b c h t(0,1)|is not a partition
 EINVAL|100% c h t-1|MEMBER must be UTF-8, with %25 for %
+EINVAL|b,c-1 b,c h t-1,t-2|%2C for a comma
 ENOENT|b c h t-3|topic t has no partition 3
 ENOENT|b c h typo-0|topic typo does not exist
 ENOENT|b c h bare-*|topic bare has no partitions yet

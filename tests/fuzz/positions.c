@@ -30,6 +30,30 @@ static void check_staged(struct arena *memory, enum staged_kind kind, const char
     }
 }
 
+static void check_disks(struct arena *memory, const char *text)
+{
+    g_autofree char *why = NULL;
+    disk_lines lines;
+    bool valid = disk_lines_parse(memory, text, &lines, &why);
+    FUZZ_CHECK(valid == !why);
+    for (int32_t k = 0; valid && k < lines.n; k++)
+        FUZZ_CHECK(lines.items[k].free >= 0 && lines.items[k].free <= lines.items[k].total);
+}
+
+static void check_members(struct arena *memory, const char *text)
+{
+    g_autofree char *why = NULL;
+    struct member_lines lines;
+    bool valid = member_lines_parse(memory, text, &lines, &why);
+    FUZZ_CHECK(valid == !why);
+    for (int32_t k = 0; valid && k < lines.members.n; k++) {
+        const struct group_member *m = &lines.members.items[k];
+        FUZZ_CHECK(group_find_member(&lines.members, m->id) == m);
+        WIRE_FOREACH (p, m->assigned)
+            FUZZ_CHECK(!topic_name_why_bad(p->topic) && p->partition >= ALL_PARTITIONS);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
     g_autofree char *text = g_strndup(size > 0 ? (const char *)input : "", size), *why = NULL;
@@ -45,6 +69,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
         FUZZ_CHECK(!positions_from_lines(memory, text, &list, NULL));
     check_staged(memory, STAGED_OFFSETS, text);
     check_staged(memory, STAGED_SIZES, text);
+    check_disks(memory, text);
+    check_members(memory, text);
     arena_free(memory);
     return 0;
 }
