@@ -52,29 +52,98 @@ teardown() {
     done
 }
 
-# The script under test. It deletes a topic unless that was written in the last week, or a group has yet to read it.
-retire() {
-    local topic=$1 last_write lags
-    last_write=$(awk -v topic="$topic" '$1 == topic { print $4 }' .state/tables/topics)
-    lags=$(awk -v topic="$topic" '$2 == topic && $6 != "0"' .state/tables/offsets) || return
-    [[ $last_write == 2* && $last_write < $(date -ud '7 days ago' +%FT%TZ) && -z $lags ]] || return
-    mkdir "admin/delete_topics/$topic"
+# ---- testing a script ----
+
+# True if the topic has no write in the last 30 days, no running consumer, and no unread message. A failed read and an
+# unknown field both make it false.
+is_unused() {
+    local topic=$1 last_write=$2 ends groups group members commits
+    [[ $topic != _* && $last_write == 2* && $last_write < $(date -ud '30 days ago' +%FT%TZ) ]] || return
+    ends=$(cat ".state/topics/$topic/offsets") || return
+    groups=$(cat ".state/topics/$topic/groups") || return
+    [ -n "$groups" ] || return 0
+    while IFS= read -r group; do
+        members=$(cat ".state/groups/$group/members") || return
+        [ -z "$members" ] || return
+        # A group's lag leaves out the partitions without a commit, so each end is compared here.
+        commits=$(cat ".state/groups/$group/offsets") || return
+        awk -v topic="$topic" '
+            NR == FNR { if ($1 "" == topic) committed[$2] = $3; next }
+            $4 == "-" || ($3 != $4 && committed[$2] != $4) { exit 1 }' <(echo "$commits") <(echo "$ends") || return
+    done <<<"$groups"
 }
 
-@test "a script keeps a topic that is in use, and retires it afterwards" {
-    echo "orders 0 0 500 $(date -ud yesterday +%FT%TZ)" >.state/topics/orders/offsets
-    run retire orders
-    [ "$status" = 1 ]
+# The script under test.
+retire_unused_topics() {
+    local table topic last_write
+    table=$(cat .state/tables/topics) || return
+    while read -r topic _ _ last_write _; do
+        if is_unused "$topic" "$last_write"; then
+            mkdir "admin/delete_topics/$topic" || return
+        fi
+    done <<<"$table"
+}
 
-    echo "orders 0 0 500 $(date -ud 'last month' +%FT%TZ)" >.state/topics/orders/offsets
-    mkdir .state/groups/billing
-    echo 'orders 0 100' >>.state/groups/billing/offsets
-    [ "$(cat .state/groups/billing/lag)" = 400 ]
-    run retire orders
-    [ "$status" = 1 ]
-
-    echo 'orders 0 latest' >>.state/groups/billing/offsets
-    retire orders
+# Runs it as in production, and leaves the names of the remaining topics in `topics`.
+retire() {
+    XDG_STATE_HOME=$BATS_TEST_TMPDIR kafkafs -o write --run "kafka://$KAFKAFS_BOOTSTRAP" -- \
+        bash -c "$(declare -f is_unused retire_unused_topics); retire_unused_topics"
     kafkafs_settle
-    [ ! -e brokers/topics/orders ]
+    topics=$(ls brokers/topics)
+}
+
+# written AGE: gives orders two partitions with 500 messages each.
+written() {
+    mkdir -p brokers/topics/orders/partitions/{0,1}
+    kafkafs_settle
+    echo "orders * 0 500 $(date -ud "$1" +%FT%TZ)" >.state/topics/orders/offsets
+}
+
+@test "the script keeps a topic until its last write is 30 days old" {
+    written '29 days ago'
+    retire
+    [ "$topics" = orders ]
+
+    written '31 days ago'
+    retire
+    [ "$topics" = '' ]
+}
+
+@test "it spares a running consumer, even one that has read everything" {
+    written 'last year'
+    mkdir .state/groups/billing
+    echo 'orders * latest' >>.state/groups/billing/offsets
+    echo 'billing-1 billing 10.0.0.5 orders-*' >>.state/groups/billing/members
+    retire
+    [ "$topics" = orders ]
+
+    echo none >.state/groups/billing/members
+    retire
+    [ "$topics" = '' ]
+}
+
+@test "it sees a partition without a commit, in a group whose id has a slash" {
+    written 'last year'
+    mkdir .state/groups/team%2Fbilling
+    echo 'orders 0 latest' >>.state/groups/team%2Fbilling/offsets
+    retire
+    [ "$topics" = orders ]
+
+    echo 'orders 1 latest' >>.state/groups/team%2Fbilling/offsets
+    retire
+    [ "$topics" = '' ]
+}
+
+@test "the readers of a deleted topic do not keep a new one of the same name" {
+    written 'last year'
+    mkdir .state/groups/billing
+    echo 'orders * 100' >>.state/groups/billing/offsets
+    retire
+    [ "$topics" = orders ]
+
+    mkdir admin/delete_topics/orders
+    kafkafs_settle
+    written 'last year'
+    retire
+    [ "$topics" = '' ]
 }

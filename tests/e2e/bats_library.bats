@@ -25,7 +25,7 @@ nothing_is_left() {
 
 @test "the example passes with --jobs 4" {
     run -0 "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
-    is "$(grep -c ^ok <<<"$output")" 3
+    is "$(grep -c ^ok <<<"$output")" "$(grep -c ^@test "$W/checkout/mnt-example/stories.bats")"
     nothing_is_left
 }
 
@@ -75,7 +75,7 @@ needs_namespaces() {
 
 @test "the example passes as an ordinary user" {
     run -0 as_user : "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
-    is "$(grep -c ^ok <<<"$output")" 3
+    is "$(grep -c ^ok <<<"$output")" "$(grep -c ^@test "$W/checkout/mnt-example/stories.bats")"
 }
 
 @test "without a usable fusermount3, the error names unshare, with which the manual's tests pass" {
