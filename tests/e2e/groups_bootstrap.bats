@@ -103,8 +103,8 @@ join() {
     commit 't * none'
     is "$(ls .state/groups)$(ls "$H/consumers")" ''
     mkdir .state/groups/a%2Fb
-    refused "$EINVAL" eval 'echo "t 0 4" >.state/groups/a%2Fb/offsets'
-    reason INVALID_GROUP_ID
+    echo 't 0 14' >.state/groups/a%2Fb/offsets
+    is "$(<"$H/cluster/staged_groups/a%2Fb/offsets/t/0")" 14
 }
 
 @test "a confirmation skips no more than was shown" {

@@ -278,11 +278,13 @@ static void test_deletions(void **state)
 static void test_new_topics(void **state)
 {
     check(REQ_MKDIR, T "u", NULL,
-            "create *topic_id*user 7 created " T "u; what undoes it: mkdir admin/delete_topics/u |*");
+            "create *topic_id*user 7 created /config/topics/u, created " T
+            "u; what undoes it: mkdir admin/delete_topics/u |*");
     node(T "full", NULL, 1, 0);
     node(T "moving", NULL, 1, 0);
     all_files("inter.broker.protocol.version", "2.7-IV2", 0);
-    check(REQ_MKDIR, T "u", NULL, "create " T "u {\"version\":1,\"partitions\":{}} |*");
+    check(REQ_MKDIR, T "u", NULL,
+            "create /config/topics/u *; create " T "u {\"version\":1,\"partitions\":{}} (again) |*");
     all_files("inter.broker.protocol.version", "2.8-IV1", 0);
     check(REQ_MKDIR, T "u", NULL, "create *topic_id*");
     all_files(NULL, NULL, ETIMEDOUT);
