@@ -43,7 +43,7 @@ def fill(c, chance):
 
 
 def draw_write(chance):
-    """A file and a line for it. Times lie half a day from any message, so the clock does not change the results."""
+    """A file and a line for it; None for a deletion. Times lie half a day from any message, so the clock does not change the results."""
     topic = chance.choice(list(TOPICS))
     days = chance.choice([0, *AGES]) + 0.5
     when = time.strftime('%FT%TZ', time.gmtime(time.time() - days * DAY / 1000))
@@ -55,7 +55,8 @@ def draw_write(chance):
         (f'config/topics/{topic}', setting),
         (f'.state/groups/{chance.choice(GROUPS)}/offsets', f'{topic} {partition} {chance.choice([position] * 5 + ["none"])}'),
         ('.state/admin/delete_records', f'{topic} {partition} {position}'),
-        (f'admin/delete_topics/{topic}', None)], [3, 3, 3, 1])[0]
+        (f'admin/delete_topics/{topic}', None),
+        (f'.state/groups/{chance.choice(GROUPS)}', None)], [6, 6, 6, 2, 1])[0]
 
 
 def count_lost(line):
@@ -75,11 +76,17 @@ def restore(mount, file, line, before):
     equal(mount.read(file), before)
 
 
+def command_of(file, line):
+    if line:
+        return f"echo '{line}' >> {file}"
+    return f'mkdir {file}' if file.startswith('admin/') else f'rmdir {file}'
+
+
 def attempt(mount, file, line):
     """Leaves the cluster as it was, unless a deletion passes."""
     can_restore = line and file != '.state/admin/delete_records'
     before = mount.read(file) if can_restore else None
-    status, _ = mount.attempt(f"echo '{line}' >> {file}" if line else f'mkdir {file}')
+    status, _ = mount.attempt(command_of(file, line))
     if status == 0:
         if can_restore:
             restore(mount, file, line, before)
