@@ -1,7 +1,7 @@
 """The kinds of write that -o confirm holds. confirm_tools.py tries each with every tool."""
 import json
 
-from held import DAY, delete
+from held import DAY, delete_if_present
 from story import PLAN
 
 DENIED = 'error TopicAuthorizationException'
@@ -43,8 +43,7 @@ class Row:
         """What users see after it."""
 
     def clean_up(self):
-        if self.c.ask(f'topics {self.name}') == self.name:
-            delete(self.c, self.name)
+        delete_if_present(self.c, self.name)
 
     def expiry(self):
         return 'up to 100 of 100 messages expire; read by no group' if self.real else f'{UNCOUNTED} may expire; read by no group'

@@ -36,6 +36,17 @@ def confirm(c, *ids):
 def delete(c, *topics):
     """The clone and its cluster must end with the same topics."""
     c.given(*(f'delete {topic}' for topic in topics))
+    wait_until_deleted(c, *topics)
+
+
+def delete_if_present(c, topic):
+    """Only the controller's response decides, because a broker can still list a topic that is gone."""
+    response = c.ask(f'delete {topic}')
+    assert response == 'none' or response.startswith('error UnknownTopicOrPartitionException'), f'delete {topic}: {response}'
+    wait_until_deleted(c, topic)
+
+
+def wait_until_deleted(c, *topics):
     for topic in topics:
         c.shows(f'topics {topic}', 'none')
         # in ZooKeeper mode a topic leaves Metadata before its znodes go
