@@ -130,12 +130,12 @@ static GArray *describe_cluster(const struct dynamic_broker *b)
     return entries;
 }
 
-struct broker_configs *broker_configs_new(const struct dynamic_broker *b)
+struct broker_configs *broker_configs_new(const struct dynamic_broker *b, bool with_broker)
 {
     struct broker_configs *c = g_new0(struct broker_configs, 1);
     c->dialect = *dynamic_broker_dialect(b);
     c->topic = describe_topics(b);
-    c->broker = describe_broker(b);
+    c->broker = with_broker ? describe_broker(b) : NULL;
     c->cluster = describe_cluster(b);
     return c;
 }
@@ -170,7 +170,7 @@ void broker_configs_free(struct broker_configs *c)
     if (!c)
         return;
     g_array_unref(c->topic);
-    g_array_unref(c->broker);
+    g_clear_pointer(&c->broker, g_array_unref);
     g_array_unref(c->cluster);
     g_free(c);
 }

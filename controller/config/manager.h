@@ -56,7 +56,7 @@ char *config_manager_quota(struct config_manager *m, const char *user, const cha
 GPtrArray *config_manager_throttled_topics(struct config_manager *m, bool leader);
 char *config_manager_throttled(struct config_manager *m, bool leader, const char *topic);
 /* All that DescribeConfigs tells; see describe.h. */
-struct broker_configs *config_manager_describe(struct config_manager *m);
+struct broker_configs *config_manager_describe(struct config_manager *m, bool with_broker);
 /* Why this broker would not take the configuration (char* -> char*) as its own, or as the default of all (`of_all`).
  * NULL: it would. */
 char *config_manager_refusal(const struct config_manager *m, bool of_all, GHashTable *config);

@@ -233,9 +233,9 @@ char *config_manager_throttled(struct config_manager *m, bool leader, const char
     return t ? g_strdup(leader ? t->leader : t->follower) : NULL;
 }
 
-struct broker_configs *config_manager_describe(struct config_manager *m)
+struct broker_configs *config_manager_describe(struct config_manager *m, bool with_broker)
 {
-    return broker_configs_new(m->broker);
+    return broker_configs_new(m->broker, with_broker);
 }
 
 char *config_manager_broker_value(struct config_manager *m, const char *key)

@@ -175,7 +175,7 @@ void call_metadata(struct call *call, bool all, void (*then)(struct call *call))
 static void read_configs(struct call *call, const struct running_broker *b)
 {
     broker_configs_free(call->configs);
-    call->configs = b ? config_manager_describe(b->configs) : NULL;
+    call->configs = b ? config_manager_describe(b->configs, call->describes_broker) : NULL;
 }
 
 void call_configs(struct call *call, void (*then)(struct call *call))

@@ -163,8 +163,11 @@ static void ask_configs(struct call *call)
 void handle_describe_configs(struct call *call)
 {
     const struct DescribeConfigsRequest *q = call->request;
-    for (int32_t i = 0; i < q->Resources.n; i++)
-        if (q->Resources.items[i].ResourceType == RESOURCE_TOPIC)
-            call_add_topic(call, q->Resources.items[i].ResourceName);
+    WIRE_FOREACH (asked, q->Resources) {
+        if (asked->ResourceType == RESOURCE_TOPIC)
+            call_add_topic(call, asked->ResourceName);
+        else
+            call->describes_broker = true;
+    }
     call_metadata(call, /* all= */ false, ask_configs);
 }
