@@ -5,6 +5,8 @@
 enum { TOPICS_IDLE_FACTOR = 90, SETTINGS_IDLE_FACTOR = 200, MIN_SETTINGS_IDLE_FACTOR = 30 };
 /* In intervals. */
 enum { MIN_ROUND = 6, WANTED_ROUND = 15, MAX_SETTINGS_PAUSE = 24 };
+/* A round of more parts takes longer in proportion, so that a larger cluster does not get more requests per second. */
+enum { PARTS_OF_WANTED_ROUND = 80 };
 
 static int64_t scaled(const struct schedule *s, int64_t idle_us)
 {
@@ -29,7 +31,8 @@ int64_t schedule_topics_pause(struct schedule *s, int64_t work_us)
 int64_t schedule_settings_pause(struct schedule *s, int64_t work_us, unsigned parts)
 {
     work_us = lasting_cost(&s->settings, work_us);
-    int64_t pause_ms = MIN(scaled(s, work_us * SETTINGS_IDLE_FACTOR), s->refresh_ms * WANTED_ROUND / parts);
+    int64_t wanted_ms = s->refresh_ms * WANTED_ROUND / MIN(parts, PARTS_OF_WANTED_ROUND);
+    int64_t pause_ms = MIN(scaled(s, work_us * SETTINGS_IDLE_FACTOR), wanted_ms);
     pause_ms = MAX(pause_ms, scaled(s, work_us * MIN_SETTINGS_IDLE_FACTOR));
     return CLAMP(pause_ms, s->refresh_ms * MIN_ROUND / parts, s->refresh_ms * MAX_SETTINGS_PAUSE);
 }

@@ -119,6 +119,21 @@ static void polls_take_under_five_percent(void **state)
     }
 }
 
+static void polls_of_20000_topics_take_under_two_percent(void **state)
+{
+    enum { PARTS = 20000 / 100 + 4, TOPICS_US = 100000, PART_US = 8000 };
+    struct schedule s = {.refresh_ms = DEFAULT_REFRESH_MS};
+    double share = 0;
+    int64_t settings_pause_ms = 0;
+    while (s.topics.polls < G_N_ELEMENTS(s.topics.us)) {
+        settings_pause_ms = schedule_settings_pause(&s, PART_US, PARTS);
+        share = TOPICS_US / (TOPICS_US + 1000.0 * (double)schedule_topics_pause(&s, TOPICS_US)) +
+                PART_US / (PART_US + 1000.0 * (double)settings_pause_ms);
+    }
+    assert_true(share < 0.02);
+    assert_in_range(settings_pause_ms * PARTS, 0, 200000);
+}
+
 static void configs_are_read_within_two_minutes_despite_hiccups(void **state)
 {
     enum { PARTS = 5000 / 100 + 4, ROUND_TRIP_MS = 150, HICCUP_MS = 500 };
@@ -261,6 +276,7 @@ int main(void)
             cmocka_unit_test_setup_teardown(
                     what_was_sent_ahead_counts_only_from_a_current_broker, connect_to_broker_2, disconnect),
             cmocka_unit_test(polls_take_under_five_percent),
+            cmocka_unit_test(polls_of_20000_topics_take_under_two_percent),
             cmocka_unit_test(configs_are_read_within_two_minutes_despite_hiccups),
             cmocka_unit_test(only_lasting_slowness_delays_polls),
             cmocka_unit_test(a_slow_first_poll_delays_none),
