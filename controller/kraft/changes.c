@@ -5,6 +5,7 @@
 
 /* A node as it will be after the changes so far. */
 struct node {
+    const char *path; /* its key in `nodes` */
     bool exists;
     struct bytes *data;
     struct zstat stat;
@@ -26,32 +27,33 @@ static void free_node(gpointer p)
     g_free(p);
 }
 
-static struct node *look(struct builder *b, const char *path, const char **ret_path)
+static struct node *look(struct builder *b, const char *path)
 {
-    gpointer key, node;
-    if (!g_hash_table_lookup_extended(b->nodes, path, &key, &node)) {
-        struct node *n = g_new0(struct node, 1);
-        mirror_rdlock(b->mirror);
-        struct znode *z = mirror_find(b->mirror, path);
-        if (z)
-            *n = (struct node){true, bytes_ref(znode_data(z)), *znode_stat(z), znode_num_children(z)};
-        mirror_unlock(b->mirror);
-        key = g_strdup(path);
-        node = n;
-        g_hash_table_insert(b->nodes, key, node);
-    }
-    if (ret_path)
-        *ret_path = key;
+    struct node *node = g_hash_table_lookup(b->nodes, path);
+    if (node)
+        return node;
+    node = g_new0(struct node, 1);
+    mirror_rdlock(b->mirror);
+    struct znode *z = mirror_find(b->mirror, path);
+    if (z)
+        *node = (struct node){NULL, true, bytes_ref(znode_data(z)), *znode_stat(z), znode_num_children(z)};
+    mirror_unlock(b->mirror);
+    node->path = g_strdup(path);
+    g_hash_table_insert(b->nodes, (char *)node->path, node);
     return node;
 }
 
-/* Notes the change that `node` has taken, and what it means to its parent. */
-static void add_change(struct builder *b, enum change_type type, const char *path, struct node *node)
+static struct node *parent_of(struct builder *b, const struct node *node)
 {
-    struct change change = {.type = type, .path = path, .data = node->data, .stat = node->stat};
-    if (type != NODE_DATA_CHANGED) {
-        g_autofree char *parent_path = path_parent(path);
-        struct node *parent = look(b, parent_path, NULL);
+    g_autofree char *path = path_parent(node->path);
+    return look(b, path);
+}
+
+/* Notes the change that `node` has taken, and what it means to `parent`, which is NULL for a change of data. */
+static void add_change(struct builder *b, enum change_type type, const struct node *node, struct node *parent)
+{
+    struct change change = {.type = type, .path = node->path, .data = node->data, .stat = node->stat};
+    if (parent) {
         parent->children += type == NODE_CREATED ? 1 : UINT32_MAX; /* or one less */
         change.parent_cversion = ++parent->stat.cversion;
         change.parent_pzxid = parent->stat.pzxid = b->at.offset;
@@ -60,28 +62,24 @@ static void add_change(struct builder *b, enum change_type type, const char *pat
 }
 
 /* Takes over the reference to `data`. */
-static void create(struct builder *b, const char *path, struct bytes *data, const struct zstat *stat)
+static void create(struct builder *b, struct node *node, struct bytes *data, const struct zstat *stat)
 {
-    g_autofree char *parent = path_parent(path);
-    if (!look(b, parent, NULL)->exists)
+    struct node *parent = parent_of(b, node);
+    if (!parent->exists)
         create(b, parent, NULL,
                 &(struct zstat){.czxid = b->at.offset,
                         .mzxid = b->at.offset,
                         .pzxid = b->at.offset,
                         .ctime = b->at.time_ms,
                         .mtime = b->at.time_ms});
-    const char *kept;
-    struct node *node = look(b, path, &kept);
     bytes_unref(node->data);
-    *node = (struct node){.exists = true, .data = data, .stat = *stat};
+    *node = (struct node){.path = node->path, .exists = true, .data = data, .stat = *stat};
     node->stat.version = MAX(stat->version, 0);
-    add_change(b, NODE_CREATED, kept, node);
+    add_change(b, NODE_CREATED, node, parent);
 }
 
-static void update(struct builder *b, const char *path, struct bytes *data, const struct zstat *stat)
+static void update(struct builder *b, struct node *node, struct bytes *data, const struct zstat *stat)
 {
-    const char *kept;
-    struct node *node = look(b, path, &kept);
     bool same = bytes_equal(node->data, data);
     if (!same || (stat->version >= 0 && stat->version != node->stat.version)) {
         node->stat.version = stat->version >= 0 ? stat->version : node->stat.version + 1;
@@ -89,7 +87,7 @@ static void update(struct builder *b, const char *path, struct bytes *data, cons
         node->stat.mtime = stat->mtime;
         struct bytes *old = node->data;
         node->data = bytes_ref(data);
-        add_change(b, NODE_DATA_CHANGED, kept, node);
+        add_change(b, NODE_DATA_CHANGED, node, NULL);
         bytes_unref(old);
     }
     bytes_unref(data);
@@ -104,19 +102,17 @@ static bool model_has(const struct builder *b, const char *path)
 }
 
 /* What the image does not have: it goes, with those above it that were there for its sake. */
-static void leave(struct builder *b, const char *path)
+static void leave(struct builder *b, struct node *node)
 {
-    const char *kept;
-    struct node *node = look(b, path, &kept);
-    if (!node->exists || model_has(b, path))
+    if (!node->exists || model_has(b, node->path))
         return;
-    if (node->data && (node->children > 0 || image_is_root(path))) {
-        update(b, path, NULL, &(struct zstat){.version = -1, .mzxid = b->at.offset, .mtime = b->at.time_ms});
-    } else if (node->children == 0 && !image_is_root(path)) {
+    if (node->data && (node->children > 0 || image_is_root(node->path))) {
+        update(b, node, NULL, &(struct zstat){.version = -1, .mzxid = b->at.offset, .mtime = b->at.time_ms});
+    } else if (node->children == 0 && !image_is_root(node->path)) {
+        struct node *parent = parent_of(b, node);
         node->exists = false;
-        add_change(b, NODE_DELETED, kept, node);
-        g_autofree char *parent = path_parent(path);
-        if (!look(b, parent, NULL)->data)
+        add_change(b, NODE_DELETED, node, parent);
+        if (!parent->data)
             leave(b, parent);
     }
 }
@@ -156,17 +152,19 @@ void changes_publish_model(node_getter *get, void *model, GHashTable *paths, str
     b.nodes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_node);
     b.changes = g_array_new(FALSE, FALSE, sizeof(struct change));
     g_autoptr(GList) sorted = g_list_sort(g_hash_table_get_keys(paths), compare_paths);
+    g_autoptr(GList) absent = NULL; /* struct node, children before their parents */
     for (GList *p = sorted; p; p = p->next) {
+        struct node *node = look(&b, p->data);
         struct bytes *data = NULL;
         struct zstat stat;
         if (!get(model, p->data, &data, &stat))
-            continue;
-        if (look(&b, p->data, NULL)->exists)
-            update(&b, p->data, data, &stat);
+            absent = g_list_prepend(absent, node);
+        else if (node->exists)
+            update(&b, node, data, &stat);
         else
-            create(&b, p->data, data, &stat);
+            create(&b, node, data, &stat);
     }
-    for (GList *p = g_list_last(sorted); p; p = p->prev) /* children before their parents */
+    for (GList *p = absent; p; p = p->next)
         leave(&b, p->data);
     struct commit commit = {.zxid = MAX(at.offset, mirror_zxid(mirror)), /* what was withdrawn had a later one */
             .time_ms = at.time_ms,
