@@ -4,7 +4,7 @@
 #include <pthread.h>
 #include "fs/base/sleeper.h"
 
-#define GROUP_OPS 1000
+#define GROUP_OPS 10000
 #define GROUP_BYTES (4u << 20)
 
 struct intake {

@@ -118,12 +118,12 @@ static void test_batches_are_limited(void **state)
     struct fixture f;
     struct faulty *b = open_faulty(&f);
     GPtrArray *txns = g_ptr_array_new_with_free_func((GDestroyNotify)txn_free);
-    for (int i = 0; i < 2500; i++) {
+    for (int i = 0; i < 25000; i++) {
         g_autofree char *path = g_strdup_printf("/n%d", i);
         g_ptr_array_add(txns, submit_create(&f, path, 1, NULL));
     }
     store_step(f.store);
-    assert_int_equal(b->commits, 3); /* of at most 1000 operations */
+    assert_int_equal(b->commits, 3); /* of at most 10000 operations */
     b->commits = 0;
     for (int i = 0; i < 10; i++) {
         g_autofree char *path = g_strdup_printf("/large%d", i);
