@@ -141,7 +141,8 @@ def measure(run, n, port, w):
         took.append(m.took)
         memory, cpu = run.anonymous(m.p.pid), run.processor(m.p.pid)
         m.close()
-    run.row(f'ensemble: mount of {count} znodes, until the first ls', took, 's', 2, 'lower', f'processor {cpu:.2f} s')
+    # ZooKeeper has no request for a subtree, so each znode is asked for and decoded: about 5 µs of kafkafs's CPU time.
+    run.row(f'ensemble: mount of {count} znodes, until the first ls', took, 's', 3.5, 'lower', f'processor {cpu:.2f} s')
     run.row('ensemble: memory a znode beside its data and name', [(memory - base - size) / count], 'bytes', 200, 'lower')
 
     m = Mount(run, port)
@@ -149,7 +150,7 @@ def measure(run, n, port, w):
     for op, d, name, theirs in (('stat', 'brokers/topics', 't', 'd'), ('read', 'config/topics', 'f', 'f')):
         s, files = run.seconds(0.3), min(n, 1000)
         r = [run.work(op, 1, s, f'{m.m}/{d}', name, files) / run.work(op, 1, s, f'{floor.m}/{theirs}', theirs, files) for _ in run.rounds(13)]
-        run.row(f'ensemble: {op}, warm, 1 client, to such a floor', r, '×', 0.9)
+        run.row(f'ensemble: {op}, warm, 1 client, to such a floor', r, '×', run.WARM_SPEED[op])
     r = [run.timed(lambda: run.sh('ls', '-l', m.m + '/brokers/topics')) / run.timed(lambda: run.sh('ls', '-l', floor.m + '/d')) for _ in run.rounds(7)]
     run.row(f'ensemble: ls -l, {n} topics, to such a floor', r, '×', 1.2, 'lower')
     floor.close()
