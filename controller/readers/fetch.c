@@ -11,14 +11,20 @@ enum {
 
 enum stage { WAITING, RUNNING, PUBLISHED };
 
+struct result {
+    int32_t broker;
+    struct bytes *text;
+    int err;
+    char *why;
+};
+
 struct fetch {
     struct fetches *all;
     char *key;
     unsigned users;
     enum stage stage;
-    struct bytes *text;
-    int err;
-    char *why;
+    GArray *results; /* struct result; it grows only while the fetch is waiting */
+    guint answered;
 };
 
 struct fetches {
@@ -75,19 +81,44 @@ static struct fetch *find_waiting(const struct fetches *all, const char *key)
     return NULL;
 }
 
-struct fetch *fetch_join(struct query *q, const char *key)
+static void clear_result(void *result)
+{
+    struct result *r = result;
+    bytes_unref(r->text);
+    g_free(r->why);
+}
+
+static const struct result *find_result(const struct fetch *f, int32_t broker)
+{
+    for (guint k = 0; k < f->results->len; k++)
+        if (g_array_index(f->results, struct result, k).broker == broker)
+            return &g_array_index(f->results, struct result, k);
+    return NULL;
+}
+
+static void add_user(struct fetch *f, int32_t broker)
+{
+    f->users++;
+    if (!find_result(f, broker))
+        g_array_append_vals(f->results, &(struct result){.broker = broker}, 1);
+}
+
+struct fetch *fetch_join(struct query *q, const char *key, int32_t broker)
 {
     struct fetches *all = q->readers->fetches;
     uint64_t nodes = mirror_count(all->tree);
     pthread_mutex_lock(&all->lock);
     struct fetch *f = find_waiting(all, key);
     if (f) {
-        f->users++;
+        add_user(f, broker);
         while (f->stage != PUBLISHED)
             pthread_cond_wait(&all->changed, &all->lock);
     } else {
         f = g_new(struct fetch, 1);
-        *f = (struct fetch){.all = all, .key = g_strdup(key), .users = 1};
+        *f = (struct fetch){
+                .all = all, .key = g_strdup(key), .results = g_array_new(FALSE, FALSE, sizeof(struct result))};
+        g_array_set_clear_func(f->results, clear_result);
+        add_user(f, broker);
         g_queue_push_tail(&all->waiting, f);
         while (!may_begin(all, f, nodes))
             pthread_cond_wait(&all->changed, &all->lock);
@@ -105,21 +136,34 @@ bool fetch_is_due(const struct fetch *f)
     return f->stage == RUNNING;
 }
 
-void fetch_publish(struct fetch *f, const struct query *q, struct bytes *text)
+bool fetch_next(const struct fetch *f, int32_t *ret_broker)
 {
-    f->text = bytes_ref(text);
-    f->err = q->failure.err;
-    f->why = g_strdup(q->failure.why);
+    if (f->answered == f->results->len)
+        return false;
+    *ret_broker = g_array_index(f->results, struct result, f->answered).broker;
+    return true;
+}
+
+void fetch_answer(struct fetch *f, struct query *q, const GString *text)
+{
+    struct result *r = &g_array_index(f->results, struct result, f->answered++);
+    struct failure failure = query_take_failure(q);
+    r->text = bytes_new(text->str, text->len);
+    r->err = failure.err;
+    r->why = g_strdup(failure.why);
+    if (f->answered < f->results->len)
+        return;
     pthread_mutex_lock(&f->all->lock);
     f->stage = PUBLISHED;
     pthread_cond_broadcast(&f->all->changed);
     pthread_mutex_unlock(&f->all->lock);
 }
 
-struct bytes *fetch_result(const struct fetch *f, struct query *q)
+struct bytes *fetch_result(const struct fetch *f, struct query *q, int32_t broker)
 {
-    query_fail_with(q, (struct failure){f->err, f->why ? query_format(q, "%s", f->why) : NULL});
-    return bytes_ref(f->text);
+    const struct result *r = find_result(f, broker);
+    query_fail_with(q, (struct failure){r->err, r->why ? query_format(q, "%s", r->why) : NULL});
+    return bytes_ref(r->text);
 }
 
 void fetch_leave(struct fetch *f, bool was_due)
@@ -139,8 +183,7 @@ void fetch_leave(struct fetch *f, bool was_due)
     pthread_mutex_unlock(&all->lock);
     if (!is_last)
         return;
-    bytes_unref(f->text);
+    g_array_unref(f->results);
     g_free(f->key);
-    g_free(f->why);
     g_free(f);
 }

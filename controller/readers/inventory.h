@@ -75,7 +75,7 @@ struct cluster_reader {
      * its failures in the brokers. */
     void (*logs)(struct query *q, struct inventory *v);
     void (*offsets)(struct query *q, struct inventory *v, unsigned which);
-    /* Of the partitions with a replica on `broker`; -1: of all. After `logs`. */
+    /* Of the partitions with a replica on `broker`; -1: of all. After `logs`. A value that is known may stay. */
     void (*min_isr)(struct query *q, struct inventory *v, int32_t broker);
 
     /* Sets `groups`. If some may be missing, the query fails, and `groups` has the others. It stops trying

@@ -36,8 +36,15 @@ const struct DescribeQuorumResponse_PartitionData *quorum_describe(struct query 
 /* NULL: it is no voter. */
 const struct DescribeQuorumResponse_ReplicaState *quorum_find_voter(
         const struct DescribeQuorumResponse_PartitionData *quorum, int32_t id);
+/* The checks of one query wait only once for the voters to show themselves. It starts zeroed. */
+struct quorum_watch {
+    const struct DescribeQuorumResponse_PartitionData *latest;
+    struct failure failure; /* why there is none */
+    int64_t began_ms;       /* on the leader's clock */
+    int64_t deadline_ms;
+};
 /* Fails the query unless a majority of the voters responds without this broker. After `logs`. */
-void quorum_check_without(struct query *q, const struct inventory *v, int32_t broker);
+void quorum_check_without(struct query *q, struct quorum_watch *w, const struct inventory *v, int32_t broker);
 
 /* ---- groups. Reading sends no FindCoordinator, because that creates __consumer_offsets. ---- */
 /* group_lookup.c: sets `groups` to the group with this file name, if a coordinator describes it. False does not show

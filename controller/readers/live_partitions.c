@@ -223,7 +223,7 @@ void live_min_isr(struct query *q, struct inventory *v, int32_t broker)
     g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
     FOREACH_PARTITION (t, p, v) {
-        if (t->unknown.err != 0 || (broker >= 0 && !partition_replica(p, broker)))
+        if (t->unknown.err != 0 || p->min_isr != UNKNOWN || (broker >= 0 && !partition_replica(p, broker)))
             continue;
         Request *r = request_for(requests, who_knows(v, p), &DescribeConfigsRequest_message, 0);
         const struct DescribeConfigsRequest *body = r->body;

@@ -56,20 +56,34 @@ static enum presence presence_of(const struct inventory *v, const Quorum *quorum
     return began_ms < 0 ? ABSENT : voter->LastFetchTimestamp > began_ms + FETCH_WAIT_MS ? PRESENT : UNDECIDED;
 }
 
-void quorum_check_without(struct query *q, const struct inventory *v, int32_t broker)
+static void look(struct query *q, struct quorum_watch *w)
 {
-    int64_t deadline_ms = monotonic_ms() + PATIENCE_MS;
-    const Quorum *quorum = quorum_describe(q);
-    const Node *leader = quorum ? quorum_find_voter(quorum, quorum->LeaderId) : NULL;
-    int64_t began_ms = leader ? leader->LastFetchTimestamp : UNKNOWN; /* its own is the time of the response */
-    for (; quorum; quorum = quorum_describe(q)) {
+    w->latest = quorum_describe(q);
+    w->failure = q->failure;
+}
+
+static void begin_watch(struct query *q, struct quorum_watch *w)
+{
+    w->deadline_ms = monotonic_ms() + PATIENCE_MS;
+    look(q, w);
+    const Node *leader = w->latest ? quorum_find_voter(w->latest, w->latest->LeaderId) : NULL;
+    w->began_ms = leader ? leader->LastFetchTimestamp : UNKNOWN; /* its own is the time of the response */
+}
+
+void quorum_check_without(struct query *q, struct quorum_watch *w, const struct inventory *v, int32_t broker)
+{
+    if (w->deadline_ms == 0)
+        begin_watch(q, w);
+    query_fail_with(q, w->failure);
+    for (; w->latest; look(q, w)) {
+        const Quorum *quorum = w->latest;
         int32_t counts[UNDECIDED + 1] = {0}, majority = quorum->CurrentVoters.n / 2 + 1;
         WIRE_FOREACH (voter, quorum->CurrentVoters)
             if (voter->ReplicaId != broker)
-                counts[presence_of(v, quorum, voter, began_ms)]++;
+                counts[presence_of(v, quorum, voter, w->began_ms)]++;
         if (counts[PRESENT] >= majority)
             return;
-        if (counts[PRESENT] + counts[UNDECIDED] < majority || monotonic_ms() >= deadline_ms) {
+        if (counts[PRESENT] + counts[UNDECIDED] < majority || monotonic_ms() >= w->deadline_ms) {
             query_fail(q, EBUSY, "the quorum would have %d of its %d voters, and needs %d", counts[PRESENT],
                     quorum->CurrentVoters.n, majority);
             return;

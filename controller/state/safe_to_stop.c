@@ -22,8 +22,10 @@ static const char *find_harm(struct state_file *f, const struct inventory *v)
     const char *leaderless = NULL, *below = NULL;
     int n = 0;
     FOREACH_PARTITION (t, p, v) {
+        if (t->unknown.err != 0 || !partition_replica(p, f->broker))
+            continue;
         int32_t others = count_others(f, v, p);
-        if (t->unknown.err != 0 || !partition_replica(p, f->broker) || (others > 0 && others >= p->min_isr))
+        if (others > 0 && others >= p->min_isr)
             continue;
         n++;
         if (others == 0 && !leaderless)
@@ -57,19 +59,41 @@ static bool read_cluster(struct state_file *f, struct inventory *v)
         live_check_complete(f->query, v);
     WIRE_FOREACH (t, v->topics)
         check_described(f->query, t);
-    reader->min_isr(f->query, v, f->broker);
     return true;
+}
+
+/* What is the same for all brokers that share a reading. */
+struct survey {
+    struct inventory inventory;
+    bool names_partitions;
+    struct failure failure;
+    struct quorum_watch quorum;
+};
+
+static struct survey *get_survey(struct state_file *f)
+{
+    struct survey *s = f->survey;
+    if (!s) {
+        f->survey = s = arena_alloc(f->query->memory, sizeof *s);
+        *s = (struct survey){0};
+        s->names_partitions = read_cluster(f, &s->inventory);
+        s->failure = f->query->failure;
+    }
+    query_fail_with(f->query, s->failure);
+    return s;
 }
 
 void read_safe_to_stop(struct state_file *f)
 {
-    struct inventory v;
     find_broker(f);
     if (f->query->failure.err != 0)
         return;
-    const char *harm = read_cluster(f, &v) ? find_harm(f, &v) : NULL;
+    struct survey *s = get_survey(f);
+    if (s->names_partitions)
+        f->query->reader->min_isr(f->query, &s->inventory, f->broker);
+    const char *harm = s->names_partitions ? find_harm(f, &s->inventory) : NULL;
     if (!harm && f->query->failure.err == 0 && f->query->facts.remote_brokers && f->query->facts.kraft)
-        quorum_check_without(f->query, &v, f->broker);
+        quorum_check_without(f->query, &s->quorum, &s->inventory, f->broker);
     if (f->query->facts.in_zookeeper) /* without ZooKeeper, no leader could be moved */
         query_require_current(f->query, /* reassuring= */ true);
     struct failure failure = query_take_failure(f->query);

@@ -4,22 +4,26 @@
 
 static void take_turn(struct state_file *f, const char *key)
 {
-    f->fetch = fetch_join(f->query, key);
+    f->fetch = fetch_join(f->query, key, f->broker);
     f->has_turn = fetch_is_due(f->fetch);
 }
 
 /* The texts of a large cluster have megabytes, so all readers get the same copy. */
 static void read_all(struct state_file *f, const struct state_row *row)
 {
-    take_turn(f, row->below ? NULL : f->question->path);
-    if (!f->has_turn) {
-        f->shared_text = fetch_result(f->fetch, f->query);
+    const int32_t own = f->broker;
+    take_turn(f, row->below ? NULL : row->pattern);
+    if (row->below) {
+        row->read(f);
         return;
     }
-    row->read(f);
-    if (!row->below)
-        f->shared_text = bytes_new(f->text->str, f->text->len);
-    fetch_publish(f->fetch, f->query, f->shared_text);
+    while (f->has_turn && fetch_next(f->fetch, &f->broker)) {
+        row->read(f);
+        fetch_answer(f->fetch, f->query, f->text);
+        g_string_truncate(f->text, 0);
+    }
+    f->broker = own;
+    f->shared_text = fetch_result(f->fetch, f->query, own);
 }
 
 /* ---- series ---- */

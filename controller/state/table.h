@@ -27,8 +27,9 @@ struct state_row {
     const char *summary;
     /* A file appends to the query's text. A directory only fails if it does not exist. NULL: fs/ serves the row. */
     file_function *read;
-    /* From live brokers. The first reads the whole cluster, and so takes turns (readers/fetch.h). The second calls
-     * keep_swept() for each thing that it can answer for (readers/series.h). */
+    /* From live brokers. The first reads the whole cluster, and so takes turns (readers/fetch.h); B is the only
+     * placeholder that its pattern may have. The second calls keep_swept() for each thing that it can answer for
+     * (readers/series.h). */
     bool reads_all;
     file_function *sweep;
     unsigned needs;

@@ -32,7 +32,8 @@ int __wrap_pthread_cond_wait(pthread_cond_t *cond, pthread_mutex_t *lock)
 
 struct caller {
     const char *key, *finds;
-    int fails_with;
+    int32_t broker;
+    int fails_with; /* for its own broker */
     pthread_t thread;
     bool has_read;
     struct bytes *text;
@@ -44,15 +45,17 @@ static void *call(void *caller)
     struct caller *c = caller;
     AUTO_QUERY q;
     query_init(&q, readers, "/");
-    struct fetch *f = fetch_join(&q, c->key);
+    struct fetch *f = fetch_join(&q, c->key, c->broker);
     c->has_read = fetch_is_due(f);
-    if (c->has_read) {
-        g_autoptr(Bytes) text = bytes_from_string(c->finds);
-        if (c->fails_with != 0)
+    for (int32_t broker; c->has_read && fetch_next(f, &broker);) {
+        g_autoptr(GString) text = g_string_new(c->finds);
+        if (broker != 0)
+            g_string_append_printf(text, " for %d", broker);
+        if (c->fails_with != 0 && broker == c->broker)
             query_fail(&q, c->fails_with, "scripted");
-        fetch_publish(f, &q, text);
+        fetch_answer(f, &q, text);
     }
-    c->text = fetch_result(f, &q);
+    c->text = fetch_result(f, &q, c->broker);
     c->err = q.failure.err;
     fetch_leave(f, c->has_read);
     return NULL;
@@ -76,15 +79,15 @@ static struct fetch *begin_reading(const char *key)
 {
     AUTO_QUERY q;
     query_init(&q, readers, "/");
-    struct fetch *f = fetch_join(&q, key);
+    struct fetch *f = fetch_join(&q, key, 0);
     assert_true(fetch_is_due(f));
     return f;
 }
 
 static void end_reading(struct fetch *f)
 {
-    g_autoptr(Bytes) text = bytes_from_string("old");
-    fetch_publish(f, &(struct query){0}, text);
+    g_autoptr(GString) text = g_string_new("old");
+    fetch_answer(f, &(struct query){0}, text);
     fetch_leave(f, true);
 }
 
@@ -117,11 +120,30 @@ static void on_a_small_cluster_only_the_third_reader_of_a_file_waits(void **stat
     end_reading(second);
 }
 
+static void each_broker_has_its_own_text_and_failure(void **state)
+{
+    struct caller first = {.key = "a", .broker = 1, .finds = "new", .fails_with = EACCES};
+    struct caller second = {.key = "a", .broker = 2}, third = {.key = "a", .broker = 1};
+    nodes = LARGE;
+    struct fetch *running = begin_reading("a");
+    call_and_see_it_wait(&first);
+    call_and_see_it_wait(&second);
+    call_and_see_it_wait(&third);
+    end_reading(running);
+    assert_gets(&first, "new for 1", true);
+    assert_gets(&second, "new for 2", false);
+    assert_gets(&third, "new for 1", false);
+    assert_int_equal(first.err, EACCES);
+    assert_int_equal(second.err, 0);
+    assert_int_equal(third.err, EACCES);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(those_who_come_during_a_reading_share_the_next),
             cmocka_unit_test(on_a_small_cluster_only_the_third_reader_of_a_file_waits),
+            cmocka_unit_test(each_broker_has_its_own_text_and_failure),
     };
     sem_init(&waits, 0, 0);
     struct mirror *tree = mirror_new(NULL, NULL);
