@@ -127,23 +127,51 @@ void confirm_partitions(struct state_file *f, struct inventory *v)
     check_liveness(f, v);
 }
 
+/* What is the same for all lists that share a reading. Each stage has its own failure, since not all lists need it. */
+struct survey {
+    struct inventory inventory;
+    bool has_topics, is_confirmed;
+    struct failure of_topics, of_confirming;
+};
+
+/* NULL after failing the query: nothing is known. */
+static struct inventory *read_inventory(struct state_file *f)
+{
+    struct survey *s = f->survey;
+    if (!s) {
+        f->survey = s = arena_alloc(f->query->memory, sizeof *s);
+        *s = (struct survey){0};
+        s->has_topics = live_topics(f->query, &s->inventory, NULL);
+        s->of_topics = f->query->failure;
+    }
+    query_fail_with(f->query, s->of_topics);
+    if (!s->has_topics)
+        return NULL;
+    if (f->variant == VIEW_REASSIGNING) {
+        live_moves(f->query, &s->inventory);
+    } else if (s->is_confirmed) {
+        query_fail_with(f->query, s->of_confirming);
+    } else {
+        confirm_partitions(f, &s->inventory);
+        s->is_confirmed = true;
+        s->of_confirming = f->query->failure;
+    }
+    return &s->inventory;
+}
+
 static void read_from_brokers(struct state_file *f)
 {
-    struct inventory v;
-    if (!live_topics(f->query, &v, NULL))
+    struct inventory *v = read_inventory(f);
+    if (!v)
         return;
-    if (f->variant == VIEW_REASSIGNING)
-        live_moves(f->query, &v);
-    else
-        confirm_partitions(f, &v);
     if (depends_on_isr(f))
-        WIRE_FOREACH (t, v.topics)
+        WIRE_FOREACH (t, v->topics)
             check_described(f->query, t);
     if (f->query->failure.err == 0 && depends_on_min_isr(f))
-        live_min_isr(f->query, &v, -1);
-    if (f->query->failure.err == 0 && f->variant == VIEW_UNDER_REPLICATED && has_any(f, &v))
-        find_added_replicas(f, &v);
-    FOREACH_PARTITION (t, p, &v)
+        live_min_isr(f->query, v, -1);
+    if (f->query->failure.err == 0 && f->variant == VIEW_UNDER_REPLICATED && has_any(f, v))
+        find_added_replicas(f, v);
+    FOREACH_PARTITION (t, p, v)
         if (is_listed(f, p))
             g_string_append_printf(f->text, "%s-%d\n", t->name, p->id);
 }

@@ -1,6 +1,7 @@
 #include "controller/state/sharing.h"
 
 #include <string.h>
+#include "controller/state/listed.h"
 
 static void take_turn(struct state_file *f, const char *key)
 {
@@ -12,6 +13,11 @@ static void take_turn(struct state_file *f, const char *key)
 static void read_all(struct state_file *f, const struct state_row *row)
 {
     const int32_t own = f->broker;
+    if (row->listed_with && listed_is_due(f)) {
+        take_turn(f, NULL);
+        listed_read(f, row);
+        return;
+    }
     take_turn(f, row->below ? NULL : row->pattern);
     if (row->below) {
         row->read(f);

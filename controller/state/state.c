@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/inventory.h"
+#include "controller/state/listed.h"
 #include "controller/state/sharing.h"
 #include "controller/state/table.h"
 #include "fs/tree/path.h"
@@ -149,6 +150,8 @@ static void list_directory(struct state_file *f, const struct place *at, GArray 
         if (!rest || !*rest || !is_offered(f, row) || (fenced && (row->needs & NEEDS_RUNNING)))
             continue;
         size_t len = strcspn(rest, "/");
+        if (row->listed_with && !rest[len] && f->query->facts.polled)
+            listed_begin(f);
         if (!is_placeholder(rest, len) && !component_matches(rest, len, last)) { /* such rows are adjacent */
             last = arena_text(f->query->memory, rest, len);
             add_entry(entries, last, rest[len] ? STATE_DIRECTORY : kind_of(f, row));
@@ -244,6 +247,10 @@ static bool answer(struct state *s, struct state_question *question, struct stat
     struct place at = find_place(&file);
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct state_entry));
     bool answered = !thread && answer_from_table(&file, &at, question);
+    if (!answered && !thread && at.row && at.row->listed_with && listed_answer(&file, at.row)) {
+        answered = true;
+        reply(&file, &at, entries, question);
+    }
     if (!answered && may_block) {
         if (at.exists)
             run(&file, &at, entries);
@@ -307,6 +314,7 @@ struct state *state_new(const struct state_config *config)
     struct state *s = g_new0(struct state, 1);
     s->config = *config;
     s->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    s->listed = listed_new();
     pthread_mutex_init(&s->lock, NULL);
     pthread_mutex_init(&s->checking, NULL);
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++) {
@@ -321,6 +329,7 @@ void state_free(struct state *s)
     for (struct state_thread *t = s->threads; t < s->threads + STATE_THREADS; t++)
         worker_free(t->worker);
     g_hash_table_unref(s->faults);
+    listed_free(s->listed);
     g_free(s->report);
     pthread_mutex_destroy(&s->lock);
     pthread_mutex_destroy(&s->checking);

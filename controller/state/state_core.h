@@ -17,6 +17,7 @@ struct state {
     struct state_config config;
     atomic_bool ready;
     struct state_thread threads[STATE_THREADS];
+    struct listed *listed;
 
     pthread_mutex_t lock; /* protects `faults` */
     GHashTable *faults;   /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */

@@ -12,9 +12,14 @@ static void read_readme(struct state_file *f)
     }
 }
 
+/* Those that ask for the moves come last, because a move can name a partition that Metadata has not described. */
+static const int partition_lists[] = {
+        VIEW_UNAVAILABLE, VIEW_UNDER_MIN_ISR, VIEW_AT_MIN_ISR, VIEW_UNDER_REPLICATED, VIEW_REASSIGNING, -1};
+
 #define WITH_CONFIGS (SCOPE_TOPICS | SCOPE_TOPIC_CONFIGS | SCOPE_BROKER_CONFIGS)
 #define PARTITION_LIST(name, view, summary, parts)                                                                     \
-    {"partitions/" name, summary, .read = read_partition_list, .reads_all = true, .variant = (view), .scope = (parts)}
+    {"partitions/" name, summary, .read = read_partition_list, .reads_all = true, .listed_with = partition_lists,      \
+            .variant = (view), .scope = (parts)}
 #define OF_GROUP(view)                                                                                                 \
     .read = read_group_file, .sweep = sweep_group_files, .variant = (view), .needs = NEEDS_BROKERS,                    \
     .scope = SCOPE_OFFSETS_TOPIC

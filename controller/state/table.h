@@ -32,6 +32,8 @@ struct state_row {
      * (readers/series.h). */
     bool reads_all;
     file_function *sweep;
+    /* With `reads_all`: the variants that one reading answers for after a listing (listed.h). It ends with -1. */
+    const int *listed_with;
     unsigned needs;
     /* The parts of a kafka:// tree that --cat reads for it (enum scope_part); 0: all. tests/e2e/cat.bats compares each
      * file with that of a mount. */

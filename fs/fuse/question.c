@@ -168,6 +168,7 @@ void question_ask(fuse_req_t req, const struct question *question)
             .value = q->value,
             .gen = settle_hold_now(m->settle),
             .epoch = snapshots_epoch(m),
+            .caller = fuse_req_ctx(req)->pid,
             .for_size = question->for_size,
             .answer = answered,
     };

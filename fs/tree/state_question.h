@@ -5,6 +5,7 @@
  */
 #include <stdbool.h>
 #include <stddef.h>
+#include <sys/types.h>
 #include "fs/base/settle.h"
 #include "fs/base/worker.h"
 #include "fs/tree/bytes.h"
@@ -40,6 +41,7 @@ struct state_question {
     const struct bytes *value; /* STATE_WRITE */
     gen_t gen;                 /* held */
     uint64_t epoch;            /* changes with each write to the mount and each read of `settled` */
+    pid_t caller;              /* the thread; 0: unknown */
     bool for_size;             /* STATE_READ for a stat: a failure is not written to `.state/errors` */
     void (*answer)(struct state_question *q, const struct state_answer *answer);
     void *answerer; /* for whoever answers, until then */
