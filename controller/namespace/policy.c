@@ -154,6 +154,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .created_empty = kafka_created_empty,
             .is_request = kafka_is_request,
             .kept = kafka_kept,
+            .stays = schema_stays,
             .sequential_prefix = kafka_sequential_prefix,
             .sensitive = kafka_sensitive,
             .may_write = may_write,

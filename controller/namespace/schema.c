@@ -198,6 +198,11 @@ bool schema_protected(const char *path)
     return has_flag(path, PROTECTED) || path_is_under(path, "/zookeeper");
 }
 
+bool schema_stays(const char *path, bool data)
+{
+    return data ? path_matches(path, "/brokers/topics/*") : has_flag(path, PROTECTED);
+}
+
 bool schema_is_root(const char *path)
 {
     return has_flag(path, MADE_NULL);

@@ -149,6 +149,12 @@ static bool was_directory(const struct inode *i)
     return i->type == INODE_NODE && i->ino == znode_ino(i->node) && znode_is_directory(i->node);
 }
 
+/* Each path to a `.data` leads through its directory, whose own timeout reveals an outage. */
+static double timeout_of_node(const struct mount *m, const struct inode *i)
+{
+    return i->type == INODE_DATA && i->stays ? LONG_TIMEOUT : m->longest;
+}
+
 int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_timeout)
 {
     int err = 0;
@@ -158,7 +164,7 @@ int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_tim
     case INODE_DATA:
         mirror_rdlock(m->mirror);
         if (inode_alive(i))
-            *ret_timeout = m->longest;
+            *ret_timeout = timeout_of_node(m, i);
         else if (i->opens == 0 && !was_directory(i))
             err = ESTALE;
         if (err == 0)

@@ -50,7 +50,7 @@ struct mount {
     bool raw;
     struct worker *last; /* of `.state/last`; NULL: there is none */
     double longest;      /* that the kernel may keep anything, in seconds */
-    double longest_name; /* the same for a name, or its absence */
+    double longest_name; /* the same for an absence, and for a name other than those of policy.stays */
     struct timespec started;
     struct fuse_session *session;
     bool mounted;

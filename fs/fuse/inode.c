@@ -121,6 +121,7 @@ static void set_shape(struct inode_table *t, struct inode *i, const char *path)
     i->format = t->raw ? FORMAT_OPAQUE : t->policy->format(t->policy->ctx, path);
     i->sensitive = t->policy->sensitive(t->policy->ctx, path);
     i->marker = t->policy->guard && t->policy->is_marker(path);
+    i->stays = t->policy->stays && t->policy->stays(path, i->type == INODE_DATA);
 }
 
 /* Drops an inode that nobody has any more. */

@@ -91,8 +91,10 @@ static void deleted(const struct feed *f, const struct change *c)
         attr(f, c->ino);
         return;
     }
-    if (known(f, c->ino + 1))
+    if (known(f, c->ino + 1)) {
         notify_deleted(f->n, c->ino, c->ino + 1, NAME_DATA, f->gen);
+        attr(f, c->ino + 1);
+    }
     if (known(f, c->ino)) {
         char buf[NAME_MAX_BYTES + 1];
         notify_deleted(f->n, c->parent_ino, c->ino, name_encode(path_name(c->path), buf), f->gen);

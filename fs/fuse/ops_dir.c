@@ -170,6 +170,8 @@ static bool add_node(
     if (l->plus) {
         struct inode *i = inode_lookup_node(l->m->inodes, n, type, path);
         e.ino = i->ino;
+        if (i->stays)
+            e.entry_timeout = e.attr_timeout;
         attr_of_node(l->m, i, n, &e.attr);
         g_array_append_val(l->entered, i->ino);
         inode_unref(i);

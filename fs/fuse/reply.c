@@ -8,7 +8,7 @@ static int fill_entry(struct mount *m, struct inode *i, double entry_timeout, st
     *e = (struct fuse_entry_param){.ino = i->ino};
     int err = attr_get(m, i, &e->attr, &e->attr_timeout);
     e->entry_timeout = MIN(entry_timeout, e->attr_timeout);
-    if (i->type != INODE_VIRTUAL)
+    if (i->type != INODE_VIRTUAL && !i->stays)
         e->entry_timeout = MIN(e->entry_timeout, m->longest_name);
     return err;
 }

@@ -144,6 +144,9 @@ struct policy {
     bool (*kept)(void *ctx, const char *path, bool data);
     /* The prefix whose exact name under `parent` makes the next sequential node ("config_change_"), or NULL. */
     const char *(*sequential_prefix)(void *ctx, const char *parent);
+    /* Does no write to the mount remove this node (`data`: its `.data`, other than with the node)? Only such names may
+     * be cached where a write's changes come by polling. NULL: any may go. */
+    bool (*stays)(const char *path, bool data);
     /* Secrets may be in there: readable by the owner only (0600 and 0700 instead of 0644 and 0755). */
     bool (*sensitive)(void *ctx, const char *path);
 
