@@ -149,6 +149,11 @@ static bool was_directory(const struct inode *i)
     return i->type == INODE_NODE && i->ino == znode_ino(i->node) && znode_is_directory(i->node);
 }
 
+bool attr_lacks_twin(struct mount *m, const struct inode *i)
+{
+    return i->type == INODE_VIRTUAL && i->virtual_file->twin && !mirror_exists(m->mirror, i->virtual_file->twin);
+}
+
 /* Each path to a `.data` leads through its directory, whose own timeout reveals an outage. */
 static double timeout_of_node(const struct mount *m, const struct inode *i)
 {
@@ -184,7 +189,7 @@ int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_tim
         break;
     case INODE_VIRTUAL:
         attr_of_virtual(m, i, ret);
-        if (i->virtual_file->kind == VIRTUAL_DIRECTORY) /* they never change */
+        if (i->virtual_file->kind == VIRTUAL_DIRECTORY && !attr_lacks_twin(m, i)) /* they never change */
             *ret_timeout = LONG_TIMEOUT;
         break;
     }

@@ -90,9 +90,13 @@ static inline struct mount *mount_of(fuse_req_t req)
 int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_timeout);
 /* The same for INODE_NODE and INODE_DATA under the read lock. */
 void attr_of_node(const struct mount *m, const struct inode *i, const struct znode *n, struct stat *ret);
+/* Is it a directory of policy.twins without its znode? Then only the policy knows whether it exists. */
+bool attr_lacks_twin(struct mount *m, const struct inode *i);
 /* The znode's data as `cat` prints it (one final newline where the format says so). Never NULL; a new reference. Under
  * the read lock. */
 struct bytes *shown_value(const struct inode *i, const struct znode *n);
+/* What the kernel gets for a name; 0 or ESTALE. */
+int fill_entry(struct mount *m, struct inode *i, double entry_timeout, struct fuse_entry_param *e);
 /* Answers with an inode (lookup, mkdir, ...), whose last lookup goes with the answer. */
 void reply_inode(fuse_req_t req, struct inode *i, double entry_timeout);
 /* The same for create: opens a handle, which goes with the answer. */

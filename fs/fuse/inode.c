@@ -36,6 +36,7 @@ static void virtual_file_free(struct virtual_file *v)
 {
     listings_free(v->listings);
     snapshot_free(v->snapshot);
+    g_free(v->twin);
     g_free(v->path);
     g_free(v);
 }
@@ -219,6 +220,15 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
     }
     pthread_mutex_unlock(&t->lock);
     return i;
+}
+
+uint64_t inode_number_virtual(struct inode_table *t, const char *path)
+{
+    pthread_mutex_lock(&t->lock);
+    const struct inode *i = g_hash_table_lookup(t->virtuals, path);
+    uint64_t ino = i ? i->ino : 0;
+    pthread_mutex_unlock(&t->lock);
+    return ino;
 }
 
 void inode_unlink_virtual(struct inode_table *t, const char *path)

@@ -76,6 +76,7 @@ enum virtual_kind {
 struct virtual_file {
     char *path; /* "/.state" or below */
     enum virtual_kind kind;
+    char *twin; /* of a directory: the znode that proves it (policy.twins); may be NULL */
     struct journal *journal;
     struct journal_extent view;
     size_t header_len; /* of its first line, `lost N` */
@@ -121,6 +122,8 @@ struct inode *inode_new_temp(struct inode_table *t, struct temp *temp);
 void temp_free(struct temp *temp); /* that has not become an inode */
 /* For the same directory, or the same view of a journal, the inode that is there. */
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v);
+/* The number of that directory; 0: the kernel does not know it. */
+uint64_t inode_number_virtual(struct inode_table *t, const char *path);
 /* The next lookup gives another inode: the kernel finds nothing in a directory that it has seen removed. */
 void inode_unlink_virtual(struct inode_table *t, const char *path);
 

@@ -81,9 +81,25 @@ static void created(const struct feed *f, const struct change *c)
     tell_inode(f, 0, c->parent_ino);
 }
 
+/* Without its attributes, the kernel asks before it uses the directory, even while it still has the name. */
+static void twin_deleted(const struct feed *f, const char *znode)
+{
+    const struct policy *policy = f->m->policy;
+    const char *name = policy->twins.tree ? path_child_of(znode, policy->twins.tree) : NULL;
+    g_autofree char *path = name ? path_join(policy->twins.state, name) : NULL;
+    uint64_t ino = path ? inode_number_virtual(f->m->inodes, path) : 0;
+    if (ino == 0)
+        return;
+    notify_attr_now(f->n, ino);
+    uint64_t parent = inode_number_virtual(f->m->inodes, policy->twins.state);
+    if (parent != 0)
+        notify_entry(f->n, parent, name, f->gen);
+}
+
 static void deleted(const struct feed *f, const struct change *c)
 {
     inode_unlink_temps(f->m->inodes, c->ino);
+    twin_deleted(f, c->path);
     if (own(f, c->path, REQ_UNLINK, REQ_RMDIR))
         return;
     if (own(f, c->path, REQ_RENAME, REQ_RENAME)) {

@@ -2,6 +2,7 @@
  * has begun, and how far he is. */
 #include <pthread.h>
 #include "fs/fuse/virtual.h"
+#include "fs/tree/path.h"
 
 #define POSITION_BITS 32
 #define MAX_NUMBER (1u << 30)
@@ -122,10 +123,23 @@ static mode_t type_of(enum virtual_kind kind)
     return kind == VIRTUAL_DIRECTORY ? S_IFDIR : kind == VIRTUAL_LINK ? S_IFLNK : S_IFREG;
 }
 
-/* No entry brings an inode with it: what is below `.state` is asked for when it is looked up. */
+/* Returns the number that has got one lookup more. */
+static uint64_t enter(fuse_req_t req, const struct inode *dir, const char *name, struct fuse_entry_param *e)
+{
+    g_autofree char *path = path_join(dir->virtual_file->path, name);
+    struct inode *i = virtual_enter(req, path, VIRTUAL_DIRECTORY);
+    fill_entry(mount_of(req), i, LONG_TIMEOUT, e);
+    inode_unref(i);
+    return e->ino;
+}
+
+/* Only the directories of policy.twins bring their inodes. All else is asked for when it is looked up. */
 void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
         size_t size, bool plus)
 {
+    struct mount *m = mount_of(req);
+    bool has_twins = plus && g_strcmp0(dir->virtual_file->path, m->policy->twins.state) == 0;
+    g_autoptr(GArray) entered = g_array_new(FALSE, FALSE, sizeof(uint64_t));
     g_autofree char *buf = g_malloc(size);
     size_t used = 0;
     for (guint i = position_of(cookie); i < entries->len; i++) {
@@ -134,6 +148,9 @@ void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries,
         off_t next = (off_t)((uint64_t)number << POSITION_BITS | (i + 1));
         char *at = buf + used;
         size_t left = size - used;
+        if (has_twins && v->kind == VIRTUAL_DIRECTORY && path_valid_name(v->name) &&
+                fuse_add_direntry_plus(req, NULL, 0, v->name, NULL, 0) <= left)
+            g_array_append_vals(entered, &(uint64_t){enter(req, dir, v->name, &e)}, 1);
         size_t n = plus ? fuse_add_direntry_plus(req, at, left, v->name, &e, next)
                         : fuse_add_direntry(req, at, left, v->name, &e.attr, next);
         if (n > left)
@@ -144,8 +161,10 @@ void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries,
         drop(dir->virtual_file->listings, number);
         /* The kernel would now reuse the listing until the mtime changes, which tar would take for an error. This never
          * waits: only a complete listing is read from the pages, and none gets complete. */
-        fuse_lowlevel_notify_inval_inode(mount_of(req)->session, dir->ino, 0, 0);
+        fuse_lowlevel_notify_inval_inode(m->session, dir->ino, 0, 0);
     }
     g_ptr_array_unref(entries);
-    fuse_reply_buf(req, buf, used);
+    if (fuse_reply_buf(req, buf, used) != 0)
+        for (guint i = 0; i < entered->len; i++)
+            inode_forget(m->inodes, g_array_index(entered, uint64_t, i), 1);
 }

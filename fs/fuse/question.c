@@ -105,7 +105,10 @@ static void reply(fuse_req_t req, const struct pending_question *q, const struct
         if (a->doubt && caller_purpose(req) == PURPOSE_MAKE) /* the kernel is about to say "File exists" */
             journal_error(q->mount->errors, EEXIST, q->path,
                     "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
-        virtual_reply_entry(req, q->path, virtual_kind(a->kind));
+        if (q->inode)
+            reply_attr(req, q->inode);
+        else
+            virtual_reply_entry(req, q->path, virtual_kind(a->kind));
         break;
     case STATE_LIST:
         reply_list(req, q, a);

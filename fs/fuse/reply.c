@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-static int fill_entry(struct mount *m, struct inode *i, double entry_timeout, struct fuse_entry_param *e)
+int fill_entry(struct mount *m, struct inode *i, double entry_timeout, struct fuse_entry_param *e)
 {
     *e = (struct fuse_entry_param){.ino = i->ino};
     int err = attr_get(m, i, &e->attr, &e->attr_timeout);

@@ -43,6 +43,8 @@ void virtual_lines_flush(fuse_req_t req, struct handle *h);
 void virtual_lines_release(struct mount *m, struct handle *h);
 
 /* ---- virtual_entry.c and outage.c; any thread ---- */
+/* A new reference, with one lookup more. */
+struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind kind);
 void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind);
 /* May the content of this path be read now? */
 bool outage_admits(struct mount *m, const char *path);
@@ -61,8 +63,9 @@ void computed_reply_read(
 void last_answer(void *mirror, GPtrArray *questions); /* for worker_new() */
 
 /* ---- question.c ---- */
-/* Puts a question to the policy. What the answer is used for follows from the query: an entry, a listing of `inode`,
- * its size (`for_size`), the content of `h`, a link's target, `count` bytes written (0: the answer to a flush). */
+/* Puts a question to the policy. What the answer is used for follows from the query: an entry, the attributes of the
+ * directory `inode`, its listing, the size of `inode` (`for_size`), the content of `h`, a link's target, `count` bytes
+ * written (0: the answer to a flush). */
 struct question {
     enum state_query query;
     const char *path;

@@ -194,6 +194,11 @@ struct policy {
     bool (*plan_blocks)(void *ctx, const char *path);
 
     /* ---- `.state` ---- */
+    /* Each child of the znode `tree` has a directory of its name in `state`, at least for as long as it exists. The
+     * kernel may keep such a directory until the child is deleted. NULL: there is no such pair. */
+    struct {
+        const char *tree, *state;
+    } twins;
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.
      * NULL: nothing does. The result is for the next function. */
     uint64_t (*settling)(void *ctx);
