@@ -16,6 +16,8 @@ struct inode_table {
     GHashTable *by_ino;   /* &inode->ino -> struct inode; holds a reference */
     GHashTable *virtuals; /* path -> struct inode, the latest; no reference */
     uint64_t next_own;
+    uint64_t last_claimed; /* the computed file that was looked up last */
+    pid_t last_claimant;
     GHashTable *temps; /* number of a directory -> its private files: name -> struct inode, with a reference */
 };
 
@@ -203,11 +205,35 @@ static uint64_t shown_ino(const char *path)
     return g_ascii_strtoull(hash, NULL, 16) | HASHED_NUMBERS;
 }
 
-struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v)
+/* A thread makes one system call at a time. So when it looks up the next file, it has opened the last one, or never
+ * will. */
+static void end_claim(struct inode_table *t, pid_t caller)
+{
+    struct inode *i = caller != 0 && caller == t->last_claimant ? find(t, t->last_claimed) : NULL;
+    if (i)
+        i->virtual_file->claimed = false;
+}
+
+/* A handle and a question each have a reference, beside that of the table. */
+static bool is_vacant_for(const struct inode *i, const struct virtual_file *v)
+{
+    return v->snapshot && i->virtual_file->kind == v->kind && !i->virtual_file->claimed && i->refs == 1;
+}
+
+struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v, pid_t caller)
 {
     pthread_mutex_lock(&t->lock);
+    v->claimed = v->snapshot;
+    if (v->snapshot)
+        end_claim(t, caller);
     struct inode *i = g_hash_table_lookup(t->virtuals, v->path);
-    if (i && same_virtual(i->virtual_file, v)) {
+    if (i && is_vacant_for(i, v)) { /* Another number would cost a FORGET and a second LOOKUP. */
+        v->shown_ino = i->virtual_file->shown_ino;
+        virtual_file_free(i->virtual_file);
+        i->virtual_file = v;
+        i->nlookup++;
+        inode_ref(i);
+    } else if (i && same_virtual(i->virtual_file, v)) {
         i->nlookup++;
         inode_ref(i);
         virtual_file_free(v);
@@ -217,6 +243,10 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
         i->sensitive = t->policy->sensitive(t->policy->ctx, v->path);
         v->shown_ino = shown_ino(v->path);
         g_hash_table_replace(t->virtuals, g_strdup(v->path), i);
+    }
+    if (i->virtual_file->snapshot) {
+        t->last_claimed = i->ino;
+        t->last_claimant = caller;
     }
     pthread_mutex_unlock(&t->lock);
     return i;
@@ -262,6 +292,8 @@ void inode_opened(struct inode_table *t, struct inode *i)
 {
     pthread_mutex_lock(&t->lock);
     i->opens++;
+    if (i->type == INODE_VIRTUAL)
+        i->virtual_file->claimed = false;
     pthread_mutex_unlock(&t->lock);
 }
 

@@ -71,8 +71,8 @@ enum virtual_kind {
 };
 
 /* INODE_VIRTUAL. A journal's inode is a view: its file begins with the oldest line kept when it was looked up, and only
- * grows from there, as `tail -f` wants it. A later lookup may give another inode, and of any other file it always
- * does (snapshot.h). st_ino depends on the path alone. */
+ * grows from there, as `tail -f` wants it. A later lookup may give another inode, and of any other file it does
+ * while somebody may use this one (snapshot.h). st_ino depends on the path alone. */
 struct virtual_file {
     char *path; /* "/.state" or below */
     enum virtual_kind kind;
@@ -83,6 +83,7 @@ struct virtual_file {
     uint64_t shown_ino;
     struct listings *listings; /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
     struct snapshot *snapshot; /* a file or link that is computed */
+    bool claimed;              /* with `snapshot`: its caller may be about to open it; table lock */
 };
 
 struct inode {
@@ -120,8 +121,9 @@ struct inode *inode_lookup_node(struct inode_table *t, struct znode *n, enum ino
 struct inode *inode_new_staged(struct inode_table *t, struct staged *staged);
 struct inode *inode_new_temp(struct inode_table *t, struct temp *temp);
 void temp_free(struct temp *temp); /* that has not become an inode */
-/* For the same directory, or the same view of a journal, the inode that is there. */
-struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v);
+/* For the same directory, the same view of a journal, or a computed file that nobody uses, the inode that is there.
+ * `caller`: the thread that looks it up; 0: unknown. */
+struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v, pid_t caller);
 /* The number of that directory; 0: the kernel does not know it. */
 uint64_t inode_number_virtual(struct inode_table *t, const char *path);
 /* The next lookup gives another inode: the kernel finds nothing in a directory that it has seen removed. */

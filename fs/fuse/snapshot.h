@@ -2,8 +2,8 @@
 /*
  * The content of a computed file of `.state`, which a stat needs for its size and the read after it may reuse.
  *
- * Each lookup of such a file gives a new inode with its own snapshot. So the kernel's size and pages of it belong to
- * one caller, and an fstat, which names no handle, still shows what that caller reads. Any thread.
+ * Each lookup of such a file gives a new snapshot, in an inode that nobody else uses. So the kernel's size and pages of
+ * it belong to one caller, and an fstat, which names no handle, still shows what that caller reads. Any thread.
  */
 #include "fs/fuse/fusefs.h"
 

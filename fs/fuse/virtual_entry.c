@@ -31,7 +31,7 @@ struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind 
         v->twin = twin_of(m->policy, path);
     else if (kind != VIRTUAL_SETTLED)
         v->snapshot = snapshot_new(m, v->path);
-    return inode_lookup_virtual(m->inodes, v);
+    return inode_lookup_virtual(m->inodes, v, fuse_req_ctx(req)->pid);
 }
 
 void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind)

@@ -38,11 +38,11 @@ static void test_files(void **state)
     g_autofree struct answer *a = kernel_wait(k, kernel_send(k, FUSE_READLINK, e.nodeid, NULL, 0, NULL, 0));
     assert_int_equal(a->len, 7);
     assert_memory_equal(a->body, "/target", 7);
-    /* each lookup of a file gives its own inode, with the same st_ino */
-    struct fuse_entry_out again;
-    assert_int_equal(k_lookup(k, dir, "link", &again), 0);
-    assert_int_not_equal(again.nodeid, e.nodeid);
-    assert_int_equal(again.attr.ino, e.attr.ino);
+    /* another caller gets its own inode, with the same st_ino */
+    g_autofree struct answer *other = kernel_wait(k, kernel_send_as(k, 4000001, FUSE_LOOKUP, dir, "link", 5, NULL, 0));
+    const struct fuse_entry_out *again = (const void *)other->body;
+    assert_int_not_equal(again->nodeid, e.nodeid);
+    assert_int_equal(again->attr.ino, e.attr.ino);
     assert_int_equal(k_walk(k, "/.state/dir"), dir);
 }
 
