@@ -98,6 +98,12 @@ static bool needs_sweep(struct series *s, const char *thing, int64_t now_us)
     return s->singles++ >= SINGLES_BEFORE_SWEEP && s->singles_us >= s->sweep_us;
 }
 
+static const struct swept *find_swept(const struct series *s, const struct query *q, const char *thing)
+{
+    bool is_valid = s->texts && s->epoch == q->epoch && g_get_monotonic_time() < s->expires_us;
+    return is_valid ? g_hash_table_lookup(s->texts, thing) : NULL;
+}
+
 /* ---- a step ---- */
 
 struct series_step series_enter(struct query *q, const char *kind, const char *thing)
@@ -159,8 +165,7 @@ bool series_answer(struct series_step *step, struct query *q, GString *out)
     if (!s)
         return false;
     pthread_mutex_lock(&s->all->lock);
-    bool is_valid = s->texts && s->epoch == q->epoch && g_get_monotonic_time() < s->expires_us;
-    const struct swept *swept = is_valid ? g_hash_table_lookup(s->texts, step->thing) : NULL;
+    const struct swept *swept = find_swept(s, q, step->thing);
     if (swept && swept->err != 0)
         query_fail(q, swept->err, "%s", swept->text);
     else if (swept)
@@ -181,6 +186,22 @@ void series_end_single(struct series_step *step)
     s->last_single_us = now_us - step->began_us;
     s->singles_us += s->last_single_us;
     pthread_mutex_unlock(&s->all->lock);
+}
+
+bool series_peek(struct query *q, const char *kind, const char *thing, GString *out)
+{
+    struct all_series *all = q->readers->series;
+    pthread_mutex_lock(&all->lock);
+    struct series *s = g_hash_table_lookup(all->by_kind, kind);
+    const struct swept *swept = s ? find_swept(s, q, thing) : NULL;
+    bool has_text = swept && swept->err == 0;
+    if (has_text) {
+        g_string_append(out, swept->text);
+        s->active_us = g_get_monotonic_time();
+        s->served++;
+    }
+    pthread_mutex_unlock(&all->lock);
+    return has_text;
 }
 
 void series_use_up(struct readers *readers, const char *kind, const char *thing)

@@ -31,5 +31,7 @@ void series_end_sweep(struct series_step *step);
  * series_end_single(). */
 bool series_answer(struct series_step *step, struct query *q, GString *out);
 void series_end_single(struct series_step *step);
+/* Appends the thing's text, if the last sweep has one that still serves. Does not block. */
+bool series_peek(struct query *q, const char *kind, const char *thing, GString *out);
 /* The thing's file has been read, so the next question asks the cluster again. Does not block. */
 void series_use_up(struct readers *readers, const char *kind, const char *thing);

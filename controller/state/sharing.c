@@ -93,6 +93,11 @@ void read_or_share(struct state_file *f, const struct state_row *row)
         row->read(f);
 }
 
+bool find_at_hand(struct state_file *f, const struct state_row *row)
+{
+    return row->sweep && !row->below && series_peek(f->query, kind_of_series(f, row), thing_of(f, row), f->text);
+}
+
 void note_read(struct state_file *f, const struct state_row *row)
 {
     if (row->sweep && thing_of(f, row))

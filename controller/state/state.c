@@ -237,6 +237,23 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
     return !needs_function && !state_wants_content(question, kind_of(f, row));
 }
 
+/* True: a response to another question has answered this one. */
+static bool answer_from_shared(struct state_file *f, const struct place *at, struct state_question *question)
+{
+    const struct state_row *row = at->row;
+    if (row && question->query == STATE_LOOKUP && find_at_hand(f, row)) {
+        state_answer_found(question, kind_of(f, row), f->text->str, f->text->len);
+        return true;
+    }
+    if (!row || !row->listed_with || !listed_answer(f, row))
+        return false;
+    if (f->query->failure.err != 0)
+        state_answer_error(question, f->query->failure.err);
+    else
+        state_answer_shared(question, f->shared_text);
+    return true;
+}
+
 /* False: it would have had to block. */
 static bool answer(struct state *s, struct state_question *question, struct state_thread *thread, bool may_block)
 {
@@ -246,11 +263,7 @@ static bool answer(struct state *s, struct state_question *question, struct stat
     state_file_init(&file, s, question, &query);
     struct place at = find_place(&file);
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct state_entry));
-    bool answered = !thread && answer_from_table(&file, &at, question);
-    if (!answered && !thread && at.row && at.row->listed_with && listed_answer(&file, at.row)) {
-        answered = true;
-        reply(&file, &at, entries, question);
-    }
+    bool answered = !thread && (answer_from_shared(&file, &at, question) || answer_from_table(&file, &at, question));
     if (!answered && may_block) {
         if (at.exists)
             run(&file, &at, entries);

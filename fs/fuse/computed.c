@@ -6,6 +6,9 @@
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 
+/* In seconds: long enough for the rest of the system call that has looked a file up. */
+#define LENT_TIMEOUT 0.1
+
 /* ---- stat ---- */
 
 /* Only lseek(2) and the like name a handle. */
@@ -43,8 +46,23 @@ void computed_reply_size(fuse_req_t req, struct inode *i, struct bytes *value, u
     reply_attr(req, i);
 }
 
+void computed_reply_entry(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch)
+{
+    struct mount *m = mount_of(req);
+    struct fuse_entry_param e;
+    snapshot_set(i->virtual_file->snapshot, value, epoch, /* read= */ false);
+    fill_entry(m, i, 0, &e);
+    e.attr_timeout = LENT_TIMEOUT;
+    i->virtual_file->is_lent = true;
+    snapshots_lend(m, i->ino);
+    if (fuse_reply_entry(req, &e) != 0)
+        inode_forget(m->inodes, i->ino, 1);
+}
+
 void computed_opened(struct mount *m, const struct handle *h)
 {
+    if (h->inode->virtual_file->is_lent) /* A read can change the size, so each fstat and lseek has to ask. */
+        snapshots_take_back(m, h->inode->ino);
     if ((h->flags & O_ACCMODE) == O_WRONLY) /* its fstat computes nothing either */
         snapshot_set(h->inode->virtual_file->snapshot, NULL, snapshots_epoch(m), /* read= */ true);
 }

@@ -58,7 +58,7 @@ struct mount {
     bool kernel_opens_directories; /* ops_dir.c */
     atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
     atomic_uint noted_removal;     /* refusal_note_removal() */
-    _Atomic uint64_t epoch;        /* snapshot.h */
+    _Atomic uint64_t epoch, lent;  /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;
     struct handle_table *handles;

@@ -83,6 +83,7 @@ struct virtual_file {
     uint64_t shown_ino;
     struct listings *listings; /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
     struct snapshot *snapshot; /* a file or link that is computed */
+    atomic_bool is_lent;       /* its lookup has let the kernel keep the size */
     bool claimed;              /* with `snapshot`: its caller may be about to open it; table lock */
 };
 

@@ -59,6 +59,24 @@ static void reply_content(fuse_req_t req, const struct pending_question *q, cons
     bytes_unref(value);
 }
 
+static void reply_lookup(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
+{
+    if (a->doubt && caller_purpose(req) == PURPOSE_MAKE) /* the kernel is about to say "File exists" */
+        journal_error(q->mount->errors, EEXIST, q->path,
+                "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
+    if (q->inode) {
+        reply_attr(req, q->inode);
+    } else if (a->data && outage_admits(q->mount, q->path)) {
+        struct inode *i = virtual_enter(req, q->path, virtual_kind(a->kind));
+        struct bytes *value = bytes_new(a->data, a->len);
+        computed_reply_entry(req, i, value, q->question.epoch);
+        bytes_unref(value);
+        inode_unref(i);
+    } else {
+        virtual_reply_entry(req, q->path, virtual_kind(a->kind));
+    }
+}
+
 static void reply_list(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
     GPtrArray *list = listing_entries_new();
@@ -102,13 +120,7 @@ static void reply(fuse_req_t req, const struct pending_question *q, const struct
 {
     switch (q->question.query) {
     case STATE_LOOKUP:
-        if (a->doubt && caller_purpose(req) == PURPOSE_MAKE) /* the kernel is about to say "File exists" */
-            journal_error(q->mount->errors, EEXIST, q->path,
-                    "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
-        if (q->inode)
-            reply_attr(req, q->inode);
-        else
-            virtual_reply_entry(req, q->path, virtual_kind(a->kind));
+        reply_lookup(req, q, a);
         break;
     case STATE_LIST:
         reply_list(req, q, a);

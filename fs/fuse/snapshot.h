@@ -16,6 +16,11 @@ void snapshot_free(struct snapshot *s);
 
 /* A write or a read of `settled` is about to be answered: nothing that was asked for until now is reused. */
 void snapshots_expire(struct mount *m);
+/* The kernel is about to keep the size of this inode. It has to drop that of the one before, so that
+ * snapshots_expire() has only one to take back. */
+void snapshots_lend(struct mount *m, uint64_t ino);
+/* Makes the kernel drop the attributes of this inode. It never waits. */
+void snapshots_take_back(struct mount *m, uint64_t ino);
 /* To be taken before the question is asked, and passed on with its answer. */
 uint64_t snapshots_epoch(struct mount *m);
 #define EXPIRED_EPOCH UINT64_MAX

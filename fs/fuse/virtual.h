@@ -55,6 +55,8 @@ void computed_opened(struct mount *m, const struct handle *h);
 void computed_read(fuse_req_t req, struct handle *h, struct read_range range);
 /* With the answer to a question of that epoch. Any thread. A stat also succeeds without a value. */
 void computed_reply_size(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch);
+/* The answer to a lookup, which spares the stat its own request. The lookup of `i` goes with it. */
+void computed_reply_entry(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch);
 void computed_reply_read(
         fuse_req_t req, struct handle *h, struct read_range range, struct bytes *value, uint64_t epoch);
 

@@ -29,6 +29,11 @@ void state_answer_kind(struct state_question *q, enum state_kind kind)
     q->answer(q, &(struct state_answer){.kind = kind});
 }
 
+void state_answer_found(struct state_question *q, enum state_kind kind, const char *data, size_t len)
+{
+    q->answer(q, &(struct state_answer){.kind = kind, .data = data, .len = len});
+}
+
 void state_answer_presumed(struct state_question *q, enum state_kind kind, const char *doubt)
 {
     q->answer(q, &(struct state_answer){.kind = kind, .doubt = doubt});

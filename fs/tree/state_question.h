@@ -29,7 +29,7 @@ struct state_answer {
     enum state_kind kind;
     const char *doubt; /* STATE_LOOKUP: why the name is only presumed to exist; NULL: it is known to */
     const struct state_entry *entries;
-    const char *data;
+    const char *data;     /* also for STATE_LOOKUP, if what a stat would find is at hand; else NULL */
     size_t len;           /* of entries or data */
     struct bytes *shared; /* holds the data, so a reference spares a copy; may be NULL */
 };
@@ -51,6 +51,7 @@ struct state_question {
 bool state_wants_content(struct state_question *q, enum state_kind kind);
 void state_answer_error(struct state_question *q, int err);
 void state_answer_kind(struct state_question *q, enum state_kind kind);
+void state_answer_found(struct state_question *q, enum state_kind kind, const char *data, size_t len);
 void state_answer_presumed(struct state_question *q, enum state_kind kind, const char *doubt);
 void state_answer_bytes(struct state_question *q, const char *data, size_t len);
 void state_answer_shared(struct state_question *q, struct bytes *data);
