@@ -89,9 +89,14 @@ GPtrArray *listing_entries_new(void);
 void listing_entries_add(GPtrArray *entries, const char *name, enum virtual_kind kind);
 /* Keeps them until the end has been read (a reference is taken); returns the listing's number. Any thread. */
 uint32_t listings_add(struct listings *all, GPtrArray *entries);
+void listings_drop(struct listings *all, uint32_t number);
+off_t listing_cookie(uint32_t number, guint position);
 uint32_t listing_number(off_t cookie);
+guint listing_position(off_t cookie);
 /* The listing that a cookie belongs to: a reference, or NULL. */
 GPtrArray *listings_find(struct listings *all, off_t cookie);
+
+/* ---- listing_reply.c ---- */
 /* Answers with what comes after the cookie. Takes the reference to `entries` over, and drops it before it answers,
  * since the answer may bring the next request on another thread. */
 void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
