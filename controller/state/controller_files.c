@@ -50,9 +50,13 @@ static void list(struct state_file *f, enum controller_view view, enum state_kin
         g_ptr_array_add(f->content.names, g_strndup(name, (gsize)(end - name)));
 }
 
+/* The controller's view follows the tree a moment later, but a writer must see its deletion at once. */
 void find_topic(struct state_file *f)
 {
+    struct query *q = f->query;
     find(f, VIEW_PARTITIONS);
+    if (q->facts.polled && !lookup_topic_exists(q->tree, f->topic) && !lookup_topic_is_marked(q->tree, f->topic))
+        query_fail(q, ENOENT, "no such topic");
 }
 
 void list_topics(struct state_file *f)
