@@ -44,8 +44,8 @@ rooms = {
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
-    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'notify', 'raw', 'staging', 'state', 'steps', 'stream',
-        'tree', 'write']],
+    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'lookups', 'notify', 'raw', 'staging', 'state', 'steps',
+        'stream', 'tree', 'write']],
     'wire': [wire_dep, ['wire']],
     'kafka': [kafka_dep, ['codec', 'codec_topics', 'json', 'properties', 'requests']],
     'config': [config_fixture, ['brokers', 'manager', 'node_name', 'notification', 'quota', 'random', 'topics', 'validate',
@@ -70,8 +70,8 @@ rooms = {
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'moves', 'records', 'retries', 'safe_to_stop', 'space',
         'topics']],
     'mover': [fake_cluster, ['brokers', 'limits', 'pacing', 'simulation', 'throttling']],
-    'evidence': [fake_cluster, ['group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'short_responses',
-        'stale_coordinators']],
+    'evidence': [fake_cluster, ['group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'shared_readings',
+        'short_responses', 'stale_coordinators']],
     'services': [fake_cluster, ['acls', 'configs', 'health', 'hidden_offsets', 'refusals']],
 }
 # functions that a test puts its own in front of
@@ -91,6 +91,7 @@ wrapped = {
     'client/client': ['g_get_monotonic_time'],
     'engine/engine': ['store_submit'],
     'engine/log_dirs': ['log_create', 'log_dir_check_names', 'inotify_add_watch', 'engine_now_ms'],
+    'evidence/shared_readings': ['fetch_join', 'mirror_count', 'pthread_cond_wait'],
     'kraft/quorum': ['client_ask', 'g_get_monotonic_time', 'g_get_real_time'],
     'mover/brokers': ['controller_thread_feed'],
     'mover/limits': ['controller_thread_feed'],
@@ -114,7 +115,8 @@ recorded = {
 }
 # tests with threads: the tsan stage builds and runs only these
 threaded = ['client', 'controller_thread', 'engine', 'fetch', 'log', 'log_dirs', 'lines', 'notify', 'raw', 'state', 'steps', 'stream',
-    'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper']
+    'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper', 'lookups',
+    'shared_readings']
 threaded_programs = []
 # these start first, so that no core is idle at the end
 slow = ['store/file', 'core/faults', 'saved/saved', 'fuse/stream']
