@@ -1,4 +1,4 @@
-"""The memory of a kafka:// mount while many programs read the whole cluster at once. Hosted brokers stand in for real ones."""
+"""A kafka:// mount while many files that read the whole cluster are read at once. Hosted brokers stand in for real ones."""
 import json
 import re
 import subprocess
@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import mounts
-from bootstrap import mounted
+from bootstrap import compare, mounted, shell_seconds
 
-READERS = 32
+READERS, BROKERS = 32, 8
 MIXED = [*(f'brokers/{broker}/safe_to_stop' for broker in (1, 2, 3)), 'tables/replicas', 'tables/partitions', 'tables/topics',
          'tables/disks', 'partitions/under_replicated']
 
@@ -24,9 +24,21 @@ def peak_while_reading(root: str, pid: int, files: list[str]) -> tuple[int, floa
     return int(peak) * 1024, time.monotonic() - start
 
 
+def sharing(tools: Any, label: str, root: str) -> None:
+    def seconds(command: str, lines: int) -> float:
+        return shell_seconds(f'{root}/.state', command, lines)
+
+    listing = [(seconds('ls -l partitions | grep " 0 .* un"', 3), seconds('cat partitions/under_replicated', 0))
+               for _ in tools.rounds(3)]
+    compare(tools, f'{label}: ls -l .state/partitions, to one list', *zip(*listing), 1.5, 'lower')
+    at_once = 'for b in brokers/*; do grep -x yes $b/safe_to_stop & done; wait'
+    verdicts = [(seconds(at_once, BROKERS), seconds('grep -x yes brokers/1/safe_to_stop', 1)) for _ in tools.rounds(3)]
+    compare(tools, f'{label}: safe_to_stop of {BROKERS} brokers at once, to one', *zip(*verdicts), 2.5, 'lower')
+
+
 def bench(tools: Any) -> None:
-    cluster, partitions = mounts.Cluster(3, tools.SHM), 200000 // tools.SCALE
-    text = json.dumps({'version': 1, 'partitions': {str(p): [1 + p % 3, 1 + (p + 1) % 3] for p in range(100)}})
+    cluster, partitions = mounts.Cluster(BROKERS, tools.SHM), 200000 // tools.SCALE
+    text = json.dumps({'version': 1, 'partitions': {str(p): [1 + p % BROKERS, 1 + (p + 1) % BROKERS] for p in range(100)}})
     for i in range(partitions // 100):
         cluster.write(f'/brokers/topics/t{i}', text)
     cluster.settle()
@@ -43,4 +55,5 @@ def bench(tools: Any) -> None:
             later = mounts.anonymous(pid)
             tools.row(f'{partitions} partitions, {name}: memory 10 s later, to the mount', [later / at_rest], '×', 1.5, 'lower',
                       f'{later >> 20} MiB to {at_rest >> 20} MiB')
+        sharing(tools, f'{partitions} partitions', root)
     cluster.close()
