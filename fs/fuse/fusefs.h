@@ -66,6 +66,8 @@ struct mount {
     struct copies *copies;
     GHashTable *bans; /* removal.h */
     struct notifier *notifier;
+    /* For unlisted.c. Its notices can wait behind a request to a silent broker, and must not hold up the others. */
+    struct notifier *pruner;
     struct worker *planner; /* for plans that wait for a server; NULL: none does */
     struct pending_list *pending;
     struct prompts *prompts; /* NULL without config.terminal */

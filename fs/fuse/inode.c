@@ -268,6 +268,20 @@ void inode_unlink_virtual(struct inode_table *t, const char *path)
     pthread_mutex_unlock(&t->lock);
 }
 
+GPtrArray *inode_find_virtuals(struct inode_table *t, bool (*matches)(const char *path, void *arg), void *arg)
+{
+    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
+    GHashTableIter iter;
+    void *path;
+    pthread_mutex_lock(&t->lock);
+    g_hash_table_iter_init(&iter, t->virtuals);
+    while (g_hash_table_iter_next(&iter, &path, NULL))
+        if (matches(path, arg))
+            g_ptr_array_add(paths, g_strdup(path));
+    pthread_mutex_unlock(&t->lock);
+    return paths;
+}
+
 void inode_lookup_again(struct inode_table *t, struct inode *i)
 {
     pthread_mutex_lock(&t->lock);

@@ -130,6 +130,9 @@ uint64_t inode_number_virtual(struct inode_table *t, const char *path);
 /* The next lookup gives another inode: the kernel finds nothing in a directory that it has seen removed. */
 void inode_unlink_virtual(struct inode_table *t, const char *path);
 
+/* The paths of the virtual inodes that `matches` accepts. It is called with the table's lock held. */
+GPtrArray *inode_find_virtuals(struct inode_table *t, bool (*matches)(const char *path, void *arg), void *arg);
+
 /* One lookup more of an inode that is held. */
 void inode_lookup_again(struct inode_table *t, struct inode *i);
 /* Takes `n` lookups back. */

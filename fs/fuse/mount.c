@@ -110,6 +110,7 @@ static void mount_free(struct mount *m)
     worker_free(m->planner);
     worker_free(m->last);
     notifier_free(m->notifier);
+    notifier_free(m->pruner);
     g_free(m->copies);
     stamps_free(m->stamps);
     aftermath_clear(&m->stale);
@@ -167,6 +168,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
     m->notifier = notifier_new(m);
+    m->pruner = notifier_new(m);
     int rc = config->terminal ? prompts_new(&(struct prompts_config){m, edit_go_on, edit_decline}, &m->prompts) : 0;
     if (rc < 0) {
         *ret_why = g_strdup_printf("cannot start a thread: %s", strerror(-rc));
@@ -303,6 +305,12 @@ static void set_looping(struct mount *m, bool looping)
     pthread_mutex_unlock(&m->lock);
 }
 
+static void stop_notices(struct mount *m)
+{
+    notifier_stop(m->notifier);
+    notifier_stop(m->pruner);
+}
+
 /* What is on its way is answered; then nothing of ours may touch the session any more. */
 static void finish(struct mount *m)
 {
@@ -314,7 +322,7 @@ static void finish(struct mount *m)
     pthread_mutex_unlock(&m->feeding);
     /* mount_stop() has done this already, while requests were still answered. After an unmount the connection is gone,
      * and no notice can wait in the kernel. */
-    notifier_stop(m->notifier);
+    stop_notices(m);
     journal_observe(m->events, NULL, NULL);
     journal_observe(m->errors, NULL, NULL);
     if (m->mounted)
@@ -330,7 +338,7 @@ int mount_serve(struct mount *m)
     m->loop = pthread_self();
     journal_observe(m->events, notify_journals, m->notifier);
     journal_observe(m->errors, notify_journals, m->notifier);
-    int rc = notifier_start(m->notifier);
+    int rc = notifier_start(m->notifier) ?: notifier_start(m->pruner);
     if (rc == 0) {
         set_looping(m, true);
         rc = fuse_session_loop(m->session);
@@ -350,7 +358,7 @@ void mount_stop(struct mount *m)
     pthread_mutex_unlock(&m->lock);
     prompts_close(m->prompts); /* The notifier may be waiting for a lock that a question holds. */
     if (looping)
-        notifier_stop(m->notifier);
+        stop_notices(m);
     fuse_session_exit(m->session);
     pthread_mutex_lock(&m->lock);
     while (m->looping) {

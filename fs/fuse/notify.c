@@ -99,7 +99,8 @@ static void queue(struct notifier *n, enum notice_type type, uint64_t parent, ui
         return;
     struct notice *notice = g_new(struct notice, 1);
     *notice = (struct notice){.type = type, .parent = parent, .ino = ino, .name = g_strdup(name), .gen = gen};
-    settle_hold(n->mount->settle, gen);
+    if (gen != 0)
+        settle_hold(n->mount->settle, gen);
     if (type == NOTICE_INODE)
         g_hash_table_insert(n->queued_inode, &notice->ino, notice);
     g_queue_push_tail(&n->queue, notice);
@@ -405,7 +406,8 @@ void notifier_stop(struct notifier *n)
         pthread_join(g_array_index(n->threads, pthread_t, i), NULL);
     pthread_mutex_unlock(&n->stopping);
     for (struct notice *notice; (notice = g_queue_pop_head(&dropped)); notice_free(notice))
-        settle_release(n->mount->settle, notice->gen);
+        if (notice->gen != 0)
+            settle_release(n->mount->settle, notice->gen);
 }
 
 /* ---- poll ---- */

@@ -91,6 +91,7 @@ static void reply_list(fuse_req_t req, const struct pending_question *q, const s
     }
     for (size_t i = 0; i < a->len; i++)
         listing_entries_add(list, a->entries[i].name, virtual_kind(a->entries[i].kind));
+    unlisted_forget(q->mount, q->inode, list);
     uint32_t number = listings_add(q->inode->virtual_file->listings, list);
     listings_reply(req, q->inode, list, number, q->range.off, q->range.size, q->plus);
 }

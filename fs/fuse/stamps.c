@@ -77,3 +77,16 @@ void stamps_copied(struct stamps *s, const char *path, struct timespec time)
     stamp->copied = MAX(stamp->copied, time.tv_sec);
     pthread_mutex_unlock(&s->lock);
 }
+
+void stamps_forget(struct stamps *s, bool (*is_gone)(const char *path, void *arg), void *arg)
+{
+    GHashTableIter iter;
+    void *path, *stamp;
+    time_t now = time(NULL);
+    pthread_mutex_lock(&s->lock);
+    g_hash_table_iter_init(&iter, s->by_path);
+    while (g_hash_table_iter_next(&iter, &path, &stamp))
+        if (((struct stamp *)stamp)->copied < now && is_gone(path, arg))
+            g_hash_table_iter_remove(&iter);
+    pthread_mutex_unlock(&s->lock);
+}

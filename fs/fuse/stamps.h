@@ -11,3 +11,5 @@ void stamps_free(struct stamps *s);
 struct timespec stamps_get(struct stamps *s, const char *path, const struct bytes *content);
 /* The content with this time has been read, so a copy may bear it. */
 void stamps_copied(struct stamps *s, const char *path, struct timespec time);
+/* Drops the times of the paths that are gone, except those that a copy of this second may bear. */
+void stamps_forget(struct stamps *s, bool (*is_gone)(const char *path, void *arg), void *arg);

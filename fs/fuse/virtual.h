@@ -101,3 +101,7 @@ GPtrArray *listings_find(struct listings *all, off_t cookie);
  * since the answer may bring the next request on another thread. */
 void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
         size_t size, bool plus);
+
+/* ---- unlisted.c ---- */
+/* Frees what is kept for the names that this new listing of `dir` lacks. Any thread. */
+void unlisted_forget(struct mount *m, const struct inode *dir, const GPtrArray *entries);

@@ -208,3 +208,22 @@ END
     refused "$EIO" cat $G/offsets
     on_hosted reason '/consumers/g/offsets/t/1: this is not an offset'
 }
+
+@test "a listing frees what the mount and the kernel keep for a group that another client has deleted" {
+    local gone kept before limit=$((SECONDS + 60))
+    given h 't * latest'
+    begin write
+    before=$(stat -c %y $G/lag)
+    exec {gone}<$G {kept}<.state/groups/h
+    rmdir "$H/$G"
+    is "$(ls .state/groups)" h
+    # The kernel marks the names that it has dropped. A lookup would also drop this one, so there is none.
+    until [[ $(readlink "/proc/self/fd/$gone") == *' (deleted)' ]]; do
+        [ $SECONDS -lt $limit ] || fail "the kernel still has the name"
+    done
+    is "$(readlink "/proc/self/fd/$kept")" "$(realpath "$M")/.state/groups/h"
+    exec {gone}<&- {kept}<&-
+    given g 't * latest'
+    settle
+    [ "$(stat -c %y $G/lag)" != "$before" ] || fail "the mount has kept the time of the old group's file"
+}
