@@ -33,14 +33,17 @@ MIB = 1 << 20
 
 # ---- what is measured ------------------------------------------------------------------------------------------------
 
-def measure(cluster):
-    """One sample of the daemon: name -> number."""
-    pid = cluster.daemon.pid
+def measure_process(pid):
     with open(f'/proc/{pid}/status') as f:
         status = dict(line.split(':', 1) for line in f)
     return {'memory': int(status['RssAnon'].split()[0]) * 1024,
             'descriptors': len(os.listdir(f'/proc/{pid}/fd')),
-            'threads': int(status['Threads']),
+            'threads': int(status['Threads'])}
+
+
+def measure(cluster):
+    """One sample of the daemon: name -> number."""
+    return {**measure_process(cluster.daemon.pid),
             'store': lib.store_used(f'{cluster.c}/metadata/data.mdb'),
             'log dirs': sum(len(os.listdir(f'{cluster.d}/{b}')) for b in cluster.ids)}
 
@@ -48,7 +51,7 @@ def measure(cluster):
 def limit(name, level, hours):
     """How much the line may rise over `hours`: 1 % an hour, or what one round more or less explains; and of memory what caches
     with a bound may still take where a slow machine makes few rounds (the store keeps 8,192 nodes, events 1 MiB)."""
-    slack = {'memory': 3 * MIB, 'store': MIB}.get(name, 1)
+    slack = {'memory': 3 * MIB, 'store': MIB}.get(name.split()[-1], 1)
     return max(slack, level * 0.01 * hours)
 
 
@@ -70,6 +73,16 @@ def judge(samples):
         level = statistics.median(v for _, v in series)
         table[name] = (level, rise(series), limit(name, level, hours))
     return table
+
+
+def print_growth(samples, faults):
+    """Prints the judged table, and returns the names that grow. Too few samples are added to the faults."""
+    table = judge(samples) if len(samples) >= ROUNDS else {}
+    if not table and not faults:
+        faults.append(f'only {len(samples)} rounds')
+    for name, (level, more, most) in table.items():
+        print(f'    {name:20} {level:12.0f}, rises by {more:10.1f} (limit {most:.0f})')
+    return [name for name, (_, more, most) in table.items() if more > most]
 
 
 def rule_faults():
@@ -279,12 +292,7 @@ def main():
     seed, control = int(args[3]) if len(args) > 3 else int(time.time()), '--control' in sys.argv
     lib.mounts_of_its_own()
     samples, faults, work = campaign(kafkafs, seconds, znodes, seed, control)
-    table = judge(samples) if len(samples) >= ROUNDS else {}
-    if not table and not faults:
-        faults.append(f'only {len(samples)} rounds')
-    grown = [name for name, (_, more, most) in table.items() if more > most]
-    for name, (level, more, most) in table.items():
-        print(f'    {name:12} {level:12.0f}, rises by {more:10.1f} (limit {most:.0f})')
+    grown = print_growth(samples, faults)
     counts = ', '.join(f'{n} {what}' for what, n in work.counts.items())
     text = f'{samples[-1][0] if samples else 0:.0f} s, {znodes} znodes, {work.round} rounds: {counts}; seed {seed}'
     if control:
