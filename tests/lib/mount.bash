@@ -4,6 +4,8 @@
 # The default setup mounts it, the default teardown unmounts it and looks at the daemon's exit status and at the
 # reports of the sanitizers. A file with other needs defines setup of its own, from the same pieces.
 bats_require_minimum_version 1.5.0
+# shellcheck source=tests/lib/untraced.bash
+. "${BASH_SOURCE[0]%/*}/untraced.bash"
 export LC_ALL=C
 : "${KAFKAFS:=$(realpath "$BATS_TEST_DIRNAME/../../build/kafkafs")}"
 export BATS_TEST_TIMEOUT=${BATS_TEST_TIMEOUT:-60}
