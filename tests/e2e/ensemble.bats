@@ -116,12 +116,9 @@ events() {
     settle # broker 2 is not there
     zk create /brokers/ids/2 '{}'
     until_says "*broker 2 is there*" cat "$(S events)"
-    (settle; touch "$W/settled") 3>&- &
-    sleep 0.3 # nothing can be awaited: it must not happen
-    [ ! -e "$W/settled" ]
+    read_settled
     zk delete /admin/delete_topics/orders
-    wait $!
-    [ -e "$W/settled" ]
+    settled_was_last
 }
 
 @test "settled does not wait for what another client has asked the controller for" {

@@ -29,3 +29,18 @@ zk() {
     read -r answer <&"${ENSEMBLE[0]}"
     is "$answer" ZOK "answer to $*"
 }
+
+# read_settled: begins to read .state/settled in the background. Returns when a read that does not wait for the
+# controller has had its answer: the mount has the request, and two later writes have been to the ensemble and back.
+read_settled() {
+    head -c 21 "$M/.state/settled" >"$W/settled" 3>&- &
+    READER=$!
+    until_says '@(ended|[0-9]* 0x* 0x* 0x15 *)' sh -c "cat /proc/$READER/syscall 2>/dev/null || echo ended" # a read of 21 bytes
+    echo producer_byte_rate=1 >"$M/config/users/a"
+    echo producer_byte_rate=1 >"$M/config/users/b"
+}
+# settled_was_last: that read ends, and has seen every change so far. It gives the zxid at its end.
+settled_was_last() {
+    wait "$READER"
+    is "$(<"$W/settled")" "$(cat "$M/.state/settled")" 'zxid of the read of settled'
+}
