@@ -77,7 +77,7 @@ logs_in() {
 fails() {
     local status=0
     rm -f "$E/requests"
-    "$KAFKAFS" --command-config=client "${@:2}" --cat "$C" cluster/id >out 2>err || status=$?
+    "${KAFKAFS_WRAPPER[@]}" "$KAFKAFS" --command-config=client "${@:2}" --cat "$C" cluster/id >out 2>err || status=$?
     is "$status" 1 'exit status'
     is "$(wc -l <err)" 1 lines
     # shellcheck disable=SC2053 # a pattern
@@ -313,6 +313,10 @@ descendants() {
     librdkafka_file "sasl.oauthbearer.client.secret=$secret"
     respond hang ''
     mkdir tmp
+    echo +0 >clock
+    # With a sanitizer nothing can be preloaded, and the test waits for the real clock.
+    [[ $(ldd "$KAFKAFS") == *san.so* ]] ||
+        KAFKAFS_WRAPPER=(env LD_PRELOAD="$(echo /usr/lib/*/faketime/libfaketimeMT.so.1)" FAKETIME_TIMESTAMP_FILE="$W/clock" FAKETIME_NO_CACHE=1)
     TMPDIR=$W/tmp fails "the token endpoint $URL did not finish within 15 s" 3>&- &
     login=$!
     until_says "*$secret*" cat "$E/requests"
@@ -320,5 +324,7 @@ descendants() {
     grep -qzx curl seen
     is "$(grep -acFf secrets seen)" 0
     is "$(ls -A tmp)" ''
+    echo +15 >clock.new
+    mv clock.new clock
     wait "$login"
 }
