@@ -13,6 +13,7 @@ JARS, where the jars are kept: what is missing there is fetched with Maven (its 
 each is checked. Where Java, Maven or a jar cannot be had: `skipped: <why>`, and status 77.
 """
 import configparser
+import functools
 import hashlib
 import os
 import re
@@ -28,7 +29,8 @@ from ports import hold_until_end_of, reserve_ports
 LIMIT = 120  # seconds for a server to answer
 KAFKA = '3.9.1'  # the default; the file `jars` has the other versions
 ZOOKEEPER = '3.8.4'  # what Kafka 3.9 brings
-START_FAST = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']  # not for measuring
+# Not for measuring. Verifying the classes takes a quarter of a start, and the jars have been checked.
+START_FAST = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote']
 KAFKA_STARTED = ' started (kafka.server.Kafka'  # in a broker's log
 
 
@@ -36,6 +38,7 @@ class Skip(Exception):
     """It cannot be run here."""
 
 
+@functools.cache
 def java():
     """The command, at least of version 11."""
     command = os.environ['JAVA_HOME'] + '/bin/java' if os.environ.get('JAVA_HOME') else 'java'
@@ -71,6 +74,12 @@ def fetch(missing, where):
             os.replace(f'{d}/jars/{a}-{v}.jar', f'{where}/{a}-{v}.jar')
 
 
+@functools.cache
+def sha256(name):
+    with open(name, 'rb') as f:
+        return hashlib.sha256(f.read()).hexdigest()
+
+
 def class_path(kafka=KAFKA):
     """All jars are there and are the right ones; of ZooKeeper those of one version."""
     where = os.environ.get('JARS') or os.path.expanduser('~/.cache/kafkafs-jars')
@@ -88,9 +97,8 @@ def class_path(kafka=KAFKA):
     if missing:
         fetch(missing, where)
     for name, (*_, sha) in files.items():
-        with open(name, 'rb') as f:
-            if hashlib.sha256(f.read()).hexdigest() != sha:
-                raise RuntimeError(f'{name} is not the jar that it should be: remove it')
+        if sha256(name) != sha:
+            raise RuntimeError(f'{name} is not the jar that it should be: remove it')
     return ':'.join(files)
 
 
@@ -107,10 +115,11 @@ def command(log, *words, kafka=KAFKA):
 
 
 def start(log, *words, kafka=KAFKA):
-    """A process in a session of its own, so that a signal for the test does not reach it."""
+    """A process in a group of its own, so that a signal for the test does not reach it. It stays in the session, because
+    Linux shares the CPU equally among sessions, and the builds in the background would not give way to it."""
     with open(log, 'a') as f:
         return subprocess.Popen(command(log, *words, kafka=kafka), stdin=subprocess.DEVNULL, stdout=f, stderr=f,
-                                start_new_session=True)
+                                process_group=0)
 
 
 def said(log):

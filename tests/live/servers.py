@@ -16,7 +16,7 @@ import jvm
 import zookeeper
 from ports import reserve_ports
 
-START_FASTER = ['-Xmn128m', '-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote']
+START_FASTER = ['-Xmn128m']
 SMALL = '''\
 offsets.topic.num.partitions=1
 offsets.topic.replication.factor=1
