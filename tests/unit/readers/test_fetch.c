@@ -3,6 +3,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <cmocka.h>
 #include "controller/readers/fetch.h"
 
@@ -18,12 +19,16 @@ uint64_t __wrap_mirror_count(struct mirror *m)
     return nodes;
 }
 
-/* Tells the test when a caller has begun to wait. */
-static _Thread_local bool has_waited;
+/* Tells the test when a caller has begun to wait. The test's own thread would wait forever. */
+static _Thread_local bool is_caller, has_waited;
 int __real_pthread_cond_wait(pthread_cond_t *cond, pthread_mutex_t *lock);
 int __wrap_pthread_cond_wait(pthread_cond_t *cond, pthread_mutex_t *lock);
 int __wrap_pthread_cond_wait(pthread_cond_t *cond, pthread_mutex_t *lock)
 {
+    if (!is_caller) {
+        print_error("a reading that may begin at once waits\n");
+        exit(1);
+    }
     if (!has_waited)
         sem_post(&waits);
     has_waited = true;
@@ -43,6 +48,7 @@ struct caller {
 static void *call(void *caller)
 {
     struct caller *c = caller;
+    is_caller = true;
     AUTO_QUERY q;
     query_init(&q, readers, "/");
     struct fetch *f = fetch_join(&q, c->key, c->broker);
