@@ -40,6 +40,7 @@ agrees_with_mount() {
 @test "each path of kafka:// is what a mount shows, with a broker down and a move running" {
     other 'echo paused >.state/brokers/2/replication; rm brokers/ids/3
         echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":1,\"replicas\":[1,2]}]}" >admin/reassign_partitions'
+    C=kafka://$(<"$H/.state/bootstrap") # The proxy would take most of the time.
     agrees_with_mount -o refresh=0
     is "$(show .state/topics/orders/1/adding .state/partitions/under_min_isr)" $'2\norders-1'
 }

@@ -24,7 +24,9 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     expect.SaslAuthenticate   the proxy offers SASL, and accepts a login that contains this text
 """
 import contextlib
+import functools
 import json
+import os
 import pathlib
 import random
 import socket
@@ -41,9 +43,15 @@ LOCK = threading.Lock()
 
 
 def fault(kind, name):
-    with contextlib.suppress(FileNotFoundError):
-        return (DIR / f'{kind}.{name}').read_text() or ' '
-    return None
+    try:
+        with open(f'{DIR}/{kind}.{name}', encoding='utf-8') as file:
+            return file.read() or ' '
+    except FileNotFoundError:
+        return None
+
+
+def has_faults(name):
+    return any(file.endswith(f'.{name}') and file != f'bytes.{name}' for file in os.listdir(DIR))
 
 
 def rewrite(value, change):
@@ -73,11 +81,30 @@ def spoil(response, how, *topics):
     return None if named and how == 'hangup' else response
 
 
+def own_port(key, value):
+    return listen(value) if key == 'Port' else value
+
+
+def encode(name, version, response):
+    """What follows the correlation id."""
+    message = wire.MESSAGES[name + 'Response']
+    writer = wire.Writer(version, wire.has(message.flexible, version))
+    writer.out += b'\0' if writer.flexible and name != 'ApiVersions' else b''
+    writer.struct(message.fields, response)
+    return bytes(writer.out)
+
+
+@functools.lru_cache(maxsize=256)
+def passed_on(key, version, body):
+    """A response without faults. Most of them repeat an earlier one, and decoding is slow."""
+    return encode(wire.NAMES[key], version, rewrite(wire.decode_response(key, version, bytes(4) + body)[1], own_port))
+
+
 def distort(name, request, response):
     values = json.loads(fault('set', name) or '{}')
     if code := fault('error', name):
         values['ErrorCode'] = int(code)
-    response = rewrite(response, lambda key, value: values.get(key, listen(value) if key == 'Port' else value))
+    response = rewrite(response, lambda key, value: values.get(key, own_port(key, value)))
     response.update(json.loads(fault('add', name) or '{}'))
     if offered := fault('only', name):
         response['ApiKeys'] = [api for api in response['ApiKeys'] if wire.NAMES.get(api['ApiKey']) in offered.split()]
@@ -100,7 +127,7 @@ def distort(name, request, response):
 
 def answer(broker, port, seen, request):
     """None closes the connection."""
-    key, version, correlation = struct.unpack_from('>hhi', request)
+    key, version, correlation = struct.unpack_from('>hh4s', request)
     name = wire.NAMES[key]
     with LOCK, open(DIR / 'requests', 'a', encoding='utf-8') as log, open(DIR / f'bytes.{name}', 'ab') as dump:
         print(name, file=log)
@@ -124,16 +151,15 @@ def answer(broker, port, seen, request):
         accepted = name == 'SaslHandshake' or login.strip().encode() in request
         response = {'ErrorCode': 0 if accepted else 58}
     else:
-        response = distort(name, request, wire.decode_response(key, version, broker.exchange(request))[1])
+        original = broker.exchange(request)
+        if not has_faults(name) and not (name == 'ApiVersions' and fault('expect', 'SaslAuthenticate')):
+            return correlation + passed_on(key, version, original[4:])
+        response = distort(name, request, wire.decode_response(key, version, original)[1])
     if int(fault('empty', name) or 0) == port:
         response['Topics'] = []
     if (words := fault('spoil', name)) and not spoil(response, *words.split()):
         return None
-    message = wire.MESSAGES[name + 'Response']
-    writer = wire.Writer(version, wire.has(message.flexible, version))
-    writer.out += struct.pack('>i', correlation) + (b'\0' if writer.flexible and name != 'ApiVersions' else b'')
-    writer.struct(message.fields, response)
-    return None if fault('hangup', name) else writer.out
+    return None if fault('hangup', name) else correlation + encode(name, version, response)
 
 
 def serve(client, port):
