@@ -119,7 +119,11 @@ threaded = ['client', 'controller_thread', 'engine', 'fetch', 'log', 'log_dirs',
     'shared_readings']
 threaded_programs = []
 # these start first, so that no core is idle at the end
-slow = ['store/file', 'core/faults', 'saved/saved', 'fuse/stream']
+slow = ['store/file', 'core/faults', 'check/check', 'mover/simulation', 'admin/plans', 'saved/saved']
+# Optimizing a test's own code doubles the time to compile it, and its run is hardly shorter. Without it,
+# GCC does not know the range of a number, and warns of truncations that cannot happen.
+unoptimized = {'override_options': ['optimization=0'],
+    'c_args': cc.get_supported_arguments('-Wno-format-truncation', '-Wno-format-overflow')}
 foreach room, tests : rooms
     foreach name : tests[1]
         link_args = []
@@ -127,7 +131,7 @@ foreach room, tests : rooms
             link_args += '-Wl,--wrap=' + function
         endforeach
         program = executable('test_@0@_@1@'.format(room, name), room / 'test_@0@.c'.format(name), include_directories: root,
-            dependencies: [tests[0], cmocka], link_args: link_args)
+            dependencies: [tests[0], cmocka], link_args: link_args, kwargs: unoptimized)
         suites = [room]
         if name in threaded or room == 'destructive'
             suites += 'threads'
