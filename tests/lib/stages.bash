@@ -12,7 +12,9 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries
    tidy                   static analysis with clang-tidy'
 
-# files of end-to-end tests that also run with a daemon built with sanitizers; the slowest start first
+# These files start first, so that none of them runs alone at the end of its stage.
+SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble)
+# files of end-to-end tests that also run with a daemon built with sanitizers
 ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap clone_offsets max_moves throttle_shared run detours addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved)
 TSAN_E2E=(ask staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing)
 # those that run with the static file, with it on an old kernel, and with the oldest libraries
@@ -36,6 +38,19 @@ selected() {
 
 mounts_below() {
     awk -v below="${1:?}/" 'index($5, below) == 1 { print $5 }' /proc/self/mountinfo | tac
+}
+
+# MEMORY stays a directory on the disk without the right to mount, and before Linux 6.6, whose tmpfs would drop the
+# extended attributes of what tests copy out of a mount.
+mount_memory() {
+    mkdir "$MEMORY" || exit 1
+    mount -t tmpfs -o mode=755 tmpfs "$MEMORY" 2>/dev/null || return 0
+    setfattr -n user.probe "$MEMORY" 2>/dev/null || umount "$MEMORY"
+}
+# in_memory COMMAND...: its scratch files lie in MEMORY, where no sync waits. The other stages keep the disk
+# in use: asan repeats the unit tests and the main stories there.
+in_memory() {
+    TMPDIR=$MEMORY "$@"
 }
 
 # can_mount LABEL: fails, and counts a skipped test, where tests cannot mount.
@@ -144,7 +159,7 @@ stage_build() {
 # ---- unit tests ------------------------------------------------------------------------------------------------------
 
 stage_unit() {
-    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) FLIPS=$(scaled 100 300) unit_tests build
+    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) FLIPS=$(scaled 100 300) in_memory unit_tests build
 }
 # unit_tests DIR [MESON_TEST_OPTION...]: Every function of a test program counts.
 unit_tests() {
@@ -176,7 +191,16 @@ stage_simulation() {
 
 # bats_files LABEL FILE...: runs the files, JOBS at a time.
 bats_files() {
-    taps "$1" bats_file "${@:2}"
+    local files
+    mapfile -t files < <(slowest_first "${@:2}")
+    taps "$1" bats_file "${files[@]}"
+}
+slowest_first() {
+    local name file
+    for name in "${SLOWEST_FILES[@]}"; do
+        for file; do [[ $file != */$name.bats ]] || echo "$file"; done
+    done
+    for file; do [[ " ${SLOWEST_FILES[*]/%/.bats} " == *" ${file##*/} "* ]] || echo "$file"; done
 }
 bats_file() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
@@ -191,15 +215,17 @@ e2e() {
 stage_e2e() {
     local files=("${FILES[@]}")
     [ ${#files[@]} != 0 ] || files=("$ROOT"/tests/e2e/*.bats)
-    e2e plain "$ROOT/build/kafkafs" "${files[@]}"
+    # The tests wait for timers for two thirds of their time. Files that are named may start JVMs.
+    JOBS=$((${#FILES[@]} ? JOBS : JOBS * 2)) in_memory e2e plain "$ROOT/build/kafkafs" "${files[@]}"
 }
 
-# e2e_of LABEL KAFKAFS NAME...: the same with files named without directory and ending.
+# e2e_of LABEL KAFKAFS NAME...: the same with files named without directory and ending. These programs need more CPU
+# time than the plain one, so fewer files run at once than in stage_e2e.
 e2e_of() {
     local args=("${@:1:2}") name
     shift 2
     for name; do args+=("$ROOT/tests/e2e/$name.bats"); done
-    e2e "${args[@]}"
+    JOBS=$((JOBS + 1)) e2e "${args[@]}"
 }
 
 # The tests mostly sleep here, so more of them run at once. Some run as other users, who must be able to load the library.
@@ -217,7 +243,7 @@ live_suites() {
     local suites
     can_mount "$1" || return
     mapfile -t suites < <(tests/live/run --list --stage "$1" build/kafkafs)
-    JOBS=$((JOBS < 2 ? JOBS : 2)) taps "$1" live_suite "${suites[@]}"
+    JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory taps "$1" live_suite "${suites[@]}"
 }
 live_suite() {
     limited tests/live/run --suite "$1" --logs "$LOGS/suites" build/kafkafs
@@ -231,7 +257,7 @@ stage_clusters() {
 stage_java() {
     tap lint-java tests/style/lint --java build
     # each file starts several JVMs
-    JOBS=$((JOBS < 2 ? JOBS : 2)) e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
+    JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory e2e java "$ROOT/build/kafkafs" "$ROOT"/tests/java/*.bats
     campaigns faults-java ensemble_control_forged ensemble_control_twice ensemble
     campaigns faults-kafka kafka_control kafka
 }
@@ -249,8 +275,8 @@ stage_asan() {
 stage_tsan() {
     built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
-    G_SLICE=always-malloc unit_tests build-tsan --suite threads
-    G_SLICE=always-malloc e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
+    G_SLICE=always-malloc in_memory unit_tests build-tsan --suite threads
+    G_SLICE=always-malloc in_memory e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
 }
 
 # ---- the example and the README --------------------------------------------------------------------------------------
@@ -318,14 +344,15 @@ stage_fresh() {
 
 stage_golden() {
     can_mount golden || return
-    tap golden tests/golden/replay build/kafkafs
+    in_memory tap golden tests/golden/replay build/kafkafs
 }
 stage_compat() {
-    e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
+    JOBS=$((JOBS * 2)) in_memory e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
 }
 stage_bench() {
     # no time is judged, so the JVMs need not optimize
-    JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
+    JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote' \
+        e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
 }
 
 # ---- faults and fuzzing ----------------------------------------------------------------------------------------------
@@ -386,7 +413,7 @@ stage_leftovers() {
 }
 no_mounts_left() {
     local left
-    left=$(mounts_below "$SCRATCH")
+    left=$(mounts_below "$SCRATCH" | grep -vxF "$MEMORY")
     [ -z "$left" ] || { echo "$left"; return 1; }
 }
 # the guardian of a daemon that was killed ends a moment after it

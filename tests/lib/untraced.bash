@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2317 # bats calls these functions and reads their variables
-# Bats records the call stack before every command, which is a third of the CPU time of a test that mounts. These
+# Bats records the call stack before every command, which can be half of the CPU time of a test that mounts. These
 # functions replace its traps, and record the stack only when a command fails or the time is up.
 # bats --trace keeps the originals, which also give the line of a failed teardown or of a test's own `return`.
 if [ "${BATS_TRACE_LEVEL:-0}" = 0 ]; then

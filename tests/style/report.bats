@@ -36,3 +36,12 @@ summary_of() {
         taps some one a bad c; taps none one; summary' "$BATS_TEST_DIRNAME/../lib/report.bash"
     [ "${lines[-1]}" = '3 passed, 2 failed, 0 skipped' ]
 }
+
+@test "without bats' tracing, a test that fails or hangs still fails, and says where" {
+    cd "$BATS_TEST_TMPDIR"
+    printf '%s\n' "load $BATS_TEST_DIRNAME/../lib/untraced" 'helper() {' '"$@"' true '}' '@test passes {' 'helper true' '}' \
+        '@test fails {' 'helper false' true '}' '@test hangs {' 'helper bats_timeout_trap' '}' >a.bats
+    BATS_TEST_TIMEOUT='' run -1 bats --tap a.bats
+    [[ $output == *$'\nok 1 passes\nnot ok 2 fails'*'a.bats, line 3,'*'a.bats, line 10)'* ]]
+    [[ $output == *'not ok 3 hangs # timeout'*'a.bats, line 14)'*'the time was up in: '* ]]
+}

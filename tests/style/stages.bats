@@ -71,3 +71,10 @@ unit_summary() {
         stage_build; tap lint lint_passed lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
     [ "$(grep ^FAILED <<<"$output")" = 'FAILED in ./tidy.tap (exit 1)' ]
 }
+
+@test "the slowest files start first, and no file is lost or doubled" {
+    # shellcheck disable=SC2034 # slowest_first reads it
+    SLOWEST_FILES=(c missing b)
+    run -0 slowest_first x/a.bats x/b.bats x/ab.bats x/c.bats y/b.bats
+    [ "${lines[*]}" = 'x/c.bats x/b.bats y/b.bats x/a.bats x/ab.bats' ]
+}
