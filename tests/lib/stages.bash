@@ -7,7 +7,7 @@ MANUAL_STAGES=(fresh lag)
 QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
-   faults                 kill -9, failing system calls and disks, power cuts, corruption
+   faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
    bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries
    tidy                   static analysis with clang-tidy'
@@ -181,10 +181,9 @@ UNIT_STDERR='select(.returncode != 0 and .stderr) | "stderr of \(.name):",
 
 # ---- the simulated cluster -------------------------------------------------------------------------------------------
 
-# random schedules; and mistakes made on purpose, each of which it must see
+# random schedules; the faults stage checks that they see mistakes made on purpose
 stage_simulation() {
     check simulation build/tests/simulation/sim --seeds "$(scaled 1000 1000000)"
-    check mistakes tests/simulation/mistakes.py build
 }
 
 # ---- end to end ------------------------------------------------------------------------------------------------------
@@ -375,6 +374,7 @@ campaigns() {
     while read -r _ line; do skipped "$label" "$line"; done < <(grep -E '^ *skipped:' "$LOGS/$label.log")
 }
 stage_faults() {
+    check mistakes tests/simulation/mistakes.py build
     check unit-mistakes tests/simulation/mistakes.py build --unit
     campaigns faults
 }
