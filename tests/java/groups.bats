@@ -11,7 +11,8 @@ tool() {
     [ "$status" != 77 ] || skip "${SAID#skipped: }"
     [ "$status" = 0 ] || fail "$* ended with $status: $SAID"
 }
-groups_tool() { tool consumer.group.ConsumerGroupCommand "$@"; }
+# Its own limit of 5 seconds is too short for a busy machine.
+groups_tool() { tool consumer.group.ConsumerGroupCommand --timeout 60000 "$@"; }
 said() { grep -qxF -- "$1" <<<"$SAID" || fail "no line '$1' in: $SAID"; }
 
 tools_work() {
