@@ -93,3 +93,13 @@ void handle_close(struct handle_table *t, struct handle *h)
     if (open)
         inode_closed(t->inodes, h->inode);
 }
+
+bool handle_has_news(struct handle *h)
+{
+    if (h->inode->virtual_file->kind != VIRTUAL_JOURNAL)
+        return true;
+    pthread_mutex_lock(&h->lock);
+    bool news = h->position < journal_end(h->inode->virtual_file->journal);
+    pthread_mutex_unlock(&h->lock);
+    return news;
+}

@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include "fs/base/sleeper.h"
 #include "fs/fuse/name.h"
-#include "fs/fuse/virtual.h"
+#include "fs/fuse/fusefs.h"
 
 enum notice_type { NOTICE_ENTRY, NOTICE_DELETED, NOTICE_INODE };
 
@@ -312,7 +312,7 @@ static GArray *take_woken(struct notifier *n)
     GArray *woken = g_array_new(FALSE, FALSE, sizeof(struct poll));
     for (guint i = 0; i < n->polls->len;) {
         struct poll *p = &g_array_index(n->polls, struct poll, i);
-        if (virtual_has_news(p->handle)) {
+        if (handle_has_news(p->handle)) {
             g_array_append_val(woken, *p);
             g_array_remove_index_fast(n->polls, i);
         } else {

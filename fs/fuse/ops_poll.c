@@ -12,7 +12,7 @@ void op_poll(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct f
     if (h && h->inode->type == INODE_VIRTUAL && h->inode->virtual_file->kind == VIRTUAL_JOURNAL) {
         if (ph) /* first: a line that comes now wakes it, one that came before is seen below */
             notify_poll(m->notifier, h, g_steal_pointer(&ph));
-        events = virtual_has_news(h) ? POLLIN | POLLRDNORM : 0;
+        events = handle_has_news(h) ? POLLIN | POLLRDNORM : 0;
     }
     if (ph)
         fuse_pollhandle_destroy(ph);

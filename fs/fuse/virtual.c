@@ -211,16 +211,6 @@ static void read_journal(fuse_req_t req, struct handle *h, size_t size, off_t of
     fuse_reply_buf(req, buf, n);
 }
 
-bool virtual_has_news(struct handle *h)
-{
-    if (h->inode->virtual_file->kind != VIRTUAL_JOURNAL)
-        return true;
-    pthread_mutex_lock(&h->lock);
-    bool news = h->position < journal_end(h->inode->virtual_file->journal);
-    pthread_mutex_unlock(&h->lock);
-    return news;
-}
-
 /* ---- the policy's files ---- */
 
 void virtual_read(fuse_req_t req, struct handle *h, struct read_range range)

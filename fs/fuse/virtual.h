@@ -28,8 +28,6 @@ void virtual_mkdir(fuse_req_t req, const char *path);
 void virtual_remove(fuse_req_t req, const char *path, bool directory);
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus);
 void virtual_readlink(fuse_req_t req, struct inode *i);
-/* Is there something new in the journal for this handle? */
-bool virtual_has_news(struct handle *h);
 
 /* ---- virtual_names.c: edit_new() for a path in `.state` ---- */
 struct edit *virtual_edit(
