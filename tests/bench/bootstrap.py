@@ -136,7 +136,7 @@ def produce(bare, names):
                   + b''.join(struct.pack('>h', len(name)) + name.encode() + partitions for name in names))
 
 
-def mounting(tools, label, port, bare, names):
+def mounting(tools, label, port, bare, names, goal):
     """Returns the seconds and the bytes that a mount takes."""
     bare.ask('Metadata', 12, Topics=None)
     requests = [bare.last]
@@ -151,7 +151,7 @@ def mounting(tools, label, port, bare, names):
             ours.append(time.monotonic() - start)
             mounts.sh('cat', root + '/.state/settled', root + '/.state/metrics')
             memory = mounts.anonymous(pid)
-    compare(tools, f'{label}: mount, to the bare requests', ours, theirs, 1.5, 'lower')
+    compare(tools, f'{label}: mount, to the bare requests', ours, theirs, goal, 'lower')
     tools.row(f'{label}: memory', [memory / len(names) / PARTITIONS], 'B a partition', 2000, 'lower')
     return statistics.median(ours), memory
 
@@ -182,7 +182,7 @@ def fresh_seconds(root, command, lines):
     return shell_seconds(root, command, lines)
 
 
-def writing(tools, label, port, bare, names):
+def writing(tools, label, port, bare, names, goal):
     values = itertools.count(900001)
 
     def by_request():
@@ -195,7 +195,7 @@ def writing(tools, label, port, bare, names):
 
     with mounted(port, '-o', 'write') as (root, _):
         pairs = [(tools.timed(by_file), bare.time(by_request)) for _ in tools.rounds(101)]
-    compare(tools, f'{label}: config write, to the bare request', *zip(*pairs), 2, 'lower')
+    compare(tools, f'{label}: config write, to the bare request', *zip(*pairs), goal, 'lower')
 
 
 def reading(tools, label, port, names):
@@ -209,8 +209,8 @@ def reading(tools, label, port, names):
         core = str(min(os.sched_getaffinity(0)))
         mounts.sh('taskset', '-apc', core, str(pid))
         modes = {'': ([], root), ' with -o write': ([], writable), ' on one core': (['taskset', '-c', core], pinned)}
-        # grep takes about 0.1 ms for each file, and the tool 1 ms for each topic. With few topics, the tool's start counts too.
-        grep_goal = 15 if len(names) <= 2000 else 8
+        # grep takes about 0.1 ms for each file, and the tool 0.6 ms for each topic. With few topics, the tool's start counts too.
+        grep_goal = 10 if len(names) <= 2000 else 5
         for what, ours, path, options, goal in (('cat', ['cat'], names[2], ['--entity-name', names[2]], 200),
                                                 ('grep -r', ['grep', '-r', 'segment'], '', [], grep_goal)):
             theirs, *times = zip(*[(seconds(*tool, *options),
@@ -292,12 +292,12 @@ def idling(tools, label, port):
         tools.row(f'{label}: idle, request in flight', [100 * relay.busy / period], '%', 2, 'lower')
 
 
-def measure(tools, kind, port, topics):
+def measure(tools, kind, port, topics, mount_goal=1.5, write_goal=2):
     names, bare = topic_names(tools, topics), Bare(port)
     label = f'{kind}, {len(names)} topics'
     create_topics(bare, names)
-    cost = mounting(tools, label, port, bare, names)
-    writing(tools, label, port, bare, names)
+    cost = mounting(tools, label, port, bare, names, mount_goal)
+    writing(tools, label, port, bare, names, write_goal)
     if not tools.A.smoke:
         reading(tools, label, port, names)
     idling(tools, label, port)
@@ -310,7 +310,9 @@ def hosted(tools):
         port, = reserve_ports(1)
         disk = mounts.Disk()  # a write costs a broker one fsync
         cluster = mounts.Cluster(1, disk.m, f'listeners=PLAINTEXT://127.0.0.1:{port}\n')
-        costs.append(measure(tools, 'hosted', port, topics))
+        # A hosted broker responds so fast that the mount's own work shows. With 2,000 topics, starting the process and
+        # building the tree add 55 ms to 77. A write adds 1.5 ms to 1.0, for FUSE and for reading the config before and after.
+        costs.append(measure(tools, 'hosted', port, topics, mount_goal=2 if topics == 2000 else 1.5, write_goal=3))
         cluster.close()
         disk.close()
     for what, small, large in zip(('time', 'memory'), *costs):

@@ -139,7 +139,7 @@ def bench(run):
     for kind, size in KINDS:
         size //= run.SCALE
         pairs = []
-        for _ in run.rounds(3):
+        for _ in run.rounds(5):
             pair = []
             for n in (size // 10, size):
                 d = run.SHM + '/input'

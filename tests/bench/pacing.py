@@ -64,11 +64,11 @@ def move_all(kafka, root, names, broker):
 def report(tools, label, steps, count):
     starts, ends = ([at for at, step in steps if step == wanted] for wanted in (1, -1))
     assert len(starts) == len(ends) == count, f'{len(starts)} of {count} moves have started, and {len(ends)} have ended'
-    # All copies go to one broker, so the first place that is freed is the first to be used again.
+    # All copies go to one broker, so the first slot that is freed is the first to be used again.
     waits = sorted(start - end for start, end in zip(starts[LIMIT:], ends))
     tools.row(f'{label}: most copies into one broker', [max(itertools.accumulate(step for _, step in steps))], 'copies', LIMIT, 'lower',
               f'{count} moves in {ends[-1] - starts[0]:.1f} s')
-    tools.row(f'{label}: longest time that a place is free', waits[-1:], 's', 1, 'lower',
+    tools.row(f'{label}: longest time that a slot is free', waits[-1:], 's', 1, 'lower',
               f'median {waits[len(waits) // 2]:.3f} s, p95 {waits[len(waits) * 95 // 100]:.3f} s')
 
 

@@ -23,7 +23,7 @@ def tasks(names):
         ('ls brokers/topics', len(names), None, 'org.apache.kafka.tools.TopicCommand --list', 'topic list'),
         (f'cat config/topics/{topic}', 1, 200, f'{CONFIGS} --describe --entity-name {topic}', f'config describe {topic}'),
         ('grep -r . config/topics', len(names), 15, f'{CONFIGS} --describe', f'topic describe --section configs {" ".join(names)}'),
-        ('cat .state/tables/replicas', PARTITIONS * len(names), 25, LOG_DIRS, 'logdirs describe'),
+        ('cat .state/tables/replicas', PARTITIONS * len(names), 20, LOG_DIRS, 'logdirs describe'),
         ('grep . .state/topics/*/size', len(names), 2, LOG_DIRS, 'logdirs describe --aggregate-into topic'),
         (f'cat .state/groups/{group}/offsets', PARTITIONS, None, f'{CONSUMER_GROUPS} --describe --group {group}',
          f'group describe --section lag {group}'),
