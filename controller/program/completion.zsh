@@ -4,7 +4,7 @@
 # _kafkafs_choices PATTERN: the names that stand behind it in the help, and what is said of them
 _kafkafs_choices() {
     local -a names values
-    names=(${(f)"$(_call_program options $words[1] --help | sed -nE "s/^$1([a-z_-]+=?)[^ ]*( [A-Z]+)? +(.*)/\\3:\\5/p")"})
+    names=(${(f)"$(_call_program options $words[1] --help=all | sed -nE "s/^$1([a-z_-]+=?)[^ ]*( [A-Z]+)? +(.*)/\\3:\\5/p")"})
     values=(${(M)names:#*=:*})
     names=(${names:#*=:*})
     _describe option names -- values -S ''

@@ -1,13 +1,12 @@
-/* The text of --help. The shell completions read the options from it. */
+/* The texts of --help and --help=all. The shell completions read the options from the latter. */
 #include "controller/program/options.h"
 
-const char options_help[] =
+/* This text ends within the list of mount options, so that --help=all can continue that list. */
+static const char common_options[] =
         "  kafkafs --brokers=3 ~/cluster /mnt/kafka      host a new cluster of three brokers\n"
         "  kafkafs kafka://broker:9092 /mnt/prod         mount a live cluster, read-only\n"
         "  ls /mnt/prod/.state                           health, consumer lag, errors and more\n"
         "  kafkafs -i kafka://broker:9092                a shell in the cluster, which asks before each change\n"
-        "  kafkafs --check zk://zk1:2181/kafka           find problems in the metadata\n"
-        "  umount /mnt/prod\n"
         "\n"
         "usage: kafkafs [OPTION...] SOURCE MOUNTPOINT\n"
         "\n"
@@ -28,29 +27,26 @@ const char options_help[] =
         "  --clone SOURCE DIR       create a cluster directory with the metadata of SOURCE\n"
         "\n"
         "Options:\n"
-        "  -b FILE, --broker=FILE   host or check the broker of this server.properties; repeatable\n"
-        "  --brokers=N              host brokers 1 to N, and create the files that are missing\n"
-        "  --chroot=PATH            cluster to use, if a backup or dump holds several\n"
         "  --command-config=FILE    Kafka client properties (TLS, SASL)\n"
-        "  --token-command=CMD      shell command that prints an OAUTHBEARER token\n"
         "  --proxy=socks5h://HOST:PORT  connect through this SOCKS5 proxy, such as that of ssh -D\n"
-        "  --connect-to=HOST:PORT:HOST2:PORT2  connect to the second address instead; repeatable\n"
-        "  --zk-auth-file=FILE      ZooKeeper credentials (digest lines or JAAS)\n"
-        "  --zk-tls-config-file=FILE  ZooKeeper TLS properties\n"
+        "  --brokers=N              host brokers 1 to N, and create the files that are missing\n"
+        "  --with-offsets           for --clone: also copy offsets, sizes, disk capacities and groups\n"
         "  -f                       stay in the foreground and log to stderr\n"
         "  -h, --help               show this help\n"
         "  -V, --version            show the version\n"
         "  -o OPT[,OPT...]          mount options:\n"
-        "                             ro              read-only\n"
         "                             write           allow changes to a live cluster\n"
-        "                             confirm         write, but hold what cannot be taken back\n"
-        "                             confirm=all     hold every change\n"
+        "                             confirm         write, but hold what would lose messages or access\n"
+        "                             confirm=all     hold every change until it is confirmed\n"
         "                             guard           apply the rules of a live mount to a hosted cluster\n"
+        "                             allow_other     allow access by other users\n";
+
+static const char other_options[] =
+        "                             ro              read-only\n"
         "                             noguard         turn off the guards against accidents\n"
         "                             notify          notify hosted brokers of each config change\n"
         "                             raw             exact znode bytes, without validation\n"
         "                             adopt           host log dirs that hold messages\n"
-        "                             allow_other     allow access by other users\n"
         "                             uid=USER        file owner (default: the mounting user)\n"
         "                             gid=GROUP       file group (default: that user's group)\n"
         "                             umask=MASK      permission bits to clear (default: 022)\n"
@@ -65,9 +61,12 @@ const char options_help[] =
         "                             token_command=CMD  --token-command, for fstab\n"
         "                             proxy=URL       --proxy, for fstab\n"
         "                             connect_to=RULE  --connect-to, for fstab\n"
-        "\n"
-        "Options of --clone:\n"
-        "  --with-offsets           also copy a live cluster's offsets, sizes, disk capacities and groups\n"
+        "  -b FILE, --broker=FILE   host or check the broker of this server.properties; repeatable\n"
+        "  --chroot=PATH            cluster to use, if a backup or dump holds several\n"
+        "  --token-command=CMD      shell command that prints an OAUTHBEARER token\n"
+        "  --connect-to=HOST:PORT:HOST2:PORT2  connect to the second address instead; repeatable\n"
+        "  --zk-auth-file=FILE      ZooKeeper credentials (digest lines or JAAS)\n"
+        "  --zk-tls-config-file=FILE  ZooKeeper TLS properties\n"
         "\n"
         "Options of --check:\n"
         "  --fail-on=LEVEL[,...]    levels that give status 1: error, kraft, note (default: error,kraft)\n"
@@ -75,3 +74,10 @@ const char options_help[] =
         "  --json                   print JSON\n"
         "\n"
         "See `man kafkafs` for the options, and `man 5 kafkafs` for the files in a mount.\n";
+
+char *options_help(bool all)
+{
+    const char *where_to_find_more =
+            "\nSee `kafkafs --help=all` for the other options, and `man 5 kafkafs` for the files in a mount.\n";
+    return g_strconcat(common_options, all ? other_options : where_to_find_more, NULL);
+}

@@ -99,9 +99,10 @@ int main(int argc, char **argv)
     if (options_parse(argc, argv, &o, &why) < 0) {
         daemon_fail(why);
         status = o.command == COMMAND_CHECK ? 2 : o.command == COMMAND_RUN ? RUN_FAILED : 1;
-    } else if (o.command == COMMAND_HELP)
-        status = print(options_help);
-    else if (o.command == COMMAND_VERSION)
+    } else if (o.command == COMMAND_HELP) {
+        g_autofree char *help = options_help(o.full_help);
+        status = print(help);
+    } else if (o.command == COMMAND_VERSION)
         status = print("kafkafs " KAFKAFS_VERSION "\n");
     else if (o.command == COMMAND_MOUNT)
         status = mount_source(&o);

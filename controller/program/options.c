@@ -47,7 +47,7 @@ static const struct option long_options[] = {
         {"connect-to", required_argument, NULL, OPT_CONNECT_TO},
         {"proxy", required_argument, NULL, OPT_PROXY},
         {"token-command", required_argument, NULL, OPT_TOKEN_COMMAND},
-        {"help", no_argument, NULL, 'h'},
+        {"help", optional_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'V'},
         {"zk-auth-file", required_argument, NULL, OPT_ZK_AUTH},
         {"zk-tls-config-file", required_argument, NULL, OPT_ZK_TLS},
@@ -346,7 +346,10 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case 'o':
         return parse_fuse_options(o, argument, ret_why);
     case 'h':
+        if (argument && strcmp(argument, "all") != 0)
+            return explain(-EINVAL, ret_why, "--help=%s: expected --help or --help=all", argument);
         o->command = COMMAND_HELP;
+        o->full_help = argument != NULL;
         return 0;
     case 'V':
         o->command = COMMAND_VERSION;

@@ -55,6 +55,7 @@ struct options {
     enum confirm_mode confirm;
     int64_t config_change_expiry_ms;
     GPtrArray *broker_files; /* char*, -b */
+    bool full_help;          /* --help=all */
     bool with_offsets;       /* --clone */
     /* --check */
     unsigned fail_on;   /* levels that make the status 1: bits 1 << enum check_level */
@@ -63,7 +64,8 @@ struct options {
     GPtrArray *fuse_options; /* char*, -o, without ours and without what only mount(8) means */
 };
 
-extern const char options_help[];
+/* Returns the text of --help, or of --help=all. The caller frees it. */
+char *options_help(bool all);
 
 /* 0, or -EINVAL with one line. Free with options_clear() either way. */
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why);

@@ -28,6 +28,17 @@ wrong() {
     done
 }
 
+@test "--help fits on a screen, and --help=all adds the rest" {
+    "$KAFKAFS" --help >"$W/common"
+    "$KAFKAFS" --help=all >"$W/all"
+    [ "$(wc -l <"$W/common")" -le 42 ]
+    # Only the pointer to the full help is missing from the full help.
+    [[ $(grep -vxFf "$W/all" "$W/common") == 'See `kafkafs --help=all` '* ]]
+    run ! grep -e --zk-auth-file "$W/common"
+    grep -e --zk-auth-file "$W/all"
+    wrong 'expected --help or --help=all' --help=everything
+}
+
 # completed_in_bash LINE: what the last word may be
 # completed_in_zsh LINE...: what a Tab makes of each line; the last one is printed
 completed_in_bash() {
