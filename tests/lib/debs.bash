@@ -8,14 +8,17 @@ debs_apt() {
         -o APT::Architectures="$DEBS_ARCH" -o APT::Sandbox::User="$(id -un)" "$@"
 }
 
-# debs_own_suites: prints `MIRROR SUITE` for this machine's release of Debian and for its updates.
+# debs_own_suites DIRECTORY: prints `MIRROR SUITE` for this machine's release of Debian and for its updates. The indexes
+# of the machine's sources go into DIRECTORY, because only root may update the machine's own.
 debs_own_suites() {
     local codename suite
+    local apt=(apt-get -o Dir::State::Lists="$1/lists" -o Dir::Cache="$1/cache" -o APT::Sandbox::User="$(id -un)")
     codename=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-    apt_get update >&2 || return 1
+    mkdir -p "$1"/{lists/partial,cache}
+    "${apt[@]}" -qq update >&2 || return 1
     for suite in "$codename"{,-updates,-security}; do
         # shellcheck disable=SC2016 # apt expands it
-        apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Origin: Debian' "Codename: $suite" | head -n 1
+        "${apt[@]}" indextargets --format '$(REPO_URI) $(CODENAME)' 'Origin: Debian' "Codename: $suite" | head -n 1
     done
 }
 

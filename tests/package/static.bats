@@ -103,6 +103,28 @@ as_user_with() {
         [ "$(/bin/grep -c " /mnt/mnt " /proc/self/mountinfo)" = 1 ]'
 }
 
+@test "the archive has the program, the manual and the bats library, and works in any prefix" {
+    mkdir -p "$W/prefix/share"
+    chmod 700 "$W/prefix/share"
+    tar -xzf "$KAFKAFS.tar.gz" -C "$W/prefix"
+    is "$(stat -c %a "$W/prefix/share")" 700
+    cmp "$KAFKAFS" "$W/prefix/bin/kafkafs"
+    ls "$W"/prefix/share/{man/man1/kafkafs.1,man/man5/kafkafs.5,doc/kafkafs/licenses.txt}
+    # shellcheck disable=SC2016 # Markdown
+    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$W/prefix/share/doc/kafkafs/guide/bats.md" >"$W/manual.bats"
+    run -0 env -i PATH="$W/prefix/bin:/usr/bin:/bin" BATS_LIB_PATH="$W/prefix/lib/bats" bats "$W/manual.bats" 3>&- 4>&-
+    [[ $output == *'ok 1 '* ]]
+}
+
+@test "a user without sudo can look up the libraries" {
+    mkdir "$W/home"
+    cp "$BATS_TEST_DIRNAME"/../lib/{packages,debs}.bash "$W/home"
+    chown nobody "$W/home"
+    run -0 unshare -m sh -ec 'mount --bind "$0" /mnt; cd /mnt; exec setpriv --reuid=nobody --regid=nogroup --clear-groups bash -ec "$1"' \
+        "$W/home" 'sudo() { exit 1; }; . ./packages.bash; . ./debs.bash; debs_own_suites /mnt/apt'
+    [[ $output == *" $(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"* ]]
+}
+
 @test "the notices name each library, with the licence texts that they refer to" {
     local name
     for name in kafkafs glibc glib2.0 pcre2 fuse3 lmdb yajl zlib openssl cyrus-sasl2 keyutils cjson krb5 \

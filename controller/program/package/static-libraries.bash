@@ -12,7 +12,7 @@ fi
 
 # Writes the names and checksums of the current files to WORK/wanted.
 find_libraries() {
-    debs_own_suites >"$WORK/suites"
+    debs_own_suites "$WORK/own-apt" >"$WORK/suites"
     debs_open "$WORK/apt" "$ARCH" deb deb-src <"$WORK/suites"
     cd "$WORK" || return
     {
