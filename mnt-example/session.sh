@@ -1,9 +1,10 @@
-# Delete a topic. Reading .state/settled waits until the controller and the brokers have finished.
-kafkafs cluster mnt
-mkdir -p mnt/brokers/topics/{orders,payments}/partitions/0
-cat mnt/.state/settled >/dev/null; (cd cluster; echo broker-*/*-0)
+# Host three brokers, and create two topics. Reading .state/settled waits until the cluster has finished.
+mkdir mnt; kafkafs --brokers=3 cluster mnt
+for t in orders payments; do echo '{"partitions":1,"replication_factor":3}' > mnt/brokers/topics/$t; done
+cat mnt/.state/settled >/dev/null; echo cluster/*/payments-0
+# Delete one. Each broker removes its directory, and the controller records that.
 mkdir mnt/admin/delete_topics/payments
-cat mnt/.state/settled >/dev/null; (cd cluster; echo broker-*/*-0)
+cat mnt/.state/settled >/dev/null; grep -Eo 'broker . (log .* deleted|.*Successful)' mnt/.state/events | sort -sk2,2
 # Store a config, then tell the brokers to apply it.
 echo retention.ms=60000 >> mnt/config/topics/orders
 echo '{"version":2,"entity_path":"topics/orders"}' > mnt/config/changes/config_change_

@@ -1,7 +1,7 @@
 #pragma once
 /*
  * The properties file that Kafka's own tools take as `--command-config`: `security.protocol`, `ssl.*` (fs/net/tls.h),
- * and `sasl.*`, under their Java or librdkafka names (docs/logins.md).
+ * and `sasl.*`, under their Java or librdkafka names (docs/reference/logins.md).
  */
 #include <stdbool.h>
 #include "controller/client/client.h"

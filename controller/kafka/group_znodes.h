@@ -1,5 +1,5 @@
 #pragma once
-/* Where the groups of a hosted cluster are stored (docs/formats.md). Pure. */
+/* Where the groups of a hosted cluster are stored (docs/reference/formats.md). Pure. */
 #include <stdbool.h>
 #include "fs/tree/zstat.h"
 

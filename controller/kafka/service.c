@@ -3,7 +3,7 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 
-/* docs/services.md has the sources. */
+/* docs/reference/services.md has the sources. */
 static const struct {
     const char *cluster_id_prefix;
     struct service service;

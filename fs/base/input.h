@@ -1,5 +1,5 @@
 #pragma once
-/* Reads a user's file whole, up to a limit. docs/limits.md lists the limits. */
+/* Reads a user's file whole, up to a limit. docs/reference/limits.md lists the limits. */
 #include <stdio.h>
 
 /* Properties, JAAS files, certificates, key stores and the files of config providers. */

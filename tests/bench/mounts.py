@@ -7,7 +7,7 @@ import json, os, re, shutil, subprocess, sys, tempfile, time
 where = kafkafs = floor = None
 daemons = []
 # The least speed of a repeated call, relative to the floor. A read waits for OPEN and for READ, while the floor's waits
-# only for OPEN, because the page cache has its content. kafkafs does without that cache (docs/architecture.md).
+# only for OPEN, because the page cache has its content. kafkafs does without that cache (docs/contributing/architecture.md).
 WARM_SPEED = {'stat': 0.9, 'read': 0.45}
 
 

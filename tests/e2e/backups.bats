@@ -1,4 +1,4 @@
-# Backups as people have them: chroots, layouts, missing logs, archives and limits. docs/backups.md has the rules.
+# Backups as people have them: chroots, layouts, missing logs, archives and limits. docs/reference/backups.md has the rules.
 load ../lib/mount
 
 SAVED=$BATS_TEST_DIRNAME/../saved

@@ -31,7 +31,7 @@ nothing_is_left() {
 
 save_manual_tests() {
     # shellcheck disable=SC2016 # Markdown
-    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/bats.md" >"$W/inner.bats"
+    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../docs/guide/bats.md" >"$W/inner.bats"
 }
 
 # on_machine CHANGE COMMAND...: runs the command in a mount namespace, after the shell code CHANGE has run there as root.
@@ -69,7 +69,7 @@ needs_namespaces() {
 @test "the tests that the manual shows pass" {
     save_manual_tests
     run -0 "${BATS[@]}" "$W/inner.bats"
-    is "$(grep -c ^ok <<<"$output")" "$(grep -c ^@test "$BATS_TEST_DIRNAME/../../docs/bats.md")"
+    is "$(grep -c ^ok <<<"$output")" "$(grep -c ^@test "$BATS_TEST_DIRNAME/../../docs/guide/bats.md")"
     [ ! -e "$W/tmp/.local" ]
 }
 

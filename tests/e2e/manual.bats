@@ -24,15 +24,42 @@ start_live_cluster() {
 }
 
 @test "install.md: the first mount" {
-    examples install.md
+    examples guide/install.md
 }
 
-@test "deletion.md: a stuck deletion" {
+@test "deletion.md: the states of a replica, and a stuck deletion" {
     start_kafkafs
+    topic drafts '{"0":[1,2,3]}'
     topic payments '{"0":[1,2,3],"1":[2,3,1]}'
     settle
     cd "$M"
-    examples deletion.md
+    examples reference/deletion.md
+}
+
+@test "configuration.md: a notification makes the brokers apply a config" {
+    start_kafkafs
+    topic orders '{"0":[1]}'
+    settle
+    cd "$M"
+    examples 'reference/configuration.md#The dynamic config manager'
+}
+
+@test "tasks.md: the table of moves" {
+    start_kafkafs
+    topic orders '{"0":[1]}'
+    settle
+    cd "$M"
+    echo 'orders * * 1000000' >.state/tables/replicas
+    echo paused >.state/brokers/3/replication
+    echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}' >admin/reassign_partitions
+    settle
+    examples guide/tasks.md
+}
+
+@test "cluster-directory.md: the example's broker files start three brokers" {
+    cp "$BATS_TEST_DIRNAME"/../../mnt-example/cluster/*.properties "$C"
+    start_kafkafs
+    is "$(cat "$M"/.state/brokers/*/state | xargs)" 'running running running'
 }
 
 @test "check.md: a report" {
@@ -42,11 +69,11 @@ start_live_cluster() {
     stop_kafkafs
     "$KAFKAFS" --dump "$C" >tree.txt
     echo '/config/users/anna data={"version":1,"config":{"consumer_byte_rate":"10MB"}}' >>tree.txt
-    examples check.md
+    examples reference/check.md
 }
 
 @test "metrics.md: the lag of all groups, and what is unknown" {
-    export_lag() { examples metrics.md "/mnt/prod=$1" "/var/lib/prometheus/node-exporter=$PWD" && grep -v '^#' kafka_lag.prom; }
+    export_lag() { examples reference/metrics.md "/mnt/prod=$1" "/var/lib/prometheus/node-exporter=$PWD" && grep -v '^#' kafka_lag.prom; }
     start_kafkafs
     topic orders '{"0":[1]}'
     settle
@@ -62,16 +89,16 @@ kafkafs_lag_unknown 3'
     is "$(export_lag missing)" 'kafkafs_lag_unknown 1'
 }
 
-@test "interactive.md: a typo is declined, and one answer covers a loop" {
+@test "writing.md: a typo is declined, and one answer covers a loop" {
     start_live_cluster
     topic payments '{"0":[1]}'
     settle
     echo 'orders 0 0 100 2026-01-01T00:00:00Z' >"$M/.state/topics/orders/offsets"
-    XDG_STATE_HOME=$W/state examples interactive.md "kafka://broker:9092=$LIVE"
+    XDG_STATE_HOME=$W/state examples 'guide/writing.md#' "kafka://broker:9092=$LIVE"
     is "$(jq -c .config "$M"/config/topics/{orders,payments} | uniq)" '{"compression.type":"zstd"}'
 }
 
-@test "confirm.md: by id, and from a preview" {
+@test "confirm.md: two lines are held as one write" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'
     settle
@@ -79,49 +106,50 @@ kafkafs_lag_unknown 3'
     stop_kafkafs
     start_kafkafs -o confirm=all
     cd "$M"
-    HOME=$W/user examples confirm.md
-    is "$(jq -cS .config config/topics/orders)" '{"compression.type":"zstd","flush.ms":"1000","segment.ms":"900000"}'
+    HOME=$W/user examples reference/confirm.md
+    is "$(jq -cS .config config/topics/orders)" '{"flush.ms":"1000","segment.ms":"900000"}'
 }
 
-@test "errors.md: a refusal" {
+@test "writing.md: a refusal" {
     start_kafkafs -o guard
     topic orders '{"0":[1]}'
     cd "$M"
-    examples errors.md
+    examples 'guide/writing.md#When a write fails'
 }
 
 @test "rehearsing.md: a broker is drained on a clone, and not in the original" {
     start_live_cluster
-    examples rehearsing.md "kafka://broker:9092=$LIVE"
+    examples reference/rehearsing.md "kafka://broker:9092=$LIVE"
     [ -d rehearsal/broker-2/orders-1 ]
     [ ! -e rehearsal/broker-3/orders-1 ]
     settle
     is "$(assigned orders 1)" 2,3
 }
 
-@test "anywhere.md: --run and --cat" {
+@test "run.md and connecting.md: --run and --cat" {
     start_live_cluster
-    XDG_STATE_HOME=$W/state examples anywhere.md "kafka://broker:9092=$LIVE"
+    XDG_STATE_HOME=$W/state examples reference/run.md "kafka://broker:9092=$LIVE"
+    examples guide/connecting.md "kafka://broker:9092=$LIVE"
 }
 
-@test "configs-in-git.md: a file from the repository reaches the brokers" {
+@test "configuration.md: a file from the repository reaches the brokers" {
     start_live_cluster
     mkdir mnt
     "$KAFKAFS" -o confirm=all "$LIVE" mnt 3>&- 4>&-
     printf '[user]\nname = test\nemail = test@test.invalid\n' >"$W/gitconfig"
-    GIT_CONFIG_GLOBAL=$W/gitconfig examples configs-in-git.md
+    GIT_CONFIG_GLOBAL=$W/gitconfig examples 'reference/configuration.md#Configs in git'
     fusermount3 -u mnt
     settle
     grep -x retention.ms=1209600000 "$M/.state/brokers/1/config/topics/orders"
 }
 
 @test "control: an example with other output, or with a failing command, fails" {
-    run -1 examples install.md 'mnt/brokers/ids=mnt/brokers' 'cluster mnt=cluster mnt; false'
+    run -1 examples guide/install.md 'mnt/brokers/ids=mnt/brokers' 'cluster mnt=cluster mnt; false'
     [[ $output == *$'\n+exit status 1'*$'\n+topics'* ]]
 }
 
 @test "control: a script fails at its first failing command" {
-    run -1 examples metrics.md "/var/lib/prometheus/node-exporter=$PWD/missing"
+    run -1 examples reference/metrics.md "/var/lib/prometheus/node-exporter=$PWD/missing"
     [[ $output == *'+failed: '*'missing/kafka_lag.prom.new: No such file'* ]]
     [[ $output != *'mv: '* ]]
 }
@@ -132,8 +160,8 @@ kafkafs_lag_unknown 3'
     echo '{"version":1,"partitions":[{"topic":"T","partition":0,"replicas":[3,2]}]}' >"$W/F"
     cd "$M"
     # shellcheck disable=SC2016 # Markdown
-    commands=$(sed -nE 's/^\|.*\|.*\| `([^`]+)` \|$/\1/p' "$DOCS/commands.md")
-    is "$(wc -l <<<"$commands")" "$(grep -c '^|.*|.*|.*`' "$DOCS/commands.md")" "commands in the tables"
+    commands=$(sed -nE 's/^\|.*\|.*\| `([^`]+)` \|$/\1/p' "$DOCS/guide/commands.md")
+    is "$(wc -l <<<"$commands")" "$(grep -c '^|.*|.*|.*`' "$DOCS/guide/commands.md")" "commands in the tables"
     while read -r command; do
         # Only a KRaft cluster has fenced brokers to unregister, so tests/live tries this command.
         [[ $command != 'rmdir .state/brokers/'* ]] || continue
@@ -148,7 +176,7 @@ kafkafs_lag_unknown 3'
     start_kafkafs
     topic orders '{"0":[1]}'
     settle
-    diff <(grep -oP '^\| `\Kkafka[a-z_]*' "$DOCS/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
+    diff <(grep -oP '^\| `\Kkafka[a-z_]*' "$DOCS/reference/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
 }
 
 @test "live-writes.md: the undo script warns if, and only if, it leaves a change in place" {

@@ -103,5 +103,5 @@ move() { echo "{\"partitions\":[{\"topic\":\"t\",\"partition\":$1,\"replicas\":[
     settle
     grow 1G "$D/2/orders-0"
     cd "$M"
-    "$BATS_TEST_DIRNAME/../lib/manual.py" plans.md tests/e2e/plan_space.bats 3>&- 4>&-
+    "$BATS_TEST_DIRNAME/../lib/manual.py" reference/plans.md tests/e2e/plan_space.bats 3>&- 4>&-
 }

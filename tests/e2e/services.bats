@@ -18,7 +18,7 @@ as_redpanda() {
 restart_recipe() {
     # shellcheck disable=SC2016 # The recipe's shell expands it.
     echo 'ssh() { echo "restarts $1"; exit; }; sleep() { echo waits; exit; }'
-    sed -n '/^for b in /,/^done$/{p;/^done$/q}' "$BATS_TEST_DIRNAME/../../docs/recipes.md"
+    sed -n '/^for b in /,/^done$/{p;/^done$/q}' "$BATS_TEST_DIRNAME/../../docs/guide/recipes.md"
 }
 
 @test "--check, --dump and --clone leave out what is refused in spite of the permission" {

@@ -7,7 +7,7 @@ load ../lib/jvm
     settle
     cd "$W" # where `mnt` is
     echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}' >move.json
-    "$BATS_TEST_DIRNAME/../lib/manual.py" rehearsing.md tests/java/manual.bats \
+    "$BATS_TEST_DIRNAME/../lib/manual.py" reference/rehearsing.md tests/java/manual.bats \
         "kafka-reassign-partitions.sh=$JVM run org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
     settle
     is "$(assigned orders 0)" 1,2

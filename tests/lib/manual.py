@@ -1,12 +1,17 @@
 #!/usr/bin/env python3
 """Runs the examples of a page in docs/, in one shell in the current directory, and compares their output with the page.
 
-  tests/lib/manual.py PAGE[#HEADING] TEST [OLD=NEW...]
+  tests/lib/manual.py PAGE[#HEADING...] TEST [OLD=NEW...]
 
 An example follows the comment <!-- TEST -->. A `console` block shows its output, in which ... stands for any text within a
-line. An `sh` block must only succeed. HEADING selects one section; an empty one, the text before the first. OLD=NEW replaces
-text in the commands, such as an address. $KAFKAFS is the program. After `kafkafs --run` or `-i` without a command, the commands
-up to `exit` run in its shell. If the page shows questions, the shell gets a terminal, at which the page's answers are typed.
+line. An `sh` block must only succeed. Each HEADING selects a section; an empty one, the text before the first. OLD=NEW replaces
+text in the commands, such as an address. $KAFKAFS is the program.
+
+After `kafkafs --run` or `-i` without a command, the commands up to `exit`, or up to the last example, run in its shell. If the
+page shows questions, the shell gets a terminal, at which the page's answers are typed.
+
+The comment can have an option. With <!-- TEST, numbers vary -->, each number in the output stands for any number. With
+<!-- TEST, answer yes -->, an `sh` block may ask questions that the page does not show.
 """
 import contextlib
 import difflib
@@ -28,16 +33,24 @@ kafkafs() {
 }
 '''
 END_OF_SHELL = 'END_OF_SHELL'
+LAST_LINE = 'The examples end here.\n'
+EXAMPLE_NAMES = r'broker:909\d|/var/lib/kafka'  # In the output, each stands for any word.
 QUESTION = r'\[y/N(?:/a)?\] '
 
 
-def section(address):
-    page, selects, heading = address.partition('#')
+def sections(address):
+    page, *headings = address.split('#')
     text = (DOCS / page).read_text()
-    if not selects:
+    if not headings:
         return text
     first, *others = re.split(r'(?m)^## ', text)
-    return ''.join(part for part in others if part.startswith(f'{heading}\n')) if heading else first
+    by_heading = {'': first} | {part.partition('\n')[0]: part for part in others}
+    return ''.join(by_heading[heading] for heading in headings)
+
+
+def pattern_of(output, numbers_vary):
+    pattern = re.sub(EXAMPLE_NAMES, lambda _: r'\S+', '.*'.join(map(re.escape, output.split('...'))))
+    return re.sub(r'\d+', lambda _: r'\d+', pattern) if numbers_vary else pattern
 
 
 def code_of(command, output):
@@ -53,13 +66,13 @@ def code_of(command, output):
 
 
 def steps(text, test):
-    """Yields the text of each command on the page, the shell code that runs it, and the output that the page shows."""
-    for kind, block in re.findall(rf'^<!-- {re.escape(test)} -->\n```(console|sh)\n(.*?)^```$', text, re.M | re.S):
+    """Yields the text of each command on the page, the shell code that runs it, the output that the page shows, and the option."""
+    for option, kind, block in re.findall(rf'^<!-- {re.escape(test)}(?:, (.*?))? -->\n```(console|sh)\n((?s:.*?))^```$', text, re.M):
         if kind == 'sh':
-            yield block, f'output=$(exec 2>&1; set -e\n{block}); [ $? = 0 ] || echo "failed: $output"', ''
+            yield block, f'output=$(exec 2>&1; set -e\n{block}); [ $? = 0 ] || echo "failed: $output"', '', option
             continue
         for command, output in re.findall(r'^\$ (.*\n)((?:(?!\$ ).*\n)*)', re.sub(r'(?m)^# .*\n', '', block), re.M):
-            yield f'$ {command}', code_of(command, output), output
+            yield f'$ {command}', code_of(command, output), output, option
 
 
 def run_in_terminal(command, answers):
@@ -78,21 +91,31 @@ def run_in_terminal(command, answers):
 
 
 def main(address, test, *replacements):
-    shown, script = '', [PRELUDE]
-    for text, code, output in steps(section(address), test):
+    shown, pattern, script, answers, in_shell = '', '', [PRELUDE], [], False
+    for text, code, output, option in steps(sections(address), test):
         for pair in replacements:
             code = code.replace(*pair.split('=', 1))
         shown += text + output
+        pattern += re.escape(text) + pattern_of(output, option == 'numbers vary')
         script += f'printf %s {shlex.quote(text)}', code
+        answers += re.findall(f'{QUESTION}(.*)', output)
+        if option == 'answer yes':
+            pattern += rf'(?:.*\n.*{QUESTION}y\n)+'
+            answers += ['y'] * 100
+        if END_OF_SHELL in code:
+            in_shell = code != END_OF_SHELL
     if not shown:
         sys.exit(f'{address} has no example for {test}')
+    if in_shell:  # The page does not show kafkafs's closing report, but the exit status must be 0.
+        script += f'printf %s {shlex.quote(LAST_LINE)}', END_OF_SHELL
+        pattern += rf'{re.escape(LAST_LINE)}(?:(?!exit status).*\n)*'
     command = ['bash', '-c', '\n'.join(script)]
-    if answers := re.findall(f'{QUESTION}(.*)', shown):
+    if answers or ' -i ' in shown:
         seen = run_in_terminal(command, answers)
     else:
         seen = subprocess.run(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
     seen = re.sub(r'(?m)(?:^|(?<=applied: ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
-    if not re.fullmatch('.*'.join(map(re.escape, shown.split('...'))), seen):
+    if not re.fullmatch(pattern, seen):
         sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))
 
 

@@ -1,6 +1,6 @@
 """The same generated admin requests go to a real Kafka and to hosted brokers. Responses and metadata must agree.
 
-SEED selects the requests. docs/differences.md explains each entry of ALLOWED.
+SEED selects the requests. docs/reference/differences.md explains each entry of ALLOWED.
 """
 import collections
 import contextlib

@@ -48,7 +48,7 @@ def a_user_changes_only_what_the_acls_allow(c):
 
 @story_on('kafka')
 def each_write_works_with_the_acls_that_the_manual_lists(c):
-    """docs/access.md. Each user has only the ACLs of one row."""
+    """docs/guide/connecting.md. Each user has only the ACLs of one row."""
     cluster = 'CLUSTER kafka-cluster'
     c.topic('least')
     writes = [

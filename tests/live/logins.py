@@ -171,10 +171,10 @@ class Site:
         equal(self.judge.ask('site create orders 1'), 'none')
         eventually(lambda: equal(self.judge.ask('site config topics/orders'), 'none'))
         shutil.copy(self.dir / 'ca.jks', self.dir / 'truststore.jks')
-        shown = find(r'(?s)```properties\n(.*?)```', (TESTS.parent / 'docs/logins.md').read_text())
+        shown = find(r'(?s)```properties\n(.*?)```', (TESTS.parent / 'docs/guide/connecting.md').read_text())
         (self.dir / 'client.properties').write_text(shown.replace('changeit', 'secret'))
         try:
-            self.sh(f'KAFKAFS={self.kafkafs} {TESTS}/lib/manual.py live-writes.md tests/live/logins.py '
+            self.sh(f'KAFKAFS={self.kafkafs} {TESTS}/lib/manual.py reference/live-writes.md tests/live/logins.py '
                     f'broker:9093={self.kafka.address(1, "SASL_SSL")}')
         finally:
             self.attempt('fusermount3', '-uzq', 'mnt')

@@ -1,4 +1,4 @@
-"""The README's second example, and the recipes, as printed, on three brokers that hold only what these pages name."""
+"""The README's second example, the guide's reads and the recipes, as printed, on three brokers that hold only what these pages name."""
 import os
 import subprocess
 import threading
@@ -19,7 +19,7 @@ min.insync.replicas=2
 offsets.topic.replication.factor=3
 log.retention.ms=-1
 '''
-# the recipes' user has the ACLs that access.md lists
+# the recipes' user has the ACLs that connecting.md lists
 RIGHTS = {'TOPIC *': 'DESCRIBE DESCRIBE_CONFIGS CREATE ALTER DELETE ALTER_CONFIGS READ', 'GROUP *': 'DESCRIBE READ DELETE',
           'CLUSTER kafka-cluster': 'DESCRIBE DESCRIBE_CONFIGS ALTER ALTER_CONFIGS CREATE'}
 # `ssh` and `sleep` tell the test how they were called, and return when it has acted
@@ -32,7 +32,7 @@ def login(user, mechanism):
 
 
 class Site(Real):
-    """The user's home is $W. The recipes run in the user's own mount there."""
+    """The user's home is $W. Each recipe runs in the shell that its page opens."""
     kind = 'kafka'
 
     def start(self, mode, version):
@@ -42,7 +42,7 @@ class Site(Real):
         self.attach()
         self.topic('orders', ORDERS)
         self.produce('orders:0')
-        self.given('commit billing orders:0 100', 'set-password operator secret',
+        self.given('commit billing orders:0 60', 'set-password operator secret',
                    *(f'allow operator {operation} {resource}' for resource in RIGHTS for operation in RIGHTS[resource].split()))
         self.catch_up()
         self.users_source = self.source.replace(self.servers.bootstrap(), self.servers.bootstrap('SASL_PLAINTEXT'))
@@ -50,30 +50,36 @@ class Site(Real):
         self.env.update(HOME=str(self.dir), PATH=f'{self.dir}:{os.environ["PATH"]}', PASSWORD='secret',
                         XDG_STATE_HOME=str(self.dir / 'state'))
 
-    def follow(self, address, directory='mnt'):
-        command = examples(address, 'manual_recipes.py', f'kafka://broker:9093={self.users_source}')
-        status, output = self.attempt(f'cd ~/{directory}; {command}', 2 * jvm.LIMIT)
-        assert status == 0, f'{output}\n{self.attempt("tail -n 3 ~/*/.state/errors")[1]}'
+    def follow(self, address, *replacements, directory='~'):
+        command = examples(address, 'manual_recipes.py', f'kafka://broker:9093={self.users_source}', *replacements)
+        status, output = self.attempt(f'cd {directory}; {command}', 2 * jvm.LIMIT)
+        assert status == 0, output
 
-    def close(self):
-        subprocess.run(['fusermount3', '-uzq', self.dir / 'mnt'])
-        super().close()
+    def recipes(self, *headings):
+        """Follows these recipes in one `-i` shell, and saves its events in ~/events."""
+        lists = 'cat .state/partitions/{reassigning,under_replicated}'
+        self.follow('#'.join(['guide/recipes.md#', *headings]), f'{lists}={lists}; cat .state/events >~/events')
 
     def balance_leaders(self):
-        if 'topic' in self.sh('cd ~/mnt/.state; cat settled plans/preferred_leaders'):
-            self.follow('recipes.md#Balance the leaders')
+        if 'topic' in self.sh('cd .state; cat settled plans/preferred_leaders'):
+            self.recipes('Balance the leaders')
         self.shows('leaders orders', '/'.join(replicas[0] for replicas in self.ask('replicas orders').split('/')))
 
 
 def readme(c):
     c.topic('users', '1,2,3', 'cleanup.policy=compact')
     c.given('commit profiles users 0')
-    c.follow('../README.md', '')
+    c.follow('../README.md')
     c.catch_up()
-    c.shows('config topics/orders', 'compression.type=zstd')
-    c.shows('count orders:0', '100')
-    c.sh(f'cd ~; {c.kafkafs} -o write --command-config=client.properties --run {c.users_source} -- sh ~/state/kafkafs/*')
     c.shows('config topics/orders', 'none')
+    c.shows('count orders:0', '100')
+
+
+def reading(c):
+    c.settle()
+    c.follow('guide/reading.md#Health#Topics and disks#Groups and lag#Configs', directory='.')
+    if c.users_source.startswith('kafka://'):
+        c.follow('guide/reading.md#The quorum', directory='.')
 
 
 def unused_topics(c):
@@ -81,7 +87,7 @@ def unused_topics(c):
         c.topic(topic, '1,2,3')
     c.produce('campaign-2025')
     c.produce('recent', days=13)
-    c.follow('recipes.md#Delete unused topics')
+    c.follow('guide/recipes.md#Delete unused topics')
     c.shows('topics', '__consumer_offsets orders recent users')
 
 
@@ -89,9 +95,9 @@ def what_recipes_get_wrong(c):
     """The warnings of the page are true: an expired topic looks unused, and one that cannot spare a broker is listed."""
     c.topic('expired', '1,2', 'retention.ms=1000')
     c.produce('expired')
-    eventually(lambda: find(r'(?m)^expired \d+ 0 \S+ 0$', c.sh('cat ~/mnt/.state/tables/topics')))
-    equal(c.sh('cat ~/mnt/.state/partitions/at_min_isr').strip(), 'expired-0')
-    find('^no: .*expired-0', c.sh('cat ~/mnt/.state/brokers/1/safe_to_stop'))
+    eventually(lambda: find(r'(?m)^expired \d+ 0 \S+ 0$', c.sh('cat .state/settled >/dev/null; cat .state/tables/topics')))
+    equal(c.sh('cat .state/settled >/dev/null; cat .state/partitions/at_min_isr').strip(), 'expired-0')
+    find('^no: .*expired-0', c.sh('cat .state/settled >/dev/null; cat .state/brokers/1/safe_to_stop'))
     c.given('delete expired')
     c.shows('topics expired', 'none')
     c.catch_up()
@@ -100,9 +106,9 @@ def what_recipes_get_wrong(c):
 def rewind(c):
     c.produce('orders:0', 20, days=0)
     c.given('commit billing orders:0 120')
-    c.follow('recipes.md#Rewind a group')
+    c.recipes('Rewind a group')
     c.shows('resume billing orders:0', '20')
-    c.follow('recipes.md#Take a rewind back')
+    c.recipes('Take a rewind back')
     c.shows('resume billing orders:0', '0')
 
 
@@ -126,7 +132,7 @@ def rolling_restart(c):
     server = threading.Thread(target=serve, daemon=True)
     server.start()
     try:
-        c.follow('recipes.md#Restart all brokers')
+        c.recipes('Restart all brokers')
     finally:
         c.attempt('echo >~/calls', jvm.LIMIT)
         server.join()
@@ -140,13 +146,11 @@ def rolling_restart(c):
 def rebalance(c):
     c.servers.start(4)
     c.shows('brokers', '1 2 3 4')
-    c.follow('recipes.md#Add a broker and rebalance')
-    c.follow('recipes.md#Limit the load')
-    c.follow('recipes.md#Apply a plan')
+    c.recipes('Add a broker and rebalance', 'Apply a plan')
     c.shows('moves', 'none')
     counts = Counter(broker for topic in c.ask('topics').split() for broker in c.ask(f'replicas {topic}') if broker.isdigit())
     assert len(counts) == 4 and max(counts.values()) - min(counts.values()) <= 1, counts
-    find('changed /config/brokers/4', c.sh('cat ~/mnt/.state/events'))  # the throttle was set
+    find('changed /config/brokers/4', c.sh('cat ~/events'))  # the throttle was set
     c.shows('config brokers/4', 'none')
     c.shows('config topics/orders', 'none')
     c.balance_leaders()
@@ -158,9 +162,8 @@ def removal(c):
     c.shows('brokers', '1 2 3 4 5')
     c.topic('late', '5,4,1/4,5,2')
     c.produce('late:0')
-    c.follow('recipes.md#Remove several brokers')
-    c.follow('recipes.md#Apply a plan')
-    equal(c.sh('cat ~/mnt/.state/plans/drain/4,5').strip(), '{"version":1,"partitions":[]}')
+    c.recipes('Remove brokers', 'Apply a plan')
+    equal(c.sh('cat .state/settled >/dev/null; cat .state/plans/drain/4,5').strip(), '{"version":1,"partitions":[]}')
     c.shows('moves', 'none')
     c.catch_up()
     equal({broker for topic in c.ask('topics').split() for broker in c.ask(f'replicas {topic}') if broker.isdigit()}, set('123'))
@@ -177,9 +180,7 @@ def onboarding(c):
         command = jvm.command(str(c.dir / 'client'), *words, '--bootstrap-server', c.address(1, 'SASL_PLAINTEXT'), '--topic', 'carts')
         return subprocess.run(command, input=text, capture_output=True, text=True, cwd=c.dir, timeout=jvm.LIMIT).stdout
 
-    if c.users_source.startswith('zk://'):
-        c.sh('cd ~/mnt; ! mkdir config/users/shop && ls .state/held > .state/confirm')
-    c.follow('recipes.md#Onboard an application')
+    c.recipes('Onboard an application')
     c.shows('replica-counts carts', '3/3/3/3/3/3')
     c.shows('quotas user=shop', 'producer_byte_rate=1048576')
     c.catch_up()
@@ -189,16 +190,11 @@ def onboarding(c):
                                  '--from-beginning', '--max-messages', '1'))
 
 
-def health(c):
-    c.follow('state.md')
-
-
 @suite('recipes')
 def recipes(run):
     for mode, version in scaled([(Kraft, '4.4.0')], [(Kraft, '4.4.0'), (ZooKeeperMode, '3.9.1')]):
         c = run.cluster(Site, run.judge(version), f'recipes-{version}')
         c.start(mode, version)
-        c.follow('recipes.md#', '')
-        for test in readme, health, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding:
+        for test in readme, reading, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding:
             run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
         c.close()

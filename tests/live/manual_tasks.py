@@ -1,4 +1,4 @@
-"""The commands that begin each task page of docs/ give the same output on every source, and Kafka's clients see their effect."""
+"""The examples of docs/guide/tasks.md give the same output on every source, and Kafka's clients see their effect."""
 import shlex
 from pathlib import Path
 
@@ -13,13 +13,14 @@ def examples(address, test, *replacements):
     return shlex.join([f'{TESTS}/lib/manual.py', address, f'tests/live/{test}', *replacements])
 
 
-def run(c, page):
-    c.sh('PASSWORD=secret ' + examples(page, 'manual_tasks.py', 'SHA-512=SHA-256'))  # these brokers have only SHA-256
+def run(c, heading):
+    # These brokers have only SHA-256.
+    c.sh('PASSWORD=secret ' + examples(f'guide/tasks.md#{heading}', 'manual_tasks.py', 'SHA-512=SHA-256'))
 
 
 @story
 def topics(c):
-    run(c, 'topics.md')
+    run(c, 'Create a topic')
     c.shows('replica-counts invoices', '2/2/2')
     c.shows('config topics/invoices', 'retention.ms=-1')
     c.given('delete invoices')  # its placement is random, and a clone is compared with its original
@@ -28,14 +29,14 @@ def topics(c):
 @story
 def deletion(c):
     c.topic('drafts')
-    run(c, 'deletion.md')
+    run(c, 'Delete a topic or messages')
     c.shows('topics drafts', 'none')
 
 
 @story
 def configs(c):
     c.topic('visits')
-    run(c, 'configuration.md')
+    run(c, 'Change a config or a quota')
     c.shows('quotas user=crawler', 'producer_byte_rate=1048576')
     c.shows('config topics/visits', 'none')
 
@@ -44,7 +45,7 @@ def configs(c):
 def moves(c):
     c.full_topic('parcels')
     with c.mounted_with(None):  # the throttle would last for later stories
-        run(c, 'reassignments.md')
+        run(c, 'Move partitions')
     c.shows('replicas parcels', '2,1')
     c.intact('parcels')
 
@@ -53,12 +54,12 @@ def moves(c):
 def groups(c):
     c.topic('labels')
     c.has_messages('labels', 0)  # its leader serves
-    run(c, 'groups.md')
+    run(c, "Set a group's offsets")
     assert not c.exists('.state/groups/shipping')
 
 
 @story
 def access(c):
-    run(c, 'access.md')
+    run(c, 'Give or take access')
     c.shows('acls ledger', 'none')
     c.login('auditor', 'none')

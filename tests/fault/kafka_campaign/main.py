@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Injects faults into a real Kafka cluster while clients use two mounts of it. docs/reliability.md has the invariants."""
+"""Injects faults into a real Kafka cluster while clients use two mounts of it. docs/reference/reliability.md has the invariants."""
 import argparse
 import contextlib
 import os

@@ -1,5 +1,5 @@
 /*
- * Generates docs/check-rules.md from the compiled rule tables, and fails if the file differs. With --write it updates
+ * Generates docs/reference/check-rules.md from the compiled rule tables, and fails if the file differs. With --write it updates
  * the file instead.
  *
  * The tables are static, so the linker routes look_at() through this file, which records every table that a check uses.
@@ -15,7 +15,7 @@
 #include "fs/saved/text.h"
 #include "tests/unit/check/check_tree.h"
 
-#define PAGE "docs/check-rules.md"
+#define PAGE "docs/reference/check-rules.md"
 #define REGENERATE "ninja -C build tests/unit/test_rules_page && build/tests/unit/test_rules_page --write"
 
 static const char introduction[] =
