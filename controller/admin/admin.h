@@ -1,10 +1,23 @@
 #pragma once
 /*
- * The admin operations. The mount translates file operations into them, and the server Kafka's requests. Each one is an
- * op_*.c file, whose steps the runner calls (runner.h).
+ * The admin operations: creating and deleting topics, changing configs, ACLs and offsets, and moving partitions. The
+ * mount calls them for file operations, and the hosted brokers' server calls them for Kafka requests. Each operation is
+ * an op_*.c file, whose steps the runner calls (runner.h).
  *
- * All fill in a zeroed plan (fs/tree/policy.h) and borrow their arguments. Without `checks_writes` they do no I/O,
- * unless they say so. With it they wait for brokers.
+ * Every operation fills in a zeroed struct plan (fs/tree/policy.h) with a refusal, a transaction, or nothing to do. It
+ * borrows its arguments. Without `checks_writes` it does no I/O, unless its comment says so. With `checks_writes` it
+ * waits for brokers.
+ *
+ * The comments in this directory use these words:
+ *
+ * - The tree is the cluster's metadata as znodes. `mirror` is the copy of it in memory.
+ * - A hosted cluster runs in this process, and a live cluster runs elsewhere. A polled cluster (kafka://) is a live one
+ *   whose tree is built from responses. That tree can be stale, and only requests change the cluster.
+ * - A write is one file operation or client request. It runs one or more admin operations (write.h).
+ * - With -o confirm, operations describe their effect in a review (confirm/review.h). A write is held if the user must
+ *   confirm it first. The preview is the review that the user sees.
+ * - A confirmation plans the write again, and fails if a fact behind the preview is new or different. To bind a fact is
+ *   to add it to this comparison. A term is a bound fact with its name.
  */
 #include "controller/admin/confirm/review.h"
 #include "controller/admin/topic_index.h"
@@ -19,26 +32,26 @@
 
 struct admin {
     struct mirror *mirror;
-    struct dialect dialect; /* of `mirror` at the start */
+    struct dialect dialect; /* the dialect of `mirror` at the start */
     struct topic_index *topics;
     struct brokers_port brokers;
     struct readers *readers;
-    const struct executor *executor; /* executor.h; NULL: transactions or requests do everything */
+    const struct executor *executor; /* executor.h; NULL if transactions or requests do everything */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
-    struct journal *events, *errors; /* these three only with `checks_writes` */
-    struct undo_script *undo;
-    struct mover *mover; /* mover/mover.h; NULL only in tests */
-    /* A write that cannot take effect is refused, and the others are recorded. That holds on a live cluster, and on a
-     * hosted one with -o guard or -o confirm. */
+    struct journal *events, *errors; /* `.state/events` and `.state/errors` */
+    struct undo_script *undo;        /* NULL without `checks_writes` */
+    struct mover *mover;             /* mover/mover.h; NULL only in tests */
+    /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
+     * cluster, and on a hosted one with -o guard or -o confirm. */
     bool checks_writes;
-    bool guard; /* accidents are refused; only with `checks_writes` */
+    bool guard; /* refuse writes that look like accidents; only with `checks_writes` */
 
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;
     struct held_writes *held;
 
-    struct write_context *write; /* write.h; NULL in the one that a mount shares */
+    struct write_context *write; /* write.h; NULL in the mount's shared struct, which each write copies */
 };
 
 static inline struct cluster_facts admin_facts(const struct admin *a)
@@ -54,38 +67,41 @@ struct create_topic {
     const GArray *config;     /* struct config_edit; NULL: config/topics is not written */
     enum config_scope scope;  /* what happens to a configuration that is already stored under this name */
     const int32_t *broker;    /* as in struct alter_config */
-    /* Instead of `assignment`. A factor of 0 is the cluster's default. */
+    /* These two are an alternative to `assignment`. A factor of 0 means the cluster's default. */
     int32_t partitions, replication_factor;
 };
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 
 #define NO_TOPICS_DOCUMENT "{\"version\":1,\"topics\":{}}"
-/* Each is given by counts. None is created unless all are valid. */
+/* Each topic must have a partition count instead of an assignment. No topic is created unless all are valid. */
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
 
 struct add_partitions {
     const char *topic;
     struct bytes *assignment; /* the whole new TopicZNode value; existing partitions are unchanged */
-    const struct zstat *seen; /* of the node that it was made from */
-    int32_t count;            /* instead of both, for a polled cluster, which places the new partitions itself */
+    const struct zstat *seen; /* the version of the znode that `assignment` was made from */
+    /* Alternative to the two fields above: the new partition count. A polled cluster then places the replicas. */
+    int32_t count;
 };
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret);
 
 struct delete_topics {
     const char *const *names;
     size_t n;
-    struct bytes *marker; /* the markers' data; may be NULL */
+    struct bytes *marker; /* the data of each znode in /admin/delete_topics; may be NULL */
 };
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret);
 
-/* `partitions`: struct reassignment_entry without replicas. */
+/* `partitions` holds struct reassignment_entry, without replicas. */
 void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitions, struct plan *ret);
 
 /* ---- assign.c ---- */
 
-/* default.replication.factor. 0, or an errno with a reason: EAGAIN if a broker may tell it later. */
+/* Reads default.replication.factor. Returns 0, or an errno with a reason. EAGAIN means that no broker has responded
+ * yet. */
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why);
-/* Adds partitions to `topic` until it has `n`, placed as Kafka places them. The reason is in Kafka's words. */
+/* Adds partitions to `topic` until it has `n`, and places their replicas as Kafka does. On failure, `*ret_why` is the
+ * error message for the client. */
 enum kafka_error admin_assign_replicas(
         const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why);
 
@@ -98,33 +114,34 @@ void admin_alter_config(const struct admin *a, const struct alter_config *op, st
 struct alter_acls {
     struct acl_resource resource;
     const GArray *add, *remove; /* struct acl; either may be NULL */
-    const GArray *expected;     /* not NULL: the user has named each change, and these entries must exist */
-    bool replace;               /* entries that are not in `add` are removed */
-    bool temporary;             /* it removes a temporary file: no guard applies, and undo does not restore it */
+    /* If this is not NULL, the user has named each change in a line of its own, and these entries must exist. */
+    const GArray *expected;
+    bool replace;   /* entries that are not in `add` are removed */
+    bool temporary; /* a temporary file is removed: no guard applies, and undo does not restore it */
 };
 void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct plan *ret);
-/* Would these entries (struct acl) add one to a resource that cannot exist? Then the plan is a refusal. */
+/* Refuses the plan and returns true if `acls` (struct acl) would add an entry to a resource that cannot exist. */
 bool admin_refuse_acl_resource(
         const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan);
-/* Kafka's own command that removes all ACLs of a resource. */
+/* Returns the kafka-acls.sh command that removes all ACLs of a resource. The caller frees it. */
 char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 
-/* ---- groups, by the names of their directories, and records ---- */
+/* ---- groups and records; `group` is the name of the group's directory ---- */
 
-/* `text`: whole lines of positions (positions.h). */
+/* `text` has whole lines of positions (positions.h). */
 void admin_set_offsets(const struct admin *a, const char *group, const char *text, struct plan *ret);
-/* Only this mount knows the group until it has an offset. */
+/* The new group exists only in this mount until it has an offset. */
 void admin_create_group(const struct admin *a, const char *group, struct plan *ret);
 void admin_delete_group(const struct admin *a, const char *group, struct plan *ret);
-/* `text`: such lines, or the JSON of kafka-delete-records.sh. */
+/* `text` has lines of positions, or the JSON of kafka-delete-records.sh. */
 void admin_delete_records(const struct admin *a, const char *text, struct plan *ret);
 
-/* ---- what a hosted cluster reports; `text`: whole lines (staged_lines.h). These block. ---- */
+/* ---- staging: setting what a hosted cluster reports (staged_lines.h describes `text`); these block ---- */
 
 void admin_stage_offsets(const struct admin *a, const char *topic, const char *text, struct plan *ret);
 void admin_stage_sizes(const struct admin *a, const char *text, struct plan *ret);
 void admin_stage_disks(const struct admin *a, const char *text, struct plan *ret);
-/* `group`: the name of its directory. */
+/* `group` is the name of the group's directory. */
 void admin_stage_members(const struct admin *a, const char *group, const char *text, struct plan *ret);
 
 /* ---- brokers ---- */
@@ -134,20 +151,22 @@ void admin_unregister_broker(const struct admin *a, int32_t broker, struct plan 
 
 /* ---- moves ---- */
 
-/* `text`: whole lines. */
+/* `text` has whole lines. */
 void admin_set_throttle(const struct admin *a, const char *text, struct plan *ret);
 void admin_set_max_moves(const struct admin *a, const char *text, struct plan *ret);
 
-/* `entries`: struct reassignment_entry; one without replicas cancels. Other moves continue. NULL cancels every move
- * that admin/reassign_partitions lists. */
+/* Starts the moves in `entries` (struct reassignment_entry). An entry without replicas cancels the move of its
+ * partition. Other moves continue. If `entries` is NULL, it cancels every move that admin/reassign_partitions lists. */
 void admin_reassign(const struct admin *a, const GArray *entries, struct plan *ret);
-/* The same for a client of the hosted brokers, or a copied assignment. The moves go into the transaction at once. */
+/* Like admin_reassign(), for a client of the hosted brokers or for an assignment that is copied into the mount. All
+ * moves go into the transaction at once, regardless of max_moves. */
 void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret);
 
-/* Would one of the entries start a move that names a cordoned broker? Then the plan is a refusal. `space` has what the
- * brokers have just reported, and may be NULL. */
+/* Refuses the plan and returns true if an entry would start a move whose target has a cordoned broker. `space` has what
+ * the brokers have just reported, and may be NULL. */
 struct space;
 bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, struct space *space, struct plan *plan);
 
-/* For a valid plan of a write: NULL if its log_dirs change nothing, or else the reason, to be freed. It blocks. */
+/* Checks the log_dirs of a reassignment plan that is otherwise valid. Returns NULL if they would move no replica
+ * between log dirs. Otherwise it returns the reason to refuse them, which the caller frees. It blocks. */
 char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan);

@@ -1,4 +1,4 @@
-/* Choosing the replicas of new partitions. */
+/* Chooses the replicas of new partitions. */
 #include <errno.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
@@ -7,7 +7,7 @@
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 
-/* More do not fit in a znode, at 8 bytes each: `"0":[1],` */
+/* More partitions do not fit in a znode, because each takes at least 8 bytes: `"0":[1],` */
 #define MAX_PARTITIONS 125000
 
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why)

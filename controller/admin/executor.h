@@ -1,10 +1,11 @@
 #pragma once
-/* How moves reach a cluster in ZooKeeper mode that runs elsewhere. */
+/* The interface through which partition moves reach a live cluster in ZooKeeper mode. */
 #include "controller/admin/admin.h"
 #include "controller/kafka/move.h"
 
 struct executor {
     void *ctx;
-    /* Carries out `moves` (struct move) where a transaction cannot. `all`: they cancel the whole plan. Blocks. */
+    /* Starts or cancels `moves` (struct move), which a transaction alone cannot always do. `all` means that they cancel
+     * the whole reassignment. It blocks. */
     void (*reassign)(const struct admin *a, const GArray *moves, bool all, struct plan *plan);
 };

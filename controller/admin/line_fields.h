@@ -1,5 +1,6 @@
 #pragma once
-/* What the line forms under `.state` have in common. Each function returns false with a reason, to be freed. Pure. */
+/* Splits and parses the lines that are written to files under `.state`. On failure, a parser returns false and sets
+ * `*ret_why`, which the caller frees. Pure. */
 #include "controller/wire/codec.h"
 
 #define TIME_EXAMPLE "2026-12-26T08:00:00Z"
@@ -11,13 +12,13 @@ typedef bool line_parser(struct arena *memory, const char *const *fields, guint 
 
 /* Cuts a line without leading white space into its fields, and passes them to `parse`. */
 bool line_parse(struct arena *memory, const char *line, line_parser *parse, void *list, char **ret_why);
-/* The same for each line but blank ones and comments. The reason quotes the line. */
+/* Calls line_parse() for each line except blank lines and comments. The reason for a failure quotes the line. */
 bool lines_parse(struct arena *memory, const char *text, line_parser *parse, void *list, char **ret_why);
 
 bool field_topic(struct arena *memory, const char *text, const char **ret, char **ret_why);
-/* A number or `*`. `what`: its name in the reason, such as "partition number". */
+/* Parses a number or `*`. `what` names the field in the error, for example "partition number". */
 bool field_id(const char *text, const char *what, int32_t *ret, char **ret_why);
-/* Does it begin as a time does? */
+/* Returns whether the text begins like a time, with a year and a dash. */
 bool field_is_time(const char *text);
-/* RFC 3339. */
+/* Parses a time in RFC 3339 format. */
 bool field_time(const char *text, int64_t *ret_ms, char **ret_why);

@@ -25,7 +25,8 @@ static int describe(const struct live_brokers *r, int32_t id, const char *const 
 
 typedef Request *validator(const struct proposal *p);
 
-/* For a topic that the brokers do not know yet. Its own name may be in ZooKeeper already. */
+/* Validates the config of a topic that the brokers do not know yet, as a CreateTopics request for a made-up name. The
+ * real name could be refused, because it may be in ZooKeeper already. */
 static Request *stand_in_request(const struct proposal *p)
 {
     Request *r = trial_topic_request();
@@ -38,7 +39,8 @@ static Request *stand_in_request(const struct proposal *p)
     return r;
 }
 
-/* Does the broker use the value that the tree and its file give it? True if that cannot be told. */
+/* Returns whether the broker uses the value that the tree and its properties file give it. If the broker cannot be
+ * asked, it returns true. */
 static bool has_applied(const struct live_brokers *r, int32_t id, const struct config_def *def)
 {
     g_autofree char *path = g_strdup_printf("/config/brokers/%d", id);
@@ -55,8 +57,9 @@ static bool has_applied(const struct live_brokers *r, int32_t id, const struct c
     return g_strcmp0(g_hash_table_lookup(effective, def->name), expected ? expected : def->value) == 0;
 }
 
-/* A thread count may only be halved or doubled, so the broker must have applied the previous change. Kafka has no event
- * for that. The wait is bounded, because the broker may have rejected it. */
+/* Kafka lets a thread count at most halve or double, so a validation needs the broker to have applied the previous
+ * change. Kafka does not announce that, so this polls. The wait is bounded, because the broker may have rejected the
+ * previous change. */
 static void await_thread_counts(
         const struct dialect *d, const struct live_brokers *r, int32_t id, const GPtrArray *keys)
 {
@@ -69,7 +72,8 @@ static void await_thread_counts(
     }
 }
 
-/* 0, EINVAL, ENOENT (the broker does not know the topic), or another errno: no verdict. Replaces `*why`. */
+/* Asks one broker to validate the proposal. Returns 0, EINVAL if it is invalid, ENOENT if the broker does not know the
+ * topic, or EIO if the broker could not decide. On failure it replaces `*why`. */
 static int ask(const struct live_brokers *r, int32_t id, validator *v, const struct proposal *p, char **why)
 {
     if (p->entity->kind == ENTITY_BROKER)
@@ -120,7 +124,8 @@ static int validate(
     g_autoptr(GArray) ids = lookup_brokers(r->mirror);
     g_autofree char *why = NULL;
     int err;
-    if (e->kind != ENTITY_BROKER && g_hash_table_size(config) == 0) /* also for a name that a broker would reject */
+    /* An empty config is always valid, even for a name that a broker would reject. */
+    if (e->kind != ENTITY_BROKER && g_hash_table_size(config) == 0)
         return 0;
     if (e->kind == ENTITY_IP &&
             strchr(e->name, ':')) /* brokers take IPv6 addresses from znodes, but not from requests */

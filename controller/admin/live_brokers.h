@@ -1,5 +1,5 @@
 #pragma once
-/* The brokers of a cluster that runs elsewhere, as admin operations see them. None can be started or killed. */
+/* Implements struct brokers_port for a live cluster. Its brokers validate configs, but cannot be started or killed. */
 #include "controller/client/request.h"
 #include "controller/kafka/ports.h"
 #include "fs/tree/mirror.h"
@@ -8,7 +8,7 @@ struct client;
 
 struct live_brokers {
     struct client *client;
-    struct mirror *mirror; /* where they are registered */
+    struct mirror *mirror; /* the tree in which the brokers are registered */
 };
 
 /* `brokers` is borrowed. The port has no describe(), because readers/settings.h asks live brokers itself. */

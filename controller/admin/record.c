@@ -134,7 +134,7 @@ void record_close(const struct request *request, struct plan *plan)
                 : creates                                                 ? OP_CREATE
                                                                           : OP_SET,
                 path);
-    if (creates) { /* the path says it */
+    if (creates) { /* the path already has this name */
         g_hash_table_remove(r->done, path_name(path));
         g_hash_table_remove(r->unknown, path_name(path));
     }

@@ -1,8 +1,7 @@
 #pragma once
-/*
- * What a live mount keeps of a change: lines in `.state/events` and the system log, and steps in `.state/undo`. Nothing
- * else writes them. A record is written when the outcome is known, unless nothing can have changed.
- */
+/* The audit record of one change: lines in `.state/events` and the system log, and steps in `.state/undo`. Only a mount
+ * with admin.checks_writes keeps records. A record is written when the operation and its transaction have ended, unless
+ * nothing can have changed. */
 #include "controller/admin/admin.h"
 #include "controller/admin/undo_script.h"
 
@@ -10,22 +9,24 @@ struct record {
     struct journal *events;
     struct undo_script *undo;
     uid_t user;
-    bool confirmed; /* it was held */
+    bool confirmed; /* the write was held, and `confirmer` has confirmed it */
     uid_t confirmer;
     GPtrArray *changes;         /* char*, such as "created /brokers/topics/orders" */
-    GHashTable *done, *unknown; /* sets of the names of topics or partitions */
-    bool sent;                  /* the operation has worked outside the plan's transaction */
-    bool applied, in_doubt;     /* a part of that work has taken effect; a part may have */
-    bool contradicted;          /* if the part in doubt has taken effect, that may be the work of another client */
-    bool alters_cluster;        /* false: no value changes, or only a setting of the mount */
+    GHashTable *done, *unknown; /* the topics or partitions that have changed, and that may have changed */
+    bool sent;                  /* the operation has sent a change outside the plan's transaction */
+    bool applied, in_doubt;     /* a part has taken effect outside the transaction; a part may have */
+    bool contradicted;          /* the change is there, but another client may have made it */
+    bool alters_cluster;        /* false if no value changes, or only a setting of the mount */
     enum undo_kind kind;
-    char *command, *steps; /* undo.h; NULL: the change is not recorded */
-    char *first_step;      /* It comes before the steps of all older changes, wherever `kind` puts the others. */
+    char *command, *steps; /* the two forms of undo (undo.h); if NULL, the change is not recorded */
+    char *first_step;      /* a step that precedes those of all older changes, wherever `kind` puts `steps` */
 };
 
 struct record *record_begin(const struct admin *a, struct plan *plan);
-/* Names a topic or partition that the path does not name. Accepts NULL, and a plan without a record. */
+/* Adds a topic or partition to `done`, for one that the written path does not name. It does nothing if `name` is NULL
+ * or the plan has no record. */
 void record_name(struct plan *plan, const char *name);
 void record_forget_undo(struct record *r);
-/* The plan for `request` is complete. Writes its record, unless that must wait for the transaction. */
+/* Call this when the plan for `request` is complete. It writes the record now, or when the transaction has ended if the
+ * outcome depends on that. */
 void record_close(const struct request *request, struct plan *plan);

@@ -6,7 +6,8 @@
 
 enum {
     SHOW_MS = 10000,
-    /* A broker applies configs and ACLs just after it reports their offset. A later write may also replace ours. */
+    /* The shorter wait once the broker has caught up with the controller. It applies configs and ACLs just after it
+     * reports their metadata offset. The change may also never appear, because a later write has replaced it. */
     SHOW_CONFIRMED_MS = 1000,
 };
 
@@ -32,7 +33,8 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
     return true;
 }
 
-/* Kafka has no event for a broker's having applied a change. `topics` is as in struct part. */
+/* This polls, because Kafka does not announce that a broker has applied a change. If `topics` is not NULL, only those
+ * topics are read. */
 static void await_shown(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
         struct plan *plan)
 {

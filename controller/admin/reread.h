@@ -1,14 +1,17 @@
 #pragma once
-/* Reading the present state for an operation, and waiting until it shows a change. These functions block. */
+/* Refreshes a polled tree before an operation, and afterwards waits until it shows the change. These functions
+ * block. */
 #include "controller/admin/write.h"
 
-/* query_reread(). False: the plan is a refusal. */
+/* Calls query_reread(). If that fails, it refuses the plan and returns false. */
 bool admin_reread(const struct admin *a, const char *path, struct plan *plan);
-/* admin_reread(), then tree_node_read(). */
+/* Reads one node, after admin_reread() on a polled cluster. `ret->shown` is the value from before the refresh. Returns
+ * false if it has refused the plan. */
 bool tree_node_reread(const struct admin *a, const char *path, struct tree_node *ret, struct plan *plan);
 
 typedef bool tree_shows(struct mirror *m, const void *arg);
-/* After the requests of an operation: reads `path` until `shows` says that the tree has the change. */
+/* Call this after sending an operation's requests. It reads `path` until `shows` finds the change in the tree. After a
+ * timeout it adds a warning. */
 void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan);
-/* The same without reading the other topics. The array owns its names, and is the argument of `shows`. */
+/* Like admin_await_shown(), but reads only `topics`. The array must own its names, and is passed to `shows`. */
 void admin_await_new_topics(const struct admin *a, GPtrArray *topics, tree_shows *shows, struct plan *plan);

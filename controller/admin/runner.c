@@ -5,7 +5,7 @@
 #include "controller/admin/undo.h"
 #include "controller/readers/reread.h"
 
-/* False: the operation has ended. */
+/* Returns false if the operation has ended early. */
 static bool run_step(operation_step *step, const struct admin *a, void *op, struct plan *plan)
 {
     if (step)
@@ -13,7 +13,7 @@ static bool run_step(operation_step *step, const struct admin *a, void *op, stru
     return plan->type == PLAN_TXN;
 }
 
-/* A refusal has no warnings, but the part that was done still needs them. */
+/* A refusal replaces the plan's warnings. They still apply to the part that was done, so they are logged. */
 static void log_warnings(const struct admin *a, const char *warnings)
 {
     g_auto(GStrv) lines = g_strsplit(warnings ? warnings : "", "\n", -1);
@@ -21,7 +21,8 @@ static void log_warnings(const struct admin *a, const char *warnings)
         journal_error(a->errors, 0, "/", "%s", *line);
 }
 
-/* Stops what would take effect before confirm.c sees the plan. */
+/* Runs the steps for -o confirm. confirm.c decides about a plan only when it is complete, which is too late for an
+ * operation that takes effect in `execute`. Such an operation is therefore stopped here if the write is held. */
 static void review(const struct admin *a, const struct operation *type, const struct operation_way *way, void *op,
         struct plan *plan)
 {
@@ -29,7 +30,8 @@ static void review(const struct admin *a, const struct operation *type, const st
     type->review(a, op, plan);
     if (plan->type != PLAN_REFUSE && review_needs_rehearsal(a->write->review))
         run_step(way->foresee, a, op, plan);
-    if (plan->type != PLAN_REFUSE) /* a refusal, also that of a later operation, takes the place of the warnings */
+    /* A refusal, even by a later operation, overwrites the warnings in plan->reason, so the review keeps a copy. */
+    if (plan->type != PLAN_REFUSE)
         review_keep_warnings(a->write->review, plan->reason);
     if (plan->type != PLAN_TXN || !(plan->carried_out || way->acts_at_once))
         return;

@@ -109,7 +109,7 @@ void undo_add(struct plan *plan, const char *command, const char *lines)
     g_autofree char *script = r->steps, *logged = r->command;
     r->alters_cluster = true;
     r->steps = g_strconcat(script ? script : "", lines, NULL);
-    /* The log has either commands or a reason, so that it can be pasted. */
+    /* The log gets either commands or a reason, never both, so that the commands can be pasted into a shell. */
     if (!logged || g_str_has_prefix(logged, NOTHING))
         r->command = g_strdup(command);
     else
@@ -130,7 +130,8 @@ void undo_limit(struct plan *plan, const char *name, const char *before, const c
     g_autofree char *command = g_strdup_printf("echo %s > .state/admin/%s", before, name);
     g_autofree char *step = g_strdup_printf("restore %s %s %s\n", name, after, before);
     undo_add(plan, command, step);
-    r->alters_cluster = false; /* It acts only through plans, which have records of their own. */
+    /* A limit affects the cluster only through reassignments, which have their own records. */
+    r->alters_cluster = false;
     if (!during_moves || strcmp(before, "none") != 0)
         return;
     r->kind = UNDO_LATE_THROTTLE;

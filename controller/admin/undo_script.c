@@ -35,7 +35,7 @@ void undo_script_free(struct undo_script *s)
     g_free(s);
 }
 
-/* The last moves; NULL if there are none, or if another throttle has changed since. */
+/* Returns the newest steps of kind UNDO_MOVES, or NULL if there are none or a throttle has changed since. */
 static GList *last_moves(const struct undo_script *s)
 {
     GList *l = s->changes.head;

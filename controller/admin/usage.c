@@ -69,7 +69,7 @@ bool topic_may_have_messages(const struct admin *a, const char *topic)
            (data && (!topic_assignment_decode(data, &t, NULL) || t->partitions->len > 0));
 }
 
-/* Before Kafka 2.8 a topic has no id, and its znode tells it from a successor. */
+/* Before Kafka 2.8 a topic has no id. The czxid of its znode then distinguishes it from a later topic of that name. */
 void review_bind_topic(const struct admin *a, const char *topic)
 {
     struct zstat stat = {0};

@@ -1,5 +1,5 @@
 #pragma once
-/* The words and the terms that the usage of topics adds to a review. */
+/* Describes the usage of topics (messages, last write, consumer groups) in a review, and binds a review to topics. */
 #include "controller/admin/confirm/review.h"
 #include "controller/readers/usage.h"
 
@@ -7,20 +7,21 @@
 
 struct admin;
 
-/* Negative, which means unknown, if either is. */
+/* Returns the sum, or -1 for unknown if either number is negative or the sum overflows. */
 int64_t usage_sum(int64_t a, int64_t b);
-/* "up to N messages", "at least N messages", or what is said instead. To be freed. */
+/* Returns a phrase such as "up to N messages" or "at least N messages". A negative `n` is unknown. The caller frees
+ * it. */
 char *usage_messages(bool uncounted, int64_t n, bool at_least);
-/* "read by A, B", or what is said instead. `groups` (char*) may be NULL. To be freed. */
+/* Returns a phrase such as "read by A, B". `groups` (char*) is NULL if they are unknown. The caller frees it. */
 char *usage_readers(const GPtrArray *groups);
-/* Is its last write more than an hour old? */
+/* Returns whether the topic's last write is more than an hour old. */
 bool usage_is_idle(const struct topic_usage *t);
-/* The time, for an idle topic with its age, or "unknown". To be freed. */
+/* Returns the time of the last write, or "unknown". For an idle topic it adds the age. The caller frees it. */
 char *usage_last_write(const struct topic_usage *t);
-/* Adds the reason for what the text has called unknown. */
+/* If some of the usage is unknown, adds the reason to the review. */
 void usage_explain(const struct usage *u, struct review *r);
 
-/* False: the tree has no such topic, or a live cluster's has no partitions yet. */
+/* Returns false if the tree has no such topic, or if the topic is on a live cluster and has no partitions yet. */
 bool topic_may_have_messages(const struct admin *a, const char *topic);
-/* Binds the write to the topic that has this name now. */
+/* Binds the topic's identity, so that a confirmation fails if the topic has been deleted and created again. */
 void review_bind_topic(const struct admin *a, const char *topic);

@@ -6,7 +6,7 @@ struct admin write_begin(
     struct admin a = *shared;
     *w = (struct write_context){.request = request, .query = &w->own_query, .review = review};
     query_init(w->query, a.readers, request && request->path ? request->path : "/");
-    w->query->quiet = true; /* reasons go into the plan */
+    w->query->quiet = true; /* failures are reported through the plan */
     if (request && admin_facts(&a).polled)
         w->query->deadline_ms = request->arrived_ms + OPERATION_MS;
     a.write = w;
@@ -21,7 +21,7 @@ void write_prepare_connections(const struct admin *a)
     const struct route route = query_route(w->query, TO_CONTROLLER);
     w->has_prepared = true;
     route_prepare(&route);
-    if (w->review) /* it may need any broker's settings, offsets or groups */
+    if (w->review) /* a review may need any broker's settings, offsets or groups */
         query_prepare_brokers(w->query);
 }
 

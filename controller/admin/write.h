@@ -1,20 +1,21 @@
 #pragma once
-/* The context of one write. All its operations share it, so each fact is read once. */
+/* The context of one write. All operations of the write share it, so that each fact about the cluster is read once. */
 #include "controller/admin/admin.h"
 #include "controller/admin/usage.h"
 #include "controller/readers/reread.h"
 
 struct write_context {
-    const struct request *request; /* who asks, and for what; NULL: a client of the hosted brokers */
-    struct query *query;           /* its deadline, and what it has read so far */
-    struct review *review;         /* NULL: nothing is held */
-    GArray *started; /* struct reassignment_entry: the moves that its transaction starts; NULL: not known */
+    const struct request *request; /* the file operation; NULL for a client of the hosted brokers */
+    struct query *query;           /* the write's deadline, and what it has read so far */
+    struct review *review;         /* NULL if the write cannot be held */
+    GArray *started; /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
     bool has_prepared;
     struct query own_query;
 };
-/* Returns the admin that the write's operations run with. Its record and its completions go into the plan. */
+/* Initializes `w`, and returns a copy of `shared` that points to it. The write's operations run with that copy. */
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review);
-/* On a polled cluster, lets the connection for the change open while the write reads. Does not wait. */
+/* On a polled cluster, starts to open the connection for the change, so that this overlaps with the write's reads. It
+ * does not wait. */
 void write_prepare_connections(const struct admin *a);
 void write_end(struct write_context *w);

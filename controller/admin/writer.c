@@ -39,14 +39,16 @@ static void fail(const struct admin *a, const Request *r, bool unknown, const ch
     outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "", doubt, r->why);
 }
 
-/* In ZooKeeper mode a topic leaves Metadata before its name is free, so that refusal contradicts nothing. */
+/* Returns whether the error may come from a second delivery of this request, after the first has succeeded. "Marked for
+ * deletion" is no such error: in ZooKeeper mode, a deleted topic leaves Metadata before its name is free. */
 static bool may_answer_repetition(const Request *r, const struct result *result)
 {
     bool awaits_deletion = result->message && strstr(result->message, "marked for deletion");
     return result->code != KERR_NONE && result->code == r->error_if_repeated && !awaits_deletion;
 }
 
-/* True: the error leaves the outcome open. A state that passes is then reported as a timeout. */
+/* Stores the result's error in `r`. Returns true if the change may have been applied despite the error. A transient
+ * error of that kind is reported as a timeout. */
 static bool check(Request *r, const struct result *result)
 {
     request_check(r, result->code, result->message);
@@ -156,7 +158,7 @@ static void validate(const struct admin *a, int32_t broker, Request *r, size_t n
     const struct result *result = &incomplete;
     for (guint i = 0; i < results->len; i++) {
         result = &g_array_index(results, struct result, i);
-        /* A mutation quota counts validations too, and is no verdict. */
+        /* The controller mutation quota also throttles validations, which says nothing about validity. */
         if (result->code != KERR_NONE && !(named && result->code == KERR_THROTTLING_QUOTA_EXCEEDED))
             break;
         result = results->len < n ? &incomplete : NULL;

@@ -5,34 +5,38 @@
 #include "controller/client/messages.h"
 #include "controller/kafka/lookup.h"
 
-/* True: the text is longer than MAX_PROTOCOL_STRING, and the plan is a refusal. `what` names it. */
+/* Refuses the plan and returns true if `text` is longer than MAX_PROTOCOL_STRING. `what` names it in the error. */
 bool writer_refuse_overlong(const char *text, const char *what, struct plan *plan);
 
-/* For a request's TimeoutMs. */
+/* Returns the time until the write's deadline, for a request's TimeoutMs. */
 int32_t writer_timeout_ms(const struct admin *a);
-/* The answered ApiVersions request of the broker that is read. NULL: it does not tell. */
+/* Sends ApiVersions to the broker that the tree is read from. Returns the request with its response, which the caller
+ * frees, or NULL on failure. */
 Request *writer_api_versions(const struct admin *a);
 
-/* Sends a change that has `n` parts. `names` (may be NULL) has the topic or partition of each. */
+/* Sends a request that changes `n` items, and reports their results. `names` has the topic or partition of each item,
+ * and may be NULL. */
 void writer_send(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
 
-/* The same in two steps, for an operation that interprets results itself. The first returns the results (struct
- * result) of the parts, and has reported what concerns the whole request. */
+/* writer_call() and writer_result() split writer_send() for an operation that interprets results itself. writer_call()
+ * returns the results (struct result) of the items. If the whole request fails, it reports that and returns an empty
+ * array. */
 GArray *writer_call(
         const struct admin *a, int32_t broker, Request *r, size_t n, const char *const *names, struct plan *plan);
-/* False: this part has failed. */
+/* Reports the result of one item. Returns false if the item has failed. */
 bool writer_result(const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);
 
 struct error_advice {
     int code;
     const char *text;
 };
-/* Reports all results, with one reason for each error code. `advice` ends with a NULL text. */
+/* Reports all results, with one message for each error code. The text in `advice` for that code is appended to the
+ * message. `advice` ends with a NULL text. */
 void writer_results(
         const struct admin *a, Request *r, const GArray *results, const struct error_advice *advice, struct plan *plan);
 
-/* Sends a request with ValidateOnly. */
+/* Sends a request that has ValidateOnly set, and refuses the plan unless the cluster accepts it. */
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
-/* The same for `n` topics. A refusal names the topic. */
+/* Like writer_validate(), for a request with `n` topics. A refusal names the topic. */
 void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
