@@ -51,7 +51,7 @@ static char *java_spelling(const char *host)
     return g_string_free(text, FALSE);
 }
 
-/* These are the operations that kafka-acls.sh accepts, by the number of the resource type. Brokers store any. */
+/* The table has the operations that kafka-acls.sh accepts for each resource type. Brokers store any operation. */
 static void check_operation(const struct acl_resource *r, int8_t operation, struct plan *plan)
 {
     static const char *const supported[N_RESOURCE_TYPES] = {

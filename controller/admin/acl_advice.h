@@ -1,9 +1,9 @@
 #pragma once
-/* What is probably not meant in a change of ACLs. The arrays hold struct acl. Pure. */
+/* Warns of likely mistakes in a change of ACLs. The arrays hold struct acl. Pure. */
 #include "controller/kafka/acl.h"
 #include "fs/tree/policy.h"
 
 /* Warns of new entries that can match nothing. */
 void acl_warn_of_unmatched(const struct acl_resource *r, const GArray *before, const GArray *after, struct plan *plan);
-/* Names the entries that go. */
+/* Warns of each entry that is in `before` but not in `after`. */
 void acl_warn_of_dropped(const GArray *before, const GArray *after, struct plan *plan);

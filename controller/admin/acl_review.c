@@ -13,8 +13,10 @@
 
 /* ---- does the first entry of a resource lock others out? ---- */
 
-/* A real broker lists this key only if its file sets it, and hides the value, because the key is an authorizer's. So a
- * missing key means false only for an authorizer of Kafka's own. A hosted cluster may stand for any real one. */
+/* Returns true only if ALLOW_EVERYONE is known to be false on this broker. The key belongs to the authorizer, so a real
+ * broker lists it only if its properties file sets it, and hides the value. A missing key therefore means false only
+ * with one of Kafka's own authorizers. On a hosted cluster a missing key proves nothing, because it may be a clone of
+ * any real cluster. */
 static bool broker_denies_by_default(const struct admin *a, int32_t broker)
 {
     g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
@@ -41,7 +43,8 @@ static bool cluster_denies_by_default(const struct admin *a)
     return brokers->len > 0;
 }
 
-/* Does a wildcard or a prefix have entries that apply to the resource already? */
+/* Returns whether the resource already has ACLs through the wildcard (PATTERN_LITERAL) or through a prefix
+ * (PATTERN_PREFIXED). */
 static bool is_covered(const struct admin *a, const struct acl_resource *r, int8_t pattern)
 {
     g_autofree char *parent = acl_parent(r->type, pattern), *name = resource_real_name(&a->dialect, r->name);
@@ -80,7 +83,8 @@ static char *entry_text(const struct acl *acl, const char *verb)
             strcmp(acl->host, "*") == 0 ? "any host" : "host ", strcmp(acl->host, "*") == 0 ? "" : acl->host);
 }
 
-/* Brokers list entries in any order, so each is a term of its own. Returns how many the other side lacks. */
+/* Adds the entries of `side` to the review, and returns how many of them `other` lacks. Each entry is bound separately,
+ * because brokers list entries in any order. */
 static guint tell_entries(struct review *review, const char *path, const GArray *side, const GArray *other, bool is_old)
 {
     guint changed = 0;
@@ -102,7 +106,7 @@ static guint tell_entries(struct review *review, const char *path, const GArray 
 
 /* ---- the result ---- */
 
-/* Kafka also lets a user describe what that user may use or change. */
+/* In Kafka, Read, Write, Delete and Alter imply Describe, and AlterConfigs implies DescribeConfigs. */
 static bool allows(const GArray *acls, const char *operation)
 {
     static const char *const with_describe[] = {"Read", "Write", "Delete", "Alter", NULL};
@@ -119,7 +123,7 @@ static bool allows(const GArray *acls, const char *operation)
     return false;
 }
 
-/* The operations whose last Allow entry goes, joined by "or". To be freed. */
+/* Returns the operations that lose their last Allow entry, joined by "or". The caller frees the text. */
 static char *operations_lost(const GArray *before, const GArray *after)
 {
     g_autoptr(GHashTable) lost = g_hash_table_new(g_str_hash, g_str_equal);
@@ -136,7 +140,8 @@ static char *operations_lost(const GArray *before, const GArray *after)
     return g_strjoinv(" or ", (char **)names->pdata);
 }
 
-/* The writer may have stopped at the held line, before the one that would have replaced an entry. */
+/* Shows the resulting entries. The writing program may have stopped at the line that was held, before a later line that
+ * would have replaced a removed entry. */
 static void tell_result(struct review *review, const GArray *before, const GArray *after)
 {
     g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);

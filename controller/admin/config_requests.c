@@ -28,7 +28,8 @@ const char *quota_entity_name(struct arena *memory, const char *in_tree)
 static void add_entity(
         struct AlterClientQuotasRequest_EntryData *entry, struct arena *memory, const char *type, const char *in_tree)
 {
-    bool is_address = strchr(in_tree, ':') && strcmp(type, "ip") == 0; /* a `%` in it begins the scope */
+    /* In an IPv6 address, `%` begins the scope id, so the address is not percent-decoded. */
+    bool is_address = strchr(in_tree, ':') && strcmp(type, "ip") == 0;
     *wire_add(memory, entry->Entity) = (struct AlterClientQuotasRequest_EntityData){
             type, is_address ? in_tree : quota_entity_name(memory, in_tree)};
 }

@@ -1,5 +1,5 @@
 #pragma once
-/* The requests that change the keys of one entity below /config. */
+/* Builds the Kafka requests that change the keys of one entity below /config. */
 #include "controller/client/messages.h"
 #include "controller/config/credential.h"
 #include "controller/config/entity.h"
@@ -11,9 +11,11 @@ struct proposal {
     bool apply; /* otherwise the broker only validates */
 };
 
-/* IncrementalAlterConfigs, or AlterClientQuotas. It borrows the keys and values. */
+/* Returns an IncrementalAlterConfigs or AlterClientQuotas request, which borrows the keys and values. */
 Request *proposal_request(const struct proposal *p);
-/* AlterUserScramCredentials for one mechanism of a user. It borrows the credential; NULL removes it. */
+/* Returns an AlterUserScramCredentials request for one mechanism of a user. The request borrows `c`. If `c` is NULL,
+ * the request deletes the credential. */
 Request *credential_request(const struct config_entity *user, int8_t mechanism, const struct credential *c);
-/* The name in requests of a user, client or address of the tree; NULL for the default. */
+/* Converts the znode name of a user, client or IP address to its name in requests. Returns NULL for the default
+ * entity. */
 const char *quota_entity_name(struct arena *memory, const char *in_tree);

@@ -1,4 +1,4 @@
-/* What a config write would change and take away. */
+/* The review step of a config write: which values change, and which messages or secrets could be lost. */
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/config_words.h"
@@ -9,7 +9,7 @@
 #include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 
-/* A write that replaces `before` of an entity with `after`. */
+/* The state of reviewing a write that replaces an entity's `before` with `after`. */
 struct judgement {
     const struct admin *admin;
     const struct entity_update *update;
@@ -17,13 +17,14 @@ struct judgement {
     GPtrArray *changed; /* keys */
     struct effective *effective;
     struct usage usage; /* of the topics for which a value gets worse */
-    GArray *harms;      /* struct harm, one for each of them */
+    GArray *harms;      /* struct harm, one for each topic in `usage` */
 };
 
+/* How the write makes the protected keys (protected_keys.h) of one topic worse. */
 struct harm {
     struct shift shifts[N_PROTECTED_KEYS];
     bool expires;   /* a key that removes messages gets worse */
-    bool unbounded; /* any message may go: by compaction, or under a limit that is unknown */
+    bool unbounded; /* any message may be removed, by compaction or under a limit that is unknown */
 };
 
 static bool is_changed(const struct judgement *j, const char *key)
@@ -31,7 +32,7 @@ static bool is_changed(const struct judgement *j, const char *key)
     return g_ptr_array_find_with_equal_func(j->changed, key, g_str_equal, NULL);
 }
 
-/* Does the write name the key, or for a broker one of its synonyms? */
+/* Returns whether the write changes this topic key or, for a broker, one of the key's broker-level synonyms. */
 static bool concerns(const struct judgement *j, const struct protected_key *k)
 {
     const struct config_entity *e = &j->update->entity;
@@ -42,9 +43,9 @@ static bool concerns(const struct judgement *j, const struct protected_key *k)
     return e->kind == ENTITY_TOPIC && is_changed(j, k->name);
 }
 
-/* ---- which messages could go ---- */
+/* ---- which messages could be removed ---- */
 
-/* The lowest limit on any of the topic's brokers. Negative: none. */
+/* Returns the lowest limit on any of the topic's brokers after the write, or -1 if there is none. */
 static int64_t lowest_limit(struct judgement *j, const char *topic, const char *key, struct harm *h)
 {
     g_autoptr(GPtrArray) values = effective_values(j->effective, topic, key);
@@ -109,8 +110,8 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
             g_ptr_array_add(keys, (char *)protected_keys[k].name);
     }
     g_ptr_array_add(keys, NULL);
-    if (j->usage.find_hidden)
-        query_reread(j->admin->write->query, "/config/topics", &j->usage.hidden); /* which topics there are */
+    if (j->usage.find_hidden) /* Find out which topics exist now. */
+        query_reread(j->admin->write->query, "/config/topics", &j->usage.hidden);
     g_autoptr(GPtrArray) topics = mirror_children(j->admin->mirror, "/brokers/topics") ?: g_ptr_array_new();
     g_ptr_array_sort(topics, text_compare);
     if (j->usage.find_hidden && topics->len > 0)
@@ -149,13 +150,14 @@ static void free_text(void *text)
     g_string_free(text, TRUE);
 }
 
-/* An earlier write of the same confirmation may be deleting it. */
+/* A topic that is being deleted is not bound, because an earlier write of the same confirmation may be deleting it. */
 static bool is_going(struct mirror *m, const char *topic)
 {
     return lookup_topic_is_marked(m, topic) || !lookup_topic_exists(m, topic);
 }
 
-/* Names each worse value once, with its topics. Takes the keys that it has shown out of `j->changed`. */
+/* Adds each value that gets worse to the review once, with the topics that it affects. For a topic's config, it removes
+ * these keys from `j->changed`, so that tell_keys() does not repeat them. */
 static void tell_shifts(struct judgement *j)
 {
     bool of_topic = j->update->entity.kind == ENTITY_TOPIC;
@@ -194,7 +196,8 @@ static void tell_shifts(struct judgement *j)
                 ((GString *)g_hash_table_lookup(topics, texts->pdata[i]))->str);
 }
 
-/* For how long a count holds that spares some messages. How fast a partition will grow is unknown. */
+/* Returns the words that say for how long the count of expiring messages is valid. Under a size limit that is only now,
+ * because it is unknown how fast a partition will grow. */
 static char *horizon(const struct usage *u)
 {
     bool by_age = false, by_size = false;
@@ -250,7 +253,7 @@ static void tell_messages(const struct judgement *j)
     usage_explain(&j->usage, r);
 }
 
-/* A topic's default costs requests, so it is read only for a text that somebody will see. */
+/* Reading a topic's default takes requests, so it is read only for a preview that the user will see. */
 static char *value_text(const struct judgement *j, const char *key, const char *value)
 {
     const struct config_entity *e = &j->update->entity;
@@ -268,7 +271,7 @@ static void tell_change(const struct judgement *j, const char *key, const char *
     review_change(j->admin->write->review, "%s %s -> %s", name, now, then);
 }
 
-/* Nothing can restore an old secret, because neither the record nor the undo script has it. */
+/* Replacing or removing a secret counts as a loss, because neither the record nor the undo script has the old value. */
 static void tell_keys(const struct judgement *j)
 {
     const struct config_entity *e = &j->update->entity;
@@ -315,12 +318,13 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
 
 /* ---- the step ---- */
 
-/* Binds the review to the key, and adds its new value to the text of the series. */
+/* Binds the key's old and new value. It also appends the new value to `series`, which identifies the writes that one
+ * answer to -i can confirm together (review_series()). */
 static void bind_key(const struct entity_update *u, const char *key, struct review *r, GString *series)
 {
     const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
     const struct credential *credential = config_credential(u->op, key);
-    if (credential) /* each plan has another salt */
+    if (credential) /* the stored form gets a new salt each time the write is planned */
         value = credential->fingerprint;
     g_string_append_printf(
             series, "\n%zu %s %zd %s", strlen(key), key, value ? (ssize_t)strlen(value) : -1, value ? value : "");
@@ -341,7 +345,8 @@ static GHashTable *both_sides(const struct entity_update *u)
     return pairs;
 }
 
-/* The first lines of a value lack the keys of its later lines. That alone is no reason to hold them. */
+/* Returns whether the write would be held even if it removed no key. A file is validated while its lines arrive. The
+ * keys of its later lines are still missing then, which is no reason to hold the write. */
 static bool lines_stop(const struct admin *a, const struct entity_update *u, GHashTable *without_removals)
 {
     __attribute__((cleanup(review_clear))) struct review trial;
@@ -353,7 +358,8 @@ static bool lines_stop(const struct admin *a, const struct entity_update *u, GHa
     return review_holds(&trial, /* refused= */ false);
 }
 
-/* The writer of lines may have stopped at the held one, and `>` drops the keys that it does not name. */
+/* Shows the resulting keys. The writing program may have stopped at the line that was held, and `>` removes the keys
+ * that were not written. */
 static void tell_result(const struct entity_update *u, struct review *r)
 {
     g_autoptr(GPtrArray) keys = text_sorted_keys(u->after);

@@ -1,4 +1,5 @@
-/* Undoing a configuration change key by key, so that other keys, secrets among them, are neither shown nor touched. */
+/* The undo step of a config write. It restores key by key, so that the other keys, which may be secrets, are neither
+ * shown nor touched. */
 #include <string.h>
 #include "controller/admin/configs.h"
 #include "controller/admin/protected_keys.h"
@@ -23,7 +24,7 @@ char *config_command(const struct entity_update *u, const char *key, const char 
     return undo_write_command(line, strlen(line), ">>", file);
 }
 
-/* Adds the condition that the file has this pair, or lacks the key (`value` NULL). */
+/* Adds the condition that the file has this key and value, or lacks the key if `value` is NULL. */
 static void require_pair(GString *condition, const char *file, const char *key, const char *value)
 {
     g_autoptr(GString) text = g_string_new(NULL);
@@ -34,7 +35,7 @@ static void require_pair(GString *condition, const char *file, const char *key, 
     undo_require(condition, value ? "has" : "lacks", file, text->str);
 }
 
-/* Removing an override is harmless only while the dynamic broker defaults below it stay as they are. */
+/* Adding or removing an override is harmless only while the dynamic broker defaults that it hides stay the same. */
 static void require_same_fallback(GString *condition, struct mirror *m, const struct entity_update *u, const char *key)
 {
     const char *broker_key = protected_fallback_key(&u->entity, key);
@@ -50,7 +51,7 @@ static void require_same_fallback(GString *condition, struct mirror *m, const st
     }
 }
 
-/* Why no `key=value` line can restore the old value; NULL: one can. */
+/* Returns why no `key=value` line can restore the old value, or NULL if one can. */
 static const char *why_impossible(const struct entity_update *u, const char *key, const char *old)
 {
     g_autofree char *encoded = config_encoded_path(&u->entity.dialect, u->path),
@@ -65,7 +66,7 @@ static const char *why_impossible(const struct entity_update *u, const char *key
     return NULL;
 }
 
-/* Broker keys that decide who can connect. Which of two values is stricter cannot be told. */
+/* Matches the broker keys that decide who can connect. There is no way to tell which of two values is stricter. */
 static bool controls_access(const struct entity_update *u, const char *key)
 {
     return u->entity.kind == ENTITY_BROKER &&
@@ -128,7 +129,8 @@ static void set_from(GHashTable *state, GHashTable *source, const char *key)
         g_hash_table_remove(state, key);
 }
 
-/* Restores one of `keys` in `state`, and returns its index. Some keys bound each other, so the order matters. */
+/* Restores one of `keys` in `state`, and returns its index. Some keys limit each other, so it prefers a key that leaves
+ * the config valid. */
 static guint restore_next(const struct entity_update *u, const GPtrArray *keys, GHashTable *state)
 {
     for (guint i = 0;; i++) {
@@ -139,8 +141,8 @@ static guint restore_next(const struct entity_update *u, const GPtrArray *keys, 
     }
 }
 
-/* A listener's keys are valid only together, so they need one write. False: there are none, or it would show secrets.
- */
+/* A listener's keys are valid only together, so they must be restored in one write of the whole config. Returns false
+ * if fewer than two keys that control access have changed, or if the command would show a secret. */
 static bool undo_as_document(const struct entity_update *u, const GPtrArray *changed, struct plan *plan)
 {
     g_autoptr(GPtrArray) old_keys = text_sorted_keys(u->before);

@@ -4,7 +4,8 @@
 #include "fs/base/text.h"
 #include "fs/base/units.h"
 
-/* Kafka's definitions have no units, but the names of its keys do. NULL: the key has none. */
+/* Formats `n` in the unit that the key's suffix implies, since Kafka's definitions have no units. Returns NULL if the
+ * key has no unit. */
 static char *in_unit(const char *key, int64_t n)
 {
     static const struct {
@@ -29,7 +30,8 @@ char *config_value_words(const char *key, const char *value, bool is_default)
 {
     g_autofree char *shown = text_without_secret(value), *number = g_strstrip(g_strdup(value)), *note = NULL;
     int64_t n = 0;
-    if (java_parse_long(number, &n) && n > 0 && n < INT64_MAX) /* The others mean "off" or "no limit". */
+    /* Zero, negative numbers and INT64_MAX mean "off" or "no limit". */
+    if (java_parse_long(number, &n) && n > 0 && n < INT64_MAX)
         note = in_unit(key, n);
     if (note)
         return g_strdup_printf("%s (%s%s)", shown, note, is_default ? ", default" : "");

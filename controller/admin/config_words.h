@@ -1,6 +1,6 @@
 #pragma once
-/* Config values as a preview shows them. Pure. */
+/* Formats config values for a preview. Pure. */
 #include <stdbool.h>
 
-/* The value with what helps a reader, as in "604800000 (7 days, default)". To be freed. */
+/* Returns the value with a readable note, as in "604800000 (7 days, default)". The caller frees it. */
 char *config_value_words(const char *key, const char *value, bool is_default);

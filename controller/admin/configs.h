@@ -1,21 +1,24 @@
 #pragma once
-/* What the files of this directory share about configurations. */
+/* The state and the steps of a config change, shared by op_alter_config.c, topic creation and their helpers. */
 #include "controller/admin/reread.h"
 #include "controller/admin/runner.h"
 
+/* A change of one entity below /config: a topic, broker, user, client or IP address. */
 struct entity_update {
     const struct alter_config *op;
     const char *path;
     struct config_entity entity;
     struct tree_node node;
     GHashTable *before, *after; /* char* -> char* */
-    struct bytes *value;        /* `after` as the node's data; NULL: the node is removed */
-    bool described;             /* a broker has described `before`: it is valid, and a user goes with its last key */
+    struct bytes *value;        /* `after` as the znode's data; NULL if the znode is removed */
+    /* `before` comes from a broker's response. So its values are valid, and a user's directory disappears with its last
+     * key. */
+    bool described;
 };
 void entity_update_clear(struct entity_update *u);
 
-/* The steps of op_alter_config.c that a new topic's configuration takes too. The state is a struct entity_update with
- * `op` set. */
+/* The steps of op_alter_config.c that also run for the config of a new topic. Their state is a struct entity_update
+ * with `op` set. */
 operation_step config_prepare, config_guard, config_check_for_znodes, config_put_znode;
 
 /* ---- config_review.c ---- */
@@ -24,6 +27,6 @@ operation_step config_review;
 
 /* ---- config_undo.c ---- */
 
-/* The shell command that sets the key, or removes it (`value` NULL). */
+/* Returns the shell command that sets the key, or removes it if `value` is NULL. The caller frees it. */
 char *config_command(const struct entity_update *u, const char *key, const char *value);
 operation_step config_undo;

@@ -8,17 +8,17 @@
 #include "controller/readers/unclean.h"
 #include "fs/tree/path.h"
 
-/* Of one key on one broker. NULL: unknown. */
+/* One broker's default for one key: as stored, as the broker uses it now, and after the write. NULL means unknown. */
 struct inherited {
     char *stored, *running, *then;
-    bool changes;    /* the write may change it */
-    bool never_told; /* by the brokers of this cluster */
+    bool changes;    /* the write may change this default */
+    bool never_told; /* this cluster's brokers never report the key */
     char *why;
 };
 
 struct topic {
-    GHashTable *before, *after; /* its overrides; NULL: unknown */
-    GArray *hosts;              /* int32_t, each once */
+    GHashTable *before, *after; /* the topic's overrides; NULL if unknown */
+    GArray *hosts;              /* int32_t: the brokers that hold the topic, each once */
     const char *name;
     bool was_described;
     const struct DescribeConfigsResponse *described; /* settings_of_topic() */
@@ -33,7 +33,7 @@ struct effective {
     GHashTable *inherited; /* "BROKER KEY" or "TOPIC/KEY" -> struct inherited */
     GHashTable *silent;    /* broker -> why it did not answer; it is not asked again */
     bool has_defaults;     /* the tree's broker settings have been read again */
-    char *no_defaults;     /* why that has failed */
+    char *no_defaults;     /* why that read has failed */
     int no_defaults_err;
     GArray *deciding; /* unclean_deciding_brokers(); NULL: not read yet */
     char *unknown;
@@ -95,7 +95,7 @@ static void note_unknown(struct effective *e, const char *why)
 
 /* ---- brokers ---- */
 
-/* N_LEVELS: the write does not concern this broker. */
+/* Returns the level of this broker's settings that the write changes, or N_LEVELS if it changes none. */
 static enum settings_level changed_level(const struct effective *e, int32_t broker)
 {
     int32_t id;
@@ -131,12 +131,12 @@ static void read_inherited(struct effective *e, const struct config_def *def, in
         g_autofree char *prefix = g_strdup_printf("broker %d has not told its settings: ", broker);
         ret->why = g_strconcat(prefix, f.why, NULL);
         ret->never_told = f.never_told;
-        if (!f.never_told) /* It may still tell another key. */
+        if (!f.never_told) /* A broker that only omits this key is still asked for other keys. */
             g_hash_table_insert(e->silent, GINT_TO_POINTER(broker), ret->why + strlen(prefix));
     }
 }
 
-/* Their responses arrive while the tree's broker settings are read again. */
+/* Sends the requests without waiting, so that they overlap with rereading the tree's broker settings. */
 static void ask_brokers(const struct effective *e, const char *key, const GArray *brokers)
 {
     if (config_def_find(config_release(&e->admin->dialect)->topic, key)->synonyms)
@@ -155,7 +155,8 @@ static const struct inherited *read_of_broker(struct effective *e, const char *k
     return i;
 }
 
-/* A topic without an override shows the default as its effective value. NULL: it does not. */
+/* Reads a default from the topic's own DescribeConfigs response, which shows it if the topic has no override. Returns
+ * NULL if the response does not show it. */
 static const struct inherited *read_of_topic(struct effective *e, const char *key, struct topic *t)
 {
     if (!t->was_described)
@@ -174,7 +175,8 @@ static const struct inherited *read_of_topic(struct effective *e, const char *ke
     return i;
 }
 
-/* The topic, which may be NULL, shows only what one broker has. So it does not stand in for a broker that is down. */
+/* Returns the broker's default. If brokers never report the key, the description of the topic `t` (may be NULL) is used
+ * instead. That shows only one broker's value, so it is not used for a broker that is merely down. */
 static const struct inherited *read_once(struct effective *e, const char *key, int32_t broker, struct topic *t)
 {
     const struct inherited *i = read_of_broker(e, key, broker);
@@ -200,7 +202,7 @@ void effective_reread(struct effective *e, const GPtrArray *topics, const char *
     note_unknown(e, why);
 }
 
-/* NULL: unknown. */
+/* Returns the topic's overrides, or NULL if they are unknown. */
 static GHashTable *read_overrides(struct effective *e, const char *topic)
 {
     if (e->overrides) {
@@ -243,7 +245,8 @@ static struct shift judge(const struct effective *e, const struct protected_key 
     return s;
 }
 
-/* `now` and `then`: the overrides of the topic, which may be NULL. */
+/* Returns the worst change on any of `brokers`. `now` and `then` are the topic's overrides, or NULL. `t` may be
+ * NULL. */
 static struct shift shift_on(struct effective *e, const struct protected_key *k, struct topic *t, const GArray *brokers,
         const char *now, const char *then)
 {
@@ -277,8 +280,8 @@ static struct shift shift_on(struct effective *e, const struct protected_key *k,
     return worst;
 }
 
-/* The controller's value decides, wherever the topic lies. The topic's brokers stand in for controllers that cannot be
- * asked. */
+/* For unclean elections the controller's default counts, whichever brokers hold the topic. If the controllers cannot be
+ * asked, the defaults of the topic's brokers are used instead. */
 static struct shift unclean_shift(
         struct effective *e, const struct protected_key *k, struct topic *t, const char *now, const char *then)
 {

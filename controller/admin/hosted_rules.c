@@ -34,7 +34,7 @@ static int check_quotas(const struct entity_update *u, char **ret_why)
 
 /* ---- topics: LogConfig.validate ---- */
 
-/* A clone may lack the brokers' properties, so a topic that uses Tiered Storage is proof, too. */
+/* A clone may lack the brokers' properties, so an existing topic with Tiered Storage also shows that it is enabled. */
 static bool has_tiered_storage(const struct admin *a, int32_t broker)
 {
     g_autofree char *enabled = a->brokers.file_value(a->brokers.ctx, broker, "remote.log.storage.system.enable");
@@ -47,7 +47,7 @@ static bool has_tiered_storage(const struct admin *a, int32_t broker)
     return found;
 }
 
-/* The broker's value for a topic's key, in the topic's unit; NULL: there is none. */
+/* Returns the broker's default for a topic key, in the unit of that key, or NULL if there is none. */
 static char *broker_value(const struct admin *a, int32_t broker, const struct config_def *def)
 {
     g_autofree char *id = g_strdup_printf("%d", broker);

@@ -1,10 +1,11 @@
 #pragma once
-/* What a real broker refuses beyond the definitions of the keys. A cluster that runs elsewhere judges by itself. Pure.
- */
+/* Makes a hosted cluster refuse the configs that a real broker refuses although each value fits its key's definition. A
+ * live cluster does these checks itself. Pure. */
 #include "controller/admin/configs.h"
 
-/* 0, or EINVAL with a reason. `asked` is the broker that got a client's request: like Kafka, it judges the whole
- * result. Without it the controller's settings count, and what is stored already is not refused. */
+/* Returns 0, or EINVAL with a reason. `asked` is the broker that got a client's request, and checks the whole resulting
+ * config as Kafka does. If `asked` is NULL, the controller's settings are used, and a conflict that is already stored
+ * is not refused. */
 int hosted_rules_check(const struct admin *a, const struct entity_update *u, const int32_t *asked, char **ret_why);
 /* Adds the warnings that hosted brokers give when they apply the config. */
 void hosted_rules_foresee(const struct admin *a, const struct entity_update *u, struct plan *plan);

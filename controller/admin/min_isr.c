@@ -14,13 +14,13 @@ bool min_isr_is_repeated(const struct entity_update *u)
 
 static bool changes_min_isr(const struct entity_update *u)
 {
-    /* The first lines of a value lack the keys of its later lines. */
+    /* With validate_only the file may be incomplete, so a later line may still set the key. */
     if (!g_hash_table_contains(u->after, MIN_ISR))
         return g_hash_table_contains(u->before, MIN_ISR) && !u->op->validate_only;
     return !min_isr_is_repeated(u);
 }
 
-/* Brokers list only the features that are on. */
+/* Brokers list only the features that are enabled. */
 static bool keeps_eligible_leaders(struct mirror *m)
 {
     g_autoptr(Bytes) features = lookup_data(m, "/feature");
@@ -96,7 +96,8 @@ static void check_offline(const struct admin *a, const struct entity_update *u, 
     bool of_topic = u->entity.kind == ENTITY_TOPIC;
     if (!keeps_eligible_leaders(a->mirror))
         return;
-    /* A topic has just been read with its config. Only a reading of all topics has the eligible leaders. */
+    /* The topic has just been read with its config, so its offline partitions are known. The eligible leaders need a
+     * read of all topics, which is skipped if none is offline. */
     g_autoptr(GPtrArray) offline = of_topic ? find_offline(a->mirror, &u->entity, /* recoverable= */ false) : NULL;
     g_autofree char *why = NULL;
     if (offline && offline->len == 0)

@@ -15,15 +15,15 @@
 
 struct acl_update {
     const struct alter_acls *op;
-    const struct acl_resource *resource; /* by the name of its node */
-    char *name, *path;                   /* `name`: as Kafka knows it */
+    const struct acl_resource *resource; /* with the name of its znode */
+    char *name, *path;                   /* `name` is the resource's name in Kafka */
     struct tree_node node;
     GArray *before, *after; /* struct acl */
-    GArray *listed;         /* likewise: `before`, but without the names that assume_names() has put in */
+    GArray *listed;         /* `before` as the cluster lists it, without the changes of assume_names() */
     bool has_numbers;       /* the cluster may list a name under a number (acl_numbers.h) */
 };
 
-/* Adds the entries of `some` that are neither in `to` nor in `except`. Only `to` must not be NULL. */
+/* Adds to `to` the entries of `some` that are neither in `to` nor in `except`. `some` and `except` may be NULL. */
 static void add_except(GArray *to, const GArray *some, const GArray *except)
 {
     for (guint i = 0; some && i < some->len; i++) {
@@ -33,7 +33,7 @@ static void add_except(GArray *to, const GArray *some, const GArray *except)
     }
 }
 
-/* Has `some` an entry with this permission that `others` lacks? */
+/* Returns whether `some` has an entry with this permission that `others` lacks. */
 static bool has_extra(const GArray *some, const GArray *others, int8_t permission)
 {
     for (guint i = 0; i < some->len; i++) {
@@ -44,7 +44,7 @@ static bool has_extra(const GArray *some, const GArray *others, int8_t permissio
     return false;
 }
 
-/* How dropping entries could let more clients in; NULL: it cannot. */
+/* Returns a phrase that says how the dropped entries could let more clients in, or NULL if they cannot. */
 static const char *how_dropping_widens(const GArray *from, const GArray *to)
 {
     if (has_extra(from, to, ACL_DENY))
@@ -99,7 +99,7 @@ static char *tool_commands(struct mirror *m, const struct acl_resource *r, const
 
 /* ---- appended lines ---- */
 
-/* False: a line cannot hold one of the entries. */
+/* Returns false if one of the entries cannot be written as a line. */
 static bool append_lines(GString *out, const char *sign, const GArray *some, const GArray *except)
 {
     for (guint i = 0; i < some->len; i++) {
@@ -115,7 +115,8 @@ static bool append_lines(GString *out, const char *sign, const GArray *some, con
     return true;
 }
 
-/* The command that appends the difference, additions first; NULL: there is none. */
+/* Returns the shell command that appends the difference as lines, additions first. Returns NULL if an entry cannot be
+ * written as a line. */
 static char *line_command(const char *path, const GArray *from, const GArray *to)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
@@ -124,7 +125,8 @@ static char *line_command(const char *path, const GArray *from, const GArray *to
     return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
 }
 
-/* A mistyped removal would leave the access that it was meant to end. */
+/* Checks a write that names each change. Removing an entry that does not exist is an error, because a typo would
+ * otherwise leave the access in place unnoticed. */
 static void check_named(const struct acl_update *u, struct plan *plan)
 {
     if (!acls_are_all(u->listed, u->node.now)) {
@@ -167,7 +169,7 @@ static void assume_names(struct acl_update *u, struct plan *plan)
     }
 }
 
-/* Is an entry that the write adds by name perhaps this one? */
+/* Returns whether the numbered entry `listed` could be one that the write adds by name. */
 static bool is_added_by_name(const struct acl_update *u, const struct acl *listed)
 {
     for (guint i = 0; u->has_numbers && i < u->after->len; i++) {
@@ -204,7 +206,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_comment(plan, commands, "the cluster lists principals under numbers, so the old entries are not certain");
         return;
     }
-    if (widens) { /* the guard would refuse a document */
+    if (widens) { /* the guard would refuse a write of the whole old value */
         g_autofree char *commands = u->op->expected ? line_command(u->path, u->after, u->before) : NULL;
         if (!commands)
             commands = tool_commands(a->mirror, u->resource, u->after, u->before);
@@ -215,7 +217,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *line = g_strconcat(old->data, "\n", NULL), *file = name_encode_path(u->path + 1);
     g_autofree char *command = undo_write_command(line, strlen(line), ">", file);
     if (a->dialect.admin_api && u->after->len == 0 && u->resource->type != ACL_RESOURCE_TOPIC) {
-        /* the directory goes with its last file */
+        /* The directory disappears with its last file. */
         g_autofree char *parent = acl_parent(u->resource->type, u->resource->pattern), *write = command;
         command = g_strdup_printf("mkdir -p %s && %s", parent + 1, write);
     }
@@ -270,7 +272,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     acl_warn_of_unmatched(
             &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
-    if (!u->op->expected && !review_is_preview(a->write->review)) /* a review names each of them as a loss */
+    if (!u->op->expected && !review_is_preview(a->write->review)) /* a preview already lists them */
         acl_warn_of_dropped(u->before, u->after, plan);
     for (guint i = 0; i < u->after->len; i++) {
         const struct acl *acl = &g_array_index(u->after, struct acl, i);
@@ -282,7 +284,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 static void guard(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
-    if (u->op->expected) /* nothing is dropped by accident, or rests on an earlier read */
+    if (u->op->expected) /* Each change is named, so nothing is dropped by accident or because of a stale read. */
         return;
     const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
     if (widens) {
@@ -291,7 +293,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     } else if (!bytes_equal(u->node.shown, u->node.now)) {
         plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
     }
-    /* The tree is current now, so a second attempt would pass. */
+    /* The tree has been refreshed, so a retry would pass this check. Later writes to the open file must fail too. */
     plan->final = !bytes_equal(u->node.shown, u->node.now);
 }
 
@@ -299,7 +301,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct acl_update *u = state;
     acl_review(a, u->resource, u->before, u->after);
-    if (u->before->len > 0 && u->after->len == 0) /* without a guard, a document or rm gets this far too */
+    /* Without the guard, writing a whole value or removing the file can also drop the last entry. */
+    if (u->before->len > 0 && u->after->len == 0)
         plan_warn(plan, LAST_ENTRY);
 }
 
@@ -321,7 +324,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
     txn_create(plan->txn, prefix, notification, CREATE_SEQUENTIAL);
 }
 
-/* ---- as CreateAcls, then DeleteAcls: in between, the resource never has fewer entries than before or after ---- */
+/* ---- as CreateAcls and then DeleteAcls, so that the resource is never without entries in between ---- */
 
 /* Version 0 would take a prefixed pattern for a literal one. */
 enum { WITH_PATTERN_TYPES = 1 };
@@ -348,7 +351,7 @@ static void add_filter(Request *r, const struct acl_update *u, const struct acl 
                     acl->principal, acl->host, acl->operation, acl->permission};
 }
 
-/* A filter that matches nothing is no error to the cluster, but the access would stay. */
+/* The cluster reports no error for a filter that matches nothing. This function does, because the access would stay. */
 static void delete_by_name(const struct admin *a, const struct acl_update *u, const struct acl *acl, struct plan *plan)
 {
     g_autoptr(Request) r = request_new(&DeleteAclsRequest_message, WITH_PATTERN_TYPES);

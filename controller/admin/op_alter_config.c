@@ -32,7 +32,7 @@ static bool sets_keys(const GArray *edits)
     return false;
 }
 
-/* Why brokers would not apply this node to the user or client that it names; NULL: they would. */
+/* Returns why brokers would not apply this znode to the user or client that it names, or NULL if they would. */
 static const char *why_misread(const struct admin *a, const char *path)
 {
     g_auto(GStrv) nodes = g_strsplit(path, "/", -1);
@@ -46,7 +46,8 @@ static const char *why_misread(const struct admin *a, const char *path)
     return NULL;
 }
 
-/* Brokers decode the name, and replace the real user's credentials with those of this node. */
+/* Checks that the name is percent-encoded as Kafka encodes it. Brokers decode the name, so a znode with another
+ * spelling would replace the real user's credentials. */
 static int check_name(const struct admin *a, const char *path, struct plan *plan, char **ret_why)
 {
     g_autofree char *encoded = config_encoded_path(&a->dialect, path);
@@ -106,7 +107,8 @@ static void merge(const struct admin *a, struct entity_update *u, struct plan *p
     u->path = op->path;
     u->before = config_pairs(u->node.now);
     u->after = config_merge(&u->entity, u->before, op);
-    if (admin_facts(a).polled && min_isr_is_repeated(u)) /* it keeps its spelling, because it is not sent */
+    /* A repeated value is not sent (min_isr.h), so the old spelling of the number stays. */
+    if (admin_facts(a).polled && min_isr_is_repeated(u))
         g_hash_table_replace(u->after, g_strdup(MIN_ISR), g_strdup(g_hash_table_lookup(u->before, MIN_ISR)));
     if (u->entity.kind == ENTITY_BROKER)
         warn_of_unknown_keys(u, plan);
@@ -158,8 +160,8 @@ static int guard_keys(const struct admin *a, struct entity_update *u, struct pla
     return 0;
 }
 
-/* `sed -i` writes back what it has read. In a polled tree, that may be a value which another client has raised since.
- */
+/* `sed -i` writes back the values that it has read. A polled tree can be stale, so that could undo another client's
+ * change to a safer value. */
 static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
 {
     g_autoptr(GHashTable) stale = config_pairs(u->node.shown);
@@ -175,7 +177,7 @@ static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
         plan_refuse(plan, EBUSY,
                 "another client has changed %s since the last poll: read the file again. To set the old value: %s", key,
                 command);
-        plan->final = true; /* the tree is current now, so a second attempt would pass */
+        plan->final = true; /* the tree has been refreshed, so a retry would pass this check */
         return;
     }
 }
@@ -290,7 +292,8 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         warn_of_missing_topic(a, u, plan);
 }
 
-/* The first lines of a value are spared some checks. Once they are held, they are the whole value. */
+/* Some checks are skipped for an incomplete file (validate_only). If that write is held, its lines become the whole
+ * value, so the checks are made here. */
 static void foresee_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -316,15 +319,15 @@ void config_put_znode(const struct admin *a, void *state, struct plan *plan)
         txn_expect(plan->txn, plan->result_op, u->op->seen ? u->op->seen : &u->node.seen);
 }
 
-/* ---- as IncrementalAlterConfigs, AlterClientQuotas and AlterUserScramCredentials, with only the keys that it names
- * ---- */
+/* ---- as IncrementalAlterConfigs, AlterClientQuotas and AlterUserScramCredentials ---- */
 
-/* 0: it is not a credential. */
+/* Returns the key's SCRAM mechanism, or 0 if the key is not a credential. */
 static int8_t scram_mechanism(const struct entity_update *u, const char *key)
 {
     return (int8_t)(u->entity.kind == ENTITY_USER ? credential_mechanism(key) : 0);
 }
 
+/* Only the keys that the write names or changes are sent. */
 static GPtrArray *keys_to_send(const struct entity_update *u)
 {
     if (u->op->scope != SCOPE_KEYS)
@@ -352,19 +355,20 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
                 key, word, u->node.exists ? "/.data" : "");
     } else if (value && u->entity.kind == ENTITY_BROKER && !config_entity_def(&u->entity, key)) {
         bool is_new = g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0;
-        if (!is_new || !review_is_preview(a->write->review)) /* a held line has warn_of_unknown_keys() already */
+        /* A preview already has the warning of warn_of_unknown_keys(). */
+        if (!is_new || !review_is_preview(a->write->review))
             plan_warn(plan, "unknown broker key %s (Kafka accepts any key): check its spelling", text_clip(key));
     }
 }
 
-/* Only a broker itself takes its own settings. */
+/* A broker's own config must be sent to that broker. */
 static int32_t addressee(const struct entity_update *u)
 {
     int32_t broker;
     return u->entity.kind == ENTITY_BROKER && path_number(u->entity.name, &broker) ? broker : TO_CONTROLLER;
 }
 
-/* Sends the keys that are no credentials. */
+/* Sends all keys except SCRAM credentials. */
 static void send_settings(const struct admin *a, const struct entity_update *u, bool apply, struct plan *plan)
 {
     g_autoptr(GPtrArray) keys = keys_to_send(u);
@@ -414,7 +418,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
         plan->type = PLAN_NOTHING;
 }
 
-/* As foresee_for_znodes(). */
+/* Makes the checks that were skipped for an incomplete file, like foresee_for_znodes(). */
 static void foresee_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -425,7 +429,7 @@ static void foresee_for_requests(const struct admin *a, void *state, struct plan
     min_isr_check_dropped(a, u, plan);
 }
 
-/* Kafka takes one change for each user in a request. */
+/* Each credential needs its own request, because Kafka accepts only one change for a user in a request. */
 static void send_credential(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     const struct credential *credential = config_credential(u->op, key);
@@ -444,7 +448,8 @@ struct awaited_update {
     GHashTable *unshown; /* the keys that are no longer waited for */
 };
 
-/* A broker may print a value in another form, so any new value counts. A secret that is replaced looks the same. */
+/* Returns whether the tree shows the write. A broker may print a value in another form, so any new value counts. A
+ * replaced secret looks the same as the old one, so it is not waited for. */
 static bool shows_update(struct mirror *m, const void *arg)
 {
     const struct awaited_update *awaited = arg;
@@ -458,7 +463,7 @@ static bool shows_update(struct mirror *m, const void *arg)
         const char *value = g_hash_table_lookup(u->after, key);
         if (g_hash_table_contains(awaited->unshown, key))
             continue;
-        /* Of a credential, brokers describe only the end: its iterations. */
+        /* Brokers describe only the last field of a credential, which is the iteration count. */
         bool replaces_secret =
                 old && value &&
                 (strcmp(old, HIDDEN_VALUE) == 0 || (scram_mechanism(u, key) && g_str_has_suffix(value, old)));
@@ -480,7 +485,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
             send_credential(a, u, keys->pdata[i], plan);
     g_autoptr(GHashTable) unshown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     admin_await_shown(a, u->path, shows_update, &(struct awaited_update){a, u, plan, unshown}, plan);
-    /* mv, install and tar remove a file and then create it exclusively. The next poll brings an empty one back. */
+    /* mv, install and tar remove a file and then create it with O_EXCL, so the file must disappear from the tree. The
+     * next poll brings it back empty. */
     if (!u->value && u->entity.kind == ENTITY_TOPIC)
         txn_delete(plan->txn, u->path, -1);
 }

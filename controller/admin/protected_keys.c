@@ -10,7 +10,7 @@
 
 /* ---- which of two values is worse; both are as Kafka prints them ---- */
 
-/* A negative limit is none. */
+/* A negative value means no limit. */
 static bool is_lower(const char *now, const char *then)
 {
     int64_t a = g_ascii_strtoll(now, NULL, 10), b = g_ascii_strtoll(then, NULL, 10);
@@ -98,7 +98,7 @@ bool protected_is_secret(const struct config_entity *e, const char *key)
 
 /* ---- fallbacks ---- */
 
-/* Adds the values below the entity's level. Returns NULL, or why they are unknown. */
+/* Adds this broker's fallback values to `values`. Returns NULL, or the reason why they are unknown. */
 static char *add_fallbacks(const struct admin *a, const struct config_entity *e, const struct protected_key *k,
         int32_t broker, GPtrArray *values)
 {
@@ -114,7 +114,7 @@ static char *add_fallbacks(const struct admin *a, const struct config_entity *e,
     return NULL;
 }
 
-/* Sorted, with repetitions. */
+/* Returns the ids of the brokers that the entity's config applies to. They are sorted, and may repeat. */
 static GArray *affected_brokers(struct mirror *m, const struct config_entity *e)
 {
     GArray *brokers = lookup_brokers(m);
@@ -132,7 +132,7 @@ static GArray *affected_brokers(struct mirror *m, const struct config_entity *e)
     return brokers;
 }
 
-/* Every value that the key may have without the override. Returns NULL, or why some are unknown. */
+/* Adds every value that the key may have without the override. Returns NULL, or the reason why some are unknown. */
 static char *find_fallbacks(
         const struct admin *a, const struct config_entity *e, const struct protected_key *k, GPtrArray *values)
 {

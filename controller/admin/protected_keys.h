@@ -1,5 +1,7 @@
 #pragma once
-/* The configuration keys that decide how many messages Kafka keeps, and how safely. */
+/* The protected keys: the configs that decide how many messages Kafka keeps, and how safely. A value is worse than
+ * another if it keeps fewer messages, or keeps them less safely. A key's fallback is the value that applies without the
+ * override. */
 #include "controller/admin/admin.h"
 
 /* What a worse value can cost. */
@@ -9,23 +11,24 @@ enum key_risk { RISK_SAFETY, RISK_AGE, RISK_SIZE, RISK_POLICY, RISK_COMPACTION, 
 struct protected_key {
     const char *name;
     bool (*is_worse)(const char *now, const char *then);
-    const char *safest; /* for `is_worse`; it need not be valid */
+    const char *safest; /* passed to `is_worse` in place of an unknown `now`; it need not be valid */
     enum key_risk risk;
 };
 enum { N_PROTECTED_KEYS = 13 };
 extern const struct protected_key protected_keys[N_PROTECTED_KEYS];
 
-/* As the next function. A value that is NULL is unknown. */
+/* Returns whether `then` is worse than `now`. NULL means unknown, and the result is true if `then` could be worse. */
 bool protected_is_worse(const struct dialect *d, const struct protected_key *k, const char *now, const char *then);
-/* Would the change from `now` to `then` keep fewer messages, or keep them less safely? True if that cannot be told. */
+/* Like protected_is_worse(), for a key of a topic or broker. Returns false if the key is not protected. */
 bool protected_value_is_worse(const struct config_entity *e, const char *key, const char *now, const char *then);
-/* Why the override must not be dropped implicitly: it is a secret, or its fallback is worse or unknown. To be freed.
- * NULL: it is not protected. Asks the brokers. */
+/* Returns why the override must not be removed implicitly: it is a secret, or its fallback is worse or unknown. Returns
+ * NULL if it may be removed. The caller frees the text. It asks the brokers. */
 char *protected_reason(const struct admin *a, const struct config_entity *e, const char *key, const char *value);
-/* The reverse: would adding this override be worse than the fallback? True if that is unknown. Asks the brokers. */
+/* Returns whether this override would be worse than the fallback, or true if that is unknown. It asks the brokers. */
 bool protected_override_is_worse(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value);
-/* The dynamic broker key that supplies the fallback of such a key; NULL: there is none. */
+/* Returns the dynamic broker key that supplies the fallback of a protected key, or NULL if there is none. */
 const char *protected_fallback_key(const struct config_entity *e, const char *key);
-/* Must the value stay out of logs? As in Kafka, that includes unknown broker keys, which may be a plugin's password. */
+/* Returns whether the value must stay out of logs. As in Kafka, that includes unknown broker keys, which may be a
+ * plugin's password. */
 bool protected_is_secret(const struct config_entity *e, const char *key);
