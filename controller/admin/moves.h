@@ -1,8 +1,8 @@
 #pragma once
-/* AlterPartitionReassignments, which both kinds of live cluster need. `moves`: struct move. */
+/* Sends AlterPartitionReassignments, which both kafka:// and zk:// need. The arrays hold struct move. */
 #include "controller/admin/writer.h"
 
-/* TOPIC-PARTITION of each. */
+/* Returns the name (char*) of each move's partition, as TOPIC-PARTITION. */
 GPtrArray *moves_names(const GArray *moves);
-/* Sends them to the controller, and reports the results. Returns the request, which has ended. */
+/* Sends the moves to the controller, and reports the results. Returns the finished request, which the caller frees. */
 Request *moves_send(const struct admin *a, const GArray *moves, struct plan *plan);

@@ -27,7 +27,7 @@ static void find_unregistered(
     }
 }
 
-/* `target` NULL cancels. */
+/* Checks an entry against the tree, and adds its move to the batch. If `target` is NULL, the move is a cancellation. */
 static void add_move(const struct admin *a, struct batch *b, const struct reassignment_entry *e,
         struct broker_ids *target, struct plan *plan)
 {
@@ -84,7 +84,8 @@ static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct 
     }
 }
 
-/* On kafka://, the file lists the moves of all clients. */
+/* Warns if a cancellation includes moves that this mount did not start. On kafka://, the file lists the moves of all
+ * clients. */
 static void name_moves_of_others(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
@@ -112,7 +113,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse_with(plan, b->listing.exists ? EACCES : ENOENT, NULL);
         return;
     }
-    if (cancels) { /* A move that another client has started since the last poll was never listed. */
+    /* Cancel only what the file showed, and not a move that another client has started since the last poll. */
+    if (cancels) {
         g_array_unref(b->entries);
         b->entries = reassignment_entries(b->listing.shown);
     } else if (b->kind == BATCH_WAITING) {
@@ -194,14 +196,15 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         plan->type = PLAN_NOTHING;
 }
 
-/* A cancellation is a move back to the original replicas, which holds only while the topic is as it was seen. */
+/* A cancellation is a move back to the original replicas. Those are right only if the topic's znode has not changed
+ * since it was read. */
 static void check_topic_unchanged(struct txn *txn, const struct move *m)
 {
     g_autofree char *path = path_join("/brokers/topics", m->topic);
     txn_expect(txn, txn_check(txn, path, -1), &m->seen);
 }
 
-/* Entries that wait already stay. */
+/* Moves that the znode already lists are kept, unless the batch names the same partition. */
 static void add_to_listing(const struct batch *b, struct plan *plan)
 {
     g_autoptr(GArray) entries = reassignment_entries(b->listing.now);
@@ -216,7 +219,8 @@ static void add_to_listing(const struct batch *b, struct plan *plan)
             b->listing.exists ? &b->listing.seen : NULL);
 }
 
-/* Removing the node stops nothing, so the same transaction requests the moves back. */
+/* Removing the znode does not stop running moves, so the same transaction also requests moves back to the original
+ * replicas. */
 static void cancel_listing(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     const GArray *moves = b->moves, *listed = b->entries;
@@ -282,7 +286,7 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
     reassign_note_waiting(b, plan);
 }
 
-/* ---- the whole ---- */
+/* ---- the operation ---- */
 
 static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
 {
@@ -325,7 +329,8 @@ static void batch_clear(struct batch *b)
     unclean_default_clear(&b->facts.unclean);
 }
 
-/* Whoever cancels wants no new copies, even if the running moves cannot be stopped now. */
+/* A cancellation drops the waiting moves even if the running ones cannot be stopped now, because the user wants no new
+ * copies to start. A cancellation that is held drops nothing. */
 static void drop_waiting(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     bool is_held = a->write->review && a->write->review->stopped;
@@ -360,6 +365,7 @@ bool reassign_start_waiting(const struct admin *a, struct waiting_batch *due, st
     AUTO_BATCH b = {.kind = BATCH_WAITING, .entries = reassignment_list_new(), .due = due, .write = due->write};
     run_batch(a, &b, ret);
     int err = ret->type == PLAN_REFUSE ? ret->err : 0;
-    /* A guard refuses with EBUSY, but so does a controller that cannot be reached. */
+    /* EBUSY is permanent if it comes from the guard, but not if it comes from an unreachable controller while
+     * sending. */
     return err == EINVAL || err == ENOENT || err == EACCES || err == EPERM || (err == EBUSY && !b.is_sending);
 }

@@ -1,30 +1,36 @@
 #pragma once
-/* What the files of admin_reassign() share. */
+/*
+ * The state and the functions that op_reassign.c and the reassign_*.c files share.
+ *
+ * A move is the reassignment of one partition, and its target is the new list of replicas. A batch is the set of moves
+ * that one operation starts or cancels. Under max_moves, some moves of a user's plan wait in a queue. The mover
+ * (mover/mover.h) starts them later, as batches of their own.
+ */
 #include "controller/admin/moves.h"
 #include "controller/admin/mover/mover.h"
 #include "controller/plans/space.h"
 #include "controller/readers/unclean.h"
 
 enum batch_kind {
-    BATCH_PLAN,    /* A user's plan, under the mount's limits. */
-    BATCH_CANCEL,  /* It cancels all that admin/reassign_partitions lists. */
+    BATCH_PLAN,    /* A user's plan, subject to the mount's throttle and max_moves. */
+    BATCH_CANCEL,  /* Cancels every move that admin/reassign_partitions lists. */
     BATCH_WAITING, /* The moves of earlier plans that max_moves now lets start. */
     BATCH_AT_ONCE, /* See admin_reassign_at_once(). */
 };
 
 struct waiting_batch {
     const GPtrArray *moves; /* struct waiting_move */
-    const char **why_stale; /* For each move, this is set to NULL or to why it was left out. */
+    const char **why_stale; /* Output for each move: NULL, or why it was left out. */
     struct move_write *write;
 };
 
 /* What the checks of a batch have learned, so that each fact is asked for once. */
 struct batch_facts {
-    char *default_min_isr;   /* NULL: not asked yet */
+    char *default_min_isr;   /* the cluster's min.insync.replicas; NULL if not read yet */
     GHashTable *reread;      /* the topics whose config has been read again */
-    bool kafka4;             /* the controller may run it; known only where it matters */
-    bool lists_fenced;       /* the tree has all registered brokers; likewise */
-    const char *clean_topic; /* the last one that was found to forbid unclean elections */
+    bool kafka4;             /* the controller may run Kafka 4; set only if the batch needs to know */
+    bool lists_fenced;       /* the tree also lists fenced brokers; set only if the batch needs to know */
+    const char *clean_topic; /* the last topic that was found to forbid unclean elections */
     struct unclean_default unclean;
     GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
     Space *space;       /* what reassign_check_space() has learned from the brokers */
@@ -33,23 +39,24 @@ struct batch_facts {
 
 struct batch {
     enum batch_kind kind;
-    GArray *entries;           /* struct reassignment_entry: what it is to start or cancel */
+    GArray *entries;           /* struct reassignment_entry: the moves to start or cancel */
     struct waiting_batch *due; /* only for BATCH_WAITING */
-    struct move_write *write;  /* NULL: the mover has no part in it */
-    GPtrArray *waiting;        /* struct waiting_move: what waited before a user's write */
+    struct move_write *write;  /* what the batch changes in the mover; NULL if it bypasses the mover */
+    GPtrArray *waiting;        /* struct waiting_move: the queue before a user's write */
 
     struct tree_node listing; /* admin/reassign_partitions */
     GHashTable *topics;       /* topic_cache_new(): the assignments before the operation */
     GArray *moves;            /* struct move: the entries, checked against the tree */
     struct batch_facts facts;
     guint names_left;  /* how many more partitions the preview of a large batch may name */
-    GHashTable *bound; /* the set of the topics that the review has */
+    GHashTable *bound; /* the set of the topics that the review has bound */
 
-    GArray *sent;    /* struct move: those of `moves` that go to the cluster now; it owns nothing */
-    bool is_sending; /* the checks are over */
+    GArray *sent;    /* struct move: shallow copies of the `moves` that are sent now */
+    bool is_sending; /* all checks have passed */
 };
 
-/* Needs the mover's turn. Their plan has been recorded already. Returns true if a refusal would be repeated. */
+/* Starts moves from the queue. The caller must have exclusive use of the mover (mover/mover.h). No record is written,
+ * because their plan already has one. Returns true if the moves were refused and a retry would be refused too. */
 bool reassign_start_waiting(const struct admin *a, struct waiting_batch *due, struct plan *ret);
 
 static inline const struct partition_assignment *partition_of(
@@ -60,7 +67,7 @@ static inline const struct partition_assignment *partition_of(
     return p;
 }
 
-/* Can a preview name all its partitions? */
+/* Returns whether a preview can name all partitions of the batch. */
 static inline bool reassign_is_small(const struct batch *b)
 {
     return b->moves->len + b->waiting->len <= REVIEW_MAX_PARTITIONS;
@@ -72,42 +79,54 @@ operation_step reassign_review;
 
 /* ---- reassign_totals.c ---- */
 
-/* Appends the copies, the limits and the brokers' changes to the first clause, and binds the review to the limits. */
+/* Appends to `text`, the preview's first clause, what is copied, under which limits, and what each broker gains and
+ * loses. It also binds the limits. */
 void reassign_tell_totals(const struct admin *a, const struct batch *b, GString *text);
+/* Warns of partitions whose replicas would span fewer racks. */
 void reassign_check_racks(const struct admin *a, const struct batch *b, struct plan *plan);
 
 /* ---- reassign_pacing.c ---- */
 
-/* Fills `sent`, and queues the other moves. */
+/* Fills `b->sent` with the moves that can start now. The others are queued if the write succeeds. */
 void reassign_select(const struct admin *a, struct batch *b);
-/* Before and after `sent` is sent. */
+/* Call this before sending. The mount takes over the plan's moves that already run, and a throttle that an earlier
+ * attempt has left. */
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan);
+/* Call this after sending. It adds the queued moves to the record, or says in a refusal that they were not queued. */
 void reassign_note_waiting(const struct batch *b, struct plan *plan);
+/* Tells the review which waiting moves the batch drops or replaces. */
 void reassign_review_waiting(const struct admin *a, const struct batch *b);
-/* What reassign_take_over() would do and warn of. That is a change even if no replica changes. */
+/* Tells the review what reassign_take_over() would do, and adds its warnings. A takeover counts as a change even if no
+ * replica changes. */
 void reassign_review_takeover(const struct admin *a, const struct batch *b, struct plan *plan);
-/* For BATCH_WAITING. The first adds the moves that still fit their partitions. */
+/* For BATCH_WAITING: adds to `b->entries` the due moves that have not become stale while they waited. */
 void reassign_add_waiting(const struct admin *a, struct batch *b);
+/* For BATCH_WAITING: refuses the batch if it has a risk that the review of the user's plan did not have. */
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan);
 
 /* ---- reassign_guards.c; the state is a struct batch ---- */
 
 operation_step reassign_guard;
-/* Why the guard would have refused the move, to be freed, or NULL. It binds the review to that. */
+/* For a mount without the guard: returns why the guard would have refused the move, or NULL. It binds that risk. The
+ * caller frees the text. */
 char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const struct move *m);
-/* Warns of the partitions that may be about to go offline, and tells the review. */
+/* Warns if no in-sync replica of a partition responds and an unclean election could make a new, empty replica its
+ * leader. It also tells the review. */
 operation_step reassign_check_silent;
 
-/* The topic's min.insync.replicas; 0: unknown. Only a plan that `lowers` the number of replicas is worth requests. */
+/* Returns the topic's min.insync.replicas, or 0 if it is unknown. It sends requests only if `lowers` says that the move
+ * lowers the number of replicas. */
 int64_t reassign_min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers);
-/* Partitions (char*) for a message. The preview of a large batch names at most `names_left`. To be freed. */
+/* Joins partition names (char*) for a message. The preview of a large batch names at most `names_left` of them. The
+ * caller frees the text. */
 char *reassign_list(const struct admin *a, const struct batch *b, const GPtrArray *names);
 
-/* Binds the review to a partition's replicas before and after the write, and to its topic. */
+/* A partition's target replicas before (`now`) and after (`then`) the write. */
 struct replica_change {
     const struct broker_ids *now, *then;
     bool lowers;
 };
+/* Binds the change of a partition's replicas, and the identity of its topic. */
 void reassign_bind_replicas(
         const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
 
@@ -118,8 +137,9 @@ void reassign_check_defaults(const struct admin *a, const struct batch *b, struc
 
 /* ---- reassign_space.c ---- */
 
-/* Warns of each disk that the copies take beyond the limit, and of unknown sizes. It tells the review only of copies
- * that exceed the free bytes. Waiting moves are checked only for that, because their plan got the other warnings. */
+/* Warns of each disk that the new replicas would fill beyond the limit, and of unknown sizes. Only replicas that exceed
+ * the free space count as a loss in the review. BATCH_WAITING gets only that warning, because the user's plan has had
+ * the others. */
 void reassign_check_space(const struct admin *a, struct batch *b, struct plan *plan);
 
 /* ---- reassign_requests.c ---- */

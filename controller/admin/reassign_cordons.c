@@ -1,7 +1,9 @@
-/* Kafka refuses any target that names a fully cordoned broker, but it starts the other moves of the same request. */
+/* Refuses a plan whose targets name a broker with all log dirs cordoned. Kafka would refuse only those moves, and start
+ * the others of the same request. */
 #include "controller/admin/reassign.h"
 
-/* A polled tree may still show a cordon that has been lifted. `space` may be NULL. */
+/* A polled tree may still show a cordon that has been lifted, so the broker's config is read again. `space` may be
+ * NULL. */
 static bool is_cordoned(const struct admin *a, Space *space, int32_t broker)
 {
     enum cordon told = space ? space_cordon(space_broker(space, broker)) : CORDON_UNTOLD;

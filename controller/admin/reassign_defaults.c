@@ -1,4 +1,5 @@
-/* A moved replica gets the defaults of its new broker, which may keep fewer messages than those of the old ones. */
+/* Warns of moves to a broker with worse defaults. A moved replica gets the defaults of its new broker, which may keep
+ * fewer messages than those of the old brokers. */
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/reassign.h"
 #include "controller/readers/fallback.h"
@@ -6,12 +7,12 @@
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-/* What a broker gives a topic without overrides. A value that is NULL is unknown. */
+/* One broker's defaults for the protected keys. A value is NULL if it is unknown. */
 struct defaults {
     char *values[N_PROTECTED_KEYS];
 };
 
-/* The values belong to a struct defaults. */
+/* A key whose default is worse on the new broker. The strings `now` and `then` belong to a struct defaults. */
 struct worsening {
     const char *key, *now, *then;
     int32_t broker;
@@ -46,7 +47,7 @@ static GArray *find_brokers(const struct admin *a, const struct batch *b)
     return ids_sorted_keys(ids);
 }
 
-/* Returns broker -> struct defaults, for those that tell them. */
+/* Returns a map from broker id to struct defaults, for the brokers that report them. */
 static GHashTable *read_defaults(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     GHashTable *all = g_hash_table_new_full(NULL, NULL, NULL, free_defaults);
@@ -76,7 +77,7 @@ static GHashTable *read_defaults(const struct admin *a, const struct batch *b, s
     return all;
 }
 
-/* `worse` is topic -> its struct worsening, one for each key and new broker. */
+/* `worse` maps a topic to an array of struct worsening, with one for each key and new broker. */
 static void add_worsening(GHashTable *worse, const char *topic, struct worsening w)
 {
     GArray *list = g_hash_table_lookup(worse, topic);
@@ -107,7 +108,7 @@ static void compare_brokers(
     }
 }
 
-/* Drops what the topics override. An override that cannot be read counts as absent. */
+/* Removes from `worse` the keys that a topic overrides. An override that cannot be read counts as absent. */
 static void drop_overridden(const struct admin *a, GHashTable *worse)
 {
     const char *keys[N_PROTECTED_KEYS + 1] = {NULL};

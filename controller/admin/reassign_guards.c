@@ -1,4 +1,4 @@
-/* The moves and cancellations that could lose all messages of a partition, and what a confirmation rests on. */
+/* Finds the moves and cancellations that could lose all messages of a partition. It also has helpers for the review. */
 #include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
 #include "controller/kafka/json.h"
@@ -46,8 +46,9 @@ static bool forbids_unclean_elections(const struct admin *a, struct batch *b, co
     return of_broker && g_ascii_strcasecmp(of_broker, "false") == 0;
 }
 
-/* An unclean election takes any live replica, even an empty one. The others then truncate their logs to match it.
- * Returns the broker of such a replica if the partition is `leaderless`, or else -1. */
+/* An unclean election can choose any live replica, even an empty one. The others then truncate their logs to match it.
+ * Returns a broker that the move adds if the partition is `leaderless` and may allow unclean elections. Otherwise it
+ * returns -1. */
 static int32_t find_empty_leader(const struct admin *a, struct batch *b, const struct move *m, bool leaderless)
 {
     const struct partition_assignment *p = partition_of(a, b, m);
@@ -113,7 +114,8 @@ static bool has_only_silent_in_sync(const struct admin *a, const struct batch *b
     return isr && !lookup_is_offline(a->mirror, m->topic, m->partition);
 }
 
-/* A dead broker leads until its session ends. It may also be unreachable only from here, so the plan is not refused. */
+/* A dead broker remains the leader until its session expires, so such a partition may be about to go offline. This only
+ * warns, because the broker may be unreachable only from this host. */
 void reassign_check_silent(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;

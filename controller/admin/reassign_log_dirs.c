@@ -1,11 +1,12 @@
-/* `log_dirs` in a plan. kafkafs moves no replica between log dirs, so it accepts only those that change nothing. */
+/* Checks `log_dirs` in a reassignment plan. kafkafs does not move replicas between log dirs, so it accepts only values
+ * that change nothing. */
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/inventory.h"
 #include "fs/base/text.h"
 
-/* The strings belong to the plan. */
+/* The log dir that the plan names for one replica. The strings belong to the plan's JSON. */
 struct wish {
     const char *topic, *dir;
     int32_t partition, broker;
@@ -16,7 +17,7 @@ static bool is_any(const cJSON *dir)
     return g_strcmp0(cJSON_GetStringValue(dir), "any") == 0;
 }
 
-/* The entry is valid apart from this field. Returns what is wrong with it, or NULL. */
+/* Adds the log dirs of an entry whose other fields are valid. Returns what is wrong with `log_dirs`, or NULL. */
 static char *add_wishes(GArray *wishes, const cJSON *entry)
 {
     const cJSON *dirs = cJSON_GetObjectItemCaseSensitive(entry, "log_dirs");
@@ -50,7 +51,7 @@ static char *why_changes(const struct inventory *v, const struct wish *w)
     const struct broker_info *b = inventory_broker(v, w->broker);
     const struct partition_info *p = topic_partition_info(inventory_topic(v, w->topic), w->partition);
     const struct replica_info *r = partition_replica(p, w->broker);
-    if (!p) /* the plan is refused for that, or the entry is left out */
+    if (!p) /* an unknown partition is refused or skipped later */
         return NULL;
     if (!b || b->no_logs.err != 0 || b->disks.n == 0)
         return g_strdup_printf("the log dirs of broker %d are unknown%s%s", w->broker, b && b->no_logs.why ? ": " : "",
@@ -77,7 +78,8 @@ static char *find_change(struct query *q, const GArray *wishes)
         return g_strdup("there are no brokers to tell their log dirs");
     if (!q->reader->topics(q, &v, &names))
         return g_strdup_printf("the log dirs are unknown: %s", query_take_failure(q).why);
-    for (guint i = 0; i < wishes->len; i++) { /* the brokers that have a replica are the ones that are asked */
+    /* Only brokers with a replica are asked for their log dirs, so the new replicas are added to the inventory. */
+    for (guint i = 0; i < wishes->len; i++) {
         const struct wish *w = &g_array_index(wishes, struct wish, i);
         struct topic_info *t = inventory_topic(&v, w->topic);
         struct partition_info *p = topic_partition_info(t, w->partition);

@@ -1,18 +1,20 @@
-/* Which moves of a plan are sent now, and which wait for a place under max_moves. */
+/* Decides which moves of a plan are sent now, and which wait because of max_moves. A broker has max_moves slots, and
+ * each replica that is being copied to it takes one. The total number of moving partitions is limited too. */
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/moves/pacer.h"
 
-/* ---- a write ---- */
+/* ---- a user's write ---- */
 
-/* An entry that the controller has not read yet would still move the partition. */
+/* A partition that the znode still lists is not finished, because the controller may not have read that entry yet. */
 static bool is_finished(const struct partition_assignment *p, const struct move *m, GHashTable *listed)
 {
     g_autofree char *name = partition_name(m->topic, m->partition);
     return !m->in_progress && partition_has_target(p, m->target) && !g_hash_table_contains(listed, name);
 }
 
-/* The plan's running moves may be those of an earlier mount, and need their places first. */
+/* Counts the plan's moves that already run but that this mount did not start, for example those of an earlier mount.
+ * They take their slots before any new move does. */
 static void count_running(const struct admin *a, const struct batch *b, struct places *places)
 {
     for (guint i = 0; i < b->moves->len; i++) {
@@ -24,7 +26,8 @@ static void count_running(const struct admin *a, const struct batch *b, struct p
     }
 }
 
-/* A running move that gets no new broker needs no new place. */
+/* Takes a slot on each broker that the move adds, and returns false if the move must wait. A running move that adds no
+ * broker needs no slot. */
 static bool has_place(const struct partition_assignment *p, const struct move *m, struct places *places)
 {
     g_autoptr(BrokerIds) added = broker_ids_without(m->target, p->replicas);
@@ -87,7 +90,8 @@ void reassign_take_over(const struct admin *a, const struct batch *b, struct pla
         return;
     bool has_adopted = mover_take_over(a, b->entries, /* is_trial= */ false, plan);
     bool throttles_moves = mover_limits(a->mover).rate.bytes > 0 && b->listing.exists;
-    if (plan->record && (has_adopted || throttles_moves)) /* No replica needs to change for that. */
+    /* This changes the cluster's configs even if no replica moves. */
+    if (plan->record && (has_adopted || throttles_moves))
         plan->record->alters_cluster = true;
 }
 
@@ -132,8 +136,8 @@ void reassign_note_waiting(const struct batch *b, struct plan *plan)
     }
 }
 
-/* A waiting move that is cancelled binds what it would bind as a running one, so that it may start while the cancel is
- * held. */
+/* A cancelled waiting move binds the same facts as a running one. So the confirmation still succeeds if the move starts
+ * while the cancellation is held. */
 void reassign_review_waiting(const struct admin *a, const struct batch *b)
 {
     g_autoptr(GHashTable) named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -157,7 +161,7 @@ void reassign_review_waiting(const struct admin *a, const struct batch *b)
                 a->write->review, "%s the waiting moves of %s", b->kind == BATCH_CANCEL ? "drops" : "replaces", list);
 }
 
-/* ---- waiting moves that have got a place ---- */
+/* ---- waiting moves that can start now ---- */
 
 void reassign_add_waiting(const struct admin *a, struct batch *b)
 {
@@ -169,8 +173,8 @@ void reassign_add_waiting(const struct admin *a, struct batch *b)
     }
 }
 
-/* Nobody is there to confirm a risk that has come up since the write. Facts add up in a term, and a part of a plan has
- * fewer of them, so only the names are compared. */
+/* No user is present to confirm a risk that has appeared since the plan was written. Only the names of the terms are
+ * compared. A term can combine the facts of several moves, so its value differs for a part of the plan. */
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     GHashTableIter it;

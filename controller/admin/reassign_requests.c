@@ -1,4 +1,4 @@
-/* Moves on a polled cluster, as AlterPartitionReassignments. */
+/* Starts and cancels moves on a polled cluster, with AlterPartitionReassignments. */
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
@@ -17,8 +17,9 @@ static bool shows_moves(struct mirror *tree, const void *arg)
     return true;
 }
 
-/* KRaft keeps a move's lists of added and removed replicas unless the new target gives it other ones. It would then
- * remove a replica that the target keeps. Kafka 4 would also wait forever for an added one that the target drops. */
+/* Returns whether a running move must be cancelled before it gets this new target. KRaft keeps the move's lists of
+ * adding and removing replicas if the new target would leave them empty. It would then remove a replica that the target
+ * keeps. Kafka 4 would also wait forever for an adding replica that the target drops. */
 static bool needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
@@ -62,7 +63,9 @@ void reassign_foresee_cancels(const struct admin *a, void *state, struct plan *p
     }
 }
 
-/* Before a new target on KRaft. Without a cancel, the old target's replicas count as original ones from then on. */
+/* Returns whether to cancel a running move on KRaft before sending its new target. A cancel that costs nothing is
+ * always sent, because otherwise the old target's replicas count as original ones from then on. The plan is refused if
+ * a necessary cancel could lose messages. */
 static bool cancels_first(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
@@ -80,8 +83,9 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
     return cost == COSTS_COPY;
 }
 
-/* Kafka would refuse only this partition, after the others have begun to move. KRaft accepts a fenced broker, but does
- * not list it before 4.0. Then the cluster judges, unless a running move would be cancelled for nothing. */
+/* Refuses a target with an unknown broker. Kafka would refuse only this partition, and start the other moves. KRaft
+ * accepts a fenced broker, but does not list it before 4.0. There the check is left to the cluster, unless a running
+ * move might be cancelled first for a target that then fails. */
 static void refuse_unknown_broker(const struct admin *a, const struct batch *b, const struct move *m,
         const struct partition_assignment *p, struct plan *plan)
 {
@@ -98,7 +102,8 @@ static void refuse_unknown_broker(const struct admin *a, const struct batch *b, 
     }
 }
 
-/* Until an upgrade is finalized, metadata.version is that of the old release. */
+/* Sets `kafka4` and `lists_fenced` if the batch needs them. metadata.version alone is not enough, because it stays that
+ * of the old release until an upgrade is finalized. */
 static void find_release(const struct admin *a, struct batch *b, struct plan *plan)
 {
     bool matters = false;
@@ -145,7 +150,8 @@ static void send_moves(const struct admin *a, const GArray *moves, struct plan *
         request_free(moves_send(a, moves, plan));
 }
 
-/* A refused target would otherwise suggest that the earlier move continues. */
+/* Logs the cancels that have succeeded. If only the new target is refused, the user would otherwise assume that the
+ * earlier move continues. */
 static void report_cancels(const struct admin *a, const GArray *cancels, struct plan *plan)
 {
     g_autoptr(GPtrArray) names = moves_names(cancels);

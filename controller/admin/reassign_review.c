@@ -1,9 +1,10 @@
-/* What a plan or a cancellation would do. The text has the totals, and the few partitions that matter most. */
+/* The review step of a reassignment or a cancellation. The preview has the totals, and the few partitions that matter
+ * most. */
 #include "controller/admin/min_isr.h"
 #include "controller/admin/reassign.h"
 #include "controller/kafka/json.h"
 
-/* In the order in which partitions are named. */
+/* The preview names partitions in this order. */
 enum rank { RANK_LOSES_MESSAGES, RANK_LOSES_REPLICAS, RANK_ENDS_FOREIGN_MOVE, RANK_ENDS_MOVE, RANK_OTHER };
 
 /* A partition that changes. */
@@ -22,7 +23,7 @@ static void item_clear(void *item)
 
 /* ---- one partition ---- */
 
-/* Of the replicas that the partition had before a move, and those that it is moving to, the smaller number. */
+/* Returns the smaller of the partition's replication factors before and after its running move. */
 static uint32_t assured_factor(const struct partition_assignment *p)
 {
     return p->replicas->n - MAX(p->adding->n, p->removing->n);
@@ -57,7 +58,8 @@ static enum rank rank_of(const struct item *item, bool loses_messages)
     return item->ends_move ? RANK_ENDS_MOVE : RANK_OTHER;
 }
 
-/* `listed`: the target that the file has for it, or NULL. Such a move may not have begun, and ends all the same. */
+/* `listed` is the partition's target in admin/reassign_partitions, or NULL. A different target ends that move, even if
+ * it has not begun yet. */
 static void review_move(
         const struct admin *a, struct batch *b, const struct move *m, const struct broker_ids *listed, GArray *items)
 {

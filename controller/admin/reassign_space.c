@@ -1,4 +1,4 @@
-/* Do the copies of a written plan fit on the disks? */
+/* Checks whether the new replicas of a written plan fit on the brokers' disks. */
 #include "controller/admin/reassign.h"
 #include "controller/readers/disk_space.h"
 
@@ -6,8 +6,8 @@
 struct transfer {
     const char *topic;
     const struct partition_assignment *partition;
-    struct broker_ids *begun; /* they fetch without this write */
-    struct broker_ids *added; /* by this write; NULL: it does not name the partition */
+    struct broker_ids *begun; /* the replicas that fetch even without this write */
+    struct broker_ids *added; /* the replicas that this write adds; NULL if it does not name the partition */
 };
 
 struct survey {
@@ -15,7 +15,7 @@ struct survey {
     GHashTable *topics;    /* topic_cache_new() */
     GArray *transfers;     /* struct transfer */
     GHashTable *named;     /* the set of the partitions (struct partition_assignment) that the write names */
-    GHashTable *receivers; /* the set of the brokers that it gives a replica */
+    GHashTable *receivers; /* the set of the brokers to which the write adds a replica */
 };
 
 static void clear_transfer(void *item)
@@ -57,14 +57,15 @@ static void add_running(struct survey *s, const struct reassignment_entry *e)
         g_array_append_vals(s->transfers, &(struct transfer){e->topic, p, broker_ids_ref(e->replicas), NULL}, 1);
 }
 
-/* Kafka 4.1, whose last metadata.version this is, has no cordons. */
+/* Cordoned log dirs came after Kafka 4.1, whose last metadata.version is 27. */
 static bool can_cordon(const struct admin *a)
 {
     enum { LAST_VERSION_WITHOUT_CORDONS = 27 };
     return admin_facts(a).polled && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
 }
 
-/* A broker that neither receives nor has a size or a cordon to tell is not asked, so that its silence costs nothing. */
+/* Asks only the brokers that receive a replica, or whose replica sizes or cordons matter. So an unrelated broker that
+ * is down causes no delay. */
 static void ask_brokers(const struct survey *s, Space *space)
 {
     g_autoptr(GHashTable) wanted = g_hash_table_new(NULL, NULL);
@@ -98,7 +99,7 @@ static void measure_hosted(const struct survey *s, Space *space)
     disk_space_measure(q, &names, space);
 }
 
-/* The bytes change all the time, so a confirmation is bound only to the broker. */
+/* Only the broker is bound, because the byte counts change all the time and would make every confirmation fail. */
 static void tell(const struct admin *a, const struct space_warning *w, struct plan *plan)
 {
     plan_warn(plan, "%s", w->text);

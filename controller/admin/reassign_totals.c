@@ -1,4 +1,4 @@
-/* A plan as a whole: what it copies, under which limits, and what it does to brokers and racks. */
+/* Sums up a reassignment plan: what it copies, under which limits, and what it does to brokers and racks. */
 #include <inttypes.h>
 #include "controller/admin/reassign.h"
 #include "controller/plans/placement.h"
@@ -39,7 +39,8 @@ static struct broker_change *change_of(GHashTable *changes, int32_t broker)
     return g_hash_table_lookup(changes, GINT_TO_POINTER(broker));
 }
 
-/* Returns the copies. `changes` maps a broker to its struct broker_change, compared with the moves that run already. */
+/* Returns the replicas that must be copied. Fills `changes`, which maps a broker id to its struct broker_change. Gains
+ * and losses are relative to the targets of the moves that already run. */
 static struct amount add_up(const struct admin *a, const struct batch *b, GHashTable *changes)
 {
     struct amount copies = {0};
@@ -92,7 +93,8 @@ static void append_limits(GString *out, struct move_limits limits)
         g_string_append(out, ", no max_moves");
 }
 
-/* A preview with other limits is another write. A confirmation minds only those that have become looser. */
+/* A preview binds both limits, so the same plan under other limits is held as a separate write. A confirmation fails
+ * only if a limit has become looser and the plan copies something. */
 static void bind_limits(struct review *r, struct move_limits limits, bool copies)
 {
     const int64_t values[N_LIMITS] = {[LIMIT_THROTTLE] = limits.rate.bytes, [LIMIT_MAX_MOVES] = limits.max_moves};
@@ -127,7 +129,7 @@ void reassign_tell_totals(const struct admin *a, const struct batch *b, GString 
 
 /* ---- racks ---- */
 
-/* Maps each running broker that has a rack to its name. */
+/* Returns a map from the id of each running broker that has a rack to the name of that rack. */
 static GHashTable *read_racks(struct mirror *tree)
 {
     GHashTable *racks = g_hash_table_new_full(NULL, NULL, NULL, g_free);
