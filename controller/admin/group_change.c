@@ -34,7 +34,7 @@ struct made_group {
     char *name;
 };
 
-/* From then on the tree has the group. */
+/* After the commit the tree has the group, so the mount no longer needs to remember it. */
 static void forget_if_committed(void *arg, enum txn_fate fate)
 {
     g_autofree struct made_group *g = arg;
@@ -129,7 +129,7 @@ static void undo_topic(const struct group_change *c, const target_list *targets,
 {
     struct query *q = c->query;
     const struct record *record = plan->record;
-    bool recreates = false; /* a group may go with its last offset */
+    bool recreates = false; /* Kafka may delete a group with its last offset */
     g_autoptr(GString) before = g_string_new(NULL), after = g_string_new(NULL), invalid = g_string_new(NULL);
     WIRE_FOREACH (t, *targets) {
         if (g_hash_table_size(record->done) > 0 && !g_hash_table_contains(record->done, target_name(q, t)))

@@ -1,5 +1,5 @@
 #pragma once
-/* What setting a group's offsets and deleting a group share. */
+/* The code that setting a group's offsets and deleting a group share. */
 #include "controller/admin/targets.h"
 #include "controller/admin/writer.h"
 
@@ -11,15 +11,17 @@ struct group_change {
     target_list targets;
 };
 
-/* Reads the group anew. False: the plan is a refusal, as for a group with members. */
+/* Reads the group's current state. Returns false if it has refused the plan, for example because the group has
+ * members. */
 bool group_change_begin(struct group_change *c, struct plan *plan);
-/* The plan's transaction stores the group with this file name, which so far only the mount may know. */
+/* Call this when the plan's transaction stores the group whose directory is `name`. If the group has existed only in
+ * the mount so far, the mount drops its own entry after the commit. */
 void group_change_stores(const struct admin *a, const char *name, struct plan *plan);
-/* How many messages the group can miss through the targets, in words. NULL: none. */
+/* Returns a phrase that says how many messages the change can make the group skip, or NULL if it skips none. */
 const char *group_change_skips(const struct group_change *c);
-/* How many it reads a second time, likewise. */
+/* Returns a phrase that says how many messages the group would read again, or NULL if there are none. */
 const char *group_change_rereads(const struct group_change *c);
-/* Adds the steps that restore the targets that the record names, or all if it names none. */
+/* Adds the undo steps for the partitions that the record lists as done, or for all targets if it lists none. */
 void group_change_undo(const struct group_change *c, struct plan *plan);
 
 /* For writer_results(). */

@@ -5,7 +5,8 @@
 #include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
 
-/* As Kafka does: the controller rewrites the topic's node during a move, and would lose new partitions. */
+/* Like Kafka, this refuses to add partitions during a move, because the controller rewrites the topic's znode and would
+ * lose them. */
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
@@ -14,7 +15,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(TopicAssignment) old = topic_assignment_read(a->mirror, op->topic, NULL);
     g_autoptr(TopicAssignment) now = NULL;
     if (old && topic_assignment_decode(op->assignment, &now, NULL) && now->partitions->len <= old->partitions->len)
-        return; /* what the file shows is written back */
+        return; /* the file is written back without new partitions */
     if (lookup_is_internal(op->topic))
         plan_warn(plan,
                 "%s is an internal topic. Kafka finds a key's partition by the number of partitions, so after a "
@@ -69,7 +70,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *series = review_partition_series(op->topic);
     review_series(a->write->review, series, NULL);
     review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
-    if (present > 0 && lookup_is_internal(op->topic)) /* the warning of prepare() says what follows */
+    if (present > 0 && lookup_is_internal(op->topic)) /* prepare() has warned of the consequences */
         review_loss(a->write->review, "keys will map to other partitions");
     else if (present > 0)
         review_compaction(a, op->topic);
@@ -92,7 +93,7 @@ static void request_partitions(const struct admin *a, const struct add_partition
 {
     g_autoptr(TopicAssignment) t = NULL;
     guint present = topic_count_partitions(a->mirror, op->topic);
-    if (present == 0) { /* only the mount has the topic so far */
+    if (present == 0) { /* so far the topic exists only in the mount */
         topic_send_creation(
                 a, &(struct create_topic){.name = op->topic, .assignment = op->assignment}, NULL, apply, plan);
         return;

@@ -75,7 +75,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *path = path_join("/brokers/topics", op->name);
     g_autoptr(GPtrArray) keys = c->config.after ? text_sorted_keys(c->config.after) : g_ptr_array_new();
     g_autoptr(GString) text = g_string_new(NULL);
-    if (partitions == 0 && plan->carried_out) /* only the mount gets a directory */
+    if (partitions == 0 && plan->carried_out) /* nothing is sent: the directory exists only in the mount */
         return;
     g_string_printf(text, "creates topic %s with %u partition%s", op->name, partitions, partitions == 1 ? "" : "s");
     if (factor > 0)
@@ -124,8 +124,8 @@ static bool uses_topic_ids(const struct admin *a)
            status == 1;
 }
 
-/* It is never null, at which the next controller would fail. It has its id: the controller would add one by rewriting
- * the node, and lose the partitions that were added meanwhile. */
+/* The data is never null, because the next controller would fail on that. It includes the topic id. Otherwise the
+ * controller would rewrite the znode to add one, and lose the partitions that were added meanwhile. */
 struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -139,7 +139,7 @@ struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *as
     return assignment && !lacks_id ? bytes_ref(assignment) : topic_assignment_encode(t);
 }
 
-/* 0: the plan is a refusal. */
+/* Returns the topic's replication factor, or the cluster's default. Returns 0 if it has refused the plan. */
 static int32_t replication_factor(const struct admin *a, const struct create_topic *op, struct plan *plan)
 {
     int64_t factor = op->replication_factor;
@@ -169,13 +169,15 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
         config_check_for_znodes(a, &c->config, plan);
 }
 
-/* mkdir(1) asks for all rights, and a program that copies a tree for those of the original or of its owner. */
+/* mkdir(1) asks for mode 0777. A program that copies a tree asks for the mode of the original, or for owner-only
+ * access. */
 static bool is_copy(const struct request *r)
 {
     return r && (r->copy || (r->type == REQ_MKDIR && r->mode != 0777));
 }
 
-/* Kafka gives every topic this znode. A copy brings its own, which `cp -n` would not write over an existing one. */
+/* Kafka creates config/topics/T for every topic. A copied tree brings its own file, which `cp -n` would not write over
+ * an existing one. */
 static bool needs_empty_config(const struct admin *a, const struct creation *c)
 {
     if (!a->checks_writes || c->op->config || is_copy(a->write->request))
@@ -224,7 +226,8 @@ void topic_await_partitions(const struct admin *a, const char *topic, guint part
     admin_await_shown(a, path, shows_size, &(struct size){topic, partitions}, plan);
 }
 
-/* In ZooKeeper mode a deleted topic leaves Metadata before its name is free, and no request tells when that is. */
+/* Sleeps and returns true if the creation should be retried. In ZooKeeper mode a deleted topic leaves Metadata before
+ * its name is free, and no request shows when it is free. */
 static bool outwaits_deletion(const struct admin *a, const char *topic, int error_code, int *tries)
 {
     if (error_code != KERR_TOPIC_ALREADY_EXISTS || admin_facts(a).kraft ||
@@ -271,7 +274,7 @@ void topic_send_creation(
         poller_expect_topic(a->readers->config.poller, op->name);
     if (partitions == 0 && !apply)
         return;
-    if (partitions == 0) { /* Kafka has no such topic, so only the mount gets the directory */
+    if (partitions == 0) { /* a Kafka topic needs partitions, so the directory exists only in the mount */
         if (topic_count_partitions(a->mirror, op->name) > 0)
             plan_refuse(plan, EEXIST, "topic %s already exists", op->name);
         else

@@ -1,4 +1,4 @@
-/* Creating many topics. Each takes the steps of op_create_topic.c, but they share their requests. */
+/* Creating many topics. Each topic goes through the steps of op_create_topic.c, but they share their requests. */
 #include <string.h>
 #include "controller/admin/min_isr.h"
 #include "controller/admin/record.h"
@@ -12,7 +12,7 @@ enum { MAX_RECORDS = 10000 };
 struct batch {
     struct creation *topics;
     size_t n;
-    int32_t default_factor; /* 0: the cluster fills it in */
+    int32_t default_factor; /* 0 if the cluster fills in the default */
 };
 
 static void for_each_topic(operation_step *step, const struct admin *a, const struct batch *b, struct plan *plan)
@@ -37,7 +37,8 @@ static void refuse_existing(const struct admin *a, void *state, struct plan *pla
         plan_refuse(plan, EEXIST, "the topic already exists");
 }
 
-/* No validation will show that the name is free. Kafka lets a user create a topic that it may not describe. */
+/* A single topic is not validated first, so this finds out whether its name is free. EACCES is ignored, because Kafka
+ * lets a user create a topic that the user may not describe. */
 static void reread_single(const struct admin *a, const char *topic, struct plan *plan)
 {
     g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL), *why = NULL;
@@ -59,7 +60,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         g_hash_table_replace(metric_names, key, name);
         taken = taken || is_taken(a, name);
     }
-    /* A stale tree must not refuse a free name. The cluster itself refuses one that the tree lacks. */
+    /* Refresh the tree before refusing a name, since the topic may be gone. If the tree lacks an existing topic, the
+     * cluster itself refuses the name. */
     if (plan->type == PLAN_TXN && (taken || a->write->review))
         admin_reread(a, "/brokers/topics", plan);
     else if (plan->type == PLAN_TXN && b->n == 1)
@@ -83,7 +85,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     for (size_t i = 0; i < b->n; i++)
         partitions += b->topics[i].op->partitions;
     review_lead(a->write->review, "creates %zu topics with %" G_GINT64_FORMAT " partitions", b->n, partitions);
-    review_series(a->write->review, NULL, NULL); /* One answer is not meant for any number of topics. */
+    /* With -i, one answer must not confirm further lists of topics, which can have any length. */
+    review_series(a->write->review, NULL, NULL);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
@@ -111,15 +114,15 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as CreateTopics ---- */
 
-/* The topic, each partition and each key take one. With eligible leader replicas, min.insync.replicas takes a second.
- */
+/* Counts KRaft metadata records: one for the topic, and one for each partition and each key. With eligible leader
+ * replicas, min.insync.replicas takes a second one. */
 static int64_t count_records(const struct creation *c)
 {
     GHashTable *config = c->config.after;
     return 1 + (int64_t)c->op->partitions + g_hash_table_size(config) + g_hash_table_contains(config, MIN_ISR);
 }
 
-/* Moves the first of the waiting topics (struct creation) into a request, and into `taken`. */
+/* Moves as many topics (struct creation) as fit in one request from `waiting` to `taken`, and returns that request. */
 static Request *take_request(const struct admin *a, const struct batch *b, GQueue *waiting, GPtrArray *taken)
 {
     Request *r = request_new(&CreateTopicsRequest_message, VALIDATE_VERSION);
@@ -171,8 +174,8 @@ static void let_cluster_validate(const struct admin *a, const struct batch *b, s
     }
 }
 
-/* Kafka creates the valid topics of a request even if it refuses others. A single topic needs no validation, which
- * would use up a mutation quota. */
+/* Several topics are validated first, because Kafka creates the valid topics of a request even if it refuses others. A
+ * single topic is not, because validation also uses up the controller mutation quota. */
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
@@ -193,7 +196,8 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
     explain_failure(b, plan);
 }
 
-/* A mutation quota lets only some topics of a request pass. The others wait again. */
+/* The controller mutation quota may let only some topics of a request pass. This waits for the throttle time if the
+ * deadline allows, and puts the other topics back into `waiting`. */
 static void requeue_throttled(
         const struct admin *a, const Request *r, GArray *results, const GPtrArray *taken, GQueue *waiting)
 {

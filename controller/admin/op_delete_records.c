@@ -1,4 +1,5 @@
-/* Deleting the messages before a position. Kafka has no way back, and does not look at groups. */
+/* Deleting the messages before a position. This cannot be undone, and Kafka does not check whether groups have read
+ * them, so the guard does. */
 #include <inttypes.h>
 #include <string.h>
 #include "controller/admin/effective.h"
@@ -16,7 +17,7 @@
 struct trimming {
     const char *text;
     struct query *query;
-    target_list named, targets; /* the second: those that lose messages */
+    target_list named, targets; /* all partitions that the text names; those that lose messages */
 };
 
 static bool parse(struct query *q, const char *text, position_list *ret, struct plan *plan)
@@ -62,7 +63,9 @@ static void check_has_read(struct query *q, struct group *g, const struct target
     bool valid = committed >= 0 && (committed <= t->end || t->uncounted);
     if (t->offset <= t->start || (valid && committed >= t->offset))
         return;
-    if (p && group_partition_is_processed(p)) /* The groups were read after the end of the partition. */
+    /* A share group's start offset can stay behind although it has processed everything. Its lag was read after the
+     * partition's end, so a lag of 0 includes the messages to be deleted. */
+    if (p && group_partition_is_processed(p))
         return;
     g_autofree char *file = text_shell_word(query_format(q, ".state/groups/%s/offsets", g->name));
     query_fail(q, EBUSY,
@@ -117,7 +120,8 @@ static void check_hosted_policies(const struct admin *a, void *state, struct pla
     }
 }
 
-/* Kafka would refuse only these topics, and trim the others. It also judges where it does not tell the policy. */
+/* Refuses the whole write if a topic is only compacted. Kafka would refuse only that topic, and delete from the others.
+ * If the policy cannot be read, the check is left to Kafka. */
 static void check_policies(const struct admin *a, void *state, struct plan *plan)
 {
     static const char *const keys[] = {CLEANUP_POLICY, NULL};
@@ -140,7 +144,7 @@ static void check_policies(const struct admin *a, void *state, struct plan *plan
 
 /* ---- for -o confirm, and the record ---- */
 
-/* Returns the number of messages; negative: unknown. */
+/* Returns the number of messages that the topic loses, or -1 if that is unknown. */
 static int64_t review_topic(
         const struct admin *a, struct query *q, const target_list *targets, const struct topic_usage *topic)
 {
@@ -217,7 +221,8 @@ static void add_target(Request *r, const struct target *t)
             (struct DeleteRecordsRequest_DeleteRecordsPartition){t->partition, t->offset};
 }
 
-/* The leader deletes at once, and then waits for its followers. So an error may come after the deletion. */
+/* The leader deletes at once and then waits for its followers, so it may report an error after the deletion. For such
+ * an error this reads the start offset again, and counts the partition as done if it has reached the target. */
 static void settle_doubts(struct query *q, target_list *sent, GArray *results, struct plan *plan)
 {
     bool reread = false;
@@ -253,14 +258,15 @@ static void send_to_leader(const struct admin *a, const struct trimming *op, int
         *wire_add(op->query->memory, sent) = *t;
         g_ptr_array_add(names, (char *)target_name(op->query, t));
     }
-    /* A dead follower delays each of its leaders, and the later ones need time too. */
+    /* A dead follower delays the response of each of its leaders. The timeout is short, to leave time for the other
+     * leaders. */
     ((struct DeleteRecordsRequest *)r->body)->TimeoutMs = MIN(FOLLOWERS_MS, writer_timeout_ms(a) / 8);
     g_autoptr(GArray) results = writer_call(a, leader, r, names->len, (const char *const *)names->pdata, plan);
     settle_doubts(op->query, &sent, results, plan);
     writer_results(a, r, results, advice, plan);
 }
 
-/* After a failure no more is deleted. */
+/* Sends one request to each leader in turn, and stops at the first failure. */
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct trimming *op = state;

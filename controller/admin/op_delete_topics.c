@@ -11,13 +11,13 @@ enum { PROBE_MS = 4000 };
 
 struct deletion {
     const char *name;
-    struct topic_assignment *topic; /* NULL: it does not exist */
+    struct topic_assignment *topic; /* NULL if the topic does not exist */
     enum { DUE, FAILED, DELETED } state;
 };
 
 struct deletions {
     const struct delete_topics *op;
-    char *part;     /* of the tree, that has them all */
+    char *part;     /* the path in the tree that contains all the topics */
     GPtrArray *all; /* struct deletion; only for requests */
 };
 
@@ -38,8 +38,8 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
                     op->names[i], op->names[i]);
 }
 
-/* Whoever deletes an idle topic believes that nobody writes to it. So a confirmation compares the end offsets if the
- * preview showed an old last write, whatever the last write is by then. */
+/* A user who deletes an idle topic believes that nobody writes to it. So if the preview showed the topic as idle, its
+ * end offsets are bound, and the confirmation fails if messages have arrived since. */
 static void bind_idleness(struct review *r, const struct topic_usage *t)
 {
     g_autofree char *term = g_strdup_printf("the end offsets of topic %s", t->name);
@@ -107,7 +107,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_bind_topic(a, name);
         if (topic_may_have_messages(a, name))
             usage_add(&u, name);
-        else if (!plan->carried_out) /* a topic that does not exist has a warning */
+        else if (!plan->carried_out) /* check_for_znodes() warns of a topic that does not exist */
             review_change(a->write->review, "marks %s for deletion%s", name,
                     lookup_topic_exists(a->mirror, name) ? ", which has no partitions" : "");
     }
@@ -130,7 +130,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     plan->record->alters_cluster = is_real || plan->record->sent;
 }
 
-/* ---- as markers ---- */
+/* ---- as znodes in /admin/delete_topics ---- */
 
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
@@ -164,7 +164,8 @@ static bool is_replaced(const struct topic_assignment *old, const struct topic_a
     return old && now && strcmp(old->topic_id, now->topic_id) != 0;
 }
 
-/* `d` has the topic as the mount showed it before the tree was read again. */
+/* Compares `d->topic`, which the mount showed before the tree was refreshed, with the current topic. The deletion stays
+ * DUE only if that is still the same topic. */
 static void resolve(const struct admin *a, struct deletion *d, struct plan *plan)
 {
     g_autoptr(TopicAssignment) shown = d->topic;
@@ -172,13 +173,13 @@ static void resolve(const struct admin *a, struct deletion *d, struct plan *plan
     if (d->topic && !is_replaced(shown, d->topic))
         return;
     d->state = FAILED;
-    if (d->topic) { /* not ESTALE, after which the kernel would repeat the call */
+    if (d->topic) { /* the error is not ESTALE, because the kernel would then repeat the call */
         plan->final = true;
         outcome_failed(a, plan, EBUSY,
                 "topic %s was not deleted: it is a new topic, not the one that the mount showed. To delete it, repeat "
                 "the command",
                 d->name);
-    } else if (lookup_topic_exists(a->mirror, d->name)) { /* in the mount alone */
+    } else if (lookup_topic_exists(a->mirror, d->name)) { /* the topic exists only in the mount */
         g_autofree char *path = path_join("/brokers/topics", d->name);
         txn_delete(plan->txn, path, -1);
     } else {
@@ -198,7 +199,7 @@ static struct deletion *find(const GPtrArray *due, const struct DeleteTopicsResp
     return NULL;
 }
 
-/* True: some were throttled, and can be sent again now. */
+/* Sends the deletions that are DUE. Returns true if some were throttled and can now be sent again. */
 static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *plan)
 {
     g_autoptr(Request) r = request_new(&DeleteTopicsRequest_message, 0);
@@ -226,7 +227,7 @@ static bool send_due(const struct admin *a, const GPtrArray *all, struct plan *p
             again = true;
             continue;
         }
-        /* An unknown id is gone: a broker forwards the request again when the controller changes. */
+        /* An unknown id counts as deleted, because a broker forwards the request again when the controller changes. */
         if (result->code == KERR_UNKNOWN_TOPIC_ID)
             result->code = KERR_NONE;
         bool deleted = writer_result(a, r, result, d ? d->name : result->topic, plan);
@@ -244,7 +245,8 @@ static bool holds(const struct topic_assignment *t, int32_t broker)
     return false;
 }
 
-/* A dead broker stays in Metadata for some seconds, so each holder is asked. `probes`: id -> Request. */
+/* Sends ApiVersions to each broker that holds a replica, because a dead broker stays in Metadata for some seconds.
+ * `probes` maps a broker id to its Request. */
 static void probe_holders(const struct admin *a, const struct topic_assignment *t, GHashTable *probes)
 {
     for (guint i = 0; i < t->partitions->len; i++) {
@@ -259,7 +261,7 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
     }
 }
 
-/* Returns a warning (char *) for each. */
+/* Returns a warning (char *) for each broker that holds a replica and has not answered its probe. */
 static GPtrArray *find_dead_holders(
         const struct admin *a, const char *name, const struct topic_assignment *t, GHashTable *probes)
 {
@@ -296,7 +298,8 @@ static bool has_unregistered_holder(struct mirror *m, const struct topic_assignm
     return false;
 }
 
-/* The review has just asked each registered holder for its logs, so without a doubt those are up. */
+/* The review has just asked each registered broker with a replica for its log sizes. So probes are needed only if
+ * something stayed unknown, or if a broker is not registered. */
 static void foresee_dead_holders(const struct admin *a, void *state, struct plan *plan)
 {
     const struct delete_topics *op = ((struct deletions *)state)->op;
@@ -324,7 +327,7 @@ static bool shows_deletions(struct mirror *m, const void *arg)
     return true;
 }
 
-/* Before anything reads the tree again. */
+/* Saves the topics as the mount shows them. This must run before anything refreshes the tree. */
 static void note_shown(const struct admin *a, void *state, struct plan *plan)
 {
     const struct deletions *all = state;
@@ -340,7 +343,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     const GPtrArray *all = ((struct deletions *)state)->all;
     const char *path = ((struct deletions *)state)->part;
     g_autoptr(GHashTable) probes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)request_free);
-    bool due = a->write->review || admin_reread(a, path, plan); /* only the topics that were reviewed may go */
+    /* A review has refreshed the tree already. A second refresh could find a topic that was not reviewed. */
+    bool due = a->write->review || admin_reread(a, path, plan);
     for (guint i = 0; due && i < all->len; i++) {
         struct deletion *d = all->pdata[i];
         resolve(a, d, plan);

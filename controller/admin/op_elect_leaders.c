@@ -44,7 +44,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
     undo_comment(plan, NULL, "an election cannot be reverted");
 }
 
-/* Entries that wait already stay. */
+/* Partitions that the znode already lists are kept. */
 static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
     const GArray *partitions = state;

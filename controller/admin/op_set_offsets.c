@@ -9,13 +9,13 @@
 #include "fs/base/text.h"
 
 struct setting {
-    struct group_change change; /* its targets are those that change */
+    struct group_change change; /* `change.targets` has only the partitions whose offset changes */
     const char *text;
     target_list named;
 };
 
-/* An export can arrive in several writes, of which only some have this group's lines. False: the operation has ended.
- */
+/* Returns false if the operation has ended. An export of several groups can arrive in several writes, of which only
+ * some have this group's lines. */
 static bool parse(const struct admin *a, const struct setting *s, position_list *ret, struct plan *plan)
 {
     struct query *q = a->write->query;
@@ -55,7 +55,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         *wire_add(c->query->memory, c->targets) = *t;
         cleared += t->committed_metadata && *t->committed_metadata && !t->position->metadata;
     }
-    /* It describes the old offset, and could make a consumer skip messages after the new one. */
+    /* The metadata string is cleared because it describes the old offset, and could make a consumer skip messages after
+     * the new one. */
     if (cleared > 0 && plan->type == PLAN_TXN)
         plan_warn(plan, "the metadata string of %d offset%s was cleared; .state/undo has it", cleared,
                 cleared == 1 ? "" : "s");
@@ -68,7 +69,8 @@ static void validate(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
 }
 
-/* The writer may have stopped at the held line, before those for the other partitions. */
+/* Shows the offsets that stay. The writing program may have stopped at the line that was held, before the lines for the
+ * other partitions. */
 static void tell_result(const struct group_change *c, struct review *review)
 {
     g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);
@@ -153,7 +155,8 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as OffsetCommit and OffsetDelete ---- */
 
-/* The first lookup on a cluster creates __consumer_offsets, whose leaders then need a moment. No event tells when. */
+/* The first FindCoordinator on a cluster creates __consumer_offsets, whose leaders then need a moment. Kafka does not
+ * announce when they are ready, so this polls. */
 static bool await_coordinator(const struct admin *a, const struct group_change *c, struct plan *plan)
 {
     enum { PAUSE_US = 50000 };
@@ -218,7 +221,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     }
     send_one(a, c, commit, committed, "this user needs the Read permission on the group", plan);
     send_one(a, c, deletion, deleted, "this user needs the Delete permission on the group", plan);
-    /* Before Kafka 4, a group goes with its last offset. */
+    /* Before Kafka 4, deleting a group's last offset also deletes the group. */
     if ((c->group->is_new || deleted->len > 0) && plan->record->applied)
         forget_group(a->readers, c->name);
 }

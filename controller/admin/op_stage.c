@@ -7,7 +7,7 @@
 struct staging {
     enum staged_kind kind;
     const char *text;
-    const char *topic; /* whose file is written; NULL: the file is about all topics */
+    const char *topic; /* the topic whose file is written; NULL if the file covers all topics */
     struct query *query;
     struct inventory inventory;
     GHashTable *assignments; /* topic_cache_new() */
@@ -37,7 +37,7 @@ static void stage_offsets(struct staging *s, const struct staged_line *line, str
         g_hash_table_insert(s->offsets, p, (void *)&line->offsets);
 }
 
-/* An invalid znode is replaced, and the replicas that the write does not name are then empty. */
+/* Returns the partition's staged sizes. If the znode is missing or invalid, every replica starts at 0 bytes. */
 static GArray *sizes_before(const struct staging *s, const char *topic, const struct partition_info *p)
 {
     struct mirror *tree = s->query->tree;
@@ -55,7 +55,8 @@ static void stage_size(
         struct staging *s, const struct staged_line *line, struct partition_info *p, const struct replica_info *r)
 {
     GArray *sizes = g_hash_table_lookup(s->sizes, p);
-    if (!sizes && r->bytes == line->bytes) /* What the file shows can be written back, also for adopted messages. */
+    /* An unchanged size can be written back, even for a partition with adopted messages. */
+    if (!sizes && r->bytes == line->bytes)
         return;
     if (p->adopted) {
         refuse_adopted(s, line->topic, p);
@@ -70,7 +71,7 @@ static void stage_size(
             g_array_index(sizes, struct staged_size, i).bytes = line->bytes;
 }
 
-/* False: the line names a broker that has no replica of it. */
+/* Returns false if the line names a broker that has no replica of the partition. */
 static bool stage_partition(struct staging *s, const struct staged_line *line, struct partition_info *p)
 {
     if (s->kind == STAGED_OFFSETS) {
@@ -110,7 +111,8 @@ static void stage_line(struct staging *s, const struct staged_line *line)
     }
 }
 
-/* A long text arrives in many writes, and each of them would look at all logs of its topics. */
+/* Drops the partitions that no line names. A long text arrives in many writes, and each of them would otherwise read
+ * all logs of its topics. */
 static void keep_named_partitions(struct inventory *v, const staged_lines *lines)
 {
     g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL); /* partitions, and topics with `*` */
@@ -152,8 +154,8 @@ static void stage_lines(struct staging *s, const staged_lines *lines)
 
 /* ---- the steps ---- */
 
-/* The file shows whole seconds, so writing it back keeps the milliseconds. Any other line replaces what a clone has
- * copied, and its time is then that of every message. */
+/* The file shows whole seconds, so a time that is written back keeps its milliseconds. A line that changes anything
+ * also removes the STAGED_CLONED mark, and its time then counts as the time of every message. */
 static void put_offsets(
         struct mirror *tree, const char *topic, int32_t partition, struct staged_offsets now, struct plan *plan)
 {

@@ -16,7 +16,8 @@ struct staging {
 
 /* ---- which log dirs a line names ---- */
 
-/* As parse_disk() reads it from the table: encoded, and with single spaces. To be freed. */
+/* Returns the path as parse_disk() would read it from the table: encoded, and with single spaces. The caller frees
+ * it. */
 static char *as_in_a_line(const char *path)
 {
     GString *text = g_string_new(NULL);
@@ -26,7 +27,8 @@ static char *as_in_a_line(const char *path)
     return g_strchomp(g_string_free(text, FALSE));
 }
 
-/* A relative path is compared with the end, since `log.dirs` is often relative to the cluster directory. */
+/* A relative path matches the end of the log dir's path, since `log.dirs` is often relative to the cluster
+ * directory. */
 static bool has_path(const struct disk_info *d, const char *written)
 {
     g_autofree char *shown = as_in_a_line(d->path);
@@ -51,7 +53,7 @@ static bool select_of_broker(struct staging *s, const struct disk_line *line, co
     return found;
 }
 
-/* `brokers` also has the stopped ones without replicas, which the inventory lacks. */
+/* `brokers` also has the stopped brokers without replicas, which the inventory lacks. */
 static void select_log_dirs(
         struct staging *s, const struct broker_ids *brokers, const struct disk_line *line, struct plan *plan)
 {
@@ -83,7 +85,8 @@ static void select_log_dirs(
 
 /* ---- the steps ---- */
 
-/* The logs that the disk has now are part of what is used, so those that come or go later change what is free. */
+/* Stores the space used by files other than logs, instead of the free space. So the free space follows when logs are
+ * added or removed later. */
 static void put_disk(struct tree_edit *e, const char *path, const struct disk_info *d, const struct disk_line *line)
 {
     const struct staged_disk disk = {.total = line->total, .other = line->total - line->free - d->bytes};

@@ -19,7 +19,7 @@ struct staging {
 
 /* ---- one member ---- */
 
-/* Its line in the file, in the query's memory. */
+/* Returns the member's line in the `members` file, in the query's memory. */
 static const char *line_of(struct query *q, struct group_member *m)
 {
     g_autoptr(GString) line = g_string_new(NULL);
@@ -27,7 +27,8 @@ static const char *line_of(struct query *q, struct group_member *m)
     return query_format(q, "%s", line->str);
 }
 
-/* A mistyped name would stage a consumer of nothing, and a test of a script's checks would prove nothing. */
+/* Adds the partitions that `p` names, which must exist. A typo would otherwise stage a member that consumes nothing,
+ * and a test that relies on that member would prove nothing. */
 static void add_existing(struct query *q, const struct group_partition *p, group_partitions *list)
 {
     g_autoptr(TopicAssignment) t = topic_assignment_read(q->tree, p->topic, NULL);
@@ -52,13 +53,14 @@ static void add_change(struct staging *s, const struct group_member *m)
         add_existing(s->query, p, &changed->assigned);
 }
 
-/* What the file shows can be written back, also after a topic's deletion. */
+/* Skips unchanged lines, so that the file can be written back even after one of its topics has been deleted. */
 static void find_changes(struct staging *s, const struct group *g)
 {
     WIRE_FOREACH (m, s->lines.members) {
         struct group_member *old = s->lines.removes_all ? NULL : group_find_member(&g->members, m->id);
         bool is_unchanged = old && strcmp(line_of(s->query, old), line_of(s->query, m)) == 0;
-        /* After a change, a repeated line can take a partition back. */
+        /* After a changed line, an unchanged one counts too, because it can take a partition back from another
+         * member. */
         if (!is_unchanged || s->changed.n > 0)
             add_change(s, m);
     }

@@ -1,4 +1,5 @@
-/* Unregistering a KRaft broker. Kafka does that even to one that holds the only replica of a partition. */
+/* Unregistering a KRaft broker. The checks are made here, because Kafka unregisters even a broker that holds the only
+ * replica of a partition. */
 #include "controller/admin/mover/mover.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
@@ -8,7 +9,7 @@
 
 #define STAYS "broker %d stays registered, because "
 
-/* Returns false if the plan is a refusal. */
+/* Adds the partitions that have a replica on the broker to `names`. Returns false if it has refused the plan. */
 static bool add_assigned(const struct admin *a, int32_t broker, GHashTable *names, struct plan *plan)
 {
     g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
@@ -97,7 +98,7 @@ static bool is_unregistered(struct mirror *tree, const void *broker)
     return !mirror_exists(tree, path);
 }
 
-/* The response has no parts, so only a failure has a result. */
+/* The response has no list of results, so writer_call() reports only a failure, and the outcome is set here. */
 static void send_request(const struct admin *a, void *state, struct plan *plan)
 {
     g_autoptr(Request) r = request_new(&UnregisterBrokerRequest_message, 0);
@@ -109,7 +110,8 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
     else if (response ? error_meaning(response->ErrorCode).effect == EFFECT_UNKNOWN : r->question.sent)
         outcome_unknown(plan, NULL);
     admin_await_shown(a, "/brokers/topics", is_unregistered, state, plan);
-    if (plan->type == PLAN_TXN) /* The config of a fenced broker is unreadable, and goes with it. */
+    /* The tree has an unreadable config for a fenced broker, which must disappear with the broker. */
+    if (plan->type == PLAN_TXN)
         query_reread(a->write->query, "/config/brokers", NULL);
 }
 

@@ -70,7 +70,8 @@ void position_append(GString *out, const char *topic, int32_t partition, int64_t
 
 /* ---- an export of several groups ---- */
 
-/* A group id can have commas and quotes. Returns what follows the field and its comma, or NULL. */
+/* Reads the first CSV field, a group id, which can contain commas and quotes. Returns the text after the field and its
+ * comma, or NULL if there is no comma. */
 static const char *take_csv_field(const char *line, GString *field)
 {
     bool quoted = *line == '"';
@@ -87,7 +88,8 @@ static const char *take_csv_field(const char *line, GString *field)
     return NULL;
 }
 
-/* Adds the line to `selected` if it is the group's. False with a reason if it is no line of an export. */
+/* Adds the line to `selected` if it belongs to `group`. Returns false with a reason if it is not a line of an
+ * export. */
 static bool select_line(struct arena *memory, const char *line, const char *group, GString *selected, char **ret_why)
 {
     g_autoptr(GString) id = g_string_new(NULL);
@@ -131,7 +133,7 @@ bool positions_select_group(const char *text, const char *group, bool expected, 
 
 static bool parse_entry(struct arena *memory, const cJSON *entry, struct position *p, char **ret_why)
 {
-    const int64_t exact = (INT64_C(1) << 53) - 1; /* as a double */
+    const int64_t exact = (INT64_C(1) << 53) - 1; /* cJSON stores numbers as doubles */
     const char *topic = NULL;
     if (!cJSON_IsObject(entry))
         return json_fail(ret_why, "expected an object");

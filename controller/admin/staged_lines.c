@@ -5,7 +5,7 @@
 #include "controller/kafka/json.h"
 #include "fs/base/text.h"
 
-/* The files print a later time as unknown. */
+/* The files of `.state` print a time from the year 10000 on as unknown. */
 #define YEAR_10000_MS INT64_C(253402300800000)
 
 static bool is_unknown(const char *field)
@@ -75,7 +75,8 @@ static bool parse_size(struct arena *memory, const char *const *field, guint n, 
     return true;
 }
 
-/* Otherwise each of many equal lines with `*` would cost a pass over all partitions. */
+/* Keeps only the last line for each topic, partition and broker. Otherwise each of many equal lines with `*` would cost
+ * a pass over all partitions. */
 static void keep_last(staged_lines *lines)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -115,7 +116,8 @@ static guint count_fields(const char *const *field, guint n)
 static bool parse_text(struct arena *memory, const char *field, const char *name, const char **ret, char **ret_why)
 {
     g_autofree char *text = is_unknown(field) ? g_strdup("") : decode_percent(field);
-    if (!text || strpbrk(field, " \t")) /* A comma in the first field has been taken for the separator. */
+    /* A field has a blank only if a comma in the first field has been taken for the separator. */
+    if (!text || strpbrk(field, " \t"))
         return json_fail(ret_why, "%s must be UTF-8, with %%25 for %%, %%20 for a space and %%2C for a comma", name);
     *ret = arena_text(memory, text, strlen(text));
     return true;
@@ -148,7 +150,7 @@ static bool parse_disk(struct arena *memory, const char *const *field, guint n, 
         return false;
     if (line.free > line.total)
         return json_fail(ret_why, "FREE %" PRId64 " is more than TOTAL %" PRId64, line.free, line.total);
-    if (line.total == 0) /* Plans would take that disk for an unknown one, and fill it. */
+    if (line.total == 0) /* Generated plans would take a total of 0 for unknown, and fill the disk. */
         return json_fail(ret_why, "TOTAL must be more than 0; a full disk has FREE 0");
     line.path = join_path(memory, field + 4, n - 4);
     *wire_add(memory, *lines) = line;

@@ -1,5 +1,6 @@
 #pragma once
-/* The lines that tell a hosted cluster what to report. Each parser returns false with a reason, to be freed. Pure. */
+/* Parses the lines that tell a hosted cluster what to report (staging.h). On failure, each parser returns false with a
+ * reason, which the caller frees. Pure. */
 #include "controller/admin/line_fields.h"
 #include "controller/kafka/staged.h"
 #include "controller/readers/group.h"
@@ -8,7 +9,7 @@
 
 struct staged_line {
     const char *topic;
-    int32_t partition, broker;     /* each may be ALL_; a line of offsets has ALL_BROKERS */
+    int32_t partition, broker;     /* may be ALL_PARTITIONS and ALL_BROKERS; offsets are for ALL_BROKERS */
     struct staged_offsets offsets; /* STAGED_OFFSETS */
     int64_t bytes;                 /* STAGED_SIZES */
     bool has_more;                 /* fields follow BYTES, as in "5 GB" or "1 000" */

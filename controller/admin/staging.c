@@ -18,7 +18,7 @@ static void validate(const struct admin *a, void *state, struct plan *plan)
         plan->type = PLAN_NOTHING;
 }
 
-/* They are the setting of a rehearsal, and the script is tried in that setting. */
+/* Staged values are not undone. They set up a rehearsal, in which the undo script itself may be tried. */
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
     undo_nothing(plan, "staged values stay");

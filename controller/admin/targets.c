@@ -54,7 +54,7 @@ static void add_target(struct expansion *e, const struct topic_info *topic, int3
             false};
     if (!g_hash_table_add(e->taken, (char *)target_name(e->query, &t)))
         return;
-    /* What the file shows can be written back, even if it is out of range or its topic has gone. */
+    /* A line that the file shows can be written back, even if its offset is out of range or its topic is gone. */
     if (p->kind == POSITION_OFFSET && t.committed >= 0 && p->value == t.committed && !p->metadata) {
         t.offset = t.committed;
         t.unchanged = true;
@@ -79,7 +79,7 @@ static void add_all_partitions(struct expansion *e, const struct topic_info *top
     for (int32_t k = 0; topic->gone && p->kind == POSITION_NONE && e->group && k < e->group->offsets.n; k++)
         if (strcmp(e->group->offsets.items[k].topic, topic->name) == 0)
             add_target(e, topic, e->group->offsets.items[k].partition, p);
-    if (topic->partitions.n == 0 && e->targets->n == before) /* for its error */
+    if (topic->partitions.n == 0 && e->targets->n == before) /* add_target() then reports why there are no partitions */
         add_target(e, topic, INT32_MAX, p);
 }
 
@@ -170,7 +170,7 @@ static void set_number(
         t->unchanged = t->offset <= t->start && (checked || t->position->kind == POSITION_EARLIEST);
 }
 
-/* The record and a held write name the topics' ids, which the tree has. */
+/* Refreshes the topics in the tree, because the undo steps and a held write use their ids. */
 static bool reread_topics(const struct admin *a, const target_list *targets, struct plan *plan)
 {
     bool one = targets->items[0].topic == targets->items[targets->n - 1].topic;
@@ -255,7 +255,9 @@ void targets_pin(const struct admin *a, const target_list *targets)
             has_guess |= t->is_guess;
         }
     }
-    if (!has_guess) /* As a number, a guess could change nothing, and so no longer be the write that was held. */
+    /* A guess is not replaced by its number. That number could equal the current offset, and the confirmed write would
+     * then differ from its preview. */
+    if (!has_guess)
         review_pin(a->write->review, lines->str);
 }
 
@@ -264,7 +266,8 @@ static const char *shown_offset(struct query *q, int64_t offset)
     return offset < 0 ? "none" : query_format(q, "%" PRId64, offset);
 }
 
-/* Without an offset, a group may start anywhere. */
+/* Counts the messages between the old and the new offset. A group without an offset may start anywhere, so the worst
+ * case is counted. */
 static int64_t count_passed(const struct target *t, bool from_start)
 {
     int64_t now = from_start || t->committed < 0 ? t->start : t->committed;

@@ -1,5 +1,5 @@
 #pragma once
-/* What creating topics and adding partitions share. In op_create_topic.c. */
+/* The functions that creating topics and adding partitions share. op_create_topic.c implements them. */
 #include "controller/admin/configs.h"
 #include "controller/admin/writer.h"
 
@@ -14,11 +14,11 @@ extern const struct operation topic_creation;
 void creation_init(struct creation *c, const struct create_topic *op);
 void creation_clear(struct creation *c);
 
-/* True: the value is too large for a znode, and the plan is a refusal. */
+/* Refuses the plan and returns true if the assignment is too large for a znode. */
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan);
-/* The partitions from `from` on are new. */
+/* Warns of unregistered brokers among the replicas of the new partitions, which begin at index `from`. */
 void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assignment, guint from, struct plan *plan);
-/* The value that a real controller needs for this assignment, which may be NULL. */
+/* Returns the znode data that a real controller needs for `assignment`, which may be NULL. */
 struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment);
 guint topic_count_partitions(struct mirror *m, const char *topic);
 void topic_await_partitions(const struct admin *a, const char *topic, guint partitions, struct plan *plan);
@@ -26,9 +26,11 @@ void topic_await_partitions(const struct admin *a, const char *topic, guint part
 void topic_send_creation(
         const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan);
 
-/* Versions of CreateTopics. One before the first would create what it is asked to validate. */
+/* The first versions of CreateTopics that have ValidateOnly and the default replication factor. Version 0 would create
+ * a topic that it is only meant to validate. */
 enum { VALIDATE_VERSION = 1, DEFAULT_FACTOR_VERSION = 4 };
-/* The replication factor to send in place of the default. 0: the cluster fills it in, or the plan is a refusal. */
+/* Returns the default replication factor if the broker is too old to fill it in. Otherwise it returns 0, as it does
+ * after refusing the plan. */
 int32_t topic_default_factor(const struct admin *a, struct plan *plan);
 /* `assignment` and `config` may be NULL. */
 void topic_add_to_request(
