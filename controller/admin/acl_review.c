@@ -45,7 +45,7 @@ static bool cluster_denies_by_default(const struct admin *a)
 
 /* Returns whether the resource already has ACLs through the wildcard (PATTERN_LITERAL) or through a prefix
  * (PATTERN_PREFIXED). */
-static bool is_covered(const struct admin *a, const struct acl_resource *r, int8_t pattern)
+static bool has_acls_by_pattern(const struct admin *a, const struct acl_resource *r, int8_t pattern)
 {
     g_autofree char *parent = acl_parent(r->type, pattern), *name = resource_real_name(&a->dialect, r->name);
     g_autoptr(GPtrArray) nodes = mirror_children(a->mirror, parent);
@@ -71,8 +71,8 @@ static bool allows_everyone(const GArray *acls)
 
 static bool may_lock_out(const struct admin *a, const struct acl_resource *r, const GArray *after)
 {
-    return !allows_everyone(after) && !is_covered(a, r, PATTERN_LITERAL) && !is_covered(a, r, PATTERN_PREFIXED) &&
-           !cluster_denies_by_default(a);
+    return !allows_everyone(after) && !has_acls_by_pattern(a, r, PATTERN_LITERAL) &&
+           !has_acls_by_pattern(a, r, PATTERN_PREFIXED) && !cluster_denies_by_default(a);
 }
 
 /* ---- entries ---- */

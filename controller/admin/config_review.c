@@ -151,7 +151,7 @@ static void free_text(void *text)
 }
 
 /* A topic that is being deleted is not bound, because an earlier write of the same confirmation may be deleting it. */
-static bool is_going(struct mirror *m, const char *topic)
+static bool is_being_deleted(struct mirror *m, const char *topic)
 {
     return lookup_topic_is_marked(m, topic) || !lookup_topic_exists(m, topic);
 }
@@ -166,7 +166,7 @@ static void tell_shifts(struct judgement *j)
         const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
         const struct harm *h = &g_array_index(j->harms, struct harm, i);
         g_autofree char *term = g_strdup_printf("the messages or the effective settings of topic %s", t->name);
-        bool binds = of_topic || !is_going(j->admin->mirror, t->name);
+        bool binds = of_topic || !is_being_deleted(j->admin->mirror, t->name);
         if (t->empty)
             continue;
         if (binds && !of_topic)
@@ -198,7 +198,7 @@ static void tell_shifts(struct judgement *j)
 
 /* Returns the words that say for how long the count of expiring messages is valid. Under a size limit that is only now,
  * because it is unknown how fast a partition will grow. */
-static char *horizon(const struct usage *u)
+static char *expiry_period_text(const struct usage *u)
 {
     bool by_age = false, by_size = false;
     for (guint i = 0; i < u->topics->len; i++) {
@@ -235,7 +235,8 @@ static void tell_messages(const struct judgement *j)
     }
     if (!any)
         return;
-    g_autofree char *all = usage_messages(j->usage.uncounted, messages, at_least), *when = horizon(&j->usage);
+    g_autofree char *all = usage_messages(j->usage.uncounted, messages, at_least),
+                    *when = expiry_period_text(&j->usage);
     if (!expires || messages < 0 || expiring < 0)
         review_loss(r, "%s %s", all, expires ? "may expire" : "would be kept less safely");
     else
@@ -347,7 +348,7 @@ static GHashTable *both_sides(const struct entity_update *u)
 
 /* Returns whether the write would be held even if it removed no key. A file is validated while its lines arrive. The
  * keys of its later lines are still missing then, which is no reason to hold the write. */
-static bool lines_stop(const struct admin *a, const struct entity_update *u, GHashTable *without_removals)
+static bool is_held_without_removals(const struct admin *a, const struct entity_update *u, GHashTable *without_removals)
 {
     __attribute__((cleanup(review_clear))) struct review trial;
     struct review *real = a->write->review;
@@ -385,7 +386,7 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(GHashTable) all = both_sides(u);
     g_autoptr(GPtrArray) keys = text_sorted_keys(all);
     bool may_be_partial = op->validate_only && g_hash_table_size(all) > g_hash_table_size(u->after);
-    if (may_be_partial && !a->write->review->takes && !lines_stop(a, u, all))
+    if (may_be_partial && !a->write->review->takes && !is_held_without_removals(a, u, all))
         return;
     g_autoptr(GString) series = g_string_new(NULL);
     g_string_printf(series, "configs of kind %d%s", u->entity.kind, op->scope == SCOPE_NODE ? ", removed" : "");

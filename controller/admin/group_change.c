@@ -69,9 +69,9 @@ static bool may_skip_uncounted(const struct target *t)
 const char *group_change_skips(const struct group_change *c)
 {
     int64_t sum = 0;
-    bool unknown = c->group->view == VIEW_MAY_BE_STALE, loses_place = false, at_least = false, uncounted = false;
+    bool unknown = c->group->view == VIEW_MAY_BE_STALE, deletes_offset = false, at_least = false, uncounted = false;
     WIRE_FOREACH (t, c->targets) {
-        loses_place |= t->offset < 0;
+        deletes_offset |= t->offset < 0;
         at_least |= t->offset < 0 && t->stalled;
         if (t->uncounted)
             uncounted |= may_skip_uncounted(t);
@@ -81,11 +81,11 @@ const char *group_change_skips(const struct group_change *c)
             sum = add_saturating(sum, count_skipped(t));
     }
     unknown |= uncounted;
-    if (sum == 0 && !unknown && !loses_place)
+    if (sum == 0 && !unknown && !deletes_offset)
         return NULL;
     g_autofree char *messages = usage_messages(uncounted, unknown ? -1 : sum, at_least);
     return query_format(c->query, "%s can skip %s%s", c->group->name, messages,
-            loses_place && !unknown ? ", and those that arrive before it starts" : "");
+            deletes_offset && !unknown ? ", and those that arrive before it starts" : "");
 }
 
 /* The distance between two offsets is an upper bound even where the partition's ends are unknown. Without an

@@ -362,7 +362,7 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
 }
 
 /* A broker's own config must be sent to that broker. */
-static int32_t addressee(const struct entity_update *u)
+static int32_t destination_broker(const struct entity_update *u)
 {
     int32_t broker;
     return u->entity.kind == ENTITY_BROKER && path_number(u->entity.name, &broker) ? broker : TO_CONTROLLER;
@@ -376,7 +376,7 @@ static void send_settings(const struct admin *a, const struct entity_update *u, 
         if (scram_mechanism(u, keys->pdata[i]))
             g_ptr_array_remove_index(keys, i);
     g_autoptr(Request) r = proposal_request(&(struct proposal){&u->entity, keys, u->after, apply});
-    int32_t broker = addressee(u);
+    int32_t broker = destination_broker(u);
     if (keys->len == 0)
         return;
     if (broker != TO_CONTROLLER && !lookup_is_registered(a->mirror, broker))

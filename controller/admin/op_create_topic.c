@@ -228,7 +228,7 @@ void topic_await_partitions(const struct admin *a, const char *topic, guint part
 
 /* Sleeps and returns true if the creation should be retried. In ZooKeeper mode a deleted topic leaves Metadata before
  * its name is free, and no request shows when it is free. */
-static bool outwaits_deletion(const struct admin *a, const char *topic, int error_code, int *tries)
+static bool wait_for_deletion(const struct admin *a, const char *topic, int error_code, int *tries)
 {
     if (error_code != KERR_TOPIC_ALREADY_EXISTS || admin_facts(a).kraft ||
             topic_count_partitions(a->mirror, topic) > 0 || ++*tries > 30)
@@ -302,7 +302,7 @@ void topic_send_creation(
         ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
         g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);
         const struct result *result = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
-        again = result && outwaits_deletion(a, op->name, result->code, &tries);
+        again = result && wait_for_deletion(a, op->name, result->code, &tries);
         if (result && !again)
             writer_result(a, r, result, NULL, plan);
     }

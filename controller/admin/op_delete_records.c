@@ -223,7 +223,7 @@ static void add_target(Request *r, const struct target *t)
 
 /* The leader deletes at once and then waits for its followers, so it may report an error after the deletion. For such
  * an error this reads the start offset again, and counts the partition as done if it has reached the target. */
-static void settle_doubts(struct query *q, target_list *sent, GArray *results, struct plan *plan)
+static void resolve_unknown_results(struct query *q, target_list *sent, GArray *results, struct plan *plan)
 {
     bool reread = false;
     for (guint k = 0; k < results->len; k++) {
@@ -262,7 +262,7 @@ static void send_to_leader(const struct admin *a, const struct trimming *op, int
      * leaders. */
     ((struct DeleteRecordsRequest *)r->body)->TimeoutMs = MIN(FOLLOWERS_MS, writer_timeout_ms(a) / 8);
     g_autoptr(GArray) results = writer_call(a, leader, r, names->len, (const char *const *)names->pdata, plan);
-    settle_doubts(op->query, &sent, results, plan);
+    resolve_unknown_results(op->query, &sent, results, plan);
     writer_results(a, r, results, advice, plan);
 }
 

@@ -7,7 +7,7 @@
 #include "fs/base/text.h"
 
 /* The log dir that the plan names for one replica. The strings belong to the plan's JSON. */
-struct wish {
+struct named_dir {
     const char *topic, *dir;
     int32_t partition, broker;
 };
@@ -18,7 +18,7 @@ static bool is_any(const cJSON *dir)
 }
 
 /* Adds the log dirs of an entry whose other fields are valid. Returns what is wrong with `log_dirs`, or NULL. */
-static char *add_wishes(GArray *wishes, const cJSON *entry)
+static char *add_named_dirs(GArray *named_dirs, const cJSON *entry)
 {
     const cJSON *dirs = cJSON_GetObjectItemCaseSensitive(entry, "log_dirs");
     const cJSON *replicas = cJSON_GetObjectItemCaseSensitive(entry, "replicas");
@@ -35,7 +35,8 @@ static char *add_wishes(GArray *wishes, const cJSON *entry)
         if (!cJSON_IsString(dir) || !broker || cJSON_GetArraySize(dirs) != cJSON_GetArraySize(replicas))
             return g_strdup_printf(
                     "%s-%d needs a path or \"any\" for each replica", text_clip(topic), partition->valueint);
-        g_array_append_vals(wishes, &(struct wish){topic, dir->valuestring, partition->valueint, broker->valueint}, 1);
+        g_array_append_vals(
+                named_dirs, &(struct named_dir){topic, dir->valuestring, partition->valueint, broker->valueint}, 1);
     }
     return NULL;
 }
@@ -46,7 +47,7 @@ static bool is_same_dir(const char *asked, const char *real)
     return g_path_is_absolute(asked) && strcmp(one, other) == 0;
 }
 
-static char *why_changes(const struct inventory *v, const struct wish *w)
+static char *why_changes(const struct inventory *v, const struct named_dir *w)
 {
     const struct broker_info *b = inventory_broker(v, w->broker);
     const struct partition_info *p = topic_partition_info(inventory_topic(v, w->topic), w->partition);
@@ -64,13 +65,13 @@ static char *why_changes(const struct inventory *v, const struct wish *w)
             w->broker, w->topic, w->partition);
 }
 
-static char *find_change(struct query *q, const GArray *wishes)
+static char *find_change(struct query *q, const GArray *named_dirs)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     topic_names names = {0};
     struct inventory v;
-    for (guint i = 0; i < wishes->len; i++) {
-        const char *topic = g_array_index(wishes, struct wish, i).topic;
+    for (guint i = 0; i < named_dirs->len; i++) {
+        const char *topic = g_array_index(named_dirs, struct named_dir, i).topic;
         if (g_hash_table_add(seen, (char *)topic))
             *wire_add(q->memory, names) = topic;
     }
@@ -79,8 +80,8 @@ static char *find_change(struct query *q, const GArray *wishes)
     if (!q->reader->topics(q, &v, &names))
         return g_strdup_printf("the log dirs are unknown: %s", query_take_failure(q).why);
     /* Only brokers with a replica are asked for their log dirs, so the new replicas are added to the inventory. */
-    for (guint i = 0; i < wishes->len; i++) {
-        const struct wish *w = &g_array_index(wishes, struct wish, i);
+    for (guint i = 0; i < named_dirs->len; i++) {
+        const struct named_dir *w = &g_array_index(named_dirs, struct named_dir, i);
         struct topic_info *t = inventory_topic(&v, w->topic);
         struct partition_info *p = topic_partition_info(t, w->partition);
         if (!p && t && !t->gone && t->unknown.err != 0)
@@ -91,18 +92,18 @@ static char *find_change(struct query *q, const GArray *wishes)
     q->reader->logs(q, &v);
     query_take_failure(q);
     char *why = NULL;
-    for (guint i = 0; !why && i < wishes->len; i++)
-        why = why_changes(&v, &g_array_index(wishes, struct wish, i));
+    for (guint i = 0; !why && i < named_dirs->len; i++)
+        why = why_changes(&v, &g_array_index(named_dirs, struct named_dir, i));
     return why;
 }
 
 char *admin_why_log_dirs_matter(const struct admin *a, const cJSON *plan)
 {
-    g_autoptr(GArray) wishes = g_array_new(FALSE, FALSE, sizeof(struct wish));
+    g_autoptr(GArray) named_dirs = g_array_new(FALSE, FALSE, sizeof(struct named_dir));
     for (const cJSON *entry = cJSON_GetObjectItemCaseSensitive(plan, "partitions")->child; entry; entry = entry->next) {
-        char *why = add_wishes(wishes, entry);
+        char *why = add_named_dirs(named_dirs, entry);
         if (why)
             return why;
     }
-    return wishes->len > 0 ? find_change(a->write->query, wishes) : NULL;
+    return named_dirs->len > 0 ? find_change(a->write->query, named_dirs) : NULL;
 }

@@ -1,5 +1,5 @@
 /* Decides which moves of a plan are sent now, and which wait because of max_moves. A broker has max_moves slots, and
- * each replica that is being copied to it takes one. The total number of moving partitions is limited too. */
+ * each replica that is being copied to it takes one. On KRaft, the number of moving partitions is limited too. */
 #include "controller/admin/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/moves/pacer.h"
@@ -28,13 +28,13 @@ static void count_running(const struct admin *a, const struct batch *b, struct p
 
 /* Takes a slot on each broker that the move adds, and returns false if the move must wait. A running move that adds no
  * broker needs no slot. */
-static bool has_place(const struct partition_assignment *p, const struct move *m, struct places *places)
+static bool take_slots(const struct partition_assignment *p, const struct move *m, struct places *places)
 {
     g_autoptr(BrokerIds) added = broker_ids_without(m->target, p->replicas);
     return (m->in_progress && added->n == 0) || places_take(places, added);
 }
 
-static void let_wait(const struct admin *a, const struct batch *b, const struct move *m)
+static void queue_move(const struct admin *a, const struct batch *b, const struct move *m)
 {
     const struct topic_assignment *topic = topic_cache_topic(b->topics, a->mirror, m->topic);
     g_ptr_array_add(b->write->added, waiting_move_new(m->topic, topic->topic_id, partition_of(a, b, m), m->target));
@@ -57,10 +57,10 @@ static void select_paced(const struct admin *a, struct batch *b, GHashTable *lis
         const struct partition_assignment *p = partition_of(a, b, m);
         if (is_finished(p, m, listed))
             continue;
-        if (has_place(p, m, &places))
+        if (take_slots(p, m, &places))
             g_array_append_val(b->sent, *m);
         else
-            let_wait(a, b, m);
+            queue_move(a, b, m);
     }
     if (a->write->review && b->write->added->len > 0)
         keep_review(a->write->review, b->write->reviewed);

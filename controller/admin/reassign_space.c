@@ -10,7 +10,7 @@ struct transfer {
     struct broker_ids *added; /* the replicas that this write adds; NULL if it does not name the partition */
 };
 
-struct survey {
+struct space_check {
     const struct admin *admin;
     GHashTable *topics;    /* topic_cache_new() */
     GArray *transfers;     /* struct transfer */
@@ -25,7 +25,7 @@ static void clear_transfer(void *item)
     broker_ids_unref(t->added);
 }
 
-static void add_written(struct survey *s, const struct move *m)
+static void add_written(struct space_check *s, const struct move *m)
 {
     const struct partition_assignment *p =
             topic_cache_partition(s->topics, s->admin->mirror, m->topic, m->partition, NULL);
@@ -37,7 +37,7 @@ static void add_written(struct survey *s, const struct move *m)
         g_hash_table_add(s->receivers, GINT_TO_POINTER(added->id[k]));
 }
 
-static bool adds_to_receiver(const struct survey *s, const struct partition_assignment *p, const BrokerIds *target)
+static bool adds_to_receiver(const struct space_check *s, const struct partition_assignment *p, const BrokerIds *target)
 {
     for (uint32_t k = 0; k < target->n; k++) {
         bool is_new = broker_ids_contain(p->adding, target->id[k]) || !broker_ids_contain(p->replicas, target->id[k]);
@@ -47,7 +47,7 @@ static bool adds_to_receiver(const struct survey *s, const struct partition_assi
     return false;
 }
 
-static void add_running(struct survey *s, const struct reassignment_entry *e)
+static void add_running(struct space_check *s, const struct reassignment_entry *e)
 {
     if (!e->topic || !e->replicas)
         return;
@@ -66,7 +66,7 @@ static bool can_cordon(const struct admin *a)
 
 /* Asks only the brokers that receive a replica, or whose replica sizes or cordons matter. So an unrelated broker that
  * is down causes no delay. */
-static void ask_brokers(const struct survey *s, Space *space)
+static void ask_brokers(const struct space_check *s, Space *space)
 {
     g_autoptr(GHashTable) wanted = g_hash_table_new(NULL, NULL);
     bool with_kept = can_cordon(s->admin);
@@ -90,7 +90,7 @@ static void ask_brokers(const struct survey *s, Space *space)
         disk_space_receive(s->admin->write->query, requests->pdata[i], space);
 }
 
-static void measure_hosted(const struct survey *s, Space *space)
+static void measure_hosted(const struct space_check *s, Space *space)
 {
     struct query *q = s->admin->write->query;
     topic_names names = {0};
@@ -110,7 +110,7 @@ static void tell(const struct admin *a, const struct space_warning *w, struct pl
     review_bind(a->write->review, term, "no");
 }
 
-static void check(struct survey *s, Space *space, bool has_waited, struct plan *plan)
+static void check(struct space_check *s, Space *space, bool has_waited, struct plan *plan)
 {
     const struct admin *a = s->admin;
     g_autoptr(Bytes) listing = lookup_data(a->mirror, REASSIGN_PARTITIONS);
@@ -148,7 +148,7 @@ void reassign_check_space(const struct admin *a, struct batch *b, struct plan *p
     g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL), receivers = g_hash_table_new(NULL, NULL);
     g_autoptr(GArray) transfers = g_array_new(FALSE, FALSE, sizeof(struct transfer));
     g_array_set_clear_func(transfers, clear_transfer);
-    struct survey s = {a, b->topics, transfers, named, receivers};
+    struct space_check s = {a, b->topics, transfers, named, receivers};
     for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
         add_written(&s, &g_array_index(moves, struct move, i));
     bool asks_for_cordons = b->kind != BATCH_CANCEL && can_cordon(a);

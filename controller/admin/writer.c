@@ -29,14 +29,14 @@ Request *writer_api_versions(const struct admin *a)
 
 static void fail(const struct admin *a, const Request *r, bool unknown, const char *subject, struct plan *plan)
 {
-    const char *doubt = "";
+    const char *uncertainty = "";
     if (unknown && r->err == error_meaning(r->error_if_repeated).err) {
-        doubt = "the outcome is unknown, because either this write or another client has just made the change: ";
+        uncertainty = "the outcome is unknown, because either this write or another client has just made the change: ";
         plan->record->contradicted = true;
     } else if (unknown) {
-        doubt = "the outcome is unknown, and the cluster may still apply it: ";
+        uncertainty = "the outcome is unknown, and the cluster may still apply it: ";
     }
-    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "", doubt, r->why);
+    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "", uncertainty, r->why);
 }
 
 /* Returns whether the error may come from a second delivery of this request, after the first has succeeded. "Marked for
