@@ -1,5 +1,5 @@
 #pragma once
-/* Notices a throttled copy that falls behind, because producers write faster than the rate allows. Pure. */
+/* Warns when a throttled copy falls behind, because producers write faster than the rate allows. Pure. */
 #include "controller/moves/reconciler.h"
 
 /* Returns STEP_MEASURE or STEP_WAIT. */
@@ -11,5 +11,6 @@ struct backlog_sample {
     int32_t partition;
     int64_t bytes;
 };
-/* `samples` lacks the moves whose sizes are unknown. */
+/* Takes the result of a STEP_MEASURE. `samples` (struct backlog_sample) lacks the moves that have no backlog, and those
+ * whose sizes are unknown. */
 void backlog_measured(struct reconciler *r, const GArray *samples, int64_t now_ms);

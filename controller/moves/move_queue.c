@@ -156,7 +156,8 @@ static bool are_running(const GArray *registered, const struct broker_ids *broke
     return true;
 }
 
-/* After a request with an unknown outcome, a move counts as running and still waits. It must not wait for itself. */
+/* After a request with an unknown outcome, a move counts as running but is still queued. It must not wait for the place
+ * that it holds itself. */
 static bool holds_place(const struct places *places, const struct waiting_move *m)
 {
     g_autofree char *name = partition_name(m->topic, m->partition);

@@ -8,7 +8,7 @@ enum {
     MIN_POLL_MS = 100,
     BUSY_POLL_MS = 500,   /* The longest pause while a move waits for one that copies. */
     IDLE_POLL_MS = 2000,  /* The longest pause otherwise. */
-    UNSEEN_MS = 35000,    /* A requested move shows within this time, or no longer holds a place. */
+    UNSEEN_MS = 35000,    /* A requested move shows in the tree within this time, or is no longer waited for. */
     QUICK_MOVE_MS = 1000, /* A move with few messages ends within this time. */
     RETRY_MS = 500,
     MAX_RETRY_MS = 5000,
@@ -16,7 +16,7 @@ enum {
     MAX_CONFLICTS = 100,
 };
 
-/* A line that the pacer would repeat for each batch is logged once. */
+/* Logs a line only once, because the pacer would otherwise repeat it for each batch. */
 G_GNUC_PRINTF(3, 4) static void report_once(struct reconciler *r, int err, const char *fmt, ...)
 {
     va_list args;
@@ -132,7 +132,7 @@ void pacer_await_running(struct reconciler *r, int64_t now_ms)
     reassignment_keep_last(r->awaited);
 }
 
-/* Removes the `entries` that have ended. */
+/* Returns whether any of the `entries` is making progress, and removes those that have ended. */
 static bool any_goes_on(struct reconciler *r, GArray *entries, int64_t now_ms)
 {
     struct own_moves moves = {.entries = entries, .copying_ms = r->pacer.copying_ms};
@@ -149,7 +149,7 @@ static bool is_copying(struct reconciler *r, int64_t now_ms)
     /* The controller stops listing a move a moment before the brokers learn of its end. */
     if (any_goes_on(r, r->awaited, now_ms))
         return true;
-    /* A move is listed before its topic shows it. */
+    /* admin/reassign_partitions lists a move before the topic's assignment shows it. */
     g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
     guint counted = running->len;
     if (any_goes_on(r, running, now_ms))
@@ -157,7 +157,8 @@ static bool is_copying(struct reconciler *r, int64_t now_ms)
     return running->len < counted && p->start_err == 0 && now_ms - p->copying_ms < UNSEEN_MS;
 }
 
-/* A move is checked when it gets a place. Behind moves that cannot go on, it would never be. */
+/* Skips the waiting moves of deleted topics. A move is normally checked when it gets a place, which never happens if it
+ * waits behind moves that are stuck. */
 static void skip_deleted(struct reconciler *r)
 {
     g_autoptr(GPtrArray) waiting = move_queue_waiting(&r->queue);
@@ -169,7 +170,8 @@ static void skip_deleted(struct reconciler *r)
     }
 }
 
-/* A plan that is held up by a failure must not look as if it had settled. */
+/* Decides whether the plan is progressing or blocked. A plan that a failure holds up must not look as if it had
+ * settled. */
 static void judge_progress(struct reconciler *r, int64_t now_ms)
 {
     struct pacer *p = &r->pacer;
@@ -190,7 +192,8 @@ static void judge_progress(struct reconciler *r, int64_t now_ms)
     r->config.report(r->config.ctx, err, REASSIGN_PARTITIONS, line);
 }
 
-/* A move needs the brokers that it adds, and one that leads. Returns true if it adds any to the set `down`. */
+/* A move needs the brokers that it adds, and a leader to copy from. Adds those that are down to the set `down`, and
+ * returns whether there are any. */
 static bool needs_dead_broker(
         struct mirror *tree, GHashTable *topics, const struct reassignment_entry *e, GHashTable *down)
 {
@@ -239,9 +242,9 @@ void pacer_warn_of_dead_brokers(const struct reconciler *r, int64_t now_ms)
 
 /* ---- the next step ---- */
 
-/* Moves that have just begun may be small, so the first pause is short. It counts from their start: a reading right
- * after it would find only the quickest move ended, and would split the next batch. A poll takes at most a tenth of
- * the time of the broker that answers it. */
+/* Returns when to poll next. Moves that have just begun may be small, so the first pause is short. It counts from their
+ * start: a poll right after the start would find only the quickest move ended, and would split the next batch. Polling
+ * takes at most a tenth of the time of the broker that responds. */
 static int64_t next_read_ms(const struct reconciler *r)
 {
     const struct pacer *p = &r->pacer;

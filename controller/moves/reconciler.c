@@ -73,7 +73,7 @@ void reconciler_feed(struct reconciler *r, const struct commit *commit)
             r->pacer.has_news = true;
         if (is_listing || path_child_of(c->path, "/brokers/topics")) {
             tell_throttle(r, NEWS_OF_MOVES);
-            r->cleanup.surveyed_ms = 0; /* The survey of a running cleanup may lack a move. */
+            r->cleanup.refreshed_ms = 0; /* The last refresh of a running cleanup may lack a move. */
         } else if (c->type != NODE_DELETED && path_child_of(c->path, "/brokers/ids")) {
             tell_throttle(r, NEWS_URGENT); /* The broker may have missed an edit. */
         }
@@ -98,9 +98,9 @@ void reconciler_begin_write(struct reconciler *r, struct move_write *w, int64_t 
             .added = g_ptr_array_new_with_free_func(waiting_move_free),
             .reviewed = text_set_new(),
             .changes = g_ptr_array_new_with_free_func(throttle_change_free)};
-    if (throttle_ledger_is_empty(r->ledger)) /* Otherwise the next cleanup does this, after a fresh reading. */
+    if (throttle_ledger_is_empty(r->ledger)) /* Otherwise the next cleanup does this, after a refresh. */
         throttle_forget_ended(r, now_ms);
-    g_clear_pointer(&r->cleanup.paths, g_ptr_array_unref); /* Its survey will be out of date. */
+    g_clear_pointer(&r->cleanup.paths, g_ptr_array_unref); /* The write makes the running cleanup's refresh stale. */
     r->cleanup.goes_first = false;
 }
 
@@ -126,13 +126,13 @@ void reconciler_end_write(struct reconciler *r, struct move_write *w, enum txn_f
     int64_t late_ms = now_ms + LATE_REQUEST_MS;
     started_moves_end_request(&r->started, w->in_doubt || fate == TXN_IN_DOUBT ? late_ms : 0);
     for (guint i = 0; fate == TXN_IN_DOUBT && i < w->changes->len; i++)
-        throttle_ledger_doubt(r->ledger, ((struct throttle_change *)w->changes->pdata[i])->path, late_ms);
+        throttle_ledger_mark_in_doubt(r->ledger, ((struct throttle_change *)w->changes->pdata[i])->path, late_ms);
     if (fate == TXN_COMMITTED)
         update_queue(r, w);
     if (w->drops == DROP_ALWAYS || (w->drops == DROP_UNLESS_REFUSED && fate != TXN_NOT_COMMITTED))
         move_queue_remove_all(&r->queue);
     pacer_wake(r, now_ms);
-    if (w->drops != DROP_NOTHING || w->replaced->len > 0) /* The user may have given them other targets. */
+    if (w->drops != DROP_NOTHING || w->replaced->len > 0) /* The user may have given the awaited moves other targets. */
         g_array_set_size(r->awaited, 0);
     pacer_await_running(r, now_ms);
     if (!throttle_ledger_is_empty(r->ledger))

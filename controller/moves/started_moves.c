@@ -4,8 +4,8 @@ struct started_move {
     char *topic;
     int32_t partition;
     struct broker_ids *target;
-    struct broker_ids *origin; /* NULL: not read yet */
-    enum throttle_urge urge;
+    struct broker_ids *origin; /* The replicas before the move, or NULL until they have been read. */
+    enum throttle_action action;
     bool taken_over;
     bool managed;      /* Its throttle is, or was, this mount's. */
     bool is_requested; /* The current write has added it. */
@@ -21,7 +21,7 @@ static void move_free(void *move)
     g_free(m);
 }
 
-/* The order of the replicas does not matter for what is copied. */
+/* Returns the key of a move. The target is sorted, because the order of the replicas does not affect what is copied. */
 static char *name_of(const char *topic, int32_t partition, const struct broker_ids *target)
 {
     g_autoptr(GArray) ids = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(int32_t)), target->id, target->n);
@@ -49,7 +49,7 @@ static struct started_move *add(
     char *name = name_of(topic, partition, target);
     const struct started_move *earlier = g_hash_table_lookup(o->moves, name);
     struct started_move *m = g_new(struct started_move, 1);
-    *m = (struct started_move){g_strdup(topic), partition, broker_ids_ref(target), .urge = THROTTLE_START};
+    *m = (struct started_move){g_strdup(topic), partition, broker_ids_ref(target), .action = THROTTLE_START};
     if (earlier) {
         m->taken_over = earlier->taken_over;
         m->managed = earlier->managed;
@@ -95,7 +95,7 @@ void started_moves_renew(struct started_moves *o)
     g_autoptr(GList) all = g_hash_table_get_values(o->moves);
     for (const GList *l = all; l; l = l->next) {
         struct started_move *m = l->data;
-        m->urge = THROTTLE_SET;
+        m->action = THROTTLE_SET;
         m->taken_over = false;
     }
 }
@@ -143,7 +143,8 @@ GArray *started_moves_running(const struct started_moves *o, struct mirror *m, i
     return running;
 }
 
-/* A move is listed before its topic shows it, so the list is read first. If the list is unknown, none has ended. */
+/* admin/reassign_partitions lists a move before the topic's assignment shows it, so the list is read first. If the list
+ * is unknown, no move counts as ended. */
 bool started_moves_find_ended(
         struct started_moves *o, struct mirror *m, const struct move_queue *queue, int64_t now_ms, bool forget)
 {
@@ -186,9 +187,9 @@ GArray *started_moves_needs(struct started_moves *o, struct mirror *m, bool has_
         if (!move->origin)
             continue;
         struct throttle_need need = {
-                move->topic, move->partition, move->origin, move->target, move->urge, move->taken_over};
+                move->topic, move->partition, move->origin, move->target, move->action, move->taken_over};
         g_array_append_val(needs, need);
-        move->urge = THROTTLE_KEEP;
+        move->action = THROTTLE_KEEP;
         move->managed |= has_rate || move->taken_over;
     }
     return needs;

@@ -1,16 +1,18 @@
-/* When a cleanup runs. */
+/* Schedules the cleanups of the throttle (see struct cleanup). */
 #include "controller/moves/throttle.h"
 #include "fs/tree/path.h"
 
 enum {
-    ROUTINE_MS = 2000, /* A polled tree may be read only on demand, and no event announces a config's return. */
+    /* Cleanups are also periodic, because a polled tree may be read only on demand, and a change of a config
+     * does not count as news. */
+    ROUTINE_MS = 2000,
     SHARED_ROUTINE_MS = 10000,
     MAX_PAUSE_MS = 60000,
     MAX_REST_MS = 1000,
-    SURVEY_LASTS_MS = 1000,
-    MAX_DELAY_MS = 10000, /* Starts put a cleanup off for at most this long, */
-    MAX_ENDED = 200,      /* or until this many moves have ended, because a topic's lists would fill up. */
-    MOVES_PER_MS = 100,   /* About this many can be compared with the tree in a millisecond. */
+    MAX_REFRESH_AGE_MS = 1000,
+    MAX_DELAY_MS = 10000, /* Starting moves can delay a cleanup for at most this long. */
+    MAX_ENDED = 200,      /* That delay also ends after this many more moves, or a topic's lists would grow too long. */
+    MOVES_PER_MS = 100,   /* About this many moves can be compared with the tree in a millisecond. */
 };
 
 void throttle_set_rate(struct reconciler *r, struct throttle_rate rate)
@@ -33,7 +35,8 @@ GPtrArray *throttle_update(struct reconciler *r, enum throttle_selection selecti
     return throttle_ledger_pending(r->ledger, selection);
 }
 
-/* A large plan brings news for each of its partitions, so there is a rest after each look at them. */
+/* A large plan causes an event for each of its partitions. Processing one compares all moves with the tree, so a pause
+ * follows each time. */
 void throttle_take_news(struct reconciler *r, int64_t now_ms)
 {
     struct cleanup *c = &r->cleanup;
@@ -56,16 +59,16 @@ void throttle_take_news(struct reconciler *r, int64_t now_ms)
         c->goes_first = true;
 }
 
-bool throttle_needs_survey(const char *path, int64_t surveyed_ms, int64_t now_ms)
+bool throttle_needs_refresh(const char *path, int64_t refreshed_ms, int64_t now_ms)
 {
-    return path_child_of(path, "/config/brokers") && now_ms - surveyed_ms > SURVEY_LASTS_MS;
+    return path_child_of(path, "/config/brokers") && now_ms - refreshed_ms > MAX_REFRESH_AGE_MS;
 }
 
 struct step throttle_next(struct reconciler *r, int64_t earliest_ms, int64_t now_ms)
 {
     struct cleanup *c = &r->cleanup;
-    if (c->paths && throttle_needs_survey(c->paths->pdata[0], c->surveyed_ms, now_ms))
-        return (struct step){.type = STEP_SURVEY};
+    if (c->paths && throttle_needs_refresh(c->paths->pdata[0], c->refreshed_ms, now_ms))
+        return (struct step){.type = STEP_REFRESH};
     if (c->paths)
         return (struct step){.type = STEP_EDIT, .items = g_ptr_array_ref(c->paths)};
     if (throttle_ledger_is_empty(r->ledger))
@@ -73,12 +76,12 @@ struct step throttle_next(struct reconciler *r, int64_t earliest_ms, int64_t now
     int64_t due_ms = MAX(c->wanted_ms != 0 ? 0 : c->routine_ms, earliest_ms);
     if (now_ms >= due_ms) {
         c->began_ms = now_ms;
-        return (struct step){.type = STEP_SURVEY};
+        return (struct step){.type = STEP_REFRESH};
     }
     return (struct step){.type = STEP_WAIT, .until_ms = c->news != NEWS_NONE ? MIN(c->rested_ms, due_ms) : due_ms};
 }
 
-/* Routine cleanups take at most a fiftieth of the time, unless another client may be about to change a rate. */
+/* Periodic cleanups should take at most a fiftieth of the time, unless another client may be about to change a rate. */
 static int64_t routine_pause_ms(const struct reconciler *r, int64_t work_ms)
 {
     if (throttle_ledger_is_watching(r->ledger))
@@ -95,16 +98,16 @@ static void end_cleanup(struct reconciler *r, int64_t now_ms)
     g_clear_pointer(&c->paths, g_ptr_array_unref);
     c->backoff_ms = c->has_failed ? CLAMP(c->backoff_ms * 2, ROUTINE_MS, MAX_PAUSE_MS) : 0;
     c->routine_ms = now_ms + (c->has_failed ? c->backoff_ms : routine_pause_ms(r, work_ms));
-    /* Without any rest, constant news would keep `.state/settled` waiting. */
+    /* Without a pause, a constant stream of events would keep `.state/settled` waiting. */
     c->rested_ms = now_ms + CLAMP(work_ms * 3, 1, MAX_REST_MS);
     c->is_unfinished = c->has_failed || left->len > 0 || throttle_ledger_is_shared(r->ledger);
     c->goes_first = false;
 }
 
-void throttle_surveyed(struct reconciler *r, int err, int64_t now_ms)
+void throttle_refreshed(struct reconciler *r, int err, int64_t now_ms)
 {
     struct cleanup *c = &r->cleanup;
-    c->surveyed_ms = now_ms;
+    c->refreshed_ms = now_ms;
     if (!c->paths) {
         c->wanted_ms = 0;
         c->has_failed = false;

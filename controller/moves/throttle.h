@@ -1,7 +1,10 @@
 #pragma once
 /*
- * `.state/admin/throttle`. A write sets the throttle of its moves before it starts them. A cleanup removes what the
- * moves no longer need, and repeats what has failed. Without a rate, the moves are only noted. Pure.
+ * Implements `.state/admin/throttle`, the replication rate of this mount's moves. A write sets the throttle of its
+ * moves before it starts them. A later cleanup removes what the moves no longer need, and retries the edits that have
+ * failed. Without a rate, the moves are only tracked. Pure.
+ *
+ * throttle_ledger.h defines the words entity, side, list, item and standing rate.
  */
 #include "controller/moves/reconciler.h"
 
@@ -9,13 +12,15 @@
 
 /* Decides whether the events since the last call need a cleanup. */
 void throttle_take_news(struct reconciler *r, int64_t now_ms);
-/* Returns STEP_SURVEY, STEP_EDIT or STEP_WAIT. No survey begins before `earliest_ms`. */
+/* Returns STEP_REFRESH, STEP_EDIT or STEP_WAIT. No cleanup begins before `earliest_ms`. */
 struct step throttle_next(struct reconciler *r, int64_t earliest_ms, int64_t now_ms);
-/* Without an `err`, throttle_forget_ended() and throttle_note_others() have seen the current moves. */
-void throttle_surveyed(struct reconciler *r, int err, int64_t now_ms);
-/* Must the survey be repeated before this entity is edited? Another client may have come to need a rate. */
-bool throttle_needs_survey(const char *path, int64_t surveyed_ms, int64_t now_ms);
-/* The first `count` paths of the step have been tried. */
+/* Takes the result of a STEP_REFRESH. If `err` is 0, the caller has called throttle_note_others() with the current
+ * moves, and also throttle_forget_ended() unless a cleanup is already running. */
+void throttle_refreshed(struct reconciler *r, int err, int64_t now_ms);
+/* Returns whether the refresh must be repeated before this entity is edited. Another client may have started a move
+ * that needs the broker's rate. */
+bool throttle_needs_refresh(const char *path, int64_t refreshed_ms, int64_t now_ms);
+/* Takes the result of a STEP_EDIT, which has tried the first `count` of its paths. */
 void throttle_edited(struct reconciler *r, guint count, bool has_failed, int64_t now_ms);
 
 void throttle_set_rate(struct reconciler *r, struct throttle_rate rate);
@@ -26,27 +31,27 @@ GPtrArray *throttle_update(struct reconciler *r, enum throttle_selection selecti
 
 /* ---- throttle_others.c: the cluster is the only record of other clients' moves ---- */
 
-/* The two lists of throttled replicas in a topic's config. A table of them maps the topic's name to this struct, and
- * lacks the topics whose config is unknown. */
+/* The two lists of throttled replicas in a topic's config. An `all_lists` table maps each topic's name to this struct,
+ * and lacks the topics whose config is unknown. */
 struct throttle_lists {
     GHashTable *items[THROTTLE_SIDES];   /* See throttle_items(). */
     GHashTable *brokers[THROTTLE_SIDES]; /* Maps a partition to the brokers of its items. It is built on demand. */
 };
-/* Returns the table for the topics of `moves` (struct reassignment_entry). `overrides` maps a topic to its config. If
- * it is NULL, the configs come from the tree. */
+/* Returns the `all_lists` table for the topics of `moves` (struct reassignment_entry). `overrides` maps a topic to its
+ * config. If it is NULL, the configs come from the tree. */
 GHashTable *throttle_lists_of(struct mirror *tree, const GArray *moves, GHashTable *overrides);
-/* Returns the names of those topics, sorted. */
+/* Returns the sorted names of the topics of `moves`. */
 GPtrArray *throttle_topics_of(const GArray *moves);
 
 /* Returns the running moves (struct reassignment_entry) of all clients. */
 GArray *throttle_running_moves(struct mirror *tree, bool is_polled);
-/* Returns the files of the brokers and topics that have a throttle which none of those moves uses, as far as the tree
- * knows. If the moves are unknown, there are none. */
+/* Returns the config files of the brokers and topics that have a throttle which none of the `running` moves uses, as
+ * far as the tree shows. The result is empty if the list of moves cannot be read. */
 GPtrArray *throttle_find_unused(struct mirror *tree, const GArray *running);
-/* Returns those moves whose throttle, if they have one, is not this mount's. */
+/* Returns the running moves whose throttle, if they have one, is not this mount's. */
 GArray *throttle_find_others(const struct reconciler *r);
-/* Adds the brokers that throttle this move to `uses`, which is described at throttle_ledger_share(). */
 enum move_kind { MOVE_COPIES_NOTHING, MOVE_UNTHROTTLED, MOVE_THROTTLED };
+/* Adds the brokers that throttle this move to `uses`, which is described at throttle_ledger_share(). */
 enum move_kind throttle_add_uses(const struct partition_assignment *p, const struct reassignment_entry *move,
         GHashTable *all_lists, GHashTable *uses);
 
@@ -62,16 +67,18 @@ void throttle_note_others(struct reconciler *r, const GArray *others, GHashTable
 
 /* ---- throttle_takeover.c ---- */
 
-/* A plan that is written again takes over what its earlier attempt has left: the running moves, the items of its
- * partitions in the topics' lists, and the rates of the brokers that those items name. */
+/* When a plan is written again, the mount takes over what an earlier attempt has left in the cluster: the running
+ * moves, the items of the plan's partitions in the topics' lists, and the rates of the brokers that those items
+ * name. */
 struct takeover {
-    bool is_trial; /* The caller sets this to learn the result without any change. */
-    bool has_adopted;
-    bool has_unthrottled; /* A move that has not begun has no throttle. */
-    GHashTable *brokers;  /* The set of those whose rate is new to the ledger. */
+    bool is_trial;        /* The caller sets this for a dry run, which changes nothing. */
+    bool has_adopted;     /* A throttle of an earlier attempt was found. */
+    bool has_unthrottled; /* The plan has a move that has not begun, and for which no throttle was found. */
+    GHashTable *brokers;  /* The set of the brokers whose rate is new to the ledger. */
     GHashTable *unread;   /* The set of the topics that have a running move and an unknown config. */
 };
-/* `plan` has struct reassignment_entry. False in the common case, which then needs no request for the lists. */
+/* Returns false if there can be nothing to take over for `plan` (struct reassignment_entry). That is the common case,
+ * and saves the request for the topics' lists. */
 bool takeover_is_possible(const struct reconciler *r, const GArray *plan);
 void takeover_run(struct reconciler *r, const GArray *plan, GHashTable *all_lists, struct takeover *t);
 void takeover_clear(struct takeover *t);

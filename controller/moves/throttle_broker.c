@@ -1,16 +1,20 @@
 /*
- * A broker has one rate for all moves, and Kafka does not record who has set it. So a rate that is found while no
- * throttled move uses the broker counts as a standing one, and is restored. Any other rate belongs to a move. Each
- * mount that has used the broker waits for the last throttled move, and the first to see it end removes the rate.
+ * Decides when a broker's throttle rate is set, restored or removed.
  *
- * Kafka cannot change a config conditionally, and a move is set up before it is visible. Two mounts can therefore
- * misjudge each other, which the two periods below repair.
+ * A broker has one rate for all moves, and Kafka does not record who has set it. So a rate that is found while no
+ * throttled move uses the broker counts as a standing one, and is restored afterwards. Any other rate belongs to a
+ * move. Each mount that has used the broker waits for the last throttled move, and the first to see it end removes the
+ * rate.
+ *
+ * Kafka cannot change a config conditionally, and a move's throttle is set before the move is visible. So one mount can
+ * remove a rate that another has just set, or mistake it for a standing one. To repair that, a mount keeps watching the
+ * broker for the two periods below.
  */
 #include "controller/moves/throttle_entity.h"
 
 enum {
-    CONTESTED_MS = 3000, /* from another mount's reading of the moves to its removal of the rate */
-    LINGER_MS = 6000,    /* until another mount has noticed the end of the last move */
+    CONTESTED_MS = 3000, /* The time from another mount's reading of the moves to its removal of the rate. */
+    LINGER_MS = 6000,    /* The time until another mount has noticed the end of the last move. */
 };
 
 static const char *needed_rate(const struct side *s)
@@ -49,7 +53,8 @@ bool broker_is_pending(const struct entity *e)
     return e->due || has_old_rate || e->contested_ms != 0;
 }
 
-/* While no move of ours used the broker, the mount that knows its standing rate may have restored it. */
+/* Another mount may have restored the standing rate while no move of ours used the broker. So unless this mount knows
+ * that rate itself, it clears `shared`, and the next rate that it finds can count as a standing one. */
 void broker_begin_need(struct entity *e)
 {
     if (!e->sides[THROTTLE_LEADER].original && !e->sides[THROTTLE_FOLLOWER].original)
@@ -70,15 +75,16 @@ static void forget(struct side *s)
 {
     g_hash_table_remove_all(s->ours);
     g_clear_pointer(&s->original, g_free);
-    g_clear_pointer(&s->borrowed, g_free);
+    g_clear_pointer(&s->others_rate, g_free);
 }
 
-/* After the last move: is this value one that the original replaces? Otherwise somebody has chosen it since. */
-static bool gives_way(const struct entity *e, const struct side *s, const char *now)
+/* Returns whether to restore the original value after the last move. A rate that somebody else has set since then
+ * stays, unless it may be that of another client's move. */
+static bool should_restore(const struct entity *e, const struct side *s, const char *now)
 {
     if (g_hash_table_size(s->ours) == 0 || g_strcmp0(now, s->original) == 0)
         return false;
-    return !now || is_ours(s, now) || g_strcmp0(now, s->borrowed) == 0 || (e->shared && s->original);
+    return !now || is_ours(s, now) || g_strcmp0(now, s->others_rate) == 0 || (e->shared && s->original);
 }
 
 static gboolean is_other_rate(void *rate, void *unused, void *kept)
@@ -91,8 +97,8 @@ static void observe_needed(const struct entity *e, struct side *s, const char *n
     const char *rate = needed_rate(s);
     bool is_original = g_strcmp0(now, s->original) == 0;
     if (e->use == THROTTLE_USED && now && !is_ours(s, now)) {
-        keep_text(&s->borrowed, now);
-        if (is_original) /* a move has set it again, so it was no standing rate */
+        keep_text(&s->others_rate, now);
+        if (is_original) /* Another client's move has set this value, so it was not a standing rate. */
             g_clear_pointer(&s->original, g_free);
     } else if (is_original && !e->shared && !e->contested_ms) {
         forget(s);
@@ -101,8 +107,10 @@ static void observe_needed(const struct entity *e, struct side *s, const char *n
         g_hash_table_foreach_remove(s->ours, is_other_rate, (void *)rate);
 }
 
-/* The mount that has set another rate removes it, or puts ours back because it took that for a standing one. Its move
- * may have begun and ended between two readings, but unlike most people it sets both rates alike. */
+/* Handles a reading of a broker that no move uses any more. If it has a rate that is not ours, another mount may have
+ * set that for a move. That mount will remove it, or will put our rate back because it mistook ours for a standing one.
+ * So our record is kept for LINGER_MS. Such a move may have begun and ended unseen between two readings. Equal leader
+ * and follower rates count as a sign of it, because a mount sets both alike, and most people do not. */
 static unsigned observe_unneeded(struct entity *e, const char *const now[THROTTLE_SIDES], int64_t now_ms)
 {
     unsigned restored = 0;
@@ -110,7 +118,7 @@ static unsigned observe_unneeded(struct entity *e, const char *const now[THROTTL
     for (int i = 0; i < THROTTLE_SIDES; i++) {
         struct side *s = &e->sides[i];
         bool is_restored = g_strcmp0(now[i], s->original) == 0;
-        if (g_hash_table_size(s->ours) == 0 || gives_way(e, s, now[i]))
+        if (g_hash_table_size(s->ours) == 0 || should_restore(e, s, now[i]))
             continue;
         if (e->linger_ms == 0 && may_be_of_move && !is_restored)
             e->linger_ms = now_ms + LINGER_MS;
@@ -122,12 +130,13 @@ static unsigned observe_unneeded(struct entity *e, const char *const now[THROTTL
     return restored;
 }
 
-/* What is left to the owner of the running move needs no removal by hand. */
+/* Handles a reading at unmount, while another client's move uses the broker. That client will remove its own rate, so
+ * the rate is not reported as a leftover unless a standing one has to be restored. */
 static void observe_leaving(struct entity *e, const char *const now[THROTTLE_SIDES])
 {
     for (int i = 0; i < THROTTLE_SIDES; i++) {
         struct side *s = &e->sides[i];
-        bool is_returned = !is_ours(s, now[i]) || g_strcmp0(now[i], s->borrowed) == 0;
+        bool is_returned = !is_ours(s, now[i]) || g_strcmp0(now[i], s->others_rate) == 0;
         if (is_returned && !s->original)
             forget(s);
     }
@@ -144,7 +153,7 @@ unsigned broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES],
         e->contested_ms = 0;
     if (needed || is_held(e))
         e->linger_ms = 0;
-    if (now_ms < e->doubt_ms)
+    if (now_ms < e->in_doubt_until_ms)
         return 0;
     if (needed)
         for (int i = 0; i < THROTTLE_SIDES; i++)
@@ -158,13 +167,15 @@ unsigned broker_observe(struct entity *e, const char *const now[THROTTLE_SIDES],
 
 /* ---- edits ---- */
 
-/* A mount that ends cannot remove its rate later. The owner of the running move will remove its own. */
+/* Makes the edit for a rate that no move of ours needs. If no other move uses the broker, the original is restored. If
+ * one does, a mount that is ending cannot remove its rate later. It puts the other client's rate back instead, which
+ * that client will remove. */
 static bool release(const struct entity *e, const struct side *s, const char *now, struct throttle_edit *edit)
 {
     if (!is_held(e))
-        return gives_way(e, s, now) && replace_with(edit, s->original);
-    bool returns = e->leaving && !e->kept && s->borrowed && is_ours(s, now) && !g_str_equal(now, s->borrowed);
-    return returns && replace_with(edit, s->borrowed);
+        return should_restore(e, s, now) && replace_with(edit, s->original);
+    bool returns = e->leaving && !e->kept && s->others_rate && is_ours(s, now) && !g_str_equal(now, s->others_rate);
+    return returns && replace_with(edit, s->others_rate);
 }
 
 bool broker_edit(struct entity *e, struct side *s, const char *now, struct throttle_edit *edit)
@@ -180,7 +191,7 @@ bool broker_edit(struct entity *e, struct side *s, const char *now, struct throt
     if (is_found && is_met && !e->shared)
         return false;
     if (is_found)
-        keep_text(e->shared || g_strcmp0(now, s->borrowed) == 0 ? &s->borrowed : &s->original, now);
+        keep_text(e->shared || g_strcmp0(now, s->others_rate) == 0 ? &s->others_rate : &s->original, now);
     g_hash_table_add(s->ours, g_strdup(rate));
     return !is_met && replace_with(edit, rate);
 }

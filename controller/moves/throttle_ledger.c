@@ -6,8 +6,8 @@
 
 struct throttle_ledger {
     GHashTable *entities; /* path -> struct entity */
-    GHashTable *uses;     /* as throttle_ledger_share() got it; NULL: none yet */
-    int64_t now_ms;       /* of the last reading */
+    GHashTable *uses;     /* The table from throttle_ledger_share(), or NULL before the first call. */
+    int64_t now_ms;       /* The time of the last reading. */
 };
 
 const char *const throttle_list_keys[] = {
@@ -52,7 +52,7 @@ static void append_item(GString *list, const char *item)
     g_string_append_printf(list, "%s%s", list->len > 0 ? "," : "", item);
 }
 
-/* Those of `some` that `others` (may be NULL) lacks, as a sorted list. */
+/* Returns the items of `some` that are not in `others`, sorted and separated by commas. `others` may be NULL. */
 static char *list_without(GHashTable *some, GHashTable *others)
 {
     g_autoptr(GPtrArray) items = text_sorted_keys(some);
@@ -77,7 +77,7 @@ static void entity_free(void *entity)
         g_hash_table_unref(e->sides[i].needed);
         g_hash_table_unref(e->sides[i].ours);
         g_free(e->sides[i].original);
-        g_free(e->sides[i].borrowed);
+        g_free(e->sides[i].others_rate);
     }
     g_free(e->path);
     g_free(e->id);
@@ -151,13 +151,13 @@ static struct entity *broker_entity(struct throttle_ledger *l, int32_t broker)
     return e;
 }
 
-static void urge(struct entity *e, enum throttle_urge urge)
+static void note_action(struct entity *e, enum throttle_action action)
 {
-    e->due |= urge != THROTTLE_KEEP;
-    e->starting |= urge == THROTTLE_START;
+    e->due |= action != THROTTLE_KEEP;
+    e->starting |= action == THROTTLE_START;
 }
 
-/* `rate` NULL: what the cluster has for this replica stays as it is. */
+/* If `rate` is NULL, the replica keeps whatever throttle it has in the cluster. */
 static void need_replica(
         struct throttle_ledger *l, const struct throttle_need *n, int side, int32_t id, const char *rate)
 {
@@ -169,13 +169,14 @@ static void need_replica(
     }
     if (!broker->was_needed)
         broker_begin_need(broker);
-    urge(topic, n->urge);
-    urge(broker, n->urge);
+    note_action(topic, n->action);
+    note_action(broker, n->action);
     for (int i = 0; i < THROTTLE_SIDES; i++)
         g_hash_table_add(broker->sides[i].needed, g_strdup(rate));
 }
 
-/* As kafka-reassign-partitions.sh: any old replica may lead. A move that adds none copies nothing. */
+/* Like kafka-reassign-partitions.sh, this throttles every old replica as a leader, because any of them may lead. A move
+ * that adds no replica copies nothing, and needs no throttle. */
 static void need_move(struct throttle_ledger *l, const struct throttle_need *n, const char *rate)
 {
     struct broker_ids *added = broker_ids_without(n->target, n->origin);
@@ -303,15 +304,16 @@ GPtrArray *throttle_ledger_pending(const struct throttle_ledger *l, enum throttl
 static void observe_list(const struct entity *e, struct side *s, const char *value, bool recreated, int64_t now_ms)
 {
     g_autoptr(GHashTable) present = throttle_items(value);
-    if (recreated || (now_ms >= e->doubt_ms && g_strcmp0(value, s->original) == 0))
+    if (recreated || (now_ms >= e->in_doubt_until_ms && g_strcmp0(value, s->original) == 0))
         g_hash_table_remove_all(s->ours);
-    else if (now_ms >= e->doubt_ms)
+    else if (now_ms >= e->in_doubt_until_ms)
         g_hash_table_foreach_remove(s->ours, is_outside, present);
     if (g_hash_table_size(s->ours) == 0)
         g_clear_pointer(&s->original, g_free);
 }
 
-/* A rate that is right already may belong to another move, which only broker_edit() notes. */
+/* Returns whether one side has the values that it needs. On a shared broker, the right rate may belong to another
+ * client's move. The entity then stays due until broker_edit() has recorded the rate as ours too. */
 static bool is_settled(const struct entity *e, int side, const char *value)
 {
     const struct side *s = &e->sides[side];
@@ -337,20 +339,20 @@ unsigned throttle_ledger_observe(struct throttle_ledger *l, const char *path, st
             observe_list(e, &e->sides[i], now[i], recreated, now_ms);
         met = met && is_settled(e, i, now[i]);
     }
-    if (!e->id) /* what was taken over belongs to this very topic */
+    if (!e->id) /* Adopted items belong to the topic that has this id, and not to a later one of the same name. */
         e->id = g_strdup(r.id);
-    e->due = e->due && (!met || now_ms < e->doubt_ms); /* A removal of ours may still arrive. */
+    e->due = e->due && (!met || now_ms < e->in_doubt_until_ms); /* A removal of ours may still arrive. */
     e->own_node = e->own_node && entity_has_ours(e);
     if (is_idle(NULL, e, NULL))
         g_hash_table_remove(l->entities, path);
     return restored;
 }
 
-void throttle_ledger_doubt(struct throttle_ledger *l, const char *path, int64_t until_ms)
+void throttle_ledger_mark_in_doubt(struct throttle_ledger *l, const char *path, int64_t until_ms)
 {
     struct entity *e = g_hash_table_lookup(l->entities, path);
     if (e)
-        e->doubt_ms = until_ms;
+        e->in_doubt_until_ms = until_ms;
 }
 
 void throttle_ledger_forget(struct throttle_ledger *l, const char *path)
@@ -358,7 +360,7 @@ void throttle_ledger_forget(struct throttle_ledger *l, const char *path)
     g_hash_table_remove(l->entities, path);
 }
 
-/* ---- edits: each sets `op`, `operand` and `after`, or returns false ---- */
+/* ---- edits: each function sets `op`, `operand` and `after`, or returns false if no edit is needed ---- */
 
 static bool extend_list(struct side *s, const char *now, struct throttle_edit *edit)
 {
@@ -369,7 +371,7 @@ static bool extend_list(struct side *s, const char *now, struct throttle_edit *e
     g_auto(GStrv) items = g_strsplit(missing, ",", -1);
     for (char **item = items; *item; item++)
         g_hash_table_add(s->ours, g_strdup(*item));
-    if (g_hash_table_size(present) == 0) { /* Kafka 2.8 would append to an empty item */
+    if (g_hash_table_size(present) == 0) { /* With APPEND, Kafka 2.8 would keep an empty item in the list. */
         keep_text(&s->original, now);
         return replace_with(edit, missing);
     }
@@ -403,11 +405,12 @@ static bool reduce_list(const struct side *s, const char *now, struct throttle_e
 static gboolean may_get_unneeded_rate(void *path, void *entity, void *ledger)
 {
     const struct entity *e = entity;
-    return !e->is_topic && !entity_is_needed(e) && ((const struct throttle_ledger *)ledger)->now_ms < e->doubt_ms;
+    return !e->is_topic && !entity_is_needed(e) &&
+           ((const struct throttle_ledger *)ledger)->now_ms < e->in_doubt_until_ms;
 }
 
-/* The items of ended moves stay while moves start, and while an edit of a rate has an unknown outcome. The rates may
- * not have been removed yet, and only the items would tell that to the next mount. */
+/* The items of ended moves are kept while moves start, and while an edit of a rate has an unknown outcome. The rates
+ * may not have been removed yet, and only the items would tell the next mount about them. */
 static bool edit_list(
         struct throttle_ledger *l, const struct entity *e, struct side *s, const char *now, struct throttle_edit *edit)
 {

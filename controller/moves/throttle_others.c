@@ -1,10 +1,10 @@
-/* The moves of other clients, and the brokers whose rate they need. The cluster is the only record of them. */
+/* Finds the moves of other clients, and the brokers whose rate they need. The cluster is the only record of them. */
 #include <string.h>
 #include "controller/moves/throttle.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-/* Decoding every assignment would take too long. */
+/* A quick check of the JSON text, because decoding every assignment would take too long. */
 static bool may_add_replicas(const struct bytes *assignment)
 {
     static const char field[] = "\"adding_replicas\"";
@@ -102,7 +102,7 @@ GHashTable *throttle_lists_of(struct mirror *tree, const GArray *moves, GHashTab
     return all;
 }
 
-/* ---- their brokers ---- */
+/* ---- the brokers that throttle a move ---- */
 
 static enum throttle_use use_of(const struct throttle_lists *lists, int side, int32_t partition, int32_t broker)
 {
@@ -113,7 +113,7 @@ static enum throttle_use use_of(const struct throttle_lists *lists, int side, in
     return is_listed ? THROTTLE_USED : THROTTLE_UNUSED;
 }
 
-/* True: the move may be throttled on one of these brokers. */
+/* Adds the `brokers` that may throttle the move on this side to `uses`, and returns whether there are any. */
 static bool note_uses(GHashTable *uses, const struct throttle_lists *lists, int side, int32_t partition,
         const struct broker_ids *brokers)
 {

@@ -7,7 +7,7 @@
 
 #define FORM "write bytes a second as a whole number, alone or with K, M or G (powers of 1,000), or none"
 
-/* `base` to the power that the letter stands for; 0: it is no suffix. */
+/* Returns `base` to the power that K, M or G stands for, or 0 for any other letter. */
 static int64_t factor_of(char letter, int64_t base)
 {
     return letter == 'K' ? base : letter == 'M' ? base * base : letter == 'G' ? base * base * base : 0;
@@ -40,7 +40,7 @@ static int parse_bytes(const char *word, int64_t *ret, char **ret_why)
         return refuse_suffix(word, number, number > 0 && !overflows ? suffix : "", ret_why);
     if (overflows || __builtin_mul_overflow(number, factor, ret) || strlen(word) > THROTTLE_MAX_WORD)
         return explain(ERANGE, ret_why, "%s is too long for a rate. For no limit, write none", text_clip(word));
-    if (*ret == 0) /* Kafka accepts it */
+    if (*ret == 0) /* Kafka itself would accept 0. */
         return explain(EINVAL, ret_why, "a rate of 0 would stop the moves. For no limit, write none");
     return 0;
 }

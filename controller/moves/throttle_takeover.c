@@ -14,7 +14,7 @@ static const struct partition_assignment *partition_of(
     return e->why ? NULL : topic_cache_partition(topics, r->config.tree, e->topic, e->partition, NULL);
 }
 
-/* The brokers of the items PARTITION:BROKER in one list. Those of all partitions are found in one pass. */
+/* Maps each partition to the brokers that the PARTITION:BROKER items of one list name for it. */
 static GHashTable *brokers_by_partition(GHashTable *items)
 {
     GHashTable *all = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_array_unref);
@@ -39,10 +39,10 @@ static struct broker_ids *listed_brokers(struct throttle_lists *lists, int side,
     return ids ? broker_ids_new((const int32_t *)(void *)ids->data, ids->len) : broker_ids_new(NULL, 0);
 }
 
-/* What the lists have of one partition. */
+/* What a topic's two lists say about one partition. */
 struct trace {
-    struct broker_ids *listed[THROTTLE_SIDES]; /* without the followers that are leaders too */
-    bool lists_all[THROTTLE_SIDES];
+    struct broker_ids *listed[THROTTLE_SIDES]; /* A broker that both lists name counts only as a leader. */
+    bool lists_all[THROTTLE_SIDES];            /* The list is `*`. */
 };
 
 static struct trace find_trace(struct throttle_lists *lists, int32_t partition)
@@ -61,8 +61,8 @@ static void trace_clear(struct trace *trace)
         broker_ids_unref(trace->listed[side]);
 }
 
-/* A move lists its old brokers as leaders and its new ones as followers. A standing throttle lists the same brokers on
- * both sides, or has only one side. */
+/* Returns whether the items look like those of a move to `target`. A move lists its old brokers as leaders and its new
+ * ones as followers. A standing throttle lists the same brokers on both sides, or has only one side. */
 static bool describes_move(const struct trace *trace, const struct broker_ids *target)
 {
     const struct broker_ids *leaders = trace->listed[THROTTLE_LEADER], *followers = trace->listed[THROTTLE_FOLLOWER];
@@ -80,7 +80,7 @@ static void adopt_rates(struct reconciler *r, struct takeover *t, const struct b
     t->has_adopted = true;
 }
 
-/* True: one of them is new to the ledger. */
+/* Returns whether any of the items is new to the ledger. */
 static bool adopt_items(struct reconciler *r, struct takeover *t, const struct reassignment_entry *e, int side,
         const struct broker_ids *listed)
 {

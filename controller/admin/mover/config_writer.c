@@ -1,4 +1,4 @@
-/* Makes the edits of the throttle's ledger, as znodes or as IncrementalAlterConfigs. */
+/* Carries out the edits of the throttle's ledger, as znode writes or as IncrementalAlterConfigs requests. */
 #include <string.h>
 #include "controller/config/notifications.h"
 #include "controller/kafka/znode_edits.h"
@@ -12,10 +12,10 @@ enum {
     SLICE = 100,            /* entities in one request or transaction */
     MAX_TXN_BYTES = 500000, /* half of ZooKeeper's packet limit */
     MAX_ROUNDS = 50,
-    SHOW_MS = 2000,
+    SHOW_MS = 2000, /* How long to wait for a reading to show an accepted edit. */
 };
 
-/* Entities that are written together. One that is finished, or has failed, leaves `open`. */
+/* A batch of entities that are written together. An entity leaves `open` when it is finished or has failed. */
 struct slice {
     struct config_writer *w;
     GPtrArray *open;
@@ -68,9 +68,9 @@ static void fail_all(struct slice *s, int err, const char *why)
         fail(s, s->open->pdata[0], err, why);
 }
 
-static void doubt(const struct config_writer *w, const struct throttle_change *c)
+static void mark_in_doubt(const struct config_writer *w, const struct throttle_change *c)
 {
-    throttle_ledger_doubt(w->mover->state.ledger, c->path, monotonic_ms() + LATE_REQUEST_MS);
+    throttle_ledger_mark_in_doubt(w->mover->state.ledger, c->path, monotonic_ms() + LATE_REQUEST_MS);
 }
 
 void mover_begin_query(const struct mover *m, int64_t deadline_ms, struct query *q)
@@ -79,7 +79,7 @@ void mover_begin_query(const struct mover *m, int64_t deadline_ms, struct query 
     q->deadline_ms = deadline_ms;
 }
 
-/* A replaced rate is named, so that the log can restore it after a crash. */
+/* The line names the old value, so that an operator can restore a replaced rate from the log after a crash. */
 void config_writer_record(const struct mover *m, const struct throttle_change *c)
 {
     g_autoptr(GString) line = g_string_new(NULL);
@@ -120,7 +120,8 @@ static int put_znode(const struct config_writer *w, const struct throttle_change
     if (err != 0)
         return err;
     g_autofree char *topic = topic_of(c->path) ? path_join("/brokers/topics", topic_of(c->path)) : NULL;
-    if (topic && !node->exists) /* it may be the first node that a deletion has removed */
+    /* The config may be missing because the topic is being deleted, and must not return then. */
+    if (topic && !node->exists)
         txn_check(txn, topic, -1);
     znode_put(txn, c->path, value, node->exists ? &node->seen : NULL);
     return 0;
@@ -144,7 +145,7 @@ static gboolean is_hidden_throttle(void *key, void *value, void *unused)
     return strstr(key, ".replication.throttled.") && strcmp(value, HIDDEN_VALUE) == 0;
 }
 
-/* Adds the change, if there is one, to `changes`, and to `txn` unless that is NULL. */
+/* Adds the entity's next change, if it has one, to `changes`, and to `txn` unless that is NULL. */
 static int add_change(struct config_writer *w, const char *path, GPtrArray *changes, struct txn *txn, char **ret_why)
 {
     struct mirror *m = w->mover->state.config.tree;
@@ -230,7 +231,7 @@ static void write_znodes(struct slice *s)
         if (txn->rc == ZOK)
             config_writer_record(s->w->mover, changes->pdata[i]);
         else if (txn->in_doubt)
-            doubt(s->w, changes->pdata[i]);
+            mark_in_doubt(s->w, changes->pdata[i]);
     bool conflict = txn->rc == ZBADVERSION || txn->rc == ZNODEEXISTS || txn->rc == ZNONODE;
     int err = conflict ? query_catch_up(&q) : zerr_errno(txn->rc);
     if (err != 0)
@@ -275,7 +276,7 @@ static Request *alter_request(const GPtrArray *changes)
     return r;
 }
 
-/* Sets the request's error to that of one change. True: the outcome is unknown. */
+/* Sets the request's error to the result of one change. Returns true if the outcome of that change is unknown. */
 static bool check_result(Request *r, const struct throttle_change *c)
 {
     const struct IncrementalAlterConfigsResponse *response = r->response;
@@ -289,7 +290,7 @@ static bool check_result(Request *r, const struct throttle_change *c)
     return true;
 }
 
-/* Leaves the changes that the cluster has accepted. */
+/* Sends the changes, and keeps in `changes` only those that the cluster has accepted. */
 static void send_changes(struct slice *s, GPtrArray *changes)
 {
     g_autoptr(Request) r = alter_request(changes);
@@ -300,7 +301,7 @@ static void send_changes(struct slice *s, GPtrArray *changes)
     for (guint i = 0; i < changes->len;) {
         const struct throttle_change *c = changes->pdata[i];
         if (check_result(r, c))
-            doubt(s->w, c);
+            mark_in_doubt(s->w, c);
         if (r->err == 0) {
             config_writer_record(s->w->mover, changes->pdata[i++]);
             continue;
@@ -320,7 +321,7 @@ static bool shows(struct mirror *m, const struct throttle_change *c)
     return bytes_error(data) == 0;
 }
 
-/* A reading from before the change would make the ledger forget it. */
+/* Waits until the tree shows the changes. A reading from before a change would make the ledger forget it. */
 static void await_shown(struct slice *s, GPtrArray *changes)
 {
     int64_t end_ms = monotonic_ms() + SHOW_MS;
@@ -330,7 +331,7 @@ static void await_shown(struct slice *s, GPtrArray *changes)
             const struct throttle_change *c = changes->pdata[i];
             bool shown = shows(s->w->mover->state.config.tree, c);
             if (!shown && gives_up) {
-                doubt(s->w, c);
+                mark_in_doubt(s->w, c);
                 finish(s, c->path);
             }
             if (shown || gives_up)

@@ -15,7 +15,8 @@ void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other)
         settle_release(m->config.settle, other);
 }
 
-/* Releases the lock. `.state/settled` then waits in generation `gen`, which the caller holds, for any news. */
+/* Wakes the thread and unlocks the mutex. If the reconciler has unprocessed events, `.state/settled` waits for them as
+ * part of generation `gen`, which the caller holds. */
 static void wake(struct mover *m, gen_t gen)
 {
     gen_t newer = 0;
@@ -61,17 +62,17 @@ void mover_feed(struct mover *m, const struct commit *commit)
 uint64_t mover_settling(struct mover *m)
 {
     pthread_mutex_lock(&m->lock);
-    uint64_t told = m->skips_told;
+    uint64_t told = m->skips_reported;
     reconciler_retry(&m->state);
     wake_now(m);
     return told;
 }
 
-/* Everybody who is waiting at that time learns of a skipped move, and later readers do not. */
+/* A skipped move fails every reader that opened the file before the skip was first reported. Later readers succeed. */
 int mover_settled(struct mover *m, uint64_t at_open)
 {
     pthread_mutex_lock(&m->lock);
-    m->skips_told = m->state.skipped;
+    m->skips_reported = m->state.skipped;
     int err = pacer_failure(&m->state);
     if (m->is_stopping && m->state.queue.waiting > 0)
         err = ESHUTDOWN;
@@ -84,7 +85,8 @@ int mover_settled(struct mover *m, uint64_t at_open)
 
 /* ---- what the mount shows ---- */
 
-/* If the running moves are unknown, the file must not look complete. */
+/* Returns the content of admin/reassign_partitions with the queued moves added, or NULL if there are none. It also
+ * returns NULL if the running moves are unknown, because the file must not look complete then. */
 static struct bytes *listing_with_queue(const struct reconciler *r)
 {
     g_autoptr(Bytes) stored = lookup_data(r->config.tree, REASSIGN_PARTITIONS);
@@ -151,15 +153,15 @@ GArray *mover_unbegun(struct mover *m)
 
 /* ---- writes ---- */
 
-void mover_take_turn(struct mover *m)
+void mover_acquire_semaphore(struct mover *m)
 {
     pthread_mutex_lock(&m->lock);
-    while (m->turn != TURN_FREE) {
+    while (m->semaphore != SEMAPHORE_FREE) {
         m->write_waits = true;
         pthread_cond_wait(&m->changed, &m->lock);
     }
     m->write_waits = false;
-    m->turn = TURN_OF_WRITE;
+    m->semaphore = SEMAPHORE_WRITE;
     m->gen = settle_hold_now(m->config.settle);
     reconciler_begin_write(&m->state, &m->write, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
@@ -176,22 +178,22 @@ void mover_end_write(struct mover *m, enum txn_fate fate)
     pthread_mutex_unlock(&m->lock);
 }
 
-void mover_end_turn(void *mover, enum txn_fate fate)
+void mover_release_semaphore(void *mover, enum txn_fate fate)
 {
     struct mover *m = mover;
     gen_t gen = m->gen;
     mover_end_write(m, fate);
     pthread_mutex_lock(&m->lock);
-    m->turn = TURN_FREE;
+    m->semaphore = SEMAPHORE_FREE;
     wake(m, gen);
     settle_release(m->config.settle, gen);
 }
 
 struct move_write *mover_begin_write(struct mover *m, struct plan *plan)
 {
-    if (!plan_has_completion(plan, mover_end_turn)) {
-        mover_take_turn(m);
-        plan_on_end(plan, mover_end_turn, m);
+    if (!plan_has_completion(plan, mover_release_semaphore)) {
+        mover_acquire_semaphore(m);
+        plan_on_end(plan, mover_release_semaphore, m);
     }
     return &m->write;
 }
@@ -209,7 +211,7 @@ void mover_set_max_moves(struct mover *m, int32_t limit)
     wake_now(m);
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 static void report(void *errors, int err, const char *path, const char *text)
 {

@@ -1,23 +1,27 @@
 #pragma once
 /*
- * Carries out what moves/reconciler.h decides. One thread runs the steps.
+ * Carries out the partition moves and throttle edits that moves/reconciler.h decides on. One thread runs the steps.
  *
- * Only the holder of the turn sends requests about moves or changes the reconciler's plans and ledger. That is either
- * the thread, during one step, or a user's write, until its transaction has ended. A write runs on the planner thread
- * because it needs its own errno and transaction, and it gets the turn before the next step does.
+ * That thread and users' writes exclude each other with a binary semaphore. Only its holder sends requests about moves,
+ * or changes the reconciler's queue and ledger. The thread holds it during one step. A write holds it until its
+ * transaction has ended, which may happen on another thread. A write runs on the planner thread because it needs its
+ * own errno and transaction. A waiting write gets the semaphore before the next step does.
  *
- *   mover.c          the turn, events, and what the mount shows
+ * A `struct plan` is the planned outcome of one file operation (fs/tree/policy.h), and not a reassignment plan.
+ * Generations (gen_t) tell `.state/settled` what to wait for; see fs/base/settle.h.
+ *
+ *   mover.c          the semaphore, events, and what the mount shows
  *   steps.c          the thread
  *   throttling.c     the throttle's part in a write
- *   warnings.c       what that does to other clients
+ *   warnings.c       warnings about a write's effect on other clients' throttles
  *   config_writer.c  the throttle's edits, as znodes or as requests
- *   unmount.c        what is left at the end
+ *   unmount.c        the last cleanup, and the report of what stays in the cluster
  */
 #include "controller/admin/admin.h"
 #include "controller/moves/reconciler.h"
 
 struct mover_config {
-    const struct admin *admin; /* The one that the mount shares. */
+    const struct admin *admin; /* The mount's shared instance, and not the copy of a single write. */
     struct store *store;
     struct settle *settle;
     void (*covered)(void *ctx, const struct commit *commit); /* Tells the kernel of a mirror_cover(). */
@@ -38,16 +42,16 @@ int64_t mover_advance(struct mover *m);
 
 /* ---- after mover_stop() ---- */
 
-/* Returns the moves (struct reassignment_entry) that have not ended, sorted. It reads the cluster again if there are
- * any. If that fails, `*ret_why` is set. */
+/* Returns the moves (struct reassignment_entry) that have not ended, sorted. If this mount still tracks any move, the
+ * cluster is read again first. If that fails, `*ret_why` is set. */
 GArray *mover_still_running(struct mover *m, char **ret_why);
 
 /* ---- any thread; `m` may be NULL ---- */
 
 struct move_limits mover_limits(struct mover *m);
-/* Is max_moves set, or does a move still wait? */
+/* Returns whether max_moves is set, or the pacer is still working on a plan. */
 bool mover_is_pacing(struct mover *m);
-/* Has this mount started this move, or taken it over? */
+/* Returns whether this mount has started this move, or taken it over. Returns true if `m` is NULL. */
 bool mover_owns(struct mover *m, const char *topic, int32_t partition, const struct broker_ids *target);
 /* Returns the queued moves (struct reassignment_entry), which no assignment shows yet. After mover_stop(), these are
  * the moves that it has dropped. */
@@ -61,30 +65,32 @@ int mover_settled(struct mover *m, uint64_t at_open);
 
 /* ---- the store thread ---- */
 
-/* Before mirror_apply(). Holds and returns the generation of a plan that is being paced, or 0. So whoever waits for the
- * plan also waits for what follows from this commit. */
+/* Call it before mirror_apply(). If a plan is being carried out under max_moves, this holds and returns its generation;
+ * otherwise it returns 0. So whoever waits for the plan also waits for the consequences of this commit. */
 gen_t mover_hold_cause(struct mover *m);
-/* After mirror_apply(). */
+/* Call it after mirror_apply(). */
 void mover_feed(struct mover *m, const struct commit *commit);
 
 /* ---- the planner thread; these block ---- */
 
 void mover_set_max_moves(struct mover *m, int32_t limit);
-/* The rate is set even if the plan becomes a refusal, which is about the running moves. */
+/* Sets the rate, and applies it to the running moves. If that fails, the plan becomes a refusal, but the rate still
+ * holds for later moves. */
 void mover_set_rate(const struct admin *a, struct throttle_rate rate, struct plan *plan);
-/* Adds the warnings of mover_set_rate() without any change. */
+/* Adds the warnings that mover_set_rate() would give, without setting the rate. */
 void mover_foresee_rate(const struct admin *a, struct throttle_rate rate, struct plan *plan);
 
-/* Gives the plan the turn until it has ended, unless it has the turn already. */
+/* Acquires the semaphore for the plan, unless the plan has it already. It is released when the plan ends. */
 struct move_write *mover_begin_write(struct mover *m, struct plan *plan);
-/* For a complete plan. If its transaction starts moves, this adds their throttle. `a->mover` may be NULL. */
+/* Call it when the plan is complete. If its transaction starts moves, this adds their throttle to the transaction.
+ * `a->mover` may be NULL. */
 void mover_join(const struct admin *a, struct plan *plan);
 
-/* ---- with the turn; these block ---- */
+/* ---- the caller holds the semaphore; these block ---- */
 
-/* It may also be read after mover_stop(). */
+/* The state may also be read after mover_stop(). */
 const struct reconciler *mover_state(const struct mover *m);
-/* The running moves of `entries` (struct reassignment_entry) become this mount's, and so does the throttle that an
+/* Makes the running moves of `entries` (struct reassignment_entry) this mount's, together with any throttle that an
  * earlier attempt has left. A trial only adds the warnings. Returns whether there is such a throttle. */
 bool mover_take_over(const struct admin *a, const GArray *entries, bool is_trial, struct plan *plan);
 /* Warns if `rate` for the `own` moves (struct reassignment_entry) replaces that of another client's running move. */

@@ -9,10 +9,10 @@
 #include "controller/readers/inventory.h"
 #include "fs/store/store.h"
 
-/* For a reading, or for one request of the throttle with its readings. */
+/* The timeout of a reading, or of one batch of throttle edits with its readings. */
 enum { STEP_MS = 10000 };
 
-/* ---- the steps; each is called without the lock, and returns with it ---- */
+/* ---- the steps; each is called without the lock, and returns holding it ---- */
 
 static void read_step(struct mover *m)
 {
@@ -53,7 +53,7 @@ static enum start_outcome start_moves(struct mover *m, struct waiting_batch *bat
     bool is_refused_for_good = reassign_start_waiting(&a, batch, plan);
     record_close(&request, plan);
     if (plan->type == PLAN_TXN && !plan->carried_out)
-        mover_join_with_turn(&a, plan);
+        mover_join_with_semaphore(&a, plan);
     if (plan->type == PLAN_REFUSE)
         return is_refused_for_good ? START_REFUSED : START_FAILED;
     return plan->type == PLAN_TXN && !plan->carried_out ? commit_plan(m, plan) : START_DONE;
@@ -76,17 +76,17 @@ static void start_step(struct mover *m, const GPtrArray *moves)
     pacer_started(&m->state, moves, &result, monotonic_ms());
 }
 
-/* An outage is no news about the throttle while there is nothing to change. */
-static void survey_step(struct mover *m)
+/* A failed refresh is logged only if a cleanup is needed. Otherwise the outage does not affect the throttle. */
+static void refresh_step(struct mover *m)
 {
     g_autofree char *why = NULL;
-    int err = mover_survey(m, monotonic_ms() + STEP_MS, NULL, &why);
+    int err = mover_refresh(m, monotonic_ms() + STEP_MS, NULL, &why);
     if (err != 0 && m->state.cleanup.wanted_ms != 0)
         mover_log_failure(m, THROTTLE_FILE, err, why);
     if (err == 0)
         g_hash_table_remove(m->failures, THROTTLE_FILE);
     pthread_mutex_lock(&m->lock);
-    throttle_surveyed(&m->state, err, monotonic_ms());
+    throttle_refreshed(&m->state, err, monotonic_ms());
 }
 
 static void edit_step(struct mover *m, const GPtrArray *paths)
@@ -136,29 +136,30 @@ static void measure_step(struct mover *m)
     backlog_measured(&m->state, samples, monotonic_ms());
 }
 
-/* ---- the loop; these are called with the lock ---- */
+/* ---- the loop; the static functions before run() are called with the lock held ---- */
 
 static void carry_out(struct mover *m, struct step step)
 {
-    m->turn = TURN_OF_STEP;
+    m->semaphore = SEMAPHORE_STEP;
     m->gen = m->work_gen;
     pthread_mutex_unlock(&m->lock);
     if (step.type == STEP_READ)
         read_step(m);
     else if (step.type == STEP_START)
         start_step(m, step.items);
-    else if (step.type == STEP_SURVEY)
-        survey_step(m);
+    else if (step.type == STEP_REFRESH)
+        refresh_step(m);
     else if (step.type == STEP_EDIT)
         edit_step(m, step.items);
     else
         measure_step(m);
     g_clear_pointer(&step.items, g_ptr_array_unref);
-    m->turn = TURN_FREE;
+    m->semaphore = SEMAPHORE_FREE;
     pthread_cond_broadcast(&m->changed);
 }
 
-/* News that the reconciler has looked at becomes part of its work. Returns a generation to release, or 0. */
+/* Once the reconciler has processed all events, their generation is merged into `work_gen`, which keeps the older of
+ * the two. Returns the other one for the caller to release, or 0. */
 static gen_t hand_over_news(struct mover *m)
 {
     if (m->news_gen == 0 || reconciler_has_news(&m->state))
@@ -169,7 +170,7 @@ static gen_t hand_over_news(struct mover *m)
     return work == 0 ? 0 : MAX(work, news);
 }
 
-/* Returns when the next step is due, which is 0 if it has just done something. */
+/* Runs at most one step. Returns when the next step is due, or 0 if that may be at once. */
 static int64_t advance(struct mover *m)
 {
     bool queue_may_change = m->state.pacer.has_news;
@@ -207,7 +208,7 @@ static void *run(void *mover)
     pthread_setname_np(pthread_self(), "mover");
     pthread_mutex_lock(&m->lock);
     while (!m->is_stopping) {
-        int64_t due_ms = m->turn == TURN_FREE && !m->write_waits ? advance(m) : NEVER_MS;
+        int64_t due_ms = m->semaphore == SEMAPHORE_FREE && !m->write_waits ? advance(m) : NEVER_MS;
         const struct timespec due = {.tv_sec = due_ms / 1000, .tv_nsec = due_ms % 1000 * 1000000};
         if (due_ms == NEVER_MS)
             pthread_cond_wait(&m->changed, &m->lock);

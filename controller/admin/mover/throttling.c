@@ -6,8 +6,8 @@
 #include "fs/base/explain.h"
 
 enum {
-    MOVES_MS = 8000,  /* The throttle leaves this much of a write's time for its moves. */
-    OTHERS_MS = 3000, /* For a reading that only a warning needs. */
+    MOVES_MS = 8000,  /* Setting the throttle must leave this much of a write's time for starting the moves. */
+    OTHERS_MS = 3000, /* The timeout of a reading that is needed only for a warning. */
 };
 
 static int64_t deadline_of(const struct admin *a)
@@ -36,13 +36,14 @@ int mover_read_moves(struct mover *m, int64_t deadline_ms, char **ret_why)
     return query_reread_unknown(&q, "/brokers/topics", REASSIGN_PARTITIONS, "moves", ret_why);
 }
 
-int mover_survey(struct mover *m, int64_t deadline_ms, struct other_moves *ret_others, char **ret_why)
+int mover_refresh(struct mover *m, int64_t deadline_ms, struct other_moves *ret_others, char **ret_why)
 {
     int err = mover_read_moves(m, deadline_ms, ret_why);
     if (err != 0)
         return err;
     pthread_mutex_lock(&m->lock);
-    if (!m->state.cleanup.paths) /* A running cleanup has passed the brokers of those that have ended since. */
+    /* A running cleanup may already be past the brokers of the moves that have just ended. */
+    if (!m->state.cleanup.paths)
         throttle_forget_ended(&m->state, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
     read_others(m, deadline_ms, ret_others);
@@ -51,11 +52,11 @@ int mover_survey(struct mover *m, int64_t deadline_ms, struct other_moves *ret_o
 
 void mover_edit_all(struct config_writer *w, const GPtrArray *paths)
 {
-    int64_t surveyed_ms = monotonic_ms();
+    int64_t refreshed_ms = monotonic_ms();
     for (guint i = 0; i < paths->len; i = config_writer_send(w, paths, i)) {
         if (w->stops_at_deadline && monotonic_ms() >= w->deadline_ms)
             return;
-        if (!throttle_needs_survey(paths->pdata[i], surveyed_ms, monotonic_ms()))
+        if (!throttle_needs_refresh(paths->pdata[i], refreshed_ms, monotonic_ms()))
             continue;
         g_autofree char *why = NULL;
         int err = mover_read_moves(w->mover, w->deadline_ms, &why);
@@ -64,19 +65,19 @@ void mover_edit_all(struct config_writer *w, const GPtrArray *paths)
             return;
         }
         read_others(w->mover, w->deadline_ms, NULL);
-        surveyed_ms = monotonic_ms();
+        refreshed_ms = monotonic_ms();
     }
 }
 
 /* ---- a new rate ---- */
 
-static int survey_and_warn(
+static int refresh_and_warn(
         const struct admin *a, int64_t deadline_ms, struct throttle_rate rate, struct plan *plan, char **ret_why)
 {
     g_autoptr(GPtrArray) throttled = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) unthrottled = g_ptr_array_new_with_free_func(g_free);
     struct other_moves others = {throttled, unthrottled};
-    int err = mover_survey(a->mover, deadline_ms, &others, ret_why);
+    int err = mover_refresh(a->mover, deadline_ms, &others, ret_why);
     if (err == 0)
         mover_warn_of_others(a, &others, rate, plan);
     return err;
@@ -91,7 +92,7 @@ void mover_foresee_rate(const struct admin *a, struct throttle_rate rate, struct
     if (source->health && !source->health(source->ctx).up)
         why = g_strdup("see .state/source");
     else
-        survey_and_warn(a, MIN(deadline_of(a), monotonic_ms() + OTHERS_MS), rate, plan, &why);
+        refresh_and_warn(a, MIN(deadline_of(a), monotonic_ms() + OTHERS_MS), rate, plan, &why);
     if (why)
         plan_warn(plan, "this does not apply to the moves of other clients, and it is unknown if any are running: %s",
                 why);
@@ -100,7 +101,7 @@ void mover_foresee_rate(const struct admin *a, struct throttle_rate rate, struct
 static void update_running_moves(const struct admin *a, struct throttle_rate rate, struct plan *plan)
 {
     struct config_writer w = {.mover = a->mover, .deadline_ms = deadline_of(a)};
-    w.err = survey_and_warn(a, w.deadline_ms, rate, plan, &w.why);
+    w.err = refresh_and_warn(a, w.deadline_ms, rate, plan, &w.why);
     g_autoptr(GPtrArray) paths = throttle_update(&a->mover->state, THROTTLE_PENDING);
     if (w.err == 0)
         mover_edit_all(&w, paths);
@@ -126,7 +127,8 @@ void mover_set_rate(const struct admin *a, struct throttle_rate rate, struct pla
 
 /* ---- moves that start ---- */
 
-/* Notes the moves (struct reassignment_entry), and returns the entities that must have their throttle first. */
+/* Records the moves (struct reassignment_entry) as started, and returns the paths of the configs that must be edited
+ * before they are requested. */
 static GPtrArray *prepare_start(struct mover *m, const GArray *entries, int64_t deadline_ms)
 {
     pthread_mutex_lock(&m->lock);
@@ -166,7 +168,8 @@ void mover_throttle(const struct admin *a, const GArray *moves, struct plan *pla
     refuse_if_failed(&w, plan);
 }
 
-/* Returns NULL if the transaction does not write the plan's znode, or removes it. */
+/* Returns the value that the transaction writes to admin/reassign_partitions. Returns NULL if the transaction deletes
+ * that znode or does not touch it. */
 static const struct bytes *document_in(const struct txn *txn)
 {
     for (size_t i = txn->n_ops; i-- > 0;)
@@ -175,7 +178,7 @@ static const struct bytes *document_in(const struct txn *txn)
     return NULL;
 }
 
-void mover_join_with_turn(const struct admin *a, struct plan *plan)
+void mover_join_with_semaphore(const struct admin *a, struct plan *plan)
 {
     struct config_writer w = {.mover = a->mover, .deadline_ms = deadline_of(a)};
     GArray *started = a->write->started;
@@ -191,7 +194,7 @@ void mover_join(const struct admin *a, struct plan *plan)
     if (!a->mover || plan->type != PLAN_TXN || plan->carried_out || !document_in(plan->txn))
         return;
     mover_begin_write(a->mover, plan);
-    mover_join_with_turn(a, plan);
+    mover_join_with_semaphore(a, plan);
 }
 
 /* ---- a takeover ---- */

@@ -1,8 +1,8 @@
-/* The end of the mover, and what it leaves in the cluster. */
+/* Stops the mover, and reports the moves and throttles that it leaves in the cluster. */
 #include "controller/admin/mover/mover_core.h"
 #include "fs/base/log.h"
 
-/* For the last readings and edits. */
+/* The timeout of the last readings and edits. */
 enum { LAST_MS = 5000 };
 
 static void clean_up_at_unmount(struct mover *m)
@@ -10,7 +10,7 @@ static void clean_up_at_unmount(struct mover *m)
     struct config_writer w = {
             .mover = m, .deadline_ms = monotonic_ms() + LAST_MS, .logs_failures = true, .stops_at_deadline = true};
     throttle_ledger_leave(m->state.ledger);
-    int err = mover_survey(m, w.deadline_ms, NULL, &w.why);
+    int err = mover_refresh(m, w.deadline_ms, NULL, &w.why);
     if (err == 0) {
         g_autoptr(GPtrArray) paths = throttle_update(&m->state, THROTTLE_WATCHED);
         mover_edit_all(&w, paths);
@@ -20,7 +20,8 @@ static void clean_up_at_unmount(struct mover *m)
     g_free(w.why);
 }
 
-/* Lifting the throttle would let a move flood the brokers, at a moment when nobody watches. */
+/* Running moves keep their throttle, so this tells the user how to remove it later. Lifting it would let the moves
+ * flood the brokers at a moment when nobody is watching. */
 static void log_leftovers(struct mover *m)
 {
     g_autoptr(GArray) dropped = mover_unbegun(m);
@@ -45,10 +46,10 @@ void mover_stop(struct mover *m)
     if (m->has_thread)
         pthread_join(m->thread, NULL);
     m->has_thread = false;
-    mover_take_turn(m);
+    mover_acquire_semaphore(m);
     if (!throttle_ledger_is_empty(m->state.ledger))
         clean_up_at_unmount(m);
-    mover_end_turn(m, TXN_COMMITTED);
+    mover_release_semaphore(m, TXN_COMMITTED);
     log_leftovers(m);
     pthread_mutex_lock(&m->lock);
     gen_t news = m->news_gen, work = m->work_gen;
@@ -65,11 +66,11 @@ static int compare_entries(const void *a, const void *b)
 
 GArray *mover_still_running(struct mover *m, char **ret_why)
 {
-    mover_take_turn(m);
+    mover_acquire_semaphore(m);
     if (g_hash_table_size(m->state.started.moves) > 0)
         mover_read_moves(m, monotonic_ms() + LAST_MS, ret_why);
     GArray *running = started_moves_running(&m->state.started, m->state.config.tree, monotonic_ms());
-    mover_end_turn(m, TXN_COMMITTED);
+    mover_release_semaphore(m, TXN_COMMITTED);
     g_array_sort(running, compare_entries);
     return running;
 }

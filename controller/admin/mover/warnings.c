@@ -1,9 +1,9 @@
-/* The throttles of other clients, and what a write does to them. */
+/* Reads the throttles of other clients, and warns of what a write does to them. */
 #include <inttypes.h>
 #include "controller/admin/mover/mover_core.h"
 #include "fs/base/text.h"
 
-/* A polled tree reads the configs of topics slowly, so they are asked for. */
+/* A polled tree is slow to update the configs of topics, so they are requested from the cluster. */
 GHashTable *mover_read_lists(struct query *q, const GArray *moves)
 {
     g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
@@ -18,7 +18,7 @@ static void add_broker(GHashTable *by_rate, const char *rate, int32_t broker)
     g_ptr_array_add(g_hash_table_lookup(by_rate, rate), g_strdup_printf("%d", broker));
 }
 
-/* Maps each rate that one of the `brokers` (a set) has now to the ids (char *) of those that have it. */
+/* Maps each rate that one of the `brokers` (a set) has now to the ids (char *) of the brokers that have it. */
 static GHashTable *read_rates(struct query *q, GHashTable *brokers)
 {
     g_autoptr(GArray) ids = ids_sorted_keys(brokers);
@@ -43,7 +43,8 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
     return by_rate;
 }
 
-/* The rate may have replaced a standing one, which only the log of the earlier mount knows. */
+/* The warning names each adopted rate, because it may have replaced a standing rate that only the earlier mount's log
+ * still has. */
 void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, struct plan *plan)
 {
     g_autoptr(GPtrArray) unread = text_sorted_keys(t->unread);
@@ -67,7 +68,7 @@ void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, str
 
 /* ---- a rate that others share ---- */
 
-/* "10K (10000 bytes a second)", or the text of an unknown or invalid value as it is. */
+/* Formats a rate like "10K (10000 bytes a second)". An unknown or invalid value is returned as it is. */
 static char *rate_words(const char *value)
 {
     static const char *const suffixes[] = {"", "K", "M", "G"};
@@ -83,7 +84,7 @@ static char *rate_words(const char *value)
 }
 
 /* Returns the running moves of others, without the partitions that `own` names. */
-static GArray *find_bystanders(const struct reconciler *r, const GArray *own)
+static GArray *find_other_moves(const struct reconciler *r, const GArray *own)
 {
     GArray *others = throttle_find_others(r);
     g_autoptr(GHashTable) named = text_set_new();
@@ -131,7 +132,7 @@ static GPtrArray *find_affected(struct query *q, const GArray *own, const GArray
 
 void mover_warn_of_shared_rates(const struct admin *a, const GArray *own, struct throttle_rate rate, struct plan *plan)
 {
-    g_autoptr(GArray) others = rate.bytes > 0 && own->len > 0 ? find_bystanders(&a->mover->state, own) : NULL;
+    g_autoptr(GArray) others = rate.bytes > 0 && own->len > 0 ? find_other_moves(&a->mover->state, own) : NULL;
     if (!others || others->len == 0)
         return;
     g_autoptr(GHashTable) shared = g_hash_table_new(NULL, NULL);

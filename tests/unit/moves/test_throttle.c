@@ -126,7 +126,7 @@ static void write_entity(struct world *w, const char *path, bool faults)
         if (!c)
             return;
         if (fate == 3) {
-            throttle_ledger_doubt(w->ledger, path, w->now_ms + 1);
+            throttle_ledger_mark_in_doubt(w->ledger, path, w->now_ms + 1);
             throttle_ledger_observe(w->ledger, path, reading, w->now_ms);
         }
         if (fate != 2)
@@ -143,7 +143,7 @@ static void write_all(struct world *w, bool faults)
     for (struct throttle_need *m = w->moves; m < w->moves + MOVES; m++) {
         if (m->target)
             g_array_append_val(needs, *m);
-        m->urge = THROTTLE_KEEP;
+        m->action = THROTTLE_KEEP;
     }
     throttle_ledger_need(w->ledger, w->rate, needs);
     g_autoptr(GPtrArray) pending = throttle_ledger_pending(w->ledger, THROTTLE_WATCHED);
@@ -249,7 +249,7 @@ static void moves_start_throttled_and_only_the_values_of_others_remain(void **st
             else if (what == 4)
                 w.rate = roll(4);
             for (int i = 0; what == 4 && i < MOVES; i++)
-                w.moves[i].urge = THROTTLE_SET;
+                w.moves[i].action = THROTTLE_SET;
             write_all(&w, /* faults= */ roll(2));
         }
         end_world(&w);
