@@ -15,12 +15,12 @@ static const char *path_of(const struct request *r)
     return r->new_path ? r->new_path : r->path;
 }
 
-/* False: the review has stopped the request, and the plan is empty. */
+/* Plans the request with the review. Returns false, and an empty plan, if the review has stopped the request. */
 static bool plan_reviewed(
         const struct request_planner *planner, const struct request *request, struct review *review, struct plan *ret)
 {
     planner->plan(planner->ctx, request, review, ret);
-    /* A transaction can be made of several operations, so it is judged when it is complete. */
+    /* A transaction can consist of several operations, so the decision is made when it is complete. */
     bool stopped = review_holds(review, ret->type == PLAN_REFUSE);
     if (stopped && ret->type != PLAN_REFUSE)
         review_keep_warnings(review, ret->reason);
@@ -40,8 +40,9 @@ static void supersede(const struct admin *a, const struct review *review, bool e
     }
 }
 
-/* Lines are judged as they arrive. Whether their writer had more cannot be seen, but it can count them. One line is
- * worth a mention only in an ACL file, where the next one often replaces what it removes. */
+/* Appended lines are reviewed as they arrive, and the mount cannot see whether the writer has more. So the text says
+ * how many lines it covers, for the user to compare. A single line is mentioned only for an ACL file, where the next
+ * line often replaces what this one removes. */
 static void note_lines(const struct request *request, struct review *review)
 {
     struct acl_resource resource;
@@ -86,7 +87,7 @@ static void hold(const struct admin *a, const struct request *request, struct re
 
 /* A write that waits at the terminal is not in `.state/held`, so nothing else can confirm or replace it meanwhile. */
 struct asked_write {
-    struct prompt prompt; /* first */
+    struct prompt prompt; /* It comes first, so that a pointer to it can be cast back. */
     struct review review;
 };
 
@@ -97,7 +98,8 @@ static void asked_write_free(struct prompt *prompt)
     g_free(prompt);
 }
 
-/* Takes the review over. `stale`: what has changed since the answer to an earlier question, or NULL. */
+/* Takes ownership of the review. `stale` names what has changed since the user answered an earlier question about this
+ * request, or is NULL. */
 static void ask(const struct admin *a, const struct request *request, struct review *review, const char *stale,
         struct plan *ret)
 {
@@ -140,14 +142,15 @@ static void plan_new(const struct admin *a, const struct request_planner *planne
 
 /* ---- a request that the user has agreed to ---- */
 
-/* Who has agreed to what. */
+/* The review that a user has agreed to. */
 struct consent {
     const struct review *shown;
     uid_t user;
-    GHashTable *ids; /* The set of all that the same confirmation names. It is NULL for an answer at the terminal. */
+    GHashTable *ids; /* The set of all ids in the same confirmation, or NULL for an answer at the terminal. */
 };
 
-/* Plans it with a new review, which the caller clears. False: that has a term which the shown one lacks. */
+/* Plans the request again with a new review, which the caller clears. Returns false if that review has a term that is
+ * new or differs from what the user was shown. */
 static bool plan_shown(const struct admin *a, const struct request_planner *planner, const struct request *request,
         struct consent consent, struct review *review, struct plan *ret)
 {
@@ -182,7 +185,7 @@ static void plan_agreed(
 
 /* ---- a confirmation: one step of the request for each id ---- */
 
-/* The set of ids. NULL: the plan is a refusal. */
+/* Returns the set of the ids in `value`. After an error, it makes the plan a refusal and returns NULL. */
 static GHashTable *parse_ids(const struct bytes *value, struct plan *ret)
 {
     g_autoptr(GHashTable) ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -206,7 +209,8 @@ static GHashTable *parse_ids(const struct bytes *value, struct plan *ret)
     return g_hash_table_size(ids) > 0 ? g_steal_pointer(&ids) : NULL;
 }
 
-/* Those of the writes that are still held, oldest first. NULL: the plan is a refusal. */
+/* Returns the writes that the confirmation names and has yet to apply, oldest first. After an error, it makes the plan
+ * a refusal and returns NULL. */
 static GPtrArray *find_due(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
@@ -268,7 +272,7 @@ static void release(const struct admin *a, struct held_write *w, struct plan *pl
     }
 }
 
-/* The reasons appear under the path of `.state/confirm`. */
+/* Adds the held write's id and path to the plan's messages, because they are logged under `.state/confirm`. */
 static void name_write(const struct held_write *w, guint earlier, guint later, struct plan *plan)
 {
     bool refused = plan->type == PLAN_REFUSE;
@@ -322,14 +326,15 @@ void confirm_plan(
     *ret = (struct plan){0};
     if (request->in_state && request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
         plan_confirmation(a, planner, request, ret);
-        ret->final = true; /* later lines may count on the earlier ones */
+        ret->final = true; /* Later lines may depend on this one, so they must fail if it does. */
     } else if (request->type == REQ_UNLINK && id) {
         if (held_writes_remove(a->held, id))
             ret->type = PLAN_NOTHING;
         else
             plan_refuse_with(ret, ENOENT, NULL);
     } else if (request->temporary || (request->dry_run && request->can_ask)) {
-        /* The first must not stay on the cluster. For the second, the question comes with the whole value. */
+        /* The removal of a temporary file is never held, because the file must not stay on the cluster. A dry run asks
+         * no question, because the user is asked later, about the whole value. */
         planner->plan(planner->ctx, request, NULL, ret);
     } else if (request->agreed) {
         plan_agreed(a, planner, request, ret);

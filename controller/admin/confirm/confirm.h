@@ -1,16 +1,19 @@
 #pragma once
 /*
- * -o confirm. A request is planned with a review, in which its operations say what they would do. If that stops it, the
- * request itself is kept. A confirmation plans it again, and lets it through only if the new review has no new term.
+ * Implements -o confirm and -i, which stop a write until the user has agreed to its effect.
  *
- * With -i, the request waits for an answer instead (PLAN_ASK). A yes plans it again in the same way.
+ * A request is planned with a review (review.h), in which its operations describe what they would do. If the review
+ * stops the request, the request is kept in `.state/held`. A confirmation plans it again, and lets it through only if
+ * the new review has no new or changed term, that is, if the facts that the user saw still hold.
+ *
+ * With -i, the request waits for an answer at the terminal instead (PLAN_ASK). A yes plans it again in the same way.
  */
 #include "controller/admin/admin.h"
 
 #define CONFIRM_FILE "/.state/confirm"
 #define HELD_DIRECTORY "/.state/held"
 
-/* What requests mean. */
+/* The callbacks that turn a file request into admin operations. */
 struct request_planner {
     void *ctx;
     /* Runs the request's operations in a write context with this review, which may be NULL. */
@@ -18,6 +21,6 @@ struct request_planner {
     bool (*sensitive)(void *ctx, const char *path); /* as in struct policy */
 };
 
-/* Plans any request of a mount that has `a->held`, also a confirmation or the removal of a held write. */
+/* Plans any request of a mount that has `a->held`. That includes a confirmation, and the removal of a held write. */
 void confirm_plan(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret);

@@ -8,9 +8,9 @@ struct held_writes {
     struct held_config config;
     pthread_mutex_t lock;
     GPtrArray *all;     /* struct held_write */
-    GPtrArray *expired; /* likewise, between enter() and leave() */
+    GPtrArray *expired; /* The writes that enter() has dropped, and that leave() reports. */
     held_observer *_Atomic observer;
-    char limit_ids[N_LIMITS][HELD_ID_LEN + 1]; /* of the writes that have last set them */
+    char limit_ids[N_LIMITS][HELD_ID_LEN + 1]; /* For each limit, the id of the last confirmed write that set it. */
 };
 
 static void clear_write(void *item)
@@ -72,7 +72,7 @@ static struct held_write *write_at(const struct held_writes *h, guint i)
     return h->all->pdata[i];
 }
 
-/* Takes the lock, and drops what has expired. Returns the time. */
+/* Takes the lock, and drops the writes that have expired. Returns the current time. */
 static int64_t enter(struct held_writes *h)
 {
     int64_t now_ms = h->config.now_ms(h->config.ctx);
@@ -110,7 +110,7 @@ void held_writes_expire(struct held_writes *h)
     leave(h);
 }
 
-/* The length of the list if there is none. */
+/* Returns the length of the list if no write has this id. */
 static guint index_of(const struct held_writes *h, const char *id)
 {
     guint i = 0;
@@ -127,7 +127,7 @@ static struct held_write *write_new(const struct request *request, struct review
     w->request.new_path = g_strdup(request->new_path);
     w->request.value = review->pinned ? bytes_from_string(review->pinned) : bytes_ref((struct bytes *)request->value);
     g_clear_pointer(&review->pinned, g_free);
-    w->request.seen = NULL; /* the terms take its place */
+    w->request.seen = NULL; /* The review's terms detect a change instead of the node's version. */
     w->request.dry_run = false;
     w->request.agreed = NULL;
     w->review = *review;
@@ -140,23 +140,23 @@ struct held_write *held_writes_add(struct held_writes *h, const struct request *
 {
     g_autoptr(HeldWrite) w = write_new(request, review);
     w->expires_ms = enter(h) + HELD_MINUTES * INT64_C(60000);
-    guint place = h->all->len;
+    guint position = h->all->len;
     size_t size = w->size;
     for (guint i = 0; i < h->all->len; i++) {
-        if (place == h->all->len && review_same(&w->review, &write_at(h, i)->review))
-            place = i;
+        if (position == h->all->len && review_same(&w->review, &write_at(h, i)->review))
+            position = i;
         else
             size += write_at(h, i)->size;
     }
-    bool fits = place < MAX_HELD && size <= MAX_HELD_BYTES;
-    if (fits && place < h->all->len) {
-        memcpy(w->id, write_at(h, place)->id, sizeof w->id);
-        g_ptr_array_remove_index(h->all, place);
+    bool fits = position < MAX_HELD && size <= MAX_HELD_BYTES;
+    if (fits && position < h->all->len) {
+        memcpy(w->id, write_at(h, position)->id, sizeof w->id);
+        g_ptr_array_remove_index(h->all, position);
     }
     while (fits && (!w->id[0] || index_of(h, w->id) < h->all->len))
         g_snprintf(w->id, sizeof w->id, "%06x", h->config.random(h->config.ctx) & 0xffffff);
     if (fits)
-        g_ptr_array_insert(h->all, (gint)place, g_atomic_rc_box_acquire(w));
+        g_ptr_array_insert(h->all, (gint)position, g_atomic_rc_box_acquire(w));
     leave(h);
     return fits ? g_steal_pointer(&w) : NULL;
 }

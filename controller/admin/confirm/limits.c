@@ -18,7 +18,7 @@ static bool tightens(const struct held_write *w)
     return l->role == LIMITS_SET && limit_is_looser(l->before, l->after);
 }
 
-/* A newer write to a limit discards the older one, so there is at most one. */
+/* Returns the held write to this limit, or NULL. A newer write discards the older one, so there is at most one. */
 static const struct held_write *find_held(const GPtrArray *held, enum limit which)
 {
     for (guint i = 0; i < held->len; i++) {
@@ -64,7 +64,8 @@ char *limits_still_held(const struct review *plan, const GPtrArray *held)
     return list_held(plan, held, /* only_stricter= */ true);
 }
 
-/* An announced limit that is no longer held has been applied, or else it has expired or was removed. */
+/* An announced limit that is no longer held was either applied, or has expired or been removed. The plan requires it in
+ * both cases, so that it cannot run without a limit that the user expects. */
 int64_t limits_required(const struct review *plan, const GPtrArray *held, enum limit which)
 {
     int64_t in_force = plan->limits.in_force[which], announced = plan->limits.announced[which];

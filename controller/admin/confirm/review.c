@@ -31,7 +31,7 @@ void review_clear(struct review *r)
     *r = (struct review){0};
 }
 
-/* `entities` tells of each whether all of it is claimed. */
+/* The value in `entities` is true if the whole entity is claimed. */
 void review_claim(struct review *r, const char *entity, const char *key)
 {
     bool whole = !key || g_hash_table_lookup(r->entities, entity);
@@ -40,7 +40,7 @@ void review_claim(struct review *r, const char *entity, const char *key)
         g_hash_table_add(r->keys, g_strconcat(entity, "\n", key, NULL));
 }
 
-/* Facts of the same name add up. */
+/* Several facts under the same name are combined into one digest. */
 void review_bind(struct review *r, const char *name, const char *fmt, ...)
 {
     va_list args;
@@ -111,7 +111,7 @@ void review_keep_warnings(struct review *r, const char *lines)
             g_ptr_array_add(r->warnings, g_strdup(*line));
 }
 
-/* A warning is worded for a write that has been made, so it is quoted as one. */
+/* A warning is worded as if the write had been made, so it gets the prefix "would warn". */
 void review_tell_warnings(struct review *r)
 {
     for (guint i = 0; i < r->warnings->len; i++) {
@@ -220,7 +220,7 @@ bool review_overlaps(const struct review *a, const struct review *b)
 
 size_t review_size(const struct review *r)
 {
-    enum { PER_ENTRY = 128 }; /* its slot, its digest and their allocations */
+    enum { PER_ENTRY = 128 }; /* The table's slot, the digest, and the overhead of their allocations. */
     GHashTable *tables[] = {r->clauses, r->terms, r->entities, r->keys};
     size_t size = r->text->allocated_len;
     for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {

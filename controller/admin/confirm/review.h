@@ -1,5 +1,19 @@
 #pragma once
-/* What one request would do, as its operations tell it for -o confirm (confirm.h). Pure. */
+/*
+ * A review describes what one request would do. The request's operations fill it in, and confirm.h uses it to decide
+ * whether to hold the request. Pure.
+ *
+ * Its text is the preview that the user sees, and consists of clauses separated by semicolons.
+ *
+ * A "term" is a named fact that the preview depends on, such as a key's old value. The cluster can change while a write
+ * is held, so a confirmation reviews the request again. It fails if the new review has a term that is new or different.
+ *
+ * A "claim" names something that the request writes. A newer write discards the held writes whose claims overlap its
+ * own.
+ *
+ * A "series" is a group of similar writes, such as the creation of one topic after another. Under -i, the answer `a`
+ * approves the rest of the series.
+ */
 #include <glib.h>
 #include <stdbool.h>
 #include <sys/types.h>
@@ -7,76 +21,88 @@
 
 enum confirm_mode { CONFIRM_NONE, CONFIRM_LOSSES, CONFIRM_ALL };
 
-/* A text names at most so many partitions, and counts the rest. */
+/* A text names at most this many partitions, and counts the rest. */
 enum { REVIEW_MAX_PARTITIONS = 5 };
 
 struct review {
-    enum confirm_mode mode;         /* With CONFIRM_NONE it holds nothing, and only collects what it is told. */
-    const struct review *confirmed; /* the review that the user has seen; NULL: the request is new */
+    enum confirm_mode mode;         /* With CONFIRM_NONE, the review is filled in but holds no write. */
+    const struct review *confirmed; /* The review that the user has agreed to, or NULL if the request is new. */
     uid_t confirmer;
 
     GString *text;
-    GHashTable *clauses; /* the set of those of the text */
-    GPtrArray *warnings; /* char*: those that the text lacks so far */
-    bool changes, takes; /* it changes something; it takes something away, or that is unknown */
-    GHashTable *terms;   /* name -> digest of the facts that the text rests on */
-    GHashTable *entities, *keys;
-    char *pinned;          /* held instead of the request's value; may be NULL */
-    char *doubt;           /* why some of its effect is unknown; NULL: none is */
-    unsigned operations;   /* how many have told it something */
-    char *series, *sequel; /* as in struct prompt; they count only for a single operation */
+    GHashTable *clauses; /* The set of the clauses in `text`. */
+    GPtrArray *warnings; /* The warnings (char *) that are not in `text` yet. */
+    /* `changes` means that the request changes something. `takes` means that it takes something away, or may do so. */
+    bool changes, takes;
+    GHashTable *terms;           /* Maps the name of each term to a digest of its facts. */
+    GHashTable *entities, *keys; /* The claims. */
+    char *pinned;                /* The value to hold instead of the request's own, or NULL. */
+    char *doubt;                 /* Why a part of the effect is unknown, or NULL. */
+    unsigned operations;         /* How many operations have contributed to the review. */
+    char *series, *sequel;       /* See review_series(). A request with several operations is in no series. */
     struct review_limits limits;
-    bool stopped; /* review_holds() has said yes */
+    bool stopped; /* review_holds() has returned true. */
 };
 
 void review_init(struct review *r, enum confirm_mode mode);
 void review_clear(struct review *r);
 
-/* ---- what an operation tells ---- */
+/* ---- for operations ---- */
 
-/* It writes this key of an entity, even if the value stays. `key` NULL: the whole entity. */
+/* Notes that the request writes this key of an entity, even if the value stays the same. A NULL `key` claims the whole
+ * entity. */
 void review_claim(struct review *r, const char *entity, const char *key);
-/* A confirmation fails if this fact is new or different then. `name` is shown in that error; the fact never is. */
+/* Adds a fact to the term `name`. A confirmation fails if the term is new or different by then. That error shows
+ * `name`, but never the fact. */
 void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
-/* Each adds a clause to the text, which must hold no secret. */
+/* Each adds a clause to the text, which must contain no secret. CONFIRM_ALL holds a write for either of them, and
+ * CONFIRM_LOSSES only for a loss. */
 void review_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
-/* The effect and its totals, as the first clause. It is no reason to hold the write. */
+/* Adds a clause at the start of the text, for the overall effect and its totals. It is no reason to hold the write. */
 void review_lead(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
-/* A clause that sums the others up. It is no reason to hold the write. */
+/* Appends a clause that sums up the others. It is no reason to hold the write. */
 void review_result(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
-/* Keeps the warnings of a plan (lines; may be NULL) for the text. They are no reason to hold the write, and no terms.
- */
+/* Saves a plan's warnings for review_tell_warnings(). `lines` may be NULL. Warnings are not terms, and are no reason to
+ * hold the write. */
 void review_keep_warnings(struct review *r, const char *lines);
-/* The same write in words whose meaning cannot change, such as a number for `latest`. */
+/* Sets a value to hold instead of the written one, in a form whose meaning cannot change, such as a number for
+ * `latest`. */
 void review_pin(struct review *r, const char *value);
-/* A term may be new only because the cluster has not answered. The first reason is kept. */
+/* Notes why a part of the effect is unknown. A term may then be new only because the cluster has not responded. So if
+ * a confirmation fails, and this reason is new too, the write stays held. Only the first reason is kept. */
 void review_doubt(struct review *r, const char *why);
 
-/* The write repeats others with the same `series`, which may be NULL. The same answer covers those of `sequel`. */
+/* Puts the write in a series, or in none if `series` is NULL. An answer that approves this series also approves the
+ * series `sequel`, which may be NULL. */
 void review_series(struct review *r, const char *series, const char *sequel);
-/* The series of the writes that add partitions to the topic. To be freed. */
+/* Returns the series of the writes that add partitions to the topic. The caller frees it. */
 char *review_partition_series(const char *topic);
-/* Partitions (char*) for the text: "a-0, a-1 and 7 more", with at most `max` names. To be freed. */
+/* Formats partition names (char *) like "a-0, a-1 and 7 more", with at most `max` names. The caller frees the
+ * result. */
 char *review_partitions(const GPtrArray *names, guint max);
 
 /* ---- the verdict ---- */
 
-/* Is the request new, so that the user may get to see this review? `r` may be NULL. */
+/* Returns whether the request is new and the mode can hold it, so that the user may see this review. `r` may be NULL.
+ */
 bool review_is_preview(const struct review *r);
-/* Is the write held, or does its confirmation fail? Nothing else decides that. A write that is `refused` anyway is not
- * held. Once it has said yes, it goes on saying so, because an operation has been left out. */
+/* Returns whether the write must be held or, for a confirmation, whether that fails. Nothing else decides this. A write
+ * that is `refused` anyway is not held. Once the result is true it stays true, because an operation has then been
+ * skipped. */
 bool review_holds(struct review *r, bool refused);
-/* Is a new write about to be held? Then the cluster should validate it first. */
+/* Returns whether a new write is about to be held. The cluster should then validate it first. */
 bool review_needs_rehearsal(const struct review *r);
-/* The first name, in byte order, of a term that `other` lacks or has differently. NULL: there is none. */
+/* Returns the name of a term that `other` lacks or has with other facts, or NULL if there is none. Of several, it
+ * returns the first in byte order. */
 const char *review_new_term(const struct review *r, const struct review *other);
-/* Does the review have a term of this name? `r` may be NULL. */
+/* Returns whether the review has a term of this name. `r` may be NULL. */
 bool review_has_term(const struct review *r, const char *name);
+/* Returns whether both have the same terms. */
 bool review_same(const struct review *a, const struct review *b);
-/* Do both write the same key, or one of them the whole entity? */
+/* Returns whether both claim the same key, or one claims all of an entity that the other writes to. */
 bool review_overlaps(const struct review *a, const struct review *b);
-/* Completes the text with the warnings that it does not have yet. */
+/* Appends the saved warnings to the text, except those that it already has. */
 void review_tell_warnings(struct review *r);
-/* An estimate of its memory. */
+/* Returns an estimate of the review's memory use in bytes. */
 size_t review_size(const struct review *r);
