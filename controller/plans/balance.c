@@ -27,7 +27,8 @@ static int leave_stopped_brokers(struct replica_map *map)
     return 0;
 }
 
-/* The replica that should leave a shared rack: of the fullest rack, then of the fullest broker. NOBODY: none. */
+/* Returns the position of the replica that should leave a shared rack, or NOBODY. It prefers the rack with the most
+ * replicas of the partition, and then the broker with the most replicas. */
 static uint32_t find_crowded(const struct replica_map *map, const struct map_partition *p)
 {
     uint32_t best = NOBODY;
@@ -45,7 +46,8 @@ static uint32_t find_crowded(const struct replica_map *map, const struct map_par
     return best;
 }
 
-/* Is there a rack with at least two replicas fewer than that of `from`? `racks`: one broker of each. */
+/* Returns whether some rack has at least two fewer replicas of the partition than the rack of `from`. `racks` has one
+ * broker of each rack. */
 static bool has_emptier_rack(
         const struct replica_map *map, const struct map_partition *p, uint32_t from, const GArray *racks)
 {
@@ -64,8 +66,8 @@ static bool lacks_room_in_emptier_rack(const struct replica_map *map, const stru
     return false;
 }
 
-/* A replica that can stay where it is takes no disk beyond the limit. Returns one partition that stays for that reason,
- * or NULL. */
+/* Moves replicas out of shared racks, except where that would take a disk beyond the limit. Returns one partition that
+ * still shares a rack for that reason, or NULL. */
 static const struct map_partition *spread_over_racks(struct replica_map *map)
 {
     const struct map_partition *crowded = NULL;

@@ -1,44 +1,50 @@
 /*
- * The plan that evens out the bytes on the brokers. It sweeps over the partitions, the largest first, and moves a
- * replica to the lightest broker that may take it. The first sweeps only take what lies above the level at which
- * brokers should end, so that no broker has to get back what it gave. The last ones make any move that pays.
+ * The plan that evens out the bytes on the brokers. A broker's "load" is the size of its replicas, and the "level" is
+ * the load at which all brokers should end.
  *
- * Whether a move pays depends only on the loads, and the plan ends when none does. So a second plan is empty.
+ * The plan makes passes over the partitions, the largest first, and moves a replica to the lightest broker that may
+ * take it. The first passes take only what lies above the level, so that no broker has to get back what it gave. The
+ * last passes make any move that narrows the gap between two brokers enough to be worth the copy.
+ *
+ * That test depends only on the loads, and the plan ends when no move meets it. So once the plan has been applied, a
+ * second plan is empty.
  */
 #include <errno.h>
 #include "controller/plans/leveling.h"
 #include "controller/plans/warnings.h"
 #include "fs/base/explain.h"
 
-/* Differences between brokers, as parts of the level. Logs grow, so a plan goes further than what starts it. */
+/* Differences between brokers' loads, as fractions of the level. A plan is made above START_GAP. It continues down to
+ * END_GAP, because logs grow. A remaining difference above REPORTED_GAP gets a warning. */
 #define START_GAP 0.04
 #define END_GAP 0.02
 #define REPORTED_GAP 0.1
-/* The heavier of two brokers must lose this part of the bytes that are copied. */
+/* A move must reduce the larger of the two brokers' loads by this fraction of the bytes that it copies. */
 #define MIN_YIELD 0.1
-/* Replicas below this part of the average one stay. Together they hold less than this part of all bytes. */
+/* Replicas smaller than this fraction of the average size stay. Together they hold less than this fraction of all
+ * bytes. */
 #define MIN_SIZE 0.01
 
-struct scales {
+struct balancer {
     struct replica_map *map;
     GPtrArray *partitions; /* those that are large enough to move, the largest first */
-    double *load;          /* by broker. A replica that lags counts with the size that it will have. */
+    double *load;          /* by broker index; a replica that lags counts with the size that it will have */
     uint32_t *order, n;    /* the usable brokers, the lightest first */
     double level;          /* where brokers would end if nothing stood in the way */
     double gap;            /* a smaller difference is left alone */
-    double leading;        /* the part of all replicas that are preferred leaders */
-    bool dry;              /* it only looks for a move */
+    double leading;        /* the fraction of all replicas that are preferred leaders */
+    bool dry;              /* only find out whether there is a move, without making it */
 };
 
 /* ---- loads ---- */
 
-static bool is_lighter(const struct scales *s, uint32_t a, uint32_t b)
+static bool is_lighter(const struct balancer *s, uint32_t a, uint32_t b)
 {
     return s->load[a] < s->load[b] || (s->load[a] == s->load[b] && a < b);
 }
 
 /* An insertion sort, because a move displaces only two brokers. */
-static void sort_brokers(struct scales *s)
+static void sort_brokers(struct balancer *s)
 {
     for (uint32_t i = 1; i < s->n; i++) {
         uint32_t b = s->order[i], k = i;
@@ -48,7 +54,7 @@ static void sort_brokers(struct scales *s)
     }
 }
 
-static void move(struct scales *s, struct map_partition *p, uint32_t from, uint32_t to)
+static void move(struct balancer *s, struct map_partition *p, uint32_t from, uint32_t to)
 {
     map_put(s->map, p, map_position(p, from), to);
     s->load[from] -= (double)p->bytes;
@@ -56,9 +62,9 @@ static void move(struct scales *s, struct map_partition *p, uint32_t from, uint3
     sort_brokers(s);
 }
 
-/* The mean of the usable brokers in a rack; NOBODY: in all. A replica above the mean needs a broker for itself, which
- * is left out. */
-static double find_level(const struct scales *s, uint32_t rack)
+/* Returns the mean load of the usable brokers in a rack, or in all racks for NOBODY. A replica that is larger than the
+ * mean needs a broker for itself, so both are left out. */
+static double find_level(const struct balancer *s, uint32_t rack)
 {
     const struct map_broker *brokers = s->map->brokers;
     double total = 0;
@@ -86,37 +92,38 @@ static double find_level(const struct scales *s, uint32_t rack)
 /* ---- single moves ---- */
 
 /* What a move must respect besides racks and space. */
-enum care {
-    CARE_NONE,
-    CARE_TOPIC,  /* the target has no more replicas of the topic than the source */
-    CARE_COUNTS, /* it has fewer, and also fewer of all topics */
+enum constraint {
+    CONSTRAINT_NONE,
+    CONSTRAINT_TOPIC,  /* The target has no more replicas of the topic than the source. */
+    CONSTRAINT_COUNTS, /* The target has fewer replicas of the topic, and fewer in total. */
 };
 
-struct sweep {
-    const double *levels; /* by broker: no move takes it across this; NULL: no such limit */
-    enum care care;
+struct pass_rules {
+    const double *levels; /* For each broker, a load that no move may take it across. It may be NULL. */
+    enum constraint constraint;
 };
 
-static bool takes_care(
-        const struct replica_map *map, enum care care, const struct map_partition *p, uint32_t from, uint32_t to)
+static bool meets_constraint(const struct replica_map *map, enum constraint constraint, const struct map_partition *p,
+        uint32_t from, uint32_t to)
 {
-    if (care == CARE_NONE)
+    if (constraint == CONSTRAINT_NONE)
         return true;
-    if (care == CARE_TOPIC)
+    if (constraint == CONSTRAINT_TOPIC)
         return map_topic_replicas(map, p, from) >= map_topic_replicas(map, p, to);
     return map->brokers[from].replicas > map->brokers[to].replicas &&
            map_topic_replicas(map, p, from) > map_topic_replicas(map, p, to);
 }
 
-static bool has_room(const struct scales *s, const struct map_partition *p, uint32_t broker)
+static bool has_room(const struct balancer *s, const struct map_partition *p, uint32_t broker)
 {
     bool fits = map_has_room(s->map, p, broker);
     s->map->brokers[broker].lacks_room |= !fits;
     return fits;
 }
 
-/* NOBODY: it stays. */
-static uint32_t find_target(const struct scales *s, struct sweep rules, const struct map_partition *p, uint32_t from)
+/* Returns the lightest broker that may take the replica from `from`, or NOBODY if the replica should stay. */
+static uint32_t find_target(
+        const struct balancer *s, struct pass_rules rules, const struct map_partition *p, uint32_t from)
 {
     double bytes = (double)p->bytes, slack = s->gap / 2;
     if (rules.levels && s->load[from] - bytes < rules.levels[from] - slack)
@@ -127,7 +134,7 @@ static uint32_t find_target(const struct scales *s, struct sweep rules, const st
             break;
         if (rules.levels && s->load[to] + bytes > rules.levels[to] + slack)
             continue;
-        if (!map_may_move(s->map, p, from, to) || !takes_care(s->map, rules.care, p, from, to))
+        if (!map_may_move(s->map, p, from, to) || !meets_constraint(s->map, rules.constraint, p, from, to))
             continue;
         if (has_room(s, p, to))
             return to;
@@ -135,8 +142,8 @@ static uint32_t find_target(const struct scales *s, struct sweep rules, const st
     return NOBODY;
 }
 
-/* Moves the replica on the heaviest broker that can give it away. False: none can. */
-static bool move_one(struct scales *s, struct sweep rules, struct map_partition *p)
+/* Moves one replica of the partition, from the heaviest broker that has a target for it. Returns false if none has. */
+static bool move_one(struct balancer *s, struct pass_rules rules, struct map_partition *p)
 {
     uint32_t from = NOBODY, to = NOBODY;
     for (uint32_t k = 0; k < p->n; k++) {
@@ -153,8 +160,8 @@ static bool move_one(struct scales *s, struct sweep rules, struct map_partition 
     return to != NOBODY;
 }
 
-/* False: nothing has moved. */
-static bool sweep(struct scales *s, struct sweep rules)
+/* Makes one pass over the partitions, and returns whether any replica has moved. */
+static bool run_pass(struct balancer *s, struct pass_rules rules)
 {
     bool moved = false;
     for (guint i = 0; i < s->partitions->len; i++) {
@@ -167,7 +174,7 @@ static bool sweep(struct scales *s, struct sweep rules)
     return moved;
 }
 
-static void sweep_to_levels(struct scales *s, bool by_rack)
+static void run_passes_to_levels(struct balancer *s, bool by_rack)
 {
     g_autofree double *levels = g_new0(double, s->map->n_up);
     for (uint32_t b = 0; b < s->map->n_up; b++) {
@@ -177,20 +184,22 @@ static void sweep_to_levels(struct scales *s, bool by_rack)
         else
             levels[b] = first < b ? levels[first] : find_level(s, b);
     }
-    sweep(s, (struct sweep){levels, CARE_COUNTS});
-    sweep(s, (struct sweep){levels, CARE_TOPIC});
-    sweep(s, (struct sweep){levels, CARE_NONE});
+    run_pass(s, (struct pass_rules){levels, CONSTRAINT_COUNTS});
+    run_pass(s, (struct pass_rules){levels, CONSTRAINT_TOPIC});
+    run_pass(s, (struct pass_rules){levels, CONSTRAINT_NONE});
 }
 
 /* ---- exchanges, for a broker whose replicas are all too large for a single move ---- */
 
-static bool can_go(const struct scales *s, const struct map_partition *p, uint32_t from, uint32_t to)
+static bool can_go(const struct balancer *s, const struct map_partition *p, uint32_t from, uint32_t to)
 {
     return map_position(p, from) != NOBODY && map_may_move(s->map, p, from, to) && has_room(s, p, to);
 }
 
-/* Gives `large` to `to` for smaller replicas among `theirs`, if that pays. */
-static bool exchange(struct scales *s, struct map_partition *large, uint32_t from, uint32_t to, const GPtrArray *theirs)
+/* Moves `large` to `to` in exchange for smaller replicas from `theirs`, if that narrows the gap enough. Returns whether
+ * it does. */
+static bool exchange(
+        struct balancer *s, struct map_partition *large, uint32_t from, uint32_t to, const GPtrArray *theirs)
 {
     g_autoptr(GPtrArray) back = g_ptr_array_new();
     double gap = s->load[from] - s->load[to], net = (double)large->bytes, returned = 0;
@@ -217,8 +226,9 @@ static bool exchange(struct scales *s, struct map_partition *large, uint32_t fro
     return true;
 }
 
-/* With each lighter broker it tries the smallest few replicas that no single move can take there. */
-static bool relieve(struct scales *s, uint32_t from, GPtrArray *const *held)
+/* Tries to exchange one of the smallest few replicas of `from` with each lighter broker, and stops at the first
+ * success. `held` has each broker's partitions, the largest first. */
+static bool relieve(struct balancer *s, uint32_t from, GPtrArray *const *held)
 {
     enum { TRIES = 4 };
     for (uint32_t i = 0; i < s->n && s->load[from] - s->load[s->order[i]] > s->gap; i++) {
@@ -238,8 +248,8 @@ static bool relieve(struct scales *s, uint32_t from, GPtrArray *const *held)
     return false;
 }
 
-/* False: nothing has moved. */
-static bool exchange_all(struct scales *s)
+/* Returns whether any replica has moved. */
+static bool exchange_all(struct balancer *s)
 {
     g_autoptr(GPtrArray) held = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
     for (uint32_t b = 0; b < s->map->n_up; b++)
@@ -257,41 +267,43 @@ static bool exchange_all(struct scales *s)
 
 /* ---- the plan ---- */
 
-/* After false, `lacks_room` shows the brokers that stand in the way. */
-static bool needs_moves(struct scales *s)
+/* Returns whether any move or exchange is worth making. If none is, `lacks_room` marks the brokers whose disks prevent
+ * one. */
+static bool needs_moves(struct balancer *s)
 {
     for (uint32_t b = 0; b < s->map->n_up; b++)
         s->map->brokers[b].lacks_room = false;
     s->gap = s->level * START_GAP;
     s->dry = true;
-    bool found = sweep(s, (struct sweep){0}) || exchange_all(s);
+    bool found = run_pass(s, (struct pass_rules){0}) || exchange_all(s);
     s->dry = false;
     return found;
 }
 
-static void even_out(struct scales *s)
+static void even_out(struct balancer *s)
 {
     bool first = true;
     while (needs_moves(s)) {
         s->gap = s->level * END_GAP;
         if (first) {
-            sweep_to_levels(s, /* by_rack= */ false);
-            sweep_to_levels(s, /* by_rack= */ true);
-            sweep(s, (struct sweep){.care = CARE_TOPIC});
+            run_passes_to_levels(s, /* by_rack= */ false);
+            run_passes_to_levels(s, /* by_rack= */ true);
+            run_pass(s, (struct pass_rules){.constraint = CONSTRAINT_TOPIC});
         }
         first = false;
-        while (sweep(s, (struct sweep){0}))
+        while (run_pass(s, (struct pass_rules){0}))
             ;
         s->gap = s->level * START_GAP;
         exchange_all(s);
     }
 }
 
-/* A partition that the plan leaves alone changes its order only to undo what the moves did to the leaders. A broker
- * with a few large replicas must not lead them all, so it gains leaders only up to the usual part of its replicas. */
-static bool may_lead(void *scales, const struct map_partition *p, uint32_t from, uint32_t to)
+/* Returns whether the preferred leadership may pass from one broker to the other. A partition that the plan otherwise
+ * leaves alone is reordered only to undo what the moves did to the leader counts. A broker with a few large replicas
+ * must not lead them all, so it gains leaders only up to the average fraction of its replicas. */
+static bool may_lead(void *balancer, const struct map_partition *p, uint32_t from, uint32_t to)
 {
-    const struct scales *s = scales;
+    const struct balancer *s = balancer;
     const struct map_broker *giver = &s->map->brokers[from], *taker = &s->map->brokers[to];
     if (giver->leaders > giver->had_leaders && taker->leaders < taker->had_leaders)
         return true;
@@ -320,9 +332,9 @@ static int require_sizes(const struct replica_map *map)
     return 0;
 }
 
-static struct scales scales_new(struct replica_map *map)
+static struct balancer balancer_new(struct replica_map *map)
 {
-    struct scales s = {map, map_by_size(map), g_new0(double, map->n_up), g_new(uint32_t, map->n_up), .n = 0};
+    struct balancer s = {map, map_by_size(map), g_new0(double, map->n_up), g_new(uint32_t, map->n_up), .n = 0};
     double total = 0, replicas = 0;
     FOREACH_PLACED (p, map) {
         for (uint32_t k = 0; k < p->n; k++)
@@ -344,14 +356,14 @@ static struct scales scales_new(struct replica_map *map)
     return s;
 }
 
-static void scales_clear(struct scales *s)
+static void balancer_clear(struct balancer *s)
 {
     g_ptr_array_unref(s->partitions);
     g_free(s->load);
     g_free(s->order);
 }
 
-static void warn_of_rest(const struct scales *s)
+static void warn_of_rest(const struct balancer *s)
 {
     if (s->n == 0)
         return;
@@ -375,7 +387,7 @@ int balance_bytes_plan(struct draft *d)
         err = require_sizes(&map);
     if (err != 0)
         return err;
-    __attribute__((cleanup(scales_clear))) struct scales s = scales_new(&map);
+    __attribute__((cleanup(balancer_clear))) struct balancer s = balancer_new(&map);
     even_out(&s);
     level_out(&map, (struct leveling_rules){.unit = UNIT_LEADERSHIP, .allows = may_lead, .ctx = &s});
     map_finish(&map);

@@ -1,4 +1,4 @@
-/* A plan on its way to its reader. */
+/* Creates a draft, and turns it into the JSON that the user reads. */
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 #include "controller/plans/plans.h"
@@ -27,7 +27,7 @@ void draft_warn(struct draft *d, const char *fmt, ...)
     va_end(args);
 }
 
-/* How many of the first entries fit in a znode. Each ends with its only closing brace. */
+/* Returns how many of the first entries fit in a znode. An entry has exactly one closing brace, at its end. */
 static guint count_fitting(const struct draft *d, const struct bytes *json)
 {
     if (json->len < ZNODE_MAX_DATA)

@@ -22,8 +22,8 @@ static int replace(struct replica_map *map, struct map_partition *p)
     return err != 0 ? err : map_unpin(map, p);
 }
 
-/* Large partitions have the fewest choices, so they come first. An early choice cannot know which later ones are
- * forced, so all are revised. */
+/* Large partitions fit on the fewest brokers, so they are placed first. An early choice cannot know which later ones
+ * will be forced, so further passes place every replica again. */
 static int replace_all(struct replica_map *map)
 {
     enum { PASSES = 3 };

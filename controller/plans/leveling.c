@@ -6,31 +6,34 @@
 typedef uint64_t word;
 enum { BITS = 64 };
 
-/* A move takes the best of a sample of units. The larger the cluster, the smaller the sample, and the less one move
- * matters. */
+/* Each move takes the best unit of a sample. A larger cluster gets a smaller sample, because a single move matters less
+ * there. */
 enum { MIN_SAMPLE = 3, MAX_SAMPLE = 32, SAMPLED_PER_CLUSTER = 1 << 17 };
 
 struct unit_entry {
     struct map_partition *partition;
-    word targets[]; /* as they were last seen, so that a search need not visit every partition */
+    /* The brokers that it could move to when last checked, so that a search need not visit every partition. */
+    word targets[];
 };
 
+/* The units of one broker. */
 struct holder {
     GArray *units; /* struct unit_entry, shuffled, so that a sample has many topics */
     uint32_t cursor;
-    word *reach; /* where its units can go. It may have too many, until a search finds that out. */
+    word *reach; /* The brokers that its units can move to. It may have too many until measure_reach() runs. */
     word *rack;  /* the brokers of its rack */
-    bool stuck;
+    bool stuck;  /* It has no useful move in this round. */
 };
 
 struct leveling {
     struct replica_map *map;
     struct leveling_rules rules;
     uint32_t n, words, sample;
-    bool rough; /* a move does not widen the reach of its partition's other brokers */
+    bool rough; /* A move does not update the `reach` of the partition's other brokers. */
     struct holder *holders;
     word *usable;
-    word *tight;            /* the brokers that have lacked room for a unit; only they are asked about the others */
+    /* The brokers that have lacked disk space for a unit. find_targets() checks the space of only these. */
+    word *tight;
     word *targets, *unseen; /* scratch space, like the next two */
     uint32_t *queue, *previous;
     GRand *shuffle;
@@ -56,9 +59,9 @@ static uint32_t load(const struct leveling *v, uint32_t broker)
     return v->holders[broker].units->len;
 }
 
-static struct unit_entry *unit_at(const struct leveling *v, uint32_t broker, uint32_t place)
+static struct unit_entry *unit_at(const struct leveling *v, uint32_t broker, uint32_t index)
 {
-    return (void *)(v->holders[broker].units->data + place * (sizeof(struct unit_entry) + v->words * sizeof(word)));
+    return (void *)(v->holders[broker].units->data + index * (sizeof(struct unit_entry) + v->words * sizeof(word)));
 }
 
 static bool is_unit(const struct leveling *v, const struct map_partition *p, uint32_t position)
@@ -127,13 +130,13 @@ static void measure_reach(struct leveling *v, uint32_t from)
         extend_reach(v, unit_at(v, from, i)->partition, from, unit_at(v, from, i)->targets);
 }
 
-/* At a random place, with a seed that is always the same. */
+/* Inserts the unit at a random index. The seed is fixed, so that plans are reproducible. */
 static void add_unit(struct leveling *v, struct map_partition *p, uint32_t broker)
 {
     GArray *units = v->holders[broker].units;
-    uint32_t last = units->len, place = (uint32_t)g_rand_int_range(v->shuffle, 0, (gint32)last + 1);
+    uint32_t last = units->len, index = (uint32_t)g_rand_int_range(v->shuffle, 0, (gint32)last + 1);
     g_array_set_size(units, last + 1);
-    struct unit_entry *u = unit_at(v, broker, place);
+    struct unit_entry *u = unit_at(v, broker, index);
     memmove(unit_at(v, broker, last), u, g_array_get_element_size(units));
     u->partition = p;
     extend_reach(v, p, broker, u->targets);
@@ -141,7 +144,8 @@ static void add_unit(struct leveling *v, struct map_partition *p, uint32_t broke
 
 /* ---- one move ---- */
 
-/* First what copies the least data, then what spreads its topic, then what leaves the least to do or to report. */
+/* Scores a move; higher is better. Copying less data counts most, and spreading the topic comes next. Ties go to a move
+ * that helps to even out the leaders or, for UNIT_LEADERSHIP, to a partition that is in the plan anyway. */
 static int64_t merit(const struct leveling *v, const struct map_partition *p, uint32_t from, uint32_t to)
 {
     const struct replica_map *map = v->map;
@@ -159,7 +163,8 @@ static int64_t merit(const struct leveling *v, const struct map_partition *p, ui
     return saved * (INT64_C(1) << 40) + 2 * spread + suits_leaders;
 }
 
-/* The place of the best unit among those of `from`. NOBODY: none was found, and now `reach` is exact. */
+/* Returns the index of the best unit of `from` to move to `to`. If there is none, it makes the `reach` of `from` exact
+ * and returns NOBODY. */
 static uint32_t pick(struct leveling *v, uint32_t from, uint32_t to)
 {
     struct holder *h = &v->holders[from];
@@ -189,11 +194,11 @@ static uint32_t pick(struct leveling *v, uint32_t from, uint32_t to)
     return best;
 }
 
-/* It changes the places of the units of both brokers. */
-static void move(struct leveling *v, uint32_t from, uint32_t place, uint32_t to)
+/* A move invalidates the indexes of both brokers' units. */
+static void move(struct leveling *v, uint32_t from, uint32_t index, uint32_t to)
 {
-    struct map_partition *p = unit_at(v, from, place)->partition;
-    g_array_remove_index_fast(v->holders[from].units, place);
+    struct map_partition *p = unit_at(v, from, index)->partition;
+    g_array_remove_index_fast(v->holders[from].units, index);
     map_put(v->map, p, map_position(p, from), to);
     add_unit(v, p, to);
     for (uint32_t k = 0; !v->rough && k < p->n; k++)
@@ -203,8 +208,9 @@ static void move(struct leveling *v, uint32_t from, uint32_t place, uint32_t to)
 
 /* ---- chains ---- */
 
-/* The broker with the fewest units that `start` can reach, the nearest of them. `previous` has the shortest way, on
- * which even two moves of one partition keep its racks. */
+/* Searches breadth-first for the broker with the fewest units that `start` can reach, and prefers the nearest.
+ * `previous` then has the shortest path to it. On a shortest path, even two moves of the same partition keep the rule
+ * about racks. */
 static uint32_t find_lightest(struct leveling *v, uint32_t start, bool chains)
 {
     uint32_t best = start, n = 0;
@@ -223,25 +229,27 @@ static uint32_t find_lightest(struct leveling *v, uint32_t start, bool chains)
     return best;
 }
 
-/* False: no unit of this broker can go anywhere useful. */
+/* Moves one unit from `start` toward a broker with at least two fewer. Returns false if that is impossible. */
 static bool relieve(struct leveling *v, uint32_t start, bool chains)
 {
-    uint32_t *places = v->queue; /* by the broker that receives */
+    uint32_t *picked = v->queue; /* For each broker of the chain, the index of the unit that it receives. */
     for (;;) {
         uint32_t end = find_lightest(v, start, chains), b = end;
         if (load(v, end) + 2 > load(v, start))
             return false;
-        while (b != start && (places[b] = pick(v, v->previous[b], b)) != NOBODY)
+        while (b != start && (picked[b] = pick(v, v->previous[b], b)) != NOBODY)
             b = v->previous[b];
         if (b != start)
             continue;
-        for (b = end; b != start; b = v->previous[b]) /* each gives before it receives */
-            move(v, v->previous[b], places[b], b);
+        /* Each broker gives before it receives, so the indexes stay valid. */
+        for (b = end; b != start; b = v->previous[b])
+            move(v, v->previous[b], picked[b], b);
         return true;
     }
 }
 
-/* NOBODY: all are stuck, and are now free to be tried again. */
+/* Returns the broker with the most units that is not stuck. If all are stuck, it clears their flags for the next round
+ * and returns NOBODY. */
 static uint32_t find_heaviest(struct leveling *v)
 {
     uint32_t best = NOBODY;
@@ -253,7 +261,7 @@ static uint32_t find_heaviest(struct leveling *v)
     return best;
 }
 
-/* False: nothing has moved. */
+/* Returns whether any unit has moved. */
 static bool relieve_all(struct leveling *v, bool chains)
 {
     bool moved = false;
@@ -264,7 +272,7 @@ static bool relieve_all(struct leveling *v, bool chains)
     return moved;
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 static struct leveling leveling_new(struct replica_map *map, struct leveling_rules rules)
 {
@@ -314,7 +322,8 @@ static void leveling_clear(struct leveling *v)
 void level_out(struct replica_map *map, struct leveling_rules rules)
 {
     AUTO_LEVELING v = leveling_new(map, rules);
-    /* Each single unit that a move frees would cost a search of its broker, so most moves are made without them. */
+    /* A move can open new targets to the partition's other replicas. Finding one such unit costs a scan of its broker's
+     * units, so the first round, which makes most of the moves, ignores those targets. */
     v.rough = true;
     relieve_all(&v, /* chains= */ false);
     v.rough = false;
@@ -341,7 +350,8 @@ static bool may_exchange(const struct exchange *x, uint32_t from, uint32_t to)
            (!needs_return(x->leaders.map, from, to) || has(x->followers.holders[to].reach, from));
 }
 
-/* After false, may_exchange() knows better. */
+/* Returns false if it finds no suitable units. pick() has then corrected `reach`, so may_exchange() rules this pair
+ * out. */
 static bool exchange(struct exchange *x, uint32_t from, uint32_t to)
 {
     bool returns = needs_return(x->leaders.map, from, to);
@@ -368,7 +378,8 @@ static bool exchange_with_lightest(struct exchange *x, uint32_t from)
     return true;
 }
 
-/* One exchange that gains nothing by itself, but closes the gap in a chain of new orders. */
+/* Makes one exchange that gains nothing by itself, but supplies the missing link in a chain of UNIT_LEADERSHIP
+ * moves. */
 static bool exchange_within_chain(struct exchange *x)
 {
     AUTO_LEVELING v = leveling_new(x->leaders.map, (struct leveling_rules){.unit = UNIT_LEADERSHIP});

@@ -15,9 +15,9 @@ uint32_t map_index(const struct replica_map *map, int32_t id)
     return GPOINTER_TO_UINT(g_hash_table_lookup(map->index, GINT_TO_POINTER(id))) - 1;
 }
 
-static void add_limbo(struct replica_map *map)
+static void add_placeholder(struct replica_map *map)
 {
-    uint32_t b = map->limbo = map->n_brokers;
+    uint32_t b = map->placeholder = map->n_brokers;
     if ((b & (b + 1)) == 0)
         map->brokers = g_renew(struct map_broker, map->brokers, 2 * (gsize)b + 1);
     map->brokers[b] = (struct map_broker){.id = -1, .rack = b, .former_rack = b};
@@ -31,12 +31,12 @@ static uint32_t add_broker(struct replica_map *map, int32_t id)
     b = map->n_brokers++;
     map->brokers[b].id = id;
     map->brokers[b].space = space_broker(map->draft->space, id);
-    add_limbo(map);
+    add_placeholder(map);
     g_hash_table_insert(map->index, GINT_TO_POINTER(id), GUINT_TO_POINTER(b + 1));
     return b;
 }
 
-/* `racks`: name -> the index of its first broker. */
+/* Returns the index of the first broker in the named rack. `racks` maps the names seen so far to those indexes. */
 static uint32_t join_rack(GHashTable *racks, const char *name, uint32_t broker)
 {
     if (!g_hash_table_contains(racks, name))
@@ -50,7 +50,7 @@ static void read_brokers(struct replica_map *map)
     g_autoptr(GArray) ids = lookup_brokers(d->tree), readable = registered_brokers(d->tree);
     g_autoptr(GHashTable) racks = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) former_racks = g_hash_table_new(g_str_hash, g_str_equal);
-    add_limbo(map);
+    add_placeholder(map);
     for (guint i = 0; i < ids->len; i++)
         add_broker(map, g_array_index(ids, int32_t, i));
     map->n_up = map->n_brokers;
@@ -277,14 +277,14 @@ GPtrArray *map_by_size(const struct replica_map *map)
 static void arrive(struct replica_map *map, const struct map_partition *p, uint32_t broker)
 {
     count_replica(map, p, broker, 1);
-    if (broker != map->limbo && !map_was_on(map, p, broker))
+    if (broker != map->placeholder && !map_was_on(map, p, broker))
         space_add_copy(map->brokers[broker].space, p->bytes);
 }
 
 static void leave(struct replica_map *map, const struct map_partition *p, uint32_t broker)
 {
     count_replica(map, p, broker, -1);
-    if (broker != map->limbo && !map_was_on(map, p, broker))
+    if (broker != map->placeholder && !map_was_on(map, p, broker))
         space_remove_copy(map->brokers[broker].space, p->bytes);
 }
 
@@ -342,7 +342,8 @@ static int compare_partitions(const void *a, const void *b)
     return order != 0 ? order : id_compare(&p->was->partition, &q->was->partition);
 }
 
-/* A move that the controller has not begun, or that only changes the order, is not in the assignment. */
+/* Refuses a partition that admin/reassign_partitions lists. The assignment does not show a move that the controller has
+ * not begun, or one that only changes the order. */
 static int require_unlisted(const struct replica_map *map)
 {
     g_autoptr(Bytes) listing = lookup_data(map->draft->tree, REASSIGN_PARTITIONS);

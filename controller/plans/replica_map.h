@@ -1,83 +1,90 @@
 #pragma once
-/* Where the replicas are, in a form that a plan can rearrange. Brokers are named by their index in `brokers`. Pure. */
+/*
+ * A working copy of the cluster's replica assignment, which a plan rearranges. Brokers are identified by their index in
+ * `brokers`, and not by their id. Pure.
+ */
 #include "controller/kafka/lookup.h"
 #include "controller/plans/plans.h"
 
+/* Stands for no broker, or no position. */
 #define NOBODY UINT32_MAX
 
 struct map_broker {
     int32_t id;
-    /* The index of its first broker. A broker without a rack, or one that is down or drained, is its own. */
+    /* A rack is identified by the index of its first broker. A broker that has no rack, is down, or is being drained
+     * counts as a rack of its own. */
     uint32_t rack;
-    uint32_t former_rack; /* the same, as if none were drained */
+    uint32_t former_rack; /* The same, as if no broker were being drained. */
     bool has_rack;
-    bool usable;                /* registered, and neither cordoned nor drained */
-    bool cordoned;              /* and not drained */
-    uint32_t replicas, leaders; /* of all topics; preferred leaders */
-    uint32_t had_replicas, had_leaders;
+    bool usable;                /* It can take replicas: it is registered, and neither cordoned nor being drained. */
+    bool cordoned;              /* It is cordoned, and not being drained. */
+    uint32_t replicas, leaders; /* The planned numbers of replicas and preferred leaders, over all topics. */
+    uint32_t had_replicas, had_leaders; /* The same numbers before the plan. */
     struct space_broker *space;
-    bool lacks_room; /* a move to it was given up for that reason */
+    bool lacks_room; /* A move to this broker was given up for lack of disk space. */
 };
 
 struct map_partition {
     const char *topic;
     uint32_t topic_index;
-    const struct partition_assignment *was;
-    int64_t bytes;   /* that a new replica copies, or NO_SIZE */
-    uint32_t n, *on; /* the replicas as planned so far */
+    const struct partition_assignment *was; /* The assignment before the plan. */
+    int64_t bytes;                          /* The bytes that a new replica must copy, or NO_SIZE. */
+    uint32_t n, *on;                        /* The brokers of the `n` replicas, as planned so far. */
 };
 
-/* Which partitions a map gets. The others only count as load. */
+/* Selects the partitions that a plan may change. The others only count toward the brokers' totals. */
 struct map_scope {
-    const char *topic;                /* NULL: any */
-    const struct broker_ids *drained; /* those with a replica on one of these; NULL: any */
-    bool skips_deleted;               /* topics that are being deleted do not even count */
+    const char *topic;                /* Only this topic, unless it is NULL. */
+    const struct broker_ids *drained; /* Only partitions with a replica on these brokers, unless it is NULL. */
+    bool skips_deleted;               /* Topics that are being deleted do not even count toward the totals. */
 };
 
 struct replica_map {
     struct draft *draft;
     struct map_scope scope;
-    struct map_broker *brokers; /* first the `n_up` registered ones, ascending */
+    struct map_broker *brokers; /* The `n_up` registered brokers come first, by ascending id. */
     uint32_t n_brokers, n_up, n_usable;
-    uint32_t limbo;                   /* an entry behind the brokers, which holds a replica while its place is chosen */
-    bool all_full;                    /* each usable broker is beyond the limit of space already */
-    struct map_partition *partitions; /* by topic name and number */
+    uint32_t placeholder; /* A dummy broker after the real ones, which holds a replica while its broker is chosen. */
+    bool all_full;        /* Every usable broker is already beyond SPACE_LIMIT. */
+    struct map_partition *partitions; /* Sorted by topic name and partition number. */
     uint32_t n_partitions;
-    GHashTable *index; /* private, like the rest */
+    GHashTable *index; /* This and the following fields are private. */
     GHashTable *topic_replicas, *topic_leaders;
     GPtrArray *topics, *assignments;
 };
 
-/* After a failure, it still has all that could be read. */
+/* Builds the map from the draft's tree. Returns 0 or an errno. After a failure, the map still has all that could be
+ * read. */
 int map_read(struct replica_map *map, struct draft *d, struct map_scope scope);
 void map_clear(struct replica_map *map);
 #define AUTO_MAP __attribute__((cleanup(map_clear))) struct replica_map
 #define FOREACH_PLACED(p, map)                                                                                         \
     for (struct map_partition * (p) = (map)->partitions; (p) && (p) < (map)->partitions + (map)->n_partitions; (p)++)
 
-/* NOBODY: it is neither registered nor holds a replica. */
+/* Returns the broker's index, or NOBODY if it is neither registered nor holds a replica. */
 uint32_t map_index(const struct replica_map *map, int32_t id);
-/* NOBODY: the partition has no replica there. */
+/* Returns the broker's position in the partition's replica list, or NOBODY. */
 uint32_t map_position(const struct map_partition *p, uint32_t broker);
-/* Has it a replica on a cordoned broker? Kafka refuses any target that names one, so the partition cannot change unless
- * that replica moves too. */
+/* A partition is "pinned" if it has a replica on a cordoned broker. Kafka refuses any target that names such a broker,
+ * so the partition cannot change unless that replica moves too. */
 bool map_is_pinned(const struct replica_map *map, const struct map_partition *p);
 bool map_was_on(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
-/* How many of its replicas are in the rack of this broker. */
+/* Returns how many of the partition's replicas are in this broker's rack. */
 uint32_t map_in_rack(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
-/* How many replicas, and preferred leaders, of its topic the registered broker has. */
+/* These return how many replicas, or preferred leaders, of the partition's topic a registered broker has. */
 int map_topic_replicas(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
 int map_topic_leaders(const struct replica_map *map, const struct map_partition *p, uint32_t broker);
-/* Has it other replicas now, or another preferred leader? */
+/* Returns whether the plan gives the partition other replicas, or another preferred leader. */
 bool map_has_changed(const struct replica_map *map, const struct map_partition *p);
 /* Returns the partitions (struct map_partition *), the largest first. */
 GPtrArray *map_by_size(const struct replica_map *map);
 
-/* A `position` of p->n adds a replica, and a `broker` of NOBODY removes one. A broker that has a replica already
- * changes places with the one at `position`. */
+/* Puts the broker at this position of the replica list. A `position` of p->n adds a replica, and a `broker` of NOBODY
+ * removes one. If the broker already has a replica, that swaps positions with the one at `position`. */
 void map_put(struct replica_map *map, struct map_partition *p, uint32_t position, uint32_t broker);
 
-/* 0, or EBUSY if Kafka cannot move the partition now. */
+/* Returns 0, or EBUSY if Kafka cannot move the partition now. */
 int map_require_movable(const struct replica_map *map, const struct map_partition *p);
-/* The same for a plan that may move any replica of any of its partitions. */
+/* Applies that check to every partition, for a plan that may move any replica. It also returns EINVAL if a replica
+ * list is empty or names a broker twice. */
 int map_require_all_movable(const struct replica_map *map);

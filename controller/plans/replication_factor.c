@@ -4,12 +4,13 @@
 #include "controller/plans/leveling.h"
 #include "fs/base/explain.h"
 
-/* The lowest is dropped first. */
+/* The replica with the lowest rank is dropped first. */
 enum rank { RANK_DOWN, RANK_OUT_OF_SYNC, RANK_CORDONED, RANK_IN_SYNC, RANK_PREFERRED, RANK_LEADER };
 
 struct resizing {
     struct replica_map *map;
-    struct leader_and_isr *states; /* by partition; read once, so that all choices rest on the same */
+    /* One for each partition. They are read once, so that all choices use the same state. */
+    struct leader_and_isr *states;
 };
 
 static enum rank rank_of(const struct resizing *r, const struct map_partition *p, uint32_t broker)
@@ -27,7 +28,8 @@ static enum rank rank_of(const struct resizing *r, const struct map_partition *p
     return id == p->was->replicas->id[0] ? RANK_PREFERRED : RANK_IN_SYNC;
 }
 
-/* Of the lowest rank, then in the fullest rack, then cordoned, then with the most of the topic, and of all topics. */
+/* Returns the position of the replica to drop. It prefers the lowest rank, then the rack with the most replicas of the
+ * partition, then an unusable broker, then the broker with the most replicas of the topic, and of all topics. */
 static uint32_t choose_dropped(const struct resizing *r, const struct map_partition *p)
 {
     enum { KEYS = 5 };
@@ -48,8 +50,8 @@ static uint32_t choose_dropped(const struct resizing *r, const struct map_partit
     return best;
 }
 
-/* A move to a broker that is down may never end, and Kafka refuses one that keeps a cordoned broker. So such a replica
- * is replaced too. */
+/* Drops or adds replicas until the partition has `factor`. A replica on a broker that is down or cordoned is replaced
+ * too: a move to the first may never end, and Kafka refuses a target with the second. */
 static int resize(const struct resizing *r, struct map_partition *p, uint32_t factor)
 {
     struct replica_map *map = r->map;
@@ -67,7 +69,8 @@ static int resize(const struct resizing *r, struct map_partition *p, uint32_t fa
     return map_unpin(map, p);
 }
 
-/* Only the choices of resize() are open: another broker for an added replica, or another replica of the same rank. */
+/* Lets level_out() revise only the choices that resize() made. It may put an added replica on another broker, or drop
+ * another replica of the same rank. */
 static bool is_open(void *resizing, const struct map_partition *p, uint32_t from, uint32_t to)
 {
     const struct resizing *r = resizing;
@@ -76,7 +79,8 @@ static bool is_open(void *resizing, const struct map_partition *p, uint32_t from
     return map_was_on(r->map, p, to) && rank_of(r, p, from) == rank_of(r, p, to);
 }
 
-/* The kept replicas come first, as they were. If the preferred one is gone, the leader takes its place. */
+/* Puts the kept replicas first, in their old order. If the preferred replica was dropped, the current leader becomes
+ * the first. */
 static void restore_order(const struct resizing *r, struct map_partition *p)
 {
     struct replica_map *map = r->map;

@@ -6,7 +6,8 @@
 
 /* ---- one replica ---- */
 
-/* 0 if that is within the limit. An empty replica will grow, so it too avoids a full disk, unless all are full. */
+/* Returns the used fraction of the broker's disk with this replica, or 0 if that is within the limit. An empty replica
+ * will grow, so it too avoids a full disk, unless all are full. */
 static double excess_fill(const struct replica_map *map, const struct map_partition *p, uint32_t broker)
 {
     if (p->bytes <= 0 && map->all_full)
@@ -78,7 +79,7 @@ uint32_t map_choose(const struct replica_map *map, const struct map_partition *p
 
 int map_place(struct replica_map *map, struct map_partition *p, uint32_t position)
 {
-    map_put(map, p, position, map->limbo);
+    map_put(map, p, position, map->placeholder);
     uint32_t broker = map_choose(map, p, position);
     if (broker != NOBODY) {
         map_put(map, p, position, broker);
@@ -123,7 +124,7 @@ static GArray *find_copies(const struct replica_map *map)
     return copies;
 }
 
-/* Later choices can free the room that an earlier one lacked. */
+/* Places the copies on overfull disks again, because later choices can free the space that an earlier one lacked. */
 static void relieve_disks(struct replica_map *map, const GArray *copies)
 {
     enum { MAX_PASSES = 8 };
@@ -142,7 +143,7 @@ static void relieve_disks(struct replica_map *map, const GArray *copies)
     }
 }
 
-/* How much more even its topic becomes if the copy goes to that broker. It can be negative. */
+/* Returns how much more even the copy's topic becomes if the copy goes to `to`. The result can be negative. */
 static int spread_gain(const struct replica_map *map, const struct copy *c, uint32_t to)
 {
     const struct map_partition *p = c->partition;
@@ -152,7 +153,8 @@ static int spread_gain(const struct replica_map *map, const struct copy *c, uint
     return gain;
 }
 
-/* It must not use more racks either: a second plan could then find work. */
+/* A swap must keep the partition's spread over racks as it is. Even a better spread is refused, because a second plan
+ * could then find more to move. */
 static bool may_trade(const struct replica_map *map, const struct copy *c, uint32_t to)
 {
     const struct map_partition *p = c->partition;
@@ -163,7 +165,8 @@ static bool may_trade(const struct replica_map *map, const struct copy *c, uint3
     return (same_rack || map_in_rack(map, p, to) + 1 == map_in_rack(map, p, from)) && map_has_room(map, p, to);
 }
 
-/* Would each broker keep its numbers of replicas and leaders? */
+/* Returns whether swapping the brokers of two copies is allowed, spreads their topics better, and keeps each broker's
+ * numbers of replicas and leaders. */
 static bool trade_pays(const struct replica_map *map, const struct copy *x, const struct copy *y)
 {
     uint32_t a = broker_of(x), b = broker_of(y);
@@ -174,7 +177,7 @@ static bool trade_pays(const struct replica_map *map, const struct copy *x, cons
     return may_trade(map, x, b) && may_trade(map, y, a) && spread_gain(map, x, b) + spread_gain(map, y, a) > 0;
 }
 
-/* Copies trade their brokers. Each tries a sample of the others, so that the time stays linear. */
+/* Swaps the brokers of pairs of copies. Each copy tries only a sample of the others, so that the time stays linear. */
 static void spread_topics(struct replica_map *map, const GArray *copies)
 {
     enum { MIN_TRIES = 2, MAX_TRIES = 256, TRIES_PER_PLAN = 1 << 18 };

@@ -18,7 +18,7 @@ struct share {
     struct disk *disk;
     double bytes;
     char *path;  /* The broker's first log dir on it. */
-    char *other; /* Another one that counts as the same disk only because of its figures, or NULL. */
+    char *other; /* Another log dir that counts as the same disk only because its sizes match, or NULL. */
 };
 
 struct open_dir {
@@ -32,11 +32,11 @@ struct space_broker {
     char *unknown;
     bool lacks_free;
     enum cordon cordon;
-    GArray *dirs;     /* struct open_dir: those that take new replicas, the one with the fewest logs first */
-    GArray *shares;   /* struct share */
-    GPtrArray *disks; /* of all its dirs; NULL where the size is unknown */
-    GArray *copies;   /* int64_t, without those of unknown size */
-    uint32_t unsized;
+    GArray *dirs;          /* struct open_dir: those that take new replicas, the one with the fewest logs first */
+    GArray *shares;        /* struct share */
+    GPtrArray *disks;      /* The disk of each log dir, or NULL where its size is unknown. */
+    GArray *copies;        /* The sizes (int64_t) of the copies whose size is known. */
+    uint32_t unsized;      /* The number of the other copies. */
     double bytes, largest; /* of the copies */
 };
 
@@ -48,13 +48,13 @@ struct log {
 
 struct space {
     GHashTable *brokers; /* id -> struct space_broker */
-    GHashTable *logs;    /* topic -> its struct log */
+    GHashTable *logs;    /* Maps a topic to an array of struct log. */
     bool sorted;
-    bool has_brokers; /* some have been asked */
+    bool has_brokers; /* At least one broker has been asked for its log dirs. */
     GPtrArray *disks;
 };
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 static void free_broker(void *item)
 {
@@ -115,7 +115,8 @@ static struct share *share_at(const struct space_broker *b, guint i)
     return &g_array_index(b->shares, struct share, i);
 }
 
-/* Kafka names no file system. Two dirs on one have the same figures, except for what is written between the two. */
+/* Kafka does not say which file system a log dir is on. Two dirs on the same one report the same total and free bytes,
+ * except for what is written between the two measurements. */
 static bool looks_the_same(const struct disk *disk, const struct space_dir *dir)
 {
     return disk->total == dir->total && ABS(disk->free - dir->free) <= dir->total / 10000;
@@ -151,10 +152,10 @@ void space_add_dir(struct space_broker *b, const struct space_dir *dir)
         g_array_append_vals(b->shares, &(struct share){.disk = disk, .path = g_strdup(dir->path)}, 1);
     else if (dir->device == 0 && !share_at(b, open.share)->other)
         share_at(b, open.share)->other = g_strdup(dir->path);
-    guint place = 0;
-    while (place < b->dirs->len && g_array_index(b->dirs, struct open_dir, place).logs < open.logs)
-        place++;
-    g_array_insert_val(b->dirs, place, open);
+    guint index = 0;
+    while (index < b->dirs->len && g_array_index(b->dirs, struct open_dir, index).logs < open.logs)
+        index++;
+    g_array_insert_val(b->dirs, index, open);
 }
 
 void space_add_log(struct space_broker *b, uint32_t dir, const char *topic, int32_t partition, int64_t bytes)
@@ -224,7 +225,8 @@ static const struct log *find_log(const GArray *logs, int32_t partition, int32_t
     return bsearch(&key, logs->data, logs->len, sizeof key, compare_logs);
 }
 
-/* The largest log of these brokers. `ret_alike`: each has one of that size. */
+/* Returns the size of the partition's largest log on these brokers. `ret_alike` tells whether each of them has a log of
+ * that size. */
 static int64_t largest_log(const GArray *logs, int32_t partition, const struct broker_ids *brokers, bool *ret_alike)
 {
     int64_t largest = NO_SIZE;
@@ -259,7 +261,7 @@ void space_reserve(Space *s, struct mirror *tree, const char *topic, const struc
         return;
     bool alike;
     largest_log(logs, p->partition, target, &alike);
-    if (alike && !partition_is_moving(p)) /* the usual case, which needs no state */
+    if (alike && !partition_is_moving(p)) /* This is the usual case, and needs no lookup of the ISR. */
         return;
     g_autoptr(BrokerIds) isr = lookup_in_sync(tree, topic, p->partition);
     int64_t bytes = largest_log(logs, p->partition, isr, &alike);
@@ -289,7 +291,8 @@ static struct load load_of(const struct space_broker *b)
     return (struct load){b->copies->len + b->unsized, b->bytes, b->largest};
 }
 
-/* Kafka creates each log in the dir with the fewest, whatever their sizes. So `n` more fill the dirs to this number. */
+/* Kafka creates each log in the dir with the fewest logs, whatever their sizes. Returns the number of logs up to which
+ * `n` new ones fill the dirs. */
 static uint64_t level_of_logs(const struct space_broker *b, uint32_t n)
 {
     const struct open_dir *dirs = (const void *)b->dirs->data;
@@ -299,8 +302,8 @@ static uint64_t level_of_logs(const struct space_broker *b, uint32_t n)
     return (sum + used - 1) / used;
 }
 
-/* The order of the copies is unknown, so a disk that gets any is taken to get the largest, and else average ones.
- * Negative: it gets none. */
+/* Estimates the bytes that the copies put on one disk, or returns -1 if it gets none. The order of the copies is
+ * unknown, so a disk that gets any is assumed to get the largest, and otherwise average ones. */
 static double estimate(const struct space_broker *b, guint share, struct load load)
 {
     if (load.n == 0)
@@ -349,10 +352,10 @@ void space_remove_copy(struct space_broker *b, int64_t bytes)
         update_shares(b);
         return;
     }
-    guint place = b->copies->len - 1;
-    while (g_array_index(b->copies, int64_t, place) != bytes)
-        place--;
-    g_array_remove_index_fast(b->copies, place);
+    guint index = b->copies->len - 1;
+    while (g_array_index(b->copies, int64_t, index) != bytes)
+        index--;
+    g_array_remove_index_fast(b->copies, index);
     b->bytes -= (double)bytes;
     if (bytes > 0 && (double)bytes >= b->largest) {
         b->largest = 0;

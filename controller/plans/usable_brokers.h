@@ -1,9 +1,10 @@
 #pragma once
-/* The brokers that can take replicas, as arrays of struct placement_broker. Pure. */
+/* Lists the brokers that can take the replicas of new partitions, as arrays of struct placement_broker. Pure. */
 #include <glib.h>
 #include "controller/plans/placement.h"
 #include "fs/tree/mirror.h"
 
 GArray *registered_brokers(struct mirror *m);
-/* Those that are not cordoned, or all if fewer than `needed` remain: a cluster of znodes accepts replicas on any. */
+/* Returns the registered brokers that are not cordoned. If there are fewer than `needed`, it returns all registered
+ * ones, because a cluster that is stored in znodes accepts replicas on any broker. */
 GArray *usable_brokers(struct mirror *m, int64_t needed);

@@ -14,7 +14,8 @@ static void warn_of_missing_rack(const struct replica_map *map)
                 without->id, with->id);
 }
 
-/* Without those that are down, unless `with_down`: then each counts as a rack. */
+/* Counts the racks of these brokers. A broker that is down is left out, or with `with_down` counts as a rack of its
+ * own. */
 static uint32_t count_racks(const struct replica_map *map, const uint32_t *brokers, uint32_t n, bool with_down)
 {
     uint32_t racks = 0;
@@ -27,7 +28,7 @@ static uint32_t count_racks(const struct replica_map *map, const uint32_t *broke
     return racks;
 }
 
-/* Has it fewer racks than it had, although it has enough replicas for more? */
+/* Returns whether the partition ends up in fewer racks than before, although it has enough replicas for more. */
 static bool loses_rack(const struct replica_map *map, const struct map_partition *p, bool with_down)
 {
     uint32_t racks = count_racks(map, p->on, p->n, /* with_down= */ true), n = p->was->replicas->n;
@@ -105,8 +106,8 @@ static bool was_empty(const struct map_broker *b)
     return b->usable && b->had_replicas == 0;
 }
 
-/* Nothing in the cluster tells a broker that was drained from a new one. The example names all empty brokers, unless
- * that would leave none to take the replicas. */
+/* Nothing in the cluster distinguishes a drained broker from a new one. The suggested path names all empty brokers,
+ * unless that would leave none to take the replicas. */
 static void warn_of_empty_brokers(const struct replica_map *map)
 {
     const struct map_broker *filled = NULL;

@@ -1,10 +1,12 @@
 #pragma once
-/* What the reader of a plan should know before applying it. Each function adds to the map's draft. Pure. */
+/* The warnings that a user should read before applying a plan. Each function adds them to the map's draft. Pure. */
 #include "controller/plans/replica_map.h"
 
-/* For every plan that places replicas: racks, lagging replicas, space, and empty brokers in a drain. */
+/* Every plan that places replicas calls this. It warns about racks, lagging replicas, cordoned brokers and disk space,
+ * and in a drain about empty brokers. */
 void warn_of_plan(const struct replica_map *map);
 
-/* For the plans that even out brokers. `cause` is named unless a broker lacked room. `rest`: what they end with. */
+/* Warns that a balancing plan leaves the brokers uneven. `rest` describes the range that they end with. The warning
+ * names `cause`, unless a broker lacked disk space. */
 void warn_of_uneven_brokers(const struct replica_map *map, const char *cause, const char *rest);
 void warn_of_cordoned_brokers(const struct replica_map *map);
