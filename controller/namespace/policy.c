@@ -192,8 +192,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     p->actions.admin.mover = mover_new(
             &(struct mover_config){&p->actions.admin, config->store, config->settle, config->covered, config->ctx});
     if (readers_facts(config->readers).remote_brokers) { /* a hosted controller has its own view of the topics */
-        p->table.twins.tree = "/brokers/topics";
-        p->table.twins.state = "/.state/topics";
+        p->table.backed_dirs.tree = "/brokers/topics";
+        p->table.backed_dirs.state = "/.state/topics";
     }
     shell_tools_install(&p->table, &p->actions.admin);
     p->state = state_new(&(struct state_config){

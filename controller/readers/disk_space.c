@@ -14,7 +14,7 @@ Request *disk_space_ask(struct query *q, int32_t broker, bool required)
 }
 
 static void add_live_dir(
-        struct space_broker *b, uint32_t place, const struct DescribeLogDirsResponse_DescribeLogDirsResult *told)
+        struct space_broker *b, uint32_t dir_index, const struct DescribeLogDirsResponse_DescribeLogDirsResult *told)
 {
     struct space_dir dir = {
             .path = told->LogDir, .free = told->UsableBytes, .total = told->TotalBytes, .closed = told->IsCordoned};
@@ -24,7 +24,7 @@ static void add_live_dir(
     WIRE_FOREACH (t, told->Topics)
         WIRE_FOREACH (log, t->Partitions)
             if (!log->IsFutureKey)
-                space_add_log(b, place, t->Name, log->PartitionIndex, log->PartitionSize);
+                space_add_log(b, dir_index, t->Name, log->PartitionIndex, log->PartitionSize);
 }
 
 static bool is_cordoned(const struct DescribeLogDirsResponse *response)
@@ -47,10 +47,10 @@ const struct DescribeLogDirsResponse *disk_space_receive(struct query *q, Reques
     }
     if (r->question.version >= FIRST_VERSION_WITH_CORDONS)
         space_set_cordon(b, is_cordoned(response) ? CORDON_ALL_DIRS : CORDON_NOT_ALL_DIRS);
-    uint32_t place = 0;
+    uint32_t dir_index = 0;
     WIRE_FOREACH (dir, response->Results)
         if (dir->ErrorCode == KERR_NONE && !log_dir_is_remote(dir->LogDir))
-            add_live_dir(b, place++, dir);
+            add_live_dir(b, dir_index++, dir);
     return response;
 }
 

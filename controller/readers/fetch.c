@@ -131,7 +131,7 @@ struct fetch *fetch_join(struct query *q, const char *key, int32_t broker)
     return f;
 }
 
-bool fetch_is_due(const struct fetch *f)
+bool fetch_must_read(const struct fetch *f)
 {
     return f->stage == RUNNING;
 }
@@ -166,16 +166,16 @@ struct bytes *fetch_result(const struct fetch *f, struct query *q, int32_t broke
     return bytes_ref(r->text);
 }
 
-void fetch_leave(struct fetch *f, bool was_due)
+void fetch_leave(struct fetch *f, bool has_read)
 {
     if (!f)
         return;
     struct fetches *all = f->all;
     /* Each thread has its own heap, which would keep what the responses have taken. */
-    if (was_due && mirror_count(all->tree) > TRIM_NODES)
+    if (has_read && mirror_count(all->tree) > TRIM_NODES)
         malloc_trim(0);
     pthread_mutex_lock(&all->lock);
-    if (was_due) {
+    if (has_read) {
         g_queue_remove(&all->running, f);
         pthread_cond_broadcast(&all->changed);
     }

@@ -16,7 +16,7 @@ void fetches_free(struct fetches *all);
  * shares the reading. `broker` -1: the question is about none. */
 struct fetch *fetch_join(struct query *q, const char *key, int32_t broker);
 /* True: the caller has to read. With a key, it then answers for each of fetch_next(). */
-bool fetch_is_due(const struct fetch *f);
+bool fetch_must_read(const struct fetch *f);
 /* The next broker that lacks its result. False: none does. */
 bool fetch_next(const struct fetch *f, int32_t *ret_broker);
 /* Sets that result: the text, and the failure that it takes out of the query. The last one wakes all who have joined.
@@ -25,4 +25,4 @@ void fetch_answer(struct fetch *f, struct query *q, const GString *text);
 /* Returns a reference to the text, and fails the query if the reading has failed for this broker. */
 struct bytes *fetch_result(const struct fetch *f, struct query *q, int32_t broker);
 /* Call it after query_clear(): the turn lasts until the responses have been freed. Accepts NULL. */
-void fetch_leave(struct fetch *f, bool was_due);
+void fetch_leave(struct fetch *f, bool has_read);

@@ -57,35 +57,35 @@ static bool hosted_topics(struct query *q, struct inventory *v, const topic_name
 /* ---- logs ---- */
 
 /* The engine thread only says where the logs are, because a disk may hang. */
-struct log_place {
+struct log_location {
     const char *topic;
     int32_t partition;
     int dir;
 };
 
-struct survey {
+struct log_scan {
     struct query *query;
     const struct inventory *inventory;
     struct broker_info *broker;
     bool lists_all; /* also the logs of topics that the inventory lacks */
-    WIRE_ARRAY(struct log_place) logs;
+    WIRE_ARRAY(struct log_location) logs;
 };
 
-static bool note_log(void *survey, const struct replica_view *log)
+static bool note_log(void *log_scan, const struct replica_view *log)
 {
-    struct survey *s = survey;
+    struct log_scan *s = log_scan;
     const struct topic_info *t = inventory_topic(s->inventory, log->topic->name);
     if (log->dir >= 0)
         s->broker->disks.items[log->dir].logs++;
     if (log->dir >= 0 && (t || s->lists_all))
-        *wire_add(s->query->memory, s->logs) = (struct log_place){
+        *wire_add(s->query->memory, s->logs) = (struct log_location){
                 t ? t->name : query_format(s->query, "%s", log->topic->name), log->partition, log->dir};
     return true;
 }
 
-static void note_logs(void *survey, const struct hosted_view *b)
+static void note_logs(void *log_scan, const struct hosted_view *b)
 {
-    struct survey *s = survey;
+    struct log_scan *s = log_scan;
     struct replica_view log;
     s->broker->responds = b->now.core && lookup_is_registered(s->query->tree, b->id);
     if (!s->broker->responds)
@@ -102,7 +102,7 @@ static void note_logs(void *survey, const struct hosted_view *b)
 }
 
 /* As Kafka counts it: the segments, without indexes and checkpoints. */
-static int64_t measure_log(const char *dir, const struct log_place *log)
+static int64_t measure_log(const char *dir, const struct log_location *log)
 {
     g_autofree char *path = g_strdup_printf("%s/%s-%d", dir, log->topic, log->partition);
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -152,7 +152,7 @@ static void apply_staged_disk(struct query *q, struct broker_info *b, int dir)
 }
 
 static void read_log(const struct staged_reading *staged, const struct inventory *v, struct broker_info *b,
-        const struct log_place *log)
+        const struct log_location *log)
 {
     struct disk_info *d = &b->disks.items[log->dir];
     struct partition_info *p = topic_partition_info(inventory_topic(v, log->topic), log->partition);
@@ -174,7 +174,7 @@ static void read_broker(
         struct query *q, const struct staged_reading *staged, const struct inventory *v, struct broker_info *b)
 {
     const struct brokers_port *brokers = q->readers->config.brokers;
-    struct survey s = {.query = q, .inventory = v, .broker = b};
+    struct log_scan s = {.query = q, .inventory = v, .broker = b};
     s.lists_all = v->whole || (v->all_disks && mirror_exists(q->tree, STAGED_DISKS));
     brokers->inspect(brokers->ctx, b->id, note_logs, &s);
     if (!b->responds)

@@ -61,7 +61,7 @@ struct inventory {
     bool all_disks; /* set before `logs`: it reads all brokers, even without `whole` */
     WIRE_ARRAY(struct topic_info) topics;
     WIRE_ARRAY(struct broker_info) brokers;
-    int32_t informant; /* the live broker that described the topics */
+    int32_t metadata_broker; /* the live broker that described the topics */
 };
 
 typedef WIRE_ARRAY(const char *) topic_names;

@@ -191,10 +191,10 @@ void live_offsets(struct query *q, struct inventory *v, unsigned which)
 #define MIN_ISR "min.insync.replicas"
 
 /* The leader enforces it, and its properties file has the default. */
-static int32_t who_knows(const struct inventory *v, const struct partition_info *p)
+static int32_t broker_to_ask(const struct inventory *v, const struct partition_info *p)
 {
     const struct broker_info *leader = inventory_broker(v, p->leader);
-    return leader && leader->responds ? p->leader : v->informant;
+    return leader && leader->responds ? p->leader : v->metadata_broker;
 }
 
 static void read_min_isr(struct query *q, const struct inventory *v, Request *r)
@@ -212,7 +212,7 @@ static void read_min_isr(struct query *q, const struct inventory *v, Request *r)
             if (e->Value && strcmp(e->Name, MIN_ISR) == 0)
                 g_ascii_string_to_signed(e->Value, 10, 0, INT32_MAX, &value, NULL);
         WIRE_FOREACH (p, t->partitions)
-            if (who_knows(v, p) == r->broker)
+            if (broker_to_ask(v, p) == r->broker)
                 p->min_isr = value > 0 ? (int32_t)value : UNKNOWN;
     }
 }
@@ -225,7 +225,7 @@ void live_min_isr(struct query *q, struct inventory *v, int32_t broker)
     FOREACH_PARTITION (t, p, v) {
         if (t->unknown.err != 0 || p->min_isr != UNKNOWN || (broker >= 0 && !partition_replica(p, broker)))
             continue;
-        Request *r = request_for(requests, who_knows(v, p), &DescribeConfigsRequest_message, 0);
+        Request *r = request_for(requests, broker_to_ask(v, p), &DescribeConfigsRequest_message, 0);
         const struct DescribeConfigsRequest *body = r->body;
         if (body->Resources.n == 0 || strcmp(body->Resources.items[body->Resources.n - 1].ResourceName, t->name) != 0)
             describe_configs_add(r, RESOURCE_TOPIC, t->name, keys);
@@ -305,7 +305,7 @@ bool live_moves(struct query *q, struct inventory *v)
     body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
     bool listed = metadata_find_broker(q->metadata, q->metadata->ControllerId); /* the tree may not have it yet */
     bool forwards = q->facts.kraft || !listed;
-    query_send(q, forwards ? v->informant : q->metadata->ControllerId, r);
+    query_send(q, forwards ? v->metadata_broker : q->metadata->ControllerId, r);
     const struct ListPartitionReassignmentsResponse *response = query_response(q, r);
     if (!response || !query_check(q, r, response->ErrorCode, "all", "topics"))
         return false;

@@ -73,7 +73,7 @@ static bool ask_for_topics(struct query *q, struct inventory *v, const topic_nam
     if (!m)
         return false;
     q->metadata = m;
-    *v = (struct inventory){.whole = !names, .informant = r->broker};
+    *v = (struct inventory){.whole = !names, .metadata_broker = r->broker};
     WIRE_FOREACH (t, m->Topics)
         if (t->Name)
             set_topic(q, wire_add(q->memory, v->topics), r, t);
@@ -139,7 +139,7 @@ void live_second_opinion(struct query *q, struct inventory *v)
 {
     struct failure earlier = query_take_failure(q);
     Request *r = request_topics(q, NULL);
-    const struct MetadataResponse *m = query_ask_any(q, r, v->informant);
+    const struct MetadataResponse *m = query_ask_any(q, r, v->metadata_broker);
     q->failure = earlier; /* there may be no second broker */
     if (m)
         merge_response(q, v, r);
@@ -148,7 +148,7 @@ void live_second_opinion(struct query *q, struct inventory *v)
 /* ---- a broker that lags, or has just started, omits topics and partitions without an error ---- */
 
 /* Has the tree a partition of the topic that the inventory lacks? No broker is told of one that has no state. */
-static bool is_short(const struct query *q, const struct inventory *v, const char *topic)
+static bool is_incomplete(const struct query *q, const struct inventory *v, const char *topic)
 {
     const struct topic_info *t = inventory_topic(v, topic);
     int32_t first_missing = 0;
@@ -162,7 +162,7 @@ static bool is_short(const struct query *q, const struct inventory *v, const cha
     return assignment && topic_assignment_find(assignment, first_missing);
 }
 
-static topic_names find_short(struct query *q, const struct inventory *v, const topic_names *asked)
+static topic_names find_incomplete(struct query *q, const struct inventory *v, const topic_names *asked)
 {
     g_autoptr(GPtrArray) all = asked ? NULL : mirror_children(q->tree, "/brokers/topics");
     topic_names candidates = {0}, found = {0};
@@ -171,7 +171,7 @@ static topic_names find_short(struct query *q, const struct inventory *v, const 
     else if (all)
         candidates = (topic_names){.items = (const char **)all->pdata, .n = (int32_t)all->len};
     WIRE_FOREACH (name, candidates)
-        if (is_short(q, v, *name))
+        if (is_incomplete(q, v, *name))
             *wire_add(q->memory, found) = query_format(q, "%s", *name);
     return found;
 }
@@ -190,7 +190,7 @@ static topic_names ask_again(struct query *q, struct inventory *v, const topic_n
     WIRE_FOREACH (t, m->Topics)
         if (t->Name && t->ErrorCode != KERR_TOPIC_AUTHORIZATION_FAILED && t->ErrorCode != KERR_INVALID_TOPIC_EXCEPTION)
             *wire_add(q->memory, visible) = t->Name;
-    return find_short(q, v, &visible);
+    return find_incomplete(q, v, &visible);
 }
 
 static void mark_unknown(struct query *q, struct inventory *v, const topic_names *names)
@@ -211,16 +211,16 @@ bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
 {
     if (!ask_for_topics(q, v, names))
         return false;
-    topic_names short_ones = find_short(q, v, names);
-    if (short_ones.n > 0)
-        short_ones = ask_again(q, v, &short_ones, v->informant);
-    if (short_ones.n == 0)
+    topic_names incomplete = find_incomplete(q, v, names);
+    if (incomplete.n > 0)
+        incomplete = ask_again(q, v, &incomplete, v->metadata_broker);
+    if (incomplete.n == 0)
         return true;
     query_pause(0);
-    short_ones = ask_again(q, v, &short_ones, -1);
+    incomplete = ask_again(q, v, &incomplete, -1);
     /* Any other tree than ZooKeeper's can be the older one, and have a topic that was deleted since. */
     if (q->facts.in_zookeeper)
-        mark_unknown(q, v, &short_ones);
+        mark_unknown(q, v, &incomplete);
     return true;
 }
 

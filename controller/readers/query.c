@@ -104,7 +104,7 @@ static bool was_reported(struct readers *readers, const char *why)
             *end++ = *c;
     *end = '\0';
     pthread_mutex_lock(&readers->lock);
-    bool is_new = g_hash_table_add(readers->never_told, key);
+    bool is_new = g_hash_table_add(readers->warned, key);
     pthread_mutex_unlock(&readers->lock);
     return !is_new;
 }
@@ -275,9 +275,9 @@ static int32_t find_responding(struct query *q, const GArray *brokers)
 const void *query_ask_any(struct query *q, Request *r, int32_t except)
 {
     g_autoptr(GArray) brokers = query_brokers(q);
-    guint place;
-    if (g_array_binary_search(brokers, &except, id_compare, &place))
-        g_array_remove_index(brokers, place);
+    guint position;
+    if (g_array_binary_search(brokers, &except, id_compare, &position))
+        g_array_remove_index(brokers, position);
     if (brokers->len == 0) {
         request_free(r);
         query_fail(q, ETIMEDOUT, "no broker is running");

@@ -17,7 +17,7 @@ struct readers *readers_new(const struct readers_config *config)
     r->recent_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     r->seen_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     r->new_groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    r->never_told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    r->warned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     r->coordinators = g_array_new(FALSE, FALSE, sizeof(int32_t));
     r->fetches = fetches_new(config->tree);
     r->series = all_series_new();
@@ -30,7 +30,7 @@ void readers_free(struct readers *r)
     g_hash_table_unref(r->recent_groups);
     g_hash_table_unref(r->new_groups);
     g_hash_table_unref(r->seen_groups);
-    g_hash_table_unref(r->never_told);
+    g_hash_table_unref(r->warned);
     g_array_unref(r->coordinators);
     g_clear_pointer(&r->down, g_array_unref);
     fetches_free(r->fetches);

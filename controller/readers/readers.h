@@ -53,7 +53,7 @@ struct readers {
     GHashTable *new_groups;    /* the set of the ids that mkdir has named, until they have an offset */
     GHashTable *seen_groups;   /* the set of the ids in the lists that could not be proved (group_proof.c) */
     int64_t seen_groups_us;    /* when the last of them was made */
-    GHashTable *never_told;    /* the set of the reasons for EOPNOTSUPP that have had their warning (query.c) */
+    GHashTable *warned;        /* the set of the reasons for EOPNOTSUPP that have had their warning (query.c) */
     GArray *coordinators;      /* int32_t: of each probe, at the last listing that covered all */
     GArray *down;              /* brokers_down() at `down_zxid`; it reads every assignment */
     int64_t down_zxid;

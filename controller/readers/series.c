@@ -16,7 +16,7 @@ struct series {
     int64_t active_us; /* when its last question began or ended */
 
     /* Since the last sweep. */
-    char *last_thing;
+    char *last_item;
     unsigned singles; /* of things that differed from the one before */
     int64_t singles_us, last_single_us;
 
@@ -35,7 +35,7 @@ struct all_series {
 static void series_clear(struct series *s)
 {
     g_clear_pointer(&s->texts, g_hash_table_unref);
-    g_free(s->last_thing);
+    g_free(s->last_item);
     *s = (struct series){.all = s->all};
 }
 
@@ -83,7 +83,7 @@ static void end_if_idle(void *kind, void *series, void *now_us)
         series_clear(s);
 }
 
-static bool needs_sweep(struct series *s, const char *thing, int64_t now_us)
+static bool needs_sweep(struct series *s, const char *item, int64_t now_us)
 {
     bool expires = s->texts && now_us >= s->expires_us;
     bool has_paid_off = s->served > SINGLES_BEFORE_SWEEP && s->served * s->last_single_us >= s->sweep_us;
@@ -91,25 +91,25 @@ static bool needs_sweep(struct series *s, const char *thing, int64_t now_us)
         g_clear_pointer(&s->texts, g_hash_table_unref);
     if (expires && has_paid_off)
         return true;
-    if ((s->texts && g_hash_table_contains(s->texts, thing)) || g_strcmp0(s->last_thing, thing) == 0)
+    if ((s->texts && g_hash_table_contains(s->texts, item)) || g_strcmp0(s->last_item, item) == 0)
         return false;
-    g_free(s->last_thing);
-    s->last_thing = g_strdup(thing);
+    g_free(s->last_item);
+    s->last_item = g_strdup(item);
     return s->singles++ >= SINGLES_BEFORE_SWEEP && s->singles_us >= s->sweep_us;
 }
 
-static const struct swept *find_swept(const struct series *s, const struct query *q, const char *thing)
+static const struct swept *find_swept(const struct series *s, const struct query *q, const char *item)
 {
     bool is_valid = s->texts && s->epoch == q->epoch && g_get_monotonic_time() < s->expires_us;
-    return is_valid ? g_hash_table_lookup(s->texts, thing) : NULL;
+    return is_valid ? g_hash_table_lookup(s->texts, item) : NULL;
 }
 
 /* ---- a step ---- */
 
-struct series_step series_enter(struct query *q, const char *kind, const char *thing)
+struct series_step series_enter(struct query *q, const char *kind, const char *item)
 {
     struct all_series *all = q->readers->series;
-    struct series_step step = {.thing = thing};
+    struct series_step step = {.item = item};
     pthread_mutex_lock(&all->lock);
     struct series *s = find_series(all, kind);
     while (s->sweeping && s->epoch == q->epoch)
@@ -121,7 +121,7 @@ struct series_step series_enter(struct query *q, const char *kind, const char *t
             series_clear(s);
         s->epoch = q->epoch;
         s->active_us = step.began_us;
-        s->sweeping = needs_sweep(s, thing, step.began_us);
+        s->sweeping = needs_sweep(s, item, step.began_us);
         step.series = s;
         if (s->sweeping)
             step.texts = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
@@ -130,7 +130,7 @@ struct series_step series_enter(struct query *q, const char *kind, const char *t
     return step;
 }
 
-void series_keep(struct series_step *step, struct query *q, const char *thing, const char *text)
+void series_keep(struct series_step *step, struct query *q, const char *item, const char *text)
 {
     struct failure failure = query_take_failure(q);
     if (failure.err != 0)
@@ -139,7 +139,7 @@ void series_keep(struct series_step *step, struct query *q, const char *thing, c
     struct swept *swept = g_malloc(sizeof *swept + size);
     swept->err = failure.err;
     memcpy(swept->text, text, size);
-    g_hash_table_insert(step->texts, g_strdup(thing), swept);
+    g_hash_table_insert(step->texts, g_strdup(item), swept);
 }
 
 void series_end_sweep(struct series_step *step)
@@ -165,7 +165,7 @@ bool series_answer(struct series_step *step, struct query *q, GString *out)
     if (!s)
         return false;
     pthread_mutex_lock(&s->all->lock);
-    const struct swept *swept = find_swept(s, q, step->thing);
+    const struct swept *swept = find_swept(s, q, step->item);
     if (swept && swept->err != 0)
         query_fail(q, swept->err, "%s", swept->text);
     else if (swept)
@@ -188,12 +188,12 @@ void series_end_single(struct series_step *step)
     pthread_mutex_unlock(&s->all->lock);
 }
 
-bool series_peek(struct query *q, const char *kind, const char *thing, GString *out)
+bool series_peek(struct query *q, const char *kind, const char *item, GString *out)
 {
     struct all_series *all = q->readers->series;
     pthread_mutex_lock(&all->lock);
     struct series *s = g_hash_table_lookup(all->by_kind, kind);
-    const struct swept *swept = s ? find_swept(s, q, thing) : NULL;
+    const struct swept *swept = s ? find_swept(s, q, item) : NULL;
     bool has_text = swept && swept->err == 0;
     if (has_text) {
         g_string_append(out, swept->text);
@@ -204,12 +204,12 @@ bool series_peek(struct query *q, const char *kind, const char *thing, GString *
     return has_text;
 }
 
-void series_use_up(struct readers *readers, const char *kind, const char *thing)
+void series_discard(struct readers *readers, const char *kind, const char *item)
 {
     struct all_series *all = readers->series;
     pthread_mutex_lock(&all->lock);
     const struct series *s = g_hash_table_lookup(all->by_kind, kind);
     if (s && s->texts)
-        g_hash_table_remove(s->texts, thing);
+        g_hash_table_remove(s->texts, item);
     pthread_mutex_unlock(&all->lock);
 }

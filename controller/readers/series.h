@@ -17,21 +17,21 @@ void all_series_free(struct all_series *all);
 /* One question to a series. */
 struct series_step {
     struct series *series; /* NULL: it takes no part */
-    const char *thing;
+    const char *item;
     GHashTable *texts; /* not NULL: the caller has to sweep */
     int64_t began_us;
 };
 
 /* Waits for a sweep that is running. `kind` names the series, and `thing` is borrowed. */
-struct series_step series_enter(struct query *q, const char *kind, const char *thing);
+struct series_step series_enter(struct query *q, const char *kind, const char *item);
 /* For a sweep: the text of one thing, or instead the failure that it takes out of the query. */
-void series_keep(struct series_step *step, struct query *q, const char *thing, const char *text);
+void series_keep(struct series_step *step, struct query *q, const char *item, const char *text);
 void series_end_sweep(struct series_step *step);
 /* Appends the text of the step's thing, or fails the query as the sweep did. False: read it singly, and then call
  * series_end_single(). */
 bool series_answer(struct series_step *step, struct query *q, GString *out);
 void series_end_single(struct series_step *step);
 /* Appends the thing's text, if the last sweep has one that still serves. Does not block. */
-bool series_peek(struct query *q, const char *kind, const char *thing, GString *out);
+bool series_peek(struct query *q, const char *kind, const char *item, GString *out);
 /* The thing's file has been read, so the next question asks the cluster again. Does not block. */
-void series_use_up(struct readers *readers, const char *kind, const char *thing);
+void series_discard(struct readers *readers, const char *kind, const char *item);

@@ -27,7 +27,7 @@ struct state_file {
     struct series_step step;   /* of a row with a sweep */
     /* One reading can answer for several files. The row's function is then called for each, and keeps here what it has
      * read, in the query's memory. NULL at the first call. */
-    void *survey;
+    void *shared_read;
 };
 
 typedef void file_function(struct state_file *f);

@@ -10,7 +10,7 @@ struct listed {
     pid_t caller;
     uint64_t epoch;
     int64_t until_us;                /* one second after the listing, and then after the reading */
-    bool is_due;                     /* no stat has begun to read */
+    bool awaits_stat;                /* no stat has begun to read */
     const struct state_file *reader; /* only compared; a later listing disowns it */
     GHashTable *by_variant;          /* struct kept */
 };
@@ -43,7 +43,7 @@ void listed_begin(struct state_file *f)
     l->caller = f->question->caller;
     l->epoch = f->question->epoch;
     l->until_us = g_get_monotonic_time() + SHARE_US;
-    l->is_due = true;
+    l->awaits_stat = true;
     l->reader = NULL;
     g_hash_table_remove_all(l->by_variant);
     pthread_mutex_unlock(&l->lock);
@@ -56,17 +56,17 @@ static bool serves(const struct listed *l, const struct state_question *q)
            g_get_monotonic_time() < l->until_us;
 }
 
-bool listed_is_due(struct state_file *f)
+bool listed_must_read(struct state_file *f)
 {
     struct listed *l = f->state->listed;
     pthread_mutex_lock(&l->lock);
-    bool is_due = l->is_due && serves(l, f->question);
-    if (is_due) {
-        l->is_due = false;
+    bool must_read = l->awaits_stat && serves(l, f->question);
+    if (must_read) {
+        l->awaits_stat = false;
         l->reader = f;
     }
     pthread_mutex_unlock(&l->lock);
-    return is_due;
+    return must_read;
 }
 
 static void keep(struct state_file *f, int err, struct bytes *text)

@@ -14,7 +14,7 @@ void listed_free(struct listed *l);
 /* The question has listed a directory with such files. */
 void listed_begin(struct state_file *f);
 /* True: the question is the first stat after that, and has to call listed_read(). */
-bool listed_is_due(struct state_file *f);
+bool listed_must_read(struct state_file *f);
 /* Reads all files of the directory. That of the row sets the question's `shared_text`, or fails its query. */
 void listed_read(struct state_file *f, const struct state_row *row);
 /* The same from what an earlier stat has read. False: there is nothing. Does not block. */

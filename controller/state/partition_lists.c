@@ -128,7 +128,7 @@ void confirm_partitions(struct state_file *f, struct inventory *v)
 }
 
 /* What is the same for all lists that share a reading. Each stage has its own failure, since not all lists need it. */
-struct survey {
+struct shared_read {
     struct inventory inventory;
     bool has_topics, is_confirmed;
     struct failure of_topics, of_confirming;
@@ -137,10 +137,10 @@ struct survey {
 /* NULL after failing the query: nothing is known. */
 static struct inventory *read_inventory(struct state_file *f)
 {
-    struct survey *s = f->survey;
+    struct shared_read *s = f->shared_read;
     if (!s) {
-        f->survey = s = arena_alloc(f->query->memory, sizeof *s);
-        *s = (struct survey){0};
+        f->shared_read = s = arena_alloc(f->query->memory, sizeof *s);
+        *s = (struct shared_read){0};
         s->has_topics = live_topics(f->query, &s->inventory, NULL);
         s->of_topics = f->query->failure;
     }

@@ -63,19 +63,19 @@ static bool read_cluster(struct state_file *f, struct inventory *v)
 }
 
 /* What is the same for all brokers that share a reading. */
-struct survey {
+struct shared_read {
     struct inventory inventory;
     bool names_partitions;
     struct failure failure;
     struct quorum_watch quorum;
 };
 
-static struct survey *get_survey(struct state_file *f)
+static struct shared_read *get_shared_read(struct state_file *f)
 {
-    struct survey *s = f->survey;
+    struct shared_read *s = f->shared_read;
     if (!s) {
-        f->survey = s = arena_alloc(f->query->memory, sizeof *s);
-        *s = (struct survey){0};
+        f->shared_read = s = arena_alloc(f->query->memory, sizeof *s);
+        *s = (struct shared_read){0};
         s->names_partitions = read_cluster(f, &s->inventory);
         s->failure = f->query->failure;
     }
@@ -88,7 +88,7 @@ void read_safe_to_stop(struct state_file *f)
     find_broker(f);
     if (f->query->failure.err != 0)
         return;
-    struct survey *s = get_survey(f);
+    struct shared_read *s = get_shared_read(f);
     if (s->names_partitions)
         f->query->reader->min_isr(f->query, &s->inventory, f->broker);
     const char *harm = s->names_partitions ? find_harm(f, &s->inventory) : NULL;

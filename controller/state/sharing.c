@@ -3,22 +3,22 @@
 #include <string.h>
 #include "controller/state/listed.h"
 
-static void take_turn(struct state_file *f, const char *key)
+static void join_fetch(struct state_file *f, const char *key)
 {
     f->fetch = fetch_join(f->query, key, f->broker);
-    f->has_turn = fetch_is_due(f->fetch);
+    f->has_turn = fetch_must_read(f->fetch);
 }
 
 /* The texts of a large cluster have megabytes, so all readers get the same copy. */
 static void read_all(struct state_file *f, const struct state_row *row)
 {
     const int32_t own = f->broker;
-    if (row->listed_with && listed_is_due(f)) {
-        take_turn(f, NULL);
+    if (row->listed_with && listed_must_read(f)) {
+        join_fetch(f, NULL);
         listed_read(f, row);
         return;
     }
-    take_turn(f, row->below ? NULL : row->pattern);
+    join_fetch(f, row->below ? NULL : row->pattern);
     if (row->below) {
         row->read(f);
         return;
@@ -35,7 +35,7 @@ static void read_all(struct state_file *f, const struct state_row *row)
 /* ---- series ---- */
 
 /* NULL: the path names none, but its directory. */
-static const char *thing_of(const struct state_file *f, const struct state_row *row)
+static const char *item_of(const struct state_file *f, const struct state_row *row)
 {
     if (!row->below)
         return f->group ? f->group : f->topic;
@@ -61,7 +61,7 @@ static void sweep(struct state_file *f, const struct state_row *row)
     all.names = f->names;
     all.n = f->n;
     all.step = f->step;
-    take_turn(&all, NULL);
+    join_fetch(&all, NULL);
     row->sweep(&all);
     series_end_sweep(&f->step);
     state_file_clear(&all);
@@ -69,7 +69,7 @@ static void sweep(struct state_file *f, const struct state_row *row)
 
 static void read_in_series(struct state_file *f, const struct state_row *row)
 {
-    f->step = series_enter(f->query, kind_of_series(f, row), thing_of(f, row));
+    f->step = series_enter(f->query, kind_of_series(f, row), item_of(f, row));
     if (f->step.texts)
         sweep(f, row);
     if (!series_answer(&f->step, f->query, f->text)) {
@@ -87,19 +87,19 @@ void read_or_share(struct state_file *f, const struct state_row *row)
     bool is_live = f->query->facts.remote_brokers;
     if (is_live && row->reads_all && f->question->query == STATE_READ)
         read_all(f, row);
-    else if (is_live && row->sweep && thing_of(f, row))
+    else if (is_live && row->sweep && item_of(f, row))
         read_in_series(f, row);
     else
         row->read(f);
 }
 
-bool find_at_hand(struct state_file *f, const struct state_row *row)
+bool find_swept_text(struct state_file *f, const struct state_row *row)
 {
-    return row->sweep && !row->below && series_peek(f->query, kind_of_series(f, row), thing_of(f, row), f->text);
+    return row->sweep && !row->below && series_peek(f->query, kind_of_series(f, row), item_of(f, row), f->text);
 }
 
 void note_read(struct state_file *f, const struct state_row *row)
 {
-    if (row->sweep && thing_of(f, row))
-        series_use_up(f->query->readers, kind_of_series(f, row), thing_of(f, row));
+    if (row->sweep && item_of(f, row))
+        series_discard(f->query->readers, kind_of_series(f, row), item_of(f, row));
 }

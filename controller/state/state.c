@@ -241,7 +241,7 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
 static bool answer_from_shared(struct state_file *f, const struct place *at, struct state_question *question)
 {
     const struct state_row *row = at->row;
-    if (row && question->query == STATE_LOOKUP && find_at_hand(f, row)) {
+    if (row && question->query == STATE_LOOKUP && find_swept_text(f, row)) {
         state_answer_found(question, kind_of(f, row), f->text->str, f->text->len);
         return true;
     }

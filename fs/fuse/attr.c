@@ -149,9 +149,10 @@ static bool was_directory(const struct inode *i)
     return i->type == INODE_NODE && i->ino == znode_ino(i->node) && znode_is_directory(i->node);
 }
 
-bool attr_lacks_twin(struct mount *m, const struct inode *i)
+bool attr_lacks_backing_znode(struct mount *m, const struct inode *i)
 {
-    return i->type == INODE_VIRTUAL && i->virtual_file->twin && !mirror_exists(m->mirror, i->virtual_file->twin);
+    return i->type == INODE_VIRTUAL && i->virtual_file->backing_znode &&
+           !mirror_exists(m->mirror, i->virtual_file->backing_znode);
 }
 
 /* Each path to a `.data` leads through its directory, whose own timeout reveals an outage. */
@@ -189,7 +190,7 @@ int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_tim
         break;
     case INODE_VIRTUAL:
         attr_of_virtual(m, i, ret);
-        if (i->virtual_file->kind == VIRTUAL_DIRECTORY && !attr_lacks_twin(m, i)) /* they never change */
+        if (i->virtual_file->kind == VIRTUAL_DIRECTORY && !attr_lacks_backing_znode(m, i)) /* they never change */
             *ret_timeout = LONG_TIMEOUT;
         break;
     }

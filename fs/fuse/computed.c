@@ -7,7 +7,7 @@
 #include "fs/fuse/virtual.h"
 
 /* In seconds: long enough for the rest of the system call that has looked a file up. */
-#define LENT_TIMEOUT 0.1
+#define LOOKUP_SIZE_TIMEOUT 0.1
 
 /* ---- stat ---- */
 
@@ -52,17 +52,17 @@ void computed_reply_entry(fuse_req_t req, struct inode *i, struct bytes *value, 
     struct fuse_entry_param e;
     snapshot_set(i->virtual_file->snapshot, value, epoch, /* read= */ false);
     fill_entry(m, i, 0, &e);
-    e.attr_timeout = LENT_TIMEOUT;
-    i->virtual_file->is_lent = true;
-    snapshots_lend(m, i->ino);
+    e.attr_timeout = LOOKUP_SIZE_TIMEOUT;
+    i->virtual_file->size_is_cached = true;
+    snapshots_note_cached(m, i->ino);
     if (fuse_reply_entry(req, &e) != 0)
         inode_forget(m->inodes, i->ino, 1);
 }
 
 void computed_opened(struct mount *m, const struct handle *h)
 {
-    if (h->inode->virtual_file->is_lent) /* A read can change the size, so each fstat and lseek has to ask. */
-        snapshots_take_back(m, h->inode->ino);
+    if (h->inode->virtual_file->size_is_cached) /* A read can change the size, so each fstat and lseek has to ask. */
+        snapshots_invalidate(m, h->inode->ino);
     if ((h->flags & O_ACCMODE) == O_WRONLY) /* its fstat computes nothing either */
         snapshot_set(h->inode->virtual_file->snapshot, NULL, snapshots_epoch(m), /* read= */ true);
 }

@@ -58,7 +58,7 @@ struct mount {
     bool kernel_opens_directories; /* ops_dir.c */
     atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
     atomic_uint noted_removal;     /* refusal_note_removal() */
-    _Atomic uint64_t epoch, lent;  /* snapshot.h */
+    _Atomic uint64_t epoch, cached_ino; /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;
     struct handle_table *handles;
@@ -67,7 +67,7 @@ struct mount {
     GHashTable *bans; /* removal.h */
     struct notifier *notifier;
     /* For unlisted.c. Its notices can wait behind a request to a silent broker, and must not hold up the others. */
-    struct notifier *pruner;
+    struct notifier *unlisted_notifier;
     struct worker *planner; /* for plans that wait for a server; NULL: none does */
     struct pending_list *pending;
     struct prompts *prompts; /* NULL without config.terminal */
@@ -92,8 +92,8 @@ static inline struct mount *mount_of(fuse_req_t req)
 int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_timeout);
 /* The same for INODE_NODE and INODE_DATA under the read lock. */
 void attr_of_node(const struct mount *m, const struct inode *i, const struct znode *n, struct stat *ret);
-/* Is it a directory of policy.twins without its znode? Then only the policy knows whether it exists. */
-bool attr_lacks_twin(struct mount *m, const struct inode *i);
+/* Is it a directory of policy.backed_dirs without its znode? Then only the policy knows whether it exists. */
+bool attr_lacks_backing_znode(struct mount *m, const struct inode *i);
 /* The znode's data as `cat` prints it (one final newline where the format says so). Never NULL; a new reference. Under
  * the read lock. */
 struct bytes *shown_value(const struct inode *i, const struct znode *n);

@@ -16,8 +16,8 @@ struct inode_table {
     GHashTable *by_ino;   /* &inode->ino -> struct inode; holds a reference */
     GHashTable *virtuals; /* path -> struct inode, the latest; no reference */
     uint64_t next_own;
-    uint64_t last_claimed; /* the computed file that was looked up last */
-    pid_t last_claimant;
+    uint64_t last_lookup_ino; /* the computed file that was looked up last */
+    pid_t last_lookup_caller;
     GHashTable *temps; /* number of a directory -> its private files: name -> struct inode, with a reference */
 };
 
@@ -38,7 +38,7 @@ static void virtual_file_free(struct virtual_file *v)
 {
     listings_free(v->listings);
     snapshot_free(v->snapshot);
-    g_free(v->twin);
+    g_free(v->backing_znode);
     g_free(v->path);
     g_free(v);
 }
@@ -207,27 +207,27 @@ static uint64_t shown_ino(const char *path)
 
 /* A thread makes one system call at a time. So when it looks up the next file, it has opened the last one, or never
  * will. */
-static void end_claim(struct inode_table *t, pid_t caller)
+static void stop_awaiting_open(struct inode_table *t, pid_t caller)
 {
-    struct inode *i = caller != 0 && caller == t->last_claimant ? find(t, t->last_claimed) : NULL;
+    struct inode *i = caller != 0 && caller == t->last_lookup_caller ? find(t, t->last_lookup_ino) : NULL;
     if (i)
-        i->virtual_file->claimed = false;
+        i->virtual_file->awaits_open = false;
 }
 
 /* A handle and a question each have a reference, beside that of the table. */
-static bool is_vacant_for(const struct inode *i, const struct virtual_file *v)
+static bool is_reusable_for(const struct inode *i, const struct virtual_file *v)
 {
-    return v->snapshot && i->virtual_file->kind == v->kind && !i->virtual_file->claimed && i->refs == 1;
+    return v->snapshot && i->virtual_file->kind == v->kind && !i->virtual_file->awaits_open && i->refs == 1;
 }
 
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v, pid_t caller)
 {
     pthread_mutex_lock(&t->lock);
-    v->claimed = v->snapshot;
+    v->awaits_open = v->snapshot;
     if (v->snapshot)
-        end_claim(t, caller);
+        stop_awaiting_open(t, caller);
     struct inode *i = g_hash_table_lookup(t->virtuals, v->path);
-    if (i && is_vacant_for(i, v)) { /* Another number would cost a FORGET and a second LOOKUP. */
+    if (i && is_reusable_for(i, v)) { /* Another number would cost a FORGET and a second LOOKUP. */
         v->shown_ino = i->virtual_file->shown_ino;
         virtual_file_free(i->virtual_file);
         i->virtual_file = v;
@@ -245,8 +245,8 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
         g_hash_table_replace(t->virtuals, g_strdup(v->path), i);
     }
     if (i->virtual_file->snapshot) {
-        t->last_claimed = i->ino;
-        t->last_claimant = caller;
+        t->last_lookup_ino = i->ino;
+        t->last_lookup_caller = caller;
     }
     pthread_mutex_unlock(&t->lock);
     return i;
@@ -307,7 +307,7 @@ void inode_opened(struct inode_table *t, struct inode *i)
     pthread_mutex_lock(&t->lock);
     i->opens++;
     if (i->type == INODE_VIRTUAL)
-        i->virtual_file->claimed = false;
+        i->virtual_file->awaits_open = false;
     pthread_mutex_unlock(&t->lock);
 }
 

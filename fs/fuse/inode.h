@@ -76,15 +76,15 @@ enum virtual_kind {
 struct virtual_file {
     char *path; /* "/.state" or below */
     enum virtual_kind kind;
-    char *twin; /* of a directory: the znode that proves it (policy.twins); may be NULL */
+    char *backing_znode; /* of a directory: the znode that proves it (policy.backed_dirs); may be NULL */
     struct journal *journal;
     struct journal_extent view;
     size_t header_len; /* of its first line, `lost N` */
     uint64_t shown_ino;
     struct listings *listings; /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
     struct snapshot *snapshot; /* a file or link that is computed */
-    atomic_bool is_lent;       /* its lookup has let the kernel keep the size */
-    bool claimed;              /* with `snapshot`: its caller may be about to open it; table lock */
+    atomic_bool size_is_cached; /* its lookup has let the kernel keep the size */
+    bool awaits_open;           /* with `snapshot`: its caller may be about to open it; table lock */
 };
 
 struct inode {

@@ -82,16 +82,16 @@ static void created(const struct feed *f, const struct change *c)
 }
 
 /* Without its attributes, the kernel asks before it uses the directory, even while it still has the name. */
-static void twin_deleted(const struct feed *f, const char *znode)
+static void backing_znode_deleted(const struct feed *f, const char *znode)
 {
     const struct policy *policy = f->m->policy;
-    const char *name = policy->twins.tree ? path_child_of(znode, policy->twins.tree) : NULL;
-    g_autofree char *path = name ? path_join(policy->twins.state, name) : NULL;
+    const char *name = policy->backed_dirs.tree ? path_child_of(znode, policy->backed_dirs.tree) : NULL;
+    g_autofree char *path = name ? path_join(policy->backed_dirs.state, name) : NULL;
     uint64_t ino = path ? inode_number_virtual(f->m->inodes, path) : 0;
     if (ino == 0)
         return;
     notify_attr_now(f->n, ino);
-    uint64_t parent = inode_number_virtual(f->m->inodes, policy->twins.state);
+    uint64_t parent = inode_number_virtual(f->m->inodes, policy->backed_dirs.state);
     if (parent != 0)
         notify_entry(f->n, parent, name, f->gen);
 }
@@ -99,7 +99,7 @@ static void twin_deleted(const struct feed *f, const char *znode)
 static void deleted(const struct feed *f, const struct change *c)
 {
     inode_unlink_temps(f->m->inodes, c->ino);
-    twin_deleted(f, c->path);
+    backing_znode_deleted(f, c->path);
     if (own(f, c->path, REQ_UNLINK, REQ_RMDIR))
         return;
     if (own(f, c->path, REQ_RENAME, REQ_RENAME)) {

@@ -17,12 +17,12 @@ static uint64_t enter(fuse_req_t req, const struct inode *dir, const char *name,
     return e->ino;
 }
 
-/* Only the directories of policy.twins bring their inodes. All else is asked for when it is looked up. */
+/* Only the directories of policy.backed_dirs bring their inodes. All else is asked for when it is looked up. */
 void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
         size_t size, bool plus)
 {
     struct mount *m = mount_of(req);
-    bool has_twins = plus && g_strcmp0(dir->virtual_file->path, m->policy->twins.state) == 0;
+    bool has_backed_dirs = plus && g_strcmp0(dir->virtual_file->path, m->policy->backed_dirs.state) == 0;
     g_autoptr(GArray) entered = g_array_new(FALSE, FALSE, sizeof(uint64_t));
     g_autofree char *buf = g_malloc(size);
     size_t used = 0;
@@ -32,7 +32,7 @@ void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries,
         off_t next = listing_cookie(number, i + 1);
         char *at = buf + used;
         size_t left = size - used;
-        if (has_twins && v->kind == VIRTUAL_DIRECTORY && path_valid_name(v->name) &&
+        if (has_backed_dirs && v->kind == VIRTUAL_DIRECTORY && path_valid_name(v->name) &&
                 fuse_add_direntry_plus(req, NULL, 0, v->name, NULL, 0) <= left)
             g_array_append_vals(entered, &(uint64_t){enter(req, dir, v->name, &e)}, 1);
         size_t n = plus ? fuse_add_direntry_plus(req, at, left, v->name, &e, next)

@@ -110,7 +110,7 @@ static void mount_free(struct mount *m)
     worker_free(m->planner);
     worker_free(m->last);
     notifier_free(m->notifier);
-    notifier_free(m->pruner);
+    notifier_free(m->unlisted_notifier);
     g_free(m->copies);
     stamps_free(m->stamps);
     aftermath_clear(&m->stale);
@@ -168,7 +168,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
     m->notifier = notifier_new(m);
-    m->pruner = notifier_new(m);
+    m->unlisted_notifier = notifier_new(m);
     int rc = config->terminal ? prompts_new(&(struct prompts_config){m, edit_go_on, edit_decline}, &m->prompts) : 0;
     if (rc < 0) {
         *ret_why = g_strdup_printf("cannot start a thread: %s", strerror(-rc));
@@ -308,7 +308,7 @@ static void set_looping(struct mount *m, bool looping)
 static void stop_notices(struct mount *m)
 {
     notifier_stop(m->notifier);
-    notifier_stop(m->pruner);
+    notifier_stop(m->unlisted_notifier);
 }
 
 /* What is on its way is answered; then nothing of ours may touch the session any more. */
@@ -338,7 +338,7 @@ int mount_serve(struct mount *m)
     m->loop = pthread_self();
     journal_observe(m->events, notify_journals, m->notifier);
     journal_observe(m->errors, notify_journals, m->notifier);
-    int rc = notifier_start(m->notifier) ?: notifier_start(m->pruner);
+    int rc = notifier_start(m->notifier) ?: notifier_start(m->unlisted_notifier);
     if (rc == 0) {
         set_looping(m, true);
         rc = fuse_session_loop(m->session);

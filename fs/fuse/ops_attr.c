@@ -15,7 +15,7 @@ void op_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
     struct inode *i = inode_get(mount_of(req)->inodes, ino);
     if (i && i->type == INODE_VIRTUAL && i->virtual_file->snapshot)
         computed_getattr(req, i, fi);
-    else if (i && attr_lacks_twin(mount_of(req), i))
+    else if (i && attr_lacks_backing_znode(mount_of(req), i))
         question_ask(req, &(struct question){.query = STATE_LOOKUP, .path = i->virtual_file->path, .inode = i});
     else if (i)
         reply_attr(req, i);

@@ -35,22 +35,22 @@ void snapshot_free(struct snapshot *s)
     g_free(s);
 }
 
-void snapshots_take_back(struct mount *m, uint64_t ino)
+void snapshots_invalidate(struct mount *m, uint64_t ino)
 {
     fuse_lowlevel_notify_inval_inode(m->session, ino, -1, 0);
 }
 
-void snapshots_lend(struct mount *m, uint64_t ino)
+void snapshots_note_cached(struct mount *m, uint64_t ino)
 {
-    uint64_t earlier = atomic_exchange(&m->lent, ino);
+    uint64_t earlier = atomic_exchange(&m->cached_ino, ino);
     if (earlier != 0 && earlier != ino)
-        snapshots_take_back(m, earlier);
+        snapshots_invalidate(m, earlier);
 }
 
 void snapshots_expire(struct mount *m)
 {
     atomic_fetch_add(&m->epoch, 1);
-    snapshots_lend(m, 0);
+    snapshots_note_cached(m, 0);
 }
 
 uint64_t snapshots_epoch(struct mount *m)

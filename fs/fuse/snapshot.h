@@ -18,9 +18,9 @@ void snapshot_free(struct snapshot *s);
 void snapshots_expire(struct mount *m);
 /* The kernel is about to keep the size of this inode. It has to drop that of the one before, so that
  * snapshots_expire() has only one to take back. */
-void snapshots_lend(struct mount *m, uint64_t ino);
+void snapshots_note_cached(struct mount *m, uint64_t ino);
 /* Makes the kernel drop the attributes of this inode. It never waits. */
-void snapshots_take_back(struct mount *m, uint64_t ino);
+void snapshots_invalidate(struct mount *m, uint64_t ino);
 /* To be taken before the question is asked, and passed on with its answer. */
 uint64_t snapshots_epoch(struct mount *m);
 #define EXPIRED_EPOCH UINT64_MAX

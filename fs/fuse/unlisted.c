@@ -39,6 +39,6 @@ void unlisted_forget(struct mount *m, const struct inode *dir, const GPtrArray *
     for (guint i = 0; i < paths->len; i++) {
         const char *name = path_child_of(paths->pdata[i], directory);
         if (name) /* The kernel also drops all that is below it. */
-            notify_entry(m->pruner, dir->ino, name, 0);
+            notify_entry(m->unlisted_notifier, dir->ino, name, 0);
     }
 }

@@ -13,10 +13,10 @@ static void look_at_journal(struct virtual_file *v, struct journal *j)
         v->header_len = (size_t)g_snprintf(header, sizeof header, "lost %" G_GUINT64_FORMAT "\n", v->view.lost);
 }
 
-static char *twin_of(const struct policy *policy, const char *path)
+static char *backing_znode_of(const struct policy *policy, const char *path)
 {
-    const char *name = policy->twins.state ? path_child_of(path, policy->twins.state) : NULL;
-    return name ? path_join(policy->twins.tree, name) : NULL;
+    const char *name = policy->backed_dirs.state ? path_child_of(path, policy->backed_dirs.state) : NULL;
+    return name ? path_join(policy->backed_dirs.tree, name) : NULL;
 }
 
 struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind kind)
@@ -28,7 +28,7 @@ struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind 
     if (kind == VIRTUAL_JOURNAL)
         look_at_journal(v, strcmp(path_name(path), "errors") == 0 ? m->errors : m->events);
     else if (kind == VIRTUAL_DIRECTORY)
-        v->twin = twin_of(m->policy, path);
+        v->backing_znode = backing_znode_of(m->policy, path);
     else if (kind != VIRTUAL_SETTLED)
         v->snapshot = snapshot_new(m, v->path);
     return inode_lookup_virtual(m->inodes, v, fuse_req_ctx(req)->pid);
@@ -39,6 +39,6 @@ void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kin
     struct inode *i = virtual_enter(req, path, kind);
     /* `.state` and the directories in it stay as long as the mount. */
     bool stays = kind == VIRTUAL_DIRECTORY && (strcmp(path, STATE_ROOT) == 0 || path_child_of(path, STATE_ROOT));
-    reply_inode(req, i, stays || i->virtual_file->twin ? LONG_TIMEOUT : 0);
+    reply_inode(req, i, stays || i->virtual_file->backing_znode ? LONG_TIMEOUT : 0);
     inode_unref(i);
 }

@@ -198,7 +198,7 @@ struct policy {
      * kernel may keep such a directory until the child is deleted. NULL: there is no such pair. */
     struct {
         const char *tree, *state;
-    } twins;
+    } backed_dirs;
     /* `settled` is being opened: what has happened outside the tree by now is to be work, and held, when this returns.
      * NULL: nothing does. The result is for the next function. */
     uint64_t (*settling)(void *ctx);

@@ -141,13 +141,13 @@ static void test_the_size_is_taken_back_before_a_write_returns(void **state)
     assert_int_equal(k_read(k, ino, fh, text, sizeof text, 0), strlen("/.state/slow\n"));
 }
 
-/* ---- policy.twins ---- */
+/* ---- policy.backed_dirs ---- */
 
-static void test_a_twin_is_kept_until_its_znode_goes(void **state)
+static void test_a_backed_dir_is_kept_until_its_znode_goes(void **state)
 {
     struct fuse_attr_out a;
-    k->policy.twins.tree = "/topics";
-    k->policy.twins.state = "/.state/dir";
+    k->policy.backed_dirs.tree = "/topics";
+    k->policy.backed_dirs.state = "/.state/dir";
     other_create(k, "/topics", NULL);
     other_create(k, "/topics/slow", "");
     uint64_t dir = k_walk(k, "/.state/dir"), unique = kernel_send(k, FUSE_LOOKUP, dir, "slow", 5, NULL, 0);
@@ -184,7 +184,7 @@ int main(void)
             TEST(test_an_inode_with_a_question_is_not_used_again),
             TEST(test_the_size_is_taken_back_at_the_open),
             TEST(test_the_size_is_taken_back_before_a_write_returns),
-            TEST(test_a_twin_is_kept_until_its_znode_goes),
+            TEST(test_a_backed_dir_is_kept_until_its_znode_goes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

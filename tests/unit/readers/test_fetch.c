@@ -52,7 +52,7 @@ static void *call(void *caller)
     AUTO_QUERY q;
     query_init(&q, readers, "/");
     struct fetch *f = fetch_join(&q, c->key, c->broker);
-    c->has_read = fetch_is_due(f);
+    c->has_read = fetch_must_read(f);
     for (int32_t broker; c->has_read && fetch_next(f, &broker);) {
         g_autoptr(GString) text = g_string_new(c->finds);
         if (broker != 0)
@@ -86,7 +86,7 @@ static struct fetch *begin_reading(const char *key)
     AUTO_QUERY q;
     query_init(&q, readers, "/");
     struct fetch *f = fetch_join(&q, key, 0);
-    assert_true(fetch_is_due(f));
+    assert_true(fetch_must_read(f));
     return f;
 }
 
