@@ -39,7 +39,7 @@ char *group_id_of(const char *name)
     return group_decode_id(name);
 }
 
-/* Kafka takes the absolute value of Java's String.hashCode(), and 0 for the one hash that has none. */
+/* Kafka takes the absolute value of Java's String.hashCode(), and 0 for INT32_MIN, whose absolute value overflows. */
 int32_t group_offsets_partition(const char *id, int32_t partitions)
 {
     g_autoptr(GArray) units = text_utf16(id);
@@ -86,7 +86,7 @@ struct group_partition *group_partitions_add(
     return p;
 }
 
-/* Later versions only add fields at the end. */
+/* Decodes every version as version 0, because later versions only add fields at the end. */
 static const void *decode_embedded(
         struct arena *memory, const struct wire_message *message, const void *data, size_t len)
 {

@@ -3,7 +3,8 @@
 #include <errno.h>
 #include "controller/readers/broker_reads.h"
 
-/* A partition that has a replica on a running broker, as a request to that broker. NULL: the tree shows none. */
+/* Asks the leader of some partition for that partition's log, and returns the request. Returns NULL if the tree shows
+ * no partition with a running leader. */
 static Request *request_one_log(struct query *q)
 {
     g_autoptr(GPtrArray) topics = mirror_children(q->tree, "/brokers/topics");
@@ -20,8 +21,8 @@ static Request *request_one_log(struct query *q)
     return NULL;
 }
 
-/* Before Kafka 2.8, try a request that needs the same permission. Redpanda refuses it with log dirs that hold nothing.
- */
+/* Before Kafka 2.8, DescribeCluster cannot report the user's permissions, so this tries DescribeLogDirs, which needs
+ * the same permission. Redpanda refuses that by returning empty log dirs, so the request names a log that exists. */
 static bool may_describe_log_dirs(struct query *q, int32_t broker)
 {
     Request *of_one = request_one_log(q);

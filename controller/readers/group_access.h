@@ -1,5 +1,5 @@
 #pragma once
-/* Whether ACLs hide groups from this user. ListGroups omits them without an error. */
+/* Checks whether ACLs hide groups from this user. ListGroups omits such groups without an error. */
 #include "controller/readers/query.h"
 
 /* Fails the query unless the user may list all groups. `i` is a cluster_operations_request() that has been sent. */

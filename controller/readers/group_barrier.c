@@ -3,7 +3,8 @@
 #include <errno.h>
 #include "controller/readers/live.h"
 
-/* A stall blocks the connection for seconds, and the bypass costs three round trips. */
+/* How long the bypass is used after a stall. It costs three round trips, but a stall blocks the connection for
+ * seconds. */
 #define BYPASS_US (60 * G_TIME_SPAN_SECOND)
 /* The first version of OffsetFetch with several groups. A broker without it has the older coordinator. */
 #define BATCH_VERSION 8
@@ -12,7 +13,7 @@
 
 /* ---- the bypass ---- */
 
-/* The previous epoch ends where the current one starts. */
+/* Asks where the previous leader epoch ends, which is where the current one starts. */
 static Request *request_epoch_starts(struct query *q, const struct topic_info *t, int32_t broker)
 {
     Request *r = request_new(&OffsetForLeaderEpochRequest_message, FENCED_VERSION);
@@ -62,7 +63,7 @@ static void read_logs(struct query *q, struct barrier_bypass *bypass)
         return;
     live_offsets(q, &v, OFFSET_END);
     WIRE_FOREACH (p, t->partitions) {
-        /* A leader refuses to tell its high watermark while that is behind the log that it took over. */
+        /* A new leader refuses ListOffsets while its high watermark is behind the log that it took over. */
         enum group_view view = p->end == UNKNOWN ? VIEW_MAY_BE_STALE : VIEW_UNCHECKED;
         *wire_add(q->memory, bypass->partitions) = (struct offsets_partition){p->leader, view};
     }
@@ -96,7 +97,8 @@ static enum group_view bypass_view(const struct barrier_bypass *bypass, int32_t 
     return bypass->partitions.items[partition].view;
 }
 
-/* The bypass must not prolong itself: it can doubt an older coordinator that would pass a barrier. */
+/* A failure under the bypass does not prolong it. The bypass can judge an older coordinator as possibly stale although
+ * that coordinator would pass a barrier, and would then never end. */
 void barrier_note_stall(struct query *q, const struct barrier *b)
 {
     if (!b->follows_bypass)
@@ -180,7 +182,8 @@ barrier_list barriers_send(struct query *q, const group_list *groups)
         WIRE_FOREACH (g, *groups)
             if (g->view == VIEW_UNCHECKED && g->coordinator == broker)
                 *wire_add(q->memory, ids) = g->id;
-        /* Behind this small request, a silent broker is waited for once, and not again after the barrier. */
+        /* If the broker is silent, this small request finds that out. The barrier cannot, so the reads after it would
+         * otherwise wait for a second timeout. */
         query_send(q, broker, metadata_request());
         *wire_add(q->memory, barriers) = barrier_send(q, &bypass, broker, &ids);
     }

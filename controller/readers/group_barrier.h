@@ -18,39 +18,39 @@
 #include "controller/kafka/znodes.h"
 #include "controller/readers/inventory.h"
 
-/* It takes the broker's id. */
+/* A format string that takes the broker's id. */
 #define STALE_COORDINATOR                                                                                              \
     "coordinator %d has not confirmed that it shows the latest commits. Try again; if this lasts, see "                \
     "whether " OFFSETS_TOPIC " is under-replicated"
 
 struct offsets_partition {
     int32_t leader;
-    enum group_view view; /* VIEW_UNCHECKED: only a barrier can tell */
+    enum group_view view; /* VIEW_UNCHECKED if only a barrier can tell */
 };
 
-/* What the logs of the offsets topic tell. */
+/* The bypass is the method after a stall: what the logs of the offsets topic show about each coordinator. */
 struct barrier_bypass {
-    bool was_read;                                   /* a barrier has stalled lately */
-    WIRE_ARRAY(struct offsets_partition) partitions; /* by index; empty if they tell nothing */
+    bool was_read;                                   /* the bypass is in use, because a barrier has stalled lately */
+    WIRE_ARRAY(struct offsets_partition) partitions; /* by partition index; empty if the logs show nothing */
 };
 
 struct barrier {
     int32_t broker;
-    bool follows_bypass; /* the bypass was read for it */
-    Request *request;    /* NULL: none was needed */
-    group_ids bypassed;  /* the log shows that they are current */
+    bool follows_bypass; /* the bypass was in use when this barrier was sent */
+    Request *request;    /* NULL if no group needed a request */
+    group_ids bypassed;  /* the groups that the bypass shows to be current */
 };
 
-/* It does not fail the query. */
+/* Reads the bypass if a barrier has stalled lately. It does not fail the query. */
 struct barrier_bypass barrier_read_bypass(struct query *q);
-/* Does not wait. Send the reads that it protects after it. */
+/* Sends a barrier for these groups, and does not wait. Send the reads that it protects afterwards. */
 struct barrier barrier_send(struct query *q, const struct barrier_bypass *bypass, int32_t broker, const group_ids *ids);
 /* Waits, and returns the set of the ids for which this broker is current. An id that the user may not ask about is in
  * the set too, so that the caller's own request reports the refusal. */
 GHashTable *barrier_passed(const struct barrier *b);
-/* For a barrier that a loaded coordinator has not passed. */
+/* Returns the errno to report for a stall, which is a barrier that a loaded coordinator has not passed. */
 int barrier_errno(const struct barrier *b);
-/* Call it for such a barrier, so that the bypass is read for a while. */
+/* Records a stall, so that queries use the bypass for the next minute. */
 void barrier_note_stall(struct query *q, const struct barrier *b);
 
 /* ---- for groups whose coordinators are known ---- */
@@ -59,5 +59,6 @@ typedef WIRE_ARRAY(struct barrier) barrier_list;
 
 /* Sends one barrier to each coordinator of a group whose view is unchecked. */
 barrier_list barriers_send(struct query *q, const group_list *groups);
-/* Call it after the reads. It does nothing once the query has failed. */
+/* Waits for the barriers, and sets each group's `view`. Call it after the reads. It does nothing once the query has
+ * failed. */
 void barriers_set_views(struct query *q, const barrier_list *barriers, const group_list *groups);

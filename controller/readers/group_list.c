@@ -1,4 +1,4 @@
-/* Which groups exist. */
+/* Lists the groups of a live cluster, and caches the last list. */
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/group_proof.h"
@@ -37,7 +37,7 @@ static void add_group(struct query *q, group_list *groups, const char *id, enum 
     g->coordinator = coordinator;
 }
 
-/* ---- the last listing: the kernel looks a group up for every file that is opened or listed ---- */
+/* ---- the cache of the last list: the kernel looks a group up for every file that is opened or listed ---- */
 
 struct recent_group {
     int64_t listed_us;
@@ -47,7 +47,7 @@ struct recent_group {
     char id[];
 };
 
-/* With the lock. */
+/* The caller holds `readers->lock`. */
 static void add_recent(const struct query *q, const struct group *group, int64_t listed_us)
 {
     size_t size = strlen(group->id) + 1;
@@ -141,7 +141,8 @@ static void list_once(struct query *q, struct group_proof *proof, group_list *gr
         group_proof_check(q, proof, groups);
 }
 
-/* A coordinator needs a moment to load. A refusal would only be repeated. */
+/* Returns how often to pause and retry after this error. A coordinator needs a moment to load, but a refusal would only
+ * be repeated. */
 static int pauses_allowed(int err)
 {
     if (err == EBUSY)

@@ -1,4 +1,5 @@
-/* Finds one group by its name, without a list. That shows that it exists, but never that it is absent. */
+/* Finds one group by its name, without listing all groups. This can show that a group exists, but never that it is
+ * absent. */
 #include <string.h>
 #include "controller/readers/live.h"
 #include "controller/readers/offsets_topic.h"
@@ -8,8 +9,8 @@ static Request *ask_about(struct query *q, int32_t broker, const char *id)
     return query_send(q, broker, group_probe_request(&id, 1));
 }
 
-/* A broker that was cut off still answers as the coordinator, so all that respond must name the same leader. Otherwise
- * this returns -1. */
+/* Returns the partition's leader if all brokers that respond name the same one, and otherwise -1. They must agree
+ * because a broker that was cut off from the cluster still answers as the coordinator. */
 static int32_t agreed_leader(const GPtrArray *asked, int32_t partitions, int32_t partition)
 {
     int32_t agreed = -1;
@@ -25,7 +26,8 @@ static int32_t agreed_leader(const GPtrArray *asked, int32_t partitions, int32_t
     return agreed;
 }
 
-/* Asks the leader in the tree at once, and the real one afterwards if that is another. */
+/* To save a round trip, asks the leader that the tree names at once. If the brokers name another leader, asks that one
+ * afterwards. */
 static void ask_leader(
         struct query *q, const GArray *brokers, const partition_leaders *leaders, const char *id, GPtrArray *answers)
 {
@@ -56,7 +58,8 @@ static GPtrArray *ask_candidates(struct query *q, const char *id)
     return answers;
 }
 
-/* DescribeGroups knows only classic groups. GROUP_UNKNOWN: this broker does not coordinate a group of that name. */
+/* Returns the group's type, or GROUP_UNKNOWN if this broker coordinates no group with this id. DescribeGroups knows
+ * only classic groups, so the other types need further requests. */
 static enum group_type type_at(struct query *q, Request *answer, const char *id)
 {
     const struct DescribeGroupsResponse *r = request_wait(answer);

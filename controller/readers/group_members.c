@@ -5,7 +5,7 @@
 #include "controller/readers/group_barrier.h"
 #include "controller/readers/live.h"
 
-/* Before version 6, DescribeGroups calls an unknown group, and a live group of another type, Dead. */
+/* Before version 6, DescribeGroups reports the state Dead for an unknown group, and for a group of another type. */
 static struct group *set_state(
         struct query *q, const group_list *groups, const Request *i, int code, const char *id, const char *state)
 {
@@ -18,7 +18,7 @@ static struct group *set_state(
     return group;
 }
 
-/* Returns the member's assignment, which is empty. */
+/* Adds a member, and returns its empty assignment for the caller to fill. */
 static group_partitions *add_member(
         struct query *q, struct group *group, const char *id, const char *client, const char *host)
 {
@@ -48,7 +48,7 @@ static void read_classic(struct query *q, const group_list *groups, const Reques
             continue;
         WIRE_FOREACH (m, d->Members) {
             group_partitions *assigned = add_member(q, group, m->MemberId, m->ClientId, m->ClientHost);
-            if (strcmp(d->ProtocolType, "consumer") != 0) /* Connect's workers, for example, share out tasks */
+            if (strcmp(d->ProtocolType, "consumer") != 0) /* Connect's workers, for example, have tasks instead */
                 continue;
             group->assignments_hidden = strcmp(d->GroupState, "Stable") != 0;
             group_parse_subscription(q->memory, m->MemberMetadata.items, (size_t)m->MemberMetadata.n, group);
@@ -71,7 +71,7 @@ static void read_consumer(struct query *q, const group_list *groups, const Reque
         WIRE_FOREACH (m, d->Members) {
             group_partitions *assigned = add_member(q, group, m->MemberId, m->ClientId, m->ClientHost);
             subscribe(q, group, m->SubscribedTopicNames.items, m->SubscribedTopicNames.n);
-            WIRE_FOREACH (t, m->TargetAssignment.TopicPartitions) { /* what a regular expression has matched */
+            WIRE_FOREACH (t, m->TargetAssignment.TopicPartitions) { /* includes the matches of a regex subscription */
                 subscribe(q, group, &t->TopicName, 1);
             }
             WIRE_FOREACH (t, m->Assignment.TopicPartitions) {
@@ -98,7 +98,7 @@ static void read_share(struct query *q, const group_list *groups, const Request 
     }
 }
 
-/* A task reads the partition of its number from each source of its subtopology. */
+/* Task N reads partition N of each source topic of its subtopology. */
 static void assign_tasks(struct query *q, group_partitions *assigned,
         const struct StreamsGroupDescribeResponse_Topology *topology,
         const struct StreamsGroupDescribeResponse_TaskIds *tasks)
@@ -199,7 +199,8 @@ void live_describe_groups(struct query *q, group_list *groups, bool offsets)
     if (q->failure.err != 0)
         return;
     const barrier_list barriers = barriers_send(q, groups);
-    /* The offsets come first, so that the description shows that the group still existed then. */
+    /* OffsetFetch does not fail for a deleted group. So it is sent first, and the description that follows shows that
+     * the group still existed. */
     g_autoptr(GPtrArray) fetches = offsets ? group_offsets_send(q, groups) : NULL;
     g_autoptr(GPtrArray) requests = live_send_batches(q, groups, make_request);
     if (fetches && !group_offsets_read(q, groups, fetches)) {

@@ -18,7 +18,7 @@ static struct group *fetched_group(
     return group;
 }
 
-/* `group` NULL: it has failed as a whole. */
+/* Returns whether the partition's offset can be used. `group` is NULL if the whole group has failed. */
 static bool check_partition(struct query *q, const Request *i, int code, struct group *group)
 {
     if (group && !query_check(q, i, code, "group", group->name))
@@ -96,10 +96,11 @@ static void add_to_batch(struct query *q, struct OffsetFetchRequest *body, const
 {
     struct OffsetFetchRequestGroup *group = wire_add(q->memory, body->Groups);
     group->GroupId = id;
-    group->Topics.n = -1; /* all */
+    group->Topics.n = -1; /* all topics */
 }
 
-/* Before Kafka 3.0 a request names one group. These requests are pipelined, and valid in later versions too. */
+/* Before Kafka 3.0, OffsetFetch names only one group, so this sends a request for each. They are pipelined, and have
+ * the fields of the later versions too. */
 static void split_batch(struct query *q, const Request *i, GPtrArray *requests)
 {
     const struct OffsetFetchRequest *batch = i->question.body;

@@ -16,13 +16,14 @@ static bool is_denial(int code)
     return code == KERR_GROUP_AUTHORIZATION_FAILED || code == KERR_INVALID_GROUP_ID;
 }
 
-/* Brokers log each id that they deny, so one goes first. Any broker will do: it looks at the ACLs before the group. */
+/* Tests with a single id whether the user may probe, because brokers log each id that they deny. Any broker will do,
+ * because it checks the ACLs before it looks for the group. */
 static void try_one_probe(struct query *q, struct group_proof *p)
 {
     const group_ids one = probe_ids(q->memory, 1, GROUP_HASH_KAFKA);
     Request *r = group_probe_request(one.items, one.n);
     const struct DescribeGroupsResponse *response = query_ask_any(q, r, -1);
-    query_take_failure(q); /* The requests that follow will meet it too. */
+    query_take_failure(q); /* If the failure lasts, the requests that follow will report it. */
     if (response && response->Groups.n == 1) {
         p->denied = is_denial(response->Groups.items->ErrorCode);
         q->readers->probes_allowed = !p->denied;
@@ -55,9 +56,9 @@ static Request *send_probe(struct query *q, const group_ids *ids, int32_t broker
 
 /* What the probes have shown. The keys are group ids. */
 struct probed {
-    GHashTable *covered; /* -> the broker that was their loaded and current coordinator while it made its list */
-    GHashTable *denied;  /* they cannot be asked about */
-    const struct barrier *stalled; /* a loaded coordinator has not passed it; NULL: there is none */
+    GHashTable *covered; /* id -> the broker that was its loaded and current coordinator while it made its list */
+    GHashTable *denied;  /* the ids that the user may not describe */
+    const struct barrier *stalled; /* a barrier that a loaded coordinator has not passed, or NULL */
 };
 
 /* Returns the set of the ids that the broker coordinates. */
@@ -103,8 +104,9 @@ static bool are_equal(const partition_leaders *a, const partition_leaders *b)
     return a->n == b->n && (a->n == 0 || memcmp(a->items, b->items, (size_t)a->n * sizeof *a->items) == 0);
 }
 
-/* Without the leaders, one probe to every broker finds the coordinators. The three requests of the proof then meet no
- * refusal. A failure here only leaves ids that go to all brokers. */
+/* If the leaders are unknown, one probe to every broker finds the coordinators. The two probes and the barrier of the
+ * proof then go only to those, and cause no NOT_COORDINATOR errors. After a failure here, the remaining ids go to all
+ * brokers. */
 static void locate_coordinators(struct query *q, struct group_proof *p, const GArray *brokers)
 {
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
@@ -123,8 +125,8 @@ static void locate_coordinators(struct query *q, struct group_proof *p, const GA
     p->has_located = true;
 }
 
-/* A probe was not covered. The next try follows the leaders if they have changed, and else asks all brokers: the
- * cluster may place groups in another way than is assumed. */
+/* Called when an id was not covered. The next try probes the new leaders if they have changed. Otherwise it probes all
+ * brokers, because the cluster may map groups to partitions with another hash than was assumed. */
 static void reroute(struct group_proof *p, const partition_leaders *leaders)
 {
     if (p->routes.n == 0)
@@ -133,7 +135,8 @@ static void reroute(struct group_proof *p, const partition_leaders *leaders)
     p->retry = RETRY_AT_ONCE;
 }
 
-/* For a topic whose leaders no Metadata names, the next listing begins with the coordinators of this one. */
+/* If Metadata does not show the offsets topic, the next listing starts with the coordinators that this one has
+ * found. */
 static void remember_routes(struct query *q, struct group_proof *p, GHashTable *covered)
 {
     struct readers *readers = q->readers;
@@ -264,7 +267,7 @@ void group_proof_send(struct query *q, struct group_proof *p)
     leave_out_unreachable(q, p);
 }
 
-/* ---- checking it ---- */
+/* ---- checking one try ---- */
 
 static void fail_as_stalled(struct query *q, struct group_proof *p, const struct barrier *stalled)
 {
@@ -291,7 +294,8 @@ static int32_t count_covered(const struct group_proof *p, const struct probed *p
     return n;
 }
 
-/* `partitions` may be UNKNOWN. Without an offsets topic no probe is covered, so that is then no fault by itself. */
+/* Fails the query unless every id is covered. `partitions` may be UNKNOWN. A cluster without an offsets topic covers no
+ * id, so that is a failure only if something shows that the topic exists. */
 static void check_coverage(struct query *q, struct group_proof *p, const struct offsets_topic *topic,
         int32_t partitions, const struct probed *probed, const group_list *groups)
 {
@@ -345,12 +349,13 @@ static bool are_hosted(struct query *q, int32_t broker)
     return api_versions_show_hosted(request_wait(query_send(q, broker, api_versions_request())));
 }
 
-/* For a topic that is not shown. Returns its number of partitions: 0 if there is none, or UNKNOWN. */
+/* Returns the number of partitions of an offsets topic that Metadata does not show: 0 if the topic does not exist, or
+ * UNKNOWN. */
 static int32_t count_unshown(struct query *q, const struct group_proof *p, const GPtrArray *asked,
         const struct offsets_topic *topic, const group_list *groups)
 {
     bool is_unknown = topic->status == OFFSETS_UNKNOWN;
-    /* Any other tree would have the topic, and hosted brokers keep groups without it. */
+    /* A tree that is not polled would have the topic if it existed. Hosted brokers keep groups without the topic. */
     if (is_unknown && (!q->facts.polled || are_hosted(q, p->cluster->broker)))
         return 0;
     int32_t partitions = p->unreachable.err == 0 ? offsets_count_in_log_dirs(q, asked) : UNKNOWN;

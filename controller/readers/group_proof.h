@@ -21,7 +21,7 @@
 
 struct broker_listing {
     Request *metadata, *list;
-    Request *before, *after; /* NULL: there was nothing to probe */
+    Request *before, *after; /* the probes; NULL if there was nothing to probe */
     struct barrier barrier;
 };
 
@@ -32,21 +32,21 @@ enum proof_retry {
     RETRY_NEVER,   /* the coordinator has already been waited for */
 };
 
-/* It lasts for all tries of one listing, in the query's memory. */
+/* The state of the proof, which lasts for all tries of one listing. Its arrays are in the query's memory. */
 struct group_proof {
-    int32_t partitions;       /* of the offsets topic, as far as is known */
-    partition_leaders routes; /* where each probe goes; empty: to all brokers */
-    bool has_located;         /* a round of probes has looked for their coordinators */
+    int32_t partitions;       /* the number of partitions of the offsets topic, as far as is known */
+    partition_leaders routes; /* the broker to probe for each partition; if empty, all brokers are probed */
+    bool has_located;         /* locate_coordinators() has run */
     bool has_topic;           /* the tree or earlier probes have shown that the topic exists */
-    bool topic_is_denied;     /* brokers log each denial, so the tries do not name it */
+    bool topic_is_denied;     /* the user may not describe the topic; brokers log each denial, so no try names it */
     bool denied;              /* the user may not describe the probes' ids, so none is sent */
-    bool compared;            /* an earlier try has met the weaker check */
-    group_ids lost;           /* the groups that it has missed */
+    bool compared;            /* an earlier try has run the weaker check */
+    group_ids lost;           /* the groups that the weaker check has found missing from the list */
 
     /* These describe the last try. */
-    group_ids probed; /* one for each partition */
+    group_ids probed; /* the made-up ids, one for each partition */
     WIRE_ARRAY(struct broker_listing) brokers;
-    struct failure unreachable; /* of the first broker that is left out of `brokers` */
+    struct failure unreachable; /* the failure of the first broker that is left out of `brokers` */
     Request *cluster;
     enum proof_retry retry;
 };

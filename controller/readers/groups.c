@@ -12,7 +12,8 @@
 
 /* ---- all groups ---- */
 
-/* A new group that the cluster lists is new no more. If the list may be incomplete, that is unknown. */
+/* Adds the groups that mkdir has made, and forgets those of them that the cluster now lists. If the list may be
+ * incomplete, it adds none, because the cluster may have them by now. */
 static void list_with_new_groups(struct query *q, const char *wanted, group_list *groups)
 {
     struct readers *readers = q->readers;
@@ -54,7 +55,8 @@ void group_require_current(struct query *q, const struct group *g, bool reassuri
         query_log(q, 0, "this may be out of date: " STALE_COORDINATOR, g->coordinator);
 }
 
-/* The listing has its own tries. The second one here is for a group that has changed since, or is rebalancing. */
+/* list_groups() does its own retries. The retry here is for a group that has changed since the listing, or is
+ * rebalancing. */
 bool read_all_groups(struct query *q, group_list *ret)
 {
     for (bool is_last = false;; is_last = true) {
@@ -142,7 +144,7 @@ void forget_group(struct readers *readers, const char *name)
     pthread_mutex_unlock(&readers->lock);
 }
 
-/* It starts again, once, if the failure may come from a change since the listing. */
+/* Retries once if the failure may come from a change since the group was listed. */
 struct group *read_group(struct query *q, const char *name, bool offsets)
 {
     group_list groups = {0};
@@ -168,7 +170,8 @@ static bool is_deleted(const struct query *q, const struct topic_info *t)
     return t->gone && (!lookup_topic_exists(q->tree, t->name) || lookup_topic_is_marked(q->tree, t->name));
 }
 
-/* Topic -> the set of the partitions that the groups have offsets in, or are assigned. */
+/* Returns a table from each topic to the set of the partitions that the groups have offsets in, or are assigned. Adds
+ * OFFSET_START to `which` if one of them has no committed offset. */
 static GHashTable *find_partitions(struct query *q, const group_list *groups, unsigned *which)
 {
     GHashTable *topics = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, (GDestroyNotify)g_hash_table_unref);
@@ -226,7 +229,8 @@ static bool lacks_partition(const struct inventory *v, const group_list *groups)
     return false;
 }
 
-/* Only the tree tells a partition that is gone from one that a lagging broker has left out. */
+/* Only the tree can tell a deleted partition from one that a lagging broker has omitted. So if a partition is missing,
+ * a tree that has only some topics is completed first. */
 static bool read_topics_of(struct query *q, const group_list *groups, const topic_names *names, struct inventory *v)
 {
     if (!q->reader->topics(q, v, names))
@@ -236,7 +240,8 @@ static bool read_topics_of(struct query *q, const group_list *groups, const topi
     return q->failure.err == 0;
 }
 
-/* Sets the ends of the groups' partitions. One that does not exist has none, and is no failure. */
+/* Sets the end offsets of the groups' partitions. A partition that no longer exists gets none, which is not a
+ * failure. */
 static void read_ends(struct query *q, const group_list *groups)
 {
     struct inventory v = {0};
@@ -257,7 +262,7 @@ static void read_ends(struct query *q, const group_list *groups)
         set_ends(q, &v, g);
 }
 
-/* No line at all would say that the group has nothing to read. */
+/* Such a group needs further checks, because its empty `offsets` file would claim that it has nothing to read. */
 static bool shows_no_partition(const struct group *g)
 {
     return g->offsets.n == 0 && !g->is_new;
@@ -271,7 +276,8 @@ struct group *read_group_with_ends(struct query *q, const char *name)
     if (!g || !shows_no_partition(g))
         return g;
     check_topics_known(q, g);
-    /* A service without an offsets topic may describe any name as an empty group, and a typo would have no lag. */
+    /* A service without an offsets topic may describe any name as an empty group. A mistyped name would then show no
+     * lag, so check it against the list. */
     if (g->members.n == 0 && q->facts.polled && !lookup_topic_exists(q->tree, OFFSETS_TOPIC))
         select_from_list(q, name, &(group_list){0});
     if (q->failure.err == 0 && q->facts.remote_brokers && live_hides_topics(q))
@@ -300,9 +306,10 @@ int64_t group_lag(struct query *q, const struct group *g)
     return sum;
 }
 
-/* ---- each group as far as it is known ---- */
+/* ---- all groups, with gaps allowed ---- */
 
-/* The groups that only this mount knows have no coordinator. */
+/* Skips the groups that only this mount knows, because they have no coordinator. After a failure, it keeps only the
+ * groups that were described completely. */
 static void describe_listed(struct query *q, const group_list *groups, bool offsets)
 {
     group_list listed = {0};

@@ -1,5 +1,5 @@
 #pragma once
-/* The groups of a hosted cluster, as stored_groups.h reads them, for struct cluster_reader. */
+/* The group functions of hosted_reader (inventory.h). They read the groups' znodes through stored_groups.h. */
 #include "controller/readers/inventory.h"
 
 void hosted_list_groups(struct query *q, const char *wanted, group_list *groups);

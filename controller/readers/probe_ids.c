@@ -56,7 +56,8 @@ int32_t redpanda_offsets_partition(const char *id, int32_t partitions)
 
 /* ---- the ids ---- */
 
-/* Gives ids to the partitions that lack one, and returns how many still do. */
+/* Gives an id to each partition that lacks one, and returns how many still lack one. With `fits_both`, it uses only ids
+ * that Kafka's hash maps to the same partition. */
 static int32_t fill(struct arena *memory, const group_ids *ids, int32_t missing, enum group_hash hash, bool fits_both)
 {
     for (int32_t n = 0; missing > 0 && n < N_IDS; n++) {
@@ -72,7 +73,8 @@ static int32_t fill(struct arena *memory, const group_ids *ids, int32_t missing,
     return missing;
 }
 
-/* Only the cluster id suggests another hash than Kafka's, so an id that is right under both is preferred. */
+/* That a cluster uses Redpanda's hash is only a guess from its cluster id, so this prefers ids that are right under
+ * both hashes. */
 group_ids probe_ids(struct arena *memory, int32_t partitions, enum group_hash hash)
 {
     group_ids ids = {0};

@@ -42,7 +42,7 @@ static const char *copy(struct arena *memory, const char *text)
     return arena_text(memory, text, strlen(text));
 }
 
-/* Clients choose these texts, which may contain a NUL. To be freed. */
+/* Percent-encodes a text that a client has chosen, because it may contain a NUL. The caller frees the result. */
 static char *encode(const char *text)
 {
     GString *encoded = g_string_new(NULL);
@@ -56,7 +56,7 @@ static const char *decode(struct arena *memory, const char *encoded, const char 
     return text ? copy(memory, text) : fallback;
 }
 
-/* The value without the white space around it, to be freed. */
+/* Returns the value without the white space around it. The caller frees the result. */
 static char *stripped(const struct bytes *data)
 {
     return g_strstrip(g_strdup(data ? data->data : ""));
@@ -85,7 +85,7 @@ group_list stored_groups_list(struct mirror *tree, struct arena *memory)
     return groups;
 }
 
-/* The partitions that have a znode below this child of the group. */
+/* Returns the partitions that have a znode below this child of the group's znode. */
 static group_partitions list_partitions(struct mirror *tree, struct arena *memory, const char *id, const char *child)
 {
     g_autofree char *top = child_path(id, child);
@@ -104,7 +104,7 @@ static group_partitions list_partitions(struct mirror *tree, struct arena *memor
     return found;
 }
 
-/* `registration` may be NULL. Only that of a staged member has these fields. */
+/* `registration` may be NULL. Only a member that was written through the mount has the fields that are read here. */
 static struct group_member *add_member(
         struct arena *memory, struct group *g, const char *znode, const cJSON *registration)
 {
@@ -271,7 +271,7 @@ static void remove_member(struct tree_edit *e, const char *id, const struct grou
     }
 }
 
-/* The name has no space, because those around an owner are not read. */
+/* Spaces in the znode's name are encoded, because the value of an owner znode is stripped when it is read. */
 static void put_member(struct tree_edit *e, const char *id, const struct group_member *m)
 {
     g_autofree char *encoded = group_encode_id(m->id);

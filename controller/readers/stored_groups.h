@@ -1,37 +1,37 @@
 #pragma once
-/* The stored form of a hosted cluster's groups (kafka/group_znodes.h), for the mount and for Kafka's clients. A group
- * can have any id. What is read lies in `memory`. Pure. */
+/* Reads and writes the znodes in which a hosted cluster stores its groups (kafka/group_znodes.h). Both the mount and
+ * the server for Kafka's clients use it. A group can have any id. Results are allocated in `memory`. Pure. */
 #include "controller/kafka/group_znodes.h"
 #include "controller/kafka/lookup.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/group.h"
 
-/* The znode of a group, and that of one of its offsets. Both are to be freed. */
+/* These return the path of a group's znode, and of one of its offsets. The caller frees the path. */
 char *stored_group_path(const char *id);
 char *stored_offset_path(const char *id, const char *topic, int32_t partition);
 
 /* ---- reading ---- */
 
 bool stored_group_exists(struct mirror *tree, const char *id);
-/* All groups, sorted and not yet described. */
+/* Returns all groups, sorted by id, without their members and offsets. */
 group_list stored_groups_list(struct mirror *tree, struct arena *memory);
 /* Sets the members, the subscriptions and the state. */
 void stored_group_read_members(struct mirror *tree, struct arena *memory, struct group *g);
-/* Adds the offsets, with those of one topic together. An invalid one is UNKNOWN. */
+/* Adds the committed offsets, grouped by topic. An offset that cannot be parsed is UNKNOWN. */
 void stored_group_read_offsets(struct mirror *tree, struct arena *memory, struct group *g);
-/* Sets `committed` and `metadata` of the partition that `p` names. False: the group has no offset in it. */
+/* Sets `committed` and `metadata` of the partition that `p` names. Returns false if the group has no offset in it. */
 bool stored_offset_read(struct mirror *tree, struct arena *memory, const char *id, struct group_partition *p);
 
 /* ---- writing; the names of topics must be valid znode names ---- */
 
-/* Passes the znodes of a commit to `put`, which takes their values over. */
+/* Calls `put` for each znode that a commit writes. `put` takes ownership of the value. */
 void stored_commit_znodes(const char *id, const struct group_partition *p,
         void (*put)(void *arg, const char *path, struct bytes *value), void *arg);
 /* A negative offset deletes the stored one. The group is created in either case. */
 void stored_offset_commit(struct tree_edit *e, const char *id, const struct group_partition *p);
 void stored_group_delete(struct mirror *tree, const char *id, struct txn *txn);
 
-/* Adds or replaces members, which subscribe to the topics of their partitions, and take those from other members. The
- * members of `g` must have been read. */
+/* Adds or replaces members. Each subscribes to the topics of its assigned partitions, and takes those partitions from
+ * any other member. Call stored_group_read_members() for `g` first. */
 void stored_members_put(struct tree_edit *e, const struct group *g, const group_members *members);
 void stored_members_remove(struct tree_edit *e, const char *id);
