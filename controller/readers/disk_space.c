@@ -4,7 +4,7 @@
 
 /* ---- live brokers ---- */
 
-/* Even a plan for one partition needs all logs: their number decides which log dir gets the next one. */
+/* Even a plan for one partition needs all logs, because a broker puts a new log in the log dir that has the fewest. */
 Request *disk_space_ask(struct query *q, int32_t broker, bool required)
 {
     Request *r = request_new(&DescribeLogDirsRequest_message, 0);

@@ -1,7 +1,7 @@
 #include "controller/kafka/dialect.h"
 #include "controller/readers/readers.h"
 
-/* A mount stays with one cluster, but that can migrate to KRaft. */
+/* The facts are not cached, because a cluster can migrate to KRaft while it is mounted. */
 struct cluster_facts readers_facts(const struct readers *r)
 {
     const struct readers_config *config = &r->config;

@@ -1,6 +1,6 @@
 #pragma once
-/* What kind of cluster a mount has, and so what it can tell. readers_facts() derives it; nothing else tests for a kind.
- */
+/* What kind of cluster a mount has, and so which information is available. readers_facts() derives these flags from the
+ * configuration, and other code tests them instead of the kind of source. */
 #include "controller/kafka/service.h"
 
 struct cluster_facts {

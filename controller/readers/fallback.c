@@ -12,7 +12,7 @@ static GHashTable *dynamic_level(struct mirror *m, const char *path)
     return config_pairs(data);
 }
 
-/* The first synonym that is set decides, so none before it may be left out. */
+/* A key's first synonym that is set decides its value. So the value is unknown if the broker omits an earlier one. */
 static int check_all_told(
         struct query *q, const struct config_def *def, int32_t broker, GHashTable *running, char **ret_why)
 {
@@ -58,7 +58,7 @@ void fallback_clear(struct fallback *f)
     g_free(f->why);
 }
 
-/* NULL: these settings do not have it. */
+/* Returns the key's value in these settings, converted to the topic key's unit, or NULL if no synonym is set. */
 static char *value_in(GHashTable *settings, const struct config_def *def)
 {
     for (const struct config_synonym *s = def->synonyms; s && s->key; s++) {

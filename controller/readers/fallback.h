@@ -1,29 +1,33 @@
 #pragma once
-/* The value that a broker gives a topic's key if the topic does not set it. */
+/* Finds the fallback of a topic config key: the value that a broker uses for a topic that does not set the key. */
 #include "controller/config/config_edit.h"
 #include "controller/readers/query.h"
 
-/* The levels of one broker's settings (char* -> char*), strongest first. */
+/* Where a broker's setting can come from, in order of precedence: its own dynamic config, the cluster-wide dynamic
+ * default, and its properties file. */
 enum settings_level { LEVEL_OWN, LEVEL_DEFAULT, LEVEL_FILE, N_LEVELS };
 
 struct fallback {
-    const struct config_def *def; /* of the topic key */
-    GHashTable *levels[N_LEVELS]; /* NULL: unknown */
-    GHashTable *running;          /* what the broker uses; NULL: unknown */
-    char *why;                    /* the broker has not told its settings */
-    bool never_told;              /* that is not for lack of a response or a permission */
+    const struct config_def *def; /* the topic config key */
+    GHashTable *levels[N_LEVELS]; /* char* -> char*; NULL if unknown */
+    GHashTable *running;          /* the settings that the broker uses now; NULL if unknown */
+    char *why;                    /* why the broker has not reported its settings, or NULL */
+    bool never_told;              /* the broker does not report this setting, so a retry will not help */
 };
 
-/* Takes the dynamic levels from the tree, and asks the broker for the rest, unless `why_not` gives a reason. */
+/* Reads the dynamic levels from the tree, and asks the broker for the rest. If `why_not` is not NULL, the broker is not
+ * asked, and that text becomes `ret->why`. */
 void fallback_read(
         struct query *q, const struct config_def *def, int32_t broker, const char *why_not, struct fallback *ret);
 void fallback_clear(struct fallback *f);
 
-/* These return a value in the topic key's unit, to be freed. NULL: unknown. */
-/* As the levels from `first` on set it. */
+/* The next two functions return a value in the topic key's unit, or NULL if it is unknown. The caller frees it. */
+/* Returns the value that results from the level `first` and the weaker ones. */
 char *fallback_stored(const struct fallback *f, enum settings_level first);
-/* It differs from the stored one while the broker lags behind the tree, or after it has rejected a change. */
+/* Returns the value that the broker uses. It differs from the stored one while the broker lags behind the tree, or
+ * after the broker has rejected a change. */
 char *fallback_running(const struct fallback *f);
 
-/* The brokers (int32_t) that hold the topic's replicas, with repetitions. A dead one applies its settings later. */
+/* Appends the broker (int32_t) of each replica of the topic, with duplicates. Brokers that are down are included,
+ * because their settings will apply when they return. */
 void fallback_add_hosts(GArray *brokers, struct mirror *m, const char *topic);

@@ -3,9 +3,9 @@
 #include <malloc.h>
 
 enum {
-    BUDGET_NODES = 200000, /* a reading needs about 1 KB for each node of the tree */
+    BUDGET_NODES = 200000, /* a fetch needs about 1 KB for each node of the tree */
     TRIM_NODES = 20000,
-    /* A second one lets a new reader begin while the first waits for a silent broker. */
+    /* A second fetch lets a new caller begin while the first one waits for a silent broker. */
     MAX_RUNNING_FOR_KEY = 2,
 };
 
@@ -125,7 +125,7 @@ struct fetch *fetch_join(struct query *q, const char *key, int32_t broker)
         g_queue_remove(&all->waiting, f);
         g_queue_push_tail(&all->running, f);
         f->stage = RUNNING;
-        pthread_cond_broadcast(&all->changed); /* the next one is first now */
+        pthread_cond_broadcast(&all->changed); /* the next waiting fetch may be able to begin too */
     }
     pthread_mutex_unlock(&all->lock);
     return f;
@@ -171,7 +171,7 @@ void fetch_leave(struct fetch *f, bool has_read)
     if (!f)
         return;
     struct fetches *all = f->all;
-    /* Each thread has its own heap, which would keep what the responses have taken. */
+    /* Each thread has its own malloc arena, which would keep the memory of the freed responses. */
     if (has_read && mirror_count(all->tree) > TRIM_NODES)
         malloc_trim(0);
     pthread_mutex_lock(&all->lock);

@@ -1,8 +1,14 @@
 #pragma once
 /*
- * A reading of the whole cluster takes memory in proportion to the cluster. So only as many run at a time as fit a
- * budget, and at least one. Those who wait with the same key share one reading, which has a result for each broker that
- * one of them asks about. It begins after each of them has asked, so a shared result is as fresh as one's own.
+ * Limits the memory of queries that read the whole cluster. Such a read is called a fetch here, and has nothing to do
+ * with Kafka's Fetch request.
+ *
+ * A fetch takes memory in proportion to the size of the cluster. So only as many run at a time as fit a budget, but at
+ * least one, and the others wait in a queue.
+ *
+ * Callers that wait with the same key share one fetch. The first of them reads, and produces a result for each broker
+ * that any of them asks about. Nobody joins a fetch that has begun, so a shared result is as fresh as the caller's own
+ * would be.
  */
 #include "controller/readers/query.h"
 #include "fs/tree/bytes.h"
@@ -12,17 +18,19 @@ struct fetch;
 struct fetches *fetches_new(struct mirror *tree);
 void fetches_free(struct fetches *all);
 
-/* Blocks until it is the caller's turn, or another caller with the same key has got the result. `key` NULL: nobody
- * shares the reading. `broker` -1: the question is about none. */
+/* Blocks until the caller may read, or until another caller with the same key has produced the results. If `key` is
+ * NULL, the fetch is not shared. `broker` is the broker that the caller asks about, or -1 for none. */
 struct fetch *fetch_join(struct query *q, const char *key, int32_t broker);
-/* True: the caller has to read. With a key, it then answers for each of fetch_next(). */
+/* Returns whether the caller has to do the reading. If the fetch has a key, the caller must then call fetch_answer()
+ * for each broker that fetch_next() gives. */
 bool fetch_must_read(const struct fetch *f);
-/* The next broker that lacks its result. False: none does. */
+/* Gets the next broker that has no result yet. Returns false if all have one. */
 bool fetch_next(const struct fetch *f, int32_t *ret_broker);
-/* Sets that result: the text, and the failure that it takes out of the query. The last one wakes all who have joined.
- */
+/* Stores that broker's result: `text`, and the query's failure, which it clears. Storing the last result wakes the
+ * callers that share the fetch. */
 void fetch_answer(struct fetch *f, struct query *q, const GString *text);
-/* Returns a reference to the text, and fails the query if the reading has failed for this broker. */
+/* Returns a new reference to this broker's text. Fails the query if the stored result is a failure. */
 struct bytes *fetch_result(const struct fetch *f, struct query *q, int32_t broker);
-/* Call it after query_clear(): the turn lasts until the responses have been freed. Accepts NULL. */
+/* Call this after query_clear(), so that the next fetch starts only when the responses have been freed. `has_read` is
+ * what fetch_must_read() returned. `f` may be NULL. */
 void fetch_leave(struct fetch *f, bool has_read);

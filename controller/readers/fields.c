@@ -59,7 +59,7 @@ void append_number(GString *out, int64_t number, const char *after)
 
 void append_time(GString *out, int64_t ms, const char *after)
 {
-    const int64_t year_10000_ms = 253402300800000; /* producers set timestamps */
+    const int64_t year_10000_ms = 253402300800000; /* a producer can set any timestamp */
     char text[32] = "-";
     struct tm tm;
     if (ms >= 0 && ms < year_10000_ms && gmtime_r(&(time_t){ms / 1000}, &tm))

@@ -31,7 +31,7 @@ static void read_hosted_topic(struct query *q, struct inventory *v, const char *
     g_autofree char *path = path_join("/brokers/topics", name);
     g_autoptr(Bytes) data = lookup_data(q->tree, path);
     g_autoptr(TopicAssignment) a = topic_assignment_read(q->tree, name, NULL);
-    if (!data && v->whole) /* a directory that is yet to get partitions */
+    if (!data && v->whole) /* a topic's directory that has no assignment yet */
         return;
     struct topic_info *t = wire_add(q->memory, v->topics);
     *t = (struct topic_info){.name = query_format(q, "%s", name), .gone = !data};
@@ -56,7 +56,7 @@ static bool hosted_topics(struct query *q, struct inventory *v, const topic_name
 
 /* ---- logs ---- */
 
-/* The engine thread only says where the logs are, because a disk may hang. */
+/* The engine thread only reports where the logs are. The query's thread measures them, because a disk may hang. */
 struct log_location {
     const char *topic;
     int32_t partition;
@@ -67,7 +67,7 @@ struct log_scan {
     struct query *query;
     const struct inventory *inventory;
     struct broker_info *broker;
-    bool lists_all; /* also the logs of topics that the inventory lacks */
+    bool lists_all; /* also collect the logs of topics that the inventory lacks */
     WIRE_ARRAY(struct log_location) logs;
 };
 
@@ -101,7 +101,7 @@ static void note_logs(void *log_scan, const struct hosted_view *b)
                 note_log(s, &log);
 }
 
-/* As Kafka counts it: the segments, without indexes and checkpoints. */
+/* Returns the size of a log as Kafka counts it: the segments, without indexes and checkpoints. */
 static int64_t measure_log(const char *dir, const struct log_location *log)
 {
     g_autofree char *path = g_strdup_printf("%s/%s-%d", dir, log->topic, log->partition);
@@ -134,7 +134,8 @@ static void measure_disk(struct disk_info *d)
     d->device = st.st_dev;
 }
 
-/* A staged disk is one of its own, although all log dirs of a clone share a file system. */
+/* A log dir with a staged capacity counts as a separate device, although all log dirs of a clone share a file
+ * system. */
 static void apply_staged_disk(struct query *q, struct broker_info *b, int dir)
 {
     struct disk_info *d = &b->disks.items[dir];
@@ -261,7 +262,7 @@ static int32_t parse_min_isr(GHashTable *config)
     return trimmed && g_ascii_string_to_signed(trimmed, 10, 1, INT32_MAX, &value, NULL) ? (int32_t)value : UNKNOWN;
 }
 
-/* The leader can change, so the strictest default counts. */
+/* Any broker can become the leader, so this returns the highest default of all brokers. */
 static int32_t default_min_isr(struct query *q, const struct inventory *v)
 {
     const struct brokers_port *brokers = q->readers->config.brokers;

@@ -49,7 +49,7 @@ static int compare_topics(const void *a, const void *b)
     return strcmp(((const struct topic_info *)a)->name, ((const struct topic_info *)b)->name);
 }
 
-/* Partitions and brokers begin with their id. */
+/* id_compare() works on partitions and brokers because the id is their first member. */
 void inventory_sort(struct inventory *v)
 {
     WIRE_SORT(v->topics, compare_topics);
@@ -75,7 +75,7 @@ void read_moves_from_tree(struct query *q, struct inventory *v)
 {
     WIRE_FOREACH (t, v->topics)
         read_moves_of_topic(q, t);
-    /* Before Kafka 2.4, only the plan shows a move. */
+    /* Before Kafka 2.4, a topic's znode does not show a reassignment. Only /admin/reassign_partitions does. */
     g_autoptr(Bytes) plan = lookup_data(q->tree, REASSIGN_PARTITIONS);
     g_autoptr(GArray) entries = reassignment_entries(plan);
     if (bytes_error(plan) != 0)
@@ -206,7 +206,7 @@ int64_t topic_messages(const struct topic_info *t)
     return t->unknown.err == 0 ? sum : UNKNOWN;
 }
 
-/* The newest may be in any partition that is not known to be empty. */
+/* The newest message may be in any partition that is not known to be empty, so each of them needs a time. */
 int64_t topic_last_write_ms(const struct topic_info *t)
 {
     int64_t newest = UNKNOWN;

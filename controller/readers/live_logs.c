@@ -22,7 +22,8 @@ static Request *request_logs(struct query *q, const struct inventory *v)
     return r;
 }
 
-/* A log of a topic that Metadata has omitted is hidden by ACLs, new, or left over. Only its name can tell. */
+/* A log whose topic Metadata has omitted is hidden by ACLs, new, or left over from a deletion. Only a Metadata request
+ * that names the topic can tell which. */
 static void add_unlisted_topics(struct query *q, struct inventory *v, const Request *r)
 {
     const struct DescribeLogDirsResponse *response = r->response;
@@ -37,7 +38,8 @@ static void add_unlisted_topics(struct query *q, struct inventory *v, const Requ
         live_add_topics(q, v, r->broker, &names);
 }
 
-/* Of a topic that is not described, the logs are all that is known. */
+/* If the topic could not be described, its logs are all that is known, so this creates its partitions and replicas from
+ * them. */
 static struct replica_info *find_replica(struct query *q, struct topic_info *t, int32_t partition, int32_t broker)
 {
     if (!t)
@@ -92,7 +94,7 @@ static void read_broker(struct query *q, struct inventory *v, struct broker_info
     q->failure = earlier;
 }
 
-/* Has every broker of the topic searched all its disks, and found no log of it? */
+/* Returns whether every broker of the topic has reported all its log dirs, and none has a log of the topic. */
 static bool has_no_log(const struct inventory *v, const struct topic_info *t)
 {
     WIRE_FOREACH (p, t->partitions) {

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "controller/readers/live.h"
 
-/* One request for each broker, made on demand. */
+/* Returns the broker's request from `requests`, and creates it at the first use. */
 static Request *request_for(GHashTable *requests, int32_t broker, const struct wire_message *message, int min_version)
 {
     Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
@@ -27,7 +27,8 @@ static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArra
 
 /* ---- offsets ---- */
 
-/* AT_TIME stands for each partition's own time. LOG_END is LATEST, asked for with Kafka's replica id for debugging. */
+/* Timestamps for ListOffsets. Two are not Kafka's: AT_TIME stands for each partition's `time_ms`, and LOG_END is sent
+ * as LATEST with DEBUGGING_REPLICA_ID, which gives the log end offset instead of the high watermark. */
 enum {
     LOG_END = -100,
     AT_TIME = 0,
@@ -86,8 +87,8 @@ static int64_t value_of(const struct partition_info *p, int64_t timestamp,
     return MAX(timestamp == MAX_TIMESTAMP ? told->Timestamp : told->Offset, UNKNOWN);
 }
 
-/* A hosted broker names no leader epoch for an offset that its clone has guessed. Other brokers may name none for
- * any offset. */
+/* Sets `is_guess`. A hosted broker marks an offset that it has estimated by leaving out the leader epoch. Other brokers
+ * may leave the epoch out of any offset, so ApiVersions must show that the broker is a hosted one. */
 static void find_guesses(struct query *q, const struct inventory *v, const Request *r)
 {
     const struct ListOffsetsResponse *response = r->response;
@@ -142,22 +143,23 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
 static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which)
 {
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
-    if (which & OFFSET_START) /* first, so that it is never beyond the end */
+    if (which & OFFSET_START) /* first, so that the start is never beyond the end */
         send_offset_requests(q, v, EARLIEST, sent);
     if (which & OFFSET_END)
         send_offset_requests(q, v, LATEST, sent);
-    if (which & OFFSET_AT_TIME) /* after the end, which it is if every message is older */
+    if (which & OFFSET_AT_TIME) /* after the end, which is the result if every message is older */
         send_offset_requests(q, v, AT_TIME, sent);
     guint read = 0;
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
-    if (which & OFFSET_LAST_WRITE) /* it makes the broker read a batch, so only where there has been one */
+    if (which & OFFSET_LAST_WRITE) /* this makes the broker read a batch, so it is sent only where `end` > 0 */
         send_offset_requests(q, v, MAX_TIMESTAMP, sent);
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
 }
 
-/* The caller may have left only some partitions in the inventory, so it is not replaced. */
+/* Updates the leaders in place, because the caller may have removed partitions from the inventory. Clears the
+ * offsets. */
 static void update_leaders(struct query *q, const struct inventory *v)
 {
     struct inventory now = {0};
@@ -190,7 +192,8 @@ void live_offsets(struct query *q, struct inventory *v, unsigned which)
 
 #define MIN_ISR "min.insync.replicas"
 
-/* The leader enforces it, and its properties file has the default. */
+/* Prefers the leader, because the leader enforces min.insync.replicas, and takes the default from its own properties
+ * file. */
 static int32_t broker_to_ask(const struct inventory *v, const struct partition_info *p)
 {
     const struct broker_info *leader = inventory_broker(v, p->leader);
@@ -238,9 +241,10 @@ void live_min_isr(struct query *q, struct inventory *v, int32_t broker)
             query_fail(q, EOPNOTSUPP, "the cluster does not tell " MIN_ISR " of topic %s", t->name);
 }
 
-/* ---- end offsets that stand still ---- */
+/* ---- high watermarks that are stuck ---- */
 
-/* The end waits for a silent follower too, until that leaves the ISR. */
+/* The high watermark stands still while the ISR is below min.insync.replicas. It also waits for a silent follower,
+ * until that follower leaves the ISR. */
 static bool may_be_stalled(const struct inventory *v, const struct partition_info *p)
 {
     int32_t in_sync = 0;
@@ -258,7 +262,7 @@ void live_find_stalled(struct query *q, struct inventory *v)
     struct failure earlier = query_take_failure(q);
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
     bool needs_min_isr = false;
-    /* A partition that looks empty is not protected, so its log must be empty too. */
+    /* The guards do not protect a partition that looks empty, so check that it has no uncommitted messages either. */
     if (q->facts.remote_brokers)
         send_offset_requests(q, v, LOG_END, sent);
     FOREACH_PARTITION (t, p, v)
@@ -303,7 +307,7 @@ bool live_moves(struct query *q, struct inventory *v)
     body->Topics.n = -1;
     r->question.channel = CHANNEL_FORWARDED;
     body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
-    bool listed = metadata_find_broker(q->metadata, q->metadata->ControllerId); /* the tree may not have it yet */
+    bool listed = metadata_find_broker(q->metadata, q->metadata->ControllerId); /* the tree may lack the controller */
     bool forwards = q->facts.kraft || !listed;
     query_send(q, forwards ? v->metadata_broker : q->metadata->ControllerId, r);
     const struct ListPartitionReassignmentsResponse *response = query_response(q, r);

@@ -15,8 +15,8 @@ static Request *request_topics(struct query *q, const topic_names *names)
     return r;
 }
 
-/* Kafka names no leader that is gone, and takes a dead follower out of the ISR. Redpanda does neither, so only the list
- * of brokers in the same response shows the fault. */
+/* Treats a broker that the response does not list as neither leader nor in sync. Kafka does that by itself. Redpanda
+ * keeps a dead broker as leader and in the ISR, so only the list of brokers shows the fault. */
 static void discount_unlisted(struct partition_info *p, const struct MetadataResponse *m)
 {
     if (p->leader < 0)
@@ -30,7 +30,7 @@ static void discount_unlisted(struct partition_info *p, const struct MetadataRes
 static void set_partition(struct query *q, struct partition_info *p, const struct MetadataResponse *m,
         const struct MetadataResponsePartition *told)
 {
-    /* With this error, Redpanda names a guess. */
+    /* With this error, Redpanda still names a leader, which is only a guess. */
     p->leader = told->ErrorCode == KERR_LEADER_NOT_AVAILABLE ? -1 : MAX(told->LeaderId, -1);
     p->leader_epoch = told->LeaderEpoch;
     p->isr.items = told->IsrNodes.items;
@@ -48,7 +48,7 @@ static void set_topic(struct query *q, struct topic_info *t, const Request *r, c
 {
     struct failure earlier = query_take_failure(q);
     query_check(q, r, told->ErrorCode, "topic", told->Name);
-    if (told->Partitions.n <= 0) /* it would look empty */
+    if (told->Partitions.n <= 0) /* the topic would look empty */
         query_fail(q, EBUSY, "broker %d knows no partition of topic %s; try again", r->broker, told->Name);
     *t = (struct topic_info){.name = told->Name,
             .unknown = query_take_failure(q),
@@ -62,7 +62,7 @@ static bool ask_for_topics(struct query *q, struct inventory *v, const topic_nam
 {
     Request *r = request_topics(q, names);
     const struct MetadataResponse *m = query_ask_any(q, r, -1);
-    if (m && !names && m->Brokers.n == 0) { /* in ZooKeeper mode, until the controller has told it anything */
+    if (m && !names && m->Brokers.n == 0) { /* in ZooKeeper mode, a broker's state before its first UpdateMetadata */
         query_fail(q, EBUSY, "broker %d has just started and knows no topics yet; try again", r->broker);
         r = request_topics(q, NULL);
         m = query_ask_any(q, r, q->responder);
@@ -105,7 +105,7 @@ static bool is_newer_or_worse(const struct partition_info *other, const struct p
 static void merge_topic(struct query *q, struct topic_info *t, const struct MetadataResponse *m,
         const struct MetadataResponseTopic *told)
 {
-    const struct topic_info before = *t; /* sorted; new partitions go behind */
+    const struct topic_info before = *t; /* the sorted part, for searches; new partitions are appended */
     struct partition_info other = {0};
     WIRE_FOREACH (described, told->Partitions) {
         const struct partition_info *p = topic_partition_info(&before, described->PartitionIndex);
@@ -147,7 +147,8 @@ void live_second_opinion(struct query *q, struct inventory *v)
 
 /* ---- a broker that lags, or has just started, omits topics and partitions without an error ---- */
 
-/* Has the tree a partition of the topic that the inventory lacks? No broker is told of one that has no state. */
+/* Returns whether the tree has a partition of the topic that the inventory lacks. A partition without a state znode
+ * does not count, because the controller has not told the brokers about it. */
 static bool is_incomplete(const struct query *q, const struct inventory *v, const char *topic)
 {
     const struct topic_info *t = inventory_topic(v, topic);
@@ -176,7 +177,7 @@ static topic_names find_incomplete(struct query *q, const struct inventory *v, c
     return found;
 }
 
-/* Returns the topics that are still short, without those that ACLs hide. */
+/* Asks for the topics again, and returns those that are still incomplete, without those that ACLs hide. */
 static topic_names ask_again(struct query *q, struct inventory *v, const topic_names *names, int32_t except)
 {
     struct failure earlier = query_take_failure(q);
@@ -218,7 +219,7 @@ bool live_topics(struct query *q, struct inventory *v, const topic_names *names)
         return true;
     query_pause(0);
     incomplete = ask_again(q, v, &incomplete, -1);
-    /* Any other tree than ZooKeeper's can be the older one, and have a topic that was deleted since. */
+    /* Only ZooKeeper's tree is sure to be current. Any other may still have a topic that has been deleted. */
     if (q->facts.in_zookeeper)
         mark_unknown(q, v, &incomplete);
     return true;
@@ -271,7 +272,8 @@ bool live_hides_topics(struct query *q)
     return !m || access_probe_refused(m);
 }
 
-/* Log dirs show every topic, whatever the ACLs, but only those of brokers that tell them. */
+/* DescribeLogDirs shows every topic, whatever the topics' ACLs. If a broker has not reported its logs, the user must be
+ * allowed to describe all topics instead. */
 void live_check_complete(struct query *q, const struct inventory *v)
 {
     bool searched = true;

@@ -36,7 +36,8 @@ static bool is_silent(const Request *r)
     return !r->response && r->err == ETIMEDOUT;
 }
 
-/* A dead broker cannot list its topics. Those with a second replica show in the others' log dirs. */
+/* Returns whether the log dirs of all brokers must be searched for hidden topics. That includes the drain of a dead
+ * broker: it cannot list its topics, but those with a second replica show in the others' log dirs. */
 static bool searches_all(struct query *q, struct plan_needs needs)
 {
     for (uint32_t k = 0; needs.drained && k < needs.drained->n; k++)
@@ -81,7 +82,7 @@ static void warn_of_untold_cordons(struct query *q, struct plan_needs needs, con
     }
 }
 
-/* ---- both kinds of brokers ---- */
+/* ---- live and hosted brokers ---- */
 
 static int ask_live_brokers(struct query *q, struct plan_needs needs, struct draft *d)
 {

@@ -1,15 +1,16 @@
 #pragma once
-/* What a reassignment plan needs to know beyond the tree. */
+/* Reads what a reassignment plan needs to know beyond the tree: hidden topics, cordoned brokers and sizes. */
 #include "controller/plans/plans.h"
 #include "controller/readers/query.h"
 
-/* By default, a plan may move any replica. */
+/* Which replicas the plan may move. If all fields are zero, it may move any. */
 struct plan_needs {
     const struct broker_ids *drained; /* only those on these brokers */
     const char *topic;                /* only those of this topic */
     bool places_nothing;
 };
 
-/* Reads a polled tree again. Does it have all that the plan needs, and all topics that the plan should cover? Gives the
- * draft the cordoned brokers and the sizes, with one request to each broker. 0, or an errno with the draft's reason. */
+/* Polls a polled tree again, and checks that it has the running reassignments and every topic that the plan should
+ * include. Adds the cordoned brokers and the sizes to the draft, with one request to each broker. Returns 0, or an
+ * errno with the reason in `d->why`. */
 int read_plan_facts(struct query *q, struct plan_needs needs, struct draft *d);

@@ -27,7 +27,7 @@ void query_forget_facts(struct query *q)
 void query_clear(struct query *q)
 {
     query_forget_facts(q);
-    for (guint k = 0; k < q->requests->len; k++) /* one that is in flight may borrow from another */
+    for (guint k = 0; k < q->requests->len; k++) /* a request in flight may point into another's memory */
         request_wait(q->requests->pdata[k]);
     g_ptr_array_unref(q->requests);
     arena_free(q->memory);
@@ -86,7 +86,7 @@ void query_pause(int earlier)
 
 void query_log(const struct query *q, int err, const char *fmt, ...)
 {
-    /* A read that follows a stat reuses its text, so the warnings about that text are written for the stat. */
+    /* A stat is quiet, but still writes its warnings: the read that follows reuses its text, and runs no query. */
     if (err != 0 && q->quiet)
         return;
     va_list args;
@@ -206,7 +206,8 @@ static void send_once(struct query *q, int32_t broker, Request *r)
     request_send_to_known(r, q->readers->config.client, q->tree, q->metadata, broker);
 }
 
-/* A request with a long timeout goes behind a small one. A silent broker fails both when the small one is due. */
+/* A small request is sent before one with a long timeout. If the broker is silent, both then fail after the short
+ * timeout. */
 static void send_to(struct query *q, int32_t broker, Request *r)
 {
     if (r->question.timeout_ms == 0 && client_awaits_slow_responses(q->readers->config.client))
@@ -253,14 +254,14 @@ bool query_check(struct query *q, const Request *r, int code, const char *type, 
     if (code == KERR_NONE)
         return true;
     struct error_meaning m = error_meaning(code);
-    /* The file was found, so what is missing now has only just gone. */
+    /* The file's lookup has succeeded, so a missing resource was deleted just now. Report that as temporary. */
     int err = m.err == ENOENT || m.err == EAGAIN ? EBUSY : m.err;
     query_fail(q, err != 0 ? err : EIO, "%s to broker %d failed for %s %s with error %d: %s", r->question.request->name,
             r->broker, type, name, code, m.hint ? m.hint : kafka_error_name(code));
     return false;
 }
 
-/* Each silent broker costs a timeout, so the others are tried all at once. -1: none responds. */
+/* Returns a broker that responds, or -1. All are pinged at once, because each silent one costs a timeout. */
 static int32_t find_responding(struct query *q, const GArray *brokers)
 {
     g_autoptr(GPtrArray) pings = g_ptr_array_new();

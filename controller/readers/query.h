@@ -1,5 +1,11 @@
 #pragma once
-/* One question to the cluster while it is being answered: for a file of `.state`, or for a write. It may block. */
+/*
+ * A query is one piece of work that reads from the cluster: it fills a file of `.state`, or checks a write. It owns its
+ * requests, their responses and its memory, and it may block.
+ *
+ * To "fail the query" is to record an errno and a reason in it. Only the first failure is kept. The code goes on after
+ * a failure, and the owner of the query reports the failure at the end.
+ */
 #include "controller/client/messages.h"
 #include "controller/client/refusals.h"
 #include "controller/kafka/dialect.h"
@@ -7,33 +13,33 @@
 #include "controller/readers/readers.h"
 
 struct failure {
-    int err; /* 0: none */
+    int err; /* 0 if there is no failure */
     const char *why;
 };
 
-/* How long after its arrival a response may serve other queries of the same epoch. */
+/* For this long after its arrival, a response may answer other queries of the same epoch. */
 #define SHARE_US G_USEC_PER_SEC
 #define NO_EPOCH UINT64_MAX
 
 struct query {
     struct readers *readers;
-    const struct cluster_reader *reader; /* these two are the readers' */
+    const struct cluster_reader *reader; /* this and `tree` are copied from `readers` */
     struct mirror *tree;
     struct cluster_facts facts;
-    const char *path; /* that its lines in `.state/errors` name */
-    bool quiet;       /* its failure is not written there */
+    const char *path; /* the path that the query's lines in `.state/errors` name */
+    bool quiet;       /* do not write the query's failure to `.state/errors` */
     int64_t began_ms;
-    int64_t deadline_ms; /* of the write that it serves; 0: none */
-    uint64_t epoch;      /* as in struct state_question; NO_EPOCH: it shares nothing with other queries */
+    int64_t deadline_ms; /* the deadline of the write that the query serves, or 0 */
+    uint64_t epoch;      /* not a leader epoch, see readers.h; with NO_EPOCH, nothing is shared */
 
-    struct failure failure; /* if set, it is the answer */
+    struct failure failure; /* if set, it replaces the query's result */
 
-    struct arena *memory;                    /* lives as long as the query, and so do all responses */
-    GPtrArray *requests;                     /* private */
-    int32_t responder;                       /* to the last query_ask_any() */
-    const struct MetadataResponse *metadata; /* the last that listed brokers: it may know some that the tree lacks */
+    struct arena *memory;                    /* lives as long as the query, as all responses do */
+    GPtrArray *requests;                     /* private to query.c */
+    int32_t responder;                       /* the broker that the last query_ask_any() ended with */
+    const struct MetadataResponse *metadata; /* the topics' latest Metadata; it may list brokers that the tree lacks */
 
-    /* The facts that it has read, or asked for; NULL: none yet. */
+    /* These caches spare the query repeated requests. The tables are NULL until their first use. */
     GHashTable *reread;   /* the path of a part of the tree -> struct failure (reread.c) */
     GHashTable *settings; /* broker -> Request (settings.c) */
     struct permissions permissions;
@@ -41,7 +47,7 @@ struct query {
 
 void query_init(struct query *q, struct readers *readers, const char *path);
 void query_clear(struct query *q);
-/* It has changed the cluster, so facts are read anew. */
+/* Call this after changing the cluster, so that the query reads the tree and the settings again. */
 void query_forget_facts(struct query *q);
 #define AUTO_QUERY __attribute__((cleanup(query_clear))) struct query
 
@@ -50,45 +56,49 @@ const char *query_format(struct query *q, const char *fmt, ...) G_GNUC_PRINTF(2,
 
 /* ---- failures ---- */
 
-/* The first failure is the one that is reported. */
+/* Does nothing if the query has already failed. */
 void query_fail(struct query *q, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
-/* Takes the failure out of the query. */
+/* Returns the query's failure, and clears it. */
 struct failure query_take_failure(struct query *q);
-/* Puts one back, if it is one. */
+/* Like query_fail(), with an existing failure. Does nothing if `failure.err` is 0. */
 void query_fail_with(struct query *q, struct failure failure);
-/* The short wait before another try; it doubles with each `earlier` one. Kafka has no event for the end of a change of
- * leader or coordinator. */
+/* Sleeps before a retry: 100 ms, doubled for each of the `earlier` pauses. Kafka sends no event when a change of leader
+ * or coordinator has ended, so there is nothing else to wait for. */
 void query_pause(int earlier);
-/* A line in `.state/errors`, but no failure of a quiet query. `err` 0: a warning. */
+/* Writes a line to `.state/errors`, which is a warning if `err` is 0. A quiet query writes only warnings. */
 void query_log(const struct query *q, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
-/* For a table, which has `-` in place of what is unknown: turns the failure, if any, into a warning. What the
- * cluster never tells gets one warning for each mount. */
+/* Turns the query's failure, if any, into a warning that some `fields` are unknown. This is for tables, which print `-`
+ * for an unknown field. If the cluster does not support the field at all, the mount warns only once. */
 void query_tolerate(struct query *q, const char *fields);
 
-/* For an answer from the tree: fails the query if the source is down. The log of a stopped cluster still tells what
- * went wrong, so there it only warns, unless the answer is `reassuring`. */
+/* Call this for an answer that comes from the tree. It fails the query if the tree's source is down. If the source is a
+ * file, such as the metadata log of a stopped cluster, an old answer still helps to find a fault, so this only warns. A
+ * `reassuring` answer, such as "no partition is offline", fails in either case. */
 void query_require_current(struct query *q, bool reassuring);
 
 /* ---- requests to live brokers ---- */
 
-/* Takes the request over and sends it. Returns it. */
+/* Sends the request without waiting, and returns it. The query takes ownership of it. */
 Request *query_send(struct query *q, int32_t broker, Request *r);
 /* Opens the connections to all brokers, which later requests will need. Does not wait. */
 void query_prepare_brokers(struct query *q);
-/* As request_wait_offered(). It does not fail the query. */
+/* Waits for the response, as request_wait_offered() does. It does not fail the query. */
 const void *query_wait(struct query *q, Request *r);
-/* Waits. The response, or NULL after failing the query. */
+/* Waits for the response and returns it. If there is none, fails the query and returns NULL. */
 const void *query_response(struct query *q, Request *r);
-/* False after failing the query, if `code` is an error about the resource of that `type` and `name`. */
+/* If the Kafka error `code` is not KERR_NONE, fails the query and returns false. `type` and `name` describe the
+ * resource in the message. */
 bool query_check(struct query *q, const Request *r, int code, const char *type, const char *name);
-/* Takes the request over, and sends it until a broker other than `except` responds. NULL after failing the query. */
+/* Sends the request to a broker other than `except`, and returns the response. If that broker fails, it tries once more
+ * with one that responds. Without a response, it fails the query and returns NULL. The query takes ownership of the
+ * request. */
 const void *query_ask_any(struct query *q, Request *r, int32_t except);
 
-/* The registered brokers (int32_t, ascending), and those that `metadata` adds. */
+/* Returns the ids (int32_t, ascending) of the brokers that are registered in the tree or listed in `q->metadata`. */
 GArray *query_brokers(const struct query *q);
-/* The set of the brokers that an assignment names. It reads every assignment. */
+/* Returns the set of the brokers that hold a replica. This is expensive: it parses every topic's assignment. */
 GHashTable *brokers_with_replicas(struct mirror *tree);
-/* The brokers (int32_t, ascending) that KRaft or an assignment names, and that are not registered. */
+/* Returns the brokers (int32_t, ascending) that KRaft or an assignment names, but that are not registered. */
 GArray *brokers_down(const struct query *q);
-/* Is it a live broker that KRaft knows, and that is not running? */
+/* Returns whether this is a broker of a live KRaft cluster that brokers_down() lists. */
 bool broker_is_fenced(const struct query *q, int32_t broker);

@@ -1,4 +1,4 @@
-/* KRaft's quorum, and whether it can spare a node. */
+/* Describes the KRaft quorum, and checks whether it would keep a majority without one node. */
 #include <errno.h>
 #include "controller/readers/live.h"
 
@@ -12,7 +12,7 @@ const Quorum *quorum_describe(struct query *q)
         return NULL;
     Request *r = describe_quorum_request();
     r->question.channel = CHANNEL_FORWARDED;
-    r->question.timeout_ms = CLIENT_SILENCE_MS; /* without a leader the broker waits, and is not silent */
+    r->question.timeout_ms = CLIENT_SILENCE_MS; /* a broker waits for a quorum leader, and must not count as silent */
     const struct DescribeQuorumResponse *response = query_response(q, query_send(q, q->responder, r));
     if (!response || !query_check(q, r, response->ErrorCode, "the", "quorum"))
         return NULL;
@@ -35,15 +35,17 @@ const Node *quorum_find_voter(const Quorum *quorum, int32_t id)
     return WIRE_SEARCH(quorum->CurrentVoters, &id, id_compare);
 }
 
-/* ---- who responds now ---- */
+/* ---- which voters respond now ---- */
 
-/* A follower's fetch waits at the leader for up to 500 ms, and counts again when it ends, even if the follower has died
- * meanwhile. So only a later time proves that it has sent a new one. */
+/* A follower's fetch waits at the leader for up to 500 ms. The leader updates LastFetchTimestamp again when that wait
+ * ends, even if the follower has died meanwhile. So only a timestamp that is more than FETCH_WAIT_MS after the start of
+ * the check proves that the follower has sent a new fetch. */
 enum { FETCH_WAIT_MS = 600, RECENT_MS = 3000, PATIENCE_MS = 2000, POLL_MS = 100 };
 
 enum presence { PRESENT, ABSENT, UNDECIDED };
 
-/* `began_ms`: on the leader's clock. A controller that is no broker is rarely in reach, so the leader must tell. */
+/* `began_ms` is the start of the check on the leader's clock. A controller that is not also a broker is rarely
+ * reachable, so it is judged by the time of its last fetch from the leader. */
 static enum presence presence_of(const struct inventory *v, const Quorum *quorum, const Node *voter, int64_t began_ms)
 {
     const struct broker_info *broker = inventory_broker(v, voter->ReplicaId);
@@ -67,7 +69,7 @@ static void begin_watch(struct query *q, struct quorum_watch *w)
     w->deadline_ms = monotonic_ms() + PATIENCE_MS;
     look(q, w);
     const Node *leader = w->latest ? quorum_find_voter(w->latest, w->latest->LeaderId) : NULL;
-    w->began_ms = leader ? leader->LastFetchTimestamp : UNKNOWN; /* its own is the time of the response */
+    w->began_ms = leader ? leader->LastFetchTimestamp : UNKNOWN; /* the leader's own timestamp is its current time */
 }
 
 void quorum_check_without(struct query *q, struct quorum_watch *w, const struct inventory *v, int32_t broker)
@@ -88,6 +90,6 @@ void quorum_check_without(struct query *q, struct quorum_watch *w, const struct 
                     quorum->CurrentVoters.n, majority);
             return;
         }
-        g_usleep(POLL_MS * G_TIME_SPAN_MILLISECOND); /* Kafka has no event for a fetch */
+        g_usleep(POLL_MS * G_TIME_SPAN_MILLISECOND); /* Kafka has no event for a follower's fetch */
     }
 }

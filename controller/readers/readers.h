@@ -1,16 +1,30 @@
 #pragma once
 /*
- * What the cluster says now. All reading for `.state`, guards, reviews and plans is done here, through a query. An
- * answer that may be incomplete fails its query with the reason.
+ * The readers find out the current state of the cluster, for the files of `.state`, for the checks before a write, and
+ * for reassignment plans. Each piece of work runs as a query (query.h). If an answer may be incomplete, its query fails
+ * with the reason.
+ *
+ * These words are used throughout the directory:
+ *
+ *   tree         the mount's in-memory copy of the cluster's metadata, in the layout of Kafka's znodes
+ *   polled tree  a tree that is built from the brokers' responses, and so can be stale
+ *   live         brokers that run elsewhere and are asked over the network
+ *   hosted       brokers that run in this process; they serve no messages
+ *   staged       the offsets and sizes that a user has told hosted brokers to report (kafka/staged.h)
+ *   silent       a broker that does not respond before the timeout
+ *   epoch        a counter that rises with each write to the mount and each read of `.state/settled`;
+ *                queries share a response only within one epoch, so that a writer sees its own change
+ *
+ * The main headers:
  *
  *   facts.h      what kind of cluster it is
- *   query.h      one question: its deadline, failure, memory and requests
+ *   query.h      a query's deadline, failure, memory and requests
  *   reread.h     brings a tree that can be stale up to date
  *   inventory.h  topics, replicas, sizes and offsets, from live or from hosted brokers
  *   groups.h     groups, their members and their lag
  *   settings.h   broker settings that the tree does not hold
- *   fetch.h      readers of the whole cluster take turns, and share a result
- *   series.h     a reader who goes from one thing to the next is served from one reading of all
+ *   fetch.h      limits how many queries read the whole cluster at once, and lets them share a result
+ *   series.h     answers a glob over many groups, topics or logs from one bulk read
  *   disk_space.h the sizes of logs and disks, for a plan
  *   usage.h      what topics hold and who reads them, for the review of a write
  */
@@ -25,14 +39,14 @@ struct client;
 struct poller;
 struct store;
 
-/* Everything is borrowed, and only the tree is required. */
+/* All pointers are borrowed. Only `tree` is required. */
 struct readers_config {
     struct mirror *tree;
     const struct brokers_port *brokers;
     struct source_port source;
-    struct client *client; /* for brokers that run elsewhere */
-    struct poller *poller; /* of a tree that is built from their responses */
-    struct store *store;   /* of a running cluster's znodes, with `settle` */
+    struct client *client; /* for requests to live brokers */
+    struct poller *poller; /* refreshes a polled tree */
+    struct store *store;   /* holds a running cluster's znodes; needs `settle` */
     struct settle *settle;
     struct journal *errors;
 };
@@ -41,26 +55,26 @@ struct readers_config {
 struct readers {
     struct readers_config config;
     struct service service;
-    const struct cluster_reader *reader;     /* inventory.h; NULL: there are no brokers */
-    _Atomic int32_t polled_broker;           /* the last one that a polled tree was read from; -1: none yet */
-    atomic_bool probes_allowed;              /* the user may describe their ids, as far as is known (group_proof.c) */
-    _Atomic int64_t barriers_stall_until_us; /* group_barrier.c */
+    const struct cluster_reader *reader;     /* inventory.h; NULL if there are no brokers */
+    _Atomic int32_t polled_broker;           /* the broker that the tree was last polled from, or -1 */
+    atomic_bool probes_allowed;              /* the user was last found to be allowed to probe (group_proof.h) */
+    _Atomic int64_t barriers_stall_until_us; /* the bypass is used until this time (group_barrier.h) */
     struct fetches *fetches;
     struct all_series *series;
 
     pthread_mutex_t lock;      /* protects all below */
     GHashTable *recent_groups; /* file name -> struct recent_group (group_list.c) */
-    GHashTable *new_groups;    /* the set of the ids that mkdir has named, until they have an offset */
-    GHashTable *seen_groups;   /* the set of the ids in the lists that could not be proved (group_proof.c) */
-    int64_t seen_groups_us;    /* when the last of them was made */
-    GHashTable *warned;        /* the set of the reasons for EOPNOTSUPP that have had their warning (query.c) */
-    GArray *coordinators;      /* int32_t: of each probe, at the last listing that covered all */
-    GArray *down;              /* brokers_down() at `down_zxid`; it reads every assignment */
+    GHashTable *new_groups;    /* the ids of the groups that mkdir has made and the cluster does not know yet */
+    GHashTable *seen_groups;   /* the ids from group lists that were not proved complete (group_proof.c) */
+    int64_t seen_groups_us;    /* when such a list was last compared with an earlier one */
+    GHashTable *warned;        /* the reasons for EOPNOTSUPP that have been warned about (query.c) */
+    GArray *coordinators;      /* int32_t: the last known leaders of a hidden offsets topic (group_proof.c) */
+    GArray *down;              /* the result of brokers_down(), cached for the tree at `down_zxid` */
     int64_t down_zxid;
 };
 
 struct readers *readers_new(const struct readers_config *config);
 /* No query may be running. */
 void readers_free(struct readers *r);
-/* Any thread. A query has them in `facts`. */
+/* Any thread may call this. A query keeps a copy of the result in `facts`. */
 struct cluster_facts readers_facts(const struct readers *r);

@@ -107,7 +107,7 @@ GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, con
     if (!q->facts.polled)
         return NULL;
     GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
-    g_autoptr(Request) r = request_new(&DescribeConfigsRequest_message, /* the first with sources */ 1);
+    g_autoptr(Request) r = request_new(&DescribeConfigsRequest_message, /* the first with ConfigSource */ 1);
     for (guint i = 0; i < topics->len; i++)
         describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], keys);
     r->question.fixed_timeout = true;

@@ -1,41 +1,45 @@
 #pragma once
-/* Reading by the present state, although a tree can be stale. These functions block, and do not fail the query. */
+/* Brings a tree that can be stale up to date, so that a decision rests on the current state of the cluster. The
+ * functions that contact the cluster block. They return their errors, and do not fail the query unless they say so. */
 #include "controller/client/call.h"
 #include "controller/readers/query.h"
 
-/* A system call ends within 30 s. */
+/* The default time limit of an operation, chosen so that a system call ends within 30 s. */
 enum { OPERATION_MS = 28000 };
 
-/* Brings this part of a polled tree up to date, once for each query. 0, or an errno with a reason. */
+/* Polls the part of a polled tree that contains `path`, at most once for each query and path. Returns 0, or an errno
+ * with a reason. Does nothing for any other tree. */
 int query_reread(struct query *q, const char *path, char **ret_why);
-/* The same for the configs of these topics, which the array must own. Only for a polled tree. */
+/* Polls the configs of these topics, at every call. The array must own the names. The tree must be a polled one. */
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why);
-/* Reads all topics into a polled tree that has only some (bootstrap/scope.h). True: it has done so. Unlike the other
- * functions, it fails the query if it cannot. */
+/* Reads all topics into a polled tree that has only some (bootstrap/scope.h), and returns true if it has done so. If
+ * the poll fails, this fails the query. */
 bool query_complete_topics(struct query *q);
-/* Brings the tree of a running cluster's znodes up to date. 0 or an errno. */
+/* Waits until the tree has caught up with the store of a running cluster's znodes. Returns 0 or an errno. */
 int query_catch_up(struct query *q);
 
 struct tree_node {
-    struct bytes *shown; /* what the mount showed before; `now` unless another client has changed a polled cluster */
+    struct bytes *shown; /* the value before the reread; it differs from `now` if the polled tree was stale */
     struct bytes *now;
     struct zstat seen;
     bool exists;
 };
-/* The node as it is. `ret` is zeroed. */
+/* Reads the node from the tree, without polling. The caller must have zeroed `ret`. */
 void tree_node_read(struct mirror *m, const char *path, struct tree_node *ret);
 void tree_node_clear(struct tree_node *n);
 
-/* The errno, with a reason about `what`, if the node or the directory that would list it could not be read; else 0. */
+/* Returns an errno, with a reason that names `what`, if the poll could not read the node or the directory that would
+ * list it. Otherwise returns 0. */
 int tree_unreadable(struct mirror *m, const char *path, const char *what, char **ret_why);
-/* The same after reading `part` of a polled tree again. Always 0 for any other tree. */
+/* Calls query_reread() for `part`, and then tree_unreadable(). Returns 0 if the tree is not polled. */
 int query_reread_unknown(struct query *q, const char *part, const char *path, const char *what, char **ret_why);
 
-/* A polled tree reads topics' configs slowly. This asks for `keys` (ended by NULL) of all `topics` (char*) at once, and
- * returns topic -> its overrides (char* -> char*), without those that are not told. NULL: the tree is current. */
+/* The poller refreshes topic configs slowly, so this asks for `keys` (ended by NULL) of all `topics` (char*) in one
+ * request. It returns a table from each topic to its overrides (char* -> char*), without the topics that the broker did
+ * not describe. It returns NULL if the tree is not polled, and so is current. */
 GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, const char *const *keys, char **ret_why);
 
-/* For a change, or its validation, within the query's deadline. */
+/* Returns the route for a request that makes or validates a change, with the query's deadline. */
 struct route query_route(const struct query *q, int32_t broker);
-/* Sends a request that changes nothing and stays the caller's, without waiting. */
+/* Sends a request that changes nothing, and does not wait. The caller still owns the request. */
 void query_send_now(struct query *q, int32_t broker, Request *r, int timeout_ms);

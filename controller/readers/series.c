@@ -13,17 +13,17 @@ struct series {
     struct all_series *all;
     bool sweeping;
     uint64_t epoch;
-    int64_t active_us; /* when its last question began or ended */
+    int64_t active_us; /* when its last step began or ended */
 
-    /* Since the last sweep. */
+    /* The single reads since the last sweep. */
     char *last_item;
-    unsigned singles; /* of things that differed from the one before */
+    unsigned singles; /* their number, not counting a repeat of the same item */
     int64_t singles_us, last_single_us;
 
-    /* Of the last sweep. */
-    GHashTable *texts; /* thing -> struct swept; NULL: they have expired */
+    /* The last sweep. */
+    GHashTable *texts; /* item -> struct swept; NULL once they have expired */
     int64_t sweep_us, expires_us;
-    int64_t served; /* texts that have answered */
+    int64_t served; /* how many queries the texts have answered */
 };
 
 struct all_series {
@@ -62,7 +62,7 @@ void all_series_free(struct all_series *all)
     g_free(all);
 }
 
-/* ---- with the lock ---- */
+/* ---- the caller holds the lock ---- */
 
 static struct series *find_series(struct all_series *all, const char *kind)
 {
@@ -75,7 +75,7 @@ static struct series *find_series(struct all_series *all, const char *kind)
     return s;
 }
 
-/* Frees the texts of the series that nobody follows any more. */
+/* Resets a series that has had no step for a second, which frees its texts. */
 static void end_if_idle(void *kind, void *series, void *now_us)
 {
     struct series *s = series;

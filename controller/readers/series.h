@@ -1,11 +1,14 @@
 #pragma once
 /*
- * A series is a reader who goes from one group, topic or log to the next, as a glob or `ls -l` does. After two things
- * that were read singly, a sweep reads all at once, and keeps one text for each.
+ * Speeds up a program that reads the same file of one group, topic or log after another, as a glob or `ls -l` does.
+ * Each such group, topic or log is an item, and the run of reads is a series.
  *
- * A text serves until its file has been read, for one second, and only in the sweep's epoch. A thing without a text is
- * read singly. A slow reader gains nothing from sweeps, so the next one comes when the last has paid off, or when
- * single reads have taken as long as it did.
+ * The first two items are read singly. The third starts a sweep: one bulk read of all items, which stores the text of
+ * each item's file. A stored text answers queries of the same epoch for one second, or until its file has been read. An
+ * item without a stored text is read singly.
+ *
+ * A slow program gains nothing from sweeps, because the texts expire unused. So another sweep starts only if the last
+ * one saved more time than it took, or when the single reads since then have taken as long as it did.
  */
 #include "controller/readers/query.h"
 
@@ -14,24 +17,26 @@ struct series;
 struct all_series *all_series_new(void);
 void all_series_free(struct all_series *all);
 
-/* One question to a series. */
+/* The state of one query while it takes part in a series. */
 struct series_step {
-    struct series *series; /* NULL: it takes no part */
+    struct series *series; /* NULL if the query takes no part */
     const char *item;
-    GHashTable *texts; /* not NULL: the caller has to sweep */
+    GHashTable *texts; /* if not NULL, the caller has to do the sweep */
     int64_t began_us;
 };
 
-/* Waits for a sweep that is running. `kind` names the series, and `thing` is borrowed. */
+/* Begins a step, after waiting for any running sweep of the same epoch. `kind` names the series. `item` is borrowed. */
 struct series_step series_enter(struct query *q, const char *kind, const char *item);
-/* For a sweep: the text of one thing, or instead the failure that it takes out of the query. */
+/* During a sweep, stores the text of one item. If the query has failed, it stores and clears the failure instead. */
 void series_keep(struct series_step *step, struct query *q, const char *item, const char *text);
 void series_end_sweep(struct series_step *step);
-/* Appends the text of the step's thing, or fails the query as the sweep did. False: read it singly, and then call
- * series_end_single(). */
+/* Appends the stored text of the step's item, or fails the query with the stored failure. If nothing is stored, it
+ * returns false: the caller then reads the item singly, and calls series_end_single(). */
 bool series_answer(struct series_step *step, struct query *q, GString *out);
 void series_end_single(struct series_step *step);
-/* Appends the thing's text, if the last sweep has one that still serves. Does not block. */
+/* Appends the item's stored text and returns true, if the last sweep has left one that is still valid. Does not
+ * block. */
 bool series_peek(struct query *q, const char *kind, const char *item, GString *out);
-/* The thing's file has been read, so the next question asks the cluster again. Does not block. */
+/* Discards the item's text once its file has been read, so that the next read asks the cluster again. Does not
+ * block. */
 void series_discard(struct readers *readers, const char *kind, const char *item);

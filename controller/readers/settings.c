@@ -34,7 +34,8 @@ int settings_from_response(
         reported = true;
         if (e->Value)
             g_hash_table_replace(effective, g_strdup(e->Name), g_strdup(e->Value));
-        if (e->Value && e->Synonyms.n <= 0 && e->ConfigSource == SOURCE_STATIC_BROKER) /* Some services tell none. */
+        /* Some services report no synonyms. */
+        if (e->Value && e->Synonyms.n <= 0 && e->ConfigSource == SOURCE_STATIC_BROKER)
             g_hash_table_replace(in_file, g_strdup(e->Name), g_strdup(e->Value));
         for (int32_t k = 0; k < e->Synonyms.n; k++) {
             const struct DescribeConfigsResponse_DescribeConfigsSynonym *synonym = &e->Synonyms.items[k];

@@ -49,8 +49,9 @@ GArray *unclean_deciding_brokers(struct query *q)
     return ids;
 }
 
-/* A controller that is no broker is rarely reachable. But the active one tells the config that it would give a new
- * topic. False: it has not, for example because this user may not create topics. */
+/* A controller that is not also a broker is rarely reachable. But the active controller's response to a validate-only
+ * CreateTopics has the config that a new topic would get. Returns false if the response lacks the value, for example
+ * because the user may not create topics. */
 static bool read_active_controller(struct query *q, struct unclean_default *ret)
 {
     g_autoptr(Request) r = trial_topic_request();
@@ -67,7 +68,7 @@ static bool read_active_controller(struct query *q, struct unclean_default *ret)
     return false;
 }
 
-/* A broker applies a znode a moment after it is written. */
+/* Reads the value from the znodes, because a broker applies a change only a moment after it is written. */
 static bool is_on_in_znodes(struct mirror *m, int32_t broker)
 {
     g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);

@@ -1,9 +1,9 @@
 #pragma once
 /*
- * Whether a topic without its own unclean.leader.election.enable can have an unclean election.
+ * Finds out whether a topic that does not set unclean.leader.election.enable can have an unclean election.
  *
  * The active controller applies its own value, whatever the topic's brokers show. Any KRaft voter can become active,
- * and in ZooKeeper mode any broker, so `true` on one of them counts. These functions block.
+ * and in ZooKeeper mode any broker, so `true` on one of them counts. The functions that take a query block.
  */
 #include "controller/readers/query.h"
 #include "fs/tree/policy.h"
@@ -13,7 +13,7 @@
 struct unclean_default {
     bool read;     /* unclean_default_read() has filled it in */
     bool on;       /* a node that can become the controller has `true` */
-    char *unknown; /* why the value of such a node could not be read; NULL: all were */
+    char *unknown; /* why the value of such a node could not be read, or NULL */
 };
 
 void unclean_default_read(struct query *q, struct unclean_default *ret);

@@ -13,8 +13,8 @@ static struct topic_usage *wanted_at(const struct usage *u, guint k)
     return &g_array_index(u->topics, struct topic_usage, k);
 }
 
-/* Leaves only the wanted topics in the inventory, and of hosted ones only those with staged values. It reads the logs
- * only if it has to read all topics. */
+/* Fills the inventory with the wanted topics. On a hosted cluster it skips those without staged values. To find hidden
+ * topics, it first reads all topics and their logs. Returns false if there is no inventory. */
 static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
 {
     const struct cluster_reader *reader = q->reader;
@@ -47,7 +47,7 @@ static bool read_topics(struct query *q, struct usage *u, struct inventory *v)
     return true;
 }
 
-/* Messages that not all replicas have may lie beyond the end offset that clients are told. */
+/* An under-replicated partition may have messages beyond the high watermark, which clients do not see. */
 static bool may_hide_messages(const struct partition_info *p)
 {
     bool in_sync = true;
@@ -57,8 +57,9 @@ static bool may_hide_messages(const struct partition_info *p)
     return !in_sync && !(leader && leader->bytes == 0);
 }
 
-/* Kafka deletes whole segments, so it deletes at most these. A size tells no offset, and one of 0 beside
- * messages has only not been staged. */
+/* Returns an upper bound, because Kafka deletes only whole segments. A size cannot be converted to an offset, so all
+ * messages count if the log may exceed retention.bytes. A size of 0 for a log with messages means that no size was
+ * staged, and counts as unknown. */
 static int64_t count_expiring(const struct topic_usage *wanted, const struct partition_info *p, bool tiered)
 {
     const struct replica_info *leader = partition_replica(p, p->leader);
@@ -72,7 +73,7 @@ static int64_t count_expiring(const struct topic_usage *wanted, const struct par
     return CLAMP(p->at_time - p->start, 0, messages);
 }
 
-/* The logs of such a topic are only a part of it. */
+/* With tiered storage, the local logs hold only a part of the topic. */
 static bool is_tiered(const struct query *q, const char *topic)
 {
     g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);

@@ -1,22 +1,23 @@
 #pragma once
-/* What topics hold and who reads them, for the review of a write. The files of `.state` have the same source. */
+/* Finds out what topics hold and which groups read them, so that the review of a write can say what would be lost. It
+ * uses the same readers as the files of `.state`. */
 #include "controller/readers/query.h"
 
-/* A negative number is unknown. */
+/* A negative number means that the value is unknown. */
 struct topic_usage {
     char *name;
-    int64_t retention_ms, retention_bytes; /* the limits that `expiring` is counted for; negative: none */
+    int64_t retention_ms, retention_bytes; /* the limits to count `expiring` for; negative for no limit */
 
-    bool uncounted;        /* as in struct topic_info; its numbers are unknown then, except for staged sizes */
-    bool empty;            /* it is known to have no message */
-    int64_t messages;      /* offsets, so an upper bound */
-    int64_t expiring;      /* at most so many are beyond the limits, at the end of `ahead_ms` */
-    bool at_least;         /* an end offset stands still, so those two are no upper bounds */
+    bool uncounted;        /* see struct topic_info; the numbers are then unknown, except for staged sizes */
+    bool empty;            /* the topic is known to have no message */
+    int64_t messages;      /* counted from the offsets, so an upper bound */
+    int64_t expiring;      /* an upper bound of the messages that will be beyond the limits after `ahead_ms` */
+    bool at_least;         /* a high watermark may be stuck, so `messages` and `expiring` may be too low */
     bool ages_unknown;     /* `expiring` includes messages whose age a clone does not know */
-    int64_t bytes;         /* of all replicas */
-    int64_t ends;          /* the sum of the end offsets: at most so many messages it has ever had */
+    int64_t bytes;         /* the size of all replicas; only with USAGE_ALL */
+    int64_t ends;          /* the sum of the end offsets: an upper bound of the messages ever written */
     int64_t last_write_ms; /* only with USAGE_ALL */
-    GPtrArray *groups;     /* char*; NULL: unknown */
+    GPtrArray *groups;     /* the names (char*) of the groups that use the topic; NULL if unknown */
 };
 
 enum usage_detail {
@@ -31,14 +32,14 @@ struct usage {
     bool find_hidden;
     int64_t ahead_ms; /* messages that get too old within this time count as expiring */
 
-    bool uncounted; /* some topic is */
+    bool uncounted; /* some topic is `uncounted` */
     char *unknown;  /* the first reason why something is unknown */
     char *hidden;   /* with `find_hidden`: why the cluster may have topics that the tree lacks */
 };
 
 void usage_init(struct usage *u, enum usage_detail detail);
 void usage_clear(struct usage *u);
-/* The result is valid until the next call. */
+/* Adds a topic to read. The returned pointer is valid until the next call. */
 struct topic_usage *usage_add(struct usage *u, const char *topic);
-/* It leaves its failures in `u`. */
+/* Reads the usage of the added topics. It stores a failure in `u->unknown`, and does not leave it in the query. */
 void usage_read(struct query *q, struct usage *u);
