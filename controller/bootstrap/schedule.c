@@ -5,7 +5,8 @@
 enum { TOPICS_IDLE_FACTOR = 90, SETTINGS_IDLE_FACTOR = 200, MIN_SETTINGS_IDLE_FACTOR = 30 };
 /* In intervals. */
 enum { MIN_ROUND = 6, WANTED_ROUND = 15, MAX_SETTINGS_PAUSE = 24 };
-/* A round of more parts takes longer in proportion, so that a larger cluster does not get more requests per second. */
+/* A round, which polls each part of the settings once, takes longer in proportion if it has more parts than this. So a
+ * larger cluster does not get more requests per second. */
 enum { PARTS_OF_WANTED_ROUND = 80 };
 
 static int64_t scaled(const struct schedule *s, int64_t idle_us)

@@ -1,9 +1,9 @@
 #pragma once
 /*
- * The pauses between polls. They follow the broker's work, and not the network's delay. At the default interval, topics
- * keep a broker busy for at most 1.1 % of the time. Settings take 0.5 %, or up to 3.3 % to end a round of up to
- * about 8,000 topics within 15 intervals. A large cluster is polled less often. Another interval scales all pauses.
- * Pure.
+ * Computes the pauses between polls. They depend on the broker's work, and not on the network's delay. At the default
+ * interval, polling the topics keeps a broker busy for at most 1.1 % of the time. Polling the settings takes 0.5 %. It
+ * may take up to 3.3 % to read all settings of up to about 8,000 topics within 15 intervals. A large cluster is polled
+ * less often. Another interval scales all pauses. Pure.
  */
 #include <stdint.h>
 

@@ -17,11 +17,12 @@ struct config_entry {
 struct broker_configs {
     struct dialect dialect;
     GArray *topic;   /* what a topic has without a configuration of its own */
-    GArray *broker;  /* of this broker; NULL: not asked for */
+    GArray *broker;  /* of this broker; NULL without `with_broker` */
     GArray *cluster; /* what is set for all brokers */
 };
 
-/* The broker's own list has hundreds of keys, and costs more than all the rest of a request about a topic. */
+/* Builds the list `broker` only if `with_broker` is set. That list has hundreds of keys, and costs more than all the
+ * rest of a request about a topic. */
 struct broker_configs *broker_configs_new(const struct dynamic_broker *b, bool with_broker);
 /* All that a topic has with this configuration (char* -> char*) of its own. `own` is its own value of the key, as Kafka
  * prints it; NULL: it has none, and the entry's value counts. */

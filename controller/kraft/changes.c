@@ -49,7 +49,8 @@ static struct node *parent_of(struct builder *b, const struct node *node)
     return look(b, path);
 }
 
-/* Notes the change that `node` has taken, and what it means to `parent`, which is NULL for a change of data. */
+/* Records a change that has been applied to `node`, and updates `parent`, which is NULL if only the data has
+ * changed. */
 static void add_change(struct builder *b, enum change_type type, const struct node *node, struct node *parent)
 {
     struct change change = {.type = type, .path = node->path, .data = node->data, .stat = node->stat};

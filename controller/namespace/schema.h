@@ -18,7 +18,8 @@ bool kafka_sensitive(void *unused, const char *path);
 /* The persistent roots with what is above them, `controller_epoch`, `cluster/id`, and ZooKeeper's own nodes: not to be
  * written or removed. */
 bool schema_protected(const char *path);
-/* As `stays` of struct policy. A topic loses its assignment only with its directory. */
+/* Implements `stays` of struct policy. A topic's `.data`, its assignment, is removed only with the topic's
+ * directory. */
 bool schema_stays(const char *path, bool data);
 /* Of those, what Kafka makes with null data: it may be made again, by mkdir. */
 bool schema_is_root(const char *path);

@@ -15,7 +15,7 @@ struct call {
     const void *request;
     void *response; /* with its defaults at first */
     bool all_topics;
-    bool describes_broker;            /* `configs` is to have the list of the broker itself */
+    bool describes_broker;            /* `configs` must include the broker's own config */
     GPtrArray *topics;                /* char*, borrowed: see call_metadata() */
     struct broker_metadata *metadata; /* the newest answer; NULL: the broker has died */
     struct broker_configs *configs;   /* likewise */

@@ -50,7 +50,8 @@ static void list(struct state_file *f, enum controller_view view, enum state_kin
         g_ptr_array_add(f->content.names, g_strndup(name, (gsize)(end - name)));
 }
 
-/* The controller's view follows the tree a moment later, but a writer must see its deletion at once. */
+/* The controller's view lags a moment behind the tree. A polled tree is checked too, so that whoever deletes a topic
+ * sees it gone at once. */
 void find_topic(struct state_file *f)
 {
     struct query *q = f->query;

@@ -25,8 +25,8 @@ struct state_file {
     struct fetch *fetch;       /* that it has joined; may be NULL */
     bool has_turn;             /* of that fetch */
     struct series_step step;   /* of a row with a sweep */
-    /* One reading can answer for several files. The row's function is then called for each, and keeps here what it has
-     * read, in the query's memory. NULL at the first call. */
+    /* One read of the cluster can answer several files. The row's function is then called once for each file, and keeps
+     * what it has read here, in the query's memory. It is NULL at the first call. */
     void *shared_read;
 };
 

@@ -9,10 +9,10 @@ struct listed {
     pthread_mutex_t lock; /* protects all below */
     pid_t caller;
     uint64_t epoch;
-    int64_t until_us;                /* one second after the listing, and then after the reading */
-    bool awaits_stat;                /* no stat has begun to read */
-    const struct state_file *reader; /* only compared; a later listing disowns it */
-    GHashTable *by_variant;          /* struct kept */
+    int64_t until_us;                /* one second after the listing, and later after the read */
+    bool awaits_stat;                /* no stat has begun to read yet */
+    const struct state_file *reader; /* the stat that reads; never dereferenced, and reset by a new listing */
+    GHashTable *by_variant;          /* a row's `variant` -> struct kept */
 };
 
 static void kept_free(void *kept)
@@ -49,7 +49,7 @@ void listed_begin(struct state_file *f)
     pthread_mutex_unlock(&l->lock);
 }
 
-/* With the lock. */
+/* Returns whether the question is a stat that belongs to the last listing. The caller holds the lock. */
 static bool serves(const struct listed *l, const struct state_question *q)
 {
     return q->for_size && q->caller != 0 && q->caller == l->caller && q->epoch == l->epoch &&

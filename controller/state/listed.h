@@ -1,21 +1,25 @@
 #pragma once
 /*
- * `ls -l` lists a directory, and then stats one file after the other. If each of them reads the whole cluster, the
- * first stat reads it for all.
+ * Speeds up `ls -l` of a directory whose files each need a read of the whole cluster. `ls -l` lists the directory, and
+ * then stats one file after the other. The first stat reads the cluster once, and stores the contents of the other
+ * files.
  *
- * That reading begins after the listing, and serves only the thread that has listed: one stat of each file, for one
- * second after its end, and in the same epoch. Only the latest listing counts. Any thread.
+ * That read begins after the listing. Its results answer only the thread that listed the directory, and only one stat
+ * of each file. They expire one second after the read, or with the epoch (readers/readers.h). Only the latest listing
+ * counts. Any thread may call these functions.
  */
 #include "controller/state/table.h"
 
 struct listed *listed_new(void);
 void listed_free(struct listed *l);
 
-/* The question has listed a directory with such files. */
+/* Records that the caller has listed a directory with such files. */
 void listed_begin(struct state_file *f);
-/* True: the question is the first stat after that, and has to call listed_read(). */
+/* Returns true if this is the first stat after the listing. The caller must then call listed_read(). */
 bool listed_must_read(struct state_file *f);
-/* Reads all files of the directory. That of the row sets the question's `shared_text`, or fails its query. */
+/* Reads all files of the directory, and stores the others' results. The file of `row` sets `f->shared_text`, or fails
+ * the query. */
 void listed_read(struct state_file *f, const struct state_row *row);
-/* The same from what an earlier stat has read. False: there is nothing. Does not block. */
+/* Sets `f->shared_text`, or fails the query, from the result that an earlier stat has stored. Returns false if there is
+ * none. Does not block. */
 bool listed_answer(struct state_file *f, const struct state_row *row);

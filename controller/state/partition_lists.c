@@ -127,14 +127,16 @@ void confirm_partitions(struct state_file *f, struct inventory *v)
     check_liveness(f, v);
 }
 
-/* What is the same for all lists that share a reading. Each stage has its own failure, since not all lists need it. */
+/* What the lists that share one read of the cluster have in common. Each stage keeps its own failure, because not every
+ * list needs every stage. */
 struct shared_read {
     struct inventory inventory;
     bool has_topics, is_confirmed;
     struct failure of_topics, of_confirming;
 };
 
-/* NULL after failing the query: nothing is known. */
+/* Returns the shared inventory, and reads the stages that it still lacks. If the topics cannot be read, fails the query
+ * and returns NULL. */
 static struct inventory *read_inventory(struct state_file *f)
 {
     struct shared_read *s = f->shared_read;

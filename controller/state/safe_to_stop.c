@@ -62,7 +62,7 @@ static bool read_cluster(struct state_file *f, struct inventory *v)
     return true;
 }
 
-/* What is the same for all brokers that share a reading. */
+/* What the `safe_to_stop` files of several brokers have in common when they share one read of the cluster. */
 struct shared_read {
     struct inventory inventory;
     bool names_partitions;

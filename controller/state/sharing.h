@@ -4,7 +4,8 @@
 
 /* Calls the row's `read`, unless a response to another question answers this one. */
 void read_or_share(struct state_file *f, const struct state_row *row);
-/* True: a response to another question has filled the file's text. Does not block. */
+/* Fills the file's text from the last sweep (readers/series.h) and returns true, if the sweep has it. Does not
+ * block. */
 bool find_swept_text(struct state_file *f, const struct state_row *row);
 /* The file's content has reached its reader. Does not block. */
 void note_read(struct state_file *f, const struct state_row *row);

@@ -237,7 +237,7 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
     return !needs_function && !state_wants_content(question, kind_of(f, row));
 }
 
-/* True: a response to another question has answered this one. */
+/* Answers the question from what an earlier one has read, if possible, and returns whether it has done so. */
 static bool answer_from_shared(struct state_file *f, const struct place *at, struct state_question *question)
 {
     const struct state_row *row = at->row;

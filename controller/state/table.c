@@ -12,7 +12,8 @@ static void read_readme(struct state_file *f)
     }
 }
 
-/* Those that ask for the moves come last, because a move can name a partition that Metadata has not described. */
+/* The lists that read the reassignments come last. That can add a partition that Metadata has not described to the
+ * shared inventory, and the other lists must not see it. */
 static const int partition_lists[] = {
         VIEW_UNAVAILABLE, VIEW_UNDER_MIN_ISR, VIEW_AT_MIN_ISR, VIEW_UNDER_REPLICATED, VIEW_REASSIGNING, -1};
 

@@ -27,12 +27,12 @@ struct state_row {
     const char *summary;
     /* A file appends to the query's text. A directory only fails if it does not exist. NULL: fs/ serves the row. */
     file_function *read;
-    /* From live brokers. The first reads the whole cluster, and so takes turns (readers/fetch.h); B is the only
-     * placeholder that its pattern may have. The second calls keep_swept() for each thing that it can answer for
-     * (readers/series.h). */
+    /* These two apply to live brokers. `reads_all` says that `read` reads the whole cluster, and so must queue
+     * (readers/fetch.h); the pattern may then have no placeholder but B. `sweep` reads the file of all groups, topics
+     * or logs at once, and calls keep_swept() for each (readers/series.h). */
     bool reads_all;
     file_function *sweep;
-    /* With `reads_all`: the variants that one reading answers for after a listing (listed.h). It ends with -1. */
+    /* With `reads_all`: the variants that the first stat after a listing reads together (listed.h). Ends with -1. */
     const int *listed_with;
     unsigned needs;
     /* The parts of a kafka:// tree that --cat reads for it (enum scope_part); 0: all. tests/e2e/cat.bats compares each

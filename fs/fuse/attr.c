@@ -155,7 +155,8 @@ bool attr_lacks_backing_znode(struct mount *m, const struct inode *i)
            !mirror_exists(m->mirror, i->virtual_file->backing_znode);
 }
 
-/* Each path to a `.data` leads through its directory, whose own timeout reveals an outage. */
+/* A `.data` that stays can be cached for long. Every path to it leads through its directory, whose shorter timeout
+ * still reveals an outage. */
 static double timeout_of_node(const struct mount *m, const struct inode *i)
 {
     return i->type == INODE_DATA && i->stays ? LONG_TIMEOUT : m->longest;

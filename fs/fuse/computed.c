@@ -6,7 +6,8 @@
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
 
-/* In seconds: long enough for the rest of the system call that has looked a file up. */
+/* How long the kernel may cache the size that a LOOKUP returns, in seconds. It only has to last for the rest of the
+ * system call. */
 #define LOOKUP_SIZE_TIMEOUT 0.1
 
 /* ---- stat ---- */
@@ -61,7 +62,7 @@ void computed_reply_entry(fuse_req_t req, struct inode *i, struct bytes *value, 
 
 void computed_opened(struct mount *m, const struct handle *h)
 {
-    if (h->inode->virtual_file->size_is_cached) /* A read can change the size, so each fstat and lseek has to ask. */
+    if (h->inode->virtual_file->size_is_cached) /* A read can change the size, so fstat and lseek must ask. */
         snapshots_invalidate(m, h->inode->ino);
     if ((h->flags & O_ACCMODE) == O_WRONLY) /* its fstat computes nothing either */
         snapshot_set(h->inode->virtual_file->snapshot, NULL, snapshots_epoch(m), /* read= */ true);

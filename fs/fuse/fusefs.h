@@ -50,7 +50,7 @@ struct mount {
     bool raw;
     struct worker *last; /* of `.state/last`; NULL: there is none */
     double longest;      /* that the kernel may keep anything, in seconds */
-    double longest_name; /* the same for an absence, and for a name other than those of policy.stays */
+    double longest_name; /* the same for a negative entry, and for a name that policy.stays does not accept */
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
@@ -66,7 +66,8 @@ struct mount {
     struct copies *copies;
     GHashTable *bans; /* removal.h */
     struct notifier *notifier;
-    /* For unlisted.c. Its notices can wait behind a request to a silent broker, and must not hold up the others. */
+    /* A second notifier, for unlisted.c. Its invalidations can block behind a request to a silent broker, and must not
+     * delay those of `notifier`. */
     struct notifier *unlisted_notifier;
     struct worker *planner; /* for plans that wait for a server; NULL: none does */
     struct pending_list *pending;
@@ -92,12 +93,13 @@ static inline struct mount *mount_of(fuse_req_t req)
 int attr_get(struct mount *m, struct inode *i, struct stat *ret, double *ret_timeout);
 /* The same for INODE_NODE and INODE_DATA under the read lock. */
 void attr_of_node(const struct mount *m, const struct inode *i, const struct znode *n, struct stat *ret);
-/* Is it a directory of policy.backed_dirs without its znode? Then only the policy knows whether it exists. */
+/* Returns whether the inode is a directory of policy.backed_dirs whose znode does not exist. Only the policy then knows
+ * whether the directory exists. */
 bool attr_lacks_backing_znode(struct mount *m, const struct inode *i);
 /* The znode's data as `cat` prints it (one final newline where the format says so). Never NULL; a new reference. Under
  * the read lock. */
 struct bytes *shown_value(const struct inode *i, const struct znode *n);
-/* What the kernel gets for a name; 0 or ESTALE. */
+/* Fills in the reply to a lookup of this inode. Returns 0 or ESTALE. */
 int fill_entry(struct mount *m, struct inode *i, double entry_timeout, struct fuse_entry_param *e);
 /* Answers with an inode (lookup, mkdir, ...), whose last lookup goes with the answer. */
 void reply_inode(fuse_req_t req, struct inode *i, double entry_timeout);

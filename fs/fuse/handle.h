@@ -56,7 +56,8 @@ struct handle *handle_new(struct handle_table *t, struct inode *i, int flags);
 struct handle *handle_get(struct handle_table *t, uint64_t fh);
 struct handle *handle_ref(struct handle *h);
 struct handle *handle_unref(struct handle *h);
-/* Of a file in `.state`: has its journal something that this handle has not read? Any other file always has. */
+/* For a file in `.state`: returns whether its journal has lines that this handle has not read. Returns true for a file
+ * that is not a journal. */
 bool handle_has_news(struct handle *h);
 /* The file is closed: out of the table, and the inode no longer open. References stay good. */
 void handle_close(struct handle_table *t, struct handle *h);

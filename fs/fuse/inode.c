@@ -205,8 +205,8 @@ static uint64_t shown_ino(const char *path)
     return g_ascii_strtoull(hash, NULL, 16) | HASHED_NUMBERS;
 }
 
-/* A thread makes one system call at a time. So when it looks up the next file, it has opened the last one, or never
- * will. */
+/* Clears `awaits_open` of the file that this thread looked up last. A thread makes one system call at a time, so by its
+ * next lookup it has opened that file, or never will. */
 static void stop_awaiting_open(struct inode_table *t, pid_t caller)
 {
     struct inode *i = caller != 0 && caller == t->last_lookup_caller ? find(t, t->last_lookup_ino) : NULL;
@@ -214,7 +214,8 @@ static void stop_awaiting_open(struct inode_table *t, pid_t caller)
         i->virtual_file->awaits_open = false;
 }
 
-/* A handle and a question each have a reference, beside that of the table. */
+/* Returns whether nobody uses the inode of this computed file. Each handle and each pending question holds a reference,
+ * so a count of 1 is the table's own. */
 static bool is_reusable_for(const struct inode *i, const struct virtual_file *v)
 {
     return v->snapshot && i->virtual_file->kind == v->kind && !i->virtual_file->awaits_open && i->refs == 1;
@@ -227,7 +228,7 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
     if (v->snapshot)
         stop_awaiting_open(t, caller);
     struct inode *i = g_hash_table_lookup(t->virtuals, v->path);
-    if (i && is_reusable_for(i, v)) { /* Another number would cost a FORGET and a second LOOKUP. */
+    if (i && is_reusable_for(i, v)) { /* A new inode would cost a FORGET and a second LOOKUP. */
         v->shown_ino = i->virtual_file->shown_ino;
         virtual_file_free(i->virtual_file);
         i->virtual_file = v;

@@ -71,20 +71,20 @@ enum virtual_kind {
 };
 
 /* INODE_VIRTUAL. A journal's inode is a view: its file begins with the oldest line kept when it was looked up, and only
- * grows from there, as `tail -f` wants it. A later lookup may give another inode, and of any other file it does
- * while somebody may use this one (snapshot.h). st_ino depends on the path alone. */
+ * grows from there, as `tail -f` wants it. A later lookup may give another inode. For any other file, it gives another
+ * inode whenever this one may still be in use (snapshot.h). st_ino depends on the path alone. */
 struct virtual_file {
     char *path; /* "/.state" or below */
     enum virtual_kind kind;
-    char *backing_znode; /* of a directory: the znode that proves it (policy.backed_dirs); may be NULL */
+    char *backing_znode; /* of a directory of policy.backed_dirs; otherwise NULL */
     struct journal *journal;
     struct journal_extent view;
     size_t header_len; /* of its first line, `lost N` */
     uint64_t shown_ino;
     struct listings *listings; /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
     struct snapshot *snapshot; /* a file or link that is computed */
-    atomic_bool size_is_cached; /* its lookup has let the kernel keep the size */
-    bool awaits_open;           /* with `snapshot`: its caller may be about to open it; table lock */
+    atomic_bool size_is_cached; /* the reply to its lookup let the kernel cache the size */
+    bool awaits_open;           /* with `snapshot`: an open may still follow the lookup; table lock */
 };
 
 struct inode {
@@ -122,15 +122,15 @@ struct inode *inode_lookup_node(struct inode_table *t, struct znode *n, enum ino
 struct inode *inode_new_staged(struct inode_table *t, struct staged *staged);
 struct inode *inode_new_temp(struct inode_table *t, struct temp *temp);
 void temp_free(struct temp *temp); /* that has not become an inode */
-/* For the same directory, the same view of a journal, or a computed file that nobody uses, the inode that is there.
- * `caller`: the thread that looks it up; 0: unknown. */
+/* Reuses the existing inode for the same directory, the same view of a journal, or a computed file that nobody uses.
+ * `caller` is the thread that does the lookup, or 0 if that is unknown. */
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v, pid_t caller);
-/* The number of that directory; 0: the kernel does not know it. */
+/* Returns the inode number of this virtual path, or 0 if the kernel does not know the path. */
 uint64_t inode_number_virtual(struct inode_table *t, const char *path);
 /* The next lookup gives another inode: the kernel finds nothing in a directory that it has seen removed. */
 void inode_unlink_virtual(struct inode_table *t, const char *path);
 
-/* The paths of the virtual inodes that `matches` accepts. It is called with the table's lock held. */
+/* Returns the paths of the virtual inodes that `matches` accepts. `matches` is called with the table's lock held. */
 GPtrArray *inode_find_virtuals(struct inode_table *t, bool (*matches)(const char *path, void *arg), void *arg);
 
 /* One lookup more of an inode that is held. */

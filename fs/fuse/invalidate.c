@@ -81,7 +81,8 @@ static void created(const struct feed *f, const struct change *c)
     tell_inode(f, 0, c->parent_ino);
 }
 
-/* Without its attributes, the kernel asks before it uses the directory, even while it still has the name. */
+/* Invalidates the directory that the deleted znode has backed (policy.backed_dirs). Its attributes go at once, so the
+ * kernel asks before it uses the directory again, even while the dentry is still cached. */
 static void backing_znode_deleted(const struct feed *f, const char *znode)
 {
     const struct policy *policy = f->m->policy;

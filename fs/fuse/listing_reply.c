@@ -1,4 +1,4 @@
-/* The answer to a READDIR of a virtual directory. */
+/* Replies to READDIR and READDIRPLUS for a directory in `.state`. */
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
@@ -7,7 +7,7 @@ static mode_t type_of(enum virtual_kind kind)
     return kind == VIRTUAL_DIRECTORY ? S_IFDIR : kind == VIRTUAL_LINK ? S_IFLNK : S_IFREG;
 }
 
-/* Returns the number that has got one lookup more. */
+/* Fills in `e` for a subdirectory, and returns its inode number. This raises the inode's lookup count. */
 static uint64_t enter(fuse_req_t req, const struct inode *dir, const char *name, struct fuse_entry_param *e)
 {
     g_autofree char *path = path_join(dir->virtual_file->path, name);
@@ -17,7 +17,7 @@ static uint64_t enter(fuse_req_t req, const struct inode *dir, const char *name,
     return e->ino;
 }
 
-/* Only the directories of policy.backed_dirs bring their inodes. All else is asked for when it is looked up. */
+/* READDIRPLUS returns inodes only for the directories of policy.backed_dirs. Any other entry needs its own LOOKUP. */
 void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries, uint32_t number, off_t cookie,
         size_t size, bool plus)
 {
@@ -41,10 +41,11 @@ void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries,
             break;
         used += n;
     }
-    if (listing_position(cookie) >= entries->len) { /* its reader is at the end */
+    if (listing_position(cookie) >= entries->len) { /* the reader has reached the end */
         listings_drop(dir->virtual_file->listings, number);
-        /* The kernel would now reuse the listing until the mtime changes, which tar would take for an error. This never
-         * waits: only a complete listing is read from the pages, and none gets complete. */
+        /* The kernel would now cache the listing until the mtime changes, and tar takes a changed mtime for an error.
+         * So the cache is dropped instead. This never blocks: the kernel reads only a complete listing from its page
+         * cache, and no listing becomes complete. */
         fuse_lowlevel_notify_inval_inode(m->session, dir->ino, 0, 0);
     }
     g_ptr_array_unref(entries);

@@ -33,7 +33,8 @@ struct mount *notifier_mount(const struct notifier *n);
 void notify_commit(struct notifier *n, const struct commit *commit);
 
 /* ---- what invalidate.c queues; `gen` is held by the caller ---- */
-/* `name` in `parent` means something else now than the kernel may think. With `gen` 0, nobody waits for it. */
+/* `name` in `parent` means something else now than the kernel may think. If `gen` is 0, `settled` does not wait for
+ * this notice. */
 void notify_entry(struct notifier *n, uint64_t parent, const char *name, gen_t gen);
 /* `child` is gone from there: watchers of it are told. */
 void notify_deleted(struct notifier *n, uint64_t parent, uint64_t child, const char *name, gen_t gen);

@@ -2,8 +2,9 @@
 /*
  * The content of a computed file of `.state`, which a stat needs for its size and the read after it may reuse.
  *
- * Each lookup of such a file gives a new snapshot, in an inode that nobody else uses. So the kernel's size and pages of
- * it belong to one caller, and an fstat, which names no handle, still shows what that caller reads. Any thread.
+ * Each lookup of such a file creates a new snapshot, in an inode that nobody else uses. So the size and the pages that
+ * the kernel caches belong to one caller. An fstat, which names no handle, therefore shows the size of what that caller
+ * reads. Any thread may call these functions.
  */
 #include "fs/fuse/fusefs.h"
 
@@ -16,10 +17,10 @@ void snapshot_free(struct snapshot *s);
 
 /* A write or a read of `settled` is about to be answered: nothing that was asked for until now is reused. */
 void snapshots_expire(struct mount *m);
-/* The kernel is about to keep the size of this inode. It has to drop that of the one before, so that
- * snapshots_expire() has only one to take back. */
+/* Call this before a reply lets the kernel cache the size of this inode. It invalidates the previous such inode, so
+ * that snapshots_expire() has at most one to invalidate. */
 void snapshots_note_cached(struct mount *m, uint64_t ino);
-/* Makes the kernel drop the attributes of this inode. It never waits. */
+/* Makes the kernel drop the cached attributes of this inode. It never blocks. */
 void snapshots_invalidate(struct mount *m, uint64_t ino);
 /* To be taken before the question is asked, and passed on with its answer. */
 uint64_t snapshots_epoch(struct mount *m);

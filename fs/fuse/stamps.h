@@ -11,5 +11,6 @@ void stamps_free(struct stamps *s);
 struct timespec stamps_get(struct stamps *s, const char *path, const struct bytes *content);
 /* The content with this time has been read, so a copy may bear it. */
 void stamps_copied(struct stamps *s, const char *path, struct timespec time);
-/* Drops the times of the paths that are gone, except those that a copy of this second may bear. */
+/* Forgets the mtimes of the paths that `is_gone` accepts. It keeps those that were read with an mtime of this second or
+ * later: a copy may have that mtime, so new content at the path must get a later one. */
 void stamps_forget(struct stamps *s, bool (*is_gone)(const char *path, void *arg), void *arg);

@@ -1,6 +1,8 @@
 /*
- * No commit tells when a group or a held write goes. The kernel would keep its name until memory is short, and so we
- * would keep its inodes and their contents. A listing shows which names are gone.
+ * Frees the inodes of names that have disappeared from a directory of `.state`.
+ *
+ * No commit announces that a group or a held write has gone. The kernel would keep its dentry until memory is short,
+ * and so the mount would keep its inodes and their contents. A new listing shows which names are gone.
  */
 #include <string.h>
 #include "fs/fuse/notify.h"
@@ -14,7 +16,7 @@ struct listed {
     GHashTable *names;
 };
 
-/* Does the path lead through a name that the listing lacks? */
+/* Returns whether the path leads through a name that the listing lacks. */
 static bool is_unlisted(const char *path, void *listed)
 {
     const struct listed *l = listed;
@@ -28,7 +30,9 @@ static bool is_unlisted(const char *path, void *listed)
 void unlisted_forget(struct mount *m, const struct inode *dir, const GPtrArray *entries)
 {
     const char *directory = dir->virtual_file->path;
-    if (!path_child_of(directory, STATE_ROOT)) /* A search for each topic's directory would take quadratic time. */
+    /* Only the directories directly in `.state` are checked. Each check scans all virtual inodes, so one for each
+     * topic's directory would take quadratic time. */
+    if (!path_child_of(directory, STATE_ROOT))
         return;
     g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < entries->len; i++)

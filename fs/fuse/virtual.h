@@ -41,7 +41,7 @@ void virtual_lines_flush(fuse_req_t req, struct handle *h);
 void virtual_lines_release(struct mount *m, struct handle *h);
 
 /* ---- virtual_entry.c and outage.c; any thread ---- */
-/* A new reference, with one lookup more. */
+/* Returns a new reference to the inode of this path, and raises its lookup count. */
 struct inode *virtual_enter(fuse_req_t req, const char *path, enum virtual_kind kind);
 void virtual_reply_entry(fuse_req_t req, const char *path, enum virtual_kind kind);
 /* May the content of this path be read now? */
@@ -53,7 +53,8 @@ void computed_opened(struct mount *m, const struct handle *h);
 void computed_read(fuse_req_t req, struct handle *h, struct read_range range);
 /* With the answer to a question of that epoch. Any thread. A stat also succeeds without a value. */
 void computed_reply_size(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch);
-/* The answer to a lookup, which spares the stat its own request. The lookup of `i` goes with it. */
+/* Replies to a LOOKUP with the size of `value`, so that a stat needs no GETATTR. The lookup count that virtual_enter()
+ * has added passes to the kernel. */
 void computed_reply_entry(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch);
 void computed_reply_read(
         fuse_req_t req, struct handle *h, struct read_range range, struct bytes *value, uint64_t epoch);
@@ -63,9 +64,9 @@ void computed_reply_read(
 void last_answer(void *mirror, GPtrArray *questions); /* for worker_new() */
 
 /* ---- question.c ---- */
-/* Puts a question to the policy. What the answer is used for follows from the query: an entry, the attributes of the
- * directory `inode`, its listing, the size of `inode` (`for_size`), the content of `h`, a link's target, `count` bytes
- * written (0: the answer to a flush). */
+/* Puts a question to the policy. The query decides what the FUSE reply is: an entry, the attributes or the listing of
+ * the directory `inode`, the size of `inode` (`for_size`), the content of `h`, a link's target, or `count` bytes
+ * written (0 for the reply to a flush). */
 struct question {
     enum state_query query;
     const char *path;
@@ -101,5 +102,5 @@ void listings_reply(fuse_req_t req, const struct inode *dir, GPtrArray *entries,
         size_t size, bool plus);
 
 /* ---- unlisted.c ---- */
-/* Frees what is kept for the names that this new listing of `dir` lacks. Any thread. */
+/* Frees the inodes and mtimes of the names that this new listing of `dir` lacks. Any thread may call this. */
 void unlisted_forget(struct mount *m, const struct inode *dir, const GPtrArray *entries);

@@ -144,8 +144,9 @@ struct policy {
     bool (*kept)(void *ctx, const char *path, bool data);
     /* The prefix whose exact name under `parent` makes the next sequential node ("config_change_"), or NULL. */
     const char *(*sequential_prefix)(void *ctx, const char *parent);
-    /* Does no write to the mount remove this node (`data`: its `.data`, other than with the node)? Only such names may
-     * be cached where a write's changes come by polling. NULL: any may go. */
+    /* Returns true if no write to the mount can remove this node. With `data`, it returns true if none can remove the
+     * node's `.data` without the node. If the effects of a write arrive by polling, the kernel may cache only such
+     * names. If this is NULL, any node may be removed. */
     bool (*stays)(const char *path, bool data);
     /* Secrets may be in there: readable by the owner only (0600 and 0700 instead of 0644 and 0755). */
     bool (*sensitive)(void *ctx, const char *path);
@@ -194,8 +195,9 @@ struct policy {
     bool (*plan_blocks)(void *ctx, const char *path);
 
     /* ---- `.state` ---- */
-    /* Each child of the znode `tree` has a directory of its name in `state`, at least for as long as it exists. The
-     * kernel may keep such a directory until the child is deleted. NULL: there is no such pair. */
+    /* Each child of the znode `tree` backs a directory of the same name in `state`: the directory exists for at least
+     * as long as the child. So the kernel may cache the directory until the child is deleted. Both are NULL if there is
+     * no such pair. */
     struct {
         const char *tree, *state;
     } backed_dirs;

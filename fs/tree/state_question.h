@@ -29,7 +29,7 @@ struct state_answer {
     enum state_kind kind;
     const char *doubt; /* STATE_LOOKUP: why the name is only presumed to exist; NULL: it is known to */
     const struct state_entry *entries;
-    const char *data;     /* also for STATE_LOOKUP, if what a stat would find is at hand; else NULL */
+    const char *data;     /* the content; STATE_LOOKUP sets it only if it is already known */
     size_t len;           /* of entries or data */
     struct bytes *shared; /* holds the data, so a reference spares a copy; may be NULL */
 };
@@ -41,7 +41,7 @@ struct state_question {
     const struct bytes *value; /* STATE_WRITE */
     gen_t gen;                 /* held */
     uint64_t epoch;            /* changes with each write to the mount and each read of `settled` */
-    pid_t caller;              /* the thread; 0: unknown */
+    pid_t caller;              /* the id of the asking thread; 0 if unknown */
     bool for_size;             /* STATE_READ for a stat: a failure is not written to `.state/errors` */
     void (*answer)(struct state_question *q, const struct state_answer *answer);
     void *answerer; /* for whoever answers, until then */
