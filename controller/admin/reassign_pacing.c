@@ -15,23 +15,23 @@ static bool is_finished(const struct partition_assignment *p, const struct move 
 
 /* Counts the plan's moves that already run but that this mount did not start, for example those of an earlier mount.
  * They take their slots before any new move does. */
-static void count_running(const struct admin *a, const struct batch *b, struct places *places)
+static void count_running(const struct admin *a, const struct batch *b, struct slots *slots)
 {
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         if (m->in_progress && partition_has_target(p, m->target) &&
                 !mover_owns(a->mover, m->topic, m->partition, m->target))
-            places_occupy(places, p->adding);
+            slots_occupy(slots, p->adding);
     }
 }
 
 /* Takes a slot on each broker that the move adds, and returns false if the move must wait. A running move that adds no
  * broker needs no slot. */
-static bool take_slots(const struct partition_assignment *p, const struct move *m, struct places *places)
+static bool take_slots(const struct partition_assignment *p, const struct move *m, struct slots *slots)
 {
     g_autoptr(BrokerIds) added = broker_ids_without(m->target, p->replicas);
-    return (m->in_progress && added->n == 0) || places_take(places, added);
+    return (m->in_progress && added->n == 0) || slots_take(slots, added);
 }
 
 static void queue_move(const struct admin *a, const struct batch *b, const struct move *m)
@@ -50,14 +50,14 @@ static void keep_review(const struct review *review, GHashTable *reviewed)
 
 static void select_paced(const struct admin *a, struct batch *b, GHashTable *listed)
 {
-    __attribute__((cleanup(places_clear))) struct places places = pacer_places(mover_state(a->mover), monotonic_ms());
-    count_running(a, b, &places);
+    __attribute__((cleanup(slots_clear))) struct slots slots = pacer_slots(mover_state(a->mover), monotonic_ms());
+    count_running(a, b, &slots);
     for (guint i = 0; i < b->moves->len; i++) {
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         if (is_finished(p, m, listed))
             continue;
-        if (take_slots(p, m, &places))
+        if (take_slots(p, m, &slots))
             g_array_append_val(b->sent, *m);
         else
             queue_move(a, b, m);

@@ -24,12 +24,12 @@ struct operation {
     operation_step *prepare; /* reads the current state, and validates against it; may be NULL */
     operation_step *guard;   /* refuses likely accidents; runs only with admin.guard; may be NULL */
     /* Tells the write's review, if it has one, what would change and what would be lost. It also runs for PLAN_NOTHING.
-     * It changes the plan's type only to refuse, for example if the current state cannot be read. */
+     * It changes the plan's type only to refuse, for example if the current state cannot be read. It is required. */
     operation_step *review;
     /* `znodes` adds to the plan's transaction. `requests` sends requests to brokers (writer.h). */
     struct operation_way znodes, requests;
     /* Records how to undo the change (undo.h), only with admin.checks_writes. It runs before `execute`, and again if
-     * `execute` is known to have applied only a part. */
+     * `execute` is known to have applied only a part. It is required. */
     operation_step *undo;
     bool in_brokers; /* the data is not in ZooKeeper, so a zk:// cluster also gets `requests` */
 };

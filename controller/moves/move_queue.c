@@ -39,26 +39,26 @@ const char *waiting_move_why_stale(const struct waiting_move *m, struct mirror *
     return NULL;
 }
 
-/* ---- places ---- */
+/* ---- slots ---- */
 
-static int32_t copies_to(const struct places *p, int32_t broker)
+static int32_t copies_to(const struct slots *p, int32_t broker)
 {
     return GPOINTER_TO_INT(g_hash_table_lookup(p->copies, GINT_TO_POINTER(broker)));
 }
 
-void places_occupy(struct places *p, const struct broker_ids *added)
+void slots_occupy(struct slots *p, const struct broker_ids *added)
 {
     for (uint32_t i = 0; i < added->n; i++)
         g_hash_table_insert(p->copies, GINT_TO_POINTER(added->id[i]), GINT_TO_POINTER(copies_to(p, added->id[i]) + 1));
     p->partitions--;
 }
 
-struct places places_count(struct mirror *m, int32_t per_broker, const GArray *running)
+struct slots slots_count(struct mirror *m, int32_t per_broker, const GArray *running)
 {
-    struct places places = {per_broker, INT64_MAX, g_hash_table_new(NULL, NULL), moves_by_name_new()};
+    struct slots slots = {per_broker, INT64_MAX, g_hash_table_new(NULL, NULL), moves_by_name_new()};
     g_autoptr(GHashTable) topics = topic_cache_new();
     if (mirror_exists(m, DIALECT_KRAFT))
-        places.partitions = KRAFT_MAX_PARTITIONS;
+        slots.partitions = KRAFT_MAX_PARTITIONS;
     for (guint i = 0; i < running->len; i++) {
         const struct reassignment_entry *e = &g_array_index(running, struct reassignment_entry, i);
         const struct partition_assignment *p = topic_cache_partition(topics, m, e->topic, e->partition, NULL);
@@ -66,26 +66,26 @@ struct places places_count(struct mirror *m, int32_t per_broker, const GArray *r
             continue;
         g_autoptr(BrokerIds) origin = broker_ids_without(p->replicas, p->adding);
         g_autoptr(BrokerIds) added = broker_ids_without(e->replicas, origin);
-        places_occupy(&places, added);
-        g_hash_table_replace(places.holders, partition_name(e->topic, e->partition), broker_ids_ref(e->replicas));
+        slots_occupy(&slots, added);
+        g_hash_table_replace(slots.holders, partition_name(e->topic, e->partition), broker_ids_ref(e->replicas));
     }
-    return places;
+    return slots;
 }
 
-void places_clear(struct places *p)
+void slots_clear(struct slots *p)
 {
     g_hash_table_unref(p->copies);
     g_hash_table_unref(p->holders);
 }
 
-bool places_take(struct places *p, const struct broker_ids *added)
+bool slots_take(struct slots *p, const struct broker_ids *added)
 {
     if (p->partitions <= 0)
         return false;
     for (uint32_t i = 0; p->per_broker > 0 && i < added->n; i++)
         if (copies_to(p, added->id[i]) >= p->per_broker)
             return false;
-    places_occupy(p, added);
+    slots_occupy(p, added);
     return true;
 }
 
@@ -156,24 +156,23 @@ static bool are_running(const GArray *registered, const struct broker_ids *broke
     return true;
 }
 
-/* After a request with an unknown outcome, a move counts as running but is still queued. It must not wait for the place
+/* After a request with an unknown outcome, a move counts as running but is still queued. It must not wait for the slot
  * that it holds itself. */
-static bool holds_place(const struct places *places, const struct waiting_move *m)
+static bool holds_slot(const struct slots *slots, const struct waiting_move *m)
 {
     g_autofree char *name = partition_name(m->topic, m->partition);
-    const struct broker_ids *target = g_hash_table_lookup(places->holders, name);
+    const struct broker_ids *target = g_hash_table_lookup(slots->holders, name);
     return target && broker_ids_equal(target, m->target);
 }
 
-GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struct places *places)
+GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struct slots *slots)
 {
     GPtrArray *chosen = g_ptr_array_new();
     g_autoptr(GArray) registered = lookup_brokers(m);
     for (const GList *l = q->moves.head; l; l = l->next) {
         struct waiting_move *move = l->data;
         g_autoptr(BrokerIds) added = broker_ids_without(move->target, move->from);
-        if (!move->started && are_running(registered, added) &&
-                (holds_place(places, move) || places_take(places, added)))
+        if (!move->started && are_running(registered, added) && (holds_slot(slots, move) || slots_take(slots, added)))
             g_ptr_array_add(chosen, move);
     }
     return chosen;

@@ -2,8 +2,8 @@
 /*
  * The queue of the moves that wait under `.state/admin/max_moves`, in the order of their plans. Pure.
  *
- * A "place" is a slot for one incoming copy. Each broker has max_moves places, and each replica that is being copied to
- * it takes one. A move can start when every broker that it adds has a free place.
+ * Each broker has max_moves slots, and each replica that is being copied to it takes one. A move can start when every
+ * broker that it adds has a free slot.
  */
 #include "controller/kafka/lookup.h"
 
@@ -23,21 +23,21 @@ void waiting_move_free(void *move);
  * has its target. `topics` comes from topic_cache_new(). */
 const char *waiting_move_why_stale(const struct waiting_move *m, struct mirror *tree, GHashTable *topics);
 
-/* ---- places ---- */
+/* ---- slots ---- */
 
-struct places {
+struct slots {
     int32_t per_broker;  /* The value of max_moves. 0 means no limit. */
     int64_t partitions;  /* How many more partitions may move in the whole cluster. */
     GHashTable *copies;  /* Maps a broker to the number of replicas that are being copied to it. */
     GHashTable *holders; /* Maps TOPIC-PARTITION to the target of its running move. */
 };
-/* Counts the places that the `running` moves (struct reassignment_entry) of this mount take. */
-struct places places_count(struct mirror *m, int32_t per_broker, const GArray *running);
-void places_clear(struct places *p);
-/* Takes a place on each of the `added` brokers, even beyond the limit. */
-void places_occupy(struct places *p, const struct broker_ids *added);
-/* Takes those places only if all of them are free, and returns whether it did. */
-bool places_take(struct places *p, const struct broker_ids *added);
+/* Counts the slots that the `running` moves (struct reassignment_entry) of this mount take. */
+struct slots slots_count(struct mirror *m, int32_t per_broker, const GArray *running);
+void slots_clear(struct slots *p);
+/* Takes a slot on each of the `added` brokers, even beyond the limit. */
+void slots_occupy(struct slots *p, const struct broker_ids *added);
+/* Takes those slots only if all of them are free, and returns whether it did. */
+bool slots_take(struct slots *p, const struct broker_ids *added);
 
 /* ---- the queue ---- */
 
@@ -57,9 +57,9 @@ bool move_queue_waits_for(
         const struct move_queue *q, const char *topic, int32_t partition, const struct broker_ids *target);
 /* Returns the moves (struct waiting_move, borrowed) that have not been started. */
 GPtrArray *move_queue_waiting(const struct move_queue *q);
-/* Returns the moves (struct waiting_move, borrowed) that can start now, and takes their places. A move to a broker that
+/* Returns the moves (struct waiting_move, borrowed) that can start now, and takes their slots. A move to a broker that
  * is down keeps waiting. */
-GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struct places *places);
+GPtrArray *move_queue_choose(const struct move_queue *q, struct mirror *m, struct slots *slots);
 void move_queue_mark_started(struct move_queue *q, struct waiting_move *m);
 /* Removes each started move that its partition's assignment now shows, or that admin/reassign_partitions no longer
  * lists. */

@@ -61,10 +61,10 @@ int pacer_failure(const struct reconciler *r)
     return r->pacer.is_blocked && r->queue.waiting > 0 ? last_error(&r->pacer) : 0;
 }
 
-struct places pacer_places(const struct reconciler *r, int64_t now_ms)
+struct slots pacer_slots(const struct reconciler *r, int64_t now_ms)
 {
     g_autoptr(GArray) running = started_moves_running(&r->started, r->config.tree, now_ms);
-    return places_count(r->config.tree, r->limits.max_moves, running);
+    return slots_count(r->config.tree, r->limits.max_moves, running);
 }
 
 /* ---- results ---- */
@@ -157,7 +157,7 @@ static bool is_copying(struct reconciler *r, int64_t now_ms)
     return running->len < counted && p->start_err == 0 && now_ms - p->copying_ms < UNSEEN_MS;
 }
 
-/* Skips the waiting moves of deleted topics. A move is normally checked when it gets a place, which never happens if it
+/* Skips the waiting moves of deleted topics. A move is normally checked when it gets a slot, which never happens if it
  * waits behind moves that are stuck. */
 static void skip_deleted(struct reconciler *r)
 {
@@ -263,8 +263,8 @@ static GPtrArray *choose_moves(struct reconciler *r, int64_t now_ms)
         p->start_err = 0;
     if (r->queue.waiting == 0 || p->read_err != 0 || now_ms < p->retry_ms)
         return NULL;
-    __attribute__((cleanup(places_clear))) struct places places = pacer_places(r, now_ms);
-    g_autoptr(GPtrArray) chosen = move_queue_choose(&r->queue, r->config.tree, &places);
+    __attribute__((cleanup(slots_clear))) struct slots slots = pacer_slots(r, now_ms);
+    g_autoptr(GPtrArray) chosen = move_queue_choose(&r->queue, r->config.tree, &slots);
     if (p->max_batch > 0 && chosen->len > p->max_batch)
         g_ptr_array_set_size(chosen, (gint)p->max_batch);
     if (chosen->len > 0)

@@ -19,8 +19,8 @@ int pacer_failure(const struct reconciler *r);
 /* Logs the moves that wait for a broker that is down. `.state/settled` does not wait for these, so its reader could
  * otherwise think that they have ended. */
 void pacer_warn_of_dead_brokers(const struct reconciler *r, int64_t now_ms);
-/* Returns the places (move_queue.h) that this mount's running moves leave free. */
-struct places pacer_places(const struct reconciler *r, int64_t now_ms);
+/* Returns the slots (move_queue.h) that this mount's running moves leave free. */
+struct slots pacer_slots(const struct reconciler *r, int64_t now_ms);
 
 struct read_result {
     int err;

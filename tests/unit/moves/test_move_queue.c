@@ -11,7 +11,7 @@
 #include "tests/fixture/seed.h"
 
 enum { BROKERS = 5 };
-#define AUTO_PLACES __attribute__((cleanup(places_clear))) struct places
+#define AUTO_SLOTS __attribute__((cleanup(slots_clear))) struct slots
 #define AUTO_QUEUE __attribute__((cleanup(move_queue_clear))) struct move_queue
 
 static GRand *dice;
@@ -49,8 +49,8 @@ static void enqueue(struct move_queue *q, int32_t partition, const int32_t *ids,
 
 static guint start_chosen(struct move_queue *q, struct mirror *m, int32_t limit, GArray *running)
 {
-    AUTO_PLACES places = places_count(m, limit, running);
-    g_autoptr(GPtrArray) chosen = move_queue_choose(q, m, &places);
+    AUTO_SLOTS slots = slots_count(m, limit, running);
+    g_autoptr(GPtrArray) chosen = move_queue_choose(q, m, &slots);
     for (guint i = 0; i < chosen->len; i++) {
         struct waiting_move *move = chosen->pdata[i];
         reassignment_add(running, move->topic, move->partition, move->target);
@@ -79,7 +79,7 @@ static void assert_each_waits_for_a_full_broker(const struct move_queue *q, cons
     }
 }
 
-static void no_broker_gets_too_many_and_no_place_stays_free(void **state)
+static void no_broker_gets_too_many_and_no_slot_stays_free(void **state)
 {
     enum { PARTITIONS = 40 };
     struct mirror *m = new_cluster(PARTITIONS);
@@ -142,7 +142,7 @@ static void a_move_with_an_unknown_outcome_does_not_wait_for_itself(void **state
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-            cmocka_unit_test(no_broker_gets_too_many_and_no_place_stays_free),
+            cmocka_unit_test(no_broker_gets_too_many_and_no_slot_stays_free),
             cmocka_unit_test(only_kraft_limits_the_running_partitions),
             cmocka_unit_test(a_move_with_an_unknown_outcome_does_not_wait_for_itself),
     };
