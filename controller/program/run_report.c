@@ -33,7 +33,9 @@ static const char *describe_access(const struct app *a)
         return "writable, and a change that takes something away asks first";
     if (a->options->confirm == CONFIRM_ALL)
         return "writable, and each change is held";
-    return a->options->confirm == CONFIRM_NONE ? "writable" : "writable, and what cannot be taken back is held";
+    if (a->options->confirm == CONFIRM_NONE)
+        return "writable";
+    return "writable, and a change that takes something away is held";
 }
 
 void run_greet(const struct app *a)
