@@ -114,7 +114,9 @@ def main(address, test, *replacements):
         seen = run_in_terminal(command, answers)
     else:
         seen = subprocess.run(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
-    seen = re.sub(r'(?m)(?:^|(?<=applied: ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
+    seen = re.sub(r'(?m)(?:^|(?<=applied: )|(?<=applied ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
+    # The poller reports a broker that is down whenever it notices that.
+    seen = re.sub(r'kafkafs: ETIMEDOUT /config/brokers/\d+: .* is down\n', '', seen)
     if not re.fullmatch(pattern, seen):
         sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))
 
