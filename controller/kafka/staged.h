@@ -1,7 +1,8 @@
 #pragma once
 /*
  * What a hosted cluster has been told to report in place of messages: offsets, sizes and the capacity of disks. The
- * values of a topic are znodes below the topic's own, so every controller deletes them with it (docs/reference/formats.md).
+ * values of a topic are znodes below the topic's own, so every controller deletes them with it
+ * (docs/reference/formats.md).
  *
  * They count only where a partition cannot hold adopted messages. Pure.
  */

@@ -54,10 +54,10 @@ struct mount {
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
-    atomic_bool serving;           /* the kernel has said hello */
-    bool kernel_opens_directories; /* ops_dir.c */
-    atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
-    atomic_uint noted_removal;     /* refusal_note_removal() */
+    atomic_bool serving;                /* the kernel has said hello */
+    bool kernel_opens_directories;      /* ops_dir.c */
+    atomic_bool failed_at_close;        /* mount_has_failed_at_close() */
+    atomic_uint noted_removal;          /* refusal_note_removal() */
     _Atomic uint64_t epoch, cached_ino; /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;

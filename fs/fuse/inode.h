@@ -81,8 +81,8 @@ struct virtual_file {
     struct journal_extent view;
     size_t header_len; /* of its first line, `lost N` */
     uint64_t shown_ino;
-    struct listings *listings; /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
-    struct snapshot *snapshot; /* a file or link that is computed */
+    struct listings *listings;  /* VIRTUAL_DIRECTORY, once listed (virtual.h); set by the FUSE thread */
+    struct snapshot *snapshot;  /* a file or link that is computed */
     atomic_bool size_is_cached; /* the reply to its lookup let the kernel cache the size */
     bool awaits_open;           /* with `snapshot`: an open may still follow the lookup; table lock */
 };

@@ -1,6 +1,6 @@
 /*
- * Generates docs/reference/check-rules.md from the compiled rule tables, and fails if the file differs. With --write it updates
- * the file instead.
+ * Generates docs/reference/check-rules.md from the compiled rule tables, and fails if the file differs. With --write it
+ * updates the file instead.
  *
  * The tables are static, so the linker routes look_at() through this file, which records every table that a check uses.
  */
