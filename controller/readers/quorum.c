@@ -86,7 +86,10 @@ void quorum_check_without(struct query *q, struct quorum_watch *w, const struct 
         if (counts[PRESENT] >= majority)
             return;
         if (counts[PRESENT] + counts[UNDECIDED] < majority || monotonic_ms() >= w->deadline_ms) {
-            query_fail(q, EBUSY, "the quorum would have %d of its %d voters, and needs %d", counts[PRESENT],
+            /* A quorum of one or two voters can never spare one, so the caller must not be told to try again. */
+            int32_t other_voters = counts[PRESENT] + counts[ABSENT] + counts[UNDECIDED];
+            int err = other_voters < majority ? EOPNOTSUPP : EBUSY;
+            query_fail(q, err, "the quorum would have %d of its %d voters, and needs %d", counts[PRESENT],
                     quorum->CurrentVoters.n, majority);
             return;
         }

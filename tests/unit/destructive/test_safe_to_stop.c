@@ -81,6 +81,16 @@ static void test_the_quorum_needs_a_majority(void **state)
     assert_string_equal(verdict(), "no: the quorum would have 2 of its 4 voters, and needs 3\n");
 }
 
+static void test_waiting_does_not_help_a_quorum_that_is_too_small(void **state)
+{
+    fake.voters = "12";
+    assert_string_equal(verdict(), "no: the quorum would have 1 of its 2 voters, and needs 2; waiting does not help\n");
+    /* This broker is no voter, and the silent voter can return. */
+    fake.voters = "78";
+    fake.nodes[8] = NODE_SILENT;
+    assert_string_equal(verdict(), "no: the quorum would have 1 of its 2 voters, and needs 2\n");
+}
+
 static void test_a_controller_counts_only_if_it_fetches_again(void **state)
 {
     fake.voters = "178";
@@ -101,6 +111,7 @@ int main(void)
             FAKE_TEST(test_an_unreadable_config_means_no),
             FAKE_TEST(test_a_hidden_topic_means_no),
             FAKE_TEST(test_the_quorum_needs_a_majority),
+            FAKE_TEST(test_waiting_does_not_help_a_quorum_that_is_too_small),
             FAKE_TEST(test_a_controller_counts_only_if_it_fetches_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
