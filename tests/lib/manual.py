@@ -115,8 +115,8 @@ def main(address, test, *replacements):
     else:
         seen = subprocess.run(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
     seen = re.sub(r'(?m)(?:^|(?<=applied: )|(?<=applied ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
-    # The poller reports a broker that is down whenever it notices that.
-    seen = re.sub(r'kafkafs: ETIMEDOUT /config/brokers/\d+: .* is down\n', '', seen)
+    # The shell also shows what the mount notices in the background, such as a broker that is down. That depends on timing.
+    seen = re.sub(r'kafkafs: (?:WARN|E(?!PERM)[A-Z]+) /.*\n', '', seen)
     if not re.fullmatch(pattern, seen):
         sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))
 

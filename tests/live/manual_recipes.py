@@ -171,6 +171,10 @@ def removal(c):
     c.servers.stop(4)
     c.servers.stop(5)
     c.connect(c.brokers)
+    if c.users_source.startswith('kafka://'):
+        c.shows('brokers', '1 2 3')
+        for broker in 4, 5:
+            eventually(lambda: c.sh(f'cat .state/settled; rmdir .state/brokers/{broker}'))
     c.shows('count late:0', '100')
     c.shows('count orders:0', '120')
 
