@@ -42,6 +42,7 @@ struct admin {
     struct journal *events, *errors; /* `.state/events` and `.state/errors` */
     struct undo_script *undo;        /* NULL without `checks_writes` */
     struct mover *mover;             /* mover/mover.h; NULL only in tests */
+    struct bare_topics *bare_topics; /* bare_topics.h; NULL only in tests */
     /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
      * cluster, and on a hosted one with -o guard or -o confirm. */
     bool checks_writes;
@@ -70,6 +71,7 @@ struct create_topic {
     /* These two are an alternative to `assignment`. A factor of 0 means the cluster's default. */
     int32_t partitions, replication_factor;
 };
+/* If `op` has partitions, the topic may already exist as a bare one (lookup_topic_is_bare()). */
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret);
 
 #define NO_TOPICS_DOCUMENT "{\"version\":1,\"topics\":{}}"

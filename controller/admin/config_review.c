@@ -117,7 +117,8 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
     if (j->usage.find_hidden && topics->len > 0)
         effective_reread(j->effective, topics, (const char *const *)keys->pdata);
     for (guint i = 0; i < topics->len; i++)
-        add_if_harmed(j, topics->pdata[i], concerned);
+        if (!lookup_topic_is_bare(j->admin->mirror, topics->pdata[i]))
+            add_if_harmed(j, topics->pdata[i], concerned);
 }
 
 /* Fills in the usage and the harms. */

@@ -1,9 +1,16 @@
 /* Adding partitions to a topic. */
+#include "controller/admin/bare_topics.h"
 #include "controller/admin/effective.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
+
+static guint count_after(const struct add_partitions *op)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    return topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
+}
 
 /* Like Kafka, this refuses to add partitions during a move, because the controller rewrites the topic's znode and would
  * lose them. */
@@ -16,6 +23,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     g_autoptr(TopicAssignment) now = NULL;
     if (old && topic_assignment_decode(op->assignment, &now, NULL) && now->partitions->len <= old->partitions->len)
         return; /* the file is written back without new partitions */
+    bare_topics_forget(a->bare_topics, op->topic);
     if (lookup_is_internal(op->topic))
         plan_warn(plan,
                 "%s is an internal topic. Kafka finds a key's partition by the number of partitions, so after a "
@@ -28,12 +36,6 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, "topic %s is being %s", op->topic, marked ? "deleted" : "reassigned");
     else
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
-}
-
-static guint count_after(const struct add_partitions *op)
-{
-    g_autoptr(TopicAssignment) t = NULL;
-    return topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
 }
 
 static void review_compaction(const struct admin *a, const char *topic)

@@ -1,4 +1,5 @@
 /* Creating a topic, with its configuration. */
+#include "controller/admin/bare_topics.h"
 #include "controller/admin/config_words.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
@@ -6,7 +7,6 @@
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/unshown_keys.h"
-#include "controller/bootstrap/poller.h"
 #include "controller/config/value.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
@@ -40,6 +40,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct creation *c = state;
     const char *topic = c->op->name;
     g_autofree char *other = topic_index_colliding(a->topics, topic);
+    if (c->op->partitions > 0)
+        bare_topics_forget(a->bare_topics, topic);
     if (lookup_topic_is_marked(a->mirror, topic))
         plan_refuse(plan, EEXIST, "a topic of this name is being deleted (admin/delete_topics/%s)", topic);
     else if (other)
@@ -150,12 +152,15 @@ static int32_t replication_factor(const struct admin *a, const struct create_top
     return (int32_t)factor;
 }
 
+/* A bare topic keeps its id, which the controller already knows. */
 static struct bytes *place(const struct admin *a, const struct create_topic *op, struct plan *plan)
 {
-    g_autoptr(TopicAssignment) t = topic_assignment_new();
+    g_autoptr(TopicAssignment) t = topic_assignment_new(), bare = topic_assignment_read(a->mirror, op->name, NULL);
     char *why = NULL;
     int32_t factor = replication_factor(a, op, plan);
     t->version = 1;
+    if (bare)
+        g_strlcpy(t->topic_id, bare->topic_id, sizeof(t->topic_id));
     if (plan->type == PLAN_TXN && admin_assign_replicas(a, t, op->partitions, factor, &why) != KERR_NONE)
         plan_refuse_with(plan, EINVAL, why);
     return topic_assignment_encode(t);
@@ -196,9 +201,12 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
         g_autoptr(GHashTable) no_keys = config_pairs(NULL);
         txn_create(plan->txn, c->alter.path, config_entity_encode(no_keys), 0);
     }
-    plan->plan_again = (c->op->config || adds_empty_config) && !lookup_topic_exists(a->mirror, c->op->name);
-    plan->result_op = znode_put(plan->txn, path,
-            a->checks_writes ? topic_value_for_controller(a, c->assignment) : bytes_ref(c->assignment), NULL);
+    struct zstat seen;
+    bool exists = mirror_get(a->mirror, path, NULL, &seen) == ZOK;
+    bool fills_bare = exists && c->assignment && lookup_topic_is_bare(a->mirror, c->op->name);
+    struct bytes *value = a->checks_writes ? topic_value_for_controller(a, c->assignment) : bytes_ref(c->assignment);
+    plan->plan_again = fills_bare || (!exists && (c->op->config || adds_empty_config));
+    plan->result_op = znode_put(plan->txn, path, value, fills_bare ? &seen : NULL);
 }
 
 /* ---- as CreateTopics ---- */
@@ -270,8 +278,6 @@ void topic_send_creation(
     g_autoptr(TopicAssignment) t = NULL;
     g_autofree char *path = path_join("/brokers/topics", op->name);
     guint partitions = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->partitions;
-    if (partitions > 0)
-        poller_expect_topic(a->readers->config.poller, op->name);
     if (partitions == 0 && !apply)
         return;
     if (partitions == 0) { /* a Kafka topic needs partitions, so the directory exists only in the mount */

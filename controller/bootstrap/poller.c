@@ -4,7 +4,6 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <string.h>
-#include "controller/bootstrap/bare_topics.h"
 #include "controller/kafka/own_moves.h"
 #include "controller/bootstrap/schedule.h"
 #include "controller/client/request.h"
@@ -36,7 +35,6 @@ struct poller {
     struct poller_config config;
     pthread_t thread;
     bool started;
-    struct bare_topics *bare_topics;
 
     /* The thread's own. A sweep reads everything, for `settled` or after a lost connection. */
     struct reader *reader;
@@ -297,10 +295,8 @@ static void step_sweep(struct poller *p)
         malloc_trim(0);
     }
     bool ends = r.connected ? last && !p->moving : !in_reach(&p->base);
-    if (ends && p->settling.length > 0) {
-        bare_topics_warn(p->bare_topics, NEVER);
+    if (ends)
         answer_all(&p->settling);
-    }
     g_free(r.why);
 }
 
@@ -346,7 +342,6 @@ static void run_job(struct poller *p)
         return;
     int64_t began = monotonic_ms();
     struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){path, topics}, true);
-    bare_topics_defer(p->bare_topics, path, monotonic_ms());
     pthread_mutex_lock(&p->lock);
     if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS)
         note_stall(p, r.why);
@@ -365,10 +360,8 @@ static void apply_edits(struct poller *p)
     GQueue edits = p->edits;
     g_queue_init(&p->edits);
     pthread_mutex_unlock(&p->lock);
-    for (const GList *l = edits.head; l; l = l->next) {
+    for (const GList *l = edits.head; l; l = l->next)
         reader_apply(p->reader, l->data);
-        bare_topics_note(p->bare_topics, l->data, monotonic_ms());
-    }
     answer_all(&edits);
 }
 
@@ -397,15 +390,13 @@ static void *run(void *poller)
         int64_t due;
         step *next = next_step(p, &due);
         bool is_due = due <= monotonic_ms();
-        int64_t wake_ms = MIN(due, bare_topics_due(p->bare_topics));
-        if (wake_ms > monotonic_ms() && p->jobs.length + p->edits.length == 0) {
-            wait_until(p, wake_ms);
+        if (!is_due && p->jobs.length + p->edits.length == 0) {
+            wait_until(p, due);
             continue;
         }
         pthread_mutex_unlock(&p->lock);
         apply_edits(p);
         run_job(p);
-        bare_topics_warn(p->bare_topics, monotonic_ms());
         if (is_due)
             next(p);
         pthread_mutex_lock(&p->lock);
@@ -443,11 +434,6 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms)
 {
     return await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
-}
-
-void poller_expect_topic(struct poller *p, const char *topic)
-{
-    bare_topics_forget(p->bare_topics, topic);
 }
 
 bool poller_has_all_topics(struct poller *p)
@@ -519,7 +505,6 @@ static void stop(struct store *store)
     pthread_mutex_unlock(&p->lock);
     if (p->started)
         pthread_join(p->thread, NULL);
-    bare_topics_warn(p->bare_topics, NEVER);
     answer_all(&p->edits);
     answer_all(&p->settling);
     answer_all(&p->barriers);
@@ -538,7 +523,6 @@ struct poller *poller_new(const struct poller_config *config)
     pthread_condattr_t monotonic;
     *p = (struct poller){.base.ops = &ops,
             .config = *config,
-            .bare_topics = bare_topics_new(config->mirror, config->errors),
             .schedule.refresh_ms = config->refresh_ms,
             .own_moves.entries = reassignment_list_new(),
             .lost_ms = NEVER};
@@ -553,7 +537,6 @@ struct poller *poller_new(const struct poller_config *config)
 void poller_free(struct poller *p)
 {
     reader_close(p->reader);
-    bare_topics_free(p->bare_topics);
     g_queue_clear_full(&p->cycle, part_free);
     g_queue_clear_full(&p->sweep, part_free);
     g_array_unref(p->own_moves.entries);

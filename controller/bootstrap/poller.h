@@ -34,8 +34,6 @@ struct reading poller_read(struct poller *p, const char *path, int64_t deadline_
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms);
 /* `.state/settled` waits for these (struct move) from now on. */
 void poller_await_moves(struct poller *p, const GArray *moves);
-/* As bare_topics_forget(). */
-void poller_expect_topic(struct poller *p, const char *topic);
 /* False: because of its scope, the tree has only some of the topics. */
 bool poller_has_all_topics(struct poller *p);
 /* The line of `.state/source`, to be freed. */

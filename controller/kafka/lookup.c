@@ -17,6 +17,26 @@ bool lookup_topic_exists(struct mirror *m, const char *topic)
     return mirror_exists(m, path);
 }
 
+bool lookup_topic_is_bare(struct mirror *m, const char *topic)
+{
+    g_autofree char *path = path_join("/brokers/topics", topic), *partitions = path_join(path, "partitions");
+    g_autoptr(Bytes) data = NULL;
+    g_autoptr(TopicAssignment) assignment = NULL;
+    if (mirror_get(m, path, &data, NULL) != ZOK || bytes_error(data) != 0)
+        return false;
+    bool has_value = data && data->len > 0;
+    if (has_value && (!topic_assignment_decode(data, &assignment, NULL) || assignment->partitions->len > 0))
+        return false;
+    g_autoptr(Bytes) of_partitions = lookup_data(m, partitions);
+    g_autoptr(GArray) states = mirror_below(m, partitions, "state");
+    return states->len == 0 && bytes_error(of_partitions) == 0;
+}
+
+bool lookup_topic_is_taken(struct mirror *m, const char *topic)
+{
+    return lookup_topic_exists(m, topic) && !lookup_topic_is_bare(m, topic);
+}
+
 bool lookup_topic_is_marked(struct mirror *m, const char *topic)
 {
     g_autofree char *path = path_join("/admin/delete_topics", topic);

@@ -19,6 +19,11 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(cJSON, cJSON_Delete)
 struct bytes *lookup_data(struct mirror *m, const char *path);
 bool lookup_is_internal(const char *topic);
 bool lookup_topic_exists(struct mirror *m, const char *topic);
+/* Returns whether the topic's znode exists and has never had a partition, as after `mkdir`. A topic that has only lost
+ * its assignment is not bare, because its partitions still have their states. */
+bool lookup_topic_is_bare(struct mirror *m, const char *topic);
+/* Returns whether a topic of this name exists and is not bare. */
+bool lookup_topic_is_taken(struct mirror *m, const char *topic);
 bool lookup_topic_is_marked(struct mirror *m, const char *topic);
 /* Is the cluster in the middle of its migration to KRaft? Then no controller acts on the tree. */
 bool lookup_is_migrating(struct mirror *m);

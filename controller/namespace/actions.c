@@ -1,6 +1,7 @@
 #include "controller/namespace/actions.h"
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/bare_topics.h"
 #include "controller/admin/write.h"
 #include "controller/kafka/staged.h"
 #include "controller/config/notifications.h"
@@ -497,6 +498,7 @@ void actions_plan_reviewed(
     const struct actions *a = &writing;
     writing.admin = write_begin(&shared->admin, &write, request, review);
     *ret = (struct plan){0};
+    bare_topics_begin_write(a->admin.bare_topics, request);
     if (request->in_state)
         plan_state_write(a, request, ret);
     else
@@ -506,6 +508,7 @@ void actions_plan_reviewed(
             (a->external ? !request->raw : a->notify || a->admin.checks_writes))
         notifications_add(ret->txn, /* encode= */ a->admin.checks_writes);
     mover_join(&a->admin, ret);
+    bare_topics_follow_plan(a->admin.bare_topics, request, ret);
     if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
         ret->command_ctx = (void *)shared;
 }

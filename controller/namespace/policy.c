@@ -3,6 +3,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/random.h>
+#include "controller/admin/bare_topics.h"
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/mover/mover.h"
@@ -141,6 +142,7 @@ static uint64_t settling(void *ctx)
 static int settled(void *ctx, uint64_t at_open)
 {
     const struct kafka_policy *p = ctx;
+    bare_topics_warn(p->actions.admin.bare_topics);
     return mover_settled(p->actions.admin.mover, at_open);
 }
 
@@ -191,6 +193,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     };
     p->actions.admin.mover = mover_new(
             &(struct mover_config){&p->actions.admin, config->store, config->settle, config->covered, config->ctx});
+    p->actions.admin.bare_topics =
+            bare_topics_new(config->mirror, config->errors, readers_facts(config->readers).polled);
     if (readers_facts(config->readers).remote_brokers) { /* a hosted controller has its own view of the topics */
         p->table.backed_dirs.tree = "/brokers/topics";
         p->table.backed_dirs.state = "/.state/topics";
@@ -213,6 +217,7 @@ void kafka_policy_free(struct policy *table)
         struct kafka_policy *p = (struct kafka_policy *)table;
         state_free(p->state);
         mover_free(p->actions.admin.mover);
+        bare_topics_free(p->actions.admin.bare_topics);
         topic_index_free(p->actions.admin.topics);
         undo_script_free(p->actions.admin.undo);
         held_writes_free(p->actions.admin.held);

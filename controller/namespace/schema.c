@@ -264,10 +264,12 @@ char *schema_why_needed(const char *path, bool data)
     const char *example = rule->format == FORMAT_CONFIG ? "key=value" : rule->example;
     if (!example)
         return g_strdup("this node cannot be empty: create it by writing a value");
+    /* A topic's directory alone is no topic. */
+    bool offers_mkdir = (rule->flags & DIRECTORY) && !path_child_of(path, "/brokers/topics");
     return g_strdup_printf("this node cannot be empty. Write a value: echo '%s' > %s%s", example, text_clip(path + 1),
-            data                      ? "/.data"
-            : rule->flags & DIRECTORY ? "; or mkdir"
-                                      : "");
+            data           ? "/.data"
+            : offers_mkdir ? "; or mkdir"
+                           : "");
 }
 
 static int check_json(const struct dialect *d, const struct rule *rule, const char *text, size_t len,

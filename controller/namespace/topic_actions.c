@@ -44,7 +44,7 @@ int topic_parse_counts(const char *name, cJSON *doc, GArray *config, struct crea
 static void plan_counts(const struct actions *a, const struct request *r, const cJSON *doc, struct plan *ret)
 {
     const char *topic = path_name(r->path);
-    if (r->type != REQ_CREATE) {
+    if (r->type != REQ_CREATE && !lookup_topic_is_bare(a->admin.mirror, topic)) {
         plan_refuse(ret, EINVAL,
                 "partitions: a count is for a new topic only. To add partition N: mkdir -p "
                 "brokers/topics/%s/partitions/N",

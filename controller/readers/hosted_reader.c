@@ -34,9 +34,10 @@ static void read_hosted_topic(struct query *q, struct inventory *v, const char *
     if (!data && v->whole) /* a topic's directory that has no assignment yet */
         return;
     struct topic_info *t = wire_add(q->memory, v->topics);
-    *t = (struct topic_info){.name = query_format(q, "%s", name), .gone = !data};
+    bool is_bare = !a && lookup_topic_is_bare(q->tree, name);
+    *t = (struct topic_info){.name = query_format(q, "%s", name), .gone = !data && !is_bare};
     t->uncounted = !staged_has(q->tree, STAGED_OFFSETS, name);
-    if (!a)
+    if (!a && !is_bare)
         t->unknown = (struct failure){data ? EIO : EBUSY, query_format(q, "topic %s has no valid assignment", name)};
     for (guint k = 0; a && k < a->partitions->len; k++)
         read_partition(q, t, &g_array_index(a->partitions, struct partition_assignment, k));

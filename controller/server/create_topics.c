@@ -78,7 +78,7 @@ static struct fault fault_of_existing(const struct call *call, const char *topic
     if (lookup_topic_is_marked(mirror, topic))
         return (struct fault){
                 KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' is marked for deletion.", topic)};
-    if (lookup_topic_exists(mirror, topic))
+    if (lookup_topic_is_taken(mirror, topic))
         return (struct fault){KERR_TOPIC_ALREADY_EXISTS, call_format(call, "Topic '%s' already exists.", topic)};
     g_autofree char *other = topic_index_colliding(call->server->admin.topics, topic);
     if (other || call_counted(call, collision_key(call, topic)))
@@ -109,7 +109,7 @@ struct creation {
 static void plan(const struct admin *admin, void *about, struct plan *ret)
 {
     const struct creation *c = about;
-    if (lookup_topic_exists(admin->mirror, c->result->Name))
+    if (lookup_topic_is_taken(admin->mirror, c->result->Name))
         plan_refuse_with(ret, EEXIST, NULL);
     else
         admin_create_topic(admin,
@@ -207,7 +207,12 @@ static void add_edit(void *key, void *value, void *edits)
 static void create(struct call *call, topic_result *t, struct topic_assignment *a, GHashTable *configs)
 {
     const struct CreateTopicsRequest *q = call->request;
-    uuid_generate(random_bits, NULL, a->topic_id);
+    /* A bare topic may have an id already, and the controller would keep that one. */
+    g_autoptr(TopicAssignment) bare = topic_assignment_read(call->server->config.mirror, t->Name, NULL);
+    if (bare && bare->topic_id[0])
+        g_strlcpy(a->topic_id, bare->topic_id, sizeof(a->topic_id));
+    else
+        uuid_generate(random_bits, NULL, a->topic_id);
     if (!q->validateOnly)
         uuid_to_bytes(a->topic_id, t->TopicId.bytes);
     t->ErrorMessage = NULL;

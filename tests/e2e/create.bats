@@ -99,7 +99,7 @@ leader-epoch-checkpoint partition.metadata"
     : >"$M/brokers/topics/t"
     cp /dev/null "$M/config/topics/t"
     until [ "$(wc -l <"$M/.state/errors")" -ge $((said + 2)) ]; do sleep 0.02; done # the last close is told later
-    grep -q "/brokers/topics/t: this node cannot be empty. Write a value: .*; or mkdir" "$M/.state/errors"
+    grep -q "/brokers/topics/t: this node cannot be empty. Write a value: .* > brokers/topics/t$" "$M/.state/errors"
     # a value that comes is no error
     topic t '{"0":[1]}'
     echo retention.ms=5 >"$M/config/topics/t"

@@ -34,6 +34,17 @@ def impossible_counts_create_nothing(c):
 
 
 @story
+def an_empty_directory_gets_a_warning_and_takes_counts(c):
+    find('To create the topic: mkdir -p brokers/topics/placed_late/partitions/0$', c.warning('mkdir brokers/topics/placed_late'))
+    c.sh(write_json({'partitions': 2, 'replication_factor': 2, 'config': {'retention.ms': '-1'}},
+                    'brokers/topics/placed_late/.data'))
+    c.shows('isr placed_late', '1,2/1,2')
+    c.produce('placed_late')
+    c.intact('placed_late')
+    c.refused(write_json({'partitions': 3}, 'brokers/topics/placed_late/.data'), 'EINVAL', 'new topic only')
+
+
+@story
 def settled_waits_for_the_states_of_new_partitions(c):
     for topic in 'placed_a', 'placed_b', 'placed_c':
         partitions = f'brokers/topics/{topic}/partitions/{{0..2}}'

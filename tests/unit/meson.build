@@ -80,7 +80,7 @@ wrapped = {
     'admin/new_target': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep', 'poller_read',
         'poller_await_moves'],
     'admin/operations': ['client_ask', 'client_endpoint', 'g_get_monotonic_time', 'g_usleep', 'poller_read',
-        'poller_await_moves', 'poller_expect_topic'],
+        'poller_await_moves'],
     'bootstrap/connection': ['client_ask', 'g_get_monotonic_time', 'g_usleep'],
     'client/addresses': ['getaddrinfo'],
     'store/zookeeper': ['clock_gettime', 'poll'],

@@ -151,10 +151,6 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
     }
 }
 
-void __wrap_poller_expect_topic(struct poller *p, const char *topic)
-{
-}
-
 void __wrap_poller_await_moves(struct poller *p, const GArray *moves)
 {
     trial->awaited++;

@@ -1,0 +1,24 @@
+#pragma once
+/*
+ * Kafka has no topic without partitions, so `mkdir brokers/topics/T` makes only a directory: a bare topic. It must
+ * succeed, because it is the first step of `mkdir -p`, `cp -r` and `rsync`. If no partition follows, its user is
+ * warned once, when the writes to topics have paused. Any thread may call these functions.
+ */
+#include "fs/base/journal.h"
+#include "fs/tree/policy.h"
+
+struct bare_topics;
+
+/* On a polled cluster, a bare topic exists only in the mount. */
+struct bare_topics *bare_topics_new(struct mirror *mirror, struct journal *errors, bool is_polled);
+/* Gives the remaining warnings. */
+void bare_topics_free(struct bare_topics *b);
+
+/* Call these two before and after planning each request. The warnings wait until the plan has ended. `b` may be NULL.
+ */
+void bare_topics_begin_write(struct bare_topics *b, const struct request *r);
+void bare_topics_follow_plan(struct bare_topics *b, const struct request *r, struct plan *plan);
+/* A write has asked for the topic's first partitions, and reports its own outcome. `b` may be NULL. */
+void bare_topics_forget(struct bare_topics *b, const char *topic);
+/* Gives the warnings now. */
+void bare_topics_warn(struct bare_topics *b);
