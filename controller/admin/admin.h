@@ -51,6 +51,7 @@ struct admin {
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;
     struct held_writes *held;
+    struct prepared_configs *prepared_configs; /* inherited_config.h */
 
     struct write_context *write; /* write.h; NULL in the mount's shared struct, which each write copies */
 };

@@ -1,6 +1,7 @@
 /* Adding partitions to a topic. */
 #include "controller/admin/bare_topics.h"
 #include "controller/admin/effective.h"
+#include "controller/admin/inherited_config.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
@@ -76,6 +77,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_loss(a->write->review, "keys will map to other partitions");
     else if (present > 0)
         review_compaction(a, op->topic);
+    else if (lookup_topic_is_bare(a->mirror, op->topic))
+        inherited_config_review(a, op->topic);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -2,6 +2,7 @@
 #include "controller/admin/config_requests.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
+#include "controller/admin/inherited_config.h"
 #include "controller/admin/min_isr.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/unshown_keys.h"
@@ -308,6 +309,7 @@ void config_put_znode(const struct admin *a, void *state, struct plan *plan)
     const struct entity_update *u = state;
     bool conditional = a->checks_writes || u->op->scope == SCOPE_KEYS || u->op->seen;
     plan->plan_again = conditional;
+    inherited_config_note_write(a, u);
     if (!u->node.exists) {
         znode_create_parents(a->mirror, u->path, plan);
         plan->result_op = txn_create(plan->txn, u->path, bytes_ref(u->value), 0);

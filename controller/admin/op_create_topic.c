@@ -3,6 +3,7 @@
 #include "controller/admin/config_words.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
+#include "controller/admin/inherited_config.h"
 #include "controller/admin/record.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
@@ -94,6 +95,8 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_bind_topic(a, op->name);
     review_bind(a->write->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");
     review_change(a->write->review, "%s", text->str);
+    if (partitions > 0 && op->scope == SCOPE_KEYS)
+        inherited_config_review(a, op->name);
     if (op->config && review_needs_rehearsal(a->write->review))
         hosted_rules_foresee(a, &c->config, plan);
 }

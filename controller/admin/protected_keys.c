@@ -136,8 +136,6 @@ static GArray *affected_brokers(struct mirror *m, const struct config_entity *e)
 static char *find_fallbacks(
         const struct admin *a, const struct config_entity *e, const struct protected_key *k, GPtrArray *values)
 {
-    if (e->kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, e->name))
-        return NULL;
     if (!broker_key(e, k)) {
         g_ptr_array_add(values, g_strdup(definition(e, k)->value));
         return NULL;
@@ -161,12 +159,17 @@ static char *find_fallbacks(
     return why;
 }
 
+static bool is_absent_topic(const struct admin *a, const struct config_entity *e)
+{
+    return e->kind == ENTITY_TOPIC && !lookup_topic_exists(a->mirror, e->name);
+}
+
 char *protected_reason(const struct admin *a, const struct config_entity *e, const char *key, const char *value)
 {
     const struct protected_key *k = find_key(e, key);
     if (protected_is_secret(e, key))
         return g_strdup(config_entity_def(e, key) ? "it is a secret" : "it is unknown to Kafka and may be a secret");
-    if (!k)
+    if (!k || is_absent_topic(a, e))
         return NULL;
     g_autoptr(GPtrArray) fallbacks = g_ptr_array_new_with_free_func(g_free);
     char *why = find_fallbacks(a, e, k, fallbacks);
@@ -177,6 +180,12 @@ char *protected_reason(const struct admin *a, const struct config_entity *e, con
 }
 
 bool protected_override_is_worse(
+        const struct admin *a, const struct config_entity *e, const char *key, const char *value)
+{
+    return !is_absent_topic(a, e) && protected_value_is_worse_than_default(a, e, key, value);
+}
+
+bool protected_value_is_worse_than_default(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value)
 {
     const struct protected_key *k = find_key(e, key);

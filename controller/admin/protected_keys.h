@@ -27,6 +27,9 @@ char *protected_reason(const struct admin *a, const struct config_entity *e, con
 /* Returns whether this override would be worse than the fallback, or true if that is unknown. It asks the brokers. */
 bool protected_override_is_worse(
         const struct admin *a, const struct config_entity *e, const char *key, const char *value);
+/* The same, but also for a topic that does not exist yet. */
+bool protected_value_is_worse_than_default(
+        const struct admin *a, const struct config_entity *e, const char *key, const char *value);
 /* Returns the dynamic broker key that supplies the fallback of a protected key, or NULL if there is none. */
 const char *protected_fallback_key(const struct config_entity *e, const char *key);
 /* Returns whether the value must stay out of logs. As in Kafka, that includes unknown broker keys, which may be a

@@ -6,6 +6,7 @@
 #include "controller/admin/bare_topics.h"
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
+#include "controller/admin/inherited_config.h"
 #include "controller/admin/mover/mover.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
@@ -108,6 +109,7 @@ static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
     struct admin *a = &p->actions.admin;
     a->confirm = mode;
     a->held = held_writes_new(&(struct held_config){p, boot_time_ms, next_random});
+    a->prepared_configs = prepared_configs_new();
     p->table.plan = plan_or_hold;
     p->table.holds_writes = true;
 }
@@ -221,6 +223,7 @@ void kafka_policy_free(struct policy *table)
         topic_index_free(p->actions.admin.topics);
         undo_script_free(p->actions.admin.undo);
         held_writes_free(p->actions.admin.held);
+        prepared_configs_free(p->actions.admin.prepared_configs);
         g_free(p);
     }
 }
