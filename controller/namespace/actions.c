@@ -198,6 +198,8 @@ static bool refuse_name(const char *path, struct plan *ret)
     int err = is_sequential_prefix(path) ? 0 : schema_check_name(path, &why);
     if (err != 0)
         plan_refuse_with(ret, err, why);
+    if (strcmp(path, "/config/topics/<default>") == 0)
+        plan_refuse(ret, err, "%s. The defaults of topics are broker keys, in config/brokers/<default>", ret->reason);
     return err != 0;
 }
 
@@ -432,6 +434,9 @@ static void plan_create(const struct actions *a, const struct request *r, struct
         plan_new_partition(a, r, ret);
     else
         plan_default(a->admin.mirror, r, ret);
+    g_autofree char *meant = ret->type == PLAN_TXN ? schema_meant_path(r->path) : NULL;
+    if (meant)
+        plan_warn(ret, "Kafka ignores this node; did you mean %s?", meant + 1);
 }
 
 static void plan_judged(const struct actions *a, const struct request *r, struct plan *ret)

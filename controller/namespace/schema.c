@@ -256,6 +256,20 @@ int schema_check_name(const char *path, char **ret_why)
     return explain(EINVAL, ret_why, "invalid name \"%s\": %s", text_clip(name), why);
 }
 
+char *schema_meant_path(const char *path)
+{
+    if (find_rule(path))
+        return NULL;
+    g_autofree char *parent = path_parent(path), *name = g_strdelimit(g_strdup(path_name(path)), "-", '_');
+    g_autofree char *same = path_join(parent, name), *plural = g_strconcat(same, "s", NULL);
+    g_autofree char *singular = g_strndup(same, strlen(same) - (g_str_has_suffix(name, "s") && name[1]));
+    const char *candidates[] = {same, plural, singular};
+    for (size_t i = 0; i < G_N_ELEMENTS(candidates); i++)
+        if (find_rule(candidates[i]))
+            return g_strdup(candidates[i]);
+    return NULL;
+}
+
 /* ---- values ---- */
 
 char *schema_why_needed(const char *path, bool data)

@@ -31,6 +31,9 @@ bool schema_needs_value(const char *path);
 const char *const *schema_roots(void);
 /* Is it the root, one of those nodes, or below one? */
 bool schema_is_kafkas(const char *path);
+/* For a path that means nothing to Kafka, returns the one that it misses by a final s or by a dash, or NULL. The caller
+ * frees it. */
+char *schema_meant_path(const char *path);
 
 /* May a node have this name? 0, or EINVAL with the reason (a topic name, a partition number, a notification). */
 int schema_check_name(const char *path, char **ret_why);

@@ -49,9 +49,10 @@ bool check_version(const cJSON *doc, int max, bool required, char **ret_why)
     if (json_integer(version, 1, max, &value))
         return true;
     g_autofree char *shown = shown_item(version);
+    const char *hint = cJSON_IsString(version) ? " (a number, without quotes)" : "";
     if (max == 1)
         return bad_value(ret_why, "version: expected 1, not %s", shown);
-    return bad_value(ret_why, "version: %s is not supported; expected 1 to %d", shown, max);
+    return bad_value(ret_why, "version: %s is not supported; expected 1 to %d%s", shown, max, hint);
 }
 
 bool check_int(const cJSON *object, const char *where, const char *key, int64_t min, int64_t max, char **ret_why)

@@ -38,11 +38,31 @@ static bool holds_two_documents(const char *text, size_t len)
     return false;
 }
 
+/* Web pages and word processors turn JSON's quotes into these. Inside a string they are valid. */
+static bool has_curly_quotes(const char *text, size_t len)
+{
+    bool is_json = false, in_string = false;
+    for (size_t i = 0; i < len; i++) {
+        is_json |= text[i] == '{';
+        if (!is_json && !g_ascii_isspace(text[i]))
+            return false;
+        if (in_string && text[i] == '\\')
+            i++;
+        else if (text[i] == '"')
+            in_string = !in_string;
+        else if (!in_string && len - i >= 3 && (holds(text + i, 3, "\u201C") || holds(text + i, 3, "\u201D")))
+            return true;
+    }
+    return false;
+}
+
 char *written_text_why_refused(const char *text, size_t len)
 {
     const char *encoding = encoding_wide(text, len);
     if (encoding)
         return g_strdup_printf("the text is %s, not UTF-8. Convert it: iconv -f %s -t UTF-8 FILE", encoding, encoding);
+    if (has_curly_quotes(text, len))
+        return g_strdup("the JSON has curly quotes, as text from a web page often does: replace each with \"");
     if (acl_text_is_line(text, len))
         return g_strdup("an ACL line must be appended, with >>, to kafka-acl/TYPE/NAME or "
                         "kafka-acl-extended/prefixed/TYPE/NAME; a TYPE is Topic, Group, Cluster, TransactionalId, "
