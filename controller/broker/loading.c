@@ -167,6 +167,10 @@ void broker_log_removed(struct broker *b, int dir, const char *topic, int32_t pa
     if (!broker_has_log(b, dir, topic, partition))
         return;
     replica_manager_find(&b->rm, topic, partition)->removed = true;
+    if (read_topic_czxid(b, topic) < 0) { /* Somebody is cleaning up after a topic that was removed by hand. */
+        b->env->event(b->env->ctx, "broker %d log %s-%d removed by another program", b->id, topic, partition);
+        return;
+    }
     g_autofree char *path = replica_path(b, dir, topic, partition);
     b->env->error(b->env->ctx, ENOENT, path,
             "this replica directory was removed by another program; broker %d recreates it at its next start", b->id);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/check/rule.h"
+#include "controller/check/survey.h"
 #include "controller/kafka/service.h"
 #include "fs/base/text.h"
 
@@ -72,15 +73,6 @@ static char *say_what_was_looked_at(const struct check *c)
     return g_string_free(out, FALSE);
 }
 
-/* A broker that was asked tells its settings only. */
-static bool has_log_dirs(const GPtrArray *brokers)
-{
-    for (guint i = 0; i < brokers->len; i++)
-        if (((const struct check_broker *)brokers->pdata[i])->log_dirs->len > 0)
-            return true;
-    return false;
-}
-
 static void append_unreadable(const struct check *c, GString *out)
 {
     enum { SHOWN = 5 };
@@ -116,19 +108,78 @@ static void append_missing_log_dirs(const GPtrArray *brokers, GString *out)
     }
 }
 
+static void append_each(GString *out, const char *before, const GPtrArray *texts, const char *after)
+{
+    for (guint i = 0; texts && i < texts->len; i++) {
+        g_string_append(out, before);
+        text_append_printable(out, texts->pdata[i], strlen(texts->pdata[i]));
+        g_string_append_printf(out, "%s, ", after);
+    }
+}
+
+/* Returns "1,2" for the brokers in `ids` (a set) that are in neither of the other two sets. */
+static GString *brokers_except(GHashTable *ids, GHashTable *one, GHashTable *other)
+{
+    g_autoptr(GArray) sorted = ids_sorted_keys(ids);
+    GString *text = g_string_new(NULL);
+    for (guint i = 0; i < sorted->len; i++) {
+        int32_t id = g_array_index(sorted, int32_t, i);
+        if (!g_hash_table_contains(one, GINT_TO_POINTER(id)) && !g_hash_table_contains(other, GINT_TO_POINTER(id)))
+            g_string_append_printf(text, "%s%d", text->len > 0 ? "," : "", id);
+    }
+    return text;
+}
+
+static bool has_reported_logs(const struct survey *s)
+{
+    for (guint i = 0; i < s->brokers->len; i++)
+        if (((const struct surveyed_broker *)s->brokers->pdata[i])->log_dirs->len > 0)
+            return true;
+    return false;
+}
+
+/* Brokers report neither their -stray directories nor the ids in their log dirs, so only -b checks a log dir fully. */
+static void append_unread_brokers(const struct check *c, GString *out)
+{
+    g_autoptr(GString) running = brokers_except(c->live, c->local, c->local);
+    g_autoptr(GString) down = brokers_except(c->hosts, c->local, c->live);
+    const char *except = has_reported_logs(c->survey) ? " beyond the logs that they report" : "";
+    guint settings = c->settings ? c->settings->len : 0;
+    bool has_local = g_hash_table_size(c->local) > 0;
+    if (c->survey->is_hosted && c->survey->has_asked) {
+        g_string_append(out, "settings of the brokers and ids in their log dirs (kafkafs --check), ");
+        return;
+    }
+    if (settings > 0 && settings < g_hash_table_size(c->live))
+        g_string_append(out, "settings of some brokers, ");
+    if (!has_local)
+        g_string_append_printf(out, "%slog dirs of the brokers%s (-b server.properties), ",
+                settings == 0 ? "settings and " : "", except);
+    else if (running->len > 0)
+        g_string_append_printf(out, "log dirs of brokers %s%s (-b server.properties), ", running->str, except);
+    if (down->len > 0 && (has_local || *except))
+        g_string_append_printf(out, "log dirs of brokers that are not registered (%s), ", down->str);
+}
+
+static void append_unread_caches(const struct check *c, GString *out)
+{
+    if (c->dialect.kraft || g_hash_table_size(c->live) == 0)
+        return;
+    if (!c->survey->has_asked && !c->survey->is_hosted)
+        g_string_append(out, "metadata caches of the brokers, ");
+    else if (!c->survey->is_hosted && !c->dialect.admin_api && c->acls > 0)
+        g_string_append(out, "cached topics that this user may not describe, ");
+}
+
 static char *say_what_is_not_shown(const struct check *c, const struct check_source *source)
 {
     GString *out = g_string_new(source->incomplete ? "the part of the source that could not be read, " : NULL);
-    for (guint i = 0; source->unread && i < source->unread->len; i++) {
-        text_append_printable(out, source->unread->pdata[i], strlen(source->unread->pdata[i]));
-        g_string_append(out, ", ");
-    }
+    append_each(out, "", source->unread, "");
     append_missing_log_dirs(c->settings, out);
-    if (!c->settings || c->settings->len == 0)
-        g_string_append(out, "settings and log dirs of the brokers (-b server.properties), ");
-    else if (!has_log_dirs(c->settings))
-        g_string_append_printf(out, "%slog dirs of the brokers (-b server.properties), ",
-                c->settings->len < g_hash_table_size(c->live) ? "settings of some brokers, " : "");
+    append_unread_brokers(c, out);
+    append_each(out, "leftovers in log dir ", c->unmatched_log_dirs, " (it lacks this cluster's id)");
+    append_each(out, "", c->survey->unseen, "");
+    append_unread_caches(c, out);
     if (g_hash_table_size(c->live) == 0)
         g_string_append(out, "which brokers are down (none is registered), ");
     if (c->unlisted)
@@ -149,6 +200,12 @@ static char *say_what_is_not_shown(const struct check *c, const struct check_sou
 struct check_report *check_run(const struct check_source *source)
 {
     struct check c = {.tree = source->tree, .incomplete = source->incomplete, .settings = source->brokers};
+    g_autoptr(Survey) no_survey = survey_new();
+    g_autoptr(GHashTable) local = g_hash_table_new(NULL, NULL);
+    g_autoptr(GPtrArray) unmatched_log_dirs = g_ptr_array_new();
+    c.survey = source->survey ? source->survey : no_survey;
+    c.local = local;
+    c.unmatched_log_dirs = unmatched_log_dirs;
     c.findings = g_ptr_array_new_with_free_func(free_finding);
     c.live = g_hash_table_new_full(NULL, NULL, NULL, free_registration);
     c.hosts = g_hash_table_new(NULL, NULL);
@@ -178,6 +235,7 @@ struct check_report *check_run(const struct check_source *source)
 
     struct check_report *r = g_new0(struct check_report, 1);
     r->findings = c.findings;
+    r->unassigned = c.unassigned;
     r->incomplete = source->incomplete || (source->unread && source->unread->len > 0);
     r->looked_at = say_what_was_looked_at(&c);
     r->not_checked = say_what_is_not_shown(&c, source);

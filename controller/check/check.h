@@ -38,6 +38,7 @@ struct check_log_dir {
     char *fault;           /* why it cannot be read; NULL */
     bool missing;          /* there is no such directory */
     char *cluster_id;      /* of meta.properties; NULL: none */
+    char *broker_id;       /* of meta.properties; NULL: none */
     GHashTable *topic_ids; /* topic -> the id in partition.metadata; both char* */
     GArray *logs;          /* struct check_log; may be NULL */
 };
@@ -52,9 +53,10 @@ struct check_log {
 struct check_source {
     struct dialect at_start; /* decides which config keys and ACL operations exist, also if the tree changes */
     struct mirror *tree;
-    bool incomplete;          /* a part of it could not be read: what is missing says nothing */
-    const GPtrArray *brokers; /* struct check_broker; empty: none is known */
-    const GPtrArray *unread;  /* char*: broker files and log dirs that could not be read; may be NULL */
+    bool incomplete;             /* a part of it could not be read: what is missing says nothing */
+    const GPtrArray *brokers;    /* struct check_broker; empty: none is known */
+    const GPtrArray *unread;     /* char*: broker files and log dirs that could not be read; may be NULL */
+    const struct survey *survey; /* survey.h; may be NULL */
 };
 
 struct check_report {
@@ -62,6 +64,7 @@ struct check_report {
     guint accepted;                   /* findings that were taken out */
     guint unmatched, first_unmatched; /* lines that accept nothing, and the number of the first */
     guint unreadable;                 /* nodes that were denied or unreachable, and may hide findings */
+    guint unassigned;                 /* findings that rely on a topic or replica being absent (survey.h) */
     bool incomplete;                  /* so may a part of the source, a broker file or a log dir */
     char *looked_at;                  /* "3 brokers, 12 topics, ..." */
     char *not_checked;                /* what the source does not show */

@@ -24,9 +24,10 @@ static bool topic_is_gone(struct look *l)
 
 static const struct rule topics[] = {
         {"topic-config-orphan", CHECK_NOTE, COST_SETTINGS, topic_is_gone,
-                "the topic of this config does not exist; a migration drops the config, and a topic created later with "
-                "this name starts without it",
-                .cures = {"# save the config if you still need it: cat {file}\n"}},
+                "the topic of this config does not exist; a new topic of this name keeps the config, unless it is "
+                "created with its own or by a CreateTopics request. A migration drops the config",
+                .cures = {"# save the config if you still need it: cat {file}\n"
+                          "# unless it is meant for a new topic, remove it: {rm} {node}\n"}},
 };
 
 static const struct config_def *topic_def(const struct look *l)

@@ -1,86 +1,278 @@
-/* Directories in the log dirs of KRaft brokers that are not replicas. A deletion does not wait for a dead broker: when
- * that broker returns, it renames what it should not have to `-stray` and keeps the messages. */
+/* What brokers still hold of topics and replicas that the tree no longer has (survey.h).
+ *
+ * In ZooKeeper mode, brokers are not told when a topic's znodes are removed by hand, and a broker that is down misses
+ * the end of a move. They keep those logs for ever. On KRaft, a deletion does not wait for a dead broker: when that
+ * broker returns, it renames what it should not have to `-stray` and keeps the messages. */
 #include <string.h>
-#include "controller/check/rule.h"
+#include "controller/check/survey.h"
+#include "controller/check/topic.h"
+#include "controller/kafka/lookup.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
-struct leftover {
+/* ---- what the tree says ---- */
+
+struct topic_reading {
+    bool exists;
+    struct topic_assignment *assignment; /* NULL if the topic does not exist, or cannot be read */
+};
+
+/* A topic in the tree, and in the survey's other reading if there is one. */
+struct topic_readings {
+    struct topic_reading of[2];
+    size_t n;
+};
+
+static struct topic_reading read_topic(const struct check *c, bool exists, const struct bytes *data)
+{
+    struct topic_reading r = {.exists = exists};
+    if (exists && !data && dialect_has_znodes(&c->dialect)) /* as after mkdir */
+        r.assignment = topic_assignment_new();
+    else if (exists)
+        topic_assignment_decode(data, &r.assignment, NULL);
+    return r;
+}
+
+static void free_readings(gpointer item)
+{
+    struct topic_readings *t = item;
+    for (size_t i = 0; i < t->n; i++)
+        topic_assignment_free(t->of[i].assignment);
+    g_free(t);
+}
+
+/* `cache` maps a topic's name, which it borrows, to its readings. */
+static const struct topic_readings *find_readings(const struct check *c, GHashTable *cache, const char *topic)
+{
+    struct topic_readings *t = g_hash_table_lookup(cache, topic);
+    if (t)
+        return t;
+    g_autofree char *path = path_join("/brokers/topics", topic);
+    g_autoptr(Bytes) data = NULL;
+    void *other = NULL;
+    bool exists = mirror_get(c->tree, path, &data, NULL) == ZOK;
+    t = g_new0(struct topic_readings, 1);
+    t->of[t->n++] = read_topic(c, exists, data);
+    if (c->survey->assignments) {
+        exists = g_hash_table_lookup_extended(c->survey->assignments, topic, NULL, &other);
+        t->of[t->n++] = read_topic(c, exists, other);
+    }
+    g_hash_table_insert(cache, (char *)topic, t);
+    return t;
+}
+
+static bool is_absence_known(const struct check *c)
+{
+    return !c->incomplete && !c->survey->is_unconfirmed;
+}
+
+/* Gives the facts that say how far the finding can be trusted, and which repair fits. */
+static bool give_source(struct look *l)
+{
+    struct check *c = l->check;
+    bool is_copy = c->survey->is_of_copy || lookup_is_migrating(c->tree);
+    c->unassigned++;
+    phrase(l, "hidden", c->dialect.admin_api ? ". The topic may be hidden from this user, or still being deleted" : "");
+    return phrase(l, "newer", is_copy ? ". The topic may be newer than this copy of the metadata" : "");
+}
+
+static void begin_look(struct look *l, struct check *c, const char *path, const void *thing)
+{
+    look_init(l, c, path, thing);
+    if (c->survey->is_hosted)
+        phrase(l, "hosted", "");
+}
+
+/* ---- logs ---- */
+
+struct held_log {
     const struct check_log *log;
-    int32_t broker;
-    const struct topic_assignment *topic; /* NULL: missing or unreadable */
+    int32_t broker; /* -1 if unknown */
+    const struct topic_readings *topic;
 };
 
 static bool is_stray(struct look *l)
 {
-    return ((const struct leftover *)l->thing)->log->stray;
+    return ((const struct held_log *)l->thing)->log->stray;
+}
+
+/* In ZooKeeper mode the topic's znode may be what is wrong, and other rules then say how to restore it. So a log is no
+ * leftover if a state shows that its partition still uses it. Without `broker`, any state of the partition counts. */
+static bool state_shows_use(const struct check *c, const struct check_log *log, const int32_t *broker)
+{
+    g_autofree char *path = g_strdup_printf("/brokers/topics/%s/partitions/%d/state", log->topic, log->partition);
+    struct leader_and_isr state;
+    if (!dialect_has_znodes(&c->dialect) || !(check_is_unreadable(c, path) || mirror_exists(c->tree, path)))
+        return false;
+    if (!broker || !lookup_partition_state(c->tree, log->topic, log->partition, &state))
+        return true;
+    bool is_used = state.leader == *broker || broker_ids_contain(state.isr, *broker);
+    leader_and_isr_clear(&state);
+    return is_used;
+}
+
+/* Returns what the log is left over from, or NULL if it may be a current replica. Only KRaft's topic ids are trusted:
+ * in ZooKeeper an old tool can replace the id of a live topic, which topic-id-changed reports. */
+static const char *find_origin(const struct check *c, const struct held_log *h, const struct topic_reading *t)
+{
+    static const char same_name[] = "a deleted topic of the same name";
+    if (!t->exists)
+        return "a deleted topic";
+    if (!t->assignment)
+        return NULL;
+    if (c->dialect.kraft && topic_ids_differ(h->log->topic_id, t->assignment->topic_id))
+        return same_name;
+    const struct partition_assignment *p = topic_assignment_find(t->assignment, h->log->partition);
+    bool lists_partitions = !c->dialect.admin_api || t->assignment->partitions->len > 0;
+    if (!p)
+        return lists_partitions && !state_shows_use(c, h->log, NULL) ? same_name : NULL;
+    if (h->broker < 0 || p->replicas->n == 0 || broker_ids_contain(p->replicas, h->broker))
+        return NULL;
+    return state_shows_use(c, h->log, &h->broker) ? NULL : "a replica that was moved away";
 }
 
 static bool is_no_replica(struct look *l)
 {
-    const struct leftover *o = l->thing;
-    if (l->check->incomplete)
+    const struct held_log *h = l->thing;
+    const char *origin = NULL;
+    if (!is_absence_known(l->check))
         return false;
-    if (!o->topic)
-        return !mirror_exists(l->check->tree, l->path) &&
-               phrase(l, "origin",
-                       l->check->dialect.admin_api ? "a deleted topic, unless the topic is hidden from this user"
-                                                   : "a deleted topic");
-    if (o->log->topic_id[0] && o->topic->topic_id[0] && strcmp(o->log->topic_id, o->topic->topic_id) != 0)
-        return phrase(l, "origin", "a deleted topic of the same name");
-    const struct partition_assignment *p = topic_assignment_find(o->topic, o->log->partition);
-    return p && p->replicas->n > 0 && !broker_ids_contain(p->replicas, o->broker) &&
-           phrase(l, "origin", "a replica that was moved away");
+    for (size_t i = h->topic->n; i-- > 0;) {
+        origin = find_origin(l->check, h, &h->topic->of[i]);
+        if (!origin)
+            return false;
+    }
+    return phrase(l, "origin", origin) && give_source(l);
 }
 
-static const struct rule leftovers[] = {
-        {"log-dir-stray", CHECK_NOTE, COST_NOTHING, is_stray,
-                .kraft = {CHECK_NOTE, "broker {broker} has marked {dir} as stray, and neither serves nor deletes it",
-                        {"# it may hold the only copy of its messages. Remove it only if they are not needed\n"
-                         "du -sh {dir}\n"}}},
-        {"log-dir-leftover", CHECK_NOTE, COST_NOTHING, is_no_replica,
-                .kraft = {CHECK_NOTE,
-                        "{dir} on broker {broker} is not a current replica; it is left over from {origin}",
+#define STRAY "broker {broker} has marked {dir} as stray, and neither serves nor deletes it"
+#define STRAY_CURE                                                                                                     \
+    "# it may hold the only copy of its messages. Remove it only if they are not needed\n"                             \
+    "du -sh {dir}\n"                                                                                                   \
+    "# rm -r {dir}\n"
+#define LEFTOVER "{dir} on broker {broker} is not a current replica; it is left over from {origin}{hidden}{newer}"
+#define ONLY_COPY "# brokers keep a leftover for ever. It may hold the only copy of its messages\n"
+
+static const struct rule logs[] = {
+        {"log-dir-stray", CHECK_NOTE, COST_NOTHING, is_stray, STRAY, .cures = {STRAY_CURE}, .admin_api = true,
+                .kraft = {CHECK_NOTE, STRAY, {STRAY_CURE}}},
+        {"log-dir-leftover", CHECK_NOTE, COST_NOTHING, is_no_replica, LEFTOVER,
+                .cures = {ONLY_COPY "# {hosted}if they are not needed: rm -r {dir}\n",
+                        ONLY_COPY "# if they are not needed, stop broker {broker}, which can fail when an open log "
+                                  "disappears. Then, on its machine: rm -r {dir}\n"},
+                .admin_api = true,
+                .kraft = {CHECK_NOTE, LEFTOVER,
                         {"# leave it to the broker, which renames leftovers to -stray when it starts\n"}}},
 };
 
-static void free_assignment(gpointer a)
-{
-    topic_assignment_free(a);
-}
-
-/* `topics`: name -> assignment, of those read so far. */
 static void check_log_dir(struct check *c, int32_t broker, const struct check_log_dir *dir, GHashTable *topics)
 {
     for (guint i = 0; dir->logs && i < dir->logs->len; i++) {
         const struct check_log *log = &g_array_index(dir->logs, struct check_log, i);
-        if (!g_hash_table_contains(topics, log->topic))
-            g_hash_table_insert(topics, log->topic, topic_assignment_read(c->tree, log->topic, NULL));
-        const struct leftover o = {log, broker, g_hash_table_lookup(topics, log->topic)};
+        const struct held_log held = {log, broker, find_readings(c, topics, log->topic)};
         g_autofree char *path = path_join("/brokers/topics", log->topic);
         struct look l;
-        look_init(&l, c, path, &o);
-        fact(&l, "broker", "%d", broker);
+        begin_look(&l, c, path, &held);
+        if (broker < 0)
+            phrase(&l, "broker", "(id unknown)");
+        else
+            fact(&l, "broker", "%d", broker);
         fact(&l, "dir", "%s/%s", dir->path, log->name);
-        LOOK_AT(&l, leftovers);
+        LOOK_AT(&l, logs);
+        look_clear(&l);
+    }
+}
+
+/* A properties file may leave the id to be generated, or belong to another broker. */
+static int32_t owner_of(const struct check_broker *broker, const struct check_log_dir *dir)
+{
+    int32_t id;
+    return dir->broker_id && path_number(dir->broker_id, &id) ? id : broker->config->broker_id;
+}
+
+static void check_local_log_dirs(struct check *c, GHashTable *topics)
+{
+    g_autofree char *cluster = NULL;
+    g_autoptr(Bytes) data = NULL;
+    if (check_get(c, "/cluster/id", &data, NULL))
+        cluster_id_decode(data, &cluster, NULL);
+    for (guint b = 0; c->settings && b < c->settings->len; b++) {
+        const struct check_broker *broker = c->settings->pdata[b];
+        for (guint i = 0; i < broker->log_dirs->len; i++) {
+            const struct check_log_dir *dir = broker->log_dirs->pdata[i];
+            g_hash_table_add(c->local, GINT_TO_POINTER(owner_of(broker, dir)));
+            /* All replicas of another cluster would look like leftovers. */
+            if (!cluster || g_strcmp0(cluster, dir->cluster_id) == 0)
+                check_log_dir(c, owner_of(broker, dir), dir, topics);
+            else if (dir->logs && dir->logs->len > 0)
+                g_ptr_array_add(c->unmatched_log_dirs, dir->path);
+        }
+    }
+}
+
+/* ---- metadata caches ---- */
+
+static bool is_only_cached(struct look *l)
+{
+    const struct topic_readings *t = l->thing;
+    for (size_t i = 0; i < t->n; i++)
+        if (t->of[i].exists)
+            return false;
+    return is_absence_known(l->check) && give_source(l);
+}
+
+static const struct rule caches[] = {
+        {"topic-cache-leftover", CHECK_NOTE, COST_NOTHING, is_only_cached,
+                "the topic does not exist, but the metadata cache of {brokers} still has it; clients are told "
+                "that it exists, and cannot create it{hidden}{newer}",
+                .cures = {"# {hosted}a new controller replaces the caches of hosted brokers\nrm controller\n",
+                        "# restart {brokers}, one at a time, each when its safe_to_stop in .state/brokers says "
+                        "yes\n"},
+                .admin_api = true},
+};
+
+static void free_text(gpointer text)
+{
+    g_string_free(text, TRUE);
+}
+
+static void check_caches(struct check *c, GHashTable *topics)
+{
+    g_autoptr(GHashTable) holders = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_text);
+    for (guint b = 0; b < c->survey->brokers->len; b++) {
+        const struct surveyed_broker *broker = c->survey->brokers->pdata[b];
+        for (guint i = 0; i < broker->cached_topics->len; i++) {
+            GString *ids = g_hash_table_lookup(holders, broker->cached_topics->pdata[i]);
+            if (!ids) {
+                ids = g_string_new(NULL);
+                g_hash_table_insert(holders, broker->cached_topics->pdata[i], ids);
+            }
+            g_string_append_printf(ids, "%s%d", ids->len > 0 ? "," : "", broker->id);
+        }
+    }
+    GHashTableIter it;
+    gpointer topic, ids;
+    g_hash_table_iter_init(&it, holders);
+    while (g_hash_table_iter_next(&it, &topic, &ids)) {
+        const char *list = ((GString *)ids)->str;
+        g_autofree char *brokers = g_strconcat(strchr(list, ',') ? "brokers " : "broker ", list, NULL);
+        g_autofree char *path = path_join("/brokers/topics", topic);
+        struct look l;
+        begin_look(&l, c, path, find_readings(c, topics, topic));
+        phrase(&l, "brokers", brokers);
+        LOOK_AT(&l, caches);
         look_clear(&l);
     }
 }
 
 void check_leftovers(struct check *c)
 {
-    g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_assignment);
-    g_autofree char *cluster = NULL;
-    struct bytes *data = NULL;
-    if (check_get(c, "/cluster/id", &data, NULL))
-        cluster_id_decode(data, &cluster, NULL);
-    bytes_unref(data);
-    for (guint b = 0; c->settings && b < c->settings->len; b++) {
-        const struct check_broker *broker = c->settings->pdata[b];
-        for (guint i = 0; i < broker->log_dirs->len; i++) {
-            const struct check_log_dir *dir = broker->log_dirs->pdata[i];
-            /* All replicas of another cluster would look like leftovers. */
-            if (!cluster || g_strcmp0(cluster, dir->cluster_id) == 0)
-                check_log_dir(c, broker->config->broker_id, dir, topics);
-        }
+    g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_readings);
+    check_local_log_dirs(c, topics);
+    for (guint b = 0; b < c->survey->brokers->len; b++) {
+        const struct surveyed_broker *broker = c->survey->brokers->pdata[b];
+        for (guint i = 0; i < broker->log_dirs->len; i++)
+            check_log_dir(c, broker->id, broker->log_dirs->pdata[i], topics);
     }
+    check_caches(c, topics);
 }

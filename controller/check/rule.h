@@ -72,6 +72,10 @@ struct check {
     struct dialect at_start;   /* as in struct check_source */
     GHashTable *unreadable;    /* path -> errno, of the placeholders that rules have met */
     const GPtrArray *settings; /* struct check_broker */
+    const struct survey *survey;
+    GHashTable *local;             /* broker ids (a set) whose log dirs were looked for on this machine */
+    GPtrArray *unmatched_log_dirs; /* char*: those with logs that do not have the cluster's id */
+    unsigned unassigned;           /* as in struct check_report */
     GPtrArray *findings;
     GHashTable *live;      /* broker id -> struct broker_registration, of those that have a session */
     GHashTable *hosts;     /* broker ids (a set) that hold a replica */

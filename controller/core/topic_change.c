@@ -74,16 +74,39 @@ static void load_for_deletion(struct controller *c, struct topic *t)
     deletion_resume_topic(c, t->ref->name);
 }
 
+/* Only a topic that exists can be deleted, so the command first restores the znode. With its old id, the brokers take
+ * their logs for the topic's again. Returns NULL if the command is too long to paste. */
+static char *command_to_finish(const struct topic *t)
+{
+    enum { MAX_ASSIGNMENT = 2000 };
+    struct topic_assignment *a = topic_assignment_new();
+    g_strlcpy(a->topic_id, t->ref->id, sizeof(a->topic_id));
+    for (guint i = 0; i < t->partitions->len; i++) {
+        const struct partition *p = t->partitions->pdata[i];
+        topic_assignment_add(a, p->id, broker_ids_ref(p->replicas), NULL, NULL);
+    }
+    g_autoptr(Bytes) value = topic_assignment_encode(a);
+    g_autofree char *word = text_shell_word(t->ref->name);
+    topic_assignment_free(a);
+    if (value->len > MAX_ASSIGNMENT) {
+        return NULL;
+    }
+    return g_strdup_printf("echo '%s' > brokers/topics/%s && mkdir admin/delete_topics/%s", value->data, word, word);
+}
+
 /* As in Kafka, brokers are not told that the topic is gone. But Kafka does not say so. */
 static void say_what_stays(struct controller *c, const struct topic *t)
 {
-    if (t->partitions->len) {
-        g_autofree char *path = topic_path(t->ref->name);
-        complain(c, 0, path,
-                "only the topic's znode was removed: its logs (%s-0, ...) remain in the log dirs, and brokers still "
-                "cache it; to delete a topic completely, use `mkdir admin/delete_topics/%s`",
-                t->ref->name, t->ref->name);
+    if (t->partitions->len == 0) {
+        return;
     }
+    g_autofree char *path = topic_path(t->ref->name), *command = command_to_finish(t);
+    complain(c, 0, path,
+            "only the topic's znode was removed: its logs (%s-0, ...) remain in the log dirs, and brokers still "
+            "cache it; %s `%s`",
+            t->ref->name,
+            command ? "to delete the topic completely, restore it first:" : "to see how to remove the rest, use",
+            command ? command : "cat .state/check");
 }
 
 static void forget_topic(struct controller *c, struct topic *t)

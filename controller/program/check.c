@@ -10,10 +10,12 @@
 #include "controller/engine/cluster_files.h"
 #include "controller/engine/properties_file.h"
 #include "controller/kafka/dialect.h"
+#include "controller/client/client.h"
 #include "controller/client/settings.h"
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
 #include "fs/base/log.h"
+#include "controller/program/ask_survey.h"
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
 #include "controller/program/find_source.h"
@@ -22,6 +24,8 @@
 
 /* What is known of the source. */
 struct findings {
+    struct source source;
+    struct survey *survey;
     struct mirror *tree;
     struct dialect dialect;
     GPtrArray *brokers; /* struct check_broker */
@@ -96,17 +100,22 @@ static int read_brokers(struct findings *f, const struct options *o, const char 
     return 0;
 }
 
-/* The settings of those that run elsewhere. What is known from a file is not asked for. */
-static int ask_brokers(struct findings *f, const struct source *s, char **ret_why)
+/* The settings, logs and caches of those that run elsewhere. What is known from a file is not asked for. */
+static int ask_brokers(struct findings *f, char **ret_why)
 {
-    g_autoptr(GArray) settings = NULL;
-    int rc = asked_settings(s, f->tree, &settings, ret_why);
-    for (guint i = 0; rc == 0 && i < settings->len; i++) {
+    struct client *client = NULL;
+    int rc = source_client_new(&f->source, &client, ret_why);
+    if (!client)
+        return rc;
+    g_autoptr(GArray) settings = remote_settings_ask(client, f->tree);
+    ask_survey(client, f->tree, f->brokers, f->survey);
+    client_free(client);
+    for (guint i = 0; i < settings->len; i++) {
         struct remote_settings *r = &g_array_index(settings, struct remote_settings, i);
         if (r->config && !find_broker(f->brokers, r->broker))
             log_dirs_add_settings(f->brokers, g_steal_pointer(&r->config));
     }
-    g_autofree char *in_vain = rc == 0 ? asked_in_vain(settings) : NULL;
+    g_autofree char *in_vain = asked_in_vain(settings);
     if (in_vain)
         fprintf(stderr, "kafkafs: cannot read the settings of %s\n", in_vain);
     return rc;
@@ -114,24 +123,44 @@ static int ask_brokers(struct findings *f, const struct source *s, char **ret_wh
 
 static int read_source(struct findings *f, const struct options *o, char **ret_why)
 {
-    struct source s;
-    int rc = find_source(o, &s, ret_why);
+    struct source *s = &f->source;
+    int rc = find_source(o, s, ret_why);
     if (rc == 0)
-        rc = source_read(&s, &(struct source_reader){mirror_load, f->tree, keep_fault, f->faults}, ret_why);
+        rc = source_read(s, &(struct source_reader){mirror_load, f->tree, keep_fault, f->faults, false}, ret_why);
     if (rc == 0 || rc == -EUCLEAN) { /* nobody has the log dirs any more */
         char *why = NULL;
         f->dialect = dialect_of(f->tree);
-        int brokers = read_brokers(f, o, s.cluster_dir, &why);
+        f->survey->is_hosted = s->cluster_dir && o->broker_files->len == 0;
+        f->survey->is_of_copy = !s->can.live && !f->survey->is_hosted;
+        int brokers = read_brokers(f, o, s->cluster_dir, &why);
         if (brokers == 0)
-            brokers = ask_brokers(f, &s, &why);
+            brokers = ask_brokers(f, &why);
         if (brokers < 0) {
             g_free(*ret_why);
             *ret_why = why;
             rc = brokers;
         }
     }
-    source_clear(&s);
     return rc;
+}
+
+/* Reads the assignments again, now that the brokers have been read (check/survey.h). Returns false if the source cannot
+ * change. */
+static bool reread_assignments(const struct findings *f)
+{
+    if (!f->source.can.remote_brokers && !f->source.can.hosts_brokers)
+        return false;
+    struct mirror *tree = mirror_new(cluster_always_directory, NULL);
+    g_autofree char *why = NULL;
+    const struct source_reader reader = {.visit = mirror_load, .arg = tree, .is_repeated = true};
+    if (source_read(&f->source, &reader, &why) == 0)
+        f->survey->assignments = survey_assignments(tree);
+    f->survey->is_unconfirmed = !f->survey->assignments;
+    if (f->survey->is_unconfirmed)
+        survey_add_unseen(f->survey, "possible leftovers of deleted topics (the topics could not be read again%s%s)",
+                why ? ": " : "", why ? why : "");
+    mirror_free(tree);
+    return true;
 }
 
 /* ---- reporting ---- */
@@ -170,8 +199,13 @@ static int report_source(const struct findings *f, const struct options *o, bool
             .at_start = f->dialect,
             .brokers = f->brokers,
             .unread = f->unread,
+            .survey = f->survey,
             .incomplete = incomplete || f->faults->len > 0};
     struct check_report *report = check_run(&source);
+    if (report->unassigned > 0 && reread_assignments(f)) {
+        check_report_free(report);
+        report = check_run(&source);
+    }
     int rc = accept(report, o->ignore, f->accepted, ret_why);
     add_store_faults(report, f->faults); /* these cannot be accepted */
     if (rc == 0)
@@ -186,6 +220,7 @@ int check_source(const struct options *o, char **ret_why)
 {
     struct findings f = {
             .tree = mirror_new(cluster_always_directory, NULL),
+            .survey = survey_new(),
             .brokers = log_dirs_new(),
             .faults = g_ptr_array_new_with_free_func(g_free),
             .unread = g_ptr_array_new_with_free_func(g_free),
@@ -199,6 +234,8 @@ int check_source(const struct options *o, char **ret_why)
     for (guint i = 0; rc >= 0 && i < f.unread->len; i++)
         log_error("%s", (char *)f.unread->pdata[i]);
     incomplete |= f.unread->len > 0;
+    source_clear(&f.source);
+    survey_free(f.survey);
     mirror_free(f.tree);
     g_ptr_array_unref(f.unread);
     g_free(f.accepted);

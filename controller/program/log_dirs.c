@@ -4,20 +4,10 @@
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
+#include "controller/check/survey.h"
 #include "controller/disk/log_dir.h"
 #include "controller/disk/log_names.h"
 #include "controller/kafka/znodes.h"
-
-static void free_log_dir(gpointer item)
-{
-    struct check_log_dir *dir = item;
-    g_free(dir->path);
-    g_free(dir->fault);
-    g_free(dir->cluster_id);
-    g_hash_table_unref(dir->topic_ids);
-    g_array_unref(dir->logs);
-    g_free(dir);
-}
 
 static void free_broker(gpointer item)
 {
@@ -32,13 +22,6 @@ GPtrArray *log_dirs_new(void)
     return g_ptr_array_new_with_free_func(free_broker);
 }
 
-static void clear_log(gpointer item)
-{
-    struct check_log *log = item;
-    g_free(log->name);
-    g_free(log->topic);
-}
-
 /* Keeps the first error that hides something. What is missing or malformed has been seen for what it is. */
 static void note_unread(int rc, const char *name, char **why)
 {
@@ -48,25 +31,16 @@ static void note_unread(int rc, const char *name, char **why)
 
 static void read_log(struct check_log_dir *dir, int fd, const char *name, char **why)
 {
-    char topic[NAME_MAX + 1];
-    struct check_log log = {0};
-    enum log_name_kind kind = log_name_parse(name, topic, &log.partition);
-    log.stray = kind == LOG_STRAY;
-    int replica = kind == LOG_CURRENT || log.stray ? log_dir_open_child(fd, name) : -ENOENT;
-    int rc = replica < 0 ? replica : log_read_topic_id(replica, log.topic_id);
+    char topic[NAME_MAX + 1], topic_id[23] = "";
+    int32_t partition;
+    enum log_name_kind kind = log_name_parse(name, topic, &partition);
+    int replica = kind == LOG_CURRENT || kind == LOG_STRAY ? log_dir_open_child(fd, name) : -ENOENT;
+    int rc = replica < 0 ? replica : log_read_topic_id(replica, topic_id);
     note_unread(rc, name, why);
     if (replica < 0)
         return;
-    if (rc != 0)
-        log.topic_id[0] = '\0';
     close(replica);
-    if (!log.stray && log.topic_id[0] && !g_hash_table_contains(dir->topic_ids, topic))
-        g_hash_table_insert(dir->topic_ids, g_strdup(topic), g_strdup(log.topic_id));
-    if (topic_name_why_bad(topic))
-        return;
-    log.name = g_strdup(name);
-    log.topic = g_strdup(topic);
-    g_array_append_val(dir->logs, log);
+    check_log_dir_add(dir, name, topic, partition, rc == 0 && topic_id[0] ? topic_id : NULL, kind == LOG_STRAY);
 }
 
 static int read_meta_properties(struct check_log_dir *dir, int fd)
@@ -76,19 +50,17 @@ static int read_meta_properties(struct check_log_dir *dir, int fd)
     int rc = log_dir_read_file(fd, "meta.properties", &text);
     if (rc < 0)
         return rc;
-    if (properties_parse(text->str, text->len, set, NULL) == 0)
+    if (properties_parse(text->str, text->len, set, NULL) == 0) {
         dir->cluster_id = g_strdup(g_hash_table_lookup(set, "cluster.id"));
+        dir->broker_id = g_strdup(g_hash_table_lookup(set, "broker.id") ?: g_hash_table_lookup(set, "node.id"));
+    }
     g_string_free(text, TRUE);
     return 0;
 }
 
-static struct check_log_dir *read_log_dir(const char *path, char **ret_why)
+static void read_log_dir(struct check_log_dir *dir, char **ret_why)
 {
-    struct check_log_dir *dir = g_new0(struct check_log_dir, 1);
-    dir->path = g_strdup(path);
-    dir->topic_ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    dir->logs = g_array_new(FALSE, FALSE, sizeof(struct check_log));
-    g_array_set_clear_func(dir->logs, clear_log);
+    const char *path = dir->path;
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     int rc = fd < 0 ? -errno : read_meta_properties(dir, fd);
     if (rc < 0)
@@ -100,14 +72,13 @@ static struct check_log_dir *read_log_dir(const char *path, char **ret_why)
         read_log(dir, fd, name, ret_why);
     if (fd >= 0)
         close(fd);
-    return dir;
 }
 
 static struct check_broker *add_broker(GPtrArray *ret, struct broker_config *config)
 {
     struct check_broker *b = g_new0(struct check_broker, 1);
     b->config = config;
-    b->log_dirs = g_ptr_array_new_with_free_func(free_log_dir);
+    b->log_dirs = check_log_dirs_new();
     g_ptr_array_add(ret, b);
     return b;
 }
@@ -122,7 +93,7 @@ void log_dirs_add(GPtrArray *ret, struct broker_config *config, GPtrArray *unrea
     const struct check_broker *b = add_broker(ret, config);
     for (guint i = 0; i < config->log_dirs->len; i++) {
         g_autofree char *why = NULL;
-        g_ptr_array_add(b->log_dirs, read_log_dir(config->log_dirs->pdata[i], &why));
+        read_log_dir(check_log_dirs_add(b->log_dirs, config->log_dirs->pdata[i]), &why);
         if (why)
             g_ptr_array_add(unread, g_strdup_printf("log dir %s: %s", (char *)config->log_dirs->pdata[i], why));
     }

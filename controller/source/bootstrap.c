@@ -110,7 +110,7 @@ static void visit_tree(struct mirror *m, const char *path, const struct source_r
 }
 
 /* What a cluster does not offer, and a dead broker's settings, do not make the result incomplete. */
-static int report_omissions(const struct source *s, const struct reader *r, char **ret_why)
+static int report_omissions(const struct source *s, const struct reader *r, bool is_quiet, char **ret_why)
 {
     g_autoptr(GPtrArray) all = reader_omissions(r);
     unsigned missing = 0;
@@ -119,7 +119,8 @@ static int report_omissions(const struct source *s, const struct reader *r, char
         g_autofree char *text = g_strdup_printf("%s: %s", o->subject, o->why);
         g_autoptr(GString) line = g_string_new(NULL);
         text_append_printable(line, text, strlen(text));
-        fprintf(stderr, "kafkafs: left out %s\n", line->str);
+        if (!is_quiet)
+            fprintf(stderr, "kafkafs: left out %s\n", line->str);
         missing += o->err == EACCES || o->err == ETIMEDOUT;
     }
     return missing == 0 ? 0
@@ -143,7 +144,7 @@ static int read_once(const struct source *s, const struct source_reader *visitor
         rc = reader_open(&config, &reader, ret_why);
     if (rc == 0) {
         visit_tree(m, "/", visitor);
-        rc = report_omissions(s, reader, ret_why);
+        rc = report_omissions(s, reader, visitor->is_repeated, ret_why);
     }
     reader_close(reader);
     client_free(config.client);

@@ -168,7 +168,8 @@ static int read_tree(const struct source *s, const struct source_reader *reader,
         return s->kind->read(s, reader, ret_why);
     struct faults faults = {.reader = reader};
     struct chroot_filter *filter = chroot_filter_new(s->options.chroot, reader->visit, reader->arg);
-    int rc = s->kind->read(s, &(struct source_reader){chroot_filter_add, filter, note_fault, &faults}, ret_why);
+    const struct source_reader filtered = {chroot_filter_add, filter, note_fault, &faults, reader->is_repeated};
+    int rc = s->kind->read(s, &filtered, ret_why);
     g_autofree char *fault = faults.first, *text = NULL;
     enum chroot_result result = chroot_filter_finish(filter, &text);
     chroot_filter_free(filter);

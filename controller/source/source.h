@@ -92,6 +92,7 @@ struct source_reader {
     void *arg;
     void (*fault)(void *arg, const char *where, const char *what); /* as in store_check() */
     void *fault_arg;
+    bool is_repeated; /* the user has already been told what the source leaves out */
 };
 /* Visits all that can be read of the cluster. -EUCLEAN: something is missing, and no fault says so. -ENOENT: the tree
  * holds no cluster, or several. */

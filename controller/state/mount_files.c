@@ -3,6 +3,7 @@
 #include "controller/admin/undo_script.h"
 #include "controller/check/report.h"
 #include "controller/state/files.h"
+#include "controller/state/hosted_survey.h"
 
 void read_source(struct state_file *f)
 {
@@ -27,12 +28,16 @@ static struct check_report *run_check(const struct state_file *f)
         g_ptr_array_add(unread, (char *)"any Kafka cluster (there is no /brokers)");
     if (!query_health(f->query).up)
         g_ptr_array_add(unread, (char *)"the present state of the cluster (see .state/source)");
+    g_autoptr(Survey) survey = NULL;
+    if (f->query->facts.hosted_brokers)
+        survey = hosted_survey(f->query->tree, f->query->readers->config.brokers, &f->state->stuck_scan);
     for (int i = 1;; i++) {
         int64_t zxid = mirror_zxid(f->query->tree);
         struct check_report *report = check_run(&(struct check_source){.at_start = config->admin->dialect,
                 .tree = f->query->tree,
                 .incomplete = f->query->readers->config.source.incomplete,
-                .unread = unread});
+                .unread = unread,
+                .survey = survey});
         if (i == TRIES || mirror_zxid(f->query->tree) == zxid || report_count(report, ~(1U << CHECK_NOTE)) == 0)
             return report;
         check_report_free(report);

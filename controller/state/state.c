@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/inventory.h"
+#include "controller/state/hosted_survey.h"
 #include "controller/state/listed.h"
 #include "controller/state/sharing.h"
 #include "controller/state/table.h"
@@ -343,6 +344,7 @@ void state_free(struct state *s)
         worker_free(t->worker);
     g_hash_table_unref(s->faults);
     listed_free(s->listed);
+    disk_scan_abandon(s->stuck_scan);
     g_free(s->report);
     pthread_mutex_destroy(&s->lock);
     pthread_mutex_destroy(&s->checking);

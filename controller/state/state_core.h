@@ -22,7 +22,8 @@ struct state {
     pthread_mutex_t lock; /* protects `faults` */
     GHashTable *faults;   /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */
 
-    pthread_mutex_t checking; /* held during a check; protects the next two */
+    pthread_mutex_t checking; /* held during a check; protects the next three */
+    struct disk_scan *stuck_scan;
     char *report;
     int64_t report_began_us;
 };

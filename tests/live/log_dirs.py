@@ -1,6 +1,7 @@
-"""`log_dirs` in a plan, and a clone with offsets, where broker 1 has two log dirs and broker 2 has one."""
+"""`log_dirs` in a plan, a clone with offsets, and leftovers, where broker 1 has two log dirs and broker 2 has one."""
 from clone_offsets import clone_of
 from clusters import SETTINGS, Real
+from leftovers import a_topic_that_was_removed_by_hand_is_found_and_its_repairs_work, topics_that_come_meanwhile_are_no_leftovers
 from servers import Kraft, ZooKeeperMode
 from share_groups import a_share_group_that_has_processed_all_does_not_keep_the_messages
 from story import equal, eventually, find, write_plan
@@ -67,7 +68,11 @@ def log_dirs(run):
         run.test(f'{c.name}: only a log dir that changes nothing is accepted', only_a_dir_that_changes_nothing_is_accepted, c)
         run.test(f'{c.name}: a clone with offsets has the same log dirs and groups',
                  a_clone_with_offsets_has_the_same_log_dirs_and_groups, c)
+        run.test(f'{c.name}: topics that come meanwhile are no leftovers', topics_that_come_meanwhile_are_no_leftovers, c)
         if scheme == 'kafka':
             run.test(f'{c.name}: a share group that has processed all does not keep the messages',
                      a_share_group_that_has_processed_all_does_not_keep_the_messages, c)
+        if scheme == 'zk':
+            run.test(f'{c.name}: a topic that was removed by hand is found, and its repairs work',
+                     a_topic_that_was_removed_by_hand_is_found_and_its_repairs_work, c)
         c.close()

@@ -12,6 +12,7 @@
 
 #include <string.h>
 #include "controller/check/rule.h"
+#include "controller/check/survey.h"
 #include "fs/saved/text.h"
 #include "tests/unit/check/check_tree.h"
 
@@ -66,7 +67,9 @@ static void check_dump(char *dump, const GPtrArray *brokers)
     if (saved_text_read(dump, strlen(dump), data, &why) < 0)
         fail_msg("%s", why);
     data_tree_walk(data, "/", mirror_load, tree);
-    check_report_free(check_run(&(struct check_source){.tree = tree, .brokers = brokers}));
+    g_autoptr(Survey) survey = survey_new(); /* It reaches the table for the brokers' caches. */
+    g_ptr_array_add(survey_add_broker(survey, 1)->cached_topics, g_strdup("t"));
+    check_report_free(check_run(&(struct check_source){.tree = tree, .brokers = brokers, .survey = survey}));
     mirror_free(tree);
     data_tree_free(data);
 }

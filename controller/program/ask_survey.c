@@ -1,0 +1,117 @@
+#include "controller/program/ask_survey.h"
+
+#include <string.h>
+#include "controller/client/messages.h"
+#include "controller/client/refusals.h"
+#include "controller/kafka/lookup.h"
+
+/* ---- requests ---- */
+
+/* A log dir without a cluster id was not read, or cannot be told from one of another cluster. */
+static bool is_local(const GPtrArray *local, int32_t broker)
+{
+    for (guint b = 0; b < local->len; b++) {
+        const struct check_broker *known = local->pdata[b];
+        guint identified = 0;
+        for (guint i = 0; i < known->log_dirs->len; i++)
+            identified += ((const struct check_log_dir *)known->log_dirs->pdata[i])->cluster_id != NULL;
+        if (known->config->broker_id == broker && identified > 0)
+            return true;
+    }
+    return false;
+}
+
+static Request *all_logs_request(void)
+{
+    Request *r = request_new(&DescribeLogDirsRequest_message, 0);
+    ((struct DescribeLogDirsRequest *)r->body)->Topics.n = -1;
+    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
+    return r;
+}
+
+static Request *all_topics_request(void)
+{
+    Request *r = metadata_request();
+    ((struct MetadataRequest *)r->body)->Topics.n = -1;
+    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
+    return r;
+}
+
+/* ---- responses ---- */
+
+/* A future log is on its way between two log dirs of the broker, and the metadata log is no topic. */
+static void add_logs(struct check_log_dir *dir, const struct DescribeLogDirsResponse_DescribeLogDirsResult *told)
+{
+    WIRE_FOREACH (t, told->Topics) {
+        WIRE_FOREACH (p, t->Partitions) {
+            g_autofree char *name = partition_name(t->Name, p->PartitionIndex);
+            if (!p->IsFutureKey && strcmp(t->Name, "__cluster_metadata") != 0)
+                check_log_dir_add(dir, name, t->Name, p->PartitionIndex, NULL, /* is_stray= */ false);
+        }
+    }
+}
+
+static void read_logs(struct survey *survey, struct surveyed_broker *broker, const Request *r)
+{
+    const struct DescribeLogDirsResponse *response = r->response;
+    int code = response ? log_dirs_error(response) : KERR_NONE;
+    if (!response || code != KERR_NONE) {
+        survey_add_unseen(survey, "the logs of broker %d (%s)", broker->id, response ? kafka_error_name(code) : r->why);
+        return;
+    }
+    WIRE_FOREACH (dir, response->Results) {
+        if (dir->ErrorCode != KERR_NONE)
+            survey_add_unseen(survey, "log dir %s of broker %d (it is offline)", dir->LogDir, broker->id);
+        else if (!log_dir_is_remote(dir->LogDir))
+            add_logs(check_log_dirs_add(broker->log_dirs, dir->LogDir), dir);
+    }
+}
+
+static void read_cache(struct survey *survey, struct surveyed_broker *broker, const Request *r)
+{
+    const struct MetadataResponse *response = r->response;
+    if (!response) {
+        survey_add_unseen(survey, "the metadata cache of broker %d (%s)", broker->id, r->why);
+        return;
+    }
+    WIRE_FOREACH (t, response->Topics)
+        if (t->Name && !topic_name_why_bad(t->Name) && t->Partitions.n > 0)
+            g_ptr_array_add(broker->cached_topics, g_strdup(t->Name));
+}
+
+/* The responses can be large, so only those of a few brokers are kept at a time. */
+static void ask_some(struct client *client, struct mirror *tree, const GPtrArray *local, const int32_t *ids, guint n,
+        struct survey *survey)
+{
+    g_autoptr(GPtrArray) logs = request_list_new(), caches = request_list_new();
+    struct permissions permissions = {0};
+    bool has_caches = !dialect_of(tree).kraft; /* A KRaft broker's cache is the metadata log. */
+    for (guint i = 0; i < n; i++) {
+        g_ptr_array_add(logs, is_local(local, ids[i]) ? NULL : all_logs_request());
+        g_ptr_array_add(caches, has_caches ? all_topics_request() : NULL);
+        if (logs->pdata[i])
+            request_send_to(logs->pdata[i], client, tree, ids[i]);
+        if (caches->pdata[i])
+            request_send_to(caches->pdata[i], client, tree, ids[i]);
+    }
+    for (guint i = 0; i < n; i++) {
+        struct surveyed_broker *broker = survey_add_broker(survey, ids[i]);
+        if (logs->pdata[i]) {
+            request_wait_offered(logs->pdata[i], client, &permissions);
+            read_logs(survey, broker, logs->pdata[i]);
+        }
+        if (caches->pdata[i]) {
+            request_wait(caches->pdata[i]);
+            read_cache(survey, broker, caches->pdata[i]);
+        }
+    }
+}
+
+void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *local, struct survey *survey)
+{
+    enum { BROKERS_AT_ONCE = 8 };
+    g_autoptr(GArray) ids = lookup_brokers(tree);
+    survey->has_asked = true;
+    for (guint i = 0; i < ids->len; i += BROKERS_AT_ONCE)
+        ask_some(client, tree, local, &g_array_index(ids, int32_t, i), MIN(ids->len - i, BROKERS_AT_ONCE), survey);
+}

@@ -1,0 +1,9 @@
+#pragma once
+/* Asks running brokers which logs and topics they hold, for --check. */
+#include "controller/check/survey.h"
+
+struct client;
+
+/* Asks each broker that is registered in `tree`, and blocks. A broker is not asked for its logs if `local` (struct
+ * check_broker) has read its log dirs from this machine. What a broker does not tell goes into `survey->unseen`. */
+void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *local, struct survey *survey);

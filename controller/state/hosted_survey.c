@@ -1,0 +1,151 @@
+#include "controller/state/hosted_survey.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include "controller/broker/broker.h"
+#include "controller/disk/log_names.h"
+
+enum { STALL_SECONDS = 5 };
+
+/* The thread owns the survey until it has been joined. */
+struct disk_scan {
+    pthread_t thread;
+    struct survey *survey;
+    atomic_uint entries; /* how many it has read, which shows whether it makes progress */
+};
+
+/* ---- the brokers' memory ---- */
+
+static void add_broker(void *survey, const struct hosted_view *b)
+{
+    struct survey *s = survey;
+    if (!b->now.core) {
+        survey_add_unseen(s, "log dirs of broker %d (it is %s)", b->id, b->state);
+        return;
+    }
+    struct surveyed_broker *broker = survey_add_broker(s, b->id);
+    g_autoptr(GPtrArray) topics = metadata_cache_topics(broker_metadata(b->now.core));
+    for (guint i = 0; i < topics->len; i++)
+        g_ptr_array_add(broker->cached_topics, g_strdup(topics->pdata[i]));
+    for (size_t i = 0; i < b->now.n_log_dirs; i++) {
+        if (b->online[i])
+            check_log_dirs_add(broker->log_dirs, b->now.log_dirs[i]);
+        else
+            survey_add_unseen(s, "log dir %s (it is offline)", b->now.log_dirs[i]);
+    }
+    s->is_of_copy |= full_logs_adopt(b->now.full_logs); /* Adopted log dirs come with a tree from a backup. */
+}
+
+/* ---- their disks ---- */
+
+/* Returns 0 or an errno. Only the names are read, because opening every replica would take long on a large cluster. */
+static int list_log_dir(struct disk_scan *scan, struct check_log_dir *dir)
+{
+    DIR *entries = opendir(dir->path);
+    if (!entries)
+        return errno;
+    for (;;) {
+        char topic[NAME_MAX + 1];
+        int32_t partition;
+        errno = 0;
+        const struct dirent *e = readdir(entries);
+        if (!e)
+            break;
+        scan->entries++;
+        bool is_directory = e->d_type == DT_DIR || e->d_type == DT_UNKNOWN;
+        enum log_name_kind kind = is_directory ? log_name_parse(e->d_name, topic, &partition) : LOG_UNKNOWN;
+        if (kind == LOG_CURRENT || kind == LOG_STRAY)
+            check_log_dir_add(dir, e->d_name, topic, partition, NULL, kind == LOG_STRAY);
+    }
+    int err = errno;
+    closedir(entries);
+    return err;
+}
+
+static void *list_log_dirs(void *disk_scan)
+{
+    struct disk_scan *scan = disk_scan;
+    pthread_setname_np(pthread_self(), "scan");
+    for (guint b = 0; b < scan->survey->brokers->len; b++) {
+        const struct surveyed_broker *broker = scan->survey->brokers->pdata[b];
+        for (guint i = 0; i < broker->log_dirs->len; i++) {
+            struct check_log_dir *dir = broker->log_dirs->pdata[i];
+            int err = list_log_dir(scan, dir);
+            if (err != 0)
+                survey_add_unseen(scan->survey, "log dir %s (%s)", dir->path, g_strerror(err));
+        }
+    }
+    return NULL;
+}
+
+/* Returns false if the scan has stopped making progress. */
+static bool await_scan(struct disk_scan *scan)
+{
+    for (;;) {
+        unsigned before = scan->entries;
+        struct timespec deadline;
+        clock_gettime(CLOCK_REALTIME, &deadline);
+        deadline.tv_sec += STALL_SECONDS;
+        if (pthread_timedjoin_np(scan->thread, NULL, &deadline) == 0)
+            return true;
+        if (scan->entries == before)
+            return false;
+    }
+}
+
+/* Frees the scan and returns true if its thread has ended. */
+static bool collect(struct disk_scan *scan)
+{
+    if (pthread_tryjoin_np(scan->thread, NULL) != 0)
+        return false;
+    survey_free(scan->survey);
+    g_free(scan);
+    return true;
+}
+
+void disk_scan_abandon(struct disk_scan *scan)
+{
+    if (scan && !collect(scan))
+        pthread_detach(scan->thread);
+}
+
+/* ---- the whole ---- */
+
+static struct survey *new_survey(void)
+{
+    struct survey *s = survey_new();
+    s->is_hosted = s->has_asked = true;
+    return s;
+}
+
+static struct survey *failed_survey(const char *why)
+{
+    struct survey *s = new_survey();
+    survey_add_unseen(s, "log dirs and metadata caches of the brokers (%s)", why);
+    return s;
+}
+
+struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *brokers, struct disk_scan **stuck)
+{
+    static const char hangs[] = "a disk does not respond";
+    if (*stuck && !collect(*stuck))
+        return failed_survey(hangs);
+    *stuck = NULL;
+    g_autofree struct disk_scan *scan = g_new0(struct disk_scan, 1);
+    scan->survey = new_survey();
+    scan->survey->assignments = survey_assignments(tree);
+    scan->survey->is_unconfirmed = !scan->survey->assignments;
+    int err = brokers->inspect(brokers->ctx, -1, add_broker, scan->survey);
+    if (err == 0)
+        err = pthread_create(&scan->thread, NULL, list_log_dirs, scan);
+    if (err != 0) {
+        survey_free(scan->survey);
+        return failed_survey(g_strerror(err));
+    }
+    if (await_scan(scan))
+        return scan->survey;
+    *stuck = g_steal_pointer(&scan);
+    return failed_survey(hangs);
+}

@@ -1,0 +1,13 @@
+#pragma once
+/* Finds out which logs and topics the hosted brokers hold, for `.state/check`. */
+#include "controller/check/survey.h"
+#include "controller/kafka/ports.h"
+
+/* A listing of the log dirs that a hanging disk has kept from ending. */
+struct disk_scan;
+
+/* Blocks. `*stuck` is NULL at first, and is kept from one call to the next, so that a hanging disk delays only one call
+ * and holds only one thread. Calls with the same `stuck` must not overlap. */
+struct survey *hosted_survey(struct mirror *tree, const struct brokers_port *brokers, struct disk_scan **stuck);
+/* Does not wait for the disk. Accepts NULL. */
+void disk_scan_abandon(struct disk_scan *scan);

@@ -1,0 +1,148 @@
+/* Which logs and cached topics are leftovers. People delete what a finding names, so most cases must have none. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include <string.h>
+#include "controller/check/report.h"
+#include "controller/check/survey.h"
+#include "fs/saved/text.h"
+
+#define ID "Rk3Jd7gWSxKJ1mR0yv0q9A"
+#define OTHER_ID "b1Xy7gWSTxKJ1mR0yv0q9Q"
+#define ROOTS "/\n/brokers\n/brokers/topics\n"
+#define KRAFT "/kraft\n"
+#define TOPIC(partitions)                                                                                              \
+    "/brokers/topics/t data={\"version\":3,\"topic_id\":\"" ID "\",\"partitions\":" partitions "}\n"
+#define STATE(data)                                                                                                    \
+    "/brokers/topics/t/partitions\n/brokers/topics/t/partitions/1\n/brokers/topics/t/partitions/1/state data=" data "\n"
+#define IN_SYNC(isr) STATE("{\"controller_epoch\":1,\"leader\":-1,\"version\":1,\"leader_epoch\":0,\"isr\":" isr "}")
+#define ASSIGNED TOPIC("{\"0\":[1],\"1\":[1,2]}")
+#define MOVED TOPIC("{\"0\":[1],\"1\":[1,3]}")
+
+static struct mirror *load(const char *nodes)
+{
+    struct data_tree *data = data_tree_new();
+    struct mirror *tree = mirror_new(NULL, NULL);
+    g_autofree char *dump = g_strconcat(ROOTS, nodes, NULL), *why = NULL;
+    if (saved_text_read(dump, strlen(dump), data, &why) < 0)
+        fail_msg("%s", why);
+    data_tree_walk(data, "/", mirror_load, tree);
+    data_tree_free(data);
+    return tree;
+}
+
+/* Broker 2 has the log t-1, and t in its cache. `other` is the second reading of the tree, or NULL. */
+static struct survey *survey_of(const char *other, const char *log_id)
+{
+    struct survey *s = survey_new();
+    struct surveyed_broker *broker = survey_add_broker(s, 2);
+    check_log_dir_add(check_log_dirs_add(broker->log_dirs, "/it's here"), "t-1", "t", 1, log_id, false);
+    g_ptr_array_add(broker->cached_topics, g_strdup("t"));
+    if (other) {
+        struct mirror *tree = load(other);
+        s->assignments = survey_assignments(tree);
+        mirror_free(tree);
+    }
+    return s;
+}
+
+static char *report(const char *nodes, const struct survey *survey, bool incomplete)
+{
+    struct mirror *tree = load(nodes);
+    struct check_report *r =
+            check_run(&(struct check_source){.tree = tree, .survey = survey, .incomplete = incomplete});
+    char *text = report_text(r, false);
+    check_report_free(r);
+    mirror_free(tree);
+    return text;
+}
+
+static void test_which_logs_are_left_over(void **state)
+{
+    static const struct {
+        const char *name, *tree, *other, *log_id;
+        const char *origin; /* NULL if the log is no leftover */
+    } cases[] = {
+            {"no topic", "", "", ID, "a deleted topic\n"},
+            {"assigned", ASSIGNED, ASSIGNED, ID, NULL},
+            {"assigned only in the tree", ASSIGNED, "", ID, NULL},
+            {"assigned only in the other reading", "", ASSIGNED, ID, NULL},
+            {"moved away", MOVED IN_SYNC("[1,3]"), MOVED, ID, "a replica that was moved away"},
+            {"moved here meanwhile", MOVED, ASSIGNED, ID, NULL},
+            {"dropped from the assignment by hand, but in sync", MOVED IN_SYNC("[1,2]"), NULL, ID, NULL},
+            {"moved away, with a state that cannot be read", MOVED STATE("{"), NULL, ID, NULL},
+            {"a new topic with fewer partitions", TOPIC("{\"0\":[2]}"), NULL, OTHER_ID, "a deleted topic of the same"},
+            {"a bare directory", "/brokers/topics/t\n", NULL, ID, "a deleted topic of the same"},
+            {"a lost assignment", "/brokers/topics/t\n" IN_SYNC("[1]"), NULL, ID, NULL},
+            {"an emptied assignment", TOPIC("{}") IN_SYNC("[1]"), NULL, ID, NULL},
+            {"an assignment that cannot be read", "/brokers/topics/t data={\n", NULL, ID, NULL},
+            {"an empty list of replicas", TOPIC("{\"0\":[1],\"1\":[]}"), NULL, ID, NULL},
+            {"an id that an old tool has replaced", ASSIGNED, NULL, OTHER_ID, NULL},
+            {"another id on KRaft", ASSIGNED KRAFT, NULL, OTHER_ID, "a deleted topic of the same"},
+            {"no id on KRaft", ASSIGNED KRAFT, NULL, NULL, NULL},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autoptr(Survey) survey = survey_of(cases[i].other, cases[i].log_id);
+        g_autofree char *text = report(cases[i].tree, survey, false);
+        g_autofree char *expected = g_strconcat("it is left over from ", cases[i].origin, NULL);
+        if ((strstr(text, expected) != NULL) != (cases[i].origin != NULL))
+            fail_msg("%s:\n%s", cases[i].name, text);
+    }
+}
+
+static void test_a_cached_topic_must_be_absent_from_both_readings(void **state)
+{
+    static const char *const readings[] = {"", MOVED};
+    for (int tree = 0; tree < 2; tree++) {
+        for (int other = 0; other < 2; other++) {
+            g_autoptr(Survey) survey = survey_of(readings[other], ID);
+            g_autofree char *text = report(readings[tree], survey, false);
+            assert_int_equal(strstr(text, "topic-cache-leftover") != NULL, !tree && !other);
+        }
+    }
+}
+
+static void test_an_unknown_tree_has_no_leftovers(void **state)
+{
+    g_autoptr(Survey) survey = survey_of(NULL, ID);
+    g_autofree char *whole = report("", survey, false), *damaged = report("", survey, true);
+    survey->is_unconfirmed = true;
+    g_autofree char *unconfirmed = report("", survey, false);
+    assert_non_null(strstr(whole, "-leftover"));
+    assert_null(strstr(damaged, "-leftover"));
+    assert_null(strstr(unconfirmed, "-leftover"));
+}
+
+static void test_the_removal_is_a_quoted_comment(void **state)
+{
+    g_autoptr(Survey) survey = survey_of(NULL, ID);
+    g_autofree char *text = report("", survey, false);
+    assert_true(
+            g_regex_match_simple("^ +# .*stop broker 2.*: rm -r '/it'\\\\''s here/t-1'$", text, G_REGEX_MULTILINE, 0));
+    assert_false(g_regex_match_simple("^ +[^ #]", text, G_REGEX_MULTILINE, 0));
+}
+
+/* ZooKeeper follows the KRaft controller with a delay, and not at all once the migration is finished. */
+static void test_a_migrating_tree_may_be_old(void **state)
+{
+    g_autoptr(Survey) survey = survey_of(NULL, ID);
+    g_autofree char *text = report("/controller data={\"version\":2,\"brokerid\":3000,\"kraftControllerEpoch\":1}\n"
+                                   "/migration data={\"kraft_metadata_offset\":5}\n",
+            survey, false);
+    assert_non_null(strstr(text, "a deleted topic. The topic may be newer"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            cmocka_unit_test(test_which_logs_are_left_over),
+            cmocka_unit_test(test_a_cached_topic_must_be_absent_from_both_readings),
+            cmocka_unit_test(test_an_unknown_tree_has_no_leftovers),
+            cmocka_unit_test(test_the_removal_is_a_quoted_comment),
+            cmocka_unit_test(test_a_migrating_tree_may_be_old),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
