@@ -182,7 +182,7 @@ void election_elect(struct controller *c)
 /* ---- resign ---- */
 
 /* Everything goes at once: no timer, request or memory of this epoch is left (KAFKA-1578, KAFKA-5310). */
-void election_resign(struct controller *c)
+void election_resign(struct controller *c, const char *why)
 {
     c->moved = false;
     if (!c->active) {
@@ -194,6 +194,8 @@ void election_resign(struct controller *c)
     context_clear(&c->ctx);
     c->active = false;
     c->retry = c->retried = false;
+    /* The reason has its own line, because scripts match the next one as a whole. */
+    emit(c, "resigns: %s", why);
     emit(c, "resigned epoch %d", c->epoch);
     c->epoch = 0;
     c->epoch_zk_version = 0;
@@ -204,13 +206,13 @@ void election_check(struct controller *c)
 {
     struct zstat stat;
     if (c->active && !still_mine(c, &stat)) {
-        election_resign(c);
+        election_resign(c, "/controller was removed or replaced");
     }
 }
 
 void election_give_up(struct controller *c)
 {
-    election_resign(c);
+    election_resign(c, c->why_moved);
     give_back(c);
 }
 

@@ -40,8 +40,9 @@ struct controller {
     struct controller_env env;
     bool active;
     bool moved;
-    bool retry;   /* something could not be written for want of space: the next event tries again */
-    bool retried; /* in vain */
+    char why_moved[128]; /* valid while `moved` is set */
+    bool retry;          /* something could not be written for want of space: the next event tries again */
+    bool retried;        /* in vain */
     /* of /controller_epoch, as this controller won it */
     int32_t epoch, epoch_zk_version;
     int64_t epoch_czxid;

@@ -50,7 +50,8 @@ static void control_response(struct controller *c, const struct controller_event
          * /controller_epoch or set it back. In both cases a new election helps, since it leads to a higher epoch. But
          * none leads above a number that leaves no room. */
         if (controller_epoch_seen(c, e->response->controller_epoch)) {
-            c->moved = true;
+            controller_moved(
+                    c, "broker %d has seen the later controller epoch %d", e->broker_id, e->response->controller_epoch);
         } else {
             complain(c, ERANGE, "/controller_epoch",
                     "broker %d has seen controller epoch %d, and rejects lower epochs until it restarts (rm and touch "
@@ -175,8 +176,10 @@ static void handle(struct controller *c, struct controller_event *e)
         }
         break;
     case EVENT_EXPIRE:
+        election_resign(c, SESSION_EXPIRED);
+        break;
     case EVENT_SHUTDOWN:
-        election_resign(c);
+        election_resign(c, "its broker is shutting down");
         break;
     case EVENT_EPOCH_CHANGE: /* an active controller learns it from its next write, as in Kafka */
         if (!c->active) {

@@ -19,6 +19,18 @@ bool controller_epoch_seen(struct controller *c, int32_t epoch)
     return true;
 }
 
+void controller_moved(struct controller *c, const char *fmt, ...)
+{
+    if (c->moved) {
+        return;
+    }
+    va_list args;
+    va_start(args, fmt);
+    g_vsnprintf(c->why_moved, sizeof c->why_moved, fmt, args);
+    va_end(args);
+    c->moved = true;
+}
+
 struct txn *fenced_txn(const struct controller *c)
 {
     g_assert(c->active);
@@ -54,6 +66,20 @@ static bool means_moved(const struct txn *txn)
            (txn->ops[0].rc == ZBADVERSION || txn->ops[0].rc == ZNONODE);
 }
 
+static const char *why_moved(const struct txn *txn)
+{
+    if (txn->rc == ZSESSIONEXPIRED) {
+        return SESSION_EXPIRED;
+    }
+    if (txn->rc == ZCONNECTIONLOSS) {
+        return "the outcome of one of its writes is unknown";
+    }
+    if (txn->ops[0].rc == ZNONODE) {
+        return "its write was fenced, because /controller_epoch was removed";
+    }
+    return "its write was fenced, because /controller_epoch has changed since its election";
+}
+
 void fenced_run(struct controller *c, GPtrArray *txns)
 {
     if (c->moved) {
@@ -67,7 +93,9 @@ void fenced_run(struct controller *c, GPtrArray *txns)
     }
     c->env.run(c->env.ctx, (struct txn **)txns->pdata, txns->len);
     for (guint i = 0; i < txns->len; i++) {
-        c->moved = c->moved || means_moved(txns->pdata[i]);
+        if (means_moved(txns->pdata[i])) {
+            controller_moved(c, "%s", why_moved(txns->pdata[i]));
+        }
         c->retry = c->retry || ((struct txn *)txns->pdata[i])->rc == ZSTORENOSPACE;
     }
 }

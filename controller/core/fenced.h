@@ -2,6 +2,11 @@
 /* Transactions that only the controller of this epoch may do. */
 #include "controller/core/core.h"
 
+#define SESSION_EXPIRED "its session has expired"
+
+/* Sets `moved`, so that the controller resigns after the current event. The first reason is logged then. */
+void controller_moved(struct controller *c, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+
 /* A new one that begins with the check of /controller_epoch. */
 struct txn *fenced_txn(const struct controller *c);
 /* Runs them as one pipeline. Each then has rc ZOK or the reason; frees nothing. */

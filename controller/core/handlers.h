@@ -4,7 +4,7 @@
 
 /* ---- controller_election.c (KafkaController.elect, resign) ---- */
 void election_elect(struct controller *c);
-void election_resign(struct controller *c);
+void election_resign(struct controller *c, const char *why);
 /* /controller is not mine any more (or is it?): resigns if so (maybeResign). */
 void election_check(struct controller *c);
 /* Fenced off: resign and give /controller back if it is still mine; and elect again. */

@@ -59,7 +59,9 @@ void give_way(struct controller *c, const struct partition *p, const struct lead
     g_autofree char *path = partition_state_path(p);
     complain(c, ESTALE, path, "the state's controller_epoch %d is above the current controller's epoch %d",
             l->controller_epoch, c->epoch);
-    c->moved = controller_epoch_seen(c, l->controller_epoch) || c->moved;
+    if (controller_epoch_seen(c, l->controller_epoch)) {
+        controller_moved(c, "a partition's state has the later controller epoch %d", l->controller_epoch);
+    }
 }
 
 int read_valid_partition_state(struct controller *c, const struct partition *p, struct leader_and_isr *ret)

@@ -111,6 +111,31 @@ static void epoch_set_back(void **state)
     expect_state(w, "d", 0, "leader 2 epoch 0 isr 2");
 }
 
+static void expect_resignation(struct world *w, const char *why)
+{
+    g_autofree char *text = g_strconcat(" resigns: ", why, NULL);
+    expect_said(w->event_log, text);
+    g_string_truncate(w->event_log, 0);
+}
+
+static void a_resignation_has_a_reason(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
+    world_delete(w, "/controller");
+    expect_resignation(w, "/controller was removed");
+    world_set(w, "/controller_epoch", "57");
+    world_topic(w, "b", "{\"0\":[2]}");
+    expect_resignation(w, "its write was fenced, because /controller_epoch has changed");
+    world_delete(w, "/controller_epoch");
+    world_topic(w, "c", "{\"0\":[2]}");
+    expect_resignation(w, "its write was fenced, because /controller_epoch was removed");
+    world_set(w, STATE_OF_A0, "{\"controller_epoch\":70,\"leader\":1,\"version\":1,\"leader_epoch\":5,\"isr\":[1]}");
+    expect_resignation(w, "a partition's state has the later controller epoch 70");
+    world_arm(w, FAULT_FAIL, 1, ZCONNECTIONLOSS);
+    world_topic(w, "d", "{\"0\":[2]}");
+    expect_resignation(w, "the outcome of one of its writes is unknown");
+}
+
 /* KAFKA-4229: elected again and again. */
 static void kafka_4229(void **state)
 {
@@ -239,6 +264,7 @@ int main(void)
             cmocka_unit_test(reelection_among_strange_nodes),
             cmocka_unit_test(epoch_edited),
             cmocka_unit_test(epoch_set_back),
+            cmocka_unit_test(a_resignation_has_a_reason),
             cmocka_unit_test(kafka_4229),
             cmocka_unit_test(kafka_5310),
             cmocka_unit_test(kafka_6082),
