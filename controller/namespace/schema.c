@@ -215,10 +215,15 @@ bool schema_needs_value(const char *path)
 
 /* ---- names ---- */
 
-static bool is_sequential_name(const char *path, const char *name)
+static const char *prefix_in_parent(const char *path)
 {
     g_autofree char *parent = path_parent(path);
-    const char *prefix = kafka_sequential_prefix(NULL, parent);
+    return kafka_sequential_prefix(NULL, parent);
+}
+
+static bool is_sequential_name(const char *path, const char *name)
+{
+    const char *prefix = prefix_in_parent(path);
     if (!g_str_has_prefix(name, prefix))
         return false;
     size_t digits = strlen(name + strlen(prefix));
@@ -240,9 +245,7 @@ static const char *why_bad_name(enum name_rule rule, const char *path, const cha
     case NAME_BROKER_OR_DEFAULT:
         return path_number(name, &id) || strcmp(name, "<default>") == 0 ? NULL : "expected a broker id or <default>";
     case NAME_SEQUENTIAL:
-        return is_sequential_name(path, name)
-                       ? NULL
-                       : "expected this directory's notification prefix, followed by a sequence number";
+        return is_sequential_name(path, name) ? NULL : "expected this directory's notification prefix";
     }
     return NULL;
 }
@@ -253,6 +256,9 @@ int schema_check_name(const char *path, char **ret_why)
     const char *name = path_name(path), *why = rule ? why_bad_name(rule->name, path, name) : NULL;
     if (!why)
         return 0;
+    if (rule->name == NAME_SEQUENTIAL)
+        return explain(EINVAL, ret_why, "invalid name \"%s\": %s %s, alone or followed by a sequence number",
+                text_clip(name), why, prefix_in_parent(path));
     return explain(EINVAL, ret_why, "invalid name \"%s\": %s", text_clip(name), why);
 }
 

@@ -41,6 +41,16 @@ NOTE='{"version":2,"entity_path":"topics/t"}'
     is "$(leader t 0)" 1
 }
 
+@test "the error for an invalid name gives the directory's prefix" {
+    local prefix
+    mkdir -p "$M"/{kafka-acl-changes,kafka-acl-extended-changes,delegation_token/token_changes}
+    for prefix in config/changes/config_change_ isr_change_notification/isr_change_ log_dir_event_notification/log_dir_event_ \
+        kafka-acl{,-extended}-changes/acl_changes_ delegation_token/token_changes/token_change_; do
+        refused "$EINVAL" put_line "$M/${prefix%/*}/note_1" "$NOTE"
+        reason "prefix ${prefix##*/}, alone or followed by a sequence number"
+    done
+}
+
 @test "four writers at once: every note becomes a node of its own" {
     writers=()
     for w in 1 2 3 4; do
