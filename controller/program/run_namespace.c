@@ -9,7 +9,6 @@
 #include <sys/mount.h>
 #include <sys/syscall.h>
 #include <unistd.h>
-#include "controller/program/run_place.h"
 #include "fs/base/explain.h"
 #include "fs/base/procfs.h"
 #include "fs/fuse/mount.h"

@@ -1,12 +1,10 @@
 #include "controller/program/run_place.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <glib.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 #include "fs/base/explain.h"
 #include "fs/fuse/mountpoint.h"
@@ -25,26 +23,6 @@ char *run_place_name(const char *source)
     return g_strndup(*start ? start : "cluster", MAX_LEN);
 }
 
-static int check_device(char **ret_why)
-{
-    enum { MISC_MAJOR = 10, FUSE_MINOR = 229 };
-    struct stat st;
-    int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
-    int err = fd < 0 || fstat(fd, &st) < 0 ? errno : 0;
-    if (err == 0 && (!S_ISCHR(st.st_mode) || st.st_rdev != makedev(MISC_MAJOR, FUSE_MINOR)))
-        err = ENODEV;
-    if (fd >= 0)
-        close(fd);
-    if (err == 0)
-        return 0;
-    const char *remedy = "A container needs --device /dev/fuse";
-    if (err == EACCES)
-        remedy = "As root, run `chmod 666 /dev/fuse`";
-    else if (err == ENOENT)
-        remedy = "A container needs --device /dev/fuse, and any other machine `modprobe fuse`";
-    return explain(-err, ret_why, "/dev/fuse: %s. %s; " WITHOUT_FUSE, strerror(err), remedy);
-}
-
 /* A script that empties /tmp does not look into the user's runtime directory. */
 static const char *choose_parent(void)
 {
@@ -56,7 +34,7 @@ static const char *choose_parent(void)
 
 int run_place_make(const char *source, bool is_shared, char **ret_mountpoint, char **ret_why)
 {
-    int rc = check_device(ret_why);
+    int rc = mountpoint_check_device(ret_why);
     if (rc < 0)
         return rc;
     const char *parent = choose_parent();

@@ -2,8 +2,6 @@
 /* Where --run mounts: a directory with the source's name, inside a new private one. */
 #include <stdbool.h>
 
-#define WITHOUT_FUSE "--cat reads files without a mount"
-
 /* A short name of the source that is safe in a path and in a shell. To be freed. */
 char *run_place_name(const char *source);
 /* Makes the directory. `is_shared`: other users may pass through. 0, or -errno with one line. `*ret_mountpoint` is to

@@ -12,6 +12,7 @@
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/gate.h"
+#include "fs/fuse/mountpoint.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/prompts.h"
@@ -224,9 +225,7 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
         return rc;
     if (fuse_session_mount(m->session, config->mountpoint) != 0) {
         g_autofree char *said = take_fuse_says("cannot mount");
-        *ret_why = g_strdup_printf("%s (a container needs --device /dev/fuse --cap-add SYS_ADMIN; a user other than "
-                                   "root needs fusermount3, from the package fuse3; --cat needs neither)",
-                said);
+        *ret_why = mountpoint_explain_failure(said);
         fuse_session_destroy(m->session);
         mount_free(m);
         return -EIO;

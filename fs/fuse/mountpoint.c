@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -132,6 +134,38 @@ const char *mountpoint_helper(void)
         return "fusermount";
 #endif
     return "fusermount3";
+}
+
+int mountpoint_check_device(char **ret_why)
+{
+    enum { MISC_MAJOR = 10, FUSE_MINOR = 229 };
+    struct stat st;
+    int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
+    int err = fd < 0 || fstat(fd, &st) < 0 ? errno : 0;
+    if (err == 0 && (!S_ISCHR(st.st_mode) || st.st_rdev != makedev(MISC_MAJOR, FUSE_MINOR)))
+        err = ENODEV;
+    if (fd >= 0)
+        close(fd);
+    if (err == 0)
+        return 0;
+    const char *remedy = "A container needs --device /dev/fuse";
+    if (err == EACCES)
+        remedy = "As root, run `chmod 666 /dev/fuse`";
+    else if (err == ENOENT)
+        remedy = "A container needs --device /dev/fuse, and any other machine `modprobe fuse`";
+    return explain(-err, ret_why, "/dev/fuse: %s. %s; " WITHOUT_FUSE, strerror(err), remedy);
+}
+
+char *mountpoint_explain_failure(const char *said)
+{
+    char *why = NULL;
+    if (mountpoint_check_device(&why) < 0)
+        return why;
+    g_autofree char *helper = g_find_program_in_path(mountpoint_helper());
+    if (!helper && geteuid() != 0)
+        return g_strdup_printf(
+                "%s (a user other than root needs fusermount3, from the package fuse3; " WITHOUT_FUSE ")", said);
+    return g_strdup_printf("%s (a container needs --cap-add SYS_ADMIN; " WITHOUT_FUSE ")", said);
 }
 
 static int detach(const char *mountpoint)

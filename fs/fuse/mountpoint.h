@@ -1,6 +1,8 @@
 #pragma once
 /* Is the mount point fit to be mounted on? */
 
+#define WITHOUT_FUSE "--cat reads files without a mount"
+
 /* The absolute path without links; the last component may be a dead mount, which does not answer. To be freed; NULL
  * with errno. */
 char *mountpoint_resolve(const char *path);
@@ -17,3 +19,8 @@ char *mounted_minor(const char *mountpoint);
 /* The name of the program that mounts and unmounts for users other than root; it may not be installed. It is
  * fusermount3, but the static file uses fusermount if PATH has only that. */
 const char *mountpoint_helper(void);
+/* Returns 0 if this user can open /dev/fuse, or else -errno with the cause and its remedy. */
+int mountpoint_check_device(char **ret_why);
+/* Returns why a mount has failed, with advice that fits this machine. `said` is libfuse's message. The caller frees the
+ * result. */
+char *mountpoint_explain_failure(const char *said);

@@ -151,9 +151,17 @@ kafkafs zk://zk1:2181,zk2:2181/kafka"
 
 @test "without /dev/fuse, and without the right to mount" {
     export KAFKAFS C M
-    refused "device not found, try 'modprobe fuse' first (a container needs --device /dev/fuse" \
+    refused "/dev/fuse: $ENOENT. A container needs --device /dev/fuse" \
         unshare -m --propagation private bash -c 'mount -t tmpfs none /dev && : >/dev/null && "$KAFKAFS" "$C" "$M"'
     refused "--cap-add SYS_ADMIN" setpriv --bounding-set -sys_admin --inh-caps -sys_admin "$KAFKAFS" "$C" "$M"
+}
+
+@test "a user who may not open /dev/fuse is told that, and not to install fuse3" {
+    # shellcheck disable=SC2016 # the inner shell expands it
+    run ! unshare -m --propagation private bash -ec 'exec 5<"$0"; mount -t tmpfs none /tmp; cd /tmp
+        install /dev/fd/5 kafkafs; mknod -m 600 fuse c 10 229; mount --bind fuse /dev/fuse; install -d -o nobody mnt
+        setpriv --reuid nobody --regid nogroup --clear-groups ./kafkafs --brokers=1 cluster mnt' "$KAFKAFS"
+    [[ $output == *"/dev/fuse: $EACCES. As root, run \`chmod 666 /dev/fuse\`"* && $output != *fuse3* ]] || fail "$output"
 }
 
 @test "--brokers=N writes the files of a new cluster, and uses them" {
