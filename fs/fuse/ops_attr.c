@@ -108,10 +108,10 @@ static void set_size(fuse_req_t req, struct inode *i, off_t size, struct fuse_fi
         refuse_in_state(req, EPERM, REQ_SET, i->virtual_file->path);
     else if (size < 0)
         refuse_inode(req, EINVAL, i, "the size is negative");
-    else if (size > MAX_STAGED)
-        refuse_size(req, i, EFBIG);
     else if (h && h->inode == i && (h->flags & O_ACCMODE) != O_RDONLY)
         write_truncate(req, h, (size_t)size);
+    else if (size > MAX_STAGED)
+        refuse_size(req, i, EFBIG);
     else
         truncate_by_path(req, i, (size_t)size);
     handle_unref(h);

@@ -60,12 +60,16 @@ void virtual_write(fuse_req_t req, struct handle *h, const char *data, size_t le
     if (!h->staging)
         h->staging = staging_new(&m->budget, MAX_STATE_VALUE);
     int rc = staging_write(h->staging, staging_len(h->staging), data, len);
-    if (rc < 0)
+    if (rc < 0) {
+        /* The close must not take the beginning of the refused value for a whole one. */
+        staging_truncate(h->staging, 0);
+        h->failed = -rc;
         refuse_inode(req, -rc, h->inode, NULL);
-    else if (len > 0 && data[len - 1] == '\n')
+    } else if (len > 0 && data[len - 1] == '\n') {
         send_value(req, h, len);
-    else
+    } else {
         fuse_reply_write(req, len);
+    }
 }
 
 void virtual_flush(fuse_req_t req, struct handle *h)

@@ -59,9 +59,11 @@ static bool refused_at_once(fuse_req_t req, struct handle *h)
         return false;
     g_autofree char *path = inode_path(m->inodes, h->inode), *why = NULL;
     int err = m->policy->may_write(m->policy->ctx, path, !inode_has_node(m->inodes, h->inode), &why);
-    if (err != 0)
-        refuse(req, err, path, "%s", why);
-    return err != 0;
+    if (err == 0)
+        return false;
+    h->state = write_state_after(h->state, WRITE_REFUSED);
+    refuse(req, err, path, "%s", why);
+    return true;
 }
 
 static void write_opaque(fuse_req_t req, struct handle *h, const char *data, size_t len, off_t off)
@@ -94,12 +96,22 @@ void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, 
         write_checked(req, h, data, len, off);
 }
 
+/* A value that has begun can still be completed. */
+static void refuse_truncation(fuse_req_t req, struct handle *h)
+{
+    if (h->state == WRITE_NONE)
+        h->state = WRITE_REFUSED;
+    refuse_size(req, h->inode, EFBIG);
+}
+
 void write_truncate(fuse_req_t req, struct handle *h, size_t len)
 {
     if (is_busy(h))
         refuse_inode(req, EBUSY, h->inode, NULL);
     else if (h->failed != 0)
         fuse_reply_err(req, h->failed);
+    else if (len > MAX_STAGED)
+        refuse_truncation(req, h);
     else if (is_taken_at_close(mount_of(req), h))
         truncate_at_close(req, h, len);
     else if (h->inode->format == FORMAT_OPAQUE)

@@ -63,7 +63,12 @@ static void staged(fuse_req_t req, struct handle *h, size_t from, enum answer an
         value_commit(req, h, answer, count);
         return;
     }
-    h->state = verdict == VERDICT_PREFIX ? WRITE_BEGUN : WRITE_NONE;
+    /* Bash's echo still writes its final newline after a write has failed. That begins no new value, so the last close
+     * has nothing to log after the reason for the refusal. */
+    bool stays_refused =
+            h->state == WRITE_REFUSED && answer == ANSWER_WRITE && all_space(staging_data(h->staging) + from, count);
+    if (!stays_refused)
+        h->state = verdict == VERDICT_PREFIX ? WRITE_BEGUN : WRITE_NONE;
     if (answer != ANSWER_WRITE)
         reply_attr(req, h->inode);
     else if (needs_dry_run(m, h, from))

@@ -16,6 +16,9 @@
  *   [2] Not JSON, which is applied by the write that completes it.
  *   [3] White space after JSON, and the newline of a last line, belong to what has been applied.
  *
+ * Every refusal leaves NONE, and white space does not leave REFUSED. So the reason stays the last line of
+ * `.state/errors`.
+ *
  * An open begins with NONE, or with TAKEN if it has made an empty node.
  */
 enum write_state { WRITE_NONE, WRITE_BEGUN, WRITE_TAKEN, WRITE_REFUSED, WRITE_SPOILED, WRITE_ABANDONED };

@@ -73,3 +73,27 @@ bad() { # bad FILE TEXT: is refused with a reason, and changes nothing
     [ $(($(cpu_seconds) - before)) -lt 20 ]
     [ "$(awk '/^VmHWM/ { print $2 }' "/proc/$DAEMON/status")" -lt 2000000 ]
 }
+
+@test "nothing follows the reason in .state/errors when the refused file is closed" {
+    local command why before
+    topic t '{"0":[1]}'
+    settle
+    cd "$M" || return
+    while IFS='#' read -r command why; do
+        before=$(wc -l <.state/errors)
+        run ! bash -c "$command"
+        settle
+        reason "$why"
+        is "$(wc -l <.state/errors)" $((before + 1)) "lines after $command"
+    done <<'END'
+echo 99 >controller_epoch#EPERM /controller_epoch: the cluster depends on this node
+echo 2 >controller#the controller is elected
+echo '{}' >config/changes/note#invalid name
+echo $'bad\n' >brokers/topics/t/.data#line 1, column 2
+echo $'{\n"version":x,\n"config":{}\n}' >config/topics/t#line 2, column 12
+echo $'{\n"version":1,\n"partitions":[{"topic":"t"}]\n}\n' >admin/reassign_partitions#partition is missing
+python3 -c 'open("config/topics/t", "w").truncate(10**9)'#EFBIG
+yes 1 | tr -d '\n' | dd bs=4096 of=.state/brokers/1/replication#EFBIG
+END
+    cd /
+}
