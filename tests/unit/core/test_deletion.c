@@ -17,7 +17,7 @@ static void delete_topic(void **state)
     const char *metadata = strstr(w->request_log->str, "UpdateMetadata to 1: a-0 leader -2 a-1 leader -2");
     const char *stop = strstr(w->request_log->str, "StopReplica to 1: a-0 epoch -2\n");
     const char *delete = strstr(w->request_log->str, "StopReplica to 1: a-0 epoch -2 delete");
-    assert_true(metadata && stop && delete &&metadata < stop && stop < delete);
+    assert_true(metadata && stop && delete && metadata < stop && stop < delete);
     expect_not_said(w->request_log, "LeaderAndIsr");
     for (int i = 1; i <= 3; i++) {
         assert_false(g_hash_table_contains(w->broker[i].metadata, "a-0"));
@@ -305,6 +305,35 @@ static void deletion_behind_many_reassignments(void **state)
     }
 }
 
+/* The store refuses the transaction that removes topic a, `w->times` times. */
+static void refuse_removal(struct world *w, struct txn **txns, size_t n)
+{
+    for (size_t i = 0; i < txns[0]->n_ops; i++) {
+        const struct op *op = &txns[0]->ops[i];
+        if (op->type == OP_DELETE && strcmp(op->path, "/brokers/topics/a") == 0 && w->times > 0) {
+            w->times--;
+            world_arm(w, FAULT_FAIL, 1, ZSTORENOSPACE);
+        }
+    }
+}
+
+static void removal_of_the_znodes_is_tried_again(void **state)
+{
+    g_autoptr(world) w = world_with("a", "{\"0\":[1,2]}");
+    w->times = INT_MAX;
+    w->before_run = refuse_removal;
+    world_mark(w, "a");
+    expect_dirs(w, "");
+    expect_said(w->error_log, "the topic's nodes could not be removed");
+    expect_not_said(w->event_log, "deletion completed");
+    assert_true(world_exists(w, "/admin/delete_topics/a"));
+    /* An event that has nothing to do with the topic is enough, and no new controller is needed. */
+    w->times = 0;
+    world_topic(w, "b", "{\"0\":[3]}");
+    expect_gone(w, "a");
+    expect_data(w, "/controller_epoch", "^1$");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -324,6 +353,7 @@ int main(void)
             cmocka_unit_test(reassign_then_delete),
             cmocka_unit_test(delete_then_takeover_while_reassigning),
             cmocka_unit_test(deletion_behind_many_reassignments),
+            cmocka_unit_test(removal_of_the_znodes_is_tried_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
