@@ -18,6 +18,20 @@ static void check_resource(const struct acl_resource *r, struct plan *plan)
         plan_warn(plan, "no topic can be called %s, so this ACL matches nothing", text_clip(r->name));
 }
 
+/* A name can have spaces, commas and colons, as in User:CN=a b,OU=c:d. So only a known type begins another principal.
+ */
+static bool has_second_principal(const char *principal)
+{
+    size_t type_len = strcspn(principal, ":") + 1;
+    for (const char *at = principal + type_len; (at = strpbrk(at, " ,;"));) {
+        at++;
+        if (g_str_has_prefix(at, "User:") || g_str_has_prefix(at, "Group:") ||
+                g_ascii_strncasecmp(at, principal, type_len) == 0)
+            return true;
+    }
+    return false;
+}
+
 static void check_principal(const char *principal, struct plan *plan)
 {
     const char *name = strchr(principal, ':') + 1;
@@ -32,6 +46,11 @@ static void check_principal(const char *principal, struct plan *plan)
         why = "* is a wildcard only as the whole name";
     if (why)
         plan_warn(plan, "the principal \"%s\" matches nobody: %s", text_clip(principal), why);
+    if (has_second_principal(principal))
+        plan_warn(plan,
+                "\"%s\" is one principal, so the entry applies to none of those that it lists: write one entry for "
+                "each",
+                text_clip(principal));
 }
 
 /* Returns an IPv6 address as InetAddress.getHostAddress() prints it, or NULL for any other text. */

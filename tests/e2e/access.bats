@@ -193,7 +193,8 @@ passwords() {
     mkdir -p kafka-acl/Group config/users/j%C3%BCrgen
     add $F 'Deny Read 0:0:0:0:0:0:0:1 User:a' 'Deny Write 192.0.2.1 User:a' 'Allow All * User:a'
     add $U 'SCRAM-SHA-512=[password=p]'
-    run ! grep -E 'matches no|has no operation|can log in' .state/errors
+    add $F 'Deny Read * User:CN=a b' 'Deny Read * User:CN=a, OU=urn:b c:d' 'Deny Read * User:Super User'
+    run ! grep -E 'matches no|has no operation|can log in|one principal' .state/errors
     while IFS='|' read -r file line why; do
         add "$file" "$line"
         grep "WARN .*$why" .state/errors
@@ -202,7 +203,12 @@ kafka-acl/Topic/t|Deny Read ::1 User:a|spells this one 0:0:0:0:0:0:0:1$
 kafka-acl/Topic/t|Deny Read [2001:0DB8::A] User:a|spells this one 2001:db8:0:0:0:0:0:a$
 kafka-acl/Topic/t|Deny Read ::ffff:192.0.2.1 User:a|spells this one 192.0.2.1$
 kafka-acl/Topic/t|Allow IdempotentWrite * User:a|no operation IdempotentWrite
+kafka-acl/Topic/t|Deny Write * User:x User:y|"User:x User:y" is one principal
+kafka-acl/Topic/t|Deny Write * User:x,User:y|"User:x,User:y" is one principal
+kafka-acl/Topic/t|Deny Write * Role:x Role:y|"Role:x Role:y" is one principal
+kafka-acl/Topic/t|Deny Write * User:CN=a b Group:y|"User:CN=a b Group:y" is one principal
 kafka-acl/Group/g|Deny Write * User:a|no operation Write
 config/users/j%C3%BCrgen/.data|SCRAM-SHA-512=[password=p]|nobody can log in
 END
+    grep -F '"User:x User:y"' $F
 }
