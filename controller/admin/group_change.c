@@ -8,7 +8,34 @@
 #include "controller/readers/groups.h"
 #include "fs/base/text.h"
 
-bool group_change_begin(struct group_change *c, struct plan *plan)
+static bool only_deletes_offsets(const position_list *positions)
+{
+    if (!positions || positions->n == 0)
+        return false;
+    WIRE_FOREACH (p, *positions)
+        if (p->kind != POSITION_NONE)
+            return false;
+    return true;
+}
+
+/* While a group has members, Kafka only lets it lose the offsets of topics that they do not subscribe to. It decides
+ * that for each partition, so all positions are checked here first, and a write is not applied in part. Returns the end
+ * of a sentence that begins with the number of members, or NULL if the change is allowed. */
+static const char *why_members_refuse(const struct group_change *c, const position_list *positions)
+{
+    const struct group *g = c->group;
+    if (!only_deletes_offsets(positions) || g->other_protocol)
+        return ": stop its consumers first";
+    if (g->assignments_hidden)
+        return " and is rebalancing, so its topics are unknown: try again, or stop its consumers first";
+    g_autoptr(GHashTable) subscribed = group_subscribed_topics(g);
+    WIRE_FOREACH (p, *positions)
+        if (g_hash_table_contains(subscribed, p->topic))
+            return query_format(c->query, " and subscribes to topic %s: stop its consumers first", p->topic);
+    return NULL;
+}
+
+bool group_change_begin(struct group_change *c, const position_list *positions, struct plan *plan)
 {
     struct query *q = c->query;
     struct group *g = c->group = read_group(q, c->name, /* offsets= */ true);
@@ -17,11 +44,12 @@ bool group_change_begin(struct group_change *c, struct plan *plan)
         return !query_refuses(q, plan);
     const char *type = g->type == GROUP_SHARE ? "share" : g->type == GROUP_STREAMS ? "streams" : NULL;
     g_autofree char *members = text_shell_word(query_format(q, "%s/members", c->directory));
+    const char *refusal = g->members.n > 0 ? why_members_refuse(c, positions) : NULL;
     if (type)
         plan_refuse(plan, EOPNOTSUPP, "%s is a %s group: use kafka-%s-groups.sh", g->name, type, type);
-    else if (g->members.n > 0)
-        plan_refuse(plan, EBUSY, "group %s has %d member%s: stop its consumers first. To see them: cat %s", g->name,
-                g->members.n, g->members.n == 1 ? "" : "s", members);
+    else if (refusal)
+        plan_refuse(plan, EBUSY, "group %s has %d member%s%s. To see them: cat %s", g->name, g->members.n,
+                g->members.n == 1 ? "" : "s", refusal, members);
     else if (g->view == VIEW_MAY_BE_STALE)
         plan_warn(plan, "the old offsets of group %s may be out of date, also in .state/undo: " STALE_COORDINATOR,
                 g->name, g->coordinator);

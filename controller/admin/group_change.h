@@ -11,9 +11,9 @@ struct group_change {
     target_list targets;
 };
 
-/* Reads the group's current state. Returns false if it has refused the plan, for example because the group has
- * members. */
-bool group_change_begin(struct group_change *c, struct plan *plan);
+/* Reads the group's current state. `positions` are the offsets to write, or NULL if the group is to be deleted. Returns
+ * false if it has refused the plan, for example because the group's members do not allow the change. */
+bool group_change_begin(struct group_change *c, const position_list *positions, struct plan *plan);
 /* Call this when the plan's transaction stores the group whose directory is `name`. If the group has existed only in
  * the mount so far, the mount drops its own entry after the commit. */
 void group_change_stores(const struct admin *a, const char *name, struct plan *plan);

@@ -19,7 +19,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct deletion *d = state;
     struct group_change *c = &d->change;
     position_list positions = {0};
-    if (!group_change_begin(c, plan))
+    if (!group_change_begin(c, NULL, plan))
         return;
     if (c->group->is_new) {
         forget_group(a->readers, c->name);

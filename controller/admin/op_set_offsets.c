@@ -14,6 +14,52 @@ struct setting {
     target_list named;
 };
 
+/* ---- an export whose topics have numbers as names ---- */
+
+/* A topic that this user may not describe counts as missing, because its offsets could not be set anyway. */
+static int32_t count_possible(const struct inventory *v, const position_list *positions)
+{
+    int32_t n = 0;
+    WIRE_FOREACH (p, *positions) {
+        const struct topic_info *topic = inventory_topic(v, p->topic);
+        bool is_unknown = !topic->gone && topic->unknown.err != 0 && topic->unknown.err != EACCES;
+        if (is_unknown || topic_partition_info(topic, p->partition))
+            n++;
+    }
+    return n;
+}
+
+/* The line `g,7,0,5` is either from an export, for topic 7, or it is for partition 7 of topic g, with a field that is
+ * ignored. The partitions that exist decide. If both readings are possible, the text is not taken as an export. */
+static bool is_numeric_export(struct query *q, const char *text, struct plan *plan)
+{
+    g_autofree char *selected = NULL;
+    position_list plain, exported;
+    bool fits_both = positions_from_lines(q->memory, text, &plain, NULL) &&
+                     positions_select_group(text, "", /* expected= */ true, &selected, NULL) &&
+                     positions_from_export(q->memory, text, &exported) && exported.n > 0;
+    if (!fits_both)
+        return false;
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    topic_names names = {0};
+    const position_list *readings[] = {&plain, &exported};
+    for (size_t i = 0; i < G_N_ELEMENTS(readings); i++)
+        WIRE_FOREACH (p, *readings[i])
+            if (g_hash_table_add(seen, (char *)p->topic))
+                *wire_add(q->memory, names) = p->topic;
+    struct inventory v;
+    if (!q->reader->topics(q, &v, &names) || count_possible(&v, &exported) == 0)
+        return false;
+    if (count_possible(&v, &plain) < plain.n)
+        return true;
+    plan_warn(plan,
+            "these lines were read as TOPIC,PARTITION,OFFSET, although they also fit GROUP,TOPIC,PARTITION,OFFSET. "
+            "If they are an export of several groups, remove their first field");
+    return false;
+}
+
+/* ---- the steps ---- */
+
 /* Returns false if the operation has ended. An export of several groups can arrive in several writes, of which only
  * some have this group's lines. */
 static bool parse(const struct admin *a, const struct setting *s, position_list *ret, struct plan *plan)
@@ -22,7 +68,10 @@ static bool parse(const struct admin *a, const struct setting *s, position_list 
     const struct request *request = a->write->request;
     char *why = NULL;
     g_autofree char *own = NULL;
-    if (!positions_select_group(s->text, s->change.name, request->selection != SELECTION_NONE, &own, &why)) {
+    bool is_export = request->selection != SELECTION_NONE || is_numeric_export(q, s->text, plan);
+    if (query_refuses(q, plan))
+        return false;
+    if (!positions_select_group(s->text, s->change.name, is_export, &own, &why)) {
         plan_refuse_with(plan, EINVAL, why);
         return false;
     }
@@ -46,7 +95,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     int32_t cleared = 0;
     if (!parse(a, s, &positions, plan))
         return;
-    if (!group_change_begin(c, plan) || !targets_resolve(a, &positions, c->group, &s->named, plan))
+    if (!group_change_begin(c, &positions, plan) || !targets_resolve(a, &positions, c->group, &s->named, plan))
         return;
     WIRE_FOREACH (t, s->named) {
         bool unchanged = t->unchanged && c->group->view != VIEW_MAY_BE_STALE;
@@ -60,6 +109,10 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     if (cleared > 0 && plan->type == PLAN_TXN)
         plan_warn(plan, "the metadata string of %d offset%s was cleared; .state/undo has it", cleared,
                 cleared == 1 ? "" : "s");
+    bool records_undo = a->checks_writes && c->targets.n > 0 && plan->type == PLAN_TXN;
+    if (records_undo && c->group->members.n > 0)
+        plan_warn(plan, "group %s has members, so .state/undo can restore these offsets only after its consumers stop",
+                c->group->name);
 }
 
 static void validate(const struct admin *a, void *state, struct plan *plan)
@@ -235,4 +288,7 @@ void admin_set_offsets(const struct admin *a, const char *group, const char *tex
             .undo = undo,
             .in_brokers = true};
     admin_run(a, &type, &(struct setting){.change = {.query = a->write->query, .name = group}, .text = text}, ret);
+    /* A shell writes each line by itself, so what the user sees as one write can be refused halfway. */
+    if (ret->type == PLAN_REFUSE && ret->err != EPERM && a->write->request->follows_lines)
+        plan_refuse(ret, ret->err, "stopped after earlier lines were applied: %s", ret->reason);
 }

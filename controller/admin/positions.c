@@ -88,6 +88,18 @@ static const char *take_csv_field(const char *line, GString *field)
     return NULL;
 }
 
+static bool parse_export_fields(
+        struct arena *memory, const char *const *field, guint n, void *positions, char **ret_why)
+{
+    return n > 0 && parse_fields(memory, field + 1, n - 1, positions, ret_why);
+}
+
+bool positions_from_export(struct arena *memory, const char *text, position_list *ret)
+{
+    *ret = (position_list){0};
+    return lines_parse(memory, text, parse_export_fields, ret, NULL);
+}
+
 /* Adds the line to `selected` if it belongs to `group`. Returns false with a reason if it is not a line of an
  * export. */
 static bool select_line(struct arena *memory, const char *line, const char *group, GString *selected, char **ret_why)

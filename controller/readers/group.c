@@ -117,7 +117,7 @@ void group_parse_subscription(struct arena *memory, const void *data, size_t len
         *wire_add(memory, g->subscribed) = s->Topics.items[k];
 }
 
-GHashTable *group_topics(const struct group *g)
+GHashTable *group_subscribed_topics(const struct group *g)
 {
     GHashTable *topics = g_hash_table_new(g_str_hash, g_str_equal);
     WIRE_FOREACH (name, g->subscribed)
@@ -125,6 +125,12 @@ GHashTable *group_topics(const struct group *g)
     WIRE_FOREACH (m, g->members)
         WIRE_FOREACH (p, m->assigned)
             g_hash_table_add(topics, (gpointer)p->topic);
+    return topics;
+}
+
+GHashTable *group_topics(const struct group *g)
+{
+    GHashTable *topics = group_subscribed_topics(g);
     WIRE_FOREACH (p, g->offsets)
         g_hash_table_add(topics, (gpointer)p->topic);
     return topics;

@@ -36,6 +36,7 @@ struct group {
     group_members members;
     WIRE_ARRAY(const char *) subscribed;
     bool assignments_hidden; /* assignments and subscriptions are unknown, as while a classic group rebalances */
+    bool other_protocol;     /* its members are not consumers but, for example, the workers of Kafka Connect */
     bool offsets_fetched;
     bool ends_known; /* the end offsets of all its existing partitions are known */
     bool is_new;     /* mkdir has made it, and only this mount knows it */
@@ -68,6 +69,8 @@ struct group_partition *group_partitions_add(
 bool group_parse_assignment(struct arena *memory, const void *data, size_t len, group_partitions *ret);
 void group_parse_subscription(struct arena *memory, const void *data, size_t len, struct group *g);
 
+/* Returns the set of topics (char*) that the group's members subscribe to or are assigned. */
+GHashTable *group_subscribed_topics(const struct group *g);
 /* Returns the set of topics (char*) that the group subscribes to, is assigned, or has offsets in. */
 GHashTable *group_topics(const struct group *g);
 /* Adds the assigned partitions without a committed offset to `offsets`, and sorts it for group_find_offset(). */

@@ -48,7 +48,8 @@ static void read_classic(struct query *q, const group_list *groups, const Reques
             continue;
         WIRE_FOREACH (m, d->Members) {
             group_partitions *assigned = add_member(q, group, m->MemberId, m->ClientId, m->ClientHost);
-            if (strcmp(d->ProtocolType, "consumer") != 0) /* Connect's workers, for example, have tasks instead */
+            group->other_protocol = strcmp(d->ProtocolType, "consumer") != 0;
+            if (group->other_protocol) /* Connect's workers, for example, have tasks instead */
                 continue;
             group->assignments_hidden = strcmp(d->GroupState, "Stable") != 0;
             group_parse_subscription(q->memory, m->MemberMetadata.items, (size_t)m->MemberMetadata.n, group);

@@ -332,8 +332,7 @@ static void plan_deletion(const struct admin *admin, void *about, struct plan *r
         return;
     }
     stored_group_read_members(admin->mirror, c->call->memory, &g);
-    /* The offsets are not read yet, so these are the topics of the members. */
-    g_autoptr(GHashTable) in_use = group_topics(&g);
+    g_autoptr(GHashTable) in_use = group_subscribed_topics(&g);
     WIRE_FOREACH (e, c->edits)
         *e->error = g_hash_table_contains(in_use, e->topic) ? KERR_GROUP_SUBSCRIBED_TO_TOPIC : KERR_NONE;
     if (g.members.n > 0 || keeps_an_offset(c, &g))

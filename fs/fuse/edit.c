@@ -282,6 +282,7 @@ static void ask_policy(struct edit *e, const struct request *request, struct pla
     e->more = plan->more;
     if (e->handle && plan->selection > e->handle->selection)
         e->handle->selection = plan->selection;
+    e->changes = plan->type == PLAN_TXN;
     bytes_unref(shown);
 }
 
@@ -313,6 +314,7 @@ static bool plan_once(struct edit *e)
             .dry_run = e->dry_run,
             .selection = e->handle ? e->handle->selection : SELECTION_NONE,
             .is_cut = e->is_cut,
+            .follows_lines = e->handle && e->handle->applied_lines,
             .appends = e->handle && (e->handle->flags & O_APPEND),
             .can_ask = !e->cannot_ask && edit_can_ask(m, e->pid),
             .agreed = e->agreed,

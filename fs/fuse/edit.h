@@ -46,6 +46,7 @@ struct edit {
     void (*finish)(struct edit *e, int err);
     /* ---- for `finish`; references are dropped by edit_free() ---- */
     char *result_path; /* the node that was made or set */
+    bool changes;      /* its last plan was a transaction */
     struct inode *inode;
     struct handle *handle;
     size_t count;

@@ -30,6 +30,8 @@ static void planned(struct edit *e, int err)
     if (err != 0) {
         staging_truncate(e->handle->staging, 0);
         e->handle->failed = err;
+    } else if (e->changes) {
+        e->handle->applied_lines = true;
     }
     value_answer(e, e->at_close ? ANSWER_FLUSH : ANSWER_WRITE, err);
 }

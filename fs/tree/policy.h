@@ -62,6 +62,7 @@ struct request {
     bool dry_run;                /* only a refusal counts: any other plan is dropped */
     enum selection selection;    /* REQ_APPEND: the highest of the earlier plans for this open file */
     bool is_cut;                 /* REQ_APPEND: the writer seems to have more lines */
+    bool follows_lines;          /* REQ_APPEND in `.state`: earlier lines of this open file have been applied */
     bool appends;                /* the file was opened with O_APPEND */
     bool can_ask;                /* its caller waits in the foreground of a terminal, so the plan may be PLAN_ASK */
     const struct prompt *agreed; /* of its last plan, if the answer was yes */

@@ -56,6 +56,22 @@ write() { at_once "$@" >>$G/offsets; }
     is "$(offsets)" "9 8"
 }
 
+@test "the partitions that exist decide whether lines with numbers as topics are an export" {
+    begin
+    topic 123 '{"0":[1],"1":[2]}'
+    topic 0 '{"0":[1],"1":[2]}'
+    settle
+    write 'other,123,0,1' 'g,123,1,7'
+    is "$(cut -d' ' -f1-3 $G/offsets | xargs)" "123 1 7 t 0 5 t 1 6"
+    refused "$EINVAL" write 'other,123,0,1'
+    reason 'none is for group g'
+    write 't,0,9,500'
+    is "$(offsets) $(grep -c WARN .state/errors)" "7 9 6 0"
+    write 't,0,1,500'
+    is "$(offsets)" "7 1 6"
+    reason 'they also fit GROUP,TOPIC,PARTITION,OFFSET'
+}
+
 @test "an export that arrives in blocks needs the group's lines in only one of them" {
     local size
     begin

@@ -40,6 +40,46 @@ live() { XDG_STATE_HOME=$W/state "$KAFKAFS" -o write --run "kafka://$(<.state/bo
     echo 't 0 0' >$G/offsets
 }
 
+# abandon: the group has offsets in both topics, and its member reads only t.
+abandon() {
+    at_once 't 0 4' 'my-topic 0 5' >$G/offsets
+    stage 'app-1 app /10.0.0.5 t-0'
+}
+commits() { cut -d' ' -f1-3 $G/offsets | paste -sd'|'; }
+
+@test "an active group drops the offsets of a topic that it does not read, and undo waits for it to stop" {
+    abandon
+    restart -o confirm
+    refused "$EBUSY" eval "at_once 'my-topic 0 none' 't 1 none' >$G/offsets"
+    reason 'offsets: group g has 1 member and subscribes to topic t'
+    held '*my-topic-0 5 -> none*only after its consumers stop*' "echo 'my-topic * none' >$G/offsets"
+    is "$(commits)" 'my-topic 0 5|t 0 4'
+    confirm "$ID"
+    is "$(commits) $(<$G/state)" 't 0 4 Stable'
+    cp .state/undo "$W/undo"
+    refused 'stop its consumers first' sh "$W/undo"
+    restart -o guard
+    stage none
+    sh "$W/undo"
+    is "$(commits)" 'my-topic 0 5|t 0 4'
+}
+
+@test "so it does through kafka://" {
+    abandon
+    refused "$EBUSY" live "echo 't 0 none' >$G/offsets"
+    live "echo 'my-topic 0 none' >$G/offsets"
+    is "$(commits)" 't 0 4'
+}
+
+@test "a refusal says if earlier lines of the same command were applied" {
+    abandon
+    refused "$EBUSY" eval "{ echo 't 0 none'; echo 'my-topic 0 none'; } >$G/offsets"
+    reason 'offsets: group g has 1 member'
+    refused "$EBUSY" eval "{ echo 'my-topic 0 none'; echo 't 0 none'; } >$G/offsets"
+    reason 'stopped after earlier lines were applied: group g has 1 member and subscribes to topic t'
+    is "$(commits)" 't 0 4'
+}
+
 @test "a line replaces its member and takes its partitions, and other members stay" {
     stage 'a c h t-*' 'a-0 c h my-topic-0'
     stage 'b c h t-1'

@@ -4,7 +4,7 @@ What needs no real broker is in tests/e2e/groups_bootstrap.bats.
 """
 import datetime
 
-from held import delete
+from held import confirm, confirming, delete, hold
 from kafka_users import mount_as
 from story import equal, eventually, find, story_on
 from suite import OUTAGES
@@ -86,6 +86,40 @@ def is_left_alone(c, protocol):
 @story_on('real')
 def a_group_with_members_is_left_alone(c):
     is_left_alone(c, 'consumer' if 'kafka4' in c.traits else 'classic')
+
+
+def drops_an_abandoned_topic(c, protocol):
+    name, old = f'moved_{protocol}', f'abandoned_{protocol}'
+    file = read_topic(c, name)
+    c.topic(old, '1', 'retention.ms=-1')
+    c.produce(old, 9)
+    c.given(f'commit {name} {old} 3', f'join {name} app {name} {protocol}')
+    c.shows(f'members {name}', f'app={name}-0,{name}-1')
+    with confirming(c):
+        eventually(lambda: equal(c.read(f'.state/groups/{name}/state'), 'Stable\n'))
+        c.refused(f"cat >> {file} <<< $'{old} 0 none\\n{name} 1 none'", 'EBUSY', f'subscribes to topic {name}')
+        held, line = hold(c, f"echo '{old} * none' >> {file}")
+        find(f'{old}-0 3 -> none.*only after its consumers stop', line)
+        equal(c.ask(f'committed {name}'), '20 3 5')
+        confirm(c, held)
+        equal(c.rows(f'commit-rows {name}'), [[name, '0', '20'], [name, '1', '5']])
+        equal((c.ask(f'members {name}'), c.read(f'.state/groups/{name}/lag')), (f'app={name}-0,{name}-1', '0\n'))
+        find('stop its consumers first', c.attempt('cat .state/undo > "$W/undo"; dash "$W/undo"')[1])
+        equal(c.ask(f'committed {name}'), '20 5')
+    c.given(f'leave {name} app')
+    eventually(lambda: c.sh('dash "$W/undo"'))
+    equal(c.ask(f'resume {name} {old}'), '6')
+    delete(c, name, old)
+
+
+@story_on('real')
+def an_active_group_drops_the_offsets_of_an_abandoned_topic(c):
+    drops_an_abandoned_topic(c, 'classic')
+
+
+@story_on('kafka4')
+def a_group_of_the_new_protocol_drops_an_abandoned_topic_too(c):
+    drops_an_abandoned_topic(c, 'consumer')
 
 
 @story_on('kafka')

@@ -129,6 +129,7 @@ static struct held_write *write_new(const struct request *request, struct review
     g_clear_pointer(&review->pinned, g_free);
     w->request.seen = NULL; /* The review's terms detect a change instead of the node's version. */
     w->request.dry_run = false;
+    w->request.follows_lines = false;
     w->request.agreed = NULL;
     w->review = *review;
     w->size = sizeof *w + review_size(review) + (w->request.value ? w->request.value->len : 0);

@@ -76,6 +76,44 @@ static void test_a_group_with_members_is_not_changed(void **state)
     assert_refused(fs_rmdir(BILLING), EBUSY, "has 1 member");
 }
 
+static void test_an_active_group_drops_only_a_topic_that_it_does_not_read(void **state)
+{
+    fake_commit("billing", "audit", 0, 7);
+    fake_group("billing")->subscription = "orders";
+    fake_mount(MOUNT_WRITE);
+    assert_refused(set_offsets("audit 0 none\norders 1 none\n"), EBUSY, "subscribes to topic orders");
+    assert_refused(set_offsets("audit 0 none\norders 1 5\n"), EBUSY, "has 1 member: stop");
+    assert_refused(set_offsets("audit 0 5\n"), EBUSY, "has 1 member: stop");
+    assert_sends(set_offsets("audit * none\n"), "OffsetDelete billing [audit [0]]\n");
+}
+
+static void test_a_group_whose_topics_are_unknown_drops_none(void **state)
+{
+    fake_group("billing")->subscription = "orders";
+    fake_group("billing")->rebalancing = true;
+    fake_group("shipping")->subscription = "audit";
+    fake_group("shipping")->is_connect = true;
+    fake_mount(MOUNT_WRITE);
+    assert_refused(set_offsets("orders 0 none\n"), EBUSY, "is rebalancing");
+    assert_refused(fs_append("/.state/groups/shipping/offsets", "orders 0 none\n"), EBUSY, "has 1 member: stop");
+}
+
+static void test_confirming_fails_if_the_group_has_subscribed_since(void **state)
+{
+    fake_group("billing")->subscription = "audit";
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(set_offsets("orders 0 none\n"), "only after its consumers stop");
+    fake_group("billing")->subscription = "orders";
+    assert_refused(fs_confirm(), EBUSY, "subscribes to topic orders");
+}
+
+static void test_an_export_may_have_only_topics_with_numbers_as_names(void **state)
+{
+    fake_add_topic("7", 1, "12", 50);
+    fake_mount(MOUNT_WRITE);
+    assert_sends(set_offsets("billing,7,0,5\nshipping,7,0,6\n"), COMMIT("billing", "7 [0 5 -1 '']"));
+}
+
 static void test_a_skip_is_held_and_a_rewind_is_not(void **state)
 {
     fake_mount(MOUNT_CONFIRM);
@@ -135,6 +173,10 @@ int main(void)
             FAKE_TEST(test_a_refused_commit_stops_the_deletion),
             FAKE_TEST(test_a_new_group_begins_with_its_first_offset),
             FAKE_TEST(test_a_group_with_members_is_not_changed),
+            FAKE_TEST(test_an_active_group_drops_only_a_topic_that_it_does_not_read),
+            FAKE_TEST(test_a_group_whose_topics_are_unknown_drops_none),
+            FAKE_TEST(test_confirming_fails_if_the_group_has_subscribed_since),
+            FAKE_TEST(test_an_export_may_have_only_topics_with_numbers_as_names),
             FAKE_TEST(test_a_skip_is_held_and_a_rewind_is_not),
             FAKE_TEST(test_without_a_valid_offset_a_skip_counts_from_the_start),
             FAKE_TEST(test_deleting_an_offset_at_the_end_is_held),
