@@ -134,6 +134,11 @@ void engine_add_failed_broker(struct engine *e, int32_t broker_id, const char *f
         journal_error(e->config.errors, EINVAL, file, "%s", without_file(why, file));
 }
 
+bool engine_has_brokers(const struct engine *e)
+{
+    return e->brokers->len > 0;
+}
+
 static void add_broker(struct engine *e, struct taken *t, struct broker_config *config)
 {
     const char *owner, *dir = dir_taken(t, config, &owner);

@@ -75,6 +75,11 @@ static void store_failed(void *ctx, const char *why)
 
 /* ---- opening ---- */
 
+static bool logs_to_stderr(const struct options *o)
+{
+    return o->foreground && o->log >= LOG_ERRORS;
+}
+
 static int open_cluster(struct app *a, char **why)
 {
     const struct options *o = a->options;
@@ -89,7 +94,7 @@ static int open_cluster(struct app *a, char **why)
             .broker_files = o->broker_files,
             .brokers = o->brokers,
             .listen = o->listen,
-            .warn = o->foreground && o->log >= LOG_ERRORS ? NULL : daemon_warn, /* else the log is on stderr */
+            .warn = logs_to_stderr(o) ? NULL : daemon_warn,
             .config_change_expiry_ms = o->config_change_expiry_ms,
             .source = source_port(&a->source),
             .executor = a->source.executor,
@@ -138,6 +143,15 @@ static int open_mount(struct app *a, char **why)
     return mount_open(&config, &a->mount, why);
 }
 
+static void warn_of_no_brokers(const struct app *a)
+{
+    static const char text[] = "this cluster has no brokers, so it has no controller, and topics get no logs; to add "
+                               "brokers, mount it with --brokers=N";
+    journal_error(a->errors, 0, "/brokers/ids", "%s", text);
+    if (!a->echo && !logs_to_stderr(a->options)) /* Otherwise the journal has already printed it. */
+        daemon_warn(text);
+}
+
 int app_open(struct app *a, char **why)
 {
     a->settle = settle_new();
@@ -161,6 +175,8 @@ int app_open(struct app *a, char **why)
         rc = open_cluster(a, why);
     if (rc == 0)
         rc = open_mount(a, why);
+    if (rc == 0 && cluster_lacks_brokers(a->cluster))
+        warn_of_no_brokers(a);
     if (rc == 0 && (rc = store_start(a->source.store)) < 0)
         return explain(rc, why, "cannot start a thread: %s", strerror(-rc));
     return rc;

@@ -150,6 +150,11 @@ const struct policy *cluster_policy(struct cluster *c)
     return c->policy;
 }
 
+bool cluster_lacks_brokers(const struct cluster *c)
+{
+    return c->engine && !engine_has_brokers(c->engine);
+}
+
 gen_t cluster_hold_cause(struct cluster *c)
 {
     return mover_hold_cause(kafka_policy_admin(c->policy)->mover);

@@ -42,6 +42,8 @@ struct cluster_config {
 bool cluster_always_directory(void *unused, const char *path);
 /* Reads the broker files. 0 or -errno with one line. */
 int cluster_open(const struct cluster_config *config, struct cluster **ret, char **ret_why);
+/* Returns whether this is a hosted cluster without any broker. Call it before cluster_start(). */
+bool cluster_lacks_brokers(const struct cluster *c);
 const struct policy *cluster_policy(struct cluster *c);
 /* Store thread, before mirror_apply(): the generation of long work that a commit may be a part of, held; or 0. */
 gen_t cluster_hold_cause(struct cluster *c);

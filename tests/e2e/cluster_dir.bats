@@ -230,3 +230,20 @@ EOF
     start_refused "$W/new/one/x.properties" --brokers=5 "$W/new/one" "$M"
     is "$(cd "$W/new/one"; echo *.properties)" "server-1.properties server-2.properties server-3.properties x.properties"
 }
+
+@test "a directory without brokers mounts, with one warning that names --brokers=N" {
+    local warning='this cluster has no brokers, .* --brokers=N$'
+    mkdir "$W/notes"
+    mounted "$W/notes" 2>"$W/stderr"
+    is "$(grep -c "^kafkafs: warning: $warning" "$W/stderr") $(grep -c "WARN /brokers/ids: $warning" "$M/.state/errors")" '1 1'
+    unmounted "$W/notes"
+    C=$W/notes start_kafkafs
+    stop_kafkafs
+    is "$(grep -c "$warning" "$W/daemon.log")" 1
+    is "$("$KAFKAFS" --run -o write "$W/notes" -- true 2>&1 | grep -c "$warning")" 1
+    mounted -o ro "$W/notes" 2>"$W/stderr"
+    unmounted "$W/notes"
+    mounted -b "$C/server-1.properties" "$W/notes" 2>>"$W/stderr"
+    unmounted "$W/notes"
+    is "$(cat "$W/stderr")" ''
+}
