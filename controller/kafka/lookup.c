@@ -43,6 +43,13 @@ bool lookup_topic_is_marked(struct mirror *m, const char *topic)
     return mirror_exists(m, path);
 }
 
+bool lookup_deletion_has_started(struct mirror *m, const char *topic)
+{
+    g_autofree char *path = path_join("/admin/delete_topics", topic);
+    struct zstat stat;
+    return mirror_get(m, path, NULL, &stat) == ZOK && stat.version > 0;
+}
+
 static bool has_natural_number(struct mirror *m, const char *path, const char *key)
 {
     g_autoptr(Bytes) data = lookup_data(m, path);

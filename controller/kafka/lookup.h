@@ -25,6 +25,9 @@ bool lookup_topic_is_bare(struct mirror *m, const char *topic);
 /* Returns whether a topic of this name exists and is not bare. */
 bool lookup_topic_is_taken(struct mirror *m, const char *topic);
 bool lookup_topic_is_marked(struct mirror *m, const char *topic);
+/* A hosted controller rewrites the marker when it starts a deletion, which then cannot be cancelled. Kafka's controller
+ * does not, so this is false on a live cluster. */
+bool lookup_deletion_has_started(struct mirror *m, const char *topic);
 /* Is the cluster in the middle of its migration to KRaft? Then no controller acts on the tree. */
 bool lookup_is_migrating(struct mirror *m);
 

@@ -16,13 +16,21 @@ static int32_t count_others(const struct state_file *f, const struct inventory *
     return n;
 }
 
+/* Returns whether the partition's replicas are being deleted with their topic, or already were. The replica states
+ * cannot tell, because a new controller resets them. A marker that was loaded from a dump can claim a deletion that has
+ * not started here, so the partition must also have lost its leader. Live brokers do not list such a partition. */
+static bool is_being_deleted(const struct query *q, const struct topic_info *t, const struct partition_info *p)
+{
+    return !q->facts.remote_brokers && p->leader < 0 && lookup_deletion_has_started(q->tree, t->name);
+}
+
 /* The first partition that would suffer, and how many more would. NULL: none. */
 static const char *find_harm(struct state_file *f, const struct inventory *v)
 {
     const char *leaderless = NULL, *below = NULL;
     int n = 0;
     FOREACH_PARTITION (t, p, v) {
-        if (t->unknown.err != 0 || !partition_replica(p, f->broker))
+        if (t->unknown.err != 0 || !partition_replica(p, f->broker) || is_being_deleted(f->query, t, p))
             continue;
         int32_t others = count_others(f, v, p);
         if (others > 0 && others >= p->min_isr)

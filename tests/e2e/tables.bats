@@ -40,6 +40,34 @@ segment() { echo "$M/.state/brokers/$1/logs/$2/00000000000000000000.log"; }
     [ ! -e "$M/.state/groups/h" ]
 }
 
+@test "safe_to_stop leaves out a topic whose deletion has started, also under a new controller" {
+    topic t '{"0":[1,2,3]}'
+    settle
+    kill_broker 3
+    delete_topic t
+    settle
+    is "$(table brokers/1/safe_to_stop)" 'yes|'
+    rm "$M/controller"
+    settle
+    is "$(table brokers/1/safe_to_stop)" 'yes|'
+    topic u '{"0":[1]}'
+    settle
+    is "$(table brokers/1/safe_to_stop)" 'no: u-0 would have no leader|'
+}
+
+@test "safe_to_stop counts a marked topic whose deletion has not started" {
+    topic t '{"0":[1],"1":[3]}'
+    settle
+    echo paused >"$M/.state/brokers/2/replication"
+    put_line "$M/admin/reassign_partitions" '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
+    settle
+    delete_topic t
+    settle
+    is "$(table brokers/1/safe_to_stop)" 'no: t-0 would have no leader|'
+    kill_broker 3
+    is "$(table brokers/3/safe_to_stop)" 'no: t-1 would have no leader|'
+}
+
 @test "safe_to_stop follows a rolling restart" {
     topic t '{"0":[1,2,3]}'
     echo min.insync.replicas=2 >>"$M/config/topics/t"
