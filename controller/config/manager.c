@@ -113,7 +113,7 @@ void config_manager_startup(struct config_manager *m)
     m->running = true;
 }
 
-void config_manager_change_created(struct config_manager *m, const char *name)
+void config_manager_change_created(struct config_manager *m, const char *name, bool sequential)
 {
-    notification_listener_created(m->listener, name);
+    notification_listener_created(m->listener, name, sequential);
 }

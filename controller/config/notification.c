@@ -12,6 +12,7 @@ enum { PURGE_BATCH = 500, REMOVE_AGAIN_MS = 60000 };
 struct notification {
     char *name;
     int64_t number;     /* -1: the name has none */
+    bool sequential;    /* kafkafs has chosen the number; unknown for the notifications that a starting broker finds */
     struct bytes *data; /* until it is processed */
     int64_t czxid;
     int64_t due_ms; /* when the node expires; after that, when it is looked for again */
@@ -134,16 +135,17 @@ static void complain(const struct notification_listener *l, const char *path, co
     l->env.error(l->env.ctx, EINVAL, path, "broker %d: notification skipped: %s", l->broker_id, why);
 }
 
-/* A notification with too high a number, written by hand, hides all later ones with lower numbers. It does so
- * again after each start, until it is removed. */
+/* A notification hides the later ones to which the user gives a lower number. It does so again after each start, until
+ * it is removed. */
 static void complain_of_number(const struct notification_listener *l, const char *path)
 {
     g_autofree char *last = g_strconcat(parent, "/", l->last_name, NULL);
     g_autofree char *first = exists(l, last) ? g_strdup_printf("remove %s, then ", last) : g_strdup("");
     l->env.error(l->env.ctx, 0, path,
             "broker %d: notification ignored, because number %" G_GINT64_FORMAT
-            " was already processed; %smount again or restart the broker to reload all configs",
-            l->broker_id, l->last_executed, first);
+            " was already processed; %smount again or restart the broker to reload all configs; or write it to "
+            "%s/config_change_ without a number, which brokers always apply",
+            l->broker_id, l->last_executed, first, parent);
 }
 
 /* `start`: the broker starts, and reads all entities after this. */
@@ -165,14 +167,18 @@ static void process(struct notification_listener *l, struct notification *n, boo
 {
     g_autofree char *path = g_strconcat(parent, "/", n->name, NULL);
     bool silent = start && n->due_ms < now;
+    /* Kafka ignores every number up to the last one. Here that holds only for numbers that the user chose, so that one
+     * high number cannot turn off all later changes. A starting broker reads all configs, so it ignores nothing. */
+    bool is_too_low = n->number <= l->last_executed && !n->sequential && !start;
     if (n->number < 0) {
         if (!silent)
             complain(l, path, "its name does not end in a number");
-    } else if (n->number <= l->last_executed) {
+    } else if (is_too_low) {
         complain_of_number(l, path);
-    } else {
-        if (!silent)
-            execute(l, path, n->data, start);
+    } else if (!silent) {
+        execute(l, path, n->data, start);
+    }
+    if (n->number > l->last_executed) {
         l->last_executed = n->number;
         g_free(l->last_name);
         l->last_name = g_strdup(n->name);
@@ -207,10 +213,12 @@ void notification_listener_start(struct notification_listener *l)
     purge(l, now);
 }
 
-void notification_listener_created(struct notification_listener *l, const char *name)
+void notification_listener_created(struct notification_listener *l, const char *name, bool sequential)
 {
     struct notification *n = get_notification(l, name);
     int64_t now = l->env.now_ms(l->env.ctx);
+    if (n)
+        n->sequential = sequential;
     if (n && n->czxid <= l->start_zxid) /* the start was faster than the feed */
         free_notification(n);
     else if (n)

@@ -16,5 +16,6 @@ void notification_listener_free(struct notification_listener *l);
 /* The broker starts, and reads all entities after this. So the notifications that are there are only counted and
  * checked, and expired ones purged without a word. */
 void notification_listener_start(struct notification_listener *l);
-/* The feed made the child `name`: processed without listing the others, since the feed has no gaps. */
-void notification_listener_created(struct notification_listener *l, const char *name);
+/* The feed made the child `name`: processed without listing the others, since the feed has no gaps. If it is
+ * `sequential`, kafkafs has numbered it, and it is applied even after a higher number. */
+void notification_listener_created(struct notification_listener *l, const char *name, bool sequential);

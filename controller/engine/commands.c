@@ -7,25 +7,37 @@
 
 /* ---- the tree ---- */
 
+struct new_notification {
+    char *name; /* owned */
+    bool sequential;
+};
+
 struct config_change {
     struct engine_msg msg; /* first */
-    GPtrArray *names;      /* owned */
+    GArray *notifications; /* struct new_notification */
 };
+
+static void clear_notification(void *notification)
+{
+    g_free(((struct new_notification *)notification)->name);
+}
 
 static void free_config_change(struct engine_msg *m)
 {
-    g_ptr_array_unref(((struct config_change *)m)->names);
+    g_array_unref(((struct config_change *)m)->notifications);
     g_free(m);
 }
 
 static void handle_config_change(struct engine *e, struct engine_msg *m)
 {
-    const GPtrArray *names = ((struct config_change *)m)->names;
+    const GArray *notifications = ((struct config_change *)m)->notifications;
 
     for (guint i = 0; i < e->brokers->len; i++) {
         struct incarnation *inc = ((struct hosted_broker *)g_ptr_array_index(e->brokers, i))->now;
-        for (guint k = 0; inc && inc->configs && k < names->len; k++)
-            config_manager_change_created(inc->configs, g_ptr_array_index(names, k));
+        for (guint k = 0; inc && inc->configs && k < notifications->len; k++) {
+            const struct new_notification *n = &g_array_index(notifications, struct new_notification, k);
+            config_manager_change_created(inc->configs, n->name, n->sequential);
+        }
     }
 }
 
@@ -40,9 +52,11 @@ void engine_feed(struct engine *e, const struct commit *commit)
             continue;
         if (!m) {
             m = engine_msg_new(sizeof *m, handle_config_change, free_config_change);
-            m->names = g_ptr_array_new_with_free_func(g_free);
+            m->notifications = g_array_new(FALSE, FALSE, sizeof(struct new_notification));
+            g_array_set_clear_func(m->notifications, clear_notification);
         }
-        g_ptr_array_add(m->names, g_strdup(name));
+        struct new_notification n = {g_strdup(name), c->sequential};
+        g_array_append_val(m->notifications, n);
     }
     if (m)
         engine_post(e, &m->msg, commit->gen);

@@ -92,26 +92,44 @@ P
     is "$(ls "$N" | wc -l)" 1
 }
 
-@test "a number out of turn hides the later ones, and errors names the cure" {
+@test "a high number does not hide those that kafkafs assigns, also after a remount" {
+    local options value=20
     stop_kafkafs
     start_kafkafs
-    put_line "$N/config_change_9999999999" '{"version":2,"entity_path":"topics/t"}'
+    put_line "$N/config_change_12231" '{"version":2,"entity_path":"topics/t"}'
+    for options in rw raw notify; do
+        echo "{\"version\":1,\"config\":{\"retention.ms\":\"$((++value))\"}}" >"$M/config/topics/t"
+        notify topics/t
+        for b in 1 2 3; do is "$(effective $b retention.ms)" $value; done
+        is "$(grep notification "$M/.state/errors")" ''
+        stop_kafkafs
+        start_kafkafs -o "$options"
+    done
+    echo retention.ms=30 >"$M/config/topics/t"
+    settle
+    is "$(effective 1 retention.ms)" 30
+    [ -e "$N/config_change_12231" ]
+}
+
+@test "a chosen number that is too low is ignored, and both fixes in its warning work" {
+    local change='{"version":2,"entity_path":"topics/t"}' high prefix
+    stop_kafkafs
+    start_kafkafs
+    put_line "$N/config_change_9999999999" "$change"
     settle
     echo retention.ms=17 >"$M/config/topics/t"
-    notify topics/t
+    put_line "$N/config_change_500" "$change"
+    settle
     is "$(effective 1 retention.ms)" 604800000
-    cure=$(sed -n 's/.*broker 1: notification ignored, .*; remove \([^ ]*\), then mount again or restart the broker.*/\1/p' "$M/.state/errors")
-    is "$cure" /config/changes/config_change_9999999999
-    rm "$M$cure"
+    high=$(sed -n 's/.*broker 1: notification ignored, .*; remove \([^ ]*\), then mount again or restart the broker.*/\1/p' "$M/.state/errors")
+    prefix=$(sed -n 's/.*broker 1: notification ignored, .*; or write it to \([^ ]*\) without a number.*/\1/p' "$M/.state/errors")
+    rm "$M$high"
     kill_broker 1
     start_broker 1
     is "$(effective 1 retention.ms) $(effective 2 retention.ms)" "17 604800000"
-    stop_kafkafs
-    start_kafkafs
+    put_line "$M$prefix" "$change"
+    settle
     is "$(effective 2 retention.ms)" 17
-    echo retention.ms=18 >"$M/config/topics/t"
-    notify topics/t
-    for b in 1 2 3; do is "$(effective $b retention.ms)" 18; done
 }
 
 @test "an entity that does not exist, or exists no more, is nothing; the next one is handled" {

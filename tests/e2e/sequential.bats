@@ -30,6 +30,21 @@ NOTE='{"version":2,"entity_path":"topics/t"}'
     set +C
 }
 
+@test "a number that was taken by hand is skipped, and no number is assigned twice" {
+    local prefix
+    stop_kafkafs
+    start_kafkafs -o raw
+    mkdir -p "$M/kafka-acl-changes"
+    for prefix in "$M/config/changes/config_change_" "$M/kafka-acl-changes/acl_changes_"; do
+        put "${prefix}0000000002" "$NOTE"
+        put "${prefix}0000000003" "$NOTE"
+        put "$prefix" "$NOTE"
+        rm "$prefix"000000000{2,3,4}
+        put "$prefix" "$NOTE"
+        is "$(echo "$prefix"?*)" "${prefix}0000000005"
+    done
+}
+
 @test "the other sequential parents" {
     topic t '{"0":[1,2]}'
     settle

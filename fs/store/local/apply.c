@@ -55,6 +55,7 @@ static void note_change(struct applier *a, enum change_type type, const struct o
             .stat = e->node.stat,
             .parent_pzxid = parent ? parent->node.stat.pzxid : 0,
             .parent_cversion = parent ? parent->node.stat.cversion : 0,
+            .sequential = type == NODE_CREATED && (op->flags & CREATE_SEQUENTIAL),
     };
     g_array_append_val(a->changes, change);
 }
@@ -71,12 +72,26 @@ static void change_children(struct applier *a, struct entry *parent, int by)
 
 /* The path of a new node. A sequence number is the count of children ever created, which Stat does not have: it shows
  * that count plus the count of children ever deleted as cversion (DataNode.copyStat: 2 * created - present). */
-static char *new_path(const struct op *op, const struct entry *parent)
+static char *new_path(const struct op *op, const struct entry *parent, uint32_t skipped)
 {
     if (!(op->flags & CREATE_SEQUENTIAL))
         return g_strdup(op->path);
     uint32_t created = ((uint32_t)parent->node.stat.cversion + parent->node.num_children) / 2;
-    return g_strdup_printf("%s%010d", op->path, (int32_t)created);
+    return g_strdup_printf("%s%010d", op->path, (int32_t)(created + skipped));
+}
+
+/* Finds the entry for a new node, and returns its path. A sequential node skips the numbers that were taken by hand.
+ * ZooKeeper fails there instead, again and again, because a failed create does not advance the counter. */
+static char *find_new_entry(
+        struct applier *a, const struct op *op, const struct entry *parent, struct entry **ret, uint32_t *ret_skipped)
+{
+    for (*ret_skipped = 0;; ++*ret_skipped) {
+        char *path = new_path(op, parent, *ret_skipped);
+        a->failure = overlay_find(a->overlay, path, ret);
+        if (a->failure < 0 || !(*ret)->exists || !(op->flags & CREATE_SEQUENTIAL))
+            return path;
+        g_free(path);
+    }
 }
 
 bool store_path_too_long(const char *path)
@@ -121,9 +136,9 @@ static int apply_create(struct applier *a, struct op *op)
     struct entry *parent = find_node(a, parent_path);
     if (!parent)
         return ZNONODE;
-    g_autofree char *path = new_path(op, parent);
     struct entry *e = NULL;
-    a->failure = overlay_find(a->overlay, path, &e);
+    uint32_t skipped;
+    g_autofree char *path = find_new_entry(a, op, parent, &e, &skipped);
     if (a->failure < 0)
         return ZSTOREIO;
     if (e->exists)
@@ -132,6 +147,8 @@ static int apply_create(struct applier *a, struct op *op)
         return ZNOCHILDRENFOREPHEMERALS;
 
     change_children(a, parent, 1);
+    /* Each skipped number counts as a child that was created and deleted, so that no number is assigned twice. */
+    parent->node.stat.cversion = (int32_t)((uint32_t)parent->node.stat.cversion + 2 * skipped);
     struct node node = {.id = overlay_meta(a->overlay)->next_id++, .data = bytes_ref(op->data)};
     struct zstat *stat = &node.stat;
     stat->czxid = stat->mzxid = stat->pzxid = a->zxid;

@@ -50,17 +50,17 @@ static void put(struct fixture *f, const char *name, const char *text)
 {
     g_autofree char *path = g_strconcat("/config/changes/", name, NULL);
     fake_put(f->tree, path, text);
-    notification_listener_created(f->l, name);
+    notification_listener_created(f->l, name, /* sequential= */ false);
 }
 
 static void note(struct fixture *f, const char *text)
 {
-    notification_listener_created(f->l, fake_note(f->tree, text));
+    notification_listener_created(f->l, fake_note(f->tree, text), /* sequential= */ true);
 }
 
 static void notify(struct fixture *f, const char *entity)
 {
-    notification_listener_created(f->l, fake_notify(f->tree, entity));
+    notification_listener_created(f->l, fake_notify(f->tree, entity), /* sequential= */ true);
 }
 
 static void assert_seen(struct fixture *f, const char *expected)
@@ -142,6 +142,22 @@ static void test_order_and_progress(void **state)
     assert_seen(f, "topics/a");
 }
 
+static void test_sequential_after_higher_number(void **state)
+{
+    struct fixture *f = *state;
+    put(f, "config_change_12231", "{\"version\":2,\"entity_path\":\"topics/high\"}");
+    notify(f, "topics/a");
+    put(f, "config_change_500", "{\"version\":2,\"entity_path\":\"topics/low\"}");
+    assert_seen(f, "topics/high topics/a");
+    assert_true(fake_said(f->tree->errors, "number 12231 was already processed"));
+    put(f, "config_change_0500", "{\"version\":2,\"entity_path\":\"topics/low\"}");
+    fake_clear(f->tree);
+    start(f); /* It finds the number 500 twice, but reads all configs anyway. */
+    notify(f, "topics/b");
+    assert_seen(f, "topics/b");
+    assert_int_equal(f->tree->errors->len, 0);
+}
+
 static void test_feed_and_tree(void **state)
 {
     struct fixture *f = *state;
@@ -149,12 +165,12 @@ static void test_feed_and_tree(void **state)
     const char *gone = fake_notify(f->tree, "topics/gone");
     g_autofree char *path = g_strconcat("/config/changes/", gone, NULL);
     fake_delete(f->tree, path);
-    notification_listener_created(f->l, gone);
+    notification_listener_created(f->l, gone, /* sequential= */ true);
     notify(f, "topics/b");
     assert_seen(f, "topics/a topics/b");
     g_autofree char *early = g_strdup(fake_notify(f->tree, "topics/c"));
     start(f); /* it reads all entities, and the feed comes later */
-    notification_listener_created(f->l, early);
+    notification_listener_created(f->l, early, /* sequential= */ true);
     assert_seen(f, "");
     assert_int_equal(f->tree->errors->len, 0);
 }
@@ -247,6 +263,7 @@ int main(void)
             with_fixture(test_malformed),
             with_fixture(test_names),
             with_fixture(test_order_and_progress),
+            with_fixture(test_sequential_after_higher_number),
             with_fixture(test_feed_and_tree),
             with_fixture(test_purge_age),
             with_fixture(test_purge_refused),
