@@ -19,6 +19,7 @@ struct broker *broker_new(int32_t id, int64_t epoch, const struct broker_config 
     b->leftovers = g_array_new(FALSE, FALSE, sizeof(struct leftover));
     b->metadata = metadata_cache_new();
     g_queue_init(&b->requests);
+    g_queue_init(&b->set_aside);
     g_queue_init(&b->notifications.refused);
     isr_init(b);
     g_queue_init(&b->moves);
@@ -36,6 +37,7 @@ void broker_free(struct broker *b)
         b->env->release(b->env->ctx, p->gen);
         pending_request_free(p);
     }
+    paused_deletion_clear(b);
     if (b->work && b->work->held)
         b->env->release(b->env->ctx, b->work->gen);
     request_work_free(b, b->work);
@@ -83,6 +85,9 @@ static enum kafka_error accept_request(struct broker *b, const struct pending_re
         return KERR_STALE_BROKER_EPOCH;
     if (p->request->controller_epoch < b->controller_epoch)
         return KERR_STALE_CONTROLLER_EPOCH;
+    if (p->arrival < b->last_accepted) /* It was set aside, and a later request has named the controller since. */
+        return KERR_NONE;
+    b->last_accepted = p->arrival;
     b->controller_epoch = p->request->controller_epoch;
     b->controller_id = p->request->controller_id;
     return KERR_NONE;
@@ -103,6 +108,8 @@ static void start_request(struct broker *b, struct pending_request *p)
         return;
     }
     isr_controller_heard(b, p->gen);
+    if (paused_deletion_set_aside(b, p))
+        return;
     b->work = request_work_new(b, p, p->gen);
     switch (p->request->api) {
     case API_LEADER_AND_ISR:
@@ -161,6 +168,7 @@ void broker_control_request(
     p->broker_epoch = epoch;
     p->request = control_request_ref(request);
     p->gen = gen;
+    p->arrival = ++b->arrivals;
     b->env->hold(b->env->ctx, gen);
     g_queue_push_tail(&b->requests, p);
     broker_run(b);
@@ -281,7 +289,7 @@ void broker_each_replica(const struct broker *b, bool (*visit)(void *arg, const 
 
 bool broker_idle(const struct broker *b)
 {
-    return b->loaded && !b->work && b->requests.length == 0 && b->moves.length == 0 &&
+    return b->loaded && !b->work && b->requests.length == 0 && b->set_aside.length == 0 && b->moves.length == 0 &&
            b->isr.leaders[UPKEEP_QUEUED].length == 0 && b->isr.leaders[UPKEEP_PROPOSED].length == 0 &&
            b->notifications.refused.length == 0 && b->n_out_of_sync == 0;
 }

@@ -16,6 +16,7 @@
  *   broker.c             all that comes in: fencing and order of requests
  *   request_work.c       the request in work: its answer, and what it asks of the log dirs
  *   leader_and_isr.c, stop_replica.c, update_metadata.c  the rules of each request
+ *   paused_deletion.c    the only requests that later ones may overtake
  *   loading.c            what the log dirs hold at the start, and what becomes of it
  *   controlled_shutdown.c
  *   alter_log_dirs.c     a log moves to another log dir
@@ -134,6 +135,9 @@ enum kafka_error broker_alter_log_dir(
 /* While paused it sends no fetch, so its replicas join no ISR. Those in an ISR stay there: there is nothing to lag
  * behind. */
 void broker_pause_replication(struct broker *b, bool paused, gen_t gen);
+/* While paused, it sets aside the requests that have `deletes_topics`, and holds no generation for them. When the pause
+ * ends, it serves those whose epochs are still current. */
+void broker_pause_deletion(struct broker *b, bool paused, gen_t gen);
 /* Orderly stop: asks the controller to move leaderships away (controlled.shutdown.*), then env->shutdown_done(). */
 void broker_shutdown(struct broker *b, gen_t gen);
 
@@ -153,6 +157,7 @@ struct replica_view {
     const struct broker_ids *isr; /* a leader's; NULL otherwise */
 };
 int32_t broker_controller_id(const struct broker *b); /* as last heard, -1: none */
+bool broker_deletion_paused(const struct broker *b);
 bool broker_dir_online(const struct broker *b, int dir);
 bool broker_replica(const struct broker *b, const char *topic, int32_t partition, struct replica_view *ret);
 /* Stops when `visit` returns false. */

@@ -7,7 +7,8 @@ struct pending_request {
     int32_t controller_id;
     int64_t broker_epoch;
     struct control_request *request; /* owned reference */
-    gen_t gen;                       /* held */
+    gen_t gen;                       /* held, except while the request is set aside */
+    uint64_t arrival;                /* its position among the requests that the broker has received, from 1 */
 };
 
 #define DISK_WORKS (DISK_STRAY + 1)
@@ -86,6 +87,10 @@ struct broker {
     GQueue requests; /* struct pending_request */
     GQueue moves;    /* struct log_move, of alter_log_dirs.c */
     struct request_work *work;
+    uint64_t arrivals;      /* how many requests it has received */
+    uint64_t last_accepted; /* the highest `arrival` of the requests that have passed the epoch checks */
+    bool deletion_paused;
+    GQueue set_aside; /* struct pending_request; empty unless deletions are paused */
     struct isr_manager isr;
     size_t n_out_of_sync;
     bool replication_paused;
@@ -133,6 +138,11 @@ void loading_start(struct broker *b, struct request_work *w);
 void leader_and_isr_start(struct broker *b, struct request_work *w);
 void stop_replica_start(struct broker *b, struct request_work *w);
 void update_metadata_apply(struct broker *b, struct request_work *w);
+
+/* ---- paused_deletion.c ---- */
+/* Returns true, and takes the request over, if it has to wait for the end of the pause. */
+bool paused_deletion_set_aside(struct broker *b, struct pending_request *p);
+void paused_deletion_clear(struct broker *b);
 
 /* ---- controlled_shutdown.c ---- */
 void controlled_shutdown_answered(struct broker *b, struct broker_request *r, gen_t gen);

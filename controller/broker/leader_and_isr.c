@@ -160,6 +160,7 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
     if (!r)
         r = replica_add(b, s->topic, s->partition);
     r->hosted = true;
+    r->assigned_by = w->cause->arrival;
     if (r->dir < 0 && !s->is_new && replica_manager_any_dir_offline(&b->rm)) {
         /* The replica may live in the log dir that is offline. It must not be made a second time. */
         replica_change_role(b, r, REPLICA_OFFLINE);

@@ -20,6 +20,7 @@ struct replica {
     bool busy;        /* the request in work is about it */
     bool out_of_sync; /* a follower that is not known to be in the ISR */
     bool fenced;      /* a leader of an epoch that is over: it proposes nothing until it is told of the next; isr.c */
+    uint64_t assigned_by; /* the `arrival` of the last LeaderAndIsr that was accepted for it, or 0 */
     /* ---- of the last state applied; before: LEADER_EPOCH_NONE, -1, LEADER_NONE, -1, NULL ---- */
     int32_t leader_epoch, partition_epoch, leader, controller_epoch;
     struct broker_ids *replicas; /* owned reference */
@@ -34,7 +35,7 @@ struct replica_manager {
     struct log_dir_info {
         bool online;
         size_t n_logs; /* current and future */
-    } * dirs;
+    } *dirs;
     GHashTable *preferred; /* "topic-partition" of a log that is not there yet -> the log dir asked for */
 };
 

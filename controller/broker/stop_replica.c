@@ -9,8 +9,12 @@ static const struct stop_replica_state *state_of(const struct request_work *w, u
 }
 
 /* `r` is NULL if the broker has no such replica. */
-static enum kafka_error refusal_of(const struct broker *b, const struct replica *r, const struct stop_replica_state *s)
+static enum kafka_error refusal_of(const struct broker *b, const struct pending_request *p, const struct replica *r,
+        const struct stop_replica_state *s)
 {
+    /* The request was set aside, and a later one has assigned the replica. It may belong to a new topic by now. */
+    if (r && r->assigned_by > p->arrival)
+        return KERR_FENCED_LEADER_EPOCH;
     if (r && r->role == REPLICA_OFFLINE)
         return KERR_KAFKA_STORAGE_ERROR; /* and it stays so, however often it is asked for (KAFKA-7313) */
     if (!r && s->delete_partition && replica_manager_any_dir_offline(&b->rm))
@@ -42,7 +46,7 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
 {
     const struct stop_replica_state *s = state_of(w, index);
     struct replica *r = replica_manager_find(&b->rm, s->topic->name, s->partition);
-    enum kafka_error error = refusal_of(b, r, s);
+    enum kafka_error error = refusal_of(b, w->cause, r, s);
 
     if (error != KERR_NONE) {
         request_work_refuse(w, index, error);

@@ -208,7 +208,7 @@ static struct partition_state *describe_during_delete(struct controller *c, cons
 
 /* The requests that are being built, by position of the broker in the context. */
 struct outbox {
-    struct control_request **leader_and_isr, **stop, **stop_delete;
+    struct control_request **leader_and_isr, **stop, **stop_delete, **delete_topics;
     struct control_request *update_metadata;
 };
 
@@ -232,7 +232,14 @@ static void add_stop_replica(
     /* Before 2.6 a request has one flag for all its partitions. */
     bool apart = r->delete_partition && !broker_config_ibp_at_least(c->config, 2, 6, 0);
     struct control_request **slot = apart ? &out->stop_delete[i] : &out->stop[i];
-    g_array_append_val(open_request(c, slot, API_STOP_REPLICA)->stop_states, s);
+    /* A topic's deletion gets a request of its own, so that a paused broker can set it aside and serve the rest. */
+    bool deletes_topic = r->delete_partition && p->topic->deletion && p->topic->deletion->started;
+    if (deletes_topic) {
+        slot = &out->delete_topics[i];
+    }
+    struct control_request *request = open_request(c, slot, API_STOP_REPLICA);
+    request->deletes_topics = deletes_topic;
+    g_array_append_val(request->stop_states, s);
 }
 
 static void build_entry(struct controller *c, struct outbox *out, const struct entry *e)
@@ -299,6 +306,7 @@ static void send_all(struct controller *c, struct outbox *out)
         }
     }
     for (guint i = 0; i < n; i++) {
+        send_one(c, i, out->delete_topics[i]);
         send_one(c, i, out->stop_delete[i]);
         send_one(c, i, out->stop[i]);
     }
@@ -309,8 +317,11 @@ void batch_send(struct controller *c)
     struct batch *b = c->batch;
     guint n = c->ctx.brokers->len;
     if (!c->moved && (b->entries->len || b->update_metadata)) {
-        g_autofree struct control_request **requests = g_new0(struct control_request *, 3 * n + 1);
-        struct outbox out = {.leader_and_isr = requests, .stop = requests + n, .stop_delete = requests + 2 * n};
+        g_autofree struct control_request **requests = g_new0(struct control_request *, 4 * n + 1);
+        struct outbox out = {.leader_and_isr = requests,
+                .stop = requests + n,
+                .stop_delete = requests + 2 * n,
+                .delete_topics = requests + 3 * n};
         if (b->update_metadata) {
             out.update_metadata = new_request(c, API_UPDATE_METADATA);
             out.update_metadata->full = b->full;
@@ -322,7 +333,7 @@ void batch_send(struct controller *c)
             build_entry(c, &out, &g_array_index(b->entries, struct entry, i));
         }
         send_all(c, &out);
-        for (guint i = 0; i < 3 * n; i++) {
+        for (guint i = 0; i < 4 * n; i++) {
             control_request_unref(requests[i]);
         }
         control_request_unref(out.update_metadata);

@@ -37,6 +37,7 @@ static void inspect_one(struct inspection *i, const struct hosted_broker *h)
                 (struct running_broker){inc->core, inc->configs, inc->paths, inc->n_dirs, h->engine->config.full_logs};
         view.endpoint = h->state == HOSTED_RUNNING && inc->n_endpoints > 0 ? &inc->endpoints[0] : NULL;
         view.online = online;
+        view.deletion_paused = inc->core && broker_deletion_paused(inc->core);
         for (size_t k = 0; k < inc->n_dirs; k++)
             online[k] = inc->core ? broker_dir_online(inc->core, (int)k) : inc->dirs[k].online;
     }
@@ -89,6 +90,15 @@ static void pause_replication(struct hosted_broker *h, bool paused, gen_t gen)
         broker_pause_replication(h->now->core, paused, gen);
 }
 
+/* The pause belongs to one incarnation, so a restart ends it, and a stopped broker cannot be paused. */
+static int pause_deletion(struct hosted_broker *h, bool paused, gen_t gen)
+{
+    if (!h->now || !h->now->core)
+        return paused ? EAGAIN : 0;
+    broker_pause_deletion(h->now->core, paused, gen);
+    return 0;
+}
+
 static void run_command(struct engine *e, struct engine_msg *m)
 {
     struct command *c = (struct command *)m;
@@ -101,6 +111,8 @@ static void run_command(struct engine *e, struct engine_msg *m)
         hosted_stop(h, m->item.gen);
     else if (c->what == BROKER_RUN)
         hosted_start(e, h->id, NULL, NULL, m->item.gen);
+    else if (c->what == BROKER_PAUSE_DELETION || c->what == BROKER_RUN_DELETION)
+        c->err = pause_deletion(h, c->what == BROKER_PAUSE_DELETION, m->item.gen);
     else
         pause_replication(h, c->what == BROKER_PAUSE_REPLICATION, m->item.gen);
 }

@@ -24,13 +24,20 @@ struct hosted_view {
     int32_t id;
     const char *state;
     const char *failure; /* why the state is `failed`, else NULL */
-    bool replication_paused;
+    bool replication_paused, deletion_paused;
     const struct broker_endpoint *endpoint; /* where it serves clients; NULL: nowhere */
     struct running_broker now;              /* all zero while it is stopped; `core` is NULL until it has started */
     const bool *online;                     /* for each of its log dirs */
 };
 
-enum broker_command { BROKER_STOP, BROKER_RUN, BROKER_PAUSE_REPLICATION, BROKER_RUN_REPLICATION };
+enum broker_command {
+    BROKER_STOP,
+    BROKER_RUN,
+    BROKER_PAUSE_REPLICATION,
+    BROKER_RUN_REPLICATION,
+    BROKER_PAUSE_DELETION,
+    BROKER_RUN_DELETION,
+};
 
 /* The brokers: hosted (controller/engine/engine.h) or live (controller/admin/live_brokers.h). */
 struct brokers_port {
@@ -44,7 +51,8 @@ struct brokers_port {
     /* rm brokers/ids/B: dies, nothing is tidied up; answered when its ephemerals are gone. */
     void (*kill)(void *ctx, int32_t id, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     /* Hosted only; both block. 0, ENOENT or ESHUTDOWN. The first calls `read` (may be NULL) for broker `id`, or for
-     * each if that is -1, on the thread that owns them. The second returns when the command has begun. */
+     * each if that is -1, on the thread that owns them. The second returns when the command has begun; it
+     * returns EAGAIN if the command needs a running broker. */
     int (*inspect)(void *ctx, int32_t id, void (*read)(void *arg, const struct hosted_view *b), void *arg);
     int (*command)(void *ctx, int32_t id, enum broker_command command, gen_t gen);
     /* The integer that the broker of the lowest id has for a broker-level key (`default.replication.factor`). Hosted

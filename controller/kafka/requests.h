@@ -154,6 +154,10 @@ struct control_request {
     int64_t correlation_id; /* of the header: counts a controller's requests */
     int32_t controller_id, controller_epoch;
     bool full; /* UpdateMetadata: what it does not name is not there (Type FULL of version 8) */
+    /* StopReplica: each entry deletes a replica of a topic whose deletion has started. No other request has such an
+     * entry. Kafka's request lacks this flag, and EPOCH_DURING_DELETE cannot replace it: a reassignment sends that
+     * epoch too, if its topic is marked for deletion. */
+    bool deletes_topics;
     /* LeaderAndIsr, UpdateMetadata: owned references to partition states */
     GPtrArray *partition_states;
     /* StopReplica: struct stop_replica_state, each owning a reference to its topic */

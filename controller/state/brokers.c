@@ -33,7 +33,7 @@ void list_brokers(struct state_file *f)
         query_fail(f->query, bytes_error(ids), "depends on /brokers/ids, which cannot be read");
 }
 
-/* ---- `state` and `replication` ---- */
+/* ---- `state`, `replication` and `deletion` ---- */
 
 static void print_state(void *file, const struct hosted_view *b)
 {
@@ -63,19 +63,35 @@ void read_replication(struct state_file *f)
     inspect_hosted(f, print_replication);
 }
 
-/* Both files take `running`, or one other word. */
+static void print_deletion(void *file, const struct hosted_view *b)
+{
+    g_string_append(((struct state_file *)file)->text, b->deletion_paused ? "paused\n" : "running\n");
+}
+
+void read_broker_deletion(struct state_file *f)
+{
+    inspect_hosted(f, print_deletion);
+}
+
+/* Each file takes `running`, or one other word. */
 static void write_command(struct state_file *f, enum broker_command run, const char *word, enum broker_command halt)
 {
     const struct brokers_port *brokers = f->query->readers->config.brokers;
     const struct bytes *value = f->question->value;
     g_autofree char *text = g_strstrip(g_strndup(value ? value->data : "", value ? value->len : 0));
     bool runs = strcmp(text, "running") == 0;
+    int err = 0;
     if (!brokers->command)
         query_fail(f->query, EPERM, "kafkafs cannot start or stop a broker of a live cluster");
     else if (!runs && strcmp(text, word) != 0)
         query_fail(f->query, EINVAL, "'%s' is neither %s nor running", text, word);
     else
-        f->query->failure.err = brokers->command(brokers->ctx, f->broker, runs ? run : halt, f->question->gen);
+        err = brokers->command(brokers->ctx, f->broker, runs ? run : halt, f->question->gen);
+    if (err == EAGAIN)
+        query_fail(
+                f->query, err, "broker %d is not running; start it first: touch brokers/ids/%d", f->broker, f->broker);
+    else
+        query_fail_with(f->query, (struct failure){.err = err});
 }
 
 void write_broker_state(struct state_file *f)
@@ -86,6 +102,11 @@ void write_broker_state(struct state_file *f)
 void write_replication(struct state_file *f)
 {
     write_command(f, BROKER_RUN_REPLICATION, "paused", BROKER_PAUSE_REPLICATION);
+}
+
+void write_broker_deletion(struct state_file *f)
+{
+    write_command(f, BROKER_RUN_DELETION, "paused", BROKER_PAUSE_DELETION);
 }
 
 /* ---- `bootstrap` ---- */

@@ -28,6 +28,7 @@ file_function read_delete_records, read_create_topics, read_throttle, read_max_m
 
 file_function find_broker, list_brokers, read_bootstrap; /* brokers.c */
 file_function read_broker_state, write_broker_state, read_replication, write_replication;
+file_function read_broker_deletion, write_broker_deletion;
 file_function read_safe_to_stop;                    /* safe_to_stop.c */
 file_function read_logs, sweep_logs, read_log_dirs; /* broker_logs.c */
 file_function read_metadata;                        /* broker_metadata.c */

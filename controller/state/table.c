@@ -133,6 +133,8 @@ const struct state_row state_rows[] = {
         .needs = NEEDS_BROKERS, .scope = WITH_CONFIGS},
     {"brokers/B/replication", "hosted broker: write paused to hold reassignments to B, running to finish them",
         .read = read_replication, .write = write_replication, .needs = NEEDS_HOSTED},
+    {"brokers/B/deletion", "hosted broker: write paused to hold topic deletions on B, running to finish them",
+        .read = read_broker_deletion, .write = write_broker_deletion, .needs = NEEDS_HOSTED},
     OF_BROKER("logs", "T-P", "where each replica lies", read_logs, .sweep = sweep_logs, .scope = SCOPE_TOPICS),
     OF_BROKER("log_dirs", "N", "the log dirs that work", read_log_dirs, .scope = SCOPE_TOPICS),
     OF_BROKER("offline_log_dirs", "N", "those that have failed", read_log_dirs, .scope = SCOPE_TOPICS),

@@ -30,6 +30,20 @@ recreate() {
     other 'mkdir -p brokers/topics/orders/partitions/0'
 }
 
+@test "a deletion that a paused broker holds is done for a client, and blocks no restart" {
+    other 'echo paused >.state/brokers/3/deletion'
+    writable
+    [ -e .state/brokers/3/state ]
+    [ ! -e .state/brokers/3/deletion ]
+    delete_topic orders
+    settle
+    [ ! -e brokers/topics/orders ]
+    is "$(cat .state/brokers/3/safe_to_stop)" yes
+    is "$(other 'cat .state/settled >/dev/null; cat .state/topics/orders/deletion') $(replicas_on_disk orders)" 'started 3/orders-1'
+    other 'echo running >.state/brokers/3/deletion'
+    M=$H gone orders
+}
+
 @test "the mount shows the cluster, follows it, and sends only reads" {
     other 'echo producer_byte_rate=5 >config/clients/app; echo log.retention.ms=99 >config/brokers/2'
     start_kafkafs -o refresh=0.05

@@ -55,7 +55,7 @@ try_all() {
 @test "each kind of refusal has a line, on each row of .state: kafka://" {
     on_kafka confirm=all
     try_all "$TABLE"
-    is "$output" $'absent tables/quorum\nabsent brokers/B/replication'
+    is "$output" $'absent tables/quorum\nabsent brokers/B/replication\nabsent brokers/B/deletion'
 }
 
 @test "control: a row that is not tried, and a refusal without a line, are found" {

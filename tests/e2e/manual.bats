@@ -30,6 +30,7 @@ start_live_cluster() {
 @test "deletion.md: the states of a replica, and a stuck deletion" {
     start_kafkafs
     topic drafts '{"0":[1,2,3]}'
+    topic clicks '{"0":[1,2,3]}'
     topic payments '{"0":[1,2,3],"1":[2,3,1]}'
     settle
     cd "$M"

@@ -76,6 +76,8 @@ void heal(struct sim *s)
     for (int32_t id = 1; id <= s->profile.nodes; id++)
         if (s->machines[id].process != NULL)
             candidate_pause(s->machines[id].process, 0);
+    for (int32_t id = 1; s->profile.pauses_deletions && id <= s->profile.nodes; id++)
+        schedule_pause_deletion(s, id, false);
     tamper_end_squats(s);
     start_all(s);
     restart_where_needed(s);

@@ -189,8 +189,12 @@ void link_response(struct process *from, int32_t controller_id, int64_t broker_e
         control_response_free(response);
         return;
     }
-    if (i != 0)
-        sim_fail(s, "broker %d answers requests out of order", from->machine->id);
+    for (guint k = 0; k < i; k++) {
+        const struct control_request *earlier = g_array_index(from->in_work, struct request_in_work, k).request;
+        bool may_be_set_aside = s->profile.pauses_deletions && earlier->deletes_topics;
+        if (!may_be_set_aside)
+            sim_fail(s, "broker %d answers requests out of order", from->machine->id);
+    }
     struct request_in_work w = g_array_index(from->in_work, struct request_in_work, i);
     g_array_remove_index(from->in_work, i);
     check_response(from, &w, response);

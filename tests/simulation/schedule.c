@@ -25,6 +25,7 @@ void schedule_draw_profile(struct sim *s)
     p->unclean = sim_chance(s, 150);
     p->one_daemon = sim_chance(s, 300);
     p->pauses = !p->one_daemon && !sim_chance(s, 200);
+    p->pauses_deletions = s->seed % 8 == 3; /* Not drawn, so that the seeds in mistakes.txt keep their schedules. */
     s->store_faults = p->chaos == 2 && sim_chance(s, 200);
 }
 
@@ -344,6 +345,16 @@ static void pause_candidate(struct sim *s)
         schedule_reelect(s);
 }
 
+void schedule_pause_deletion(struct sim *s, int32_t id, bool paused)
+{
+    struct process *p = machine_up(s, id);
+    if (p == NULL)
+        return;
+    process_enter(p);
+    broker_pause_deletion(p->broker, paused, 0);
+    process_leave(p);
+}
+
 static void cut_link(struct sim *s)
 {
     int32_t from = any_machine(s), to = any_machine(s);
@@ -529,6 +540,10 @@ static void action_run(struct sim *s, struct sim_event *e)
         return;
     }
     s->actions_left--;
+    if (s->profile.pauses_deletions) {
+        int32_t id = any_machine(s);
+        schedule_pause_deletion(s, id, sim_chance(s, 700));
+    }
     draw_action(s);
     sim_post(s, e, s->now_us + draw_gap(s));
 }
