@@ -55,7 +55,8 @@ static const struct topic_readings *find_readings(const struct check *c, GHashTa
     t->of[t->n++] = read_topic(c, exists, data);
     if (c->survey->assignments) {
         exists = g_hash_table_lookup_extended(c->survey->assignments, topic, NULL, &other);
-        t->of[t->n++] = read_topic(c, exists, other);
+        if (!bytes_equal(data, other))
+            t->of[t->n++] = read_topic(c, exists, other);
     }
     g_hash_table_insert(cache, (char *)topic, t);
     return t;

@@ -105,6 +105,15 @@ def control_noguard_deletes_an_internal_topic(c):
 
 
 @story_on('znodes')
+def a_stuck_deletion_does_not_count_for_safe_to_stop(c):
+    before = c.read('.state/brokers/1/safe_to_stop')
+    start_endless_deletion(c, 'doomed')
+    eventually(lambda: equal(c.read('.state/brokers/1/safe_to_stop'), before))
+    c.topic('needed')
+    assert c.read('.state/brokers/1/safe_to_stop') != before
+
+
+@story_on('znodes')
 def a_delete_marker_is_removed_only_with_noguard(c):
     start_endless_deletion(c, 'stuck')
     c.refused('rmdir admin/delete_topics/stuck', 'EBUSY', 'noguard')
