@@ -59,6 +59,31 @@ stored() {
     done
 }
 
+@test "client.id, and OAuth's client credentials in the spellings of Java, librdkafka and Strimzi" {
+    local port url login jaas='sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required'
+    unset {http,all}_proxy ALL_PROXY
+    small_cluster
+    mkdir endpoint
+    mkfifo endpoint/port
+    python3 -B "$BATS_TEST_DIRNAME/../lib/token_endpoint.py" endpoint >endpoint/port 3>&- 4>&- &
+    # shellcheck disable=SC2034 # teardown ends it.
+    ENDPOINT=$!
+    read -r port <endpoint/port
+    url=http://127.0.0.1:$port/token
+    echo '200 {"access_token": "right", "expires_in": 3600}' >endpoint/response
+    echo 'auth=Bearer right' >proxy/expect.SaslAuthenticate
+    for login in "sasl.oauthbearer.token.endpoint.url=$url|$jaas clientId='id' clientSecret='secret';" \
+        "$(printf 'sasl.oauthbearer.%s|' "token.endpoint.url=$url" client.credentials.client.{id=id,secret=secret})" \
+        "$(printf 'sasl.oauthbearer.%s|' "token.endpoint.url=$url" method=oidc client.{id=id,secret=secret})" \
+        "$jaas oauth.token.endpoint.uri='$url' oauth.client.id='id' oauth.client.secret='secret';"; do
+        tr '|' '\n' <<<"security.protocol=SASL_PLAINTEXT|sasl.mechanism=OAUTHBEARER|client.id=my-tool|$login" >client
+        exits 0 --cat --command-config=client "$C" brokers/topics
+        has_json endpoint/requests '.credentials == "id:secret"'
+        rm endpoint/requests
+    done
+    grep -q my-tool proxy/bytes.Metadata
+}
+
 @test "-o write: topics, partitions, configs, quotas, ACLs, moves, elections, undo and deletions" {
     small_cluster
     start_kafkafs

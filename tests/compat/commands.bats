@@ -90,3 +90,40 @@ begin() {
     until_says '' cat .state/partitions/reassigning
     is "$(cut -d' ' -f4 .state/tables/partitions | xargs)" '3 3 3'
 }
+
+@test "staged members and disks, and a commit's metadata; a live cluster refuses staging" {
+    local group=.state/groups/team%2Fapp
+    begin
+    cd "$M"
+    has_json config/topics/t '.config == {}'
+    mkdir $group
+    echo 't 0 0 metadata=a%20note' >$group/offsets
+    is "$(<cluster/staged_groups/team%2Fapp/commits/t/0)" 'a note'
+    echo 'app-1 app /10.0.0.5 t-0,t-1' >$group/members
+    is "$(cat $group/{state,members})" $'Stable\napp-1 app /10.0.0.5 t-0,t-1'
+    printf '%s\n' '* 0 900 1000' "2 7 50 100 $D/2" >.state/tables/disks
+    is "$(cut -d' ' -f1-4 .state/tables/disks | xargs)" '1 0 900 1000 2 0 50 100 3 0 900 1000'
+    refused "$EPERM" "$KAFKAFS" -o write --run "$LIVE" -- bash -c "echo none >$group/members"
+    refused "$EPERM" "$KAFKAFS" -o write --run "$LIVE" -- bash -c "echo '1 0 5 10' >.state/tables/disks"
+    echo none >$group/members
+    is "$(cat $group/{state,members})" Empty
+}
+
+@test "limits without a newline; --run saves a report and a plan if it drops moves" {
+    begin
+    echo paused >"$M/.state/brokers/3/replication"
+    cat "$M/.state/plans/drain/1,2" >plan
+    exits 1 -o write --run "$LIVE" -- sh -ec 'printf 50M >.state/admin/throttle; printf 1 >.state/admin/max_moves
+        cat .state/admin/throttle .state/admin/max_moves; cat "$OLDPWD/plan" >admin/reassign_partitions'
+    is "$(xargs <out)" '50M 1'
+    ls "$XDG_STATE_HOME"/kafkafs/{undo-*.sh,report-*.txt}
+    has_json "$XDG_STATE_HOME"/kafkafs/plan-*.json '[.partitions[].replicas[]] == [3, 3, 3]'
+}
+
+@test "safe_to_stop says when waiting does not help" {
+    begin
+    proxy_cluster
+    echo '{"ClusterId":"redpanda.1"}' | tee proxy/set.Metadata >proxy/set.DescribeCluster
+    exits 0 --cat "$C" .state/brokers/2/safe_to_stop
+    has_line out 'no: .*waiting does not help'
+}

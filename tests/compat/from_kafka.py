@@ -35,7 +35,7 @@ def store(program):
         subprocess.run([program, '--clone', c.log_dir(c.servers.controller) / '__cluster_metadata-0', 'kraft-clone'], check=True)
         if '--with-offsets' in subprocess.run([program, '--help'], capture_output=True, text=True).stdout:
             c.produce('orders', 100, 10, 0)
-            c.given('trim orders 10', 'commit billing orders 40')
+            c.given('trim orders 10', 'commit billing orders 40', 'commit team/app orders 50')
             subprocess.run([program, '--clone', '--with-offsets', c.source, 'offsets-clone'], check=True)
     return int(report.failed)
 

@@ -9,7 +9,7 @@ load released
 
 @test "-h, --help, -V, --version" {
     local flag
-    for flag in -h --help; do
+    for flag in -h --help --help=all; do
         exits 0 "$flag"
         has_line out '.*--check.*'
     done
@@ -414,7 +414,7 @@ END
         reports "$rule" tree
         count=$((count + 1))
     done < <(grep '^= ' "$BATS_TEST_DIRNAME/rules.txt")
-    [ $count -ge 125 ]
+    [ $count -ge 130 ]
 }
 
 @test "rules about the log dirs of a KRaft broker" {

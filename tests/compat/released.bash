@@ -13,6 +13,7 @@ teardown() {
     end_cluster || result=1
     if [ -n "${HOSTED-}" ]; then DAEMON=$HOSTED daemon_ends 0 || result=1; fi
     if [ -n "${PROXY-}" ]; then kill "$PROXY"; fi
+    if [ -n "${ENDPOINT-}" ]; then kill "$ENDPOINT"; fi
     if [ -n "${ENSEMBLE_PID-}" ]; then kill "$ENSEMBLE_PID"; fi
     return $result
 }

@@ -261,6 +261,44 @@ kafka_dump_is_cloned() {
     is "$(<"$M/consumers/billing/offsets/orders/0")" 40
 }
 
+@test "staged members and disks of 2ef2be9 keep their meaning" {
+    local groups=$M/.state/groups
+    unpack 2ef2be9 cluster
+    mount_writable -o guard
+    is "$(cat "$groups"/web/{state,members})" $'Stable\nweb-1 web /10.0.0.6 visits-0'
+    is "$(cat "$groups"/team%2Fapp/{state,members})" $'Stable\napp/1 my%20client /10.0.0.5 visits-0,visits-1'
+    refused "$EBUSY" rmdir "$groups/web"
+    is "$(head -n 2 "$M/.state/tables/disks" | cut -d' ' -f1-4 | xargs)" '1 6000000000 3000000000 10000000000 2 5 100 1000'
+    append "$M/.state/tables/replicas" 'clicks 0 2 55'
+    grep '^2 55 50 1000 ' "$M/.state/tables/disks"
+}
+
+@test "commits of 2ef2be9 keep their group ids and metadata, and go with their topic unless they were written by hand" {
+    local groups=$M/.state/groups
+    unpack 2ef2be9 cluster
+    mount_writable -o guard
+    is "$(grep ' visits . [0-9]' "$M/.state/tables/offsets" | cut -d' ' -f1,3,4 | sort | xargs)" \
+        'a%252Fb 1 30 by-hand 0 40 team%2Fapp 1 20 web 0 10'
+    append "$groups/web/members" none
+    append "$groups/team%2Fapp/members" none
+    append "$groups/web/offsets" 'visits 0 11'
+    grep -F 'visits 0 10 metadata=a%20note' "$M/.state/undo"
+    delete_topic visits
+    settle
+    stop_kafkafs
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    is "$(grep -ao '^[^ ]*/visits/[^ ]*' "$W/dump")" /consumers/by-hand/offsets/visits/0
+}
+
+@test "a clone with offsets of 2ef2be9 still knows that it has only the time of each last write" {
+    unpack 2ef2be9 offsets-clone
+    mount_writable -o guard
+    is "$(<"$M/.state/groups/billing/offsets")" 'orders 0 40 100 60'
+    is "$(<"$M/.state/groups/team%2Fapp/offsets")" 'orders 0 50 100 50'
+    append "$M/.state/groups/billing/offsets" 'orders 0 2026-01-01T00:00:00Z'
+    grep 'WARN /.state/groups/billing/offsets: .*guess' "$M/.state/errors"
+}
+
 @test "long and encoded names of c748ae4 keep their files" {
     local name long short
     long=long$(printf '%%40%.0s' {1..300})
