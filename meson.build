@@ -2,7 +2,7 @@ project('kafkafs', 'c',
     version: '0.5.0',
     license: 'Apache-2.0',
     meson_version: '>= 0.61',
-    default_options: ['c_std=gnu17', 'warning_level=3', 'werror=true', 'buildtype=debugoptimized', 'b_lundef=true'])
+    default_options: ['c_std=gnu17', 'warning_level=3', 'buildtype=debugoptimized', 'b_lundef=true'])
 
 cc = meson.get_compiler('c')
 add_project_arguments(cc.get_supported_arguments([

@@ -1,4 +1,4 @@
-# clang's libFuzzer: CC=clang meson setup DIR -Dfuzz=true -Dwerror=false -Db_sanitize=address,undefined -Db_lundef=false \
+# clang's libFuzzer: CC=clang meson setup DIR -Dfuzz=true -Db_sanitize=address,undefined -Db_lundef=false \
 #     -Dc_args=-fsanitize=fuzzer-no-link; then `ninja fuzz`
 fuzz_targets = {
     'access': [namespace_dep],

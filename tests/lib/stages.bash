@@ -9,7 +9,7 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
-   bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries
+   bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries, clang
    tidy                   static analysis with clang-tidy'
 
 # These files start first, so that none of them runs alone at the end of its stage.
@@ -132,11 +132,14 @@ git_files() {
 
 # ---- building --------------------------------------------------------------------------------------------------------
 
-# Many tests wait for the disk or a timer, so the sanitizer builds of later stages use the idle CPU time meanwhile.
+# Many tests wait for the disk or a timer, so the builds of later stages use the idle CPU time meanwhile.
 build_ahead() {
     local name kinds=()
     for name in "${STAGES[@]}"; do
-        case $name in asan | tsan | fuzz) kinds+=("$name") ;; esac
+        case $name in
+        asan | tsan | fuzz) kinds+=("$name") ;;
+        package) kinds+=(clang) ;;
+        esac
     done
     [ ${#kinds[@]} != 0 ] || return 0
     # timeout passes the signal of finish() on to the compilers; a stage repeats a build that failed, and reports it
@@ -317,6 +320,9 @@ stage_package() {
     fi
     if check old-libraries package_passed old-libraries; then
         e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
+    fi
+    if built clang; then
+        KAFKAFS=$ROOT/build-clang/kafkafs check example-clang mnt-example/run
     fi
     [ "$LONG" = 0 ] || e2e cross "$ROOT/build/kafkafs" "$ROOT/tests/package/cross.bats"
 }
