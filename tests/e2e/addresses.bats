@@ -106,7 +106,7 @@ start_other() {
 
 @test "-o listen with a wildcard address shows loopback" {
     # a network of its own, so that the brokers are not opened to this machine's
-    unshare -n true || skip "cannot create a network namespace"
+    needs_network_namespace
     for pair in '0.0.0.0 127.0.0.1' ':: [::1]'; do
         # shellcheck disable=SC2034 # read by start_kafkafs
         KAFKAFS_WRAPPER=(unshare -n)

@@ -63,7 +63,11 @@ as_user() {
 }
 
 needs_namespaces() {
+    needs_mount_namespace
     as_user : unshare -Urm true || skip 'user namespaces are not for ordinary users here'
+}
+needs_overlay() {
+    on_machine "$NO_FUSERMOUNT" true || skip 'cannot mount an overlay here'
 }
 
 @test "the tests that the manual shows pass" {
@@ -74,12 +78,15 @@ needs_namespaces() {
 }
 
 @test "the example passes as an ordinary user" {
+    needs_mount_namespace
+    as_user : unshare -Urm true || needs_fusermount_for_users
     run -0 as_user : "${BATS[@]}" --jobs 4 "$W/checkout/mnt-example"
     is "$(grep -c ^ok <<<"$output")" "$(grep -c ^@test "$W/checkout/mnt-example/stories.bats")"
 }
 
 @test "without a usable fusermount3, the error names unshare, with which the manual's tests pass" {
     needs_namespaces
+    needs_overlay
     save_manual_tests
     for change in "$NO_FUSERMOUNT" "$NO_SETUID"; do
         run -1 as_user "$change" "${BATS[@]}" "$W/inner.bats"
@@ -90,6 +97,8 @@ needs_namespaces() {
 }
 
 @test "without user namespaces either, the error names fuse3 and not unshare" {
+    needs_mount_namespace
+    needs_overlay
     save_manual_tests
     give_files_to_user
     # The kernel gives a process in a chroot no user namespace.
@@ -100,6 +109,7 @@ needs_namespaces() {
 }
 
 @test "without /dev/fuse or access to it, the error names the remedy" {
+    needs_mount_namespace
     save_manual_tests
     run -1 as_user 'chmod 600 fuse' "${BATS[@]}" "$W/inner.bats"
     [[ ${lines[-1]} == '# kafkafs_start: /dev/fuse: '*'chmod 666 /dev/fuse'* ]]
@@ -114,6 +124,7 @@ needs_namespaces() {
 
 @test "without fusermount3, a killed test and a killed daemon leave no mount" {
     needs_namespaces
+    needs_overlay
     # shellcheck disable=SC2016
     printf '%s\n' 'setup() { bats_load_library kafkafs; kafkafs_start; }' \
         '@test "stop" { kafkafs_stop; [ -z "$(findmnt "$KAFKAFS_MOUNT")" ]; }' \

@@ -93,6 +93,7 @@ completed_in_zsh() {
 }
 
 @test "the ensemble of a broker on this machine is completed" {
+    needs_mount_namespace
     ensemble_here() {
         mount -t tmpfs none /opt
         mkdir -p /opt/kafka/config
@@ -150,6 +151,7 @@ kafkafs zk://zk1:2181,zk2:2181/kafka"
 }
 
 @test "without /dev/fuse, and without the right to mount" {
+    needs_mount_namespace
     export KAFKAFS C M
     refused "/dev/fuse: $ENOENT. A container needs --device /dev/fuse" \
         unshare -m --propagation private bash -c 'mount -t tmpfs none /dev && : >/dev/null && "$KAFKAFS" "$C" "$M"'

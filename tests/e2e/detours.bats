@@ -153,6 +153,7 @@ offline() {
 }
 
 @test "a malformed server in the file is reported with its key and file" {
+    needs_network_namespace
     for key in bootstrap.servers metadata.broker.list; do
         for value in '"a:1"' "'a:1'" '[a:1]' 'a:1 b:1' 'a:1;b:1' 'a:1 # prod' :1 a:99999 a:1/kafka a:1,SSL:// \
             'a:1 # was SSL://b:1'; do
@@ -168,6 +169,7 @@ offline() {
 
 @test "an unreachable server names the file only if it is from there" {
     local origin="from bootstrap.servers in $W/client.conf"
+    needs_network_namespace
     for value in '"a.invalid"' a.invalid:1 127.0.0.1:1,127.0.0.1:2; do
         echo "bootstrap.servers=$value" >"$W/client.conf"
         refused "$origin" offline --dump kafka://

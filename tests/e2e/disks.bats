@@ -11,6 +11,7 @@ setup() {
     *"two log dirs"*) two_dirs ;;
     *"own disk"*) mount -t tmpfs -o size=8m none "$D/2" ;;
     *"own ext4"*)
+        needs_loop_device
         truncate -s 16M "$W/image"
         mkfs.ext4 -qF "$W/image"
         mount -o loop,errors=remount-ro "$W/image" "$D/2"

@@ -6,6 +6,7 @@ setup() { new_cluster; }
 # with_syslog SCRIPT: runs it where /dev/log is a socket of its own, in a mount namespace. What comes there goes to
 # $W/syslog, a line each; with HANGS=1 nobody takes it.
 with_syslog() {
+    needs_mount_namespace
     cat >"$W/syslogd.py" <<'P'
 import os, signal, socket, sys
 log = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

@@ -229,6 +229,7 @@ END
 }
 
 @test "with a trust store of its own, the system's CAs are not even read" {
+    needs_ptrace
     mkdir bin
     printf '#!/bin/sh\nexec strace -f -o trace -e trace=file "%s" "$@"\n' "$(command -v curl)" >bin/curl
     chmod +x bin/curl

@@ -21,10 +21,12 @@ CHROOT='mkdir root; mount --rbind / root; enter="chroot root"'
 THEN_LEFTOVERS='"$@"; status=$?; grep -F " /tmp/kafkafs." /proc/self/mounts; ls -d /tmp/kafkafs.* 2>/dev/null; exit $status'
 
 needs_namespaces() {
+    needs_mount_namespace
     as_user unshare -U true || skip 'user namespaces are not for ordinary users here'
 }
 
 @test "without /dev/fuse, the error names --cat, which works" {
+    needs_mount_namespace
     without_fuse() { unshare -m sh -c 'mount --bind /dev/null /dev/fuse && exec "$@"' sh "$KAFKAFS" "$@"; }
     run -125 without_fuse --run "$LIVE" -- true
     [[ $output == *'/dev/fuse: '*--cat* ]]
@@ -33,6 +35,7 @@ needs_namespaces() {
 }
 
 @test "an ordinary user mounts with fusermount3, and stays in the namespace" {
+    needs_mount_namespace
     [ "$(as_user sh -c 'grep NoNewPrivs /proc/self/status' | xargs)" != 'NoNewPrivs: 1' ] || skip 'setuid has no effect here'
     is "$(as_user ./kafkafs --run "$LIVE" -- sh -c 'ls brokers/topics; cat /proc/self/uid_map')" "orders
 $(cat /proc/self/uid_map)"
@@ -55,12 +58,14 @@ $(cat /proc/self/uid_map)"
 }
 
 @test "without /etc/mtab and without a user namespace, the error names the link, and no dead mount stays" {
+    needs_mount_namespace
     PREPARE="rm /etc/mtab; $CHROOT" run -125 --separate-stderr as_user sh -c "$THEN_LEFTOVERS" sh ./kafkafs --run "$LIVE" -- true
     is "$output" ''
     [[ $stderr == *'kafkafs: cannot mount: '*'ln -s /proc/self/mounts /etc/mtab'* ]]
 }
 
 @test "a setting that forbids user namespaces is named" {
+    needs_mount_namespace
     PREPARE="mount -t tmpfs tmpfs /proc/sys/kernel; echo 1 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns; $CHROOT" \
         run -125 as_user --no-new-privs ./kafkafs --run "$LIVE" -- true
     [[ $output == *'AppArmor forbids it'*'Install the package fuse3'* ]]
@@ -95,6 +100,7 @@ $(cat /proc/self/uid_map)"
 }
 
 @test "without /proc, what needs it says so, and the rest works" {
+    needs_mount_namespace
     without_proc() { unshare -m sh -c 'mount -t tmpfs tmpfs /proc && exec "$@"' sh "$KAFKAFS" "$@"; }
     is "$(without_proc --run "$LIVE" -- ls brokers/topics)" orders
     refused '/proc is not mounted' without_proc --brokers=1 --run new -- true

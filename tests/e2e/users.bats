@@ -63,6 +63,7 @@ setup() {
 }
 
 @test "an ordinary user mounts a cluster of his own" {
+    needs_fusermount_for_users
     chown -R nobody "$C" "$D" "$M" "$W"
     nobody test -w /dev/fuse || skip "/dev/fuse is not for ordinary users here"
     nobody test -x "$KAFKAFS" || skip "an ordinary user cannot reach $KAFKAFS"

@@ -6,6 +6,8 @@
 bats_require_minimum_version 1.5.0
 # shellcheck source=tests/lib/untraced.bash
 . "${BASH_SOURCE[0]%/*}/untraced.bash"
+# shellcheck source=tests/lib/machine.bash
+. "${BASH_SOURCE[0]%/*}/machine.bash"
 export LC_ALL=C
 : "${KAFKAFS:=$(realpath "$BATS_TEST_DIRNAME/../../build/kafkafs")}"
 export BATS_TEST_TIMEOUT=${BATS_TEST_TIMEOUT:-60}

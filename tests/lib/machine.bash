@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# Each function skips the test if the machine lacks a feature, as a chroot or a container can. None of them runs kafkafs,
+# so a fault in kafkafs cannot turn into a skipped test.
+
+needs_mount_namespace() {
+    unshare -m true || skip 'cannot create a mount namespace; in a chroot, / must be a mount point'
+}
+needs_network_namespace() {
+    unshare -n true || skip 'cannot create a network namespace'
+}
+needs_loop_device() {
+    [ -b "$(losetup -f)" ] || skip 'this machine has no free loop device'
+}
+needs_ptrace() {
+    strace -o /dev/null true || skip 'strace cannot trace a process here'
+}
+# An ordinary user mounts through fusermount3, which is setuid.
+needs_fusermount_for_users() {
+    grep -qx $'NoNewPrivs:\t0' /proc/self/status || skip 'setuid has no effect here'
+    [ -e /etc/mtab ] || skip 'without /etc/mtab, fusermount3 unmounts nothing for an ordinary user'
+}
