@@ -185,9 +185,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         return;
     g_autofree char *directory = text_shell_word(s->change.directory);
     const char *command = query_format(s->change.query, "rmdir %s", directory);
-    undo_add(plan, command,
-            query_format(s->change.query, "[ ! -e %s ] || [ -s %s/offsets ] || %s || failed %s\n", directory, directory,
-                    command, directory));
+    undo_add(
+            plan, command, query_format(s->change.query, "remove_empty_group %s || failed %s\n", directory, directory));
 }
 
 /* ---- as znodes ---- */

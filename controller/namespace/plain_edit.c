@@ -45,11 +45,13 @@ static char *restoring(const char *path, const char *name, struct side old, stru
 static char *unchanged(const char *path, const char *name, struct side old, struct side now, bool raw)
 {
     g_autofree char *word = text_shell_word(name);
-    if (now.data)
-        return emit(path, name, now, raw, "| cmp -s -");
+    if (now.data) {
+        g_autofree char *compare = emit(path, name, now, raw, "| cmp -s -");
+        return g_strdup_printf("%s || cmp_failed %s%s", compare, word, now.directory ? "/.data" : "");
+    }
     if (now.exists && !old.exists)
-        return g_strdup_printf("[ -d %s ] && [ -z \"$(ls -A %s)\" ]", word, word);
-    return g_strdup_printf("[ ! -e %s%s ]", word, now.exists ? "/.data" : "");
+        return g_strdup_printf("empty_directory %s", word);
+    return g_strdup_printf("absent %s%s", word, now.exists ? "/.data" : "");
 }
 
 static bool has_password(const struct bytes *data)

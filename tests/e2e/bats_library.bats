@@ -194,6 +194,15 @@ needs_overlay() {
     [[ $output == *"kafkafs_stop"*"failed"* ]]
 }
 
+@test "a broker whose state cannot be read fails the test" {
+    # This stands for kafkafs. It makes a directory where the file should be.
+    # shellcheck disable=SC2016
+    printf '%s\n' '#!/bin/sh' 'mkdir -p "$1/metadata" "$2/.state/brokers/1/state"; touch "$2/.state/settled" "$2/.state/bootstrap"' \
+        >"$W/checkout/build/kafkafs"
+    run_test 1 kafkafs_start
+    [[ $output == *'brokers/1/state: Is a directory'* ]]
+}
+
 @test "a test that is killed leaves no mount" {
     # shellcheck disable=SC2016
     run_test 1 'kafkafs_start; kill -9 $$'

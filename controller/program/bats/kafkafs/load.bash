@@ -55,10 +55,23 @@ kafkafs_start() {
     _KAFKAFS_STARTED+=("$dir")
     kafkafs_settle || return
     # The mount succeeds with a broker that cannot start; a test should not.
-    if grep -H ^failed: "$KAFKAFS_MOUNT"/.state/brokers/*/state >&2; then
-        return 1
-    fi
+    _kafkafs_no_broker_failed || return
     KAFKAFS_BOOTSTRAP=$(cat "$KAFKAFS_MOUNT/.state/bootstrap")
+}
+
+# _kafkafs_no_broker_failed: a state that cannot be read counts as a failure.
+_kafkafs_no_broker_failed() {
+    local brokers=$KAFKAFS_MOUNT/.state/brokers ids id state status=0
+    ids=$(ls "$brokers") || return
+    while read -r id; do
+        [ -n "$id" ] || continue
+        state=$(cat "$brokers/$id/state") || return
+        if [[ $state == failed:* ]]; then
+            echo "$brokers/$id/state:$state" >&2
+            status=1
+        fi
+    done <<<"$ids"
+    return "$status"
 }
 
 # kafkafs_settle [MOUNT]: waits until everything that was asked for so far has happened.
