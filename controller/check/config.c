@@ -117,7 +117,7 @@ static bool throttle_is_left(struct look *l)
 
 #define ENDS "; " BROKERS_FAIL
 /* A KRaft controller has accepted the value, so its Kafka version may have other limits. */
-#define REFUSED_BY_RELEASE .kraft = {CHECK_NOTE, "Kafka {release} would reject this value: {reason}"}
+#define REFUSED_BY_RELEASE .kraft = {.level = CHECK_NOTE, .words = "Kafka {release} would reject this value: {reason}"}
 #define WHICH_VALUE                                                                                                    \
     "# fill in the intended VALUE. If you remove the key instead, the default applies and may delete messages\n"       \
     "echo {key}=VALUE >> {file}\n"

@@ -206,7 +206,8 @@ static const struct rule gone[] = {
                 .cures = {ONLY_IF_LOST "cancel the move:\n# echo {request} > admin/reassign_partitions\n",
                         ONLY_IF_LOST "and another replica has the whole log, cancel the move:\n"
                                      "# kafka-reassign-partitions.sh --cancel\n"},
-                .admin_api = true, .kraft = {CHECK_NOTE, "the move of partition {partition} waits for " FENCED}},
+                .admin_api = true,
+                .kraft = {.level = CHECK_NOTE, .words = "the move of partition {partition} waits for " FENCED}},
         {"topic-replica-retired", CHECK_KRAFT, COST_NO_START, is_partly_gone,
                 "the topic has replicas on " GONE "; " WAITS,
                 .cures = {"{leaving}# moves in progress will remove these replicas: cat "
@@ -222,7 +223,7 @@ static const struct rule gone[] = {
                         ONLY_IF_LOST "fill in a replacement for each BROKER:\n"
                                      "echo {request} > admin/reassign_partitions\n",
                         ONLY_IF_LOST "move the replicas with kafka-reassign-partitions.sh\n"},
-                .admin_api = true, .kraft = {CHECK_NOTE, "the topic has replicas on " FENCED}},
+                .admin_api = true, .kraft = {.level = CHECK_NOTE, .words = "the topic has replicas on " FENCED}},
 };
 
 /* ---- deletions ---- */

@@ -62,7 +62,7 @@ struct rule {
 };
 
 /* The words of a note that holds for every kind of tree. */
-#define NOTE_EVERYWHERE(text) .words = (text), .admin_api = true, .kraft = {CHECK_NOTE, (text)}
+#define NOTE_EVERYWHERE(text) .words = (text), .admin_api = true, .kraft = {.level = CHECK_NOTE, .words = (text)}
 
 /* All that the rules know of the whole tree. */
 struct check {

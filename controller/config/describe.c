@@ -144,7 +144,7 @@ void broker_configs_visit_topic(const struct broker_configs *c, GHashTable *conf
         void (*visit)(void *arg, const struct config_entry *e, const char *own), void *arg)
 {
     GHashTable *parsed;
-    g_autoptr(GPtrArray) bad = topic_config_parse_lenient(&c->dialect, config, &parsed);
+    G_GNUC_UNUSED g_autoptr(GPtrArray) bad = topic_config_parse_lenient(&c->dialect, config, &parsed);
     GHashTableIter it;
     gpointer key, value;
     for (guint i = 0; i < c->topic->len; i++) {

@@ -46,7 +46,7 @@ static bool must_be_encoded(const char *name)
 {
     g_autofree char *inner = NULL;
     while (name && path_valid_name(name)) {
-        g_autofree char *outer = inner;
+        G_GNUC_UNUSED g_autofree char *outer = inner;
         name = inner = decode_resource(name);
     }
     return name != NULL;

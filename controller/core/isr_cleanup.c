@@ -93,7 +93,7 @@ static GPtrArray *find_all(struct controller *c)
 void isr_cleanup_startup(struct controller *c)
 {
     g_autoptr(GPtrArray) all = find_all(c);
-    g_autoptr(GPtrArray) done = expel_from(c, all, true);
+    G_GNUC_UNUSED g_autoptr(GPtrArray) done = expel_from(c, all, true);
 }
 
 void isr_cleanup_retry(struct controller *c)

@@ -89,7 +89,7 @@ static int remove_files(int fd, bool *ret_directories)
 
 static int remove_content(int fd, int depth)
 {
-    bool directories;
+    bool directories = false;
     int r = depth > DEPTH_MAX ? -ELOOP : remove_files(fd, &directories);
 
     return r == 0 && directories ? each_directory(fd, depth, remove_directory) : r;

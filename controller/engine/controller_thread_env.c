@@ -117,7 +117,7 @@ static void env_timer(void *ctx, int64_t delay_ms)
 
 /* ---- people ---- */
 
-static void env_event(void *ctx, const char *fmt, ...)
+G_GNUC_PRINTF(2, 3) static void env_event(void *ctx, const char *fmt, ...)
 {
     const struct candidate *me = ctx;
     va_list args;
@@ -126,7 +126,7 @@ static void env_event(void *ctx, const char *fmt, ...)
     va_end(args);
 }
 
-static void env_error(void *ctx, int err, const char *path, const char *fmt, ...)
+G_GNUC_PRINTF(4, 5) static void env_error(void *ctx, int err, const char *path, const char *fmt, ...)
 {
     const struct candidate *me = ctx;
     va_list args;

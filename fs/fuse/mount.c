@@ -79,7 +79,7 @@ static const struct fuse_lowlevel_ops operations = {
  * before there are threads. */
 static char *fuse_says;
 
-static void log_fuse(enum fuse_log_level level, const char *fmt, va_list ap)
+G_GNUC_PRINTF(2, 0) static void log_fuse(enum fuse_log_level level, const char *fmt, va_list ap)
 {
     if (level > FUSE_LOG_WARNING)
         return;
@@ -87,7 +87,7 @@ static void log_fuse(enum fuse_log_level level, const char *fmt, va_list ap)
     log_warning("%s", text);
 }
 
-static void keep_fuse(enum fuse_log_level level, const char *fmt, va_list ap)
+G_GNUC_PRINTF(2, 0) static void keep_fuse(enum fuse_log_level level, const char *fmt, va_list ap)
 {
     g_autofree char *piece = g_strdup_vprintf(fmt, ap);
     bool new_line = !fuse_says || g_str_has_suffix(fuse_says, "\n");

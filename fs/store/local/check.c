@@ -37,7 +37,7 @@ static void free_known(void *p)
     g_free(known);
 }
 
-static void report_at(struct check *c, const char *where, const char *fmt, va_list ap)
+G_GNUC_PRINTF(3, 0) static void report_at(struct check *c, const char *where, const char *fmt, va_list ap)
 {
     g_autofree char *what = g_strdup_vprintf(fmt, ap);
     c->fault(c->arg, where, what);
