@@ -343,6 +343,10 @@ int mount_serve(struct mount *m)
         rc = fuse_session_loop(m->session);
         set_looping(m, false);
     }
+    /* After an unmount, a read of /dev/fuse fails with ENODEV, which libfuse takes as the normal end. If the unmount
+     * comes while the kernel is handing over a request, the read fails with ECONNABORTED instead. */
+    if (rc == -ECONNABORTED)
+        rc = 0;
     finish(m);
     if (rc < 0)
         log_error("FUSE: %s", strerror(-rc));

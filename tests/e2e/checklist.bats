@@ -198,6 +198,14 @@ P
     wait $holder || true
 }
 
+@test "an unmount that comes while the kernel hands over a request is a normal end" {
+    # The kernel then fails the read with this error. Attaching makes the daemon begin its read again.
+    run timeout 30 strace -f -o "$W/trace" -P /dev/fuse -e inject=read,splice:error=ECONNABORTED -p "$DAEMON"
+    [[ $output != *"$EPERM"* ]] || skip "strace cannot attach to a process here"
+    grep -q INJECTED "$W/trace"
+    daemon_ends 0
+}
+
 @test "S23: 64 MiB of memory: it starts and works, or is killed whole, and all is there" {
     group=/sys/fs/cgroup/memory/kafkafs-test.$$
     mkdir "$group" 2>/dev/null || skip "no memory cgroups (v1) here"
