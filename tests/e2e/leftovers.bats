@@ -91,6 +91,7 @@ unmounted() {
 }
 
 @test "a disk that hangs is not checked, and delays one read" {
+    needs_ptrace
     remove_by_hand t
     strace -f -p "$DAEMON" -P "$D/2" -e trace=getdents64 -e inject=getdents64:delay_enter=600s -o /dev/null 2>"$W/strace" 3>&- &
     tracer=$!
