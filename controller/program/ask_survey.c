@@ -4,6 +4,25 @@
 #include "controller/client/messages.h"
 #include "controller/client/refusals.h"
 #include "controller/kafka/lookup.h"
+#include "fs/base/text.h"
+
+struct asking {
+    struct client *client;
+    struct mirror *tree;
+    const GPtrArray *local;
+    struct survey *survey;
+    GHashTable *failures; /* "WHAT (WHY" -> the ids of the brokers, as text */
+};
+
+/* Brokers with the same failure are named together, so that the report stays short on a large cluster. */
+static void note_failure(const struct asking *a, const Request *r, const char *what, int code)
+{
+    const char *why = r->response ? kafka_error_name(code) : r->err == EOPNOTSUPP ? "not offered" : "no response";
+    char *key = g_strdup_printf("%s (%s", what, why);
+    const char *others = g_hash_table_lookup(a->failures, key);
+    g_hash_table_replace(
+            a->failures, key, g_strdup_printf("%s%s%d", others ? others : "", others ? "," : "", r->broker));
+}
 
 /* ---- requests ---- */
 
@@ -51,27 +70,27 @@ static void add_logs(struct check_log_dir *dir, const struct DescribeLogDirsResp
     }
 }
 
-static void read_logs(struct survey *survey, struct surveyed_broker *broker, const Request *r)
+static void read_logs(const struct asking *a, struct surveyed_broker *broker, const Request *r)
 {
     const struct DescribeLogDirsResponse *response = r->response;
     int code = response ? log_dirs_error(response) : KERR_NONE;
     if (!response || code != KERR_NONE) {
-        survey_add_unseen(survey, "the logs of broker %d (%s)", broker->id, response ? kafka_error_name(code) : r->why);
+        note_failure(a, r, "logs", code);
         return;
     }
     WIRE_FOREACH (dir, response->Results) {
         if (dir->ErrorCode != KERR_NONE)
-            survey_add_unseen(survey, "log dir %s of broker %d (it is offline)", dir->LogDir, broker->id);
+            survey_add_unseen(a->survey, "log dir %s of broker %d (it is offline)", dir->LogDir, broker->id);
         else if (!log_dir_is_remote(dir->LogDir))
             add_logs(check_log_dirs_add(broker->log_dirs, dir->LogDir), dir);
     }
 }
 
-static void read_cache(struct survey *survey, struct surveyed_broker *broker, const Request *r)
+static void read_cache(const struct asking *a, struct surveyed_broker *broker, const Request *r)
 {
     const struct MetadataResponse *response = r->response;
     if (!response) {
-        survey_add_unseen(survey, "the metadata cache of broker %d (%s)", broker->id, r->why);
+        note_failure(a, r, "metadata caches", KERR_NONE);
         return;
     }
     WIRE_FOREACH (t, response->Topics)
@@ -80,29 +99,28 @@ static void read_cache(struct survey *survey, struct surveyed_broker *broker, co
 }
 
 /* The responses can be large, so only those of a few brokers are kept at a time. */
-static void ask_some(struct client *client, struct mirror *tree, const GPtrArray *local, const int32_t *ids, guint n,
-        struct survey *survey)
+static void ask_some(const struct asking *a, const int32_t *ids, guint n)
 {
     g_autoptr(GPtrArray) logs = request_list_new(), caches = request_list_new();
     struct permissions permissions = {0};
-    bool has_caches = !dialect_of(tree).kraft; /* A KRaft broker's cache is the metadata log. */
+    bool has_caches = !dialect_of(a->tree).kraft; /* A KRaft broker's cache is the metadata log. */
     for (guint i = 0; i < n; i++) {
-        g_ptr_array_add(logs, is_local(local, ids[i]) ? NULL : all_logs_request());
+        g_ptr_array_add(logs, is_local(a->local, ids[i]) ? NULL : all_logs_request());
         g_ptr_array_add(caches, has_caches ? all_topics_request() : NULL);
         if (logs->pdata[i])
-            request_send_to(logs->pdata[i], client, tree, ids[i]);
+            request_send_to(logs->pdata[i], a->client, a->tree, ids[i]);
         if (caches->pdata[i])
-            request_send_to(caches->pdata[i], client, tree, ids[i]);
+            request_send_to(caches->pdata[i], a->client, a->tree, ids[i]);
     }
     for (guint i = 0; i < n; i++) {
-        struct surveyed_broker *broker = survey_add_broker(survey, ids[i]);
+        struct surveyed_broker *broker = survey_add_broker(a->survey, ids[i]);
         if (logs->pdata[i]) {
-            request_wait_offered(logs->pdata[i], client, &permissions);
-            read_logs(survey, broker, logs->pdata[i]);
+            request_wait_offered(logs->pdata[i], a->client, &permissions);
+            read_logs(a, broker, logs->pdata[i]);
         }
         if (caches->pdata[i]) {
             request_wait(caches->pdata[i]);
-            read_cache(survey, broker, caches->pdata[i]);
+            read_cache(a, broker, caches->pdata[i]);
         }
     }
 }
@@ -111,7 +129,14 @@ void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *loc
 {
     enum { BROKERS_AT_ONCE = 8 };
     g_autoptr(GArray) ids = lookup_brokers(tree);
+    g_autoptr(GHashTable) failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    const struct asking a = {client, tree, local, survey, failures};
     survey->has_asked = true;
     for (guint i = 0; i < ids->len; i += BROKERS_AT_ONCE)
-        ask_some(client, tree, local, &g_array_index(ids, int32_t, i), MIN(ids->len - i, BROKERS_AT_ONCE), survey);
+        ask_some(&a, &g_array_index(ids, int32_t, i), MIN(ids->len - i, BROKERS_AT_ONCE));
+    g_autoptr(GPtrArray) kinds = text_sorted_keys(failures);
+    for (guint i = 0; i < kinds->len; i++) {
+        const char *kind = kinds->pdata[i], *brokers = g_hash_table_lookup(failures, kind);
+        survey_add_unseen(survey, "%s: broker%s %s)", kind, strchr(brokers, ',') ? "s" : "", brokers);
+    }
 }

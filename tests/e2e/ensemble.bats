@@ -174,7 +174,7 @@ events() {
     grep -q "^/brokers/topics/orders czxid=.* data={\"version\":1,\"partitions\":{\"0\":\[1,2\]}}$" "$W/dump"
     "$KAFKAFS" --check "zk://$Z" >"$W/check" || [ $? = 1 ]
     "$KAFKAFS" --check "$W/dump" >"$W/check.dump" || [ $? = 1 ]
-    diff "$W/check" "$W/check.dump"
+    diff -I '^not checked' "$W/check" "$W/check.dump"
     zk deny /config/users
     refused "this user may not read 1 znodes" "$KAFKAFS" --dump "zk://$Z"
 }

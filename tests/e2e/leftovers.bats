@@ -153,7 +153,7 @@ in_ensemble() {
     run -0 "$KAFKAFS" --check --fail-on= -b "$C/server-1.properties" "zk://$Z"
     is "$(dirs_of log-dir-leftover <<<"$output")" '1/kept-0 1/t-0 2/kept-0 2/t-0 2/t-1'
     [[ $output == *'topic-cache-leftover /brokers/topics/t: '*' brokers 1,2 '*'# restart brokers 1,2'* ]]
-    [[ $output == *'not checked: '*'the logs of broker 3 ('*'the metadata cache of broker 3 ('* ]]
+    [[ $output == *'not checked: '*'logs (no response: broker 3), metadata caches (no response: broker 3)'* ]]
 }
 
 # check_while COMMAND...: the command runs after --check has read the ensemble, and before it has read the log dirs.

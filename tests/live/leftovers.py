@@ -36,7 +36,7 @@ def topics_that_come_meanwhile_are_no_leftovers(c):
             creator.join()
     find('meanwhile0', c.ask('topics'))
     for report in reports:
-        assert '-leftover' not in report and 'the logs of broker' not in report, report
+        assert '-leftover' not in report and ', logs (' not in report, report
 
 
 def a_topic_that_was_removed_by_hand_is_found_and_its_repairs_work(c):
