@@ -159,6 +159,12 @@ void broker_loaded(struct broker *b, gen_t gen)
     broker_run(b);
 }
 
+void broker_pause_deletion(struct broker *b, bool paused, gen_t gen)
+{
+    paused_deletion_switch(b, paused, gen);
+    broker_run(b);
+}
+
 void broker_control_request(
         struct broker *b, int32_t controller_id, int64_t epoch, struct control_request *request, gen_t gen)
 {

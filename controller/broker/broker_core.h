@@ -142,6 +142,8 @@ void update_metadata_apply(struct broker *b, struct request_work *w);
 /* ---- paused_deletion.c ---- */
 /* Returns true, and takes the request over, if it has to wait for the end of the pause. */
 bool paused_deletion_set_aside(struct broker *b, struct pending_request *p);
+/* The caller then runs the requests that have returned to the queue. */
+void paused_deletion_switch(struct broker *b, bool paused, gen_t gen);
 void paused_deletion_clear(struct broker *b);
 
 /* ---- controlled_shutdown.c ---- */

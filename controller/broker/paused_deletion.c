@@ -18,7 +18,7 @@ void paused_deletion_clear(struct broker *b)
         pending_request_free(g_queue_pop_head(&b->set_aside));
 }
 
-void broker_pause_deletion(struct broker *b, bool paused, gen_t gen)
+void paused_deletion_switch(struct broker *b, bool paused, gen_t gen)
 {
     if (paused == b->deletion_paused)
         return;
@@ -31,7 +31,6 @@ void broker_pause_deletion(struct broker *b, bool paused, gen_t gen)
         b->env->hold(b->env->ctx, gen);
         g_queue_push_head(&b->requests, p);
     }
-    broker_run(b);
 }
 
 bool broker_deletion_paused(const struct broker *b)
