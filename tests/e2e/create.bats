@@ -86,6 +86,7 @@ leader-epoch-checkpoint partition.metadata"
 
 @test "a new name that needs a value: touch fails and says how it is made, : > and cp leave the same word" {
     mkdir "$M/brokers/topics/empty"
+    settle # gives the warning about that directory now
     for f in brokers/topics/t brokers/topics/empty/.data config/topics/t admin/reassign_partitions \
         config/changes/config_change_ consumers/g; do
         case $f in

@@ -81,7 +81,7 @@ all() { for b in 1 2 3; do "$1" $b; done; }
     rm -r "$M/brokers/topics/u"
     start_broker 3
     gone u
-    is "$(grep -c /brokers/topics/ "$M/.state/errors")" 1
+    is "$(grep -c 'znode was removed' "$M/.state/errors")" 1
 }
 
 @test "no half of the cluster matters: every broker bounced while ten topics wait" {

@@ -322,6 +322,7 @@ static void removed_by_hand(void **state)
 {
     struct fixture *f = ready();
 
+    g_hash_table_insert(f->tree, g_strdup("/brokers/topics/t"), bytes_from_string("{}"));
     leader_and_isr(f, (struct want){.leader = ME, .is_new = true});
     broker_log_removed(f->b, 1, "t", 0); /* another dir: no news */
     assert_string_equal(f->errors->str, "");
