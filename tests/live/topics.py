@@ -34,8 +34,8 @@ def impossible_counts_create_nothing(c):
 
 
 @story
-def an_empty_directory_gets_a_warning_and_takes_counts(c):
-    find('To create the topic: mkdir -p brokers/topics/placed_late/partitions/0$', c.warning('mkdir brokers/topics/placed_late'))
+def a_directory_without_partitions_takes_counts(c):
+    c.sh('mkdir brokers/topics/placed_late')
     c.sh(write_json({'partitions': 2, 'replication_factor': 2, 'config': {'retention.ms': '-1'}},
                     'brokers/topics/placed_late/.data'))
     c.shows('isr placed_late', '1,2/1,2')
@@ -67,15 +67,13 @@ def removing_a_topic_directory_prints_the_command_that_deletes_it(c):
 
 
 @story
-def a_directory_without_partitions_is_a_topic_or_gives_a_warning(c):
+def a_directory_without_partitions_gives_a_warning_whose_command_works(c):
     equal(c.warning('mkdir -p brokers/topics/placed_at_once/partitions/0'), '')
     warning = c.warning('mkdir brokers/topics/placed_from_bare')
     if 'znodes' in c.traits:
-        equal(warning, '')
-        c.sh('test -s brokers/topics/placed_from_bare/.data; mkdir -p brokers/topics/placed_from_bare/partitions/0')
-    else:
-        c.shows('topics placed_from_bare', 'none')
-        equal(c.warning(find('mkdir -p .*', warning)), '')
+        c.sh('test -s brokers/topics/placed_from_bare/.data')  # Null data would stop the next controller.
+    c.shows('topics placed_from_bare', 'none')
+    equal(c.warning(find('mkdir -p .*', warning)), '')
     c.settle()
     c.shows('replica-counts placed_from_bare', '1')
 
