@@ -162,7 +162,10 @@ old_backup() {
 
 @test "control: without the guard a restored copy deletes topics" {
     old_backup noguard
+    # cp looks at each marker after making it, so the deletion must not remove it yet.
+    echo paused >mnt/.state/brokers/1/deletion
     cp -r backup/admin mnt
+    echo running >mnt/.state/brokers/1/deletion
     settle
     gone dir
     gone file
