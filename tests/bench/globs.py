@@ -1,19 +1,18 @@
 """The FUSE requests for each file of a bash glob on a kafka:// mount. A hosted broker stands in for a real one."""
 import re
 from collections import Counter
-from pathlib import Path
 from typing import Any
 
 import mounts
 from bootstrap import mounted
+from threads import thread_files
 
 GLOBS = (('grep . .state/topics/*/size', 'ro'), ('cat brokers/topics/*/.data', 'ro'), ('cat brokers/topics/*/.data', 'write'))
 
 
 def reads(pid: int) -> Counter[str]:
     """The read(2) calls of each thread. The FUSE loop makes one for each request, also for a FORGET, and so the most."""
-    return Counter({task.name: int(re.findall(r'syscr: (\d+)', (task / 'io').read_text())[0])
-                    for task in Path(f'/proc/{pid}/task').iterdir()})
+    return Counter({thread: int(re.findall(r'syscr: (\d+)', text)[0]) for thread, text in thread_files(pid, 'io').items()})
 
 
 def bench(tools: Any) -> None:

@@ -17,11 +17,14 @@ writable() {
 }
 other() { (cd "$H" && eval "$1" && cat .state/settled >/dev/null); }
 
+# thread_reads: the read(2) calls of each thread. A thread can end before grep opens its file.
+thread_reads() { grep -sH syscr /proc/"$DAEMON"/task/*/io | grep .; }
+
 # requests COMMAND: how many FUSE requests it takes for each topic. The FUSE loop is the thread with the most reads.
 requests() {
-    grep -H syscr /proc/"$DAEMON"/task/*/io >"$W/before"
+    thread_reads >"$W/before"
     bash -c "$1" >"$W/output"
-    grep -H syscr /proc/"$DAEMON"/task/*/io |
+    thread_reads |
         awk 'NR == FNR { n[$1] = $2; next } $2 - n[$1] > most { most = $2 - n[$1] } END { print int(most / 100) }' \
             "$W/before" -
 }

@@ -21,6 +21,9 @@ import time
 import kill9
 import lib
 
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '../lib'))
+from threads import thread_files  # noqa: E402
+
 SHUTDOWN = 0x8004587d  # _IOR('X', 125, u32)
 NO_LOG_FLUSH = 2
 
@@ -61,11 +64,7 @@ class Disk:
 
 def stands_still(pid):
     """Is every thread stopped, or within a call to the disk, at whose end it stops?"""
-    for task in os.listdir(f'/proc/{pid}/task'):
-        with open(f'/proc/{pid}/task/{task}/stat') as f:
-            if f.read().rpartition(')')[2].split()[0] not in 'TD':
-                return False
-    return True
+    return all(stat.rpartition(')')[2].split()[0] in 'TD' for stat in thread_files(pid, 'stat').values())
 
 
 def power_cut(cluster, disk):
