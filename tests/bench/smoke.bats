@@ -24,7 +24,8 @@ skip_like() {
     mapfile -t names < <(sed -n '/bench_bootstrap_real/d; s/^def bench_\(.*\)():$/\1/p' "$BATS_TEST_DIRNAME/run")
     [ "${LONG:-}" != 1 ] || names+=(bootstrap_real bootstrap_real_writes bootstrap_real_waiting bootstrap_real_far bootstrap_real_far_configs bootstrap_real_pacing)
     run bench run --smoke "${names[@]}"
-    echo "$output"
+    # The many figures would hide the line of a benchmark that failed.
+    grep -B 5 -A 5 FAILED <<<"$output" || echo "$output"
     [ "$status" = 0 ]
     jq -e 'length > 0 and all(.median | type == "number")' "$RESULT"
     skip_like "$output"

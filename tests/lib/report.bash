@@ -67,10 +67,26 @@ count_tap() {
     count $sums 0
     if [ "$(cut -d' ' -f2 <<<"$sums")" != 0 ]; then
         echo "FAILED in $file (exit $status)"
-        awk '/^not ok / { on = !/# SKIP/; n = 0 } /^ok / { on = 0 } on && n++ < 40 { print "    " $0 }' "$file"
+        show_failures "$file"
         grep -qE '^not ok ' "$file" || tail -n 15 "$file" | sed 's/^/    /'
     fi
     while IFS=$'\t' read -r name reason; do skipped "$name" "$reason"; done < <(tap_skips "$file")
+}
+
+# show_failures FILE: each failed test with its output. Of a long output it shows the start, which names the assertion,
+# and the end, which usually has the cause.
+show_failures() {
+    awk -v kept=20 '
+        function show(i) {
+            for (i = 1; i <= n; i++) {
+                if (i <= kept || i > n - kept) print "    " line[i]
+                else if (i == kept + 1) print "    [" n - 2 * kept " more lines]"
+            }
+            n = 0
+        }
+        /^(not )?ok / { show(); failed = /^not ok / && !/# SKIP/ }
+        failed { line[++n] = $0 }
+        END { show() }' "$1"
 }
 
 # tap_skips FILE: NAME, a tab and REASON for each skipped test. cmocka puts the name where TAP has the reason, so

@@ -14,6 +14,13 @@ summary_of() {
     [ "${lines[-1]}" = '1 passed, 0 failed, 3 skipped' ]
 }
 
+@test "a failure with a long output shows its start and its end, and nothing of the other tests" {
+    run -1 summary_of 1 1..3 'not ok 1 long' '# the assertion' '# line '{1..100} '# the cause' 'ok 2 fine' '# innocent' \
+        'not ok 3 short' '# its reason'
+    [[ $output == *'not ok 1 long'*'the assertion'*'[63 more lines]'*'the cause'*'not ok 3 short'*'its reason'* ]]
+    [[ $output != *'line 50'* && $output != *innocent* ]]
+}
+
 @test "a failed test, a missing test, a bad status and an empty plan each fail the run" {
     run -1 summary_of 0 1..2 'ok 1 fine' 'not ok 2 broken'
     run -1 summary_of 0 1..2 'ok 1 fine'
