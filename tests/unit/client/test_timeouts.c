@@ -16,13 +16,11 @@
 #define PLAIN "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=a\nsasl.password=b\n"
 
 static _Atomic int64_t now_ms = 1;
-// NOLINTBEGIN(bugprone-reserved-identifier): the linker's name
 gint64 __wrap_g_get_monotonic_time(void);
 gint64 __wrap_g_get_monotonic_time(void)
 {
     return now_ms * 1000;
 }
-// NOLINTEND(bugprone-reserved-identifier)
 
 struct attempt {
     struct client_question q; /* first */
