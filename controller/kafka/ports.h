@@ -26,8 +26,9 @@ struct hosted_view {
     const char *failure; /* why the state is `failed`, else NULL */
     bool replication_paused, deletion_paused;
     const struct broker_endpoint *endpoint; /* where it serves clients; NULL: nowhere */
-    struct running_broker now;              /* all zero while it is stopped; `core` is NULL until it has started */
-    const bool *online;                     /* for each of its log dirs */
+    GPtrArray *log_dirs;       /* char *: those of its properties file, as last read; never changed, and may be NULL */
+    struct running_broker now; /* all zero while it is stopped; `core` is NULL until it has started */
+    const bool *online;        /* for each of its log dirs */
 };
 
 enum broker_command {
@@ -110,6 +111,7 @@ struct source_health {
 /* What is mounted (controller/source/source.h). All zero: a cluster directory. */
 struct source_port {
     void *ctx;
+    const char *label;          /* what people call the cluster; may be NULL */
     char *(*status)(void *ctx); /* the line of `.state/source`, to be freed */
     struct source_health (*health)(void *ctx);
     bool incomplete; /* a part of it could not be read */

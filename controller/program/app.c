@@ -15,8 +15,10 @@
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
 #include "fs/base/terminal.h"
+#include "fs/base/text.h"
 #include "fs/fuse/guardian.h"
 #include "fs/fuse/mount.h"
+#include "fs/fuse/notices.h"
 
 #define EVENTS_BYTES (1u << 20)
 #define ERRORS_BYTES (256u << 10)
@@ -80,6 +82,41 @@ static bool logs_to_stderr(const struct options *o)
     return o->foreground && o->log >= LOG_ERRORS;
 }
 
+char *app_label(const struct app *a)
+{
+    const char *source = a->source.name, *scheme_end = g_path_is_absolute(source) ? NULL : strstr(source, "://");
+    GString *label = g_string_new(NULL);
+    if (a->options->name) {
+        text_append_printable(label, a->options->name, strlen(a->options->name));
+    } else if (scheme_end) {
+        const char *servers = scheme_end + strlen("://"), *chroot = strchrnul(servers, '/');
+        text_append_printable(label, servers, strcspn(servers, ",/"));
+        text_append_printable(label, chroot, strlen(chroot));
+    } else {
+        text_append_printable(label, source, strlen(source));
+    }
+    return g_string_free(label, FALSE);
+}
+
+static void show_error(void *app, int err, const char *path, const char *line)
+{
+    struct app *a = app;
+    if (!a->echo || a->echo(a, err, path, line))
+        notices_show_error(a->notices, err, path, line);
+}
+
+static void open_notices(struct app *a)
+{
+    enum own_stderr own = STDERR_UNUSED;
+    if (a->stderr_is_terminal)
+        own = STDERR_OF_RUN;
+    else if (logs_to_stderr(a->options))
+        own = STDERR_HAS_LOG;
+    if (!a->options->quiet)
+        a->notices = notices_new(own);
+    journal_echo_to(a->errors, show_error, a);
+}
+
 static int open_cluster(struct app *a, char **why)
 {
     const struct options *o = a->options;
@@ -94,9 +131,9 @@ static int open_cluster(struct app *a, char **why)
             .broker_files = o->broker_files,
             .brokers = o->brokers,
             .listen = o->listen,
-            .warn = logs_to_stderr(o) ? NULL : daemon_warn,
+            .warn = logs_to_stderr(o) || (a->stderr_is_terminal && !o->quiet) ? NULL : daemon_warn,
             .config_change_expiry_ms = o->config_change_expiry_ms,
-            .source = source_port(&a->source),
+            .source = source_port(&a->source, a->label),
             .executor = a->source.executor,
             .poller = a->source.poller,
             .checks_writes = guards_by_default || o->guard == GUARD_ON,
@@ -137,6 +174,7 @@ static int open_mount(struct app *a, char **why)
             .errors = a->errors,
             .policy = cluster_policy(a->cluster),
             .terminal = a->terminal,
+            .notices = a->notices,
     };
     if (!a->mountpoint)
         return mount_open_local(&config, &a->mount, &a->socket, why);
@@ -157,7 +195,8 @@ int app_open(struct app *a, char **why)
     a->settle = settle_new();
     a->events = journal_new(EVENTS_BYTES);
     a->errors = journal_new(ERRORS_BYTES);
-    journal_echo_to(a->errors, a->echo, a->ctx);
+    a->label = app_label(a);
+    open_notices(a);
     if (a->options->log >= LOG_ERRORS)
         journal_keep(a->errors);
     if (a->options->log == LOG_ALL)
@@ -196,6 +235,8 @@ void app_close(struct app *a)
     mirror_free(a->mirror);
     journal_free(a->events);
     journal_free(a->errors);
+    notices_free(a->notices);
+    g_free(a->label);
     settle_free(a->settle);
     g_free(a->mountpoint);
 }

@@ -11,7 +11,9 @@ struct app {
     struct source source;
     char *mountpoint;          /* absolute, and freed with the app; NULL: there is no kernel, only `socket` */
     struct terminal *terminal; /* as in struct mount_config; closed with the app */
-    journal_echo *echo;        /* gets each line of `.state/errors`, with `ctx`; may be NULL */
+    /* Gets each line of `.state/errors`, and returns whether a terminal may show it too. May be NULL. */
+    bool (*echo)(struct app *a, int err, const char *path, const char *line);
+    bool stderr_is_terminal; /* for --run: it then shows the lines that no other terminal does */
     /* Called once the cluster has started, on the thread of app_serve(). */
     void (*ready)(struct app *a);
     /* Called on that thread from then on, until the unmount. `ready` may set it. May be NULL. */
@@ -22,6 +24,8 @@ struct app {
 
     struct settle *settle;
     struct journal *events, *errors;
+    struct notices *notices; /* NULL with -o quiet */
+    char *label;
     struct mirror *mirror;
     struct client *client; /* NULL: no broker runs elsewhere */
     struct cluster *cluster;
@@ -34,6 +38,10 @@ struct app {
     bool started, ended;
     int served, begun; /* 0 or -errno: what became of the two threads */
 };
+
+/* Returns what people call the cluster: --name, or else its first server or its path. It is printable, and to be
+ * freed. */
+char *app_label(const struct app *a);
 
 int app_open(struct app *a, char **ret_why);
 /* Serves until the mount is gone, or until app_stop(), while the brokers start. */

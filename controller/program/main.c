@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 #include "controller/program/app.h"
 #include "controller/program/cat.h"
 #include "controller/program/check.h"
@@ -10,7 +11,9 @@
 #include "controller/program/find_source.h"
 #include "controller/program/options.h"
 #include "controller/program/run.h"
+#include "controller/program/run_report.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 #include "fs/fuse/mountpoint.h"
 #include "fs/tree/path.h"
 
@@ -27,8 +30,18 @@ static int find_mountpoint(struct app *a, const char *mountpoint, char **why)
     return mountpoint_prepare(a->mountpoint, why);
 }
 
+/* `ls` does not show `.state`, so a person is told about it. */
+static void greet(const struct app *a)
+{
+    g_autofree char *directory = g_build_filename(a->options->mountpoint, ".state", NULL);
+    g_autofree char *word = text_shell_word(directory);
+    run_say("mounted. Start with `cat %s/status`; .state/README lists the other files", word);
+}
+
 static void go_to_background(struct app *a)
 {
+    if (isatty(STDERR_FILENO) && !a->options->quiet)
+        greet(a);
     daemon_ready(/* keeps_stderr= */ false);
 }
 

@@ -34,7 +34,8 @@ enum {
     OPT_ZK_TLS,
     OPT_ZK_AUTH,
     OPT_PROXY,
-    OPT_CONNECT_TO
+    OPT_CONNECT_TO,
+    OPT_NAME
 };
 
 static const struct option long_options[] = {
@@ -45,6 +46,7 @@ static const struct option long_options[] = {
         {"command-config", required_argument, NULL, OPT_COMMAND_CONFIG},
         {.name = "co", .has_arg = required_argument, .val = OPT_COMMAND_CONFIG}, /* likewise, for --connect-to */
         {"connect-to", required_argument, NULL, OPT_CONNECT_TO},
+        {"name", required_argument, NULL, OPT_NAME},
         {"proxy", required_argument, NULL, OPT_PROXY},
         {"token-command", required_argument, NULL, OPT_TOKEN_COMMAND},
         {"help", optional_argument, NULL, 'h'},
@@ -234,6 +236,7 @@ static const struct {
         {"write", offsetof(struct options, write)},
         {"adopt", offsetof(struct options, adopt)},
         {"notify", offsetof(struct options, notify)},
+        {"quiet", offsetof(struct options, quiet)},
 };
 static const struct {
     const char *name;
@@ -369,6 +372,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
         return 0;
     case OPT_TOKEN_COMMAND:
         return set_token_command(o, argument) ? 0 : explain(-EINVAL, ret_why, "--token-command is empty");
+    case OPT_NAME:
+        o->name = argument;
+        return *argument ? 0 : explain(-EINVAL, ret_why, "--name is empty");
     case OPT_PROXY:
         return set_proxy(o, argument, ret_why);
     case OPT_CONNECT_TO:
@@ -423,6 +429,7 @@ static int take_operands(struct options *o, int n, char **arguments, int after_d
         o->write = false;
         o->confirm = CONFIRM_NONE;
         o->log = LOG_NONE;
+        o->quiet = true;
     }
     return 0;
 }

@@ -33,7 +33,8 @@ struct options {
     const char *mountpoint; /* of argv */
     const char *clone;      /* of argv: the new directory */
     char **operands;        /* of argv, up to its NULL: the paths of --cat, or the command of --run */
-    bool foreground, read_only, raw, adopt, notify;
+    const char *name;       /* of argv: what people call the cluster; NULL: not given */
+    bool foreground, read_only, raw, adopt, notify, quiet;
     bool write;               /* -o write: a running cluster may be changed */
     const char *zk_tls_file;  /* of argv, or NULL */
     const char *zk_auth_file; /* of argv, or NULL */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -22,8 +23,8 @@
 #include "fs/base/explain.h"
 #include "fs/base/procfs.h"
 #include "fs/base/terminal.h"
-#include "fs/base/text.h"
 #include "fs/fuse/mount.h"
+#include "fs/fuse/notices.h"
 
 enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
 
@@ -32,16 +33,25 @@ enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
 struct session {
     bool greets;
     const char *undo_command;
-    atomic_bool is_ready;
+    atomic_bool is_ready, has_ended;
     enum daemon_status status;
 };
 
 /* What a cluster does not offer at all, such as ACLs, would otherwise be the first words of every session. */
-static void echo(void *session, int err, const char *path, const char *line)
+static bool echo(struct app *a, int err, const char *path, const char *line)
 {
-    const struct session *s = session;
-    if (s->is_ready || err != EOPNOTSUPP)
+    const struct session *s = a->ctx;
+    if (!s->is_ready && err == EOPNOTSUPP)
+        return false;
+    if (!a->stderr_is_terminal) {
         daemon_fail(line);
+        return true;
+    }
+    /* Before and after the command, no program can have the screen, and the line must not be lost. */
+    bool command_runs = s->is_ready && !s->has_ended;
+    if (!command_runs && !a->options->quiet)
+        daemon_fail(line);
+    return command_runs;
 }
 
 static void ready(struct app *a)
@@ -59,11 +69,16 @@ static void ready(struct app *a)
 static void unmounted(struct app *a)
 {
     struct session *s = a->ctx;
+    s->has_ended = true;
+    g_autofree char *waiting = notices_end_run(a->notices);
+    fputs(waiting, stderr);
     run_report_held_writes(a);
     bool has_lost_moves = run_moves_report(a, s->undo_command);
     run_undo_save(a, s->undo_command);
     if (mount_has_failed_at_close(a->mount)) {
-        daemon_fail("a write was refused or held when its file was closed; the reason is above");
+        bool hides_reason = a->stderr_is_terminal && a->options->quiet;
+        run_say("a write was refused or held when its file was closed; %s",
+                hides_reason ? "-o quiet has hidden the reason" : "the reason is above");
         s->status = DAEMON_FAILED_UNSEEN;
     }
     if (has_lost_moves)
@@ -77,6 +92,7 @@ static enum daemon_status serve(struct app *a, pid_t parent)
     g_autofree char *mountpoint = g_strdup(a->mountpoint);
     a->ctx = &session;
     a->echo = echo;
+    a->stderr_is_terminal = isatty(STDERR_FILENO);
     a->ready = ready;
     a->unmounted = unmounted;
     signal(SIGTTOU, SIG_IGN);
@@ -152,26 +168,11 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
     return end;
 }
 
-/* The first server stands for the cluster, with the chroot if there is one. */
-static char *question_for(const char *source)
-{
-    const char *scheme_end = g_path_is_absolute(source) ? NULL : strstr(source, "://");
-    g_autoptr(GString) name = g_string_new(NULL);
-    if (scheme_end) {
-        const char *servers = scheme_end + strlen("://"), *chroot = strchrnul(servers, '/');
-        text_append_printable(name, servers, strcspn(servers, ",/"));
-        text_append_printable(name, chroot, strlen(chroot));
-    } else {
-        text_append_printable(name, source, strlen(source));
-    }
-    return g_strdup_printf("Apply to %s?", name->str);
-}
-
 static int open_terminal(struct app *a, char **ret_why)
 {
     if (!procfs_is_mounted())
         return explain(-ENOTSUP, ret_why, "-i cannot tell which program is in the foreground: " PROCFS_IS_MISSING);
-    g_autofree char *question = question_for(a->source.name);
+    g_autofree char *label = app_label(a), *question = g_strdup_printf("Apply to %s?", label);
     int rc = terminal_open(question, &a->terminal);
     if (rc < 0)
         return explain(rc, ret_why,
@@ -198,7 +199,7 @@ int run_command(const struct options *o)
     if (rc == 0 && o->interactive)
         rc = open_terminal(&a, &why);
     if (rc == 0)
-        rc = run_place_make(a.source.name, is_shared, &a.mountpoint, &why);
+        rc = run_place_make(a.source.name, o->name, is_shared, &a.mountpoint, &why);
     if (rc == 0)
         rc = run_gain_right_to_mount(a.mountpoint, &is_in_namespace, &why);
     if (is_in_namespace && is_shell)

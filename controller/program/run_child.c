@@ -12,6 +12,7 @@
 #include <unistd.h>
 #include "controller/program/run.h"
 #include "fs/base/text.h"
+#include "fs/fuse/tty.h"
 
 /* How long a command that is told to end can still use the mount, for its traps. */
 enum { GRACE_MS = 2000 };
@@ -36,7 +37,6 @@ int run_signals_take(struct run_signals *ret)
 
 bool run_child_is_interactive(char *const *command)
 {
-    static const char *const shells[] = {"ash", "bash", "dash", "fish", "ksh", "sh", "zsh", NULL};
     if (!isatty(STDIN_FILENO))
         return false;
     if (!command[0])
@@ -45,7 +45,7 @@ bool run_child_is_interactive(char *const *command)
         if (**argument != '-')
             return false;
     g_autofree char *name = g_path_get_basename(command[0]);
-    return g_strv_contains(shells, name);
+    return tty_is_shell_name(name);
 }
 
 /* ---- in the child ---- */

@@ -9,18 +9,23 @@
 #include "fs/base/explain.h"
 #include "fs/fuse/mountpoint.h"
 
-char *run_place_name(const char *source)
+static char *directory_name(const char *text)
 {
     enum { MAX_LEN = 100 };
+    g_autofree char *name = g_strcanon(g_strdup(text), G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "._-", '-');
+    const char *start = name + strspn(name, ".-");
+    return g_strndup(*start ? start : "cluster", MAX_LEN);
+}
+
+char *run_place_name(const char *source)
+{
     const char *servers = g_path_is_absolute(source) ? NULL : strstr(source, "://");
     g_autofree char *name = NULL;
     if (servers)
         name = g_strndup(servers + strlen("://"), strcspn(servers + strlen("://"), ",/"));
     else
         name = g_path_get_basename(source);
-    g_strcanon(name, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "._-", '-');
-    const char *start = name + strspn(name, ".-");
-    return g_strndup(*start ? start : "cluster", MAX_LEN);
+    return directory_name(name);
 }
 
 /* A script that empties /tmp does not look into the user's runtime directory. */
@@ -32,13 +37,14 @@ static const char *choose_parent(void)
     return is_own && access(runtime, W_OK) == 0 ? runtime : g_get_tmp_dir();
 }
 
-int run_place_make(const char *source, bool is_shared, char **ret_mountpoint, char **ret_why)
+int run_place_make(const char *source, const char *given_name, bool is_shared, char **ret_mountpoint, char **ret_why)
 {
     int rc = mountpoint_check_device(ret_why);
     if (rc < 0)
         return rc;
     const char *parent = choose_parent();
-    g_autofree char *real = mountpoint_resolve(parent), *name = run_place_name(source);
+    g_autofree char *real = mountpoint_resolve(parent);
+    g_autofree char *name = given_name ? directory_name(given_name) : run_place_name(source);
     g_autofree char *outer = real ? g_build_filename(real, "kafkafs.XXXXXX", NULL) : NULL;
     if (!outer || !mkdtemp(outer)) {
         rc = -errno;

@@ -8,9 +8,13 @@
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "fs/base/text.h"
+#include "fs/fuse/notices.h"
 
 /* Of the held writes at the end. */
 enum { MAX_LINES = 20 };
+
+/* Those of the mount while it reports held writes, which can happen under a full-screen program. */
+static struct notices *notices;
 
 void run_say(const char *fmt, ...)
 {
@@ -20,7 +24,8 @@ void run_say(const char *fmt, ...)
     va_end(args);
     g_autoptr(GString) line = g_string_new(NULL);
     text_append_printable(line, text, strlen(text));
-    daemon_fail(line->str);
+    if (!notices_show_to_run(notices, line->str))
+        daemon_fail(line->str);
 }
 
 static const char *describe_access(const struct app *a)
@@ -43,7 +48,8 @@ void run_greet(const struct app *a)
     g_autoptr(Bytes) data = lookup_data(a->mirror, "/cluster/id");
     g_autofree char *id = NULL;
     g_autofree char *cluster = cluster_id_decode(data, &id, NULL) ? g_strdup_printf(" (cluster %s)", id) : g_strdup("");
-    run_say("%s%s is %s. Start with `cat .state/README`; `exit` unmounts", a->source.name, cluster, describe_access(a));
+    run_say("%s%s is %s. Start with `cat .state/README` or `cat .state/status`; `exit` unmounts",
+            a->options->name ? a->options->name : a->source.name, cluster, describe_access(a));
 }
 
 /* ---- held writes ---- */
@@ -74,6 +80,7 @@ void run_follow_held_writes(struct app *a)
 {
     if (!held_writes_of(a))
         return;
+    notices = a->notices;
     held_writes_observe(held_writes_of(a), report_held_event);
     a->each_second = expire_held_writes;
 }

@@ -36,6 +36,7 @@ static void add_connection(GString *command, const struct options *o)
         add_word(command, "", o->detour_words->pdata[i]);
     for (guint i = 0; i < o->broker_files->len; i++)
         add_file(command, "--broker=", o->broker_files->pdata[i]);
+    add_word(command, "--name=", o->name);
     add_word(command, "--chroot=", o->chroot);
     add_word(command, "-o listener=", o->listener);
     add_word(command, "-o cluster_id=", o->cluster_id);

@@ -129,9 +129,10 @@ static struct source_health health(void *source)
     return s->kind->health ? s->kind->health(s) : (struct source_health){.up = true};
 }
 
-struct source_port source_port(struct source *s)
+struct source_port source_port(struct source *s, const char *label)
 {
     return (struct source_port){.ctx = s,
+            .label = label,
             .status = status,
             .health = health,
             .incomplete = atomic_load(&s->incomplete),

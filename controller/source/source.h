@@ -84,7 +84,7 @@ gen_t source_feed(struct source *s, const struct commit *commit);
 /* Store thread: store_config's `state`. */
 void source_connection(struct source *s, enum store_state state, const char *why);
 /* After source_open(). */
-struct source_port source_port(struct source *s);
+struct source_port source_port(struct source *s, const char *label);
 
 /* ---- offline ---- */
 struct source_reader {

@@ -60,6 +60,11 @@ static pid_t proc_pid(pid_t pid)
     return pid_after(info, "\nPid:");
 }
 
+pid_t process_proc_id(pid_t pid)
+{
+    return proc_pid(pid);
+}
+
 static pid_t caller_pid(fuse_req_t req)
 {
     return proc_pid(fuse_req_ctx(req)->pid);

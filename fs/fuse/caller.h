@@ -31,6 +31,8 @@ bool process_can_write(pid_t pid, const char *file);
 /* Does it run vim or one of its forks, under whatever name? */
 bool process_is_vim(pid_t pid);
 
+/* Returns the id that /proc has for a thread of the daemon's PID namespace, or 0 if that is unknown. */
+pid_t process_proc_id(pid_t pid);
 struct process caller_process(fuse_req_t req);
 bool process_has_ended(struct process process);
 /* Its command name and its working directory. To be freed; NULL: unknown. */

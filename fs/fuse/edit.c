@@ -6,6 +6,7 @@
 #include "fs/base/terminal.h"
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/notices.h"
 #include "fs/fuse/prompts.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
@@ -26,6 +27,8 @@ struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, 
     e->finish = finish;
     e->user = fuse_req_ctx(req)->uid;
     e->pid = fuse_req_ctx(req)->pid;
+    e->requester = notices_requester(e->mount->config.notices);
+    e->change = notices_begin_change(e->mount->config.notices);
     e->gen = settle_hold_now(e->mount->settle);
     return e;
 }
@@ -41,6 +44,7 @@ void edit_free(struct edit *e)
     inode_unref(e->inode);
     handle_unref(e->handle);
     znode_unref(e->node);
+    notices_end_change(e->mount->config.notices, e->change);
     settle_release(e->mount->settle, e->gen);
     g_free(e);
 }
@@ -152,6 +156,7 @@ static const char *failure_words(int rc)
 static void committed(struct txn *txn, void *arg)
 {
     struct edit *e = arg;
+    WORK_FOR(e->requester);
     int rc = e->carried_out ? ZOK : txn->rc;
     bool in_doubt = txn->in_doubt;
     if (rc == ZOK && e->result_op < txn->n_ops) {
@@ -201,6 +206,7 @@ static void submit(struct edit *e, struct plan *plan)
 static void command_answered(void *arg, int err)
 {
     struct edit *e = arg;
+    WORK_FOR(e->requester);
     e->explained = journal_end(e->mount->errors) != e->errors_end; /* a command writes its own reason */
     if (conclude(e, err))
         plan_edit(e);
@@ -362,6 +368,7 @@ static bool plan_once(struct edit *e)
 
 static void plan_here(struct edit *e)
 {
+    WORK_FOR(e->requester);
     while (plan_once(e))
         ;
 }
@@ -416,6 +423,7 @@ bool edit_can_ask(const struct mount *m, pid_t pid)
 
 void edit_go_on(struct edit *e)
 {
+    WORK_FOR(e->requester);
     begin_step(e, e->step);
     plan_edit(e);
 }
@@ -423,6 +431,7 @@ void edit_go_on(struct edit *e)
 /* Whoever has said no needs no reason, unless the shell will not show the failure. */
 void edit_decline(struct edit *e, const char *why)
 {
+    WORK_FOR(e->requester);
     g_autofree char *text = g_strconcat("nothing was applied, because ", why ? why : "the answer was no", NULL);
     if (why || e->at_close)
         journal_error(e->mount->errors, EPERM, subject(e, false), "%s", text);

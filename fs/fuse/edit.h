@@ -55,6 +55,8 @@ struct edit {
     /* ---- edit.c's own ---- */
     uid_t user; /* who asks; the request of a last close is answered before its edit */
     pid_t pid;
+    struct requester requester;
+    uint64_t change; /* from notices_begin_change() */
     gen_t gen;
     struct bytes *patched;
     struct zstat seen;   /* of the node that was looked at */

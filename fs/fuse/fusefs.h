@@ -18,6 +18,7 @@
 struct copies;
 struct notifier;
 struct pending_list;
+struct progress;
 struct prompts;
 struct stamps;
 
@@ -71,6 +72,7 @@ struct mount {
     struct notifier *unlisted_notifier;
     struct worker *planner; /* for plans that wait for a server; NULL: none does */
     struct pending_list *pending;
+    struct progress *progress;
     struct prompts *prompts; /* NULL without config.terminal */
     pthread_mutex_t feeding; /* held by mount_feed(); protects the end of `serving` */
     pthread_t loop;          /* in mount_serve() */

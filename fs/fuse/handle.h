@@ -6,6 +6,7 @@
  * sends no second change of a file before the first is answered, and one that comes all the same gets EBUSY.
  */
 #include <pthread.h>
+#include "fs/base/requester.h"
 #include "fs/base/settle.h"
 #include "fs/fuse/inode.h"
 #include "fs/fuse/write_state.h"
@@ -45,6 +46,7 @@ struct handle {
     bool applied_lines;       /* `.state`: a write of lines has changed something */
     pid_t written_by;         /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */
+    struct requester writer;  /* who has written last, or else opened it for writing */
 };
 
 struct handle_table;

@@ -2,7 +2,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fuse.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -15,6 +17,7 @@
 #include "fs/fuse/mountpoint.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
+#include "fs/fuse/progress.h"
 #include "fs/fuse/prompts.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/stamps.h"
@@ -122,6 +125,7 @@ static void mount_free(struct mount *m)
     handle_table_free(m->handles);
     inode_table_free(m->inodes);
     pending_list_free(m->pending);
+    progress_free(m->progress);
     pthread_mutex_destroy(&m->lock);
     pthread_mutex_destroy(&m->feeding);
     pthread_cond_destroy(&m->changed);
@@ -164,6 +168,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->inodes = inode_table_new(m->mirror, m->policy, m->raw);
     m->handles = handle_table_new(m->inodes);
     m->pending = pending_list_new();
+    m->progress = progress_new(m->policy, config->notices);
     m->copies = copies_new();
     m->stamps = stamps_new();
     m->bans = removal_bans_new();
@@ -313,6 +318,7 @@ static void stop_notices(struct mount *m)
 /* What is on its way is answered; then nothing of ours may touch the session any more. */
 static void finish(struct mount *m)
 {
+    progress_stop(m->progress);
     pending_list_close(m->pending);
     prompts_close(m->prompts);
     edits_drain(m);
@@ -329,6 +335,25 @@ static void finish(struct mount *m)
     m->mounted = false;
 }
 
+/* This is fuse_session_loop(), except that it notes for whom each request is handled. */
+static int handle_requests(struct fuse_session *session)
+{
+    struct fuse_buf buffer = {0};
+    int rc = 0;
+    while (!fuse_session_exited(session)) {
+        rc = fuse_session_receive_buf(session, &buffer);
+        if (rc == -EINTR)
+            continue;
+        if (rc <= 0)
+            break;
+        const struct fuse_in_header *header = buffer.mem; /* Without write_buf, libfuse does not splice. */
+        WORK_FOR(((struct requester){.exists = true, .pid = (pid_t)header->pid, .uid = header->uid}));
+        fuse_session_process_buf(session, &buffer);
+    }
+    free(buffer.mem);
+    return rc < 0 && rc != -EINTR ? rc : 0;
+}
+
 int mount_serve(struct mount *m)
 {
     fuse_set_log_func(log_fuse);
@@ -340,7 +365,7 @@ int mount_serve(struct mount *m)
     int rc = notifier_start(m->notifier) ?: notifier_start(m->unlisted_notifier);
     if (rc == 0) {
         set_looping(m, true);
-        rc = fuse_session_loop(m->session);
+        rc = handle_requests(m->session);
         set_looping(m, false);
     }
     /* After an unmount, a read of /dev/fuse fails with ENODEV, which libfuse takes as the normal end. If the unmount

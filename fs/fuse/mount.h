@@ -7,6 +7,7 @@
 #include "fs/tree/policy.h"
 
 struct mount;
+struct notices;  /* notices.h */
 struct terminal; /* fs/base/terminal.h */
 
 struct mount_config {
@@ -23,6 +24,7 @@ struct mount_config {
     struct journal *events, *errors;
     const struct policy *policy;
     struct terminal *terminal; /* where plans may ask (PLAN_ASK); NULL: they may not */
+    struct notices *notices;   /* NULL: nothing is shown on terminals */
 };
 
 /* Mounts, and prepares the session. 0 or -errno with one line. The store's feed must call mount_feed() from here on. */

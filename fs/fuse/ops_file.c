@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/copy.h"
 #include "fs/fuse/editor.h"
+#include "fs/fuse/notices.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
@@ -353,6 +354,8 @@ static void write_temp(fuse_req_t req, struct handle *h, const char *data, size_
 void op_write(fuse_req_t req, fuse_ino_t ino, const char *data, size_t len, off_t off, struct fuse_file_info *fi)
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
+    if (h)
+        h->writer = notices_requester(mount_of(req)->config.notices);
     if (!h || (h->flags & O_ACCMODE) == O_RDONLY)
         fuse_reply_err(req, EBADF);
     else if (h->inode->type == INODE_VIRTUAL)
@@ -369,9 +372,20 @@ static bool writes_node(const struct handle *h)
     return (h->flags & O_ACCMODE) != O_RDONLY && h->inode->type != INODE_VIRTUAL && h->inode->type != INODE_TEMP;
 }
 
+/* What happens at a close is told to the writer. By then, a shell may have undone its `2> /dev/null`, and an exiting
+ * process has no stderr any more. */
+static void work_for_writer(const struct handle *h, bool has_left)
+{
+    if (!h || !h->writer.exists)
+        return;
+    *requester_current() = h->writer;
+    requester_current()->has_left = has_left;
+}
+
 void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
+    work_for_writer(h, /* has_left= */ false);
     if (h && h->inode->type == INODE_VIRTUAL)
         virtual_flush(req, h);
     else if (h && writes_node(h))
@@ -385,6 +399,7 @@ void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct mount *m = mount_of(req);
     struct handle *h = handle_get(m->handles, fi->fh);
+    work_for_writer(h, /* has_left= */ true);
     if (h) {
         if (writes_node(h) && !atomic_load_explicit(&h->busy, memory_order_acquire))
             write_release(req, h);

@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/notices.h"
 #include "fs/fuse/notify.h"
 #include "fs/tree/path.h"
 
@@ -183,7 +184,10 @@ static void note_answer(struct prompts *p, const struct prompt *prompt, enum ter
 
 static void decide(struct prompts *p, struct waiting *w)
 {
+    struct notices *notices = p->config.mount->config.notices;
+    notices_set_asking(notices, true);
     enum terminal_answer answer = get_answer(p, w);
+    notices_set_asking(notices, false);
     const char *why = why_withdrawn(w, is_closed(p)); /* This may have happened just before the answer. */
     if (why && answer != TERMINAL_NO)
         answer = TERMINAL_WITHDRAWN;

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/notices.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
@@ -18,6 +19,7 @@ struct pending_question {
     struct inode *inode;
     struct read_range range;
     size_t count;
+    uint64_t change; /* STATE_WRITE: from notices_begin_change() */
     bool plus;
 };
 
@@ -143,8 +145,10 @@ static void answered(struct state_question *question, const struct state_answer 
 {
     struct pending_question *q = (void *)((char *)question - offsetof(struct pending_question, question));
     fuse_req_t req = pending_take(&q->pending); /* NULL: nobody waits any more */
-    if (question->query == STATE_WRITE)
+    if (question->query == STATE_WRITE) {
         snapshots_expire(q->mount);
+        notices_end_change(q->mount->config.notices, q->change);
+    }
     if (req && a->err)
         reply_error(req, q, a->err);
     else if (req)
@@ -178,6 +182,8 @@ void question_ask(fuse_req_t req, const struct question *question)
     q->range = question->range;
     q->count = question->count;
     q->plus = question->plus;
+    if (question->query == STATE_WRITE)
+        q->change = notices_begin_change(m->config.notices);
     q->question = (struct state_question){
             .query = question->query,
             .path = q->path,
@@ -186,6 +192,8 @@ void question_ask(fuse_req_t req, const struct question *question)
             .epoch = snapshots_epoch(m),
             .caller = fuse_req_ctx(req)->pid,
             .for_size = question->for_size,
+            .in_outage = !store_in_reach(m->config.store),
+            .requester = *requester_current(),
             .answer = answered,
     };
     pending_wait(&q->pending);

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/pending.h"
+#include "fs/fuse/progress.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/snapshot.h"
@@ -78,6 +79,8 @@ struct settled_read {
     struct mount *mount;
     struct handle *handle;
     size_t size;
+    struct requester requester;
+    struct progress_reader *progress;
     struct settle_waiter *waiter; /* this and the next: pending.lock */
     bool fired;
 };
@@ -85,6 +88,7 @@ struct settled_read {
 static void settled_free(struct pending *p)
 {
     struct settled_read *r = (struct settled_read *)p;
+    progress_release(r->progress);
     handle_unref(r->handle);
     g_free(r);
 }
@@ -109,6 +113,7 @@ static void stop_waiting(struct pending *p)
 
 static void settled_interrupted(struct pending *p, fuse_req_t req)
 {
+    progress_end(((struct settled_read *)p)->progress);
     fuse_reply_err(req, EINTR);
     stop_waiting(p);
 }
@@ -137,8 +142,10 @@ static int settled_error(const struct settled_read *r)
 static void on_settled(void *arg)
 {
     struct settled_read *r = arg;
+    WORK_FOR(r->requester);
     fuse_req_t req = pending_take(&r->pending);
     if (req) {
+        progress_end(r->progress);
         snapshots_expire(r->mount);
         int err = settled_error(r);
         if (err == 0)
@@ -164,6 +171,8 @@ static void wait_settled(fuse_req_t req, struct handle *h, size_t size)
     r->mount = m;
     r->handle = handle_ref(h);
     r->size = size;
+    r->progress = progress_begin(m->progress);
+    r->requester = *requester_current();
     pending_wait(&r->pending);
     pending_ref(&r->pending); /* on_settled()'s */
     struct settle_waiter *w = settle_wait(m->settle, h->bound, on_settled, r);

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
+#include "fs/base/requester.h"
 #include "fs/base/settle.h"
 #include "fs/base/worker.h"
 #include "fs/tree/bytes.h"
@@ -43,6 +44,8 @@ struct state_question {
     uint64_t epoch;            /* changes with each write to the mount and each read of `settled` */
     pid_t caller;              /* the id of the asking thread; 0 if unknown */
     bool for_size;             /* STATE_READ for a stat: a failure is not written to `.state/errors` */
+    bool in_outage;            /* the store is out of reach, so the tree may be very old */
+    struct requester requester;
     void (*answer)(struct state_question *q, const struct state_answer *answer);
     void *answerer; /* for whoever answers, until then */
 };
