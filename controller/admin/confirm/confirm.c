@@ -103,7 +103,6 @@ static void asked_write_free(struct prompt *prompt)
 static void ask(const struct admin *a, const struct request *request, struct review *review, const char *stale,
         struct plan *ret)
 {
-    review_tell_warnings(review);
     supersede(a, review, /* except_same= */ false);
     g_autofree char *file = held_file(request), *effect = finish_review(a, review);
     GString *text = g_string_new(NULL);
@@ -113,7 +112,8 @@ static void ask(const struct admin *a, const struct request *request, struct rev
         g_string_append_c(text, '\n');
     }
     text_append_printable(text, file, strlen(file));
-    g_string_append_printf(text, ": %s\n", effect);
+    g_string_append(text, ": ");
+    review_append_question(review, effect, text);
     bool may_repeat = !stale && !review->takes && review->operations == 1;
     struct asked_write *w = g_new(struct asked_write, 1);
     w->review = *review;

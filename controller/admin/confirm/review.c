@@ -122,6 +122,23 @@ void review_tell_warnings(struct review *r)
     g_ptr_array_set_size(r->warnings, 0);
 }
 
+/* A warning that is also a clause moves from the text to its own line, unless it is the first clause. */
+void review_append_question(const struct review *r, const char *effect, GString *out)
+{
+    g_autoptr(GString) first_line = g_string_new(effect), warnings = g_string_new(NULL);
+    for (guint i = 0; i < r->warnings->len; i++) {
+        const char *warning = r->warnings->pdata[i];
+        g_autofree char *clause = g_strconcat("; ", warning, NULL);
+        bool is_clause = g_hash_table_contains(r->clauses, warning);
+        if (is_clause && g_string_replace(first_line, clause, "", 1) == 0)
+            continue;
+        g_string_append(warnings, "would warn: ");
+        text_append_printable(warnings, warning, strlen(warning));
+        g_string_append_c(warnings, '\n');
+    }
+    g_string_append_printf(out, "%s\n%s", first_line->str, warnings->str);
+}
+
 void review_pin(struct review *r, const char *value)
 {
     g_free(r->pinned);

@@ -104,5 +104,7 @@ bool review_same(const struct review *a, const struct review *b);
 bool review_overlaps(const struct review *a, const struct review *b);
 /* Appends the saved warnings to the text, except those that it already has. */
 void review_tell_warnings(struct review *r);
+/* Appends the lines of a question: `effect`, which is the finished text, and then each saved warning. */
+void review_append_question(const struct review *r, const char *effect, GString *out);
 /* Returns an estimate of the review's memory use in bytes. */
 size_t review_size(const struct review *r);
