@@ -58,6 +58,34 @@ char *units_size(int64_t bytes)
     return size_text(bytes, "about ");
 }
 
+char *units_rounded_size(int64_t bytes)
+{
+    const struct unit *unit = largest_unit(decimal_sizes, bytes);
+    bool rounds_up_to_next = unit > decimal_sizes && unit->size > 1 && bytes >= unit[-1].size - unit->size / 20;
+    return format(bytes, rounds_up_to_next ? unit - 1 : unit, "");
+}
+
+char *units_count(int64_t n)
+{
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "%" PRId64, n);
+    for (gssize at = (gssize)text->len - 3; at > (n < 0); at -= 3)
+        g_string_insert_c(text, at, ',');
+    return g_string_free(text, FALSE);
+}
+
+/* The clocks of two machines differ a little, so a few seconds in either direction count as now. */
+char *units_age(int64_t ms)
+{
+    enum { NOW_MS = 2000 };
+    int64_t distance = ms < 0 ? -MAX(ms, -INT64_MAX) : ms;
+    if (distance < NOW_MS)
+        return g_strdup("just now");
+    const struct unit *unit = largest_unit(durations, distance);
+    int64_t n = distance / unit->size;
+    return g_strdup_printf(ms < 0 ? "in %" PRId64 " %s" : "%" PRId64 " %s ago", n, n == 1 ? unit->one : unit->many);
+}
+
 char *units_bytes(int64_t bytes)
 {
     g_autofree char *size = size_text(bytes, "");

@@ -40,11 +40,26 @@ static void a_size_has_the_unit_in_which_it_was_meant(void **state)
     check(units_bytes, counts, G_N_ELEMENTS(counts));
 }
 
+static void figures_for_people_are_short(void **state)
+{
+    static const struct example sizes[] = {{0, "0 bytes"}, {999, "999 bytes"}, {1024, "1 kB"}, {45315321, "45.3 MB"},
+            {999949, "999.9 kB"}, {999950, "1 MB"}, {INT64_MAX, "9223.4 PB"}};
+    check(units_rounded_size, sizes, G_N_ELEMENTS(sizes));
+    static const struct example counts[] = {{0, "0"}, {999, "999"}, {1000, "1,000"}, {-100, "-100"}, {-1480, "-1,480"},
+            {INT64_MIN, "-9,223,372,036,854,775,808"}};
+    check(units_count, counts, G_N_ELEMENTS(counts));
+    static const struct example ages[] = {{-1999, "just now"}, {1999, "just now"}, {2000, "2 seconds ago"},
+            {119999, "1 minute ago"}, {259200000, "3 days ago"}, {-7200000, "in 2 hours"},
+            {INT64_MIN, "in 292471208 years"}};
+    check(units_age, ages, G_N_ELEMENTS(ages));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(a_duration_is_exact_or_says_about),
             cmocka_unit_test(a_size_has_the_unit_in_which_it_was_meant),
+            cmocka_unit_test(figures_for_people_are_short),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
