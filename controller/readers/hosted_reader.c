@@ -43,7 +43,7 @@ static void read_hosted_topic(struct query *q, struct inventory *v, const char *
         read_partition(q, t, &g_array_index(a->partitions, struct partition_assignment, k));
 }
 
-static bool hosted_topics(struct query *q, struct inventory *v, const topic_names *names)
+bool tree_topics(struct query *q, struct inventory *v, const topic_names *names)
 {
     g_autoptr(GPtrArray) all = names ? NULL : mirror_children(q->tree, "/brokers/topics");
     *v = (struct inventory){.whole = !names};
@@ -290,7 +290,7 @@ static void hosted_min_isr(struct query *q, struct inventory *v, int32_t broker)
 }
 
 const struct cluster_reader hosted_reader = {
-        .topics = hosted_topics,
+        .topics = tree_topics,
         .logs = hosted_logs,
         .offsets = hosted_offsets,
         .min_isr = hosted_min_isr,

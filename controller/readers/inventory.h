@@ -92,6 +92,8 @@ struct cluster_reader {
 };
 
 extern const struct cluster_reader live_reader, hosted_reader;
+/* The `topics` stage of hosted_reader. It needs only the tree, so it works on any source. */
+bool tree_topics(struct query *q, struct inventory *v, const topic_names *names);
 
 /* ---- building ---- */
 

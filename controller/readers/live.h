@@ -31,11 +31,19 @@ void live_min_isr(struct query *q, struct inventory *v, int32_t broker);
 void live_find_stalled(struct query *q, struct inventory *v);
 /* Sets `moving` and `adding` as the controller has them now. If it cannot, it fails the query and returns false. */
 bool live_moves(struct query *q, struct inventory *v);
+/* Its two halves, so that the caller can send other requests before it waits. */
+Request *live_moves_send(struct query *q, const struct inventory *v);
+bool live_moves_read(struct query *q, struct inventory *v, Request *r);
 
 /* ---- quorum.c ---- */
 /* Returns the KRaft quorum, with its voters and observers sorted by id. If it cannot, it fails the query and returns
  * NULL. */
 const struct DescribeQuorumResponse_PartitionData *quorum_describe(struct query *q);
+/* Its two halves, for a caller that already knows a broker which responds. */
+Request *quorum_send(struct query *q, int32_t broker);
+const struct DescribeQuorumResponse_PartitionData *quorum_read(struct query *q, Request *r);
+/* Returns whether the voter's last fetch is too long before `now_ms`, which is on the leader's clock. */
+bool quorum_voter_is_absent(const struct DescribeQuorumResponse_ReplicaState *voter, int64_t now_ms);
 /* Returns NULL if the node is not a voter. */
 const struct DescribeQuorumResponse_ReplicaState *quorum_find_voter(
         const struct DescribeQuorumResponse_PartitionData *quorum, int32_t id);

@@ -82,8 +82,9 @@ static void read_broker(struct query *q, struct inventory *v, struct broker_info
     struct failure earlier = query_take_failure(q);
     const struct DescribeLogDirsResponse *response = query_response(q, r);
     b->responds = response || r->err == EOPNOTSUPP;
-    if (response && query_check(q, r, log_dirs_error(response), v->whole ? "its" : "topic",
-                            v->whole ? "log dirs" : v->topics.items->name)) {
+    bool names_topic = !v->whole && v->topics.n > 0;
+    if (response && query_check(q, r, log_dirs_error(response), names_topic ? "topic" : "its",
+                            names_topic ? v->topics.items->name : "log dirs")) {
         if (v->whole)
             add_unlisted_topics(q, v, r);
         WIRE_FOREACH (dir, response->Results)

@@ -300,7 +300,7 @@ static void add_moves(struct query *q, struct inventory *v,
     }
 }
 
-bool live_moves(struct query *q, struct inventory *v)
+Request *live_moves_send(struct query *q, const struct inventory *v)
 {
     Request *r = request_new(&ListPartitionReassignmentsRequest_message, 0);
     struct ListPartitionReassignmentsRequest *body = r->body;
@@ -309,11 +309,20 @@ bool live_moves(struct query *q, struct inventory *v)
     body->TimeoutMs = r->question.timeout_ms = CLIENT_SILENCE_MS;
     bool listed = metadata_find_broker(q->metadata, q->metadata->ControllerId); /* the tree may lack the controller */
     bool forwards = q->facts.kraft || !listed;
-    query_send(q, forwards ? v->metadata_broker : q->metadata->ControllerId, r);
+    return query_send(q, forwards ? v->metadata_broker : q->metadata->ControllerId, r);
+}
+
+bool live_moves_read(struct query *q, struct inventory *v, Request *r)
+{
     const struct ListPartitionReassignmentsResponse *response = query_response(q, r);
     if (!response || !query_check(q, r, response->ErrorCode, "all", "topics"))
         return false;
     WIRE_FOREACH (t, response->Topics)
         add_moves(q, v, t);
     return true;
+}
+
+bool live_moves(struct query *q, struct inventory *v)
+{
+    return live_moves_read(q, v, live_moves_send(q, v));
 }

@@ -30,6 +30,7 @@ void query_clear(struct query *q)
     for (guint k = 0; k < q->requests->len; k++) /* a request in flight may point into another's memory */
         request_wait(q->requests->pdata[k]);
     g_ptr_array_unref(q->requests);
+    g_clear_pointer(&q->warnings, g_ptr_array_unref);
     arena_free(q->memory);
 }
 
@@ -84,14 +85,23 @@ void query_pause(int earlier)
     g_usleep((100 * G_TIME_SPAN_MILLISECOND) << earlier);
 }
 
-void query_log(const struct query *q, int err, const char *fmt, ...)
+void query_keep_warnings(struct query *q)
+{
+    if (!q->warnings)
+        q->warnings = g_ptr_array_new();
+}
+
+void query_log(struct query *q, int err, const char *fmt, ...)
 {
     /* A stat is quiet, but still writes its warnings: the read that follows reuses its text, and runs no query. */
     if (err != 0 && q->quiet)
         return;
     va_list args;
     va_start(args, fmt);
-    journal_error_va(q->readers->config.errors, err, q->path, fmt, args);
+    if (err == 0 && q->warnings)
+        g_ptr_array_add(q->warnings, (char *)format(q, fmt, args));
+    else
+        journal_error_va(q->readers->config.errors, err, q->path, fmt, args);
     va_end(args);
 }
 
@@ -112,7 +122,7 @@ static bool was_reported(struct readers *readers, const char *why)
 void query_tolerate(struct query *q, const char *fields)
 {
     struct failure failure = query_take_failure(q);
-    if (failure.err == EOPNOTSUPP && was_reported(q->readers, failure.why))
+    if (failure.err == EOPNOTSUPP && !q->warnings && was_reported(q->readers, failure.why))
         return;
     if (failure.err != 0 && failure.err != ESHUTDOWN)
         query_log(q, 0, "some %s are unknown: %s", fields, failure.why);

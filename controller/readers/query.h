@@ -26,8 +26,9 @@ struct query {
     const struct cluster_reader *reader; /* this and `tree` are copied from `readers` */
     struct mirror *tree;
     struct cluster_facts facts;
-    const char *path; /* the path that the query's lines in `.state/errors` name */
-    bool quiet;       /* do not write the query's failure to `.state/errors` */
+    const char *path;    /* the path that the query's lines in `.state/errors` name */
+    bool quiet;          /* do not write the query's failure to `.state/errors` */
+    GPtrArray *warnings; /* const char *: see query_keep_warnings(); otherwise NULL */
     int64_t began_ms;
     int64_t deadline_ms; /* the deadline of the write that the query serves, or 0 */
     uint64_t epoch;      /* not a leader epoch, see readers.h; with NO_EPOCH, nothing is shared */
@@ -66,7 +67,9 @@ void query_fail_with(struct query *q, struct failure failure);
  * or coordinator has ended, so there is nothing else to wait for. */
 void query_pause(int earlier);
 /* Writes a line to `.state/errors`, which is a warning if `err` is 0. A quiet query writes only warnings. */
-void query_log(const struct query *q, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
+void query_log(struct query *q, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
+/* From now on, warnings are added to `q->warnings`, and not to `.state/errors`. */
+void query_keep_warnings(struct query *q);
 /* Turns the query's failure, if any, into a warning that some `fields` are unknown. This is for tables, which print `-`
  * for an unknown field. If the cluster does not support the field at all, the mount warns only once. */
 void query_tolerate(struct query *q, const char *fields);

@@ -5,15 +5,17 @@
 typedef struct DescribeQuorumResponse_PartitionData Quorum;
 typedef struct DescribeQuorumResponse_ReplicaState Node;
 
-const Quorum *quorum_describe(struct query *q)
+Request *quorum_send(struct query *q, int32_t broker)
 {
-    const struct MetadataResponse *any = query_ask_any(q, metadata_request(), -1);
-    if (!any)
-        return NULL;
     Request *r = describe_quorum_request();
     r->question.channel = CHANNEL_FORWARDED;
     r->question.timeout_ms = CLIENT_SILENCE_MS; /* a broker waits for a quorum leader, and must not count as silent */
-    const struct DescribeQuorumResponse *response = query_response(q, query_send(q, q->responder, r));
+    return query_send(q, broker, r);
+}
+
+const Quorum *quorum_read(struct query *q, Request *r)
+{
+    const struct DescribeQuorumResponse *response = query_response(q, r);
     if (!response || !query_check(q, r, response->ErrorCode, "the", "quorum"))
         return NULL;
     const Quorum *quorum = response->Topics.n == 1 && response->Topics.items->Partitions.n == 1
@@ -30,6 +32,13 @@ const Quorum *quorum_describe(struct query *q)
     return quorum;
 }
 
+const Quorum *quorum_describe(struct query *q)
+{
+    if (!query_ask_any(q, metadata_request(), -1))
+        return NULL;
+    return quorum_read(q, quorum_send(q, q->responder));
+}
+
 const Node *quorum_find_voter(const Quorum *quorum, int32_t id)
 {
     return WIRE_SEARCH(quorum->CurrentVoters, &id, id_compare);
@@ -42,6 +51,11 @@ const Node *quorum_find_voter(const Quorum *quorum, int32_t id)
  * the check proves that the follower has sent a new fetch. */
 enum { FETCH_WAIT_MS = 600, RECENT_MS = 3000, PATIENCE_MS = 2000, POLL_MS = 100 };
 
+bool quorum_voter_is_absent(const Node *voter, int64_t now_ms)
+{
+    return now_ms >= 0 && voter->LastFetchTimestamp < now_ms - RECENT_MS;
+}
+
 enum presence { PRESENT, ABSENT, UNDECIDED };
 
 /* `began_ms` is the start of the check on the leader's clock. A controller that is not also a broker is rarely
@@ -51,7 +65,7 @@ static enum presence presence_of(const struct inventory *v, const Quorum *quorum
     const struct broker_info *broker = inventory_broker(v, voter->ReplicaId);
     if (voter->ReplicaId == quorum->LeaderId)
         return PRESENT;
-    if (began_ms >= 0 && voter->LastFetchTimestamp < began_ms - RECENT_MS)
+    if (quorum_voter_is_absent(voter, began_ms))
         return ABSENT;
     if (broker)
         return broker->responds ? PRESENT : ABSENT;
