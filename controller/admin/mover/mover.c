@@ -163,6 +163,7 @@ void mover_acquire_semaphore(struct mover *m)
     m->write_waits = false;
     m->semaphore = SEMAPHORE_WRITE;
     m->gen = settle_hold_now(m->config.settle);
+    mover_forget_ended_batch(m);
     reconciler_begin_write(&m->state, &m->write, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
 }
@@ -184,6 +185,7 @@ void mover_release_semaphore(void *mover, enum txn_fate fate)
     gen_t gen = m->gen;
     mover_end_write(m, fate);
     pthread_mutex_lock(&m->lock);
+    mover_add_own_moves_to_batch(m);
     m->semaphore = SEMAPHORE_FREE;
     wake(m, gen);
     settle_release(m->config.settle, gen);
@@ -225,6 +227,7 @@ struct mover *mover_new(const struct mover_config *config)
     pthread_condattr_t monotonic;
     m->config = *config;
     m->failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    m->batch = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     pthread_mutex_init(&m->lock, NULL);
     pthread_condattr_init(&monotonic);
     pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
@@ -243,6 +246,7 @@ void mover_free(struct mover *m)
     reconciler_clear(&m->state);
     bytes_unref(m->cover);
     g_hash_table_unref(m->failures);
+    g_hash_table_unref(m->batch);
     pthread_cond_destroy(&m->changed);
     pthread_mutex_destroy(&m->lock);
     g_free(m);

@@ -15,6 +15,7 @@
  *   throttling.c     the throttle's part in a write
  *   warnings.c       warnings about a write's effect on other clients' throttles
  *   config_writer.c  the throttle's edits, as znodes or as requests
+ *   progress.c       which moves have ended, for a progress bar
  *   unmount.c        the last cleanup, and the report of what stays in the cluster
  */
 #include "controller/admin/admin.h"
@@ -58,6 +59,14 @@ bool mover_owns(struct mover *m, const char *topic, int32_t partition, const str
 GArray *mover_unbegun(struct mover *m);
 
 /* ---- any thread ---- */
+
+struct ended_moves {
+    int64_t partitions, bytes;
+    int64_t unsized; /* the partitions that ended before their size was read, and so are not in `bytes` */
+};
+/* Counts the moves that have ended since the mount last saw none, or none of the present ones. `unfinished` maps the
+ * TOPIC-PARTITION of each running or waiting move to the bytes (int64_t *) that it copies, or to UNKNOWN. */
+struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished);
 
 /* These implement `settling` and `settled` of struct policy. */
 uint64_t mover_settling(struct mover *m);

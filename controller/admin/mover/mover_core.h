@@ -27,6 +27,7 @@ struct mover {
     uint64_t skips_reported; /* How many skipped moves `.state/settled` has already reported. */
     /* What admin/reassign_partitions shows instead of the znode (see mirror_cover()), or NULL. */
     struct bytes *cover;
+    GHashTable *batch; /* Maps the TOPIC-PARTITION of the moves that progress.c remembers to their bytes. */
     pthread_t thread;
     bool has_thread, is_stopping;
 };
@@ -43,6 +44,12 @@ completion_function mover_release_semaphore;
 void mover_show(struct mover *m, gen_t gen);
 /* Applies `m->write`, and keeps the semaphore. */
 void mover_end_write(struct mover *m, enum txn_fate fate);
+
+/* ---- progress.c; the caller holds the lock ---- */
+
+/* Call these before and after a user's write. */
+void mover_forget_ended_batch(struct mover *m);
+void mover_add_own_moves_to_batch(struct mover *m);
 
 /* ---- throttling.c; the caller holds the semaphore ---- */
 

@@ -1,0 +1,65 @@
+/* Remembers the moves of the current batch. Kafka forgets a move when it ends, so a progress bar needs this memory. */
+#include "controller/admin/mover/mover_core.h"
+#include "controller/readers/fields.h"
+
+/* The caller holds the lock. */
+static GArray *own_moves(struct mover *m)
+{
+    GArray *moves = started_moves_running(&m->state.started, m->state.config.tree, monotonic_ms());
+    move_queue_list(&m->state.queue, /* waiting= */ true, moves);
+    return moves;
+}
+
+/* A size that is known replaces the earlier one, because a partition grows during its move. */
+static void remember(struct mover *m, const char *name, int64_t bytes)
+{
+    if (bytes >= 0 || !g_hash_table_contains(m->batch, name))
+        g_hash_table_replace(m->batch, g_strdup(name), g_memdup2(&bytes, sizeof bytes));
+}
+
+void mover_forget_ended_batch(struct mover *m)
+{
+    if (g_hash_table_size(m->batch) == 0)
+        return;
+    g_autoptr(GArray) moves = own_moves(m);
+    if (moves->len == 0)
+        g_hash_table_remove_all(m->batch);
+}
+
+void mover_add_own_moves_to_batch(struct mover *m)
+{
+    g_autoptr(GArray) moves = own_moves(m);
+    for (guint i = 0; i < moves->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
+        g_autofree char *name = partition_name(e->topic, e->partition);
+        remember(m, name, UNKNOWN);
+    }
+}
+
+struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished)
+{
+    struct ended_moves ended = {0};
+    bool batch_goes_on = false;
+    GHashTableIter it;
+    gpointer name, bytes;
+    pthread_mutex_lock(&m->lock);
+    g_hash_table_iter_init(&it, m->batch);
+    while (g_hash_table_iter_next(&it, &name, &bytes)) {
+        if (g_hash_table_contains(unfinished, name)) {
+            batch_goes_on = true;
+        } else {
+            ended.partitions++;
+            ended.unsized += *(int64_t *)bytes < 0;
+            ended.bytes = add_saturating(ended.bytes, MAX(*(int64_t *)bytes, 0));
+        }
+    }
+    if (!batch_goes_on) {
+        g_hash_table_remove_all(m->batch);
+        ended = (struct ended_moves){0};
+    }
+    g_hash_table_iter_init(&it, unfinished);
+    while (g_hash_table_iter_next(&it, &name, &bytes))
+        remember(m, name, *(int64_t *)bytes);
+    pthread_mutex_unlock(&m->lock);
+    return ended;
+}
