@@ -20,6 +20,7 @@ void hosted_free(struct hosted_broker *h)
     broker_config_free(h->config);
     if (h->defaults)
         g_hash_table_unref(h->defaults);
+    g_clear_pointer(&h->log_dirs, g_ptr_array_unref);
     g_array_unref(h->starters);
     g_array_unref(h->mourners);
     g_free(h->file);
@@ -109,6 +110,8 @@ void hosted_set_config(struct hosted_broker *h, struct broker_config *config)
 
     broker_config_free(h->config);
     h->config = config;
+    g_clear_pointer(&h->log_dirs, g_ptr_array_unref);
+    h->log_dirs = g_ptr_array_ref(config->log_dirs);
     g_free(h->file);
     h->file = g_strdup(config->file);
     pthread_mutex_lock(&h->engine->lock);

@@ -11,6 +11,7 @@ struct hosted_broker {
     enum hosted_state state;
     char *why;                    /* HOSTED_FAILED */
     struct broker_config *config; /* as last read, for the next start; NULL: the incarnation has it, or it was bad */
+    GPtrArray *log_dirs;          /* char *: those of the config as last read; may be NULL */
     struct incarnation *now;      /* NULL: none */
     unsigned old_parts;           /* of former lives: threads and sessions that have not ended */
     unsigned sessions;            /* of those: sessions, so the registration may still be there */

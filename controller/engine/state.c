@@ -29,6 +29,7 @@ static void inspect_one(struct inspection *i, const struct hosted_broker *h)
     struct hosted_view view = {.id = h->id,
             .state = hosted_state_name(h->state),
             .failure = h->state == HOSTED_FAILED ? h->why : NULL,
+            .log_dirs = h->log_dirs,
             .replication_paused = h->replication_paused};
     g_autofree bool *online = inc ? g_new(bool, inc->n_dirs) : NULL;
 

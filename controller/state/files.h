@@ -35,11 +35,23 @@ file_function read_metadata;                        /* broker_metadata.c */
 file_function read_config, sweep_configs;           /* broker_configs.c */
 file_function read_tree_configs;                    /* broker_quotas.c */
 
+file_function read_cluster_status; /* cluster_status.c */
+file_function read_topic_status;   /* topic_status.c */
+file_function read_group_status;   /* group_status.c */
+file_function read_table_view;     /* views.c */
+file_function read_awaited_work;   /* waiting.c */
+
 struct inventory;
+struct partition_info;
+struct topic_info;
+/* deleted_replicas.c: appends a table with the state and the directory of each replica of a hosted topic. */
+void append_deleted_replicas(struct state_file *f, const struct topic_info *t);
 /* log_tables.c: all topics with their logs, and a warning if some may be missing. False after failing the query. */
 bool read_logs_of_all(struct state_file *f, struct inventory *v);
 /* partition_lists.c: must the states of partitions come from the brokers, because the tree may be behind them? */
 bool partitions_need_brokers(struct state_file *f);
+/* Returns whether the partition belongs in this list of `partitions`. */
+bool partition_is_listed(enum controller_view list, const struct partition_info *p);
 /* Then it reads them, after `topics`, and fails the query unless they are complete and current. */
 void confirm_partitions(struct state_file *f, struct inventory *v);
 /* controller_files.c: appends a view of the controller for the query's path. False: the query has failed. */

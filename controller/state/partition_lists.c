@@ -55,14 +55,14 @@ static void read_from_tree(struct state_file *f)
 
 /* ---- from the brokers, where the tree is as old as the last poll ---- */
 
-static bool is_listed(const struct state_file *f, const struct partition_info *p)
+bool partition_is_listed(enum controller_view list, const struct partition_info *p)
 {
     int32_t in_sync = 0, wanted = 0;
     WIRE_FOREACH (r, p->replicas) {
         in_sync += r->in_sync;
         wanted += !r->adding;
     }
-    switch (f->variant) {
+    switch (list) {
     case VIEW_AT_MIN_ISR:
         return in_sync == p->min_isr;
     case VIEW_UNDER_MIN_ISR:
@@ -92,7 +92,7 @@ static const struct broker_info *find_silent(const struct inventory *v)
 static bool has_any(const struct state_file *f, const struct inventory *v)
 {
     FOREACH_PARTITION (t, p, v)
-        if (is_listed(f, p))
+        if (partition_is_listed((enum controller_view)f->variant, p))
             return true;
     return false;
 }
@@ -174,7 +174,7 @@ static void read_from_brokers(struct state_file *f)
     if (f->query->failure.err == 0 && f->variant == VIEW_UNDER_REPLICATED && has_any(f, v))
         find_added_replicas(f, v);
     FOREACH_PARTITION (t, p, v)
-        if (is_listed(f, p))
+        if (partition_is_listed((enum controller_view)f->variant, p))
             g_string_append_printf(f->text, "%s-%d\n", t->name, p->id);
 }
 

@@ -148,7 +148,7 @@ static void list_directory(struct state_file *f, const struct place *at, GArray 
     for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++) {
         guint used;
         const char *rest = match(row->pattern, at, &used);
-        if (!rest || !*rest || !is_offered(f, row) || (fenced && (row->needs & NEEDS_RUNNING)))
+        if (!rest || !*rest || !is_offered(f, row) || row->is_served_by_fs || (fenced && (row->needs & NEEDS_RUNNING)))
             continue;
         size_t len = strcspn(rest, "/");
         if (row->listed_with && !rest[len] && f->query->facts.polled)
@@ -231,6 +231,10 @@ static bool answer_from_table(const struct state_file *f, const struct place *at
         state_answer_error(question, question->query == STATE_WRITE ? EACCES : ENOENT);
         return true;
     }
+    if (question->for_size && row && row->is_unsized && f->query->facts.remote_brokers) {
+        state_answer_error(question, ENODATA);
+        return true;
+    }
     /* On a live cluster the tree has the last word on topics, which spares each path below one a change of threads. */
     bool is_known_topic =
             at->n == 2 && f->topic && f->query->facts.remote_brokers && lookup_topic_exists(f->query->tree, f->topic);
@@ -258,6 +262,7 @@ static bool answer_from_shared(struct state_file *f, const struct place *at, str
 /* False: it would have had to block. */
 static bool answer(struct state *s, struct state_question *question, struct state_thread *thread, bool may_block)
 {
+    WORK_FOR(question->requester.exists ? question->requester : *requester_current());
     struct query query;
     struct state_file file;
     query_init(&query, s->config.admin->readers, question->path);

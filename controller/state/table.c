@@ -24,13 +24,17 @@ static const int partition_lists[] = {
 #define OF_GROUP(view)                                                                                                 \
     .read = read_group_file, .sweep = sweep_group_files, .variant = (view), .needs = NEEDS_BROKERS,                    \
     .scope = SCOPE_OFFSETS_TOPIC
+#define VIEW_OF_BROKERS .read = read_table_view, .reads_all = true, .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS
 #define OF_BROKER(name, paths, summary, ...)                                                                           \
     {"brokers/B/" name, summary, .needs = NEEDS_RUNNING, .below = (paths), .read = __VA_ARGS__}
 
 /* clang-format off */
 const struct state_row state_rows[] = {
     {"README", "this list", .read = read_readme, .scope = SCOPE_OFFSETS_TOPIC},
-    {"settled", "read it to wait until earlier changes have taken effect", .read = NULL},
+    {"status", "the cluster on one screen, problems first", .read = read_cluster_status, .reads_all = true,
+        .is_unsized = true, .scope = WITH_CONFIGS},
+    {"settled", "read it to wait until earlier changes have taken effect", .read = read_awaited_work,
+        .is_served_by_fs = true},
     {"errors", "reasons for failed operations, and warnings; newest last", .read = NULL},
     {"events", "state changes, one on each line; works with tail -f", .read = NULL},
     {"last", "live cluster: the last known tree, as a dump", .read = NULL},
@@ -73,6 +77,16 @@ const struct state_row state_rows[] = {
         .needs = NEEDS_LIVE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
     {"tables/acls", "FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_acls_table, .scope = SCOPE_ACLS},
 
+    {"views/topics", "for people: tables/topics with a header and units; each table has a view", VIEW_OF_BROKERS},
+    {"views/partitions", .read = read_table_view, .reads_all = true, .scope = SCOPE_TOPICS},
+    {"views/replicas", VIEW_OF_BROKERS},
+    {"views/disks", VIEW_OF_BROKERS},
+    {"views/moves", VIEW_OF_BROKERS},
+    {"views/groups", VIEW_OF_BROKERS},
+    {"views/offsets", VIEW_OF_BROKERS},
+    {"views/quorum", .read = read_table_view, .needs = NEEDS_LIVE | NEEDS_KRAFT, .scope = SCOPE_TOPICS},
+    {"views/acls", .read = read_table_view, .scope = SCOPE_ACLS},
+
     {"controller/broker", "the controller's id", .read = read_view, .variant = VIEW_BROKER, .tells_health = true,
         .scope = SCOPE_TOPICS},
     {"controller/epoch", "the controller epoch", .read = read_view, .variant = VIEW_EPOCH, .tells_health = true,
@@ -98,6 +112,8 @@ const struct state_row state_rows[] = {
         .reads_all = true, .scope = WITH_CONFIGS},
 
     {"topics/T/", .read = find_topic, .list = list_topics, .scope = SCOPE_ITS_TOPIC},
+    {"topics/T/status", "for people: topic T's size, overrides, groups and partitions", .read = read_topic_status,
+        .scope = SCOPE_OFFSETS_TOPIC | SCOPE_ITS_TOPIC},
     {"topics/T/deletion", "whether topic T is being deleted, and what that waits for", .read = read_deletion,
         .scope = SCOPE_ITS_TOPIC},
     {"topics/T/groups", "the groups that use T", .read = read_topic_groups, .sweep = sweep_topic_groups,
@@ -119,6 +135,8 @@ const struct state_row state_rows[] = {
         .tells_health = true, .scope = SCOPE_ITS_TOPIC},
 
     {"groups/G/", .read = find_group, .list = list_groups, .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
+    {"groups/G/status", "for people: group G's members, and each partition's lag", .read = read_group_status,
+        .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
     {"groups/G/state", "the state of consumer group G", OF_GROUP(GROUP_FILE_STATE)},
     {"groups/G/members", "MEMBER CLIENT HOST T-P,...; hosted: write such lines, or none", OF_GROUP(GROUP_FILE_MEMBERS),
         .has_operation = true},

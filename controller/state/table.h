@@ -43,6 +43,9 @@ struct state_row {
     file_function *list; /* of a directory: sets the query's content to the names that its last component can have */
     /* The form of the paths below the pattern, if `read` answers for all of them by setting the query's content. */
     const char *below;
+    /* On live brokers, its stat does not read it, so that `ls -l .state` waits for no broker. */
+    bool is_unsized;
+    bool is_served_by_fs; /* fs/ lists it, and asks for its content only to show progress (fs/fuse/progress.h) */
     bool has_operation;   /* namespace/state_actions.c plans a write to it */
     file_function *write; /* instead, for a switch of a hosted broker */
     bool planned;         /* instead: admin/confirm/confirm.c plans it */

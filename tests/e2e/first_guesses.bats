@@ -49,13 +49,13 @@ try_all() {
 
 @test "each kind of refusal has a line, on each row of .state: hosted" {
     try_all "$TABLE"
-    is "$output" $'absent last\nabsent tables/quorum'
+    is "$output" $'absent last\nabsent tables/quorum\nabsent views/quorum'
 }
 
 @test "each kind of refusal has a line, on each row of .state: kafka://" {
     on_kafka confirm=all
     try_all "$TABLE"
-    is "$output" $'absent tables/quorum\nabsent brokers/B/replication\nabsent brokers/B/deletion'
+    is "$output" $'absent tables/quorum\nabsent views/quorum\nabsent brokers/B/replication\nabsent brokers/B/deletion'
 }
 
 @test "control: a row that is not tried, and a refusal without a line, are found" {

@@ -15,8 +15,8 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
 # These files start first, so that none of them runs alone at the end of its stage.
 SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble)
 # files of end-to-end tests that also run with a daemon built with sanitizers
-ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap clone_offsets max_moves throttle_shared run detours addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics leftovers)
-TSAN_E2E=(ask staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers)
+ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap clone_offsets max_moves throttle_shared run detours addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics leftovers reasons status)
+TSAN_E2E=(ask staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons)
 # those that run with the static file, with it on an old kernel, and with the oldest libraries
 STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
 OLD_KERNEL_E2E=(mount security run run_machines)

@@ -2,6 +2,7 @@
 import json
 import re
 
+import state_people
 import state_truth as truth
 from clusters import LISTENERS, SETTINGS, Real
 from servers import Servers
@@ -186,4 +187,4 @@ class Trio(Real):
                       f'{path}/offline_log_dirs/': '', f'{path}/metadata/shared/0': shows_partition,
                       f'{path}/quotas/anna/etl': has(re.escape('producer_byte_rate=7000')),
                       f'{path}/throttled/follower/moving': '0' if broker == 1 else ''}
-        return known
+        return known | state_people.truth(known, down=1 not in self.brokers, controlled=controlled)

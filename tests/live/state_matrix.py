@@ -19,7 +19,8 @@ from suite import suite
 
 HEADER, *ROWS = (line.split() for line in Path(__file__).with_suffix('.txt').read_text().splitlines()
                  if line and not line.startswith('#'))
-UNSIZED = 'settled', 'errors', 'events', 'source', 'metrics', 'last', 'tables/quorum', 'tables/disks'  # they change by themselves
+# They change by themselves, or their stat does not read them.
+UNSIZED = 'settled', 'errors', 'events', 'source', 'metrics', 'last', 'tables/quorum', 'tables/disks', 'status'
 
 # ---- the table ----
 
@@ -59,7 +60,8 @@ def verdict(path, size, text, true, logged):
             return 'a failure that stat takes for an empty file'
         explained = text.errno in (getattr(errno, name) for name in re.findall(r'^\S+ (E[A-Z]+) ', logged, re.M))
         return 'fails' if explained else 'a failure without a reason'
-    if size != len(text.encode()) and path not in UNSIZED and not path.endswith('/'):
+    is_for_people = path.endswith('status') or path.startswith('views/')  # an age such as `9 seconds ago` changes the size
+    if size != len(text.encode()) and path not in UNSIZED and not is_for_people and not path.endswith('/'):
         return f'a wrong size, {size}'
     if path.endswith('safe_to_stop') and re.fullmatch('no: .+\n', text):
         return 'no'
@@ -70,6 +72,8 @@ def verdict(path, size, text, true, logged):
     else:
         word = compare(table(text), table(true) if isinstance(true, str) else true)
     warned = logged != ''
+    if is_for_people and word == 'right' and not warned and 'unknown' in text.lower():
+        return 'says'
     if word in ('-', 'part', 'more') and not warned:
         return f'{word} without a warning'
     return 'warns' if word == 'right' and warned else word

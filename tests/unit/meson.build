@@ -61,7 +61,7 @@ rooms = {
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
     'engine': [[engine_dep, state_dep], ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
-    'state': [[state_dep, memory_tree], ['table', 'views']],
+    'state': [[state_dep, memory_tree], ['layout', 'table', 'views']],
     'readers': [readers_dep, ['fetch', 'group']],
     'moves': [moves_dep, ['move_queue', 'throttle', 'throttle_sharing']],
     'server': [[memory_cluster, kraft_dep], ['requests']],

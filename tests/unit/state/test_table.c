@@ -36,7 +36,7 @@ static void listings_and_kinds_come_from_the_table(void **state)
     shown = 0;
     expect(STATE_LOOKUP, "/.state", "directory");
     expect(STATE_LIST, "/.state",
-            "README source check metrics tables/ controller/ partitions/ plans/ topics/ brokers/");
+            "README status source check metrics tables/ views/ controller/ partitions/ plans/ topics/ brokers/");
     expect(STATE_LIST, "/.state/tables", "partitions acls");
     expect(STATE_LIST, "/.state/brokers", "");
     expect(STATE_READ, "/.state", "EISDIR");
@@ -72,7 +72,21 @@ static void the_readme_has_every_file(void **state)
     g_autofree char *text = state_ask_text(&(struct state_config){.admin = &admin},
             (struct state_question){.query = STATE_READ, .path = "/.state/README"});
     for (const struct state_row *row = state_rows; row < state_rows + n_state_rows; row++)
-        assert_true(row->list || strstr(text, row->pattern));
+        assert_true(row->list || g_str_has_prefix(row->pattern, "views/") || strstr(text, row->pattern));
+}
+
+static void each_table_has_a_view_with_the_same_needs(void **state)
+{
+    for (const struct state_row *table = state_rows; table < state_rows + n_state_rows; table++) {
+        if (!g_str_has_prefix(table->pattern, "tables/"))
+            continue;
+        g_autofree char *pattern = g_strconcat("views", strchr(table->pattern, '/'), NULL);
+        int found = 0;
+        for (const struct state_row *view = state_rows; view < state_rows + n_state_rows; view++)
+            found += strcmp(view->pattern, pattern) == 0 && view->needs == table->needs &&
+                     view->scope == table->scope && view->reads_all == table->reads_all;
+        assert_int_equal(found, 1);
+    }
 }
 
 static int show_slowly(void *unused, const struct view_request *r, GString *out)
@@ -118,6 +132,7 @@ int main(void)
             cmocka_unit_test(other_paths_do_not_exist),
             cmocka_unit_test(placeholders_reach_the_function),
             cmocka_unit_test(the_readme_has_every_file),
+            cmocka_unit_test(each_table_has_a_view_with_the_same_needs),
             cmocka_unit_test(a_waiting_read_holds_up_no_other),
     };
     admin = (struct admin){.mirror = mirror_new(NULL, NULL), .errors = journal_new(1 << 12)};

@@ -1,0 +1,298 @@
+# The files for people: .state/status, the status of a topic and of a group, and .state/views.
+load ../lib/mount
+load ../lib/proxy
+load ../lib/ensemble
+
+setup() {
+    new_cluster
+    H=$M
+}
+
+populate() {
+    cd "$H" || return
+    echo '{"version":1,"partitions":{"0":[1,2,3],"1":[2,3,1]}}' >brokers/topics/orders
+    cat .state/settled >/dev/null
+    echo "orders * 0 1500 $(date -ud '125 minutes ago' +%FT%TZ)" >.state/topics/orders/offsets
+    echo 'orders * * 15100000' >.state/tables/replicas
+    for b in 1 2 3; do disk $b 600000000; done
+    mkdir .state/groups/billing
+    printf 'orders 0 60\norders 1 1500\n' >.state/groups/billing/offsets
+    cd "$M" || return
+}
+# disk BROKER FREE: of 1 GB.
+disk() { echo "$1 - $2 1000000000 $D/$1" >"$H/.state/tables/disks"; }
+hosted() {
+    start_kafkafs -o notify
+    populate
+}
+bootstrap() {
+    start_hosted -o notify
+    populate
+    start_proxy
+    start_kafkafs -o refresh=0
+    cd "$M" || return
+}
+other() { (cd "$H" && eval "$1" && cat .state/settled >/dev/null); }
+
+# shows FILE PATTERN...: the file has a line for each pattern, in which one space stands for any number. It is plain
+# ASCII, and reading it adds nothing to .state/errors.
+shows() {
+    local pattern errors
+    errors=$(<.state/errors)
+    TEXT=$(cat ".state/$1")
+    echo "$TEXT"
+    is "$(<.state/errors)" "$errors" .state/errors
+    is "$(grep -c '[^ -~]\| $' <<<"$TEXT")" 0 'lines with other characters'
+    for pattern in "${@:2}"; do
+        grep -qE -- "${pattern// / +}" <<<"$TEXT" || fail "no line matches '$pattern'"
+    done
+}
+# has_problems PATTERN...: the status fits a screen, is not healthy, and names only files that can be read.
+has_problems() {
+    local file
+    shows status "$@"
+    [[ $TEXT != *Healthy* ]]
+    fits_screen
+    while read -r file; do cat "$file" >/dev/null; done < <(sed -n '/^PROBLEMS/,/^$/p' <<<"$TEXT" | grep -oE '(\.state|config)/\S+$')
+}
+fits_screen() {
+    [ "$(wc -l <<<"$TEXT")" -le 22 ]
+    [ "$(wc -L <<<"$TEXT")" -le 80 ]
+}
+is_healthy() {
+    shows status '^Healthy'
+    [[ $TEXT != *PROBLEMS* && ${TEXT,,} != *unknown* ]]
+}
+
+# ---- .state/status ---------------------------------------------------------------------------------------------------
+
+@test "a healthy cluster has its size and its brokers" {
+    hosted
+    is_healthy
+    shows status 'hosted, 3 brokers, 1 topic, 2 partitions$' '^1 running 1 2 40 % of 1 GB$' '^3 running 0 2 40 % of 1 GB$'
+}
+
+@test "each kind of problem is named with its file, and the status is healthy again afterwards" {
+    hosted
+    topic solo '{"0":[3]}'
+    topic doomed '{"0":[2,3]}'
+    echo min.insync.replicas=3 >>config/topics/orders
+    settle
+    kill_broker 3
+    delete_topic doomed
+    disk 2 70000000
+    settle
+    has_problems 'broker 3 is down .state/brokers/3/state' '1 partition has no leader .state/partitions/unavailable' \
+        "$(wc -l <.state/partitions/under_min_isr) partitions are under min.insync" '2 partitions are under-replicated' \
+        'broker 2 has a disk 93 % full .state/views/disks' '1 topic deletion is stuck .state/topics/doomed/status' \
+        '^3 stopped 0 4 unknown$'
+    start_broker 3
+    disk 2 110000000
+    is_healthy
+}
+
+@test "the example in the guide" {
+    start_kafkafs --name=production
+    populate
+    disk 2 70000000
+    kill_broker 3
+    "$BATS_TEST_DIRNAME/../lib/manual.py" guide/reading.md tests/e2e/status.bats
+}
+
+@test "a broker without replicas that is down, and an offline log dir, are problems" {
+    mkdir "$D/spare"
+    broker_file 1 "log.dirs=$D/1,$D/spare" >"$C/server-1.properties"
+    start_kafkafs
+    cd "$M"
+    kill_broker 2
+    rm -r "$D/spare"
+    settle
+    has_problems 'broker 2 is down' 'broker 1 has an offline log dir' '^1 running 0 0 a log dir is offline$'
+    kill_broker 1
+    kill_broker 3
+    has_problems 'brokers 1, 2, 3 are down' 'no controller'
+}
+
+@test "moves have a progress bar that remembers those which have ended" {
+    hosted
+    topic t '{"0":[1],"1":[1],"2":[1],"3":[1]}'
+    settle
+    echo 't * * 1000000' >.state/tables/replicas
+    echo paused | tee .state/brokers/{2,3}/replication
+    echo 50M >.state/admin/throttle
+    echo '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]},{"topic":"t","partition":1,"replicas":[3]},
+        {"topic":"t","partition":2,"replicas":[3]},{"topic":"t","partition":3,"replicas":[3]}]}' >admin/reassign_partitions
+    settle
+    shows status '^MOVES \[-{20}\] 0 of 4 partitions, 0 bytes of 4 MB$' 'throttle 50 MB/s .state/views/moves' '^Healthy'
+    shows views/moves '^t 1 3 0 bytes 1 MB \[-{10}\] 0 %$'
+    echo running >.state/brokers/2/replication
+    settle
+    shows status '^MOVES \[#{5}-{15}\] 1 of 4 partitions, 1 MB of 4 MB$'
+    kill_broker 3
+    has_problems '3 moves wait for a broker that is down .state/views/moves'
+    start_broker 3
+    echo running >.state/brokers/3/replication
+    settle
+    is_healthy
+    [[ $TEXT != *MOVES* && $TEXT != *THROTTLE* ]]
+    echo '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}' >"$W/plan"
+    echo paused >.state/brokers/1/replication
+    cat "$W/plan" >admin/reassign_partitions
+    settle
+    shows status ' 0 of 1 partition,'
+}
+
+@test "a throttle without a move is a problem only where it slows a topic" {
+    hosted
+    echo follower.replication.throttled.rate=1000000 >>config/brokers/2
+    shows status '^Healthy' '^THROTTLE 1 MB/s config/brokers/2$'
+    echo 'follower.replication.throttled.replicas=*' >>config/topics/orders
+    has_problems '1 topic is throttled without a move config/topics/orders'
+}
+
+@test "with many brokers and long names, it keeps to one screen and shows the brokers that are down" {
+    for b in {4..30}; do broker_file "$b" >"$C/server-$b.properties"; done
+    hosted
+    long=$(printf 'x%.0s' {1..240})
+    topic "$long" '{"0":[29,1]}'
+    settle
+    for b in 29 30; do kill_broker $b; done
+    delete_topic "$long"
+    settle
+    shows status '30 brokers' 'brokers 29, 30 are down' '^29 stopped' '^30 stopped' '^and [0-9]+ more brokers' 'deletion is stuck'
+    fits_screen
+}
+
+@test "on kafka://, a check that cannot be made is unknown, and the cluster is then not healthy" {
+    bootstrap
+    is_healthy
+    for fault in DescribeLogDirs:disks ListPartitionReassignments:moves DescribeConfigs:min.insync.replicas; do
+        echo 31 >"$P/error.${fault%:*}"
+        has_problems '^UNKNOWN$' "^ .*${fault#*:}.*: ."
+        rm "$P/error.${fault%:*}"
+    done
+    is_healthy
+}
+
+@test "on kafka://, it reads the log dirs once and asks for no offsets, and ls -l asks for nothing" {
+    bootstrap
+    : >"$P/requests"
+    ls -l .state
+    is "$(<"$P/requests")" ''
+    cat .state/status
+    is "$(grep -c LogDirs "$P/requests") $(grep -c 'Offset\|Group' "$P/requests")" '3 0'
+}
+
+@test "on kafka://, it shows a dead broker before the next poll, and says so if no broker responds" {
+    bootstrap
+    other 'rm brokers/ids/3'
+    has_problems 'broker 3 is down' '2 partitions are under-replicated' '^3 down 0 2 unknown$'
+    run -0 --separate-stderr "$KAFKAFS" --cat "$C" .state/status
+    [[ $output == *'2 partitions are under-replicated'* ]]
+    # shellcheck disable=SC2154 # `run` sets it.
+    is "$stderr" ''
+    other 'rm brokers/ids/[12]'
+    has_problems 'no broker describes the cluster' 'size unknown'
+    shows topics/orders/status '^PARTITIONS unknown: .'
+    shows views/topics '^TOPIC' '^UNKNOWN all rows: .'
+    [[ $TEXT != *'no topics'* ]]
+}
+
+@test "on zk://, the files can be read during an outage, and say that" {
+    start_ensemble
+    zk create /brokers/topics/t '{"version":1,"partitions":{"0":[1]}}'
+    short_sessions
+    C=zk://$Z
+    start_kafkafs
+    cd "$M"
+    has_problems 'ZooKeeper, 1 broker, 1 topic' 'broker 1 is down' 'no controller'
+    zk away
+    until_says '*timed out*' cat .state/tables/acls
+    for file in status topics/t/status views/acls; do
+        shows $file '^The cluster is unreachable, so its state is unknown' '.state/source disconnected'
+    done
+}
+
+@test "a saved tree is never healthy, because its present state is unknown" {
+    hosted
+    "$KAFKAFS" --dump "kafka://$(cat .state/bootstrap)" >"$W/dump"
+    run -0 "$KAFKAFS" --cat "$W/dump" .state/{status,topics/orders/status,views/partitions}
+    [[ $output != *Healthy* && $output == *'the present state: '*'sizes, offsets and groups: '*'ISR'* ]]
+}
+
+# ---- a topic and a group ---------------------------------------------------------------------------------------------
+
+# topic_and_group: on any source.
+topic_and_group() {
+    other 'echo retention.ms=86400000 >>config/topics/orders'
+    other "echo 'app-0b9e1f3c-5d7a-4c21-9f00-6a1b2c3d4e5f app 10.0.0.7 orders-0' >.state/groups/billing/members"
+    shows topics/orders/status '^orders: 2 partitions, replication factor 3$' '^SIZE 90.6 MB' '^GROUPS billing$' \
+        '^MESSAGES 3,000; last write 2 hours ago$' '^OVERRIDES retention.ms=86400000 \(1 day\)$' '^ 1 2 2,3,1 2,3,1 0 1,500 15.1 MB$'
+    shows groups/billing/status '^billing: Stable, 1 member, lag 1,440$' '^app-0b9e1f3c 10.0.0.7 1 1,440$' \
+        '^orders 0 60 1,500 1,440 app-0b9e1f3c$' '^orders 1 1,500 1,500 0 none$'
+    other 'echo none >.state/groups/billing/members; rm brokers/ids/3'
+    shows topics/orders/status '^SIZE unknown, but at least 60.4 MB: broker 3' ' 2,3,1 2,1 .* under-replicated$'
+    shows groups/billing/status '^billing: Empty, 0 members, lag 1,440$' '^No consumer'
+}
+@test "hosted: a topic and a group" {
+    hosted
+    topic_and_group
+    kill_broker 2
+    kill_broker 1
+    shows topics/orders/status '^MESSAGES unknown: .*no leader' '^ 0 none .* unknown unknown unknown no leader$'
+    shows groups/billing/status 'lag unknown$' '^UNKNOWN the lag: .' '^orders 1 1,500 unknown unknown none$'
+}
+@test "kafka://: the same, without waiting for a poll" {
+    bootstrap
+    topic_and_group
+    refused "$ENOENT" cat .state/groups/nobody/status
+    echo 29 >"$P/error.OffsetFetch"
+    shows topics/orders/status '^GROUPS unknown: .'
+    shows groups/billing/status '^UNKNOWN state, members and lag: .'
+}
+
+@test "a deletion shows the state and the directory of each replica, also on a broker that is down" {
+    hosted
+    echo paused >.state/brokers/2/deletion
+    kill_broker 3
+    delete_topic orders
+    settle
+    shows topics/orders/status '^DELETION ineligible: broker 3 is not running' '^ 0 1 ReplicaDeletionSuccessful removed$' \
+        '^ 0 2 ReplicaDeletionStarted still there$' "^ 1 3 $(replica_state orders 1 3) still there$"
+    mv "$D/3/orders-0" "$D/3/orders-0.0123-delete"
+    rm -r "$D/3/orders-1"
+    shows topics/orders/status '^ 0 3 \w+ renamed, still there$' '^ 1 3 \w+ removed$'
+    mv "$D/3" "$W/away"
+    shows topics/orders/status '^ 1 3 \w+ unknown$' '^UNKNOWN some directories: a log dir of broker 3'
+}
+
+# ---- views -----------------------------------------------------------------------------------------------------------
+
+@test "each table has a view with a header and one line for each of its rows" {
+    hosted
+    mkdir -p kafka-acl/Topic
+    echo 'Allow Read * User:CN=Zoë Lee' >>kafka-acl/Topic/orders
+    is "$(ls .state/views)" "$(ls .state/tables)"
+    for table in .state/tables/*; do
+        shows "views/${table##*/}" '^[A-Z ]*$'
+        rows=$(wc -l <"$table")
+        is "$(sed '/^$/,$d' <<<"$TEXT" | wc -l)" $((rows > 0 ? rows + 1 : 2)) "lines of the view of $table"
+    done
+    shows views/topics '^orders 90.6 MB 3,000 2 hours ago 1$'
+    shows views/disks "^ 1 30.2 MB 600 MB 1 GB 40 % $D/1$"
+    shows views/offsets '^billing orders 0 60 1,500 1,440$'
+    shows views/acls 'User:CN=Zo%C3%AB Lee$'
+    refused "$EACCES" put .state/views/disks x
+}
+
+@test "a view has the table's warning in its text, and tells an unknown value from one that does not exist" {
+    hosted
+    topic empty '{"0":[3]}'
+    settle
+    shows views/topics '^empty 0 bytes 0 none 0$'
+    kill_broker 3
+    shows views/topics '^empty unknown unknown unknown 0$' '^UNKNOWN some sizes are unknown: broker 3'
+    shows views/partitions '^empty 0 none 3 3$'
+    cat .state/tables/topics
+    reason 'some sizes are unknown'
+}
