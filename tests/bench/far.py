@@ -95,6 +95,8 @@ def tasks(names: list[str], groups: list[str]) -> Iterator[tuple[str, int | None
     yield 'add an ACL', 4, f'echo "Allow Read * User:new" >> kafka-acl/Topic/{names[0]}'
     yield 'create a topic', 5, """echo '{"partitions":1,"replication_factor":1}' > brokers/topics/new"""
     yield 'settled', 6, 'cat .state/settled'
+    yield 'the first status', None, 'cat .state/status'
+    yield 'status', 5, 'cat .state/status'
     yield 'tables/partitions', None, 'cat .state/tables/partitions'
     yield 'tables/groups', 7, 'cat .state/tables/groups'
     yield f'the lag of {len(groups)} groups by a glob', 40, 'grep . .state/groups/*/lag'

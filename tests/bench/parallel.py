@@ -36,6 +36,12 @@ def sharing(tools: Any, label: str, root: str) -> None:
     compare(tools, f'{label}: safe_to_stop of {BROKERS} brokers at once, to one', *zip(*verdicts), 2.5, 'lower')
 
 
+def status(tools: Any, label: str, root: str, partitions: int) -> None:
+    pairs = [(shell_seconds(root, 'cat .state/status', BROKERS), shell_seconds(root, 'cat .state/tables/partitions', partitions))
+             for _ in tools.rounds(7)]
+    compare(tools, f'{label}: status, to tables/partitions', *zip(*pairs), 2, 'lower')
+
+
 def bench(tools: Any) -> None:
     cluster, partitions = mounts.Cluster(BROKERS, tools.SHM), 200000 // tools.SCALE
     text = json.dumps({'version': 1, 'partitions': {str(p): [1 + p % BROKERS, 1 + (p + 1) % BROKERS] for p in range(100)}})
@@ -56,4 +62,6 @@ def bench(tools: Any) -> None:
             tools.row(f'{partitions} partitions, {name}: memory 10 s later, to the mount', [later / at_rest], '×', 1.5, 'lower',
                       f'{later >> 20} MiB to {at_rest >> 20} MiB')
         sharing(tools, f'{partitions} partitions', root)
+        status(tools, f'{partitions} partitions', root, partitions)
+    status(tools, f'{partitions} partitions, hosted', cluster.m, partitions)
     cluster.close()
