@@ -18,7 +18,7 @@ static void append_views(struct controller *c, const char *path, GString *out)
     for (size_t i = 0; i < G_N_ELEMENTS(directories); i++) {
         directory = directory || strcmp(name, directories[i]) == 0;
     }
-    directory = directory || g_str_has_prefix(answer, "deletion");
+    directory = directory || g_str_has_prefix(answer, "status deletion");
     if (!directory) {
         g_string_append_printf(out, "%s %s\n", path, answer);
         return;
@@ -166,9 +166,9 @@ static void a_damaged_tree(void **state)
     world_create(w, "/brokers/topics/b", "no JSON");
     world_create(w, "/brokers/ids/x", "no broker");
     g_autofree char *before = world_tree(w);
-    expect_asked(w, "/.state/topics/a", "deletion 1/");
+    expect_asked(w, "/.state/topics/a", "status deletion 1/");
     expect_asked(w, "/.state/topics/a/1/state", "NewPartition\n");
-    expect_asked(w, "/.state/topics/b", "deletion");
+    expect_asked(w, "/.state/topics/b", "status deletion");
     g_autofree char *after = world_tree(w);
     assert_string_equal(after, before);
     assert_int_equal(w->error_log->len, 0);
