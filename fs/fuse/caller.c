@@ -188,6 +188,11 @@ bool process_is_in_foreground(pid_t pid, pid_t session)
 
 bool caller_is_killed(fuse_req_t req)
 {
+    /* A close can also come from execve(), and newer kernels then block a read of `stat` until this request has ended.
+     * A process that exits has given up its memory before it closes its files. */
+    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    if (status && strstr(status, "\nVmSize:"))
+        return false;
     g_auto(GStrv) fields = stat_fields(caller_pid(req));
     if (!fields)
         return false;

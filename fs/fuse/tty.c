@@ -17,7 +17,6 @@ enum { ALIAS_MAJOR = 5 };
 struct job {
     pid_t group, session, foreground;
     dev_t terminal;
-    bool is_shell;
 };
 
 bool tty_is_shell_name(const char *name)
@@ -27,28 +26,42 @@ bool tty_is_shell_name(const char *name)
     return g_strv_contains(shells, name);
 }
 
-/* tcgetpgrp() works only within the terminal's session, so the foreground group comes from /proc. */
+/* To be freed; NULL if it cannot be read. */
+static char *read_proc(pid_t pid, const char *file)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/%s", pid, file);
+    char *text = NULL;
+    return pid > 0 && g_file_get_contents(path, &text, NULL, NULL) ? text : NULL;
+}
+
+/* Returns the id after `key` in the process's status, or 0. */
+static pid_t read_status_id(pid_t pid, const char *key)
+{
+    g_autofree char *status = read_proc(pid, "status");
+    const char *line = status ? strstr(status, key) : NULL;
+    return line ? (pid_t)g_ascii_strtoll(line + strlen(key), NULL, 10) : 0;
+}
+
+/* tcgetpgrp() works only within the terminal's session, so the foreground group comes from `stat`. On newer kernels,
+ * reading that file waits while the process is in execve(), where it may itself wait for this mount to close a file. So
+ * it is read only for a session's leader, and for a process that waits for another request. */
 static bool read_job(pid_t pid, struct job *ret)
 {
-    g_autofree char *path = g_strdup_printf("/proc/%d/stat", pid), *text = NULL;
+    g_autofree char *text = read_proc(pid, "stat");
+    const char *name_end = text ? strrchr(text, ')') : NULL; /* The name can contain anything. */
     unsigned terminal;
-    if (pid <= 0 || !g_file_get_contents(path, &text, NULL, NULL))
-        return false;
-    char *name = strchr(text, '('), *name_end = strrchr(text, ')'); /* The name can contain anything. */
-    if (!name || !name_end)
+    if (!name_end)
         return false;
     if (sscanf(name_end, ") %*c %*d %d %d %u %d", &ret->group, &ret->session, &terminal, &ret->foreground) != 4)
         return false;
-    *name_end = '\0';
     ret->terminal = terminal;
-    ret->is_shell = tty_is_shell_name(name + 1);
     return true;
 }
 
 bool tty_process_is_shell(pid_t pid)
 {
-    struct job job;
-    return read_job(pid, &job) && job.is_shell;
+    g_autofree char *name = read_proc(pid, "comm");
+    return name && tty_is_shell_name(g_strchomp(name));
 }
 
 bool tty_process_is_in_foreground(pid_t pid)
@@ -60,15 +73,13 @@ bool tty_process_is_in_foreground(pid_t pid)
 /* The commands of a script are in the process group of its shell. Those that are typed at a prompt are not. */
 static bool has_child_in_group(pid_t leader)
 {
-    g_autofree char *path = g_strdup_printf("/proc/%d/task/%d/children", leader, leader), *text = NULL;
-    if (!g_file_get_contents(path, &text, NULL, NULL))
+    g_autofree char *file = g_strdup_printf("task/%d/children", leader), *text = read_proc(leader, file);
+    if (!text)
         return false;
     g_auto(GStrv) children = g_strsplit(text, " ", -1);
-    for (char **child = children; *child; child++) {
-        struct job job;
-        if (read_job((pid_t)g_ascii_strtoll(*child, NULL, 10), &job) && job.group == leader)
+    for (char **child = children; *child; child++)
+        if (read_status_id((pid_t)g_ascii_strtoll(*child, NULL, 10), "\nNSpgid:") == leader)
             return true;
-    }
     return false;
 }
 
@@ -109,8 +120,11 @@ static void find_session(struct tty *t, pid_t member)
 void tty_search_session(struct tty *t)
 {
     g_autoptr(GDir) processes = t->session == 0 ? g_dir_open("/proc", 0, NULL) : NULL;
-    for (const char *name; processes && t->session == 0 && (name = g_dir_read_name(processes));)
-        find_session(t, (pid_t)g_ascii_strtoll(name, NULL, 10));
+    for (const char *name; processes && t->session == 0 && (name = g_dir_read_name(processes));) {
+        pid_t pid = (pid_t)g_ascii_strtoll(name, NULL, 10);
+        if (pid > 0 && read_status_id(pid, "\nNSsid:") == pid)
+            find_session(t, pid);
+    }
 }
 
 /* The descriptor may have been replaced since its link was read, even by a file of our own mount. A plain stat would

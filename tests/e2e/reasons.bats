@@ -152,6 +152,19 @@ END
     is "$(logged 'value soon') $(shown) $(grep -c kafkafs: "$M/notes")" '1 0 0'
 }
 
+@test "a file that is closed by exec is applied or refused, and the mount does not wait for its own caller" {
+    cat >write_and_exec <<'END'
+import os, sys
+file = os.open("config/topics/orders", os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_CLOEXEC)
+os.write(file, sys.argv[1].encode())
+os.execv("/bin/true", ["true"])
+END
+    visit
+    finish 'python3 $W/write_and_exec flush.ms=7; python3 $W/write_and_exec flush.ms'
+    is "$(field "$M/config/topics/orders" '.config["flush.ms"]')" 7
+    until_says 1 shown EINVAL
+}
+
 @test "the mount does not keep a terminal open" {
     timeout 30 script -qec "cd $M && ! $REFUSED" /dev/null </dev/null >session
     grep -q '^kafkafs: EINVAL' session
