@@ -87,7 +87,9 @@ def run_in_terminal(command, answers):
             if re.search(rf'{QUESTION}\Z'.encode(), seen):
                 os.write(terminal, f'{answers.pop(0) if answers else "n"}\n'.encode())
     os.waitpid(pid, 0)
-    return seen.decode().replace('\r\n', '\n')
+    # A line of progress is erased again. A warning in a question can depend on timing, so the page's ... covers it.
+    text = re.sub(r'(?:\r\x1b\[Kwaiting for [^\r]*)+\r\x1b\[K', '', seen.decode())
+    return text.replace('\r\n', '\n').replace('\nwould warn: ', '; would warn: ')
 
 
 def main(address, test, *replacements):
