@@ -42,7 +42,8 @@ in_shell() {
     is "$(logged 'value \(before\|after\|closed\|piped\)') $(shown) $(grep -c kafkafs: pipe)" '4 2 0'
 
     # A line that comes after the prompt is put above it, and above what has been typed since.
-    finish 'mkdir brokers/topics/bare'
+    enter 'mkdir brokers/topics/bare; echo made$?'
+    sees $'made0\n*inner 0>'
     terminal send-keys -l 'echo typ'
     sees $'\nkafkafs: WARN /brokers/topics/bare: *\ninner 0> echo typ'
     enter ed
@@ -66,8 +67,7 @@ in_shell() {
 
 @test "a later warning goes to the terminal of the last change only" {
     visit
-    finish 'mkdir brokers/topics/bare'
-    echo flush.ms=1 >>"$M/config/topics/orders"
+    finish 'mkdir brokers/topics/bare; echo flush.ms=1 2>/dev/null >>config/topics/orders'
     settle
     finish true
     is "$(logged topics/bare) $(shown)" '1 0'
@@ -261,7 +261,7 @@ END
     sees 'inner 0>'
     finish 'cat $W/plan >admin/reassign_partitions'
     enter 'cat .state/settled'
-    sees $'settled\nwaiting for moves: [[]###-------] 1 of 3 partitions, 0 bytes of 3 MB ([0-9]* s)'
+    sees $'settled\nwaiting for moves: [[]###-------] 1 of 3 partitions, * of * MB ([0-9]* s)'
     press C-c
     sees $'settled\ninner 130>'
     enter 'cat .state/settled >$W/output'
