@@ -18,7 +18,7 @@ visit() {
 # finish COMMAND: runs it, and waits for the next prompt.
 finish() {
     enter "$1; echo done\$((1000 + $((++COMMANDS))))"
-    sees "done$((1000 + COMMANDS))"$'\ninner 0>'
+    sees "done$((1000 + COMMANDS))"$'\n*inner 0>' # A late line can come before the prompt.
 }
 shown() { screen | grep -c "^kafkafs: .*${1-}" || true; }
 logged() { grep -c "$1" "$M/.state/errors" || true; }
