@@ -342,6 +342,8 @@ static void run_job(struct poller *p)
         return;
     int64_t began = monotonic_ms();
     struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){path, topics}, true);
+    /* Before the waiter wakes, so that it frees its own array. ThreadSanitizer cannot see GLib's reference counts. */
+    g_clear_pointer(&topics, g_ptr_array_unref);
     pthread_mutex_lock(&p->lock);
     if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS)
         note_stall(p, r.why);
