@@ -22,13 +22,18 @@ import subprocess
 import sys
 import threading
 import time
+from pathlib import Path
 
 import lib
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / 'lib'))
+from threads import thread_files  # noqa: E402
 
 FOLDER = 1000  # znodes a directory
 TOPICS, CLIENT_FILES, FIXED = 12, 40, 6
 ROUNDS = 20  # the least that can be judged: a line through ten samples
 MIB = 1 << 20
+STATE_THREADS = 32  # controller/state/state_core.h
 
 
 # ---- what is measured ------------------------------------------------------------------------------------------------
@@ -36,9 +41,11 @@ MIB = 1 << 20
 def measure_process(pid):
     with open(f'/proc/{pid}/status') as f:
         status = dict(line.split(':', 1) for line in f)
+    # The pool for `.state` starts a thread whenever more reads overlap than ever before, so only its limit is checked.
+    pooled = min(list(thread_files(pid, 'comm').values()).count('state\n'), STATE_THREADS)
     return {'memory': int(status['RssAnon'].split()[0]) * 1024,
             'descriptors': len(os.listdir(f'/proc/{pid}/fd')),
-            'threads': int(status['Threads'])}
+            'threads': int(status['Threads']) - pooled}
 
 
 def measure(cluster):
@@ -50,8 +57,9 @@ def measure(cluster):
 
 def limit(name, level, hours):
     """How much the line may rise over `hours`: 1 % an hour, or what one round more or less explains; and of memory what caches
-    with a bound may still take where a slow machine makes few rounds (the store keeps 8,192 nodes, events 1 MiB)."""
-    slack = {'memory': 3 * MIB, 'store': MIB}.get(name.split()[-1], 1)
+    with a bound may still take where a slow machine makes few rounds (the store keeps 8,192 nodes, events 1 MiB).
+    A count may rise once by one, as when a thread starts on first use. The line through such a step rises by up to 1.2."""
+    slack = {'memory': 3 * MIB, 'store': MIB}.get(name.split()[-1], 1.5)
     return max(slack, level * 0.01 * hours)
 
 
@@ -81,7 +89,7 @@ def print_growth(samples, faults):
     if not table and not faults:
         faults.append(f'only {len(samples)} rounds')
     for name, (level, more, most) in table.items():
-        print(f'    {name:20} {level:12.0f}, rises by {more:10.1f} (limit {most:.0f})')
+        print(f'    {name:20} {level:12.0f}, rises by {more:10.1f} (limit {most:.1f})')
     return [name for name, (_, more, most) in table.items() if more > most]
 
 
@@ -95,6 +103,13 @@ def rule_faults():
         level, more, most = judge(samples)['memory']
         if (more > most) != grows:
             wrong.append(f'the rule: {level:.0f} rising by {more:.0f} is taken for {"flat" if grows else "growth"}')
+    for first in range(ROUNDS):
+        _, more, most = judge([(t, {'threads': 17 + (t >= first)}) for t in range(ROUNDS)])['threads']
+        if more > most:
+            wrong.append(f'the rule: one more thread from round {first} on is taken for growth')
+    _, more, most = judge([(t, {'threads': 17 + t // 4}) for t in range(ROUNDS)])['threads']
+    if more <= most:
+        wrong.append('the rule: one more thread in every fourth round is taken for flat')
     return wrong
 
 
