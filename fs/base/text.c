@@ -3,7 +3,13 @@
 #include <stdint.h>
 #include <string.h>
 
-void text_append_printable(GString *out, const char *text, size_t len)
+/* Unicode's Bidi_Control characters, and its separators of lines and paragraphs. */
+static bool rearranges_text(gunichar c)
+{
+    return c == 0x061c || c == 0x200e || c == 0x200f || (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
+}
+
+static void append_escaping(GString *out, const char *text, size_t len, bool for_people)
 {
     const char *end = text + len, *plain = text; /* up to `plain` it is in `out` */
     while (text < end) {
@@ -20,7 +26,7 @@ void text_append_printable(GString *out, const char *text, size_t len)
         gunichar c = g_utf8_get_char_validated(text, end - text);
         bool bad = c == (gunichar)-1 || c == (gunichar)-2;
         size_t n = bad ? 1 : (size_t)(g_utf8_next_char(text) - text);
-        if (bad || c <= 0x9f) {
+        if (bad || c <= 0x9f || (for_people && rearranges_text(c))) {
             g_string_append_len(out, plain, text - plain);
             for (size_t i = 0; i < n; i++)
                 g_string_append_printf(out, "\\x%02x", (unsigned char)text[i]);
@@ -29,6 +35,16 @@ void text_append_printable(GString *out, const char *text, size_t len)
         text += n;
     }
     g_string_append_len(out, plain, end - plain);
+}
+
+void text_append_without_controls(GString *out, const char *text, size_t len)
+{
+    append_escaping(out, text, len, /* for_people= */ false);
+}
+
+void text_append_printable(GString *out, const char *text, size_t len)
+{
+    append_escaping(out, text, len, /* for_people= */ true);
 }
 
 /* The length of the text up to the end of a key such as ssl.key.password, if a value follows it; else SIZE_MAX. */

@@ -15,6 +15,9 @@ GArray *text_utf16(const char *text);
 
 /* Appends `text` with every control character (C0, DEL, C1) and every byte that is not UTF-8 as `\xNN`, so that no
  * name can forge a line or drive a terminal. */
+void text_append_without_controls(GString *out, const char *text, size_t len);
+/* The same for text that people read. It also escapes the characters that change the direction of text, such as U+202E,
+ * because they can make one name look like another. */
 void text_append_printable(GString *out, const char *text, size_t len);
 
 /* Untrusted text for a reason: at most 80 bytes, cut at a character, and before a password. The result is `text` or one

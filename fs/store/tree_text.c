@@ -77,7 +77,7 @@ static void append_escaped(GString *out, const char *text, size_t len, const cha
         const char *p = text;
         while (p < end && *p != '\\' && *p != '\n' && !strchr(also, *p))
             p++;
-        text_append_printable(out, text, (size_t)(p - text));
+        text_append_without_controls(out, text, (size_t)(p - text));
         if (p < end && *p == '\\')
             g_string_append(out, "\\\\");
         else if (p < end && *p == '\n')

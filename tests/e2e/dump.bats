@@ -57,6 +57,12 @@ setup() {
     umount "$M" "$W/mnt2"
 }
 
+@test "a dump keeps the characters that only messages escape" {
+    put "$M/app/marks" $'a\xe2\x80\xaeb'
+    stop_kafkafs
+    "$KAFKAFS" --dump "$C" | grep -F $'data=a\xe2\x80\xaeb'
+}
+
 @test "load is refused over a store that exists, and of text that is no dump" {
     stop_kafkafs
     "$KAFKAFS" --dump "$C" >"$W/dump"

@@ -90,6 +90,13 @@ foretold_everywhere() {
     foretold 'mkdir admin/delete_topics/u'
 }
 
+@test "a held line escapes the characters that reverse the direction of text, also in its path" {
+    local group=$'.state/groups/a\xe2\x80\xaeb'
+    remount -o confirm=all
+    mkdir "$group"
+    held '.state/groups/a?xe2?x80?xaeb/offsets: *' 'echo "t 0 5" >>$group/offsets'
+}
+
 @test "a warning alone holds nothing" {
     remount -o confirm
     echo 'Allow Read * user:eve' >>$F

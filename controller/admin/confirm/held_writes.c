@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 #include <string.h>
+#include "fs/base/text.h"
 #include "fs/tree/file_name.h"
 
 struct held_writes {
@@ -37,7 +38,9 @@ char *held_write_line(struct held_writes *h, const struct held_write *w)
 {
     g_autoptr(GPtrArray) all = w->review.limits.role == LIMITS_USED ? held_writes_list(h) : NULL;
     g_autofree char *file = held_file(&w->request), *text = limits_text(&w->review, all);
-    return g_strdup_printf("%s %s: %s", w->id, file, text);
+    g_autoptr(GString) shown = g_string_new(NULL);
+    text_append_printable(shown, file, strlen(file));
+    return g_strdup_printf("%s %s: %s", w->id, shown->str, text);
 }
 
 bool held_is_id(const char *text)
