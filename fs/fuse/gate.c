@@ -118,6 +118,14 @@ void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fu
         op_read(req, ino, size, off, fi);
 }
 
+/* Some programs ignore a failed read of a directory, or repeat it without end. The root always opens, because programs
+ * open it to reach `.state` during an outage. */
+void gate_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
+{
+    if (!mount_of(req)->config.is_live || ino == FUSE_ROOT_ID || !refuses(req, ino, ALL_NAMES, true))
+        op_opendir(req, ino, fi);
+}
+
 void gate_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi)
 {
     if (!refuses(req, ino, ALL_NAMES, true))

@@ -12,6 +12,7 @@ void gate_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void gate_readlink(fuse_req_t req, fuse_ino_t ino);
 void gate_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi);
+void gate_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi);
 void gate_readdir(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi);
 void gate_readdirplus(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi);
 void gate_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size);

@@ -15,7 +15,8 @@ struct mount_config {
     const char *mountpoint;  /* absolute */
     GPtrArray *fuse_options; /* strings for -o, already without our own */
     bool read_only, raw;
-    uid_t uid; /* whose the files are */
+    bool is_live; /* the tree is a running cluster's, so a directory can be unlistable */
+    uid_t uid;    /* whose the files are */
     gid_t gid;
     mode_t umask; /* what it takes away, and for others secrets, is allowed to nobody */
     struct store *store;

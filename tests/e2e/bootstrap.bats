@@ -19,6 +19,7 @@ writable() {
 }
 # other COMMAND: another client's change.
 other() { (cd "$H" && eval "$1" && cat .state/settled >/dev/null); }
+open_directory() { (exec 9<"$1"); }
 append() { echo "$2" >>"$1"; }
 sent() { grep -cx "$1" "$P/requests" || true; }
 stored() { jq -cS .config "$H/config/$1"; }
@@ -94,6 +95,8 @@ recreate() {
     refused "$EACCES" cat .state/partitions/under_min_isr
     refused "$EACCES" ls kafka-acl
     refused "$EACCES" ls config/users
+    refused "$EACCES" open_directory kafka-acl
+    open_directory config/topics
     refused "$EACCES" cat .state/plans/drain/1
     run -2 "$KAFKAFS" --check "$C"
     run -1 "$KAFKAFS" --dump "$C"
@@ -349,6 +352,8 @@ recreate() {
     is "$(ls brokers/topics)" orders
     refused "$ETIMEDOUT" settle
     refused "$ETIMEDOUT" cat config/topics/orders
+    refused "$ETIMEDOUT" open_directory .state/topics
+    open_directory .
     grep '^disconnected.*no metadata yet' .state/source
     other 'echo retention.ms=2000 >config/topics/orders'
     rm "$P/set.Metadata"
