@@ -116,7 +116,7 @@ static void warn_of_rest(const struct replica_map *map)
         return;
     g_autofree char *rest = g_strdup_printf("%u to %u replicas and %u to %u preferred leaders", replicas.least,
             replicas.most, leaders.least, leaders.most);
-    warn_of_uneven_brokers(map, "racks", rest);
+    warn_of_uneven_brokers(map, NULL, rest);
 }
 
 int balance_plan(struct draft *d)

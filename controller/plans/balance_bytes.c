@@ -374,7 +374,7 @@ static void warn_of_rest(const struct balancer *s)
     if (most - least <= s->level * (lacks_room ? START_GAP : REPORTED_GAP))
         return;
     g_autofree char *rest = g_strdup_printf("%.0f to %.0f bytes", least, most);
-    warn_of_uneven_brokers(s->map, "racks or large partitions", rest);
+    warn_of_uneven_brokers(s->map, "large partitions", rest);
 }
 
 int balance_bytes_plan(struct draft *d)

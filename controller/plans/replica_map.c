@@ -61,7 +61,9 @@ static void read_brokers(struct replica_map *map)
             continue;
         struct map_broker *b = &map->brokers[index];
         bool drained = broker_ids_contain(map->scope.drained, b->id);
-        b->cordoned = !drained && (lookup_is_cordoned(d->tree, b->id) || space_cordon(b->space) == CORDON_ALL_DIRS);
+        enum cordon cordon = space_cordon(b->space); /* The broker's own word is newer than a polled config. */
+        b->cordoned =
+                !drained && (cordon == CORDON_UNTOLD ? lookup_is_cordoned(d->tree, b->id) : cordon == CORDON_ALL_DIRS);
         b->usable = !drained && !b->cordoned;
         map->n_usable += b->usable;
         if (!told->rack)

@@ -161,8 +161,14 @@ void warn_of_plan(const struct replica_map *map)
 
 /* ---- what stays uneven ---- */
 
-void warn_of_uneven_brokers(const struct replica_map *map, const char *cause, const char *rest)
+void warn_of_uneven_brokers(const struct replica_map *map, const char *other_cause, const char *rest)
 {
+    g_autoptr(GPtrArray) causes = g_ptr_array_new();
+    bool has_racks = false, has_cordoned = false;
+    for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_up; b++) {
+        has_racks |= b->has_rack;
+        has_cordoned |= b->cordoned && b->replicas > 0;
+    }
     for (const struct map_broker *b = map->brokers; b < map->brokers + map->n_up; b++) {
         if (!b->lacks_room)
             continue;
@@ -172,6 +178,14 @@ void warn_of_uneven_brokers(const struct replica_map *map, const char *cause, co
                 b->id, SPACE_LIMIT_PERCENT, rest);
         return;
     }
+    if (has_cordoned)
+        g_ptr_array_add(causes, (char *)"a cordoned broker");
+    if (has_racks)
+        g_ptr_array_add(causes, (char *)"racks");
+    if (other_cause || causes->len == 0)
+        g_ptr_array_add(causes, (char *)(other_cause ? other_cause : "the replication factors"));
+    g_ptr_array_add(causes, NULL);
+    g_autofree char *cause = g_strjoinv(" or ", (char **)causes->pdata);
     draft_warn(map->draft, "because of %s, brokers are left with %s", cause, rest);
 }
 

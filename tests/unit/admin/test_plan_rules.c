@@ -268,7 +268,7 @@ static void a_small_gain_is_not_worth_a_move(void **state)
     ADD(&c, 1, 0)->bytes = 10;
     struct outcome o = balance_bytes(&c);
     assert_int_equal(o.entries, 0);
-    assert_says(o, "because of racks or large partitions, brokers are left with 0 to 1000010 bytes");
+    assert_says(o, "because of large partitions, brokers are left with 0 to 1000010 bytes");
 }
 
 static void even_leaders_stay_even(void **state)
