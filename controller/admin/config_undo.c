@@ -73,9 +73,9 @@ static bool controls_access(const struct entity_update *u, const char *key)
            g_regex_match_simple("^(listener|advertised|ssl|sasl|principal|max\\.connections\\.per\\.ip)", key, 0, 0);
 }
 
-static char *why_harmful(const struct admin *a, const struct entity_update *u, const char *key)
+static char *why_harmful(const struct admin *a, const struct entity_update *u, const char *key, const char *old)
 {
-    const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
+    const char *now = g_hash_table_lookup(u->after, key);
     if (controls_access(u, key))
         return g_strdup("it could widen access");
     if (config_credential(u->op, key))
@@ -92,15 +92,17 @@ static bool is_throttle(const char *key)
     return strstr(key, ".replication.throttled.") != NULL;
 }
 
-static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
+/* Records the step that gives the key the value `old`, or removes it if that is NULL. */
+static void restore_key(
+        const struct admin *a, const struct entity_update *u, const char *key, const char *old, struct plan *plan)
 {
-    const char *old = g_hash_table_lookup(u->before, key), *now = g_hash_table_lookup(u->after, key);
+    const char *now = g_hash_table_lookup(u->after, key);
     const char *impossible = why_impossible(u, key, old);
     if (impossible) {
         undo_comment(plan, NULL, "the old value of %s %s", text_clip(key), impossible);
         return;
     }
-    g_autofree char *command = config_command(u, key, old), *harm = why_harmful(a, u, key), *file = file_of(u);
+    g_autofree char *command = config_command(u, key, old), *harm = why_harmful(a, u, key, old), *file = file_of(u);
     if (old && u->described && path_is_under(u->path, "/config/users")) {
         g_autofree char *parent = g_path_get_dirname(file), *word = text_shell_word(parent), *write = command;
         command = g_strdup_printf("mkdir -p %s && %s", word, write);
@@ -118,7 +120,66 @@ static void undo_key(const struct admin *a, const struct entity_update *u, const
     if (now && is_throttle(key))
         g_string_prepend(condition, "moves_end && ");
     undo_step(plan, condition->str, command);
+    if (!old && is_throttle(key))
+        undo_watch_throttle(plan, file);
 }
+
+/* ---- consecutive writes of one key ---- */
+
+/* Brokers print a value in their own form, and hide a secret. So the digest has that form, and no secret. */
+static char *state_digest(const struct admin *a, const struct entity_update *u, GHashTable *config)
+{
+    struct zstat stat = {0};
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_autoptr(GPtrArray) keys = text_sorted_keys(config);
+    g_autoptr(TopicAssignment) t =
+            u->entity.kind == ENTITY_TOPIC ? topic_assignment_read(a->mirror, u->entity.name, &stat) : NULL;
+    if (t && t->topic_id[0])
+        g_string_append(text, t->topic_id);
+    else /* Before Kafka 2.8, the czxid distinguishes a topic from a later one of its name. */
+        g_string_printf(text, "%" G_GINT64_FORMAT, stat.czxid);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i];
+        g_autofree char *value = config_entity_stored_value(&u->entity, key, g_hash_table_lookup(config, key));
+        json_append_string(text, key);
+        json_append_string(text, protected_is_secret(&u->entity, key) ? "" : value);
+    }
+    return g_compute_checksum_for_string(G_CHECKSUM_SHA256, text->str, -1);
+}
+
+/* Returns the script's lines that restore `first`, the value before the first of several writes. */
+static char *merged_lines(const struct admin *a, const struct entity_update *u, const char *key, const char *first)
+{
+    __attribute__((cleanup(record_forget_undo))) struct record record = {0};
+    struct plan scratch = {.record = &record};
+    g_autofree char *same = g_strconcat(text_clip(key), " has its first value again", NULL);
+    if (g_strcmp0(first, g_hash_table_lookup(u->after, key)) == 0)
+        undo_nothing(&scratch, same);
+    else
+        restore_key(a, u, key, first, &scratch);
+    return g_steal_pointer(&record.steps);
+}
+
+/* The log gets the command that reverts this write alone. The script goes back to the value before all consecutive
+ * writes of the key. The steps of other configs can depend on a broker's value, so for a broker none may lie between.
+ */
+static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
+{
+    __attribute__((cleanup(record_forget_undo))) struct record own = {0};
+    const char *old = g_hash_table_lookup(u->before, key);
+    restore_key(a, u, key, old, &(struct plan){.record = &own});
+    g_autofree char *state = state_digest(a, u, u->before), *first = NULL;
+    bool may_merge = !is_throttle(key) && !protected_is_secret(&u->entity, key);
+    bool merges =
+            may_merge && undo_script_find_step(a->undo, u->path, key, state, u->entity.kind == ENTITY_BROKER, &first);
+    g_autofree char *merged = merges ? merged_lines(a, u, key, first) : NULL;
+    const struct key_step step = {merges ? first : (char *)old, merges ? merged : own.steps, merges};
+    undo_add(plan, own.command, step.lines);
+    if (may_merge)
+        config_write_add(plan->record->config_write, key, &step);
+}
+
+/* ---- all keys ---- */
 
 static void set_from(GHashTable *state, GHashTable *source, const char *key)
 {
@@ -174,9 +235,14 @@ void config_undo(const struct admin *a, void *state, struct plan *plan)
     if (u->op->temporary)
         g_ptr_array_set_size(keys, 0);
     plan->record->alters_cluster |= u->op->scope == SCOPE_NODE && u->node.exists;
-    if (keys->len == 0)
+    if (keys->len == 0) {
         undo_nothing(plan, u->op->temporary ? "it was a temporary file" : "no value changed");
-    else if (undo_as_document(u, keys, plan))
+        return;
+    }
+    g_autofree char *result = state_digest(a, u, u->after);
+    config_write_free(plan->record->config_write);
+    plan->record->config_write = config_write_new(u->path, result);
+    if (undo_as_document(u, keys, plan))
         return;
     while (keys->len > 0) {
         guint next = restore_next(u, keys, restored);

@@ -49,7 +49,7 @@ static GPtrArray *describe(const struct record *r, enum txn_fate fate)
     return lines;
 }
 
-static void write_out(const struct record *r, enum txn_fate fate)
+static void write_out(struct record *r, enum txn_fate fate)
 {
     g_autoptr(GPtrArray) lines = describe(r, fate);
     g_autoptr(GString) script = g_string_new("\n");
@@ -65,9 +65,11 @@ static void write_out(const struct record *r, enum txn_fate fate)
     }
     if (lines->len == 0)
         return;
-    undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str);
+    /* If the outcome is unknown, the step of the previous write may still be needed. */
+    undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str,
+            fate == TXN_COMMITTED && !r->in_doubt ? g_steal_pointer(&r->config_write) : NULL);
     if (r->first_step)
-        undo_script_add(r->undo, UNDO_OTHER, r->first_step);
+        undo_script_add(r->undo, UNDO_OTHER, r->first_step, NULL);
     if (r->alters_cluster)
         undo_script_note_change(
                 r->undo, fate == TXN_COMMITTED || r->applied ? CLUSTER_CHANGED : CLUSTER_MAY_HAVE_CHANGED);
@@ -111,6 +113,7 @@ void record_forget_undo(struct record *r)
     g_clear_pointer(&r->command, g_free);
     g_clear_pointer(&r->steps, g_free);
     g_clear_pointer(&r->first_step, g_free);
+    g_clear_pointer(&r->config_write, config_write_free);
 }
 
 static void add_change(struct record *r, enum op_type type, const char *path)

@@ -18,8 +18,9 @@ struct record {
     bool contradicted;          /* the change is there, but another client may have made it */
     bool alters_cluster;        /* false if no value changes, or only a setting of the mount */
     enum undo_kind kind;
-    char *command, *steps; /* the two forms of undo (undo.h); if NULL, the change is not recorded */
-    char *first_step;      /* a step that precedes those of all older changes, wherever `kind` puts `steps` */
+    char *command, *steps;             /* the two forms of undo (undo.h); if NULL, the change is not recorded */
+    struct config_write *config_write; /* for a write of a config; otherwise NULL */
+    char *first_step; /* a step that precedes those of all older changes, wherever `kind` puts `steps` */
 };
 
 struct record *record_begin(const struct admin *a, struct plan *plan);

@@ -8,7 +8,7 @@
 #define NOTHING "nothing, "
 
 const char undo_functions[] =
-        "status=0 moves= moved= late_throttle=none late_max_moves=none\n"
+        "status=0 moves= moved= configs= late_throttle=none late_max_moves=none\n"
         "skipped() { printf 'skipped, changed since: %s\\n' \"$1\" >&2; }\n"
         "failed() { printf 'failed: %s\\n' \"$1\" >&2; tail -n 1 .state/errors >&2; status=1; }\n"
         "# query COMMAND...: sets text to its output, and found unless its file does not exist. Other errors fail.\n"
@@ -60,6 +60,7 @@ const char undo_functions[] =
         "    moved=\n"
         "}\n"
         "move() { moved=\"$moved \\\"$1\\\",\\\"partition\\\":$2,\"\n"
+        "    configs=\"$configs config/topics/$1\"\n"
         "    moves=\"$moves,{\\\"topic\\\":\\\"$1\\\",\\\"partition\\\":$2,\\\"replicas\\\":$3}\"; }\n"
         "# borrow NAME VALUE: sets a limit that a plan had, unless this mount has its own or holds the write\n"
         "borrow() {\n"
@@ -91,6 +92,17 @@ const char undo_functions[] =
         "    none | \"$3\") ;;\n"
         "    *) skipped \"$step\" ;;\n"
         "    esac\n"
+        "}\n"
+        "# find_throttled: sets throttled to those of the configs that have a throttle\n"
+        "find_throttled() {\n"
+        "    throttled=$(printf '%s\\n' $configs | sort -u | xargs grep -ls 'throttled[.][a-z]*\" *: *\"[^\"]')\n"
+        "    [ -n \"$throttled\" ]\n"
+        "}\n"
+        "# report_throttle: the mount removes its throttle a moment after the last move has ended\n"
+        "report_throttle() {\n"
+        "    [ -n \"$configs\" ] && find_throttled || return 0\n"
+        "    [ -n \"$moved\" ] || { cat .state/settled >/dev/null; find_throttled; } || return 0\n"
+        "    echo 'a throttle is still set in the cluster:' $throttled >&2\n"
         "}\n";
 
 char *undo_write_command(const char *data, size_t len, const char *redirection, const char *file)
@@ -142,6 +154,12 @@ void undo_step(struct plan *plan, const char *condition, const char *command)
     g_autofree char *lines =
             g_strdup_printf("if %s\nthen %s || failed %s\nelse skipped %s\nfi\n", condition, command, name, name);
     undo_add(plan, command, lines);
+}
+
+void undo_watch_throttle(struct plan *plan, const char *file)
+{
+    g_autofree char *word = text_shell_word(file), *steps = plan->record->steps;
+    plan->record->steps = g_strdup_printf("%sconfigs=\"$configs \"%s\n", steps, word);
 }
 
 void undo_limit(struct plan *plan, const char *name, const char *before, const char *after, bool during_moves)

@@ -19,6 +19,8 @@ void undo_require_same_topic(GString *condition, struct mirror *m, const char *t
 
 /* The script runs `command` if `condition` holds. */
 void undo_step(struct plan *plan, const char *condition, const char *command);
+/* Call this after the step that removes a throttle from `file`. The script then says if the file has one at its end. */
+void undo_watch_throttle(struct plan *plan, const char *file);
 /* Records the undo of a change to `.state/admin/NAME`. The script keeps the limit until the moves that the script has
  * started are over. */
 void undo_limit(struct plan *plan, const char *name, const char *before, const char *after, bool during_moves);

@@ -8,21 +8,115 @@
 
 struct steps {
     enum undo_kind kind;
-    char text[];
+    GString *text;
+    struct config_write *write; /* NULL unless this is the latest write of a config */
 };
 
 struct undo_script {
     pthread_mutex_t lock;
-    GQueue changes; /* struct steps, newest first */
+    GQueue changes;      /* struct steps, newest first */
+    GHashTable *configs; /* the path of a config -> the struct steps of its latest write */
+    const struct steps *latest_config;
     size_t bytes, max_bytes, dropped;
     enum cluster_change change;
 };
+
+/* ---- the writes of configs ---- */
+
+static void key_step_free(void *item)
+{
+    struct key_step *step = item;
+    g_free(step->first);
+    g_free(step->lines);
+    g_free(step);
+}
+
+struct config_write *config_write_new(const char *path, const char *result)
+{
+    struct config_write *w = g_new(struct config_write, 1);
+    *w = (struct config_write){.path = g_strdup(path),
+            .result = g_strdup(result),
+            .steps = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, key_step_free)};
+    return w;
+}
+
+void config_write_free(struct config_write *w)
+{
+    if (!w)
+        return;
+    g_free(w->path);
+    g_free(w->result);
+    g_hash_table_unref(w->steps);
+    g_free(w);
+}
+
+void config_write_add(struct config_write *w, const char *key, const struct key_step *step)
+{
+    const struct key_step copy = {g_strdup(step->first), g_strdup(step->lines), step->is_merged};
+    g_hash_table_replace(w->steps, g_strdup(key), g_memdup2(&copy, sizeof copy));
+}
+
+static void forget_write(struct undo_script *s, struct steps *steps)
+{
+    if (steps->write)
+        g_hash_table_remove(s->configs, steps->write->path);
+    if (s->latest_config == steps)
+        s->latest_config = NULL;
+    g_clear_pointer(&steps->write, config_write_free);
+}
+
+/* Removes the steps that `added` takes over from the previous write of its config. */
+static void note_write(struct undo_script *s, struct steps *added)
+{
+    struct steps *previous = g_hash_table_lookup(s->configs, added->write->path);
+    GHashTableIter it;
+    gpointer key, step;
+    g_hash_table_iter_init(&it, added->write->steps);
+    while (previous && g_hash_table_iter_next(&it, &key, &step)) {
+        const struct key_step *replaced = g_hash_table_lookup(previous->write->steps, key);
+        if (!replaced || !((const struct key_step *)step)->is_merged)
+            continue;
+        g_autofree char *text = g_strconcat(key, " was written again, and the step for that write covers both", NULL);
+        g_autofree char *comment = undo_comment_line(text);
+        s->bytes -= previous->text->len;
+        g_string_replace(previous->text, replaced->lines, comment, 1);
+        s->bytes += previous->text->len;
+    }
+    if (previous)
+        forget_write(s, previous);
+    g_hash_table_insert(s->configs, added->write->path, added);
+    s->latest_config = added;
+}
+
+bool undo_script_find_step(
+        struct undo_script *s, const char *path, const char *key, const char *state, bool of_all, char **ret_first)
+{
+    pthread_mutex_lock(&s->lock);
+    const struct steps *latest = g_hash_table_lookup(s->configs, path);
+    bool follows = latest && strcmp(latest->write->result, state) == 0 && (!of_all || latest == s->latest_config);
+    const struct key_step *step = follows ? g_hash_table_lookup(latest->write->steps, key) : NULL;
+    if (step)
+        *ret_first = g_strdup(step->first);
+    pthread_mutex_unlock(&s->lock);
+    return step != NULL;
+}
+
+/* ---- the script ---- */
+
+static void steps_free(void *item)
+{
+    struct steps *steps = item;
+    g_string_free(steps->text, TRUE);
+    config_write_free(steps->write);
+    g_free(steps);
+}
 
 struct undo_script *undo_script_new(size_t max_bytes)
 {
     struct undo_script *s = g_new0(struct undo_script, 1);
     pthread_mutex_init(&s->lock, NULL);
     s->max_bytes = max_bytes;
+    s->configs = g_hash_table_new(g_str_hash, g_str_equal);
     return s;
 }
 
@@ -30,7 +124,8 @@ void undo_script_free(struct undo_script *s)
 {
     if (!s)
         return;
-    g_queue_clear_full(&s->changes, g_free);
+    g_hash_table_unref(s->configs);
+    g_queue_clear_full(&s->changes, steps_free);
     pthread_mutex_destroy(&s->lock);
     g_free(s);
 }
@@ -44,20 +139,35 @@ static GList *last_moves(const struct undo_script *s)
     return l && ((struct steps *)l->data)->kind == UNDO_MOVES ? l : NULL;
 }
 
-void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps)
+void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps, struct config_write *write)
 {
-    struct steps *added = g_malloc(sizeof *added + strlen(steps) + 1);
-    added->kind = kind;
-    memcpy(added->text, steps, strlen(steps) + 1);
+    struct steps *added = g_new(struct steps, 1);
+    *added = (struct steps){kind, g_string_new(steps), write};
     pthread_mutex_lock(&s->lock);
+    if (write)
+        note_write(s, added);
     g_queue_insert_after(&s->changes, kind == UNDO_LATE_THROTTLE ? last_moves(s) : NULL, added);
     s->bytes += strlen(steps);
     while (s->bytes > s->max_bytes && s->changes.length > 1) {
-        g_autofree struct steps *oldest = g_queue_pop_tail(&s->changes);
-        s->bytes -= strlen(oldest->text);
+        struct steps *oldest = g_queue_pop_tail(&s->changes);
+        s->bytes -= oldest->text->len;
         s->dropped++;
+        forget_write(s, oldest);
+        steps_free(oldest);
     }
     pthread_mutex_unlock(&s->lock);
+}
+
+bool undo_script_has_commands(struct undo_script *s)
+{
+    g_autoptr(GRegex) command =
+            g_regex_new("^[^#\\n]", G_REGEX_MULTILINE | G_REGEX_RAW, G_REGEX_MATCH_NEWLINE_LF, NULL);
+    bool found = false;
+    pthread_mutex_lock(&s->lock);
+    for (const GList *l = s->changes.head; l && !found; l = l->next)
+        found = g_regex_match(command, ((struct steps *)l->data)->text->str, 0, NULL);
+    pthread_mutex_unlock(&s->lock);
+    return found;
 }
 
 void undo_script_note_change(struct undo_script *s, enum cluster_change change)
@@ -89,7 +199,7 @@ static void append_cluster_check(GString *out, struct mirror *m)
             condition->str);
 }
 
-char *undo_script_text(struct undo_script *s, struct mirror *m)
+char *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step)
 {
     GString *out = g_string_new("#!/bin/sh\n"
                                 "# Reverts the changes made through one kafkafs mount, newest first.\n"
@@ -99,14 +209,22 @@ char *undo_script_text(struct undo_script *s, struct mirror *m)
     if (mirror_exists(m, DIALECT_ORIGIN))
         g_string_append(out, "touch . || exit 1 # reads the cluster again\n");
     pthread_mutex_lock(&s->lock);
-    for (const GList *l = s->changes.head; l; l = l->next)
-        g_string_append(out, ((struct steps *)l->data)->text);
+    bool may_throttle = false;
+    for (const GList *l = s->changes.head; l; l = l->next) {
+        const struct steps *steps = l->data;
+        g_string_append(out, steps->text->str);
+        may_throttle |= steps->kind != UNDO_OTHER;
+    }
     if (s->dropped > 0)
         g_string_append_printf(
                 out, "\necho 'not undone: %zu older changes; see the system log' >&2\nstatus=1\n", s->dropped);
     pthread_mutex_unlock(&s->lock);
     if (strstr(out->str, "\n# " UNDO_LEFT_OUT))
         g_string_append(out, "\necho 'some changes were not undone: read the comments in this script' >&2\n");
+    if (last_step)
+        g_string_append_printf(out, "\n[ $status != 0 ] || %s\n", last_step);
+    if (may_throttle)
+        g_string_append(out, "\nreport_throttle\n");
     g_string_append(out, "\nexit $status\n");
     return g_string_free(out, FALSE);
 }

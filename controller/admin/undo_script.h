@@ -16,9 +16,37 @@ enum undo_kind {
     /* The throttle or max_moves was set during a move, so the script undoes it after undoing that move. */
     UNDO_LATE_THROTTLE,
 };
-void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps);
+
+/* One write of a config file. The script keeps this for the latest write of each file, so that the next write of the
+ * same key can take over its step. The script then never passes through a value that was corrected. */
+struct config_write {
+    char *path;
+    char *result;      /* a digest of the topic's id and the file's keys after the write */
+    GHashTable *steps; /* key -> struct key_step, for the keys that may be merged */
+};
+struct key_step {
+    char *first;    /* the value that the step restores, or NULL if it removes the key */
+    char *lines;    /* the step, as it stands in the script */
+    bool is_merged; /* it replaces the step of the file's previous write */
+};
+struct config_write *config_write_new(const char *path, const char *result);
+/* Accepts NULL. */
+void config_write_free(struct config_write *w);
+/* Copies the step. */
+void config_write_add(struct config_write *w, const char *key, const struct key_step *step);
+
+/* Takes ownership of `write`, which is NULL unless the steps undo a config write that is known to have been applied. */
+void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps, struct config_write *write);
+/* Returns whether the latest write of this config has a step for the key, and has left the state with the digest
+ * `state`. With `of_all`, it must also be the latest write of any config. Sets `*ret_first` to a copy of the step's
+ * `first`. */
+bool undo_script_find_step(
+        struct undo_script *s, const char *path, const char *key, const char *state, bool of_all, char **ret_first);
+/* Returns whether the script has a step that is more than a comment. */
+bool undo_script_has_commands(struct undo_script *s);
 /* The combined effect of all recorded writes on the cluster. */
 enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANGED };
 void undo_script_note_change(struct undo_script *s, enum cluster_change change);
 enum cluster_change undo_script_change(struct undo_script *s);
-char *undo_script_text(struct undo_script *s, struct mirror *m);
+/* The script runs `last_step`, which may be NULL, if all its other steps have succeeded. */
+char *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step);

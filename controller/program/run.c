@@ -73,8 +73,9 @@ static void unmounted(struct app *a)
     g_autofree char *waiting = notices_end_run(a->notices);
     fputs(waiting, stderr);
     run_report_held_writes(a);
-    bool has_lost_moves = run_moves_report(a, s->undo_command);
-    run_undo_save(a, s->undo_command);
+    g_autofree char *saved_plan = NULL;
+    bool has_lost_moves = run_moves_report(a, s->undo_command, &saved_plan);
+    run_undo_save(a, s->undo_command, saved_plan);
     if (mount_has_failed_at_close(a->mount)) {
         bool hides_reason = a->stderr_is_terminal && a->options->quiet;
         run_say("a write was refused or held when its file was closed; %s",

@@ -78,12 +78,12 @@ static void tell_running(GString *report, const GArray *moves, const char *why_u
 }
 
 /* The plan has the running moves too, so that the next mount takes over their throttle. */
-static void save_plan(const struct app *a, const GArray *moves, const char *command, GString *report)
+static char *save_plan(const struct app *a, const GArray *moves, const char *command, GString *report)
 {
     g_autoptr(Bytes) plan = reassignment_encode(moves, NULL);
     g_autofree char *text = g_strconcat(plan->data, "\n", NULL), *path = run_save(a->source.name, &saved_plan, text);
     if (!path)
-        return;
+        return NULL;
     const struct move_limits limits = mover_limits(kafka_policy_admin(cluster_policy(a->cluster))->mover);
     g_autoptr(GString) script = g_string_new(NULL);
     if (limits.rate.bytes > 0)
@@ -93,9 +93,10 @@ static void save_plan(const struct app *a, const GArray *moves, const char *comm
     g_string_append(script, "cat \"$0\" > admin/reassign_partitions && cat .state/settled > /dev/null");
     g_autofree char *script_word = text_shell_word(script->str), *path_word = text_shell_word(path);
     tell(report, "to continue the moves: %s -- sh -c %s %s", command, script_word, path_word);
+    return g_steal_pointer(&path);
 }
 
-bool run_moves_report(const struct app *a, const char *command)
+bool run_moves_report(const struct app *a, const char *command, char **ret_plan)
 {
     struct mover *mover = kafka_policy_admin(cluster_policy(a->cluster))->mover;
     g_autoptr(GString) report = g_string_new(NULL);
@@ -119,7 +120,7 @@ bool run_moves_report(const struct app *a, const char *command)
     move_queue_list(&state->queue, /* waiting= */ true, moves);
     reassignment_keep_last(moves);
     if (moves->len > 0)
-        save_plan(a, moves, command, report);
+        *ret_plan = save_plan(a, moves, command, report);
     g_autofree char *path = run_save(a->source.name, &saved_report, report->str);
     if (path)
         run_say("this report is saved in %s", path);

@@ -75,17 +75,30 @@ char *run_undo_command(const struct options *o, const struct source *source)
 
 /* ---- the script ---- */
 
-void run_undo_save(const struct app *a, const char *command)
+/* Once the script has taken the moves back, no greeting may offer the plan that continues them. */
+static char *retire_plan_command(const char *plan)
+{
+    g_autofree char *undone = g_strconcat(plan, ".undone", NULL);
+    g_autofree char *from = text_shell_word(plan), *to = text_shell_word(undone);
+    return g_strdup_printf("[ ! -e %s ] || mv %s %s", from, from, to);
+}
+
+void run_undo_save(const struct app *a, const char *command, const char *plan)
 {
     struct undo_script *undo = kafka_policy_admin(cluster_policy(a->cluster))->undo;
     enum cluster_change change = undo ? undo_script_change(undo) : CLUSTER_UNCHANGED;
     if (change == CLUSTER_UNCHANGED)
         return;
-    g_autofree char *text = undo_script_text(undo, a->mirror);
+    g_autofree char *last_step = plan ? retire_plan_command(plan) : NULL;
+    g_autofree char *text = undo_script_text(undo, a->mirror, last_step);
     g_autofree char *path = run_save(a->source.name, &(struct saved_kind){"the undo script", "undo", ".sh"}, text);
     if (!path)
         return;
     g_autofree char *word = text_shell_word(path);
-    run_say("the cluster %s changed. To undo that: %s -- sh %s", change == CLUSTER_CHANGED ? "was" : "may have been",
-            command, word);
+    const char *was = change == CLUSTER_CHANGED ? "was" : "may have been";
+    if (undo_script_has_commands(undo))
+        run_say("the cluster %s changed. To undo that: %s -- sh %s", was, command, word);
+    else
+        run_say("the cluster %s changed, and the script has no step that takes this back. It has only comments: cat %s",
+                was, word);
 }

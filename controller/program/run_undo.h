@@ -6,5 +6,5 @@
  * before changing the directory. To be freed. */
 char *run_undo_command(const struct options *o, const struct source *source);
 /* After the unmount: if the cluster may have been changed, saves the script, and says how to run it with that command.
- */
-void run_undo_save(const struct app *a, const char *command);
+ * `plan` is the file from run_moves_report(), or NULL. */
+void run_undo_save(const struct app *a, const char *command, const char *plan);

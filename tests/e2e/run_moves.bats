@@ -49,6 +49,23 @@ START='echo 1K >.state/admin/throttle; echo 1 >.state/admin/max_moves; cat $W/pl
     [[ $(screen) != *moves* && $(screen) != *throttle* ]]
 }
 
+@test "no greeting offers a plan that has been undone, and the script names the throttle that the first mount left" {
+    prepare
+    run -1 "$KAFKAFS" -o write --run "$LIVE" -- sh -c "$START"
+    run -0 "$KAFKAFS" -o write --run "$LIVE" -- sh "$XDG_STATE_HOME"/kafkafs/undo-*
+    is "$(replicas)" '1 1 1'
+    [[ $output == *'a throttle is still set in the cluster: config/topics/t'* && $(configs) == *replicas* ]]
+    open_terminal
+    enter '"$KAFKAFS" --run $LIVE'
+    sees 'is read-only*inner 0>'
+    [[ $(screen) != *'have not been made'* ]]
+}
+
+@test "a script that has only comments is saved, but not offered" {
+    run -0 "$KAFKAFS" -o write --run "$LIVE" -- mkdir admin/delete_topics/orders
+    [[ $output == *"It has only comments: cat $XDG_STATE_HOME/kafkafs/undo-"* && $output != *'To undo that'* ]]
+}
+
 @test "no report is saved for a finished plan, or for running moves without a throttle" {
     prepare
     "$KAFKAFS" -o write --run "$LIVE" -- sh -c 'cat $W/plan >admin/reassign_partitions'

@@ -1,9 +1,11 @@
 # The script .state/undo. tests/live runs it on a real Kafka.
+# shellcheck disable=SC2129 # Each append must be a write of its own.
 load ../lib/mount
 
 setup() {
     new_cluster
     start_kafkafs -o guard
+    export XDG_STATE_HOME=$W/state
     topic t '{"0":[1,2],"1":[2,3]}'
     settle
     cd "$M" || return
@@ -48,6 +50,53 @@ move() {
     is "$output" "" "skipped steps"
     is "$(config topics/t)" '{"retention.ms":"-1","segment.ms":"5"}'
     is "$(assigned t 0) $(assigned t 1)" "1,2 2,3"
+}
+
+# steps KEY: the values that the script writes to the key, in its order. A removal shows as a dash.
+steps() { sed -n "s/^then echo '\?$1=\([0-9]*\).*/\1/p" .state/undo | sed 's/^$/-/' | xargs; }
+
+@test "consecutive writes of one key are one step, so the script does not pass through a typo" {
+    topic u '{"0":[1]}'
+    printf '%s\n' flush.ms=1 max.message.bytes=10 | cat >>config/topics/t
+    echo max.message.bytes=5 >>config/topics/u
+    echo max.message.bytes=20 >>config/topics/t
+    echo max.message.bytes=2000000 >>config/topics/t
+    echo max.message.bytes= >>config/topics/u
+    is "$(steps max.message.bytes) / $(steps flush.ms)" '- / -'
+    grep 'what undoes it: echo max.message.bytes=20 >> config/topics/t' .state/events
+    run -0 undo
+    is "$(config topics/t)$(config topics/u)" '{}{}'
+    [[ $output != *skipped* ]]
+}
+
+@test "writes are not merged across another key, another client, a new topic, or for a throttle" {
+    echo segment.ms=1 >>config/topics/t
+    echo flush.ms=1 >>config/topics/t
+    echo segment.ms=2 >>config/topics/t
+    is "$(steps segment.ms)" '1 -'
+    echo flush.messages=1 >>config/topics/t
+    "$KAFKAFS" -o write --run "kafka://$(<.state/bootstrap)" -- sh -c 'echo flush.ms=7 >>config/topics/t'
+    echo flush.messages=2 >>config/topics/t
+    is "$(steps flush.messages)" '1 -'
+    echo leader.replication.throttled.rate=1 >>config/brokers/1
+    echo leader.replication.throttled.rate=2 >>config/brokers/1
+    is "$(steps leader.replication.throttled.rate)" '1 -'
+    topic u '{"0":[1]}' && settle
+    echo index.interval.bytes=1 >>config/topics/u
+    mkdir admin/delete_topics/u && settle
+    "$KAFKAFS" -o write --run "kafka://$(<.state/bootstrap)" -- sh -c \
+        'echo "{\"partitions\":1,\"replication_factor\":1,\"config\":{\"index.interval.bytes\":\"1\"}}" >brokers/topics/u'
+    echo index.interval.bytes=2 >>config/topics/u
+    is "$(steps index.interval.bytes)" '1 -'
+}
+
+@test "the script says if it leaves a throttle in the cluster" {
+    echo leader.replication.throttled.rate=1 >>config/brokers/1
+    echo leader.replication.throttled.rate=1 >>config/brokers/2
+    cat .state/undo >"$W/script"
+    echo leader.replication.throttled.rate=2 >>config/brokers/2
+    run -0 dash -eu "$W/script"
+    is "${lines[-1]}" 'a throttle is still set in the cluster: config/brokers/2'
 }
 
 @test "keys that bound each other are restored in an order that Kafka accepts" {
