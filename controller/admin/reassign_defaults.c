@@ -5,7 +5,6 @@
 #include "controller/readers/fallback.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
-#include "fs/tree/path.h"
 
 /* One broker's defaults for the protected keys. A value is NULL if it is unknown. */
 struct defaults {
@@ -117,10 +116,7 @@ static void drop_overridden(const struct admin *a, GHashTable *worse)
     g_autoptr(GPtrArray) topics = text_sorted_keys(worse);
     g_autoptr(GHashTable) reread = query_reread_overrides(a->write->query, topics, keys, NULL);
     for (guint i = 0; i < topics->len; i++) {
-        g_autofree char *path = path_join("/config/topics", topics->pdata[i]);
-        g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-        g_autoptr(GHashTable) stored = config_pairs(data);
-        GHashTable *overrides = reread ? g_hash_table_lookup(reread, topics->pdata[i]) : stored;
+        GHashTable *overrides = g_hash_table_lookup(reread, topics->pdata[i]);
         GArray *list = g_hash_table_lookup(worse, topics->pdata[i]);
         for (guint k = list->len; overrides && k-- > 0;)
             if (g_hash_table_contains(overrides, g_array_index(list, struct worsening, k).key))

@@ -158,7 +158,8 @@ static void append_unread_brokers(const struct check *c, GString *out)
     else if (running->len > 0)
         g_string_append_printf(out, "log dirs of brokers %s%s (-b server.properties), ", running->str, except);
     if (down->len > 0 && (has_local || *except))
-        g_string_append_printf(out, "log dirs of brokers that are not registered (%s), ", down->str);
+        g_string_append_printf(out, "log dirs of brokers that are %snot registered (%s), ",
+                c->dialect.kraft ? "fenced or " : "", down->str);
 }
 
 static void append_unread_caches(const struct check *c, GString *out)

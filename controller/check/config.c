@@ -182,6 +182,9 @@ static bool broker_has_retired(struct look *l)
 {
     const struct entity *e = l->thing;
     int32_t id;
+    g_autofree char *registration = g_strconcat("/kraft/brokers/", e->name, NULL);
+    if (l->check->dialect.kraft && mirror_exists(l->check->tree, registration)) /* broker-fenced-unused reports it. */
+        return false;
     return e->config && e->config->child && broker_name(l, &id) && id >= 0 && !is_live(l->check, id) &&
            !l->check->unlisted && !g_hash_table_contains(l->check->hosts, GINT_TO_POINTER(id)) && wait_for(l, e->name);
 }

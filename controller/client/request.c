@@ -73,8 +73,10 @@ void request_send_to(Request *r, struct client *client, struct mirror *tree, int
         request_send(r, client);
         return;
     }
+    if (!why)
+        why = g_strconcat("it is ", lookup_absence(tree, broker), NULL);
     begin(r);
-    answered(&r->question, NULL, err == ENOENT ? ETIMEDOUT : err, why ? why : "it is not registered");
+    answered(&r->question, NULL, err == ENOENT ? ETIMEDOUT : err, why);
 }
 
 const struct MetadataResponseBroker *metadata_find_broker(const struct MetadataResponse *listed, int32_t broker)

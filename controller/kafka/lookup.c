@@ -1,6 +1,7 @@
 #include "controller/kafka/lookup.h"
 
 #include <string.h>
+#include "controller/kafka/dialect.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -77,6 +78,16 @@ static cJSON *read_json(struct mirror *m, const char *parent, int32_t broker)
     g_autofree char *path = g_strdup_printf("%s/%d", parent, broker);
     g_autoptr(Bytes) data = lookup_data(m, path);
     return data ? json_parse(data->data, data->len, NULL) : NULL;
+}
+
+/* Brokers list the fenced ones only from Kafka 4.0 on. */
+const char *lookup_absence(struct mirror *m, int32_t broker)
+{
+    g_autofree char *path = g_strdup_printf("/kraft/brokers/%d", broker);
+    const struct dialect d = dialect_of(m);
+    if (d.kraft && mirror_exists(m, path))
+        return "fenced";
+    return d.kraft && d.admin_api && !dialect_is_kafka4(&d) ? "fenced or not registered" : "not registered";
 }
 
 /* A metadata log has the log dirs in the registration; other trees have only the dynamic setting. */
@@ -240,11 +251,24 @@ void reassignment_keep_last(GArray *entries)
     }
 }
 
+const char *lookup_dependents(const char *topic)
+{
+    static const char *const internal[][2] = {
+            {"__consumer_offsets", "all consumer groups keep their offsets"},
+            {"__transaction_state", "all transactional producers keep their transactions"},
+            {"__share_group_state", "all share groups keep their progress"},
+            {"__remote_log_metadata", "the brokers keep track of all data in Tiered Storage"},
+            {"__cluster_metadata", "the controllers keep all metadata"},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(internal); i++)
+        if (strcmp(topic, internal[i][0]) == 0)
+            return internal[i][1];
+    return NULL;
+}
+
 bool lookup_is_internal(const char *topic)
 {
-    static const char *const names[] = {"__consumer_offsets", "__transaction_state", "__share_group_state",
-            "__remote_log_metadata", "__cluster_metadata", NULL};
-    return g_strv_contains(names, topic);
+    return lookup_dependents(topic) != NULL;
 }
 
 char *partition_name(const char *topic, int32_t partition)

@@ -18,6 +18,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(cJSON, cJSON_Delete)
 /* A reference to the node's data; NULL: null data, or no node. */
 struct bytes *lookup_data(struct mirror *m, const char *path);
 bool lookup_is_internal(const char *topic);
+/* Returns who depends on an internal topic, as words that can follow "in which". Returns NULL for any other topic. */
+const char *lookup_dependents(const char *topic);
 bool lookup_topic_exists(struct mirror *m, const char *topic);
 /* Returns whether the topic's znode exists and has never had a partition, as after `mkdir`. A topic that has only lost
  * its assignment is not bare, because its partitions still have their states. */
@@ -32,6 +34,9 @@ bool lookup_deletion_has_started(struct mirror *m, const char *topic);
 bool lookup_is_migrating(struct mirror *m);
 
 bool lookup_is_registered(struct mirror *m, int32_t broker);
+/* Returns what a message calls a broker that `brokers/ids` lacks: "fenced" if KRaft still has its registration, "not
+ * registered" if not, and both if the cluster does not tell. */
+const char *lookup_absence(struct mirror *m, int32_t broker);
 /* Does the tree say that the broker takes no new replicas? */
 bool lookup_is_cordoned(struct mirror *m, int32_t broker);
 /* The registered brokers (int32_t), ascending. */

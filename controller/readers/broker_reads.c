@@ -5,6 +5,24 @@ Request *broker_ping(struct query *q, int32_t broker)
     return query_send(q, broker, metadata_request());
 }
 
+GPtrArray *brokers_ping(struct query *q, GHashTable *brokers)
+{
+    GPtrArray *pings = g_ptr_array_new();
+    g_autoptr(GArray) ids = ids_sorted_keys(brokers);
+    for (guint k = 0; q->facts.remote_brokers && k < ids->len; k++)
+        g_ptr_array_add(pings, broker_ping(q, g_array_index(ids, int32_t, k)));
+    return pings;
+}
+
+void brokers_find_silent(const GPtrArray *pings, GHashTable *silent)
+{
+    for (guint k = 0; k < pings->len; k++) {
+        Request *ping = pings->pdata[k];
+        if (!request_wait(ping))
+            g_hash_table_add(silent, GINT_TO_POINTER(ping->broker));
+    }
+}
+
 Request *broker_ask_topic(struct query *q, int32_t broker, const char *topic)
 {
     Request *r = metadata_request();

@@ -1,6 +1,6 @@
 #pragma once
 /* Reading from live brokers: the stages of live_reader (inventory.h), and further checks that callers use directly. */
-#include "controller/readers/inventory.h"
+#include "controller/readers/hidden_topics.h"
 
 /* ---- live_topics.c ---- */
 bool live_topics(struct query *q, struct inventory *v, const topic_names *names);
@@ -11,11 +11,6 @@ void live_second_opinion(struct query *q, struct inventory *v);
 void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const topic_names *names);
 /* Removes each of the named topics that some responding broker does not know. */
 void live_drop_unknown_topics(struct query *q, struct inventory *v, const topic_names *names);
-/* Returns whether the user may lack the permission to describe all topics. Metadata then omits topics without an
- * error. */
-bool live_hides_topics(struct query *q);
-/* Fails the query unless it can show that no topic is missing. Call it after `logs`. */
-void live_check_complete(struct query *q, const struct inventory *v);
 
 /* ---- live_logs.c ---- */
 void live_logs(struct query *q, struct inventory *v);

@@ -265,22 +265,3 @@ void live_add_topics(struct query *q, struct inventory *v, int32_t broker, const
     }
     inventory_sort(v);
 }
-
-bool live_hides_topics(struct query *q)
-{
-    const struct MetadataResponse *m = query_ask_any(q, access_probe_request(q->tree), -1);
-    return !m || access_probe_refused(m);
-}
-
-/* DescribeLogDirs shows every topic, whatever the topics' ACLs. If a broker has not reported its logs, the user must be
- * allowed to describe all topics instead. */
-void live_check_complete(struct query *q, const struct inventory *v)
-{
-    bool searched = true;
-    WIRE_FOREACH (t, v->topics)
-        query_fail_with(q, t->unknown);
-    WIRE_FOREACH (b, v->brokers)
-        searched &= b->no_logs.err == 0 && b->has_logs;
-    if (q->failure.err == 0 && !searched && live_hides_topics(q))
-        query_fail(q, EACCES, "topics may be hidden: this user needs the Describe permission on all topics");
-}

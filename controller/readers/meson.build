@@ -3,8 +3,9 @@ readers_uses = [bootstrap_dep, broker_dep, client_dep, config_dep, kafka_dep, pl
 libreaders = static_library('kafka_readers', files(
     'broker_reads.c', 'disk_space.c', 'facts.c', 'fallback.c', 'fetch.c', 'fields.c', 'group.c', 'group_access.c',
     'group_barrier.c', 'group_list.c', 'group_lookup.c', 'group_members.c', 'group_offsets.c', 'group_proof.c',
-    'groups.c', 'hosted_groups.c', 'hosted_reader.c', 'inventory.c', 'live_logs.c', 'live_partitions.c', 'live_reader.c',
+    'groups.c', 'hidden_topics.c',
+    'hosted_groups.c', 'hosted_reader.c', 'inventory.c', 'live_logs.c', 'live_partitions.c', 'live_reader.c',
     'live_topics.c', 'offsets_topic.c', 'plan_facts.c', 'probe_ids.c', 'query.c', 'quorum.c', 'readers.c', 'reread.c',
-    'series.c', 'settings.c', 'stored_groups.c', 'unclean.c', 'usage.c', 'usage_list.c'),
+    'series.c', 'settings.c', 'stored_groups.c', 'topic_users.c', 'unclean.c', 'usage.c', 'usage_list.c'),
     include_directories: root, dependencies: readers_uses)
 readers_dep = declare_dependency(link_with: libreaders, dependencies: readers_uses)

@@ -102,12 +102,12 @@ int32_t offsets_count_in_log_dirs(struct query *q, const GPtrArray *asked)
 {
     enum { MAX_PARTITIONS = 1000 };
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
-    int32_t partitions[MAX_PARTITIONS], count = 0;
-    for (int32_t k = 0; k < MAX_PARTITIONS; k++)
+    int32_t partitions[MAX_PARTITIONS + 1], count = 0; /* The last one shows whether the topic has more. */
+    for (int32_t k = 0; k <= MAX_PARTITIONS; k++)
         partitions[k] = k;
     for (guint k = 0; k < asked->len; k++) {
         const Request *metadata = asked->pdata[k];
-        g_ptr_array_add(requests, broker_ask_logs(q, metadata->broker, OFFSETS_TOPIC, partitions, MAX_PARTITIONS));
+        g_ptr_array_add(requests, broker_ask_logs(q, metadata->broker, OFFSETS_TOPIC, partitions, MAX_PARTITIONS + 1));
     }
     for (guint k = 0; k < requests->len; k++) {
         const struct DescribeLogDirsResponse *r = request_wait(requests->pdata[k]);
@@ -119,6 +119,11 @@ int32_t offsets_count_in_log_dirs(struct query *q, const GPtrArray *asked)
                     if (strcmp(t->Name, OFFSETS_TOPIC) == 0)
                         count = MAX(count, MIN(log->PartitionIndex, MAX_PARTITIONS) + 1);
     }
+    if (count > MAX_PARTITIONS)
+        query_fail(q, EOPNOTSUPP,
+                "groups may be missing: " OFFSETS_TOPIC
+                " has more than %d partitions, and the cluster does not show them to this user",
+                MAX_PARTITIONS);
     return count;
 }
 

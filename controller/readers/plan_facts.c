@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include "controller/readers/disk_space.h"
+#include "controller/readers/hidden_topics.h"
 #include "controller/readers/reread.h"
 #include "fs/base/explain.h"
 
@@ -46,6 +47,14 @@ static bool searches_all(struct query *q, struct plan_needs needs)
     return !needs.drained && !needs.topic;
 }
 
+/* A dead broker cannot list its logs, and may have the only copy of a hidden topic. */
+static int check_access_to_topics(struct query *q, char **ret_why)
+{
+    check_topic_access(q);
+    struct failure failure = query_take_failure(q);
+    return failure.err == 0 ? 0 : explain(failure.err, ret_why, "%s", failure.why);
+}
+
 /* A drained broker that has just crashed is still registered, and counts as dead. */
 static int find_hidden_topics(struct query *q, struct plan_needs needs, const GPtrArray *requests, struct draft *d)
 {
@@ -65,6 +74,9 @@ static int find_hidden_topics(struct query *q, struct plan_needs needs, const GP
         else if (drained || all)
             err = check_log_dirs(q, r, &d->why);
     }
+    bool drains_dead_broker = all && needs.drained;
+    if (err == 0 && drains_dead_broker)
+        err = check_access_to_topics(q, &d->why);
     return err;
 }
 

@@ -102,17 +102,37 @@ int query_reread_unknown(struct query *q, const char *part, const char *path, co
     return err != 0 || !q->facts.polled ? err : tree_unreadable(q->tree, path, what, ret_why);
 }
 
-GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, const char *const *keys, char **ret_why)
+static void add_stored_overrides(struct mirror *tree, const GPtrArray *topics, GHashTable *all, char **ret_why)
 {
-    if (!q->facts.polled)
+    for (guint i = 0; i < topics->len; i++) {
+        g_autofree char *path = path_join("/config/topics", topics->pdata[i]);
+        g_autoptr(Bytes) data = lookup_data(tree, path);
+        bool is_first_gap = g_hash_table_size(all) == i;
+        if (tree_unreadable(tree, path, "topic configs", is_first_gap ? ret_why : NULL) == 0)
+            g_hash_table_replace(all, g_strdup(topics->pdata[i]), config_pairs(data));
+    }
+}
+
+Request *overrides_send(struct query *q, const GPtrArray *topics, const char *const *keys)
+{
+    if (!q->facts.polled || topics->len == 0)
         return NULL;
-    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
-    g_autoptr(Request) r = request_new(&DescribeConfigsRequest_message, /* the first with ConfigSource */ 1);
+    Request *r = request_new(&DescribeConfigsRequest_message, /* the first with ConfigSource */ 1);
     for (guint i = 0; i < topics->len; i++)
         describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], keys);
     r->question.fixed_timeout = true;
     r->question.timeout_ms = (int)MAX(deadline_of(q) - monotonic_ms(), 1);
     request_send_to(r, q->readers->config.client, q->tree, q->readers->polled_broker);
+    return r;
+}
+
+GHashTable *overrides_read(struct query *q, const GPtrArray *topics, Request *r, char **ret_why)
+{
+    GHashTable *all = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_hash_table_unref);
+    if (!r) {
+        add_stored_overrides(q->tree, topics, all, ret_why);
+        return all;
+    }
     const struct DescribeConfigsResponse *response = request_await_response(r);
     for (int32_t i = 0; response && i < response->Results.n; i++) {
         const struct DescribeConfigsResponse_DescribeConfigsResult *result = &response->Results.items[i];
@@ -128,6 +148,12 @@ GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, con
         explain(0, ret_why, "the cluster has not told the config of every topic%s%s", response ? "" : ": ",
                 response ? "" : r->why);
     return all;
+}
+
+GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, const char *const *keys, char **ret_why)
+{
+    g_autoptr(Request) r = overrides_send(q, topics, keys);
+    return overrides_read(q, topics, r, ret_why);
 }
 
 struct route query_route(const struct query *q, int32_t broker)

@@ -36,8 +36,12 @@ int query_reread_unknown(struct query *q, const char *part, const char *path, co
 
 /* The poller refreshes topic configs slowly, so this asks for `keys` (ended by NULL) of all `topics` (char*) in one
  * request. It returns a table from each topic to its overrides (char* -> char*), without the topics that the broker did
- * not describe. It returns NULL if the tree is not polled, and so is current. */
+ * not describe. A tree that is not polled is current, so the overrides then come from it, with all their keys. */
 GHashTable *query_reread_overrides(struct query *q, const GPtrArray *topics, const char *const *keys, char **ret_why);
+/* Its two halves, so that the caller can send other requests before it waits. The caller frees the request, which is
+ * NULL if none is needed. */
+Request *overrides_send(struct query *q, const GPtrArray *topics, const char *const *keys);
+GHashTable *overrides_read(struct query *q, const GPtrArray *topics, Request *r, char **ret_why);
 
 /* Returns the route for a request that makes or validates a change, with the query's deadline. */
 struct route query_route(const struct query *q, int32_t broker);

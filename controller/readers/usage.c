@@ -7,6 +7,10 @@
 #include "controller/kafka/staged.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
+#include "controller/readers/reread.h"
+#include "controller/readers/topic_users.h"
+
+#define REMOTE_STORAGE "remote.storage.enable"
 
 static struct topic_usage *wanted_at(const struct usage *u, guint k)
 {
@@ -60,10 +64,10 @@ static bool may_hide_messages(const struct partition_info *p)
 /* Returns an upper bound, because Kafka deletes only whole segments. A size cannot be converted to an offset, so all
  * messages count if the log may exceed retention.bytes. A size of 0 for a log with messages means that no size was
  * staged, and counts as unknown. */
-static int64_t count_expiring(const struct topic_usage *wanted, const struct partition_info *p, bool tiered)
+static int64_t count_expiring(const struct topic_usage *wanted, const struct partition_info *p)
 {
     const struct replica_info *leader = partition_replica(p, p->leader);
-    int64_t bytes = leader && !tiered ? leader->bytes : UNKNOWN, messages = p->end - p->start;
+    int64_t bytes = leader && wanted->tiering == TIERING_OFF ? leader->bytes : UNKNOWN, messages = p->end - p->start;
     if (wanted->retention_bytes >= 0 && (bytes <= 0 || bytes >= wanted->retention_bytes))
         return messages;
     if (wanted->retention_ms < 0)
@@ -73,18 +77,49 @@ static int64_t count_expiring(const struct topic_usage *wanted, const struct par
     return CLAMP(p->at_time - p->start, 0, messages);
 }
 
-/* With tiered storage, the local logs hold only a part of the topic. */
-static bool is_tiered(const struct query *q, const char *topic)
+/* Returns the names of the topics for which Tiered Storage matters. */
+static GPtrArray *topics_with_sizes(const struct usage *u)
 {
-    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
-    g_autoptr(Bytes) data = lookup_data(q->tree, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
-    return requirements_is_true(config, "remote.storage.enable");
+    GPtrArray *topics = g_ptr_array_new();
+    for (guint k = 0; k < u->topics->len; k++)
+        if (u->detail == USAGE_ALL || wanted_at(u, k)->retention_bytes >= 0)
+            g_ptr_array_add(topics, wanted_at(u, k)->name);
+    return topics;
+}
+
+static void read_tiering(struct query *q, const struct usage *u, const GPtrArray *topics, Request *request)
+{
+    g_autoptr(GHashTable) overrides = overrides_read(q, topics, request, NULL);
+    for (guint k = 0; k < u->topics->len; k++) {
+        GHashTable *config = g_hash_table_lookup(overrides, wanted_at(u, k)->name);
+        if (config)
+            wanted_at(u, k)->tiering = requirements_is_true(config, REMOTE_STORAGE) ? TIERING_ON : TIERING_OFF;
+    }
+}
+
+/* Only the time of expiry needs this, and Kafka tells it only from 3.0 on. So its absence is no failure. */
+static void read_last_writes(struct query *q, const struct usage *u, const struct inventory *v)
+{
+    struct inventory aging = {.brokers = v->brokers};
+    for (guint k = 0; k < u->topics->len; k++) {
+        const struct topic_info *t = inventory_topic(v, wanted_at(u, k)->name);
+        if (t && wanted_at(u, k)->retention_ms >= 0 && wanted_at(u, k)->messages > 0)
+            *wire_add(q->memory, aging.topics) = *t;
+    }
+    inventory_sort(&aging);
+    struct failure earlier = query_take_failure(q);
+    if (aging.topics.n > 0 && q->facts.remote_brokers)
+        q->reader->offsets(q, &aging, OFFSET_LAST_WRITE);
+    q->failure = earlier;
+    for (guint k = 0; k < u->topics->len; k++) {
+        const struct topic_info *t = inventory_topic(&aging, wanted_at(u, k)->name);
+        if (t)
+            wanted_at(u, k)->last_write_ms = topic_last_write_ms(t);
+    }
 }
 
 static void count(struct query *q, const struct topic_info *t, struct topic_usage *wanted)
 {
-    bool tiered = wanted->retention_bytes >= 0 && is_tiered(q, t->name);
     query_fail_with(q, t->unknown);
     wanted->messages = topic_messages(t);
     if (wanted->messages == UNKNOWN)
@@ -93,7 +128,7 @@ static void count(struct query *q, const struct topic_info *t, struct topic_usag
     wanted->expiring = wanted->ends = 0;
     WIRE_FOREACH (p, t->partitions) {
         wanted->ends = add_saturating(wanted->ends, p->end);
-        wanted->expiring = add_saturating(wanted->expiring, count_expiring(wanted, p, tiered));
+        wanted->expiring = add_saturating(wanted->expiring, count_expiring(wanted, p));
         wanted->ages_unknown |= p->is_guess;
         if (wanted->empty && may_hide_messages(p)) {
             query_fail(q, EBUSY, "%s-%d is under-replicated, and may have messages that are not committed", t->name,
@@ -127,6 +162,10 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
     if (logs)
         live_logs_read(q, v, logs);
     live_find_stalled(q, v);
+}
+
+static void count_all(struct query *q, struct usage *u, const struct inventory *v)
+{
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_usage *wanted = wanted_at(u, k);
         const struct topic_info *t = inventory_topic(v, wanted->name);
@@ -136,6 +175,8 @@ static void read_messages(struct query *q, struct usage *u, struct inventory *v)
         if (u->detail == USAGE_ALL)
             wanted->last_write_ms = topic_last_write_ms(t);
     }
+    if (u->detail != USAGE_ALL)
+        read_last_writes(q, u, v);
 }
 
 static void read_groups(struct query *q, struct usage *u)
@@ -147,14 +188,16 @@ static void read_groups(struct query *q, struct usage *u)
         check_topics_known(q, g);
     if (q->failure.err != 0)
         return;
-    for (guint k = 0; k < u->topics->len; k++)
-        wanted_at(u, k)->groups = g_ptr_array_new_with_free_func(g_free);
-    WIRE_FOREACH (g, groups) {
-        g_autoptr(GHashTable) topics = group_topics(g);
-        for (guint k = 0; k < u->topics->len; k++)
-            if (g_hash_table_contains(topics, wanted_at(u, k)->name))
-                g_ptr_array_add(
-                        wanted_at(u, k)->groups, g_strconcat(g->name, g->members.n > 0 ? " (active)" : "", NULL));
+    g_autoptr(TopicUsers) index = topic_users_new(&groups);
+    for (guint k = 0; k < u->topics->len; k++) {
+        struct topic_usage *wanted = wanted_at(u, k);
+        g_autoptr(GPtrArray) users = topic_users_of(index, wanted->name);
+        wanted->groups = g_ptr_array_new_with_free_func(g_free);
+        for (guint i = 0; i < users->len; i++) {
+            const struct group *g = users->pdata[i];
+            g_ptr_array_add(wanted->groups, g_strconcat(g->name, g->members.n > 0 ? " (active)" : "", NULL));
+            wanted->holds_state |= topic_holds_state_of(wanted->name, g);
+        }
     }
     for (guint k = 0; k < u->topics->len; k++) {
         if (wanted_at(u, k)->groups->len > 0)
@@ -177,9 +220,14 @@ void usage_read(struct query *q, struct usage *u)
     struct inventory v;
     if (u->topics->len == 0 && !u->find_hidden)
         return;
-    bool described = read_topics(q, u, &v), wants_groups = u->detail == USAGE_ALL;
+    g_autoptr(GPtrArray) sized = topics_with_sizes(u);
+    g_autoptr(Request) of_tiering = overrides_send(q, sized, (const char *[]){REMOTE_STORAGE, NULL});
+    bool described = read_topics(q, u, &v), wants_groups = u->detail >= USAGE_GROUPS && u->topics->len > 0;
     if (described)
         read_messages(q, u, &v);
+    read_tiering(q, u, sized, of_tiering);
+    if (described)
+        count_all(q, u, &v);
     for (guint k = 0; k < u->topics->len; k++) {
         const struct topic_info *t = described ? inventory_topic(&v, wanted_at(u, k)->name) : NULL;
         if (t && u->detail == USAGE_ALL)

@@ -3,6 +3,9 @@
  * uses the same readers as the files of `.state`. */
 #include "controller/readers/query.h"
 
+/* With Tiered Storage, the brokers' logs hold only a part of a topic. */
+enum tiering { TIERING_UNKNOWN, TIERING_OFF, TIERING_ON };
+
 /* A negative number means that the value is unknown. */
 struct topic_usage {
     char *name;
@@ -16,14 +19,17 @@ struct topic_usage {
     bool ages_unknown;     /* `expiring` includes messages whose age a clone does not know */
     int64_t bytes;         /* the size of all replicas; only with USAGE_ALL */
     int64_t ends;          /* the sum of the end offsets: an upper bound of the messages ever written */
-    int64_t last_write_ms; /* only with USAGE_ALL */
+    int64_t last_write_ms; /* only with USAGE_ALL, or with `retention_ms` */
+    enum tiering tiering;  /* only with USAGE_ALL, or with `retention_bytes` */
+    bool holds_state;      /* Kafka Streams keeps the state of one of `groups` in it */
     GPtrArray *groups;     /* the names (char*) of the groups that use the topic; NULL if unknown */
 };
 
 enum usage_detail {
     USAGE_MESSAGES,
     USAGE_READERS, /* also the groups, unless all topics are empty */
-    USAGE_ALL,     /* also the last write and the groups, in any case */
+    USAGE_GROUPS,  /* also the groups of empty topics */
+    USAGE_ALL,     /* also the sizes and the last write */
 };
 
 struct usage {

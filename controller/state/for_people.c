@@ -21,7 +21,8 @@ bool begin_file_for_people(struct state_file *f)
 static const char *shorten_reason(struct query *q, const char *reason)
 {
     static const char *const replacements[][2] = {
-            {"\\w+Request to broker (\\d+) failed: it is not registered", "broker \\1 is down"},
+            {"\\w+Request to broker (\\d+) failed: it is (fenced or not registered|fenced|not registered)",
+                    "broker \\1 is down"},
             {"\\w+Request to broker (\\d+) failed[^:]*: ", "broker \\1: "},
             {" \\(the other replicas hold \\d+ bytes\\)", ""},
     };

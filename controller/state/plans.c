@@ -2,6 +2,7 @@
 #include <errno.h>
 #include "controller/admin/mover/mover.h"
 #include "controller/plans/plans.h"
+#include "controller/readers/hidden_topics.h"
 #include "controller/readers/plan_facts.h"
 #include "controller/readers/reread.h"
 #include "controller/state/files.h"
@@ -98,7 +99,8 @@ static struct broker_ids *parse_brokers(const char *name)
     return broker_ids_new(ids, n);
 }
 
-static bool has_brokers(struct mirror *m, const struct broker_ids *brokers)
+/* Returns the first of the brokers that neither runs nor has a replica, or -1. */
+static int32_t first_unknown(struct mirror *m, const struct broker_ids *brokers)
 {
     g_autoptr(GArray) known = NULL;
     for (uint32_t i = 0; i < brokers->n; i++) {
@@ -107,26 +109,36 @@ static bool has_brokers(struct mirror *m, const struct broker_ids *brokers)
         if (!known)
             known = drain_brokers(m);
         if (!g_array_binary_search(known, &brokers->id[i], id_compare, NULL))
-            return false;
+            return brokers->id[i];
     }
-    return true;
+    return -1;
 }
 
-static bool find_brokers(struct query *q, const struct broker_ids *brokers)
+static int32_t find_unknown(struct query *q, const struct broker_ids *brokers)
 {
-    return has_brokers(q->tree, brokers) || (look_again(q, "/brokers/topics") && has_brokers(q->tree, brokers));
+    int32_t unknown = first_unknown(q->tree, brokers);
+    return unknown >= 0 && look_again(q, "/brokers/topics") ? first_unknown(q->tree, brokers) : unknown;
+}
+
+static void explain_unknown_broker(struct state_file *f, int32_t broker)
+{
+    struct query *q = f->query;
+    enum topic_access access = q->facts.polled ? check_none_hidden(q) : TOPICS_ALL_SHOWN;
+    explain_absence(f, query_format(q, "it names a broker that is %s and has no replica%s: see ls .state/plans/drain",
+                               lookup_absence(q->tree, broker), topic_access_words(access)));
 }
 
 /* The directory lists only the single brokers. */
 void read_drain_plans(struct state_file *f)
 {
     g_autoptr(BrokerIds) brokers = f->n == 1 ? parse_brokers(f->names[0]) : NULL;
+    int32_t unknown = brokers ? find_unknown(f->query, brokers) : -1;
     if (f->n == 0)
         list_brokers_to_drain(f);
     else if (!brokers)
         explain_absence(f, "the name must be a broker's id, or different ids with commas, such as 1,2");
-    else if (!find_brokers(f->query, brokers))
-        explain_absence(f, "it names a broker that is not registered and has no replica: see ls .state/plans/drain");
+    else if (unknown >= 0)
+        explain_unknown_broker(f, unknown);
     else if (f->question->query == STATE_READ)
         read_drain_plan(f, brokers);
     else

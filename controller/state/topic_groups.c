@@ -1,24 +1,7 @@
 /* `topics/T/groups`. */
 #include "controller/readers/groups.h"
+#include "controller/readers/topic_users.h"
 #include "controller/state/files.h"
-
-/* Topic -> the groups (struct group*) that use it, in their order. */
-static GHashTable *index_by_topic(const group_list *groups)
-{
-    GHashTable *index = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, (GDestroyNotify)g_ptr_array_unref);
-    WIRE_FOREACH (g, *groups) {
-        g_autoptr(GHashTable) topics = group_topics(g);
-        GHashTableIter it;
-        gpointer topic;
-        g_hash_table_iter_init(&it, topics);
-        while (g_hash_table_iter_next(&it, &topic, NULL)) {
-            if (!g_hash_table_contains(index, topic))
-                g_hash_table_insert(index, topic, g_ptr_array_new());
-            g_ptr_array_add(g_hash_table_lookup(index, topic), g);
-        }
-    }
-    return index;
-}
 
 /* Only these can use a topic without showing it. */
 static group_list find_rebalancing(struct query *q, const group_list *groups)
@@ -30,17 +13,17 @@ static group_list find_rebalancing(struct query *q, const group_list *groups)
     return found;
 }
 
-static void show_groups(struct state_file *f, const char *topic, GHashTable *index, const group_list *rebalancing)
+static void show_groups(struct state_file *f, const char *topic, const TopicUsers *index, const group_list *rebalancing)
 {
-    const GPtrArray *users = g_hash_table_lookup(index, topic);
-    for (guint k = 0; users && k < users->len; k++)
+    g_autoptr(GPtrArray) users = topic_users_of(index, topic);
+    for (guint k = 0; k < users->len; k++)
         g_string_append_printf(f->text, "%s\n", ((const struct group *)users->pdata[k])->name);
     WIRE_FOREACH (g, *rebalancing) {
         g_autoptr(GHashTable) topics = group_topics(g);
-        if (!g_hash_table_contains(topics, topic))
+        if (!g_hash_table_contains(topics, topic) && !topic_holds_state_of(topic, g))
             check_topics_known(f->query, g);
     }
-    if (!users)
+    if (users->len == 0)
         check_subscriptions_known(f->query, rebalancing);
 }
 
@@ -51,7 +34,7 @@ void read_topic_groups(struct state_file *f)
     /* The offsets of a topic that the user may not describe would be missing without an error. */
     if (!read_topic(f->query, f->topic, &v) || !read_all_groups(f->query, &groups))
         return;
-    g_autoptr(GHashTable) index = index_by_topic(&groups);
+    g_autoptr(TopicUsers) index = topic_users_new(&groups);
     const group_list rebalancing = find_rebalancing(f->query, &groups);
     show_groups(f, f->topic, index, &rebalancing);
 }
@@ -62,7 +45,7 @@ void sweep_topic_groups(struct state_file *f)
     group_list groups;
     if (!f->query->reader->topics(f->query, &v, NULL) || !read_all_groups(f->query, &groups))
         return;
-    g_autoptr(GHashTable) index = index_by_topic(&groups);
+    g_autoptr(TopicUsers) index = topic_users_new(&groups);
     const group_list rebalancing = find_rebalancing(f->query, &groups);
     WIRE_FOREACH (t, v.topics) {
         if (t->unknown.err != 0)

@@ -116,6 +116,11 @@ static void append_overrides(struct state_file *f)
 
 static void append_groups(struct state_file *f)
 {
+    const char *dependents = lookup_dependents(f->topic);
+    if (dependents) {
+        append_item(f, "GROUPS", query_format(f->query, "this is an internal topic, in which %s", dependents));
+        return;
+    }
     const char *lines = read_other_file(f, read_topic_groups, 0);
     if (append_if_unknown(f, "GROUPS"))
         return;

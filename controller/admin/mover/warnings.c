@@ -7,7 +7,8 @@
 GHashTable *mover_read_lists(struct query *q, const GArray *moves)
 {
     g_autoptr(GPtrArray) topics = throttle_topics_of(moves);
-    g_autoptr(GHashTable) told = topics->len > 0 ? query_reread_overrides(q, topics, throttle_list_keys, NULL) : NULL;
+    g_autoptr(GHashTable) told =
+            q->facts.polled && topics->len > 0 ? query_reread_overrides(q, topics, throttle_list_keys, NULL) : NULL;
     return throttle_lists_of(q->tree, moves, told);
 }
 
