@@ -165,9 +165,11 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
  * moves go into the transaction at once, regardless of max_moves. */
 void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret);
 
+struct space;
+/* Returns whether all log dirs of the broker are cordoned. `space` has what the brokers have told, and may be NULL. */
+bool admin_is_cordoned(const struct admin *a, struct space *space, int32_t broker);
 /* Refuses the plan and returns true if an entry would start a move whose target has a cordoned broker. `space` has what
  * the brokers have just reported, and may be NULL. */
-struct space;
 bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, struct space *space, struct plan *plan);
 
 /* Checks the log_dirs of a reassignment plan that is otherwise valid. Returns NULL if they would move no replica

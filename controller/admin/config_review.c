@@ -7,7 +7,11 @@
 #include "controller/admin/effective.h"
 #include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
+#include "controller/readers/fields.h"
 #include "fs/base/text.h"
+#include "fs/base/units.h"
+
+#define THOUSAND_YEARS_MS (INT64_C(1000) * 365 * 24 * 3600 * 1000)
 
 /* The state of reviewing a write that replaces an entity's `before` with `after`. */
 struct judgement {
@@ -24,6 +28,8 @@ struct judgement {
 struct harm {
     struct shift shifts[N_PROTECTED_KEYS];
     bool expires;   /* a key that removes messages gets worse */
+    bool lowers;    /* some value is known to get worse; otherwise the old or the new one is unknown */
+    bool compacts;  /* compaction begins, and Kafka then refuses messages without a key */
     bool unbounded; /* any message may be removed, by compaction or under a limit that is unknown */
 };
 
@@ -72,6 +78,7 @@ static void add_risk(struct judgement *j, struct topic_usage *t, enum key_risk r
         return;
     bool starts_deleting = risk == RISK_POLICY && adds_policy(s, "delete");
     h->expires = true;
+    h->compacts |= risk == RISK_POLICY && s.now && s.then && adds_policy(s, "compact");
     bool deletes = effective_has_policy(j->effective, t->name, "delete");
     if (deletes && (risk == RISK_AGE || starts_deleting))
         t->retention_ms = lowest_limit(j, t->name, "retention.ms", h);
@@ -93,6 +100,7 @@ static void add_if_harmed(struct judgement *j, const char *topic, const bool *co
         if (!h.shifts[k].worse)
             continue;
         t = t ? t : usage_add(&j->usage, topic);
+        h.lowers |= h.shifts[k].now && h.shifts[k].then;
         add_risk(j, t, protected_keys[k].risk, h.shifts[k], &h);
     }
     if (t)
@@ -114,7 +122,9 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
         query_reread(j->admin->write->query, "/config/topics", &j->usage.hidden);
     g_autoptr(GPtrArray) topics = mirror_children(j->admin->mirror, "/brokers/topics") ?: g_ptr_array_new();
     g_ptr_array_sort(topics, text_compare);
-    if (j->usage.find_hidden && topics->len > 0)
+    /* The unknown defaults of a broker that is down can be worse too. */
+    g_autoptr(GArray) down = brokers_down(j->admin->write->query);
+    if (j->usage.find_hidden || down->len > 0)
         effective_reread(j->effective, topics, (const char *const *)keys->pdata);
     for (guint i = 0; i < topics->len; i++)
         if (!lookup_topic_is_bare(j->admin->mirror, topics->pdata[i]))
@@ -134,6 +144,10 @@ static void find_harmed(struct judgement *j)
         add_harmed_by_broker(j, concerned);
     else if (any)
         add_if_harmed(j, e->name, concerned);
+    /* An empty topic is no reason to hold the write, so only CONFIRM_ALL shows its groups. */
+    for (guint i = 0; j->admin->write->review->mode == CONFIRM_ALL && i < j->harms->len; i++)
+        if (g_array_index(j->harms, struct harm, i).expires)
+            j->usage.detail = USAGE_GROUPS;
     usage_read(j->admin->write->query, &j->usage);
 }
 
@@ -213,46 +227,107 @@ static char *expiry_period_text(const struct usage *u)
     return g_strconcat(" now", growth, NULL);
 }
 
-static void tell_messages(const struct judgement *j)
+/* The count of expiring messages covers only the next minutes, so this says when the last one follows. */
+static void tell_last_expiry(const struct judgement *j)
+{
+    int64_t now_ms = g_get_real_time() / 1000, last_ms = -1;
+    bool is_known = true;
+    for (guint i = 0; i < j->harms->len; i++) {
+        const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
+        if (t->empty || t->retention_ms < 0)
+            continue;
+        is_known &= t->last_write_ms >= 0;
+        last_ms = MAX(last_ms, add_saturating(t->last_write_ms >= 0 ? t->last_write_ms : now_ms, t->retention_ms));
+    }
+    if (last_ms < 0 || last_ms - now_ms > THOUSAND_YEARS_MS) /* People write such a value to mean "forever". */
+        return;
+    g_autoptr(GString) when = g_string_new(NULL);
+    g_autofree char *wait = is_known ? units_age(now_ms - last_ms) : units_duration(last_ms - now_ms);
+    if (!is_known) {
+        g_string_printf(when, "within %s", wait);
+    } else if (last_ms <= now_ms) {
+        g_string_assign(when, "at once");
+    } else {
+        append_time(g_string_append(when, "at "), last_ms, "");
+        g_string_append_printf(when, " (%s)", wait);
+    }
+    review_result(j->admin->write->review, "the last message expires %s", when->str);
+}
+
+/* Names the groups of the topics that have messages, and of the empty ones whose next messages would expire. */
+static void tell_users(const struct judgement *j)
 {
     struct review *r = j->admin->write->review;
     g_autoptr(GHashTable) readers = g_hash_table_new(g_str_hash, g_str_equal);
+    const struct topic_usage *last = NULL;
+    bool of_topic = j->update->entity.kind == ENTITY_TOPIC, groups_known = true, has_internal = false;
+    for (guint i = 0; i < j->harms->len; i++) {
+        const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
+        bool expires = g_array_index(j->harms, struct harm, i).expires;
+        if (t->empty && !(expires && j->usage.detail == USAGE_GROUPS))
+            continue;
+        review_internal_topic(r, t->name);
+        has_internal |= lookup_is_internal(t->name);
+        if (lookup_is_internal(t->name))
+            continue;
+        last = t;
+        groups_known &= t->groups != NULL;
+        for (guint k = 0; t->groups && k < t->groups->len; k++)
+            g_hash_table_add(readers, t->groups->pdata[k]);
+        if (expires && (of_topic || !is_being_deleted(j->admin->mirror, t->name)))
+            review_bind_groups(r, t);
+    }
+    if (!last)
+        return;
+    g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
+    g_autofree char *read_by = of_topic ? usage_users(last) : usage_readers(groups);
+    if (has_internal && groups)
+        review_result(
+                r, "the other topics %s%s", groups->len > 0 ? "are " : "have no group", groups->len > 0 ? read_by : "");
+    else
+        review_result(r, "%s", read_by);
+}
+
+static void tell_messages(const struct judgement *j)
+{
+    struct review *r = j->admin->write->review;
     int64_t messages = 0, expiring = 0;
-    bool any = false, expires = false, at_least = false, ages_unknown = false, groups_known = true;
+    bool any = false, expires = false, lowers = false, compacts = false, at_least = false, ages_unknown = false;
     for (guint i = 0; i < j->harms->len; i++) {
         const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);
         const struct harm *h = &g_array_index(j->harms, struct harm, i);
+        compacts |= h->compacts;
         if (t->empty)
             continue;
         any = true;
         at_least |= t->at_least;
         ages_unknown |= t->ages_unknown;
         expires |= h->expires;
+        lowers |= h->lowers;
         messages = usage_sum(messages, t->messages);
         expiring = usage_sum(expiring, h->unbounded ? t->messages : t->expiring);
-        groups_known &= t->groups != NULL;
-        for (guint k = 0; t->groups && k < t->groups->len; k++)
-            g_hash_table_add(readers, t->groups->pdata[k]);
     }
-    if (!any)
-        return;
     g_autofree char *all = usage_messages(j->usage.uncounted, messages, at_least),
                     *when = expiry_period_text(&j->usage);
-    if (!expires || messages < 0 || expiring < 0)
-        review_loss(r, "%s %s", all, expires ? "may expire" : "would be kept less safely");
-    else
+    if (expires && messages >= 0 && expiring >= 0)
         review_loss(r, "%s %" PRId64 " of %" PRId64 " messages expire%s", at_least ? "at least" : "up to", expiring,
                 messages, expiring < messages ? when : "");
-    g_autoptr(GPtrArray) groups = groups_known ? text_sorted_keys(readers) : NULL;
-    g_autofree char *read_by = usage_readers(groups);
-    review_loss(r, "%s", read_by);
+    else if (expires)
+        review_loss(r, "%s may expire", all);
+    else if (any)
+        review_loss(r, "%s %s", all, lowers ? "would be kept less safely" : "would be affected");
+    if (compacts)
+        review_result(r, "producers that send no key will fail");
+    tell_last_expiry(j);
+    tell_users(j);
     if (ages_unknown)
         review_change(r, CLONE_TIMES ", so the real cluster may count fewer");
-    if (effective_unknown(j->effective)) {
+    if (any && effective_unknown(j->effective)) {
         review_loss(r, "not every value is known: %s", effective_unknown(j->effective));
         review_doubt(r, effective_unknown(j->effective));
     }
-    usage_explain(&j->usage, r);
+    if (any || j->usage.detail == USAGE_GROUPS)
+        usage_explain(&j->usage, r);
 }
 
 /* Reading a topic's default takes requests, so it is read only for a preview that the user will see. */
@@ -380,6 +455,13 @@ static void tell_result(const struct entity_update *u, struct review *r)
         review_result(r, "afterwards the file has %u key%s: %s", keys->len, keys->len == 1 ? "" : "s", text->str);
 }
 
+/* A loop over all users also reaches the default, which applies to everyone. So does a broker's config. */
+static bool has_wide_effect(const struct config_entity *e)
+{
+    return e->kind == ENTITY_BROKER || g_strcmp0(e->name, ENTITY_DEFAULT) == 0 ||
+           g_strcmp0(e->client, ENTITY_DEFAULT) == 0;
+}
+
 void config_review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
@@ -407,6 +489,9 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
         review_bind(a->write->review, u->path + 1, "%d", op->scope == SCOPE_NODE);
     }
     judge(a, u, u->after);
+    if (u->entity.kind == ENTITY_TOPIC)
+        review_internal_topic(a->write->review, u->entity.name);
+    a->write->review->always_asks |= has_wide_effect(&u->entity);
     if (op->scope == SCOPE_KEYS ? op->edits->len > 1 : op->scope != SCOPE_NODE)
         tell_result(u, a->write->review);
 }

@@ -1,6 +1,7 @@
 #include "controller/admin/effective.h"
 
 #include <string.h>
+#include "controller/admin/min_isr.h"
 #include "controller/admin/reread.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fallback.h"
@@ -262,7 +263,8 @@ static struct shift shift_on(struct effective *e, const struct protected_key *k,
         note_unknown(e, "no broker is registered");
         return judge(e, k, own);
     }
-    struct shift worst = own;
+    struct shift worst = own, rise = {0};
+    bool falls = false;
     ask_brokers(e, k->name, brokers);
     for (guint b = 0; b < brokers->len; b++) {
         const struct inherited *i = find_inherited(e, k->name, g_array_index(brokers, int32_t, b), t);
@@ -272,12 +274,17 @@ static struct shift shift_on(struct effective *e, const struct protected_key *k,
             s.now = now ? now : values[v];
             s.then = then ? then : by_broker ? i->then : values[v];
             s = judge(e, k, s);
+            falls |= s.worse && s.now && s.then;
+            if (s.now && s.then && protected_is_worse(&e->admin->dialect, k, s.then, s.now))
+                rise = s;
             if (!worst.worse ||
                     (s.worse && worst.then && protected_is_worse(&e->admin->dialect, k, worst.then, s.then)))
                 worst = s;
         }
     }
-    return worst;
+    /* People raise the minimum for safety, so a broker that is down must not make that look like a loss. */
+    bool raises_minimum = rise.then && !falls && strcmp(k->name, MIN_ISR) == 0;
+    return raises_minimum ? rise : worst;
 }
 
 /* For unclean elections the controller's default counts, whichever brokers hold the topic. If the controllers cannot be

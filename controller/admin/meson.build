@@ -9,9 +9,10 @@ libadmin = static_library('kafka_admin', files(
     'op_create_topics.c', 'op_delete_group.c', 'op_delete_records.c', 'op_delete_topics.c', 'op_elect_leaders.c',
     'op_reassign.c', 'op_set_max_moves.c', 'op_set_offsets.c', 'op_set_throttle.c', 'op_stage.c', 'op_stage_disks.c',
     'op_stage_members.c', 'op_unregister_broker.c', 'positions.c', 'protected_keys.c', 'reassign_cordons.c',
-    'reassign_defaults.c', 'reassign_guards.c', 'reassign_log_dirs.c', 'reassign_pacing.c', 'reassign_requests.c',
+    'reassign_defaults.c', 'reassign_guards.c', 'reassign_keepers.c',
+    'reassign_log_dirs.c', 'reassign_pacing.c', 'reassign_requests.c',
     'reassign_review.c', 'reassign_space.c', 'reassign_totals.c', 'record.c', 'reread.c', 'runner.c', 'staged_lines.c',
-    'staging.c', 'targets.c', 'topic_index.c',
+    'staging.c', 'stopped_clients.c', 'targets.c', 'topic_index.c',
     'undo.c', 'undo_script.c', 'unshown_keys.c', 'usage.c', 'write.c', 'writer.c'),
     include_directories: root, dependencies: admin_deps)
 admin_dep = declare_dependency(link_with: libadmin, dependencies: admin_deps)

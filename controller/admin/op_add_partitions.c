@@ -7,6 +7,9 @@
 #include "controller/kafka/znode_edits.h"
 #include "fs/tree/path.h"
 
+#define KEYS_MOVE "keys will map to other partitions"
+#define FOR_GOOD "this cannot be undone"
+
 static guint count_after(const struct add_partitions *op)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -39,24 +42,30 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }
 
-static void review_compaction(const struct admin *a, const char *topic)
+/* Only a compacted topic loses something: the old value of a key stays in its old partition forever. */
+static void review_keys(const struct admin *a, const char *topic)
 {
+    struct review *r = a->write->review;
     g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
     g_autoptr(Effective) e = effective_new(a, NULL, NULL);
-    __attribute__((cleanup(usage_clear))) struct usage u;
-    usage_init(&u, USAGE_READERS);
-    if (query_reread(a->write->query, path, &unread) == 0 && !effective_has_policy(e, topic, "compact"))
+    bool is_compacted = query_reread(a->write->query, path, &unread) != 0 || effective_has_policy(e, topic, "compact");
+    if (!is_compacted && !(review_is_preview(r) && r->mode == CONFIRM_ALL))
         return;
+    __attribute__((cleanup(usage_clear))) struct usage u;
+    usage_init(&u, is_compacted ? USAGE_READERS : USAGE_MESSAGES);
     const struct topic_usage *t = usage_add(&u, topic);
     usage_read(a->write->query, &u);
     if (t->empty)
         return;
-    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least),
-                    *readers = usage_readers(t->groups);
-    review_loss(a->write->review, "keys will map to other partitions, and the topic %s compacted and has %s; %s",
+    if (!is_compacted) {
+        review_result(r, KEYS_MOVE "; " FOR_GOOD);
+        return;
+    }
+    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least), *readers = usage_users(t);
+    review_loss(r, KEYS_MOVE ", and the topic %s compacted and has %s; " FOR_GOOD "; %s",
             unread || effective_unknown(e) ? "may be" : "is", messages, readers);
-    usage_explain(&u, a->write->review);
-    review_bind(a->write->review, "whether the topic is compacted and has messages", "%s", topic);
+    usage_explain(&u, r);
+    review_bind(r, "whether the topic is compacted and has messages", "%s", topic);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -74,11 +83,12 @@ static void review(const struct admin *a, void *state, struct plan *plan)
     review_series(a->write->review, series, NULL);
     review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
     if (present > 0 && lookup_is_internal(op->topic)) /* prepare() has warned of the consequences */
-        review_loss(a->write->review, "keys will map to other partitions");
+        review_loss(a->write->review, KEYS_MOVE "; " FOR_GOOD);
     else if (present > 0)
-        review_compaction(a, op->topic);
+        review_keys(a, op->topic);
     else if (lookup_topic_is_bare(a->mirror, op->topic))
         inherited_config_review(a, op->topic);
+    review_internal_topic(a->write->review, op->topic);
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)

@@ -5,6 +5,7 @@
 #include "controller/admin/inherited_config.h"
 #include "controller/admin/min_isr.h"
 #include "controller/admin/protected_keys.h"
+#include "controller/admin/stopped_clients.h"
 #include "controller/admin/unshown_keys.h"
 #include "controller/admin/writer.h"
 #include "controller/config/dynamic_broker.h"
@@ -243,11 +244,14 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
         return explain(EINVAL, ret_why, "%s", why);
     if (err != 0 && e->kind == ENTITY_BROKER)
         plan_warn(plan, "validated locally only, so the broker may still reject it: %s", why);
-    else if (err != 0 && g_ptr_array_find_with_equal_func(keys, "remote.storage.enable", g_str_equal, NULL))
+    else if (err != 0 && e->kind == ENTITY_TOPIC &&
+             g_ptr_array_find_with_equal_func(keys, "remote.storage.enable", g_str_equal, NULL))
         plan_warn(plan,
                 "validated locally only (%s): a broker without Tiered Storage will not start while "
                 "remote.storage.enable is true",
                 why);
+    else if (err != 0 && e->kind == ENTITY_TOPIC && admin_facts(a).remote_brokers)
+        plan_warn(plan, "validated locally only, so the brokers may still reject it: %s", why);
     return 0;
 }
 
@@ -285,6 +289,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
     config_check_for_znodes(a, state, plan);
     if (plan->type != PLAN_TXN)
         return;
+    warn_of_stopped_clients(a, u, plan);
     bool removes_nothing = u->op->scope == SCOPE_KEYS && !sets_keys(u->op->edits) &&
                            g_hash_table_size(u->before) == g_hash_table_size(u->after);
     if (u->op->validate_only || removes_nothing)
@@ -412,8 +417,10 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
         plan_refuse_with(plan, err, why);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         check_key(a, u, keys->pdata[i], plan);
-    if (plan->type == PLAN_TXN)
+    if (plan->type == PLAN_TXN) {
         min_isr_check_offline(a, u, plan);
+        warn_of_stopped_clients(a, u, plan);
+    }
     if (u->op->validate_only && plan->type == PLAN_TXN)
         rehearse(a, u, plan);
     if (u->op->validate_only && plan->type == PLAN_TXN)

@@ -5,10 +5,12 @@
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/inherited_config.h"
 #include "controller/admin/record.h"
+#include "controller/admin/stopped_clients.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/unshown_keys.h"
 #include "controller/config/value.h"
+#include "controller/kafka/json.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
@@ -31,7 +33,8 @@ void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assig
         const struct broker_ids *ids = g_array_index(t->partitions, struct partition_assignment, i).replicas;
         for (uint32_t k = 0; k < ids->n; k++)
             if (!lookup_is_registered(a->mirror, ids->id[k]))
-                plan_warn(plan, "broker %d is not registered, so its replicas are offline", ids->id[k]);
+                plan_warn(plan, "broker %d is %s, so its replicas are offline", ids->id[k],
+                        lookup_absence(a->mirror, ids->id[k]));
     }
 }
 
@@ -49,6 +52,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EEXIST, "the name collides with topic %s (`.` and `_` are the same in metric names)", other);
     else if (!topic_refuse_size(c->op->assignment, plan) && c->op->config)
         config_prepare(a, &c->config, plan);
+    if (c->op->config && plan->type == PLAN_TXN)
+        warn_of_new_topic_minimum(c->op, c->config.after, plan);
     if (!a->checks_writes || plan->type != PLAN_TXN)
         return;
     g_autoptr(Bytes) stored = lookup_data(a->mirror, c->config.op->path);
@@ -64,6 +69,17 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     struct creation *c = state;
     if (c->op->config)
         config_guard(a, &c->config, plan);
+}
+
+/* A new topic repeats another only if all their settings are equal. `t` and `config` may be NULL. */
+static char *series_of(const struct topic_assignment *t, guint partitions, int64_t factor, GHashTable *config)
+{
+    GString *series = g_string_new(NULL);
+    g_string_printf(series, "new topics %u %" G_GINT64_FORMAT, partitions, factor);
+    for (guint i = 0; t && i < t->partitions->len; i++)
+        json_append_ids(series, g_array_index(t->partitions, struct partition_assignment, i).replicas);
+    g_autoptr(Bytes) pairs = config && g_hash_table_size(config) > 0 ? config_entity_encode(config) : NULL;
+    return g_string_free(g_string_append(series, pairs ? pairs->data : ""), FALSE);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
@@ -90,11 +106,13 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         g_string_append_printf(text, ", %s=%s", key, value);
     }
     g_autofree char *its_partitions = review_partition_series(op->name); /* `mkdir -p` adds them one by one. */
-    review_series(a->write->review, "new topics", its_partitions);
+    g_autofree char *series = series_of(t, partitions, factor, c->config.after);
+    review_series(a->write->review, series, its_partitions);
     review_claim(a->write->review, path, NULL);
     review_bind_topic(a, op->name);
     review_bind(a->write->review, path + 1, "%s %s", text->str, op->assignment ? op->assignment->data : "");
     review_change(a->write->review, "%s", text->str);
+    review_internal_topic(a->write->review, op->name);
     if (partitions > 0 && op->scope == SCOPE_KEYS)
         inherited_config_review(a, op->name);
     if (op->config && review_needs_rehearsal(a->write->review))

@@ -152,13 +152,14 @@ static int64_t review_topic(
     WIRE_FOREACH (t, *targets)
         sum = add_saturating(sum, target_highest(t) - t->start);
     g_autofree char *messages = usage_messages(topic->uncounted, topic->uncounted ? -1 : sum, /* at_least= */ false);
-    g_autofree char *readers = usage_readers(topic->groups);
+    g_autofree char *readers = usage_users(topic);
     const char *of = topic->at_least ? "of at least" : "of";
     const char *all = topic->messages < 0 ? "" : query_format(q, " %s %" PRId64, of, topic->messages);
     g_autofree char *size = topic->bytes < 0 ? g_strdup("an unknown size") : units_bytes(topic->bytes);
     g_autofree char *last_write = usage_last_write(topic);
-    review_loss(a->write->review, "deletes %s%s from topic %s, which has %s in all replicas, last write %s; %s",
-            messages, all, topic->name, size, last_write, readers);
+    review_loss(a->write->review, "deletes %s%s from topic %s, which has %s in all replicas, last write %s; %s%s",
+            messages, all, topic->name, size, last_write, readers, usage_tiering(topic));
+    review_bind_groups(a->write->review, topic);
     return topic->uncounted ? -1 : sum;
 }
 

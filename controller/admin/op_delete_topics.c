@@ -66,10 +66,9 @@ static void tell_totals(struct review *r, const struct usage *u)
 static void tell_loss(const struct admin *a, const struct topic_usage *t)
 {
     bool unread = t->groups && t->groups->len == 0;
-    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least),
-                    *readers = usage_readers(t->groups);
+    g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least), *readers = usage_users(t);
     g_autofree char *of_messages = g_strdup_printf("whether topic %s has messages", t->name);
-    g_autofree char *of_groups = g_strdup_printf("whether groups use topic %s", t->name);
+    g_autofree char *of_tiering = g_strdup_printf("whether topic %s has data in Tiered Storage", t->name);
     g_autoptr(GString) text = g_string_new(NULL);
     g_string_printf(text, "deletes %s with %s", t->name, messages);
     g_autofree char *size = t->bytes < 0 ? NULL : units_bytes(t->bytes), *last_write = usage_last_write(t);
@@ -82,11 +81,13 @@ static void tell_loss(const struct admin *a, const struct topic_usage *t)
     if (!t->empty && !t->uncounted)
         g_string_append_printf(text, ", last write %s", last_write);
     bind_idleness(a->write->review, t);
-    (t->empty && unread ? review_change : review_loss)(a->write->review, "%s, %s", text->str, readers);
+    (t->empty && unread ? review_change : review_loss)(a->write->review, "%s%s%s%s", text->str,
+            lookup_is_internal(t->name) ? "; " : ", ", readers, usage_tiering(t));
     if (!t->empty)
         review_bind(a->write->review, of_messages, "yes");
-    if (!unread)
-        review_bind(a->write->review, of_groups, "yes");
+    if (!t->empty && t->tiering == TIERING_ON)
+        review_bind(a->write->review, of_tiering, "yes");
+    review_bind_groups(a->write->review, t);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)

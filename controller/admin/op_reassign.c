@@ -21,9 +21,12 @@ static void find_unregistered(
         int32_t id = m->target->id[i];
         if (lookup_is_registered(a->mirror, id))
             continue;
-        m->unregistered |= !broker_ids_contain(origin, id);
-        if (is_new)
-            plan_warn(plan, "broker %d is not registered, so moves to it will wait", id);
+        bool is_added = !broker_ids_contain(origin, id);
+        m->unregistered |= is_added;
+        if (is_new) /* In ZooKeeper mode, a move also waits for the replicas that it keeps. */
+            plan_warn(plan, "broker %d is %s, so %s", id, lookup_absence(a->mirror, id),
+                    is_added || !admin_facts(a).kraft ? "moves to it will wait"
+                                                      : "the replicas that stay on it are offline");
     }
 }
 
@@ -66,7 +69,10 @@ static void warn_of_few_replicas(const struct admin *a, struct batch *b, struct 
         const struct partition_assignment *p = partition_of(a, b, m);
         if (m->cancels || partition_has_target(p, m->target))
             continue;
-        int64_t needed = reassign_min_in_sync(a, b, m->topic, m->target->n < p->replicas->n - p->removing->n);
+        bool lowers = m->target->n < p->replicas->n - p->removing->n;
+        if (b->kind == BATCH_WAITING && !lowers) /* The user's plan has had this warning. */
+            continue;
+        int64_t needed = reassign_min_in_sync(a, b, m->topic, lowers);
         if (m->target->n >= needed)
             continue;
         g_autofree char *text = g_strdup_printf("will have fewer replicas (%u) than " MIN_ISR " (%" G_GINT64_FORMAT
@@ -125,9 +131,11 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         add_move(a, b, e, cancels ? NULL : e->replicas, plan);
     }
     if (a->checks_writes && plan->type == PLAN_TXN) {
+        g_autoptr(GPtrArray) pings = reassign_ping_keepers(a, b);
         warn_of_few_replicas(a, b, plan);
         reassign_check_defaults(a, b, plan);
         reassign_check_space(a, b, plan);
+        reassign_check_keepers(a, b, pings, plan);
         reassign_check_silent(a, b, plan);
     }
     if (a->checks_writes && b->kind == BATCH_PLAN && plan->type == PLAN_TXN)
@@ -304,7 +312,6 @@ static void run_batch(const struct admin *a, struct batch *b, struct plan *ret)
     b->facts.silent = g_hash_table_new(NULL, NULL);
     b->facts.space = space_new();
     b->facts.missing = g_ptr_array_new();
-    b->facts.reread = g_hash_table_new(g_str_hash, g_str_equal);
     b->bound = g_hash_table_new(g_str_hash, g_str_equal);
     b->waiting = b->write && b->kind != BATCH_WAITING ? move_queue_waiting(&mover_state(a->mover)->queue)
                                                       : g_ptr_array_new();
@@ -321,7 +328,7 @@ static void batch_clear(struct batch *b)
     g_array_unref(b->sent);
     g_ptr_array_unref(b->facts.missing);
     g_ptr_array_unref(b->waiting);
-    g_hash_table_unref(b->facts.reread);
+    g_clear_pointer(&b->facts.overrides, g_hash_table_unref);
     g_hash_table_unref(b->bound);
     g_hash_table_unref(b->facts.silent);
     space_free(b->facts.space);

@@ -9,6 +9,11 @@
 
 #define STAYS "broker %d stays registered, because "
 
+struct unregistration {
+    int32_t broker;
+    enum topic_access access;
+};
+
 /* Adds the partitions that have a replica on the broker to `names`. Returns false if it has refused the plan. */
 static bool add_assigned(const struct admin *a, int32_t broker, GHashTable *names, struct plan *plan)
 {
@@ -58,9 +63,19 @@ static void refuse_if_named(const struct admin *a, int32_t broker, struct plan *
                 broker);
 }
 
+static void refuse_if_hidden(struct query *q, struct unregistration *op, struct plan *plan)
+{
+    op->access = check_none_hidden(q);
+    if (q->failure.err == EACCES)
+        plan_refuse(plan, EBUSY, STAYS "%s", op->broker, query_take_failure(q).why);
+    else
+        query_refuses(q, plan);
+}
+
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
-    int32_t broker = *(const int32_t *)state;
+    struct unregistration *op = state;
+    int32_t broker = op->broker;
     g_autofree char *why = NULL;
     mover_begin_write(a->mover, plan); /* No waiting move may start between the checks and the request. */
     if (!admin_reread(a, "/brokers/topics", plan))
@@ -74,22 +89,23 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, STAYS "%s", broker, why ? why : "the running moves are unknown");
     else
         refuse_if_named(a, broker, plan);
-    if (plan->type == PLAN_TXN && live_hides_topics(a->write->query) && !query_refuses(a->write->query, plan))
-        plan_refuse(plan, EBUSY, STAYS "topics may be hidden: this user needs the Describe permission on all topics",
-                broker);
+    if (plan->type == PLAN_TXN)
+        refuse_if_hidden(a->write->query, op, plan);
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
-    int32_t broker = *(const int32_t *)state;
+    const struct unregistration *op = state;
     review_claim(a->write->review, a->write->request->path, NULL);
-    review_bind(a->write->review, "the broker to unregister", "%d", broker);
-    review_loss(a->write->review, "unregisters broker %d, which is fenced and has no replicas", broker);
+    review_bind(a->write->review, "the broker to unregister", "%d", op->broker);
+    review_loss(a->write->review, "unregisters broker %d, which is fenced and has no replicas%s", op->broker,
+            topic_access_words(op->access));
 }
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
-    undo_comment(plan, NULL, "only broker %d itself can register again, when it starts", *(const int32_t *)state);
+    const struct unregistration *op = state;
+    undo_comment(plan, NULL, "only broker %d itself can register again, when it starts", op->broker);
 }
 
 static bool is_unregistered(struct mirror *tree, const void *broker)
@@ -101,15 +117,16 @@ static bool is_unregistered(struct mirror *tree, const void *broker)
 /* The response has no list of results, so writer_call() reports only a failure, and the outcome is set here. */
 static void send_request(const struct admin *a, void *state, struct plan *plan)
 {
+    const struct unregistration *op = state;
     g_autoptr(Request) r = request_new(&UnregisterBrokerRequest_message, 0);
-    ((struct UnregisterBrokerRequest *)r->body)->BrokerId = *(const int32_t *)state;
+    ((struct UnregisterBrokerRequest *)r->body)->BrokerId = op->broker;
     g_array_unref(writer_call(a, TO_CONTROLLER, r, 0, NULL, plan));
     const struct UnregisterBrokerResponse *response = r->response;
     if (plan->type == PLAN_TXN)
         outcome_done(plan, NULL);
     else if (response ? error_meaning(response->ErrorCode).effect == EFFECT_UNKNOWN : r->question.sent)
         outcome_unknown(plan, NULL);
-    admin_await_shown(a, "/brokers/topics", is_unregistered, state, plan);
+    admin_await_shown(a, "/brokers/topics", is_unregistered, &op->broker, plan);
     /* The tree has an unreadable config for a fenced broker, which must disappear with the broker. */
     if (plan->type == PLAN_TXN)
         query_reread(a->write->query, "/config/brokers", NULL);
@@ -119,5 +136,5 @@ void admin_unregister_broker(const struct admin *a, int32_t broker, struct plan 
 {
     static const struct operation type = {
             .prepare = prepare, .review = review, .requests.execute = send_request, .undo = undo};
-    admin_run(a, &type, &broker, ret);
+    admin_run(a, &type, &(struct unregistration){.broker = broker}, ret);
 }

@@ -27,12 +27,12 @@ struct waiting_batch {
 /* What the checks of a batch have learned, so that each fact is asked for once. */
 struct batch_facts {
     char *default_min_isr;   /* the cluster's min.insync.replicas; NULL if not read yet */
-    GHashTable *reread;      /* the topics whose config has been read again */
+    GHashTable *overrides;   /* query_reread_overrides() for the batch's topics; NULL if not read yet */
     bool kafka4;             /* the controller may run Kafka 4; set only if the batch needs to know */
     bool lists_fenced;       /* the tree also lists fenced brokers; set only if the batch needs to know */
     const char *clean_topic; /* the last topic that was found to forbid unclean elections */
     struct unclean_default unclean;
-    GHashTable *silent; /* the set of the brokers that reassign_check_defaults() could not reach */
+    GHashTable *silent; /* the set of the brokers that have not responded to one of the checks */
     Space *space;       /* what reassign_check_space() has learned from the brokers */
     GPtrArray *missing; /* the names of topics that do not exist */
 };
@@ -114,8 +114,8 @@ char *reassign_unguarded_risk(const struct admin *a, struct batch *b, const stru
  * leader. It also tells the review. */
 operation_step reassign_check_silent;
 
-/* Returns the topic's min.insync.replicas, or 0 if it is unknown. It sends requests only if `lowers` says that the move
- * lowers the number of replicas. */
+/* Returns the topic's min.insync.replicas, or 0 if it is unknown. It reads the brokers' default only if `lowers` says
+ * that the move lowers the number of replicas. */
 int64_t reassign_min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers);
 /* Joins partition names (char*) for a message. The preview of a large batch names at most `names_left` of them. The
  * caller frees the text. */
@@ -129,6 +129,20 @@ struct replica_change {
 /* Binds the change of a partition's replicas, and the identity of its topic. */
 void reassign_bind_replicas(
         const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
+
+/* ---- reassign_keepers.c ---- */
+
+/* Pings the in-sync replicas that stay where a move deletes others at once. It does not wait. */
+GPtrArray *reassign_ping_keepers(const struct admin *a, const struct batch *b);
+/* Waits for the pings, warns of the partitions in which none of these replicas responds, and tells the review. */
+void reassign_check_keepers(const struct admin *a, const struct batch *b, const GPtrArray *pings, struct plan *plan);
+
+/* ---- reassign_cordons.c ---- */
+
+bool reassign_can_cordon(const struct admin *a);
+/* Nobody can read the cordon of a broker that is down, so only Kafka's refusal shows it. For each such broker, this
+ * puts one of the `moves` that name it at the front, as a trial. Returns the number of trials. */
+guint reassign_put_trials_first(const struct admin *a, const struct batch *b, GArray *moves);
 
 /* ---- reassign_defaults.c ---- */
 
@@ -145,3 +159,5 @@ void reassign_check_space(const struct admin *a, struct batch *b, struct plan *p
 /* ---- reassign_requests.c ---- */
 
 operation_step reassign_check_for_requests, reassign_foresee_cancels, reassign_send_requests;
+/* Returns whether KRaft reaches the new target of a running move only after that move is cancelled. */
+bool reassign_needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p);

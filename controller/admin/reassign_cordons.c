@@ -1,18 +1,25 @@
-/* Refuses a plan whose targets name a broker with all log dirs cordoned. Kafka would refuse only those moves, and start
- * the others of the same request. */
+/* Keeps a cordon from leaving a plan half applied. Kafka refuses only the moves whose targets name a broker with all
+ * log dirs cordoned, and starts the others of the same request. */
+#include <string.h>
 #include "controller/admin/reassign.h"
 
-/* A polled tree may still show a cordon that has been lifted, so the broker's config is read again. `space` may be
- * NULL. */
-static bool is_cordoned(const struct admin *a, Space *space, int32_t broker)
+/* Cordoned log dirs came after Kafka 4.1, whose last metadata.version is 27. */
+bool reassign_can_cordon(const struct admin *a)
+{
+    enum { LAST_VERSION_WITHOUT_CORDONS = 27 };
+    return admin_facts(a).polled && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
+}
+
+/* A polled tree may lack a new cordon, or show one that has been lifted, so the broker's config is read again. */
+bool admin_is_cordoned(const struct admin *a, Space *space, int32_t broker)
 {
     enum cordon told = space ? space_cordon(space_broker(space, broker)) : CORDON_UNTOLD;
     if (told != CORDON_UNTOLD)
         return told == CORDON_ALL_DIRS;
-    if (!lookup_is_cordoned(a->mirror, broker))
-        return false;
     g_autofree char *path = g_strdup_printf("/config/brokers/%d", broker);
-    query_reread(a->write->query, path, NULL);
+    bool may_be_new = reassign_can_cordon(a) && lookup_is_registered(a->mirror, broker);
+    if (may_be_new || lookup_is_cordoned(a->mirror, broker))
+        query_reread(a->write->query, path, NULL);
     return lookup_is_cordoned(a->mirror, broker);
 }
 
@@ -21,17 +28,13 @@ bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, Space *
     g_autoptr(GHashTable) topics = topic_cache_new(), open = g_hash_table_new(NULL, NULL);
     for (guint i = 0; i < entries->len; i++) {
         const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
-        for (uint32_t k = 0; e->replicas && k < e->replicas->n; k++) {
+        const struct partition_assignment *p =
+                e->replicas ? topic_cache_partition(topics, a->mirror, e->topic, e->partition, NULL) : NULL;
+        if (!p || partition_has_target(p, e->replicas))
+            continue;
+        for (uint32_t k = 0; k < e->replicas->n; k++) {
             int32_t id = e->replicas->id[k];
-            if (g_hash_table_contains(open, GINT_TO_POINTER(id)))
-                continue;
-            if (!is_cordoned(a, space, id)) {
-                g_hash_table_add(open, GINT_TO_POINTER(id));
-                continue;
-            }
-            const struct partition_assignment *p =
-                    topic_cache_partition(topics, a->mirror, e->topic, e->partition, NULL);
-            if (!p || partition_has_target(p, e->replicas))
+            if (!g_hash_table_add(open, GINT_TO_POINTER(id)) || !admin_is_cordoned(a, space, id))
                 continue;
             plan_refuse(plan, EINVAL,
                     "%s-%d: broker %d is cordoned, and Kafka refuses any target that names it, so no move was started. "
@@ -41,4 +44,36 @@ bool admin_refuse_cordoned(const struct admin *a, const GArray *entries, Space *
         }
     }
     return false;
+}
+
+/* Returns whether the move names a broker that is down and that is not yet in the set `tried`. */
+static bool tries_new_broker(const struct admin *a, const struct batch *b, const struct move *m, GHashTable *tried)
+{
+    bool is_new = false;
+    if (m->cancels || partition_has_target(partition_of(a, b, m), m->target))
+        return false;
+    for (uint32_t k = 0; k < m->target->n; k++) {
+        int32_t id = m->target->id[k];
+        if (!lookup_is_registered(a->mirror, id) || g_hash_table_contains(b->facts.silent, GINT_TO_POINTER(id)))
+            is_new |= g_hash_table_add(tried, GINT_TO_POINTER(id));
+    }
+    return is_new;
+}
+
+guint reassign_put_trials_first(const struct admin *a, const struct batch *b, GArray *moves)
+{
+    g_autoptr(GHashTable) tried = g_hash_table_new(NULL, NULL);
+    guint trials = 0;
+    if (!reassign_can_cordon(a))
+        return 0;
+    for (guint i = 0; i < moves->len; i++) {
+        struct move *first = &g_array_index(moves, struct move, trials);
+        const struct move m = g_array_index(moves, struct move, i);
+        if (!tries_new_broker(a, b, &m, tried))
+            continue;
+        memmove(first + 1, first, (i - trials) * sizeof m);
+        *first = m;
+        trials++;
+    }
+    return trials;
 }

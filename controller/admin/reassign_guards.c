@@ -4,7 +4,6 @@
 #include "controller/kafka/json.h"
 #include "controller/readers/settings.h"
 #include "fs/base/text.h"
-#include "fs/tree/path.h"
 
 #define LAST_IN_SYNC "%s-%d: this could delete the last in-sync replica"
 #define EMPTY_LEADER "%s-%d is offline, and an unclean election could make broker %d its leader without any messages"
@@ -28,13 +27,26 @@ static bool drops_last_in_sync(const struct admin *a, const struct batch *b, con
     return drops && !remains;
 }
 
+/* Returns the topic's current overrides, or NULL if they are unknown. One request reads them for the whole batch. */
+static GHashTable *overrides_of(const struct admin *a, struct batch *b, const char *topic)
+{
+    if (!b->facts.overrides) {
+        g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
+        for (guint i = 0; i < b->moves->len; i++)
+            g_hash_table_add(names, (char *)g_array_index(b->moves, struct move, i).topic);
+        g_autoptr(GPtrArray) topics = text_sorted_keys(names);
+        b->facts.overrides =
+                query_reread_overrides(a->write->query, topics, (const char *[]){MIN_ISR, UNCLEAN, NULL}, NULL);
+    }
+    return g_hash_table_lookup(b->facts.overrides, topic);
+}
+
 static bool forbids_unclean_elections(const struct admin *a, struct batch *b, const char *topic)
 {
-    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL), *of_broker = NULL;
-    if (query_reread(a->write->query, path, NULL) != 0 || tree_unreadable(a->mirror, path, "configuration", NULL) != 0)
+    g_autofree char *of_broker = NULL;
+    GHashTable *config = overrides_of(a, b, topic);
+    if (!config)
         return false;
-    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
     const char *own = g_hash_table_lookup(config, UNCLEAN);
     if (own)
         return g_ascii_strcasecmp(own, "false") == 0;
@@ -138,14 +150,9 @@ void reassign_check_silent(const struct admin *a, void *state, struct plan *plan
 
 int64_t reassign_min_in_sync(const struct admin *a, struct batch *b, const char *topic, bool lowers)
 {
-    enum { MAX_REREADS = 20 };
-    g_autofree char *path = path_join("/config/topics", topic);
-    if (lowers && !g_hash_table_contains(b->facts.reread, topic) && g_hash_table_size(b->facts.reread) < MAX_REREADS)
-        query_reread(a->write->query, path, NULL);
-    if (lowers)
-        g_hash_table_add(b->facts.reread, (char *)topic);
-    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
-    g_autoptr(GHashTable) config = config_pairs(data);
+    GHashTable *config = overrides_of(a, b, topic);
+    if (!config)
+        return 0;
     const char *own = g_hash_table_lookup(config, MIN_ISR);
     if (!own && lowers && !b->facts.default_min_isr &&
             settings_of_cluster(a->write->query, MIN_ISR, &b->facts.default_min_isr, NULL) != 0)

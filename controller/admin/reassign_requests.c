@@ -17,10 +17,10 @@ static bool shows_moves(struct mirror *tree, const void *arg)
     return true;
 }
 
-/* Returns whether a running move must be cancelled before it gets this new target. KRaft keeps the move's lists of
- * adding and removing replicas if the new target would leave them empty. It would then remove a replica that the target
- * keeps. Kafka 4 would also wait forever for an adding replica that the target drops. */
-static bool needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
+/* KRaft keeps the move's lists of adding and removing replicas if the new target would leave them empty. It would then
+ * remove a replica that the target keeps. Kafka 4 would also wait forever for an adding replica that the target drops.
+ */
+bool reassign_needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);
     g_autoptr(BrokerIds) removing = broker_ids_without(p->replicas, m->target);
@@ -57,7 +57,7 @@ void reassign_foresee_cancels(const struct admin *a, void *state, struct plan *p
         const struct move *m = &g_array_index(b->moves, struct move, i);
         const struct partition_assignment *p = partition_of(a, b, m);
         bool changes_target = !m->cancels && m->in_progress && !partition_has_target(p, m->target);
-        if (changes_target && admin_facts(a).kraft && needs_cancel(b->facts.kafka4, m, p) &&
+        if (changes_target && admin_facts(a).kraft && reassign_needs_cancel(b->facts.kafka4, m, p) &&
                 cancel_cost(a->mirror, m, p) == COSTS_COPY)
             warn_of_second_copy(m, plan);
     }
@@ -70,7 +70,7 @@ static bool cancels_first(const struct admin *a, const struct batch *b, const st
         const struct partition_assignment *p, struct plan *plan)
 {
     enum cancel_cost cost = cancel_cost(a->mirror, m, p);
-    if (cost == COSTS_NOTHING || !needs_cancel(b->facts.kafka4, m, p))
+    if (cost == COSTS_NOTHING || !reassign_needs_cancel(b->facts.kafka4, m, p))
         return cost == COSTS_NOTHING;
     if (cost == COSTS_COPY)
         warn_of_second_copy(m, plan);
@@ -162,9 +162,41 @@ static void report_cancels(const struct admin *a, const GArray *cancels, struct 
                     (char *)names->pdata[i]);
 }
 
+/* Returns the moves whose names are in the set, or those whose names are not. */
+static GArray *select_moves(const GArray *moves, const GPtrArray *names, GHashTable *set, bool in_set)
+{
+    GArray *selected = g_array_new(FALSE, FALSE, sizeof(struct move));
+    for (guint i = 0; i < moves->len; i++)
+        if ((bool)g_hash_table_contains(set, names->pdata[i]) == in_set)
+            g_array_append_val(selected, g_array_index(moves, struct move, i));
+    return selected;
+}
+
+/* Sends the first `trials` moves in a request of their own, so that their refusal keeps the others from starting. Each
+ * part follows the cancels of its partitions. */
+static void send_in_two_parts(
+        const struct admin *a, const GArray *cancels, const GArray *moves, guint trials, struct plan *plan)
+{
+    g_autoptr(GPtrArray) names = moves_names(moves), cancelled = moves_names(cancels);
+    g_autoptr(GHashTable) is_trial = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < trials; i++)
+        g_hash_table_add(is_trial, names->pdata[i]);
+    for (int of_trials = 1; of_trials >= 0 && plan->type == PLAN_TXN; of_trials--) {
+        g_autoptr(GArray) first = select_moves(cancels, cancelled, is_trial, of_trials);
+        g_autoptr(GArray) second = select_moves(moves, names, is_trial, of_trials);
+        send_moves(a, first, plan);
+        send_moves(a, second, plan);
+        if (of_trials && plan->type == PLAN_REFUSE && trials < moves->len)
+            plan_refuse(plan, plan->err,
+                    "%s. The moves that name a broker which is down were sent first, so the other %u were not sent",
+                    plan->reason ? plan->reason : g_strerror(plan->err), moves->len - trials);
+    }
+}
+
 void reassign_send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct batch *b = state;
+    reassign_put_trials_first(a, b, b->moves); /* so that max_moves lets them start now */
     reassign_select(a, b);
     g_autoptr(GArray) cancels = g_array_new(FALSE, FALSE, sizeof(struct move));
     g_autoptr(GArray) sent = g_array_new(FALSE, FALSE, sizeof(struct move));
@@ -185,8 +217,7 @@ void reassign_send_requests(const struct admin *a, void *state, struct plan *pla
     b->is_sending = true;
     if (b->write)
         mover_throttle(a, b->sent, plan);
-    send_moves(a, cancels, plan);
-    send_moves(a, sent, plan);
+    send_in_two_parts(a, cancels, sent, reassign_put_trials_first(a, b, sent), plan);
     if (plan->type == PLAN_REFUSE)
         report_cancels(a, cancels, plan);
     admin_await_shown(a, "/brokers/topics", shows_moves, sent, plan);

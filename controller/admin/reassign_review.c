@@ -11,6 +11,7 @@ enum rank { RANK_LOSES_MESSAGES, RANK_LOSES_REPLICAS, RANK_ENDS_FOREIGN_MOVE, RA
 struct item {
     enum rank rank;
     bool lowers, ends_move, is_foreign; /* `is_foreign`: this mount did not start the move that ends */
+    const char *topic;
     char *name;
     GString *text;
 };
@@ -75,6 +76,7 @@ static void review_move(
         return;
     item.is_foreign = item.ends_move && !mover_owns(a->mover, m->topic, m->partition, listed ? listed : earlier);
     item.rank = rank_of(&item, risk != NULL);
+    item.topic = m->topic;
     item.name = partition_name(m->topic, m->partition);
     item.text = g_string_new(item.name);
     bool shows_listed = !changes && !m->in_progress && listed;
@@ -171,6 +173,8 @@ void reassign_review(const struct admin *a, void *state, struct plan *plan)
     tell_totals(a, b, items);
     tell_partitions(r, items);
     tell_ended(r, items);
+    for (guint i = 0; i < items->len; i++)
+        review_internal_topic(r, g_array_index(items, struct item, i).topic);
     b->names_left = REVIEW_MAX_PARTITIONS - MIN(items->len, REVIEW_MAX_PARTITIONS);
     reassign_review_waiting(a, b);
     if (!a->guard)

@@ -57,19 +57,12 @@ static void add_running(struct space_check *s, const struct reassignment_entry *
         g_array_append_vals(s->transfers, &(struct transfer){e->topic, p, broker_ids_ref(e->replicas), NULL}, 1);
 }
 
-/* Cordoned log dirs came after Kafka 4.1, whose last metadata.version is 27. */
-static bool can_cordon(const struct admin *a)
-{
-    enum { LAST_VERSION_WITHOUT_CORDONS = 27 };
-    return admin_facts(a).polled && dialect_of(a->mirror).metadata_version > LAST_VERSION_WITHOUT_CORDONS;
-}
-
 /* Asks only the brokers that receive a replica, or whose replica sizes or cordons matter. So an unrelated broker that
  * is down causes no delay. */
 static void ask_brokers(const struct space_check *s, Space *space)
 {
     g_autoptr(GHashTable) wanted = g_hash_table_new(NULL, NULL);
-    bool with_kept = can_cordon(s->admin);
+    bool with_kept = reassign_can_cordon(s->admin);
     for (guint i = 0; i < s->transfers->len; i++) {
         const struct transfer *t = &g_array_index(s->transfers, struct transfer, i);
         bool fetches = !t->added || t->added->n > 0 || partition_is_moving(t->partition);
@@ -151,7 +144,7 @@ void reassign_check_space(const struct admin *a, struct batch *b, struct plan *p
     struct space_check s = {a, b->topics, transfers, named, receivers};
     for (guint i = moves->len; i-- > 0;) /* the last entry of a partition counts */
         add_written(&s, &g_array_index(moves, struct move, i));
-    bool asks_for_cordons = b->kind != BATCH_CANCEL && can_cordon(a);
+    bool asks_for_cordons = b->kind != BATCH_CANCEL && reassign_can_cordon(a);
     if (g_hash_table_size(receivers) > 0 || asks_for_cordons)
         check(&s, b->facts.space, /* has_waited= */ b->kind == BATCH_WAITING, plan);
 }

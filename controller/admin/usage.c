@@ -1,6 +1,7 @@
 #include "controller/admin/usage.h"
 
 #include <inttypes.h>
+#include <string.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fields.h"
@@ -27,6 +28,40 @@ char *usage_readers(const GPtrArray *groups)
     for (guint i = 0; groups && i < groups->len; i++)
         g_string_append_printf(text, "%s%s", i > 0 ? ", " : "", (char *)groups->pdata[i]);
     return g_string_free(text, FALSE);
+}
+
+char *usage_users(const struct topic_usage *t)
+{
+    const char *dependents = lookup_dependents(t->name);
+    if (dependents)
+        return g_strdup_printf("%s is an internal topic, in which %s", t->name, dependents);
+    g_autofree char *readers = usage_readers(t->groups);
+    return g_strconcat(readers, t->holds_state ? "; Kafka Streams keeps its state in this topic" : "", NULL);
+}
+
+const char *usage_tiering(const struct topic_usage *t)
+{
+    if (t->empty || t->tiering == TIERING_OFF)
+        return "";
+    return t->tiering == TIERING_ON ? "; it also has data in Tiered Storage, which no size includes"
+                                    : "; its config is unknown, so it may also have data in Tiered Storage";
+}
+
+void review_internal_topic(struct review *r, const char *topic)
+{
+    if (!lookup_is_internal(topic))
+        return;
+    g_autofree char *clause = usage_users(&(struct topic_usage){.name = (char *)topic});
+    r->always_asks = true;
+    if (!strstr(r->text->str, clause))
+        review_result(r, "%s", clause);
+}
+
+void review_bind_groups(struct review *r, const struct topic_usage *t)
+{
+    g_autofree char *term = g_strdup_printf("whether groups use topic %s", t->name);
+    if (!t->groups || t->groups->len > 0)
+        review_bind(r, term, "yes");
 }
 
 enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };

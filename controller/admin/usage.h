@@ -14,6 +14,16 @@ int64_t usage_sum(int64_t a, int64_t b);
 char *usage_messages(bool uncounted, int64_t n, bool at_least);
 /* Returns a phrase such as "read by A, B". `groups` (char*) is NULL if they are unknown. The caller frees it. */
 char *usage_readers(const GPtrArray *groups);
+/* Like usage_readers(), for one topic. For an internal topic it says who depends on it instead, because no group reads
+ * such a topic. */
+char *usage_users(const struct topic_usage *t);
+/* Returns the clause that says that the sizes leave out Tiered Storage, beginning with its separator. It is empty if
+ * the topic has no data there. */
+const char *usage_tiering(const struct topic_usage *t);
+/* If the topic is internal, adds who depends on it to the review, unless its text already says so. */
+void review_internal_topic(struct review *r, const char *topic);
+/* Binds that groups use the topic, or may do so. A first group then makes the confirmation fail. */
+void review_bind_groups(struct review *r, const struct topic_usage *t);
 /* Returns whether the topic's last write is more than an hour old. */
 bool usage_is_idle(const struct topic_usage *t);
 /* Returns the time of the last write, or "unknown". For an idle topic it adds the age. The caller frees it. */

@@ -36,7 +36,7 @@ release_directory() {
     interact
     for answer in '' n 'y y' ja yes! 'y and Ctrl-D'; do
         enter 'echo retention.ms=7 >>config/topics/orders'
-        asked $((++n)) 'config/topics/orders: retention.ms 604800000 (7 days, default) -> 7 (7 ms)'
+        asked $((++n)) 'config/topics/orders: retention.ms 604800000 (7 days, default) -> 7 (7 ms); read by no group'
         if [[ $answer == *Ctrl-D ]]; then terminal send-keys y C-d; else enter "$answer"; fi
         sees $'\nbash: echo: write error: Operation not permitted\ninner 1>'
     done
@@ -111,7 +111,7 @@ END
     sees 'the cluster was changed. To undo that: * -i kafka://* -- sh *outer 0>'
     is "$(config orders)" flush.messages=6,flush.ms=5,segment.ms=800000
     enter "cd /; $(screen | sed -n 's/.*To undo that: //p')"
-    for n in 5 6 7 8; do asked $n && enter y; done
+    for n in 5 6 7; do asked $n && enter y; done # Both writes of segment.ms are one step.
     sees 'outer 0>'
     is "$(config orders)" ''
 }
@@ -141,6 +141,38 @@ END
     sees 'inner 1>'
     settle
     is "$(cd "$M/brokers/topics" && echo *)" 'b c orders'
+}
+
+@test "a does not cover a warning, an internal topic, a default, a broker, or a topic with other settings" {
+    local first second n=0
+    more_topics a __transaction_state
+    topic single '{"0":[1]}'
+    settle
+    open_terminal
+    interact
+    while IFS=';' read -r first second; do
+        enter "$first; $second"
+        asked $((++n)) && sees '[[]y/N/a]' && enter a
+        asked $((++n)) && enter n
+        sees 'inner 1>'
+    done <<'END'
+echo min.insync.replicas=2 >>config/topics/a;echo min.insync.replicas=2 >>config/topics/single
+echo flush.ms=1 >>config/topics/a;echo flush.ms=1 >>config/topics/__transaction_state
+echo producer_byte_rate=9 >>config/clients/app;echo producer_byte_rate=9 >>'config/clients/<default>'
+echo '{"partitions":1,"replication_factor":2}' | cat >brokers/topics/x;echo '{"partitions":1,"replication_factor":1}' | cat >brokers/topics/y
+END
+    enter 'echo log.flush.interval.ms=1 >>config/brokers/1'
+    asked $((++n)) && sees '[[]y/N]' && enter n
+    sees 'inner 1>'
+}
+
+@test "a question escapes the characters that reverse the direction of text" {
+    open_terminal
+    interact
+    enter 'G=.state/groups/$(printf "a\342\200\256b"); mkdir $G; echo orders 0 0 >>$G/offsets'
+    asked 1 '*groups/a\\xe2\\x80\\xaeb/offsets*' && enter n
+    sees 'inner 1>'
+    [[ $(screen) != *$'\xe2\x80\xae'* ]]
 }
 
 @test "a ends when no repetition has come for two seconds" {

@@ -75,7 +75,7 @@ call("mkdir", "admin/delete_topics/u")'
     held 'config/topics/t: retention.bytes -1 (default) -> 5 (5 bytes); *' 'echo retention.bytes=5 >>config/topics/t'
     other=$ID
     for write in retention.ms=-1 retention.ms=8; do # one changes nothing, and one is held itself
-        held 'config/topics/t: retention.ms -1 -> 7 (7 ms); any messages * may expire; read by no group' \
+        held 'config/topics/t: retention.ms -1 -> 7 (7 ms); any messages * may expire; the last message expires within 7 ms; read by no group' \
             'echo retention.ms=7 >>config/topics/t'
         first=$ID
         held '*' 'echo retention.ms=7 >>config/topics/t'
@@ -188,7 +188,7 @@ call("mkdir", "admin/delete_topics/u")'
     before=$(zxid && dump)
     held 'brokers/topics/v: creates topic v with 2 partitions, replication factor 3, flush.ms=4 (4 ms)' \
         'put brokers/topics/v "{\"partitions\":2,\"replication_factor\":3,\"config\":{\"flush.ms\":\"4\"}}"'
-    held '*: partitions of t 1 -> 2' 'mkdir brokers/topics/t/partitions/1'
+    held '*: partitions of t 1 -> 2; keys will map to other partitions; this cannot be undone' 'mkdir brokers/topics/t/partitions/1'
     held 'config/topics/t: segment.ms 1 (1 ms) -> 5 (5 ms)' 'echo segment.ms=5 >>config/topics/t'
     held '*: log.cleaner.threads unset -> 2' 'echo log.cleaner.threads=2 >>config/brokers/1'
     held '*: producer_byte_rate unset -> 6 (6 bytes/s)' 'echo producer_byte_rate=6 >>config/clients/app'

@@ -101,6 +101,7 @@ events() {
     echo cleanup.policy=compact >>"$M/config/topics/orders"
     is "$(jq -cS .config "$M/config/topics/orders")" '{"cleanup.policy":"compact","retention.ms":"1"}'
     is "$(jq -r .entity_path "$M"/config/changes/*)" topics/orders
+    grep -q 'WARN /config/topics/orders: validated locally only' "$(S errors)"
     zk set /config/topics/orders '{"version":1,"config":{}}'
     echo retention.ms=2 >>"$M/config/topics/orders"
     is "$(jq -cS .config "$M/config/topics/orders")" '{"retention.ms":"2"}'
@@ -226,6 +227,7 @@ events() {
     mount_ensemble
     refused "$EACCES" cat "$M/config/topics/orders"
     refused "$EACCES" ls "$M/config/users"
+    refused "$EACCES" dd if="$M/config/users" count=0 # This only opens it.
     refused "$EACCES" cat "$M/config/users/anna"
     is "$(stat -c %A "$M/config/users" "$M/config/topics/orders" | xargs)" "d--------- ----------"
     is "$(ls "$M/config" | xargs)" "changes topics users"

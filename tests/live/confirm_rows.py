@@ -6,6 +6,7 @@ from story import PLAN
 
 DENIED = 'error TopicAuthorizationException'
 UNCOUNTED = r'any messages \(a hosted cluster does not count them\)'
+LAST_EXPIRY = 'the last message expires (at|within) [^;]*'
 
 
 def document(**fields):
@@ -46,7 +47,8 @@ class Row:
         delete_if_present(self.c, self.name)
 
     def expiry(self):
-        return 'up to 100 of 100 messages expire; read by no group' if self.real else f'{UNCOUNTED} may expire; read by no group'
+        messages = 'up to 100 of 100 messages expire' if self.real else f'{UNCOUNTED} may expire'
+        return f'{messages}; {LAST_EXPIRY}; read by no group'
 
 
 # ---- deletions ----
@@ -163,7 +165,8 @@ class RetentionOfABroker(Expiry):
     def line(self):
         topics = rf'(\S+, )*{self.name}(, \S+)*'
         messages = r'up to 100 of \d+ messages expire( within 15 minutes)?' if self.real else f'{UNCOUNTED} may expire'
-        return f'log.retention.ms {3 * DAY} -> 168; {messages}; read by [^;]*; retention.ms {3 * DAY} -> 168 for {topics}'
+        users = '(read by [^;]*|__consumer_offsets is an internal topic[^;]*; the other topics [^;]*)'
+        return f'log.retention.ms {3 * DAY} -> 168; {messages}; {LAST_EXPIRY}; {users}; retention.ms {3 * DAY} -> 168 for {topics}'
 
     def clean_up(self):
         self.c.given(f'set-config {self.resource} log.retention.ms=')
@@ -208,7 +211,7 @@ class PartitionsOfACompactedTopic(Row):
 
     def line(self):
         return (f'partitions of {self.name} 1 -> 2; keys will map to other partitions, and the topic is compacted and has '
-                f'{"up to 100 messages" if self.real else UNCOUNTED}; read by no group')
+                f'{"up to 100 messages" if self.real else UNCOUNTED}; this cannot be undone; read by no group')
 
 
 class PartitionsOfAnInternalTopic(PartitionsOfACompactedTopic):
@@ -219,7 +222,7 @@ class PartitionsOfAnInternalTopic(PartitionsOfACompactedTopic):
         self.c.topic(self.name)
 
     def line(self):
-        return f'partitions of {self.name} 1 -> 2; keys will map to other partitions; would warn: .* internal topic[^;]*'
+        return f'partitions of {self.name} 1 -> 2; keys will map to other partitions; this cannot be undone; .* transactional producers [^;]*; would warn: .* internal topic[^;]*'
 
 
 # ---- access ----

@@ -114,7 +114,8 @@ static void ask(const struct admin *a, const struct request *request, struct rev
     text_append_printable(text, file, strlen(file));
     g_string_append(text, ": ");
     review_append_question(review, effect, text);
-    bool may_repeat = !stale && !review->takes && review->operations == 1;
+    bool is_routine = !review->takes && !review->always_asks && review->warnings->len == 0;
+    bool may_repeat = is_routine && !stale && review->operations == 1;
     struct asked_write *w = g_new(struct asked_write, 1);
     w->review = *review;
     *review = (struct review){0};

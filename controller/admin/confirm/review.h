@@ -40,6 +40,7 @@ struct review {
     char *doubt;                 /* Why a part of the effect is unknown, or NULL. */
     unsigned operations;         /* How many operations have contributed to the review. */
     char *series, *sequel;       /* See review_series(). A request with several operations is in no series. */
+    bool always_asks;            /* The request is in no series, whatever `series` says. */
     struct review_limits limits;
     bool stopped; /* review_holds() has returned true. */
 };

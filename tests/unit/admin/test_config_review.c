@@ -12,9 +12,11 @@
 #define TOPIC "/config/topics/a"
 #define BROKER "/config/brokers/"
 #define DEFAULT BROKER "<default>"
+#define LAST "; the last message expires within *"
 #define ALL "; up to 100 of 100 messages expire; read by billing"
-#define OLD "; up to 40 of 100 messages expire within 15 minutes; read by billing"
-#define OLD_OR_LARGE "; up to 40 of 100 messages expire within 15 minutes, and more as partitions grow; read by billing"
+#define OLD "; up to 40 of 100 messages expire within 15 minutes" LAST "; read by billing"
+#define OLD_OR_LARGE                                                                                                   \
+    "; up to 40 of 100 messages expire within 15 minutes, and more as partitions grow" LAST "; read by billing"
 #define NONE "; up to 0 of 100 messages expire now; read by billing"
 #define UNSAFE "; up to 100 messages would be kept less safely; read by billing"
 #define SECRET "c2VjcmV0"
@@ -53,7 +55,9 @@ static const struct review_case cases[] = {
                 .limits = "-1 5"},
         {"both limits", TOPIC, "retention.bytes=5\nretention.ms=7",
                 "retention.bytes * -> 5; retention.ms * -> 7" OLD_OR_LARGE, .limits = "7 5"},
-        {"compaction begins", TOPIC, "cleanup.policy=compact", "cleanup.policy delete (default) -> compact" ALL},
+        {"compaction begins", TOPIC, "cleanup.policy=compact",
+                "cleanup.policy delete (default) -> compact; up to 100 of 100 messages expire; producers that send no "
+                "key will fail; read by billing"},
         {"deletion begins", TOPIC, "cleanup.policy=compact,delete",
                 "cleanup.policy compact -> compact,delete" OLD_OR_LARGE, {"cleanup.policy=compact retention.bytes=5"},
                 .limits = "604800000 5"},
@@ -109,7 +113,8 @@ static const struct review_case cases[] = {
 
         /* brokers */
         {"the default", DEFAULT, "log.retention.ms=7",
-                "log.retention.ms unset -> 7; up to 80 of 200 messages expire within 15 minutes; read by audit, "
+                "log.retention.ms unset -> 7; up to 80 of 200 messages expire within 15 minutes" LAST
+                "; read by audit, "
                 "billing; retention.ms 604800000 -> 7 for a, b"},
         {"the default spares overrides", DEFAULT, "log.retention.ms=7", "*" OLD "; * -> 7 for a",
                 {.b = "retention.ms=9"}},
@@ -124,7 +129,9 @@ static const struct review_case cases[] = {
                 "log.retention.ms=", "log.retention.ms -1 -> unset" OLD "; * -1 -> 604800000 for a",
                 {.defaults = "log.retention.ms=-1", .file = {[3] = "log.retention.ms=-1"}}},
         {"the default policy", DEFAULT, "log.cleanup.policy=compact",
-                "*" ALL "; cleanup.policy delete -> compact for a", {.b = "cleanup.policy=delete"}},
+                "*; up to 100 of 100 messages expire; producers that send no key will fail; read by billing; "
+                "cleanup.policy delete -> compact for a",
+                {.b = "cleanup.policy=delete"}},
         {"one broker", BROKER "2", "log.retention.ms=7", "*" OLD "; * 604800000 -> 7 for a", .limits = "7 -1"},
         {"one broker falls back to the default", BROKER "2", "log.retention.ms=", "*" OLD "; * 8 -> 7 for a",
                 {.defaults = "log.retention.ms=7", .own = {[2] = "log.retention.ms=8"}}},
@@ -132,7 +139,8 @@ static const struct review_case cases[] = {
 
         /* what is unknown */
         {"KEY= with a silent broker", TOPIC, "retention.ms=",
-                "retention.ms 8 -> unknown (default)" ALL "; not every value is known: broker 2 * it is silent",
+                "retention.ms 8 -> unknown (default); up to 100 of 100 messages expire" LAST
+                "; read by billing; not every value is known: broker 2 * it is silent",
                 {"retention.ms=8", .silent = 2}},
         {"an override with a silent broker", TOPIC, "retention.ms=999999999",
                 "retention.ms unknown (default) -> 999999999" OLD "; * broker 2 *", {.silent = 2}},
@@ -142,10 +150,12 @@ static const struct review_case cases[] = {
                 {.silent = 3}},
         {"an empty topic", TOPIC, "retention.ms=7", NULL, {.empty = "a"}},
         {"unknown counts", TOPIC, "retention.ms=7",
-                "* -> 7; an unknown number of messages may expire; read by billing; not everything is known: denied",
+                "* -> 7; an unknown number of messages may expire" LAST
+                "; read by billing; not everything is known: denied",
                 {.no_counts = true}},
         {"unknown groups", TOPIC, "retention.ms=7",
-                "* expire within 15 minutes; groups unknown; not everything is known: denied", {.no_groups = true}},
+                "* expire within 15 minutes" LAST "; groups unknown; not everything is known: denied",
+                {.no_groups = true}},
         {"topics that the tree lacks", DEFAULT, "log.retention.ms=7", "*; other topics may lose messages too: hidden",
                 {.empty = "ab", .hidden_topics = true}},
         {"a better default for topics that the tree lacks", DEFAULT, "log.retention.ms=-1", NULL,
@@ -174,8 +184,9 @@ static const struct review_case cases[] = {
                 .later = {"cleanup.policy=delete"}, .changed = "settings of topic a"},
         {"confirm: another topic has messages", DEFAULT, "log.retention.ms=7", "*", {.empty = "b"},
                 .changed = "topic b"},
-        {"confirm: a preview has become a loss", TOPIC, "retention.ms=7", "retention.ms 604800000 (default) -> 7",
-                {.empty = "a", .all = true}, .changed = "topic a"},
+        {"confirm: a preview has become a loss", TOPIC, "retention.ms=7",
+                "retention.ms 604800000 (default) -> 7; read by billing", {.empty = "a", .all = true},
+                .changed = "topic a"},
         {"confirm: topics are hidden now", DEFAULT, "log.retention.ms=7", "*", .later = {.hidden_topics = true},
                 .changed = "still held*hidden"},
         {"confirm: the old secret", "/config/users/u", "SCRAM-SHA-256=", "*", {.user = CREDENTIAL("Yg==")},

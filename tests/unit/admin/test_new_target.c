@@ -41,7 +41,7 @@ void __wrap_client_ask(struct client *c, struct client_question *q)
         g_string_append(sent, cancels ? "cancel " : "move ");
         respond(q, "{'Responses':[{'Name':'one','Partitions':[{'PartitionIndex':0,'ErrorCode':$1}]}]}",
                 !cancels && trial->err == EINVAL ? KERR_INVALID_REPLICA_ASSIGNMENT : KERR_NONE, 0);
-    } else if (q->request == &MetadataRequest_message) {
+    } else if (q->request == &MetadataRequest_message || q->request == &DescribeConfigsRequest_message) {
         respond(q, "{}", 0, 0);
     } else if (trial->versions) {
         respond(q, trial->versions, 0, 0);

@@ -13,7 +13,7 @@
 #define MOVE_BACK(partition, from, to)                                                                                 \
     "if has brokers/topics/one/.data " ID_A " && target one " partition " '" from "'\nthen move one " partition        \
     " '" to "'\nelse skipped one-" partition "\nfi\n"
-#define REASSIGN "reassign \"$late_throttle\" \"$late_max_moves\"\n"
+#define REASSIGN "reassign \"$late_throttle\" \"$late_max_moves\"\n\nreport_throttle\n"
 
 struct operation_case {
     const char *name;
@@ -127,7 +127,8 @@ static bool has_both_parts_in_one_request(const struct operation_case *op)
 void __wrap_client_ask(struct client *c, struct client_question *q);
 void __wrap_client_ask(struct client *c, struct client_question *q)
 {
-    if (q->request == &ApiVersionsRequest_message || q->request == &MetadataRequest_message) {
+    if (q->request == &ApiVersionsRequest_message || q->request == &MetadataRequest_message ||
+            q->request == &DescribeConfigsRequest_message) {
         respond(q, "{}", 0, 0);
         return;
     }

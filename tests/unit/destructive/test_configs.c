@@ -39,7 +39,8 @@ static void test_a_shorter_retention_is_validated_and_held(void **state)
     fake_commit("billing", "orders", 0, 40);
     fake_mount(MOUNT_CONFIRM);
     assert_held(fs_append(ORDERS, "retention.ms=" TEN_HOURS "\n"),
-            "up to 160 of 180 messages expire within 15 minutes; read by billing");
+            "up to 160 of 180 messages expire within 15 minutes; the last message expires at ");
+    assert_contains(fs_held(), "(in 9 hours); read by billing");
     assert_contains(fake.validations->str, SET("retention.ms", TEN_HOURS));
     assert_sends(fs_confirm(), ALTER_TOPIC("orders", SET("retention.ms", TEN_HOURS)));
 }
@@ -83,8 +84,9 @@ static void test_a_cluster_default_counts_the_topics_that_inherit_it(void **stat
     fake_mount(MOUNT_CONFIRM);
     fake_add_topic("audit", 1, "12", 50);
     assert_held(fs_append("/config/brokers/<default>", "log.retention.ms=" TEN_HOURS "\n"),
-            "up to 40 of 50 messages expire within 15 minutes; read by no group; retention.ms 604800000 (7 days) -> "
-            "36000000 (10 hours) for audit");
+            "up to 40 of 50 messages expire within 15 minutes; the last message expires at ");
+    assert_contains(fs_held(),
+            "(in 9 hours); read by no group; retention.ms 604800000 (7 days) -> 36000000 (10 hours) for audit");
     assert_sends(fs_confirm(), ALTER_BROKER("''", SET("log.retention.ms", TEN_HOURS)));
 }
 
