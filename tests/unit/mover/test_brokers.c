@@ -56,12 +56,38 @@ static void a_plan_that_names_a_cordoned_broker_sends_nothing(void **state)
     assert_refused(fs_confirm(), EINVAL, "t-0: broker 3 is cordoned");
 }
 
-static void a_cordon_that_was_lifted_refuses_nothing(void **state)
+/* Without DescribeLogDirs, only the broker's config shows a cordon, and the tree has an old one. */
+static void a_cordon_that_was_lifted_refuses_nothing_and_a_new_one_does(void **state)
 {
+    fake.after = NULL;
+    fake.service.refused_requests = "DescribeLogDirs";
     fake_set_config("brokers/3", "cordoned.log.dirs", "*");
     fake_mount(MOUNT_WRITE);
     fake_set_config("brokers/3", "cordoned.log.dirs", NULL);
+    fake_set_config("brokers/4", "cordoned.log.dirs", "*");
+    assert_refused(apply("t", "0:14"), EINVAL, "broker 4 is cordoned");
     assert_ok(apply("t", "0:13"));
+}
+
+static void a_drain_uses_a_broker_whose_cordon_was_lifted(void **state)
+{
+    fake_topic(FAKE_OFFSETS_TOPIC)->deleted = true;
+    fake_set_config("brokers/3", "cordoned.log.dirs", "*");
+    fake_mount(MOUNT_WRITE);
+    cordoned = "4";
+    assert_int_equal(count_of(fs_read("/.state/plans/drain/1"), "[3,2]"), 2);
+}
+
+static void a_move_that_names_a_fenced_broker_goes_first_and_alone(void **state)
+{
+    fake_stop_broker(4);
+    fake_mount(MOUNT_WRITE);
+    fake.refusal =
+            (struct fake_refusal){&AlterPartitionReassignmentsRequest_message, "t", KERR_INVALID_REPLICA_ASSIGNMENT, 1};
+    assert_result(apply("t", "0:13 1:14"), EINVAL, "AlterPartitionReassignments [t [1 [1, 4]]]\n");
+    assert_contains(fs_errors(), "the other 1 were not sent");
+    assert_sends(apply("t", "0:13 1:14"),
+            "AlterPartitionReassignments [t [1 [1, 4]]]\nAlterPartitionReassignments [t [0 [1, 3]]]\n");
 }
 
 static void a_waiting_move_to_a_broker_that_is_cordoned_later_is_skipped(void **state)
@@ -99,6 +125,15 @@ static void the_balance_plans_leave_out_a_partition_on_a_cordoned_broker(void **
         assert_lacks(plan, "\"t\"");
     }
     assert_int_equal(count_of(fs_errors(), "The plan leaves out their partitions (2)"), 2);
+}
+
+static void an_uneven_balance_blames_the_cordon_and_no_racks(void **state)
+{
+    fake_topic(FAKE_OFFSETS_TOPIC)->deleted = true;
+    fake_mount(MOUNT_WRITE);
+    cordoned = "2";
+    fs_read("/.state/plans/balance");
+    assert_contains(fs_errors(), "because of a cordoned broker, brokers are left with");
 }
 
 static void a_new_replication_factor_drops_or_replaces_the_cordoned_replica(void **state)
@@ -207,7 +242,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
             MOVES_TEST(a_plan_that_names_a_cordoned_broker_sends_nothing),
-            MOVES_TEST(a_cordon_that_was_lifted_refuses_nothing),
+            MOVES_TEST(a_cordon_that_was_lifted_refuses_nothing_and_a_new_one_does),
+            MOVES_TEST(a_drain_uses_a_broker_whose_cordon_was_lifted),
+            MOVES_TEST(a_move_that_names_a_fenced_broker_goes_first_and_alone),
+            MOVES_TEST(an_uneven_balance_blames_the_cordon_and_no_racks),
             MOVES_TEST(a_waiting_move_to_a_broker_that_is_cordoned_later_is_skipped),
             MOVES_TEST(a_drain_moves_the_cordoned_replica_too_or_fails),
             MOVES_TEST(the_balance_plans_leave_out_a_partition_on_a_cordoned_broker),

@@ -1,4 +1,6 @@
 /* max_moves on a live cluster, and how long `.state/settled` waits. The six partitions of t begin on broker 1. */
+#include "controller/admin/mover/mover.h"
+#include "controller/namespace/policy.h"
 #include "tests/unit/mover/moves.h"
 
 #define ALL "0:2 1:2 2:2 3:2 4:2 5:2"
@@ -197,6 +199,42 @@ static void settled_fails_while_the_moves_are_unknown(void **state)
     assert_string_equal(running(), "1");
 }
 
+static void lose_response(struct fake_call *call)
+{
+    if (call->request == &AlterPartitionReassignmentsRequest_message)
+        call->err = ETIMEDOUT;
+}
+
+static void a_cancel_with_an_unknown_outcome_drops_the_waiting_moves(void **state)
+{
+    begin("1", "0:2 1:2 2:2");
+    fake.before = lose_response;
+    assert_int_equal(fs_unlink(REASSIGN_PARTITIONS), ETIMEDOUT);
+    assert_contains(fs_errors(), "the 2 waiting moves were dropped all the same");
+    fake.before = NULL;
+    finish("t", 0);
+    fake_run_for(MINUTE);
+    assert_string_equal(running(), "");
+}
+
+static guint waiting_after_cancel(struct mover *mover, enum txn_fate fate)
+{
+    struct plan plan = {0};
+    mover_begin_write(mover, &plan)->drops = DROP_UNLESS_REFUSED;
+    completions_run(&plan.completions, fate);
+    g_autoptr(GArray) waiting = mover_unbegun(mover);
+    return waiting->len;
+}
+
+/* In ZooKeeper, the cancel is a transaction, whose outcome is known only after the write has been planned. */
+static void so_does_a_transaction_with_an_unknown_outcome(void **state)
+{
+    begin("1", "0:2 1:2 2:2");
+    struct mover *mover = kafka_policy_admin(fake_policy())->mover;
+    assert_int_equal(waiting_after_cancel(mover, TXN_NOT_COMMITTED), 2);
+    assert_int_equal(waiting_after_cancel(mover, TXN_IN_DOUBT), 0);
+}
+
 static void a_cancel_ends_the_failure_of_settled(void **state)
 {
     begin("1", ALL);
@@ -304,6 +342,8 @@ int main(void)
             MOVES_TEST(the_running_moves_of_an_earlier_mount_count_when_the_plan_is_written_again),
             MOVES_TEST(settled_fails_while_no_move_can_start_and_recovers_at_once),
             MOVES_TEST(settled_fails_while_the_moves_are_unknown),
+            MOVES_TEST(a_cancel_with_an_unknown_outcome_drops_the_waiting_moves),
+            MOVES_TEST(so_does_a_transaction_with_an_unknown_outcome),
             MOVES_TEST(a_cancel_ends_the_failure_of_settled),
             MOVES_TEST(a_refused_move_is_skipped_and_the_others_of_its_batch_start),
             MOVES_TEST(a_move_whose_partition_has_changed_is_skipped),

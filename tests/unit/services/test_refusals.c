@@ -1,5 +1,6 @@
 /* A request that a service has switched off is not a missing permission. */
 #include <string.h>
+#include "controller/client/messages.h"
 #include "tests/fixture/fake/mount.h"
 
 static int setup(void **state)
@@ -60,6 +61,31 @@ static void test_broker_configs_need_their_own_permission(void **state)
     assert_string_equal(fs_read("/.state/brokers/1/config/brokers/1"), "EACCES");
 }
 
+static int cluster_operations;
+
+static void permit_chosen_operations(struct fake_call *c)
+{
+    if (c->request == &DescribeClusterRequest_message)
+        ((struct DescribeClusterResponse *)c->response)->ClusterAuthorizedOperations = cluster_operations;
+}
+
+static void assert_users_fail(const char *refused, int permitted_operation, const char *line)
+{
+    fake.service.refused_requests = refused;
+    fake.after = permit_chosen_operations;
+    cluster_operations = 1 << permitted_operation;
+    fake_mount(MOUNT_WRITE);
+    assert_contains(fs_errors(), line);
+    fake_unmount();
+}
+
+static void test_quotas_and_credentials_need_their_own_permissions(void **state)
+{
+    assert_users_fail("DescribeClientQuotas", OPERATION_DESCRIBE, "EACCES /config/users: ");
+    assert_users_fail("DescribeClientQuotas", OPERATION_DESCRIBE_CONFIGS, "EOPNOTSUPP /config/users: ");
+    assert_users_fail("DescribeUserScramCredentials", OPERATION_DESCRIBE_CONFIGS, "EACCES /config/users: ");
+}
+
 static void test_a_broker_without_a_config_is_not_absent(void **state)
 {
     fake.service = fake_event_hubs;
@@ -102,6 +128,7 @@ int main(void)
             FAKE_TEST(test_a_missing_permission_stays_one),
             FAKE_TEST(test_metadata_tells_the_permissions_without_describe_cluster),
             FAKE_TEST(test_broker_configs_need_their_own_permission),
+            FAKE_TEST(test_quotas_and_credentials_need_their_own_permissions),
             FAKE_TEST(test_a_broker_without_a_config_is_not_absent),
             FAKE_TEST(test_what_is_never_told_has_one_warning),
             FAKE_TEST(test_control_a_silent_broker_has_a_warning_each_time),
