@@ -15,7 +15,9 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
 # These files start first, so that none of them runs alone at the end of its stage.
 SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble)
 # files of end-to-end tests that also run with a daemon built with sanitizers
-ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap clone_offsets max_moves throttle_shared run detours addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote guard_tools undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics leftovers reasons status)
+ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap max_moves addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status)
+# These slow files run under asan only with --long, to keep .ci/run within its time.
+ASAN_LONG_E2E=(clone_offsets throttle_shared detours guard_tools leftovers reasons run)
 TSAN_E2E=(ask staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons)
 # those that run with the static file, with it on an old kernel, and with the oldest libraries
 STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
@@ -272,6 +274,7 @@ stage_asan() {
     ASAN_OPTIONS=detect_stack_use_after_return=1 OPERATIONS=$(scaled 5000 100000) SEQUENCES=$(scaled 5 60) \
         FLIPS=$(scaled 50 300) unit_tests build-asan
     [ "$LONG" = 0 ] || check simulation-asan build-asan/tests/simulation/sim --twice --seeds 2000
+    [ "$LONG" = 0 ] || ASAN_E2E+=("${ASAN_LONG_E2E[@]}")
     e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
 }
 stage_tsan() {

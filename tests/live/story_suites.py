@@ -1,8 +1,11 @@
 """The suites that run the stories."""
 import paths
 from clusters import Bootstrap, Clone, Zk
-from story import eventually
+from story import eventually, scaled
 from suite import all_stories, suite
+
+# KRaft 3 lists no fenced brokers, changes a running move in another way, and has other config keys than Kafka 4.
+DIFFER_ON_KRAFT_3 = 'configs', 'moves', 'outages', 'plans'
 
 
 def metadata(cluster):
@@ -34,10 +37,12 @@ def zookeeper_and_clone(run):
     run.stories(clusters, all_stories(outages=True))
 
 
-def through_bootstrap_servers(run, version, clients):
+def through_bootstrap_servers(run, version, clients, modules=None):
+    """`modules` limits the stories to those of these files."""
     cluster = run.cluster(Bootstrap, run.judge(clients), f'kafka-{version}')
     cluster.start(version)
-    run.stories([cluster], all_stories() + all_stories(outages=True))
+    stories = all_stories() + all_stories(outages=True)
+    run.stories([cluster], [story for story in stories if not modules or story.name.partition(':')[0] in modules])
 
 
 @suite('kafka-4.4', stage='live')
@@ -47,7 +52,7 @@ def kafka_4(run):
 
 @suite('kafka-3.9')
 def kafka_3(run):
-    through_bootstrap_servers(run, '3.9.1', '3.9.1')
+    through_bootstrap_servers(run, '3.9.1', '3.9.1', scaled(DIFFER_ON_KRAFT_3, None))
 
 
 @suite('kafka-2.8')

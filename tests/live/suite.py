@@ -21,7 +21,7 @@ from story import Story
 # Story modules run in the order of their ORDER (default: 0). From this value on, they may wreck the cluster.
 OUTAGES = 100
 # These suites start first, so that none of them runs alone at the end of its stage.
-LONGEST = 'kafka-4.4', 'zk', 'kafka-3.9', 'kafka-2.8'
+LONGEST = 'kafka-4.4', 'zk', 'kafka-2.8', 'recipes'
 
 
 @dataclass
