@@ -4,7 +4,7 @@
   tests/lib/jvm.py zookeeper DIR SERVERS [KEY=VALUE...]   an ensemble of so many, with these lines in each zoo.cfg
   tests/lib/jvm.py kafka FILE                             a broker, or a node of a KRaft cluster, with this server.properties
   tests/lib/jvm.py run CLASS [ARGUMENT...]                one of their command line tools
-  tests/lib/jvm.py classpath                              prints the class path of their jars
+  tests/lib/jvm.py classpath [SECTION]                    prints the class path of their jars
 
 The first two return when the servers answer, and print their process ids; whoever starts them ends them. Before those of an
 ensemble stand its addresses, as a client takes them. All that they write lies in DIR, or beside FILE. Settings: ZOOKEEPER, the version of the servers (3.8.4, 3.5.10, 3.9.4); JVM_OPTIONS;
@@ -53,9 +53,9 @@ def java():
 
 
 def fetch(missing, where):
-    """Has Maven bring these (group, artifact, version) into the directory."""
+    """Has Maven bring these (group, artifact, version, classifier) into the directory."""
     print(f'# {len(missing)} jars are fetched into {where}', file=sys.stderr, flush=True)
-    one = ('<dependency><groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version>'
+    one = ('<dependency><groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version><classifier>{}</classifier>'
            '<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>')
     with tempfile.TemporaryDirectory(dir=where) as d:
         with open(d + '/pom.xml', 'w') as f:
@@ -70,8 +70,12 @@ def fetch(missing, where):
             why = e
         if why:
             raise Skip(f'{len(missing)} jars of Kafka and ZooKeeper are missing, and mvn does not fetch them: {why}')
-        for _, a, v in missing:
-            os.replace(f'{d}/jars/{a}-{v}.jar', f'{where}/{a}-{v}.jar')
+        for jar in missing:
+            os.replace(f'{d}/jars/{file_name(*jar)}', f'{where}/{file_name(*jar)}')
+
+
+def file_name(group, artifact, version, classifier):
+    return f'{artifact}-{version}{"-" if classifier else ""}{classifier}.jar'
 
 
 @functools.cache
@@ -81,19 +85,19 @@ def sha256(name):
 
 
 def class_path(kafka=KAFKA):
-    """All jars are there and are the right ones; of ZooKeeper those of one version."""
+    """All jars are there and are the right ones; of ZooKeeper those of one version. `A+B` joins two sections of `jars`."""
     where = os.environ.get('JARS') or os.path.expanduser('~/.cache/kafkafs-jars')
     version = os.environ.get('ZOOKEEPER', ZOOKEEPER)
     jars = configparser.ConfigParser(delimiters=' ')
     jars.optionxform = str
     jars.read(os.path.join(os.path.dirname(__file__), 'jars'))
-    table = jars.items(kafka)
-    files = {f'{where}/{a}-{v}.jar': (g, a, v, sha) for (g, a, v), sha in ((name.split(':'), sha) for name, sha in table)
+    table = [(f'{name}:'.split(':')[:4], sha) for section in kafka.split('+') for name, sha in jars.items(section)]
+    files = {f'{where}/{file_name(g, a, v, c)}': (g, a, v, c, sha) for (g, a, v, c), sha in table
              if g != 'org.apache.zookeeper' or v == version or kafka != KAFKA}
     if kafka == KAFKA and not any(g == 'org.apache.zookeeper' for g, *_ in files.values()):
         raise Skip(f'no jars of ZooKeeper {version} are known')
     os.makedirs(where, exist_ok=True)
-    missing = [files[f][:3] for f in files if not os.path.exists(f)]
+    missing = [files[f][:4] for f in files if not os.path.exists(f)]
     if missing:
         fetch(missing, where)
     for name, (*_, sha) in files.items():
@@ -198,7 +202,7 @@ def main():
         wait(p, log, lambda: said(log).count(word) > before)
         print(p.pid)
     elif what == 'classpath':
-        print(class_path())
+        print(class_path(*args))
     else:
         with tempfile.TemporaryDirectory() as d:
             return subprocess.run(command(d + '/tool', *args, kafka=os.environ.get('KAFKA_TOOLS', KAFKA)), check=False).returncode

@@ -76,7 +76,7 @@ def steps(text, test):
 
 
 def run_in_terminal(command, answers):
-    """Returns what the terminal shows. A question that the page does not have gets no."""
+    """Returns what the terminal shows. A question that the page does not have gets no. An answer can be a function."""
     pid, terminal = pty.fork()
     if pid == 0:
         os.execvp(command[0], command)
@@ -85,7 +85,8 @@ def run_in_terminal(command, answers):
         while piece := os.read(terminal, 65536):
             seen += piece
             if re.search(rf'{QUESTION}\Z'.encode(), seen):
-                os.write(terminal, f'{answers.pop(0) if answers else "n"}\n'.encode())
+                answer = answers.pop(0) if answers else 'n'
+                os.write(terminal, f'{answer() if callable(answer) else answer}\n'.encode())
     os.waitpid(pid, 0)
     # A line of progress is erased again. A warning in a question can depend on timing, so the page's ... covers it.
     text = re.sub(r'(?:\r\x1b\[Kwaiting for [^\r]*)+\r\x1b\[K', '', seen.decode())

@@ -104,6 +104,7 @@ public final class Judge {
             case "delegation-token" -> delegationToken(name, words.pop(), words.pop());
             case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()),
                     words.isEmpty() ? MESSAGE_AGE : Duration.ofDays(Long.parseLong(words.pop())));
+            case "produce-once" -> produceOnce(name);
             case "count" -> count(name, settings());
             case "count-as" -> count(name, settingsOf(words.pop(), words.pop(), words.pop()));
             case "commit" -> commit(decode(name), words.pop(), Long.parseLong(words.pop()), decode(words.poll()));
@@ -356,6 +357,15 @@ public final class Judge {
                 sent.add(producer.send(new ProducerRecord<>(to.topic(), to.partition(), timestamp, "key" + i, "x".repeat(bytes))));
             for (Future<?> result : sent)
                 result.get();
+        }
+        return null;
+    }
+
+    /** One message with acks=all, and no retry, so that the broker's error shows. */
+    private Void produceOnce(String topic) throws Exception {
+        var settings = settings("enable.idempotence=false", "acks=all", "retries=0");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, "key", "value")).get();
         }
         return null;
     }

@@ -85,10 +85,14 @@ def reading(c):
 def unused_topics(c):
     for topic in 'campaign-2025', 'scratch', 'recent':
         c.topic(topic, '1,2,3')
+    c.topic('connect-offsets', '1,2,3', 'cleanup.policy=compact')
     c.produce('campaign-2025')
+    c.produce('connect-offsets')
     c.produce('recent', days=13)
     c.follow('guide/recipes.md#Delete unused topics')
-    c.shows('topics', '__consumer_offsets orders recent users')
+    c.shows('topics', '__consumer_offsets connect-offsets orders recent users')
+    c.given('delete connect-offsets')
+    c.shows('topics connect-offsets', 'none')
 
 
 def what_recipes_get_wrong(c):
