@@ -161,8 +161,8 @@ static char *merged_lines(const struct admin *a, const struct entity_update *u, 
 }
 
 /* The log gets the command that reverts this write alone. The script goes back to the value before all consecutive
- * writes of the key. The steps of other configs can depend on a broker's value, so for a broker none may lie between.
- */
+ * writes of the key. The steps of other configs can depend on a broker's value, so a broker's writes are merged only
+ * if no other config was written between them. */
 static void undo_key(const struct admin *a, const struct entity_update *u, const char *key, struct plan *plan)
 {
     __attribute__((cleanup(record_forget_undo))) struct record own = {0};

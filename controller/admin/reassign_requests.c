@@ -18,8 +18,8 @@ static bool shows_moves(struct mirror *tree, const void *arg)
 }
 
 /* KRaft keeps the move's lists of adding and removing replicas if the new target would leave them empty. It would then
- * remove a replica that the target keeps. Kafka 4 would also wait forever for an adding replica that the target drops.
- */
+ * remove a replica that the target keeps. Kafka 4 would also wait forever for an adding replica that the target
+ * drops. */
 bool reassign_needs_cancel(bool kafka4, const struct move *m, const struct partition_assignment *p)
 {
     g_autoptr(BrokerIds) adding = broker_ids_without(m->target, p->replicas);

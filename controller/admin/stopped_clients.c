@@ -102,8 +102,8 @@ static void check_topic(const struct minimum_check *c, const char *topic)
     }
 }
 
-/* A dead broker stays in the ISR until its session ends. If no broker responds, the fault is more likely this host's.
- */
+/* A dead broker stays in the ISR until its session ends. If no broker responds, the fault is more likely on this
+ * host. */
 static void find_silent(const struct minimum_check *c, const GPtrArray *topics)
 {
     g_autoptr(GArray) hosts = g_array_new(FALSE, FALSE, sizeof(int32_t));

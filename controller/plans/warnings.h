@@ -7,7 +7,7 @@
 void warn_of_plan(const struct replica_map *map);
 
 /* Warns that a balancing plan leaves the brokers uneven. `rest` describes the range that they end with. The warning
- * names a lack of disk space, or else the cordons and racks that the cluster has, and `other_cause`, which may be NULL.
- */
+ * names a lack of disk space, or else the cordons and racks that the cluster has, and `other_cause`, which may be
+ * NULL. */
 void warn_of_uneven_brokers(const struct replica_map *map, const char *other_cause, const char *rest);
 void warn_of_cordoned_brokers(const struct replica_map *map);

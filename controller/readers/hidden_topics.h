@@ -18,8 +18,8 @@ enum topic_access {
 
 /* Tries the made-up name and the names in the ACLs. */
 enum topic_access check_topic_access(struct query *q);
-/* Also searches the log dirs of the running brokers. Call it before saying that a broker which is down has no replica.
- */
+/* Also searches the log dirs of the running brokers. Call it before saying that a broker which is down has no
+ * replica. */
 enum topic_access check_none_hidden(struct query *q);
 /* Returns the words that must follow "no replica". They are empty if no topic can be hidden. */
 const char *topic_access_words(enum topic_access access);

@@ -118,8 +118,15 @@ Request *overrides_send(struct query *q, const GPtrArray *topics, const char *co
     if (!q->facts.polled || topics->len == 0)
         return NULL;
     Request *r = request_new(&DescribeConfigsRequest_message, /* the first with ConfigSource */ 1);
+    /* An empty description proves nothing, and an old broker may know none of the keys. Every broker knows this one. */
+    g_autoptr(GPtrArray) asked = g_ptr_array_new();
+    for (const char *const *key = keys; *key; key++)
+        g_ptr_array_add(asked, (char *)*key);
+    if (!g_strv_contains(keys, "cleanup.policy"))
+        g_ptr_array_add(asked, (char *)"cleanup.policy");
+    g_ptr_array_add(asked, NULL);
     for (guint i = 0; i < topics->len; i++)
-        describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], keys);
+        describe_configs_add(r, RESOURCE_TOPIC, topics->pdata[i], (const char *const *)asked->pdata);
     r->question.fixed_timeout = true;
     r->question.timeout_ms = (int)MAX(deadline_of(q) - monotonic_ms(), 1);
     request_send_to(r, q->readers->config.client, q->tree, q->readers->polled_broker);

@@ -166,12 +166,12 @@ EOF
         'trim "t 1 30"'
     confirm "$ID"
     is "$(ranges)" '10 100 30 100'
-    held '*up to 160 of 160 messages expire; read by g*' 'echo retention.ms=1000 >>config/topics/t'
+    held '*up to 160 of 160 messages expire; the last message expires at once; read by g*' 'echo retention.ms=1000 >>config/topics/t'
     confirm "$ID"
     settle
     is "$(ranges)" '10 100 30 100'
     stage "t 0 10 100 $(date -ud tomorrow +%FT%TZ)"
-    held '*up to 70 of 160 messages expire within 15 minutes; read by g*' 'echo retention.ms=999 >>config/topics/t'
+    held '*up to 70 of 160 messages expire within 15 minutes; the last message expires *; read by g*' 'echo retention.ms=999 >>config/topics/t'
 }
 
 @test "a topic that is staged as empty is deleted without being held" {

@@ -97,6 +97,14 @@ static void a_deletion_names_tiered_storage_or_says_that_it_is_unknown(void **st
     assert_held(fs_append("/.state/admin/delete_records", "t 0 50\n"), "so it may also have data in Tiered Storage");
 }
 
+static void a_broker_that_does_not_know_the_key_has_no_tiered_storage(void **state)
+{
+    fake.service.dropped_keys = "remote.storage.enable";
+    fake_mount(MOUNT_CONFIRM);
+    assert_held(fs_mkdir(DELETE_T), "deletes t");
+    assert_lacks(fs_held(), "Tiered");
+}
+
 /* ---- who uses a topic ---- */
 
 static void a_first_group_makes_a_lower_retention_stale(void **state)
@@ -306,6 +314,7 @@ int main(void)
             MOVES_TEST(a_fenced_broker_is_called_so_and_only_a_copy_waits_for_it),
             MOVES_TEST(a_plan_reads_the_minimum_of_all_its_topics_in_one_request),
             MOVES_TEST(a_deletion_names_tiered_storage_or_says_that_it_is_unknown),
+            MOVES_TEST(a_broker_that_does_not_know_the_key_has_no_tiered_storage),
             MOVES_TEST(a_first_group_makes_a_lower_retention_stale),
             MOVES_TEST(an_empty_topic_has_its_groups_in_the_preview_but_is_not_held_for_them),
             MOVES_TEST(the_state_of_streams_is_used_by_its_group_but_no_guard_waits_for_it),
