@@ -226,7 +226,10 @@ bool tty_output_line(struct tty_output *o, tty_id id, const char *line, bool is_
         if (use == TTY_FULL_SCREEN || has_backlog(s)) {
             add_waiting(s, line);
         } else {
-            append_line(s, fd, line, use == TTY_PROMPT || (use == TTY_SHELL && is_late));
+            /* No command waits for a late line, so a prompt can appear between the check of `use` and the write. On a
+             * terminal without a size, that precaution would add an empty line. */
+            bool prompt_may_come = is_late && (use == TTY_SHELL || size_of(fd).ws_col > 0);
+            append_line(s, fd, line, use == TTY_PROMPT || prompt_may_come);
             flush(s, fd, BUSY_MS);
         }
         close(fd);

@@ -165,6 +165,20 @@ END
     until_says 1 shown EINVAL
 }
 
+@test "a late line goes above the cursor while a job still runs, because the prompt can come at any moment" {
+    cat >write_and_wait <<'END'
+import os
+print("in place of a prompt> ", end="", flush=True)
+file = os.open("config/topics/orders", os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_CLOEXEC)
+os.write(file, b"flush.ms")
+os.execv("/bin/cat", ["cat"])
+END
+    visit
+    enter 'python3 $W/write_and_wait'
+    sees $'\nkafkafs: EINVAL *\nin place of a prompt>'
+    press C-d
+}
+
 @test "the mount does not keep a terminal open" {
     timeout 30 script -qec "cd $M && ! $REFUSED" /dev/null </dev/null >session
     grep -q '^kafkafs: EINVAL' session
