@@ -5,10 +5,20 @@ terminal() { tmux -S "$W/tmux" -f /dev/null "$@" 3>&- 4>&-; }
 teardown() {
     local pid
     [ -n "${BATS_TEST_COMPLETED-}" ] || screen
-    terminal kill-server
+    close_terminal
     for pid in ${PROXY-} ${ENSEMBLE_PID-}; do kill "$pid"; done
     is_tidy && end_cluster
 }
+
+# kill-server only hangs up. A shell that has not ended yet would keep the mount busy.
+close_terminal() {
+    local sessions
+    sessions=$(terminal list-panes -a -F '#{pane_pid}' | paste -sd,)
+    terminal kill-server
+    [ -z "$sessions" ] || until_says '' running_in "$sessions"
+}
+# running_in SESSION,...: the processes that still hold their directories.
+running_in() { ps -s "$1" -o stat=,pid=,args= | grep -v '^Z'; }
 
 # open_terminal [SHELL]: that is the user's shell (default: bash). Its prompt is `inner STATUS>`, and that of the bash
 # which starts kafkafs `outer STATUS>`.
