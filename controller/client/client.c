@@ -121,6 +121,11 @@ char *client_user(struct client *c)
     return peer_context_user(&c->context);
 }
 
+bool client_names_no_topics(const struct client *c)
+{
+    return c->context.creates_named_topics;
+}
+
 bool client_awaits_slow_responses(const struct client *c)
 {
     return c->context.timeouts.request_ms > CLIENT_SILENCE_MS;

@@ -4,7 +4,8 @@
  * of them; who asks waits for nothing. Other modules use it through request.h.
  *
  * A response has the highest version that both sides know. A question that was sent on a connection which then broke
- * is asked again, unless `writes` is set.
+ * is asked again, unless `writes` is set. A proxy may close the connection at one kind of request, so the questions are
+ * then sent one at a time, and only the one at fault fails.
  *
  * One that is silent is waited for once, usually for CLIENT_SILENCE_MS. Until it speaks again, questions fail at once.
  *
@@ -15,6 +16,7 @@
  *   early.c     reads that do not wait for the end of the greeting
  *   greeting.c  versions, login and cluster id of a new connection
  *   node_check.c  whether it leads to the right broker
+ *   auto_creation.c  keeps a server from creating the topics that a read names
  *   token.c     runs the command that gets a token, and keeps the token
  *   oauth.c     curl as that command, for a token endpoint
  *   oauth_settings.c  what the properties file says about that endpoint
@@ -98,6 +100,7 @@ struct client_question {
     /* private to the client */
     int limit_ms;        /* the timeout that applies */
     int64_t deadline_ms; /* CLOCK_MONOTONIC; 0: none */
+    bool asks_for_all;   /* as it was last sent (auto_creation.h) */
     int64_t left_ms;     /* of the timeout, while a read waits to be sent again */
 };
 
@@ -118,6 +121,9 @@ void client_free(struct client *c); /* accepts NULL */
 const char *client_protocol(const struct client *c);
 /* Who has logged in, to be freed. NULL: nobody yet, or only the broker knows. Any thread. */
 char *client_user(struct client *c);
+/* Has the server been seen to create the topics that a read names (auto_creation.h)? Then a topic that ACLs hide looks
+ * unknown. Any thread. */
+bool client_names_no_topics(const struct client *c);
 /* The properties file asks to wait for a slow response. Any thread. */
 bool client_awaits_slow_responses(const struct client *c);
 /* From now on brokers are waited for as long as Kafka's clients do. False, and nothing changes, if that cannot help:

@@ -68,7 +68,7 @@ void metadata_add_topic(Request *r, struct mirror *tree, const char *topic)
 Request *access_probe_request(struct mirror *tree)
 {
     Request *r = metadata_request();
-    metadata_add_topic(r, tree, "_kafkafs-access-probe");
+    metadata_add_topic(r, tree, ACCESS_PROBE);
     return r;
 }
 

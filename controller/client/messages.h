@@ -5,6 +5,9 @@
 /* In bytes. Brokers could not describe what holds a longer string. */
 enum { MAX_PROTOCOL_STRING = 32767 };
 
+/* The name of a topic that should not exist. */
+#define ACCESS_PROBE "_kafkafs-access-probe"
+
 /* ConfigResource.Type */
 enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_CLIENT_METRICS = 16, RESOURCE_GROUP = 32 };
 

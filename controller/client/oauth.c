@@ -12,7 +12,16 @@
 #define CURL "exec curl -q --config -"
 #define MAX_QUOTED 300 /* bytes of what curl or the endpoint says */
 
-enum { CURL_BAD_CERTIFICATE = 60, SHELL_NOT_FOUND = 127 };
+/* So many bytes of a secret count as the secret, because an endpoint may change or cut the rest. */
+#define SECRET_PIECE 12
+
+enum {
+    CURL_BAD_PROXY = 5,
+    CURL_EMPTY_RESPONSE = 52,
+    CURL_CONNECTION_LOST = 56,
+    CURL_BAD_CERTIFICATE = 60,
+    SHELL_NOT_FOUND = 127,
+};
 
 /* ---- the request ---- */
 
@@ -84,23 +93,86 @@ static char *curl_config(const struct oauth_settings *s, const struct detour *de
 
 /* ---- the response ---- */
 
-/* Appends the first line of foreign text. An endpoint may repeat the credentials that it has refused. */
+/* As an endpoint may decode it. What is no escape stays. */
+static char *url_decoded(const char *text, bool plus_is_space)
+{
+    GString *out = g_string_new(NULL);
+    for (const char *c = text; *c; c++) {
+        if (*c == '%' && g_ascii_isxdigit(c[1]) && g_ascii_isxdigit(c[2])) {
+            int byte = g_ascii_xdigit_value(c[1]) * 16 + g_ascii_xdigit_value(c[2]);
+            g_string_append_c(out, byte != 0 ? (char)byte : ' ');
+            c += 2;
+        } else {
+            g_string_append_c(out, *c == '+' && plus_is_space ? ' ' : *c);
+        }
+    }
+    return g_string_free(out, FALSE);
+}
+
+/* Sets `is_secret` for each byte of `text` that belongs to a piece of the secret. */
+static void mark_pieces(const char *text, size_t len, const char *secret, bool *is_secret)
+{
+    size_t secret_len = strlen(secret), piece = MIN(secret_len, SECRET_PIECE);
+    for (size_t at = 0; at + piece <= len; at++)
+        if (memmem(secret, secret_len, text + at, piece))
+            memset(is_secret + at, true, piece);
+}
+
+/* An endpoint may repeat the credentials that it has refused, as they were sent or after decoding them. */
+static GString *hide_secrets(const struct oauth_settings *s, const char *text)
+{
+    g_autofree char *as_form = url_decoded(s->secret, true), *as_path = url_decoded(s->secret, false);
+    const char *forms[] = {s->credentials, s->sent_secret, s->secret, as_form, as_path};
+    size_t len = strlen(text);
+    g_autofree bool *is_secret = g_new0(bool, len + 1);
+    for (size_t i = 0; i < G_N_ELEMENTS(forms); i++)
+        mark_pieces(text, len, forms[i], is_secret);
+    GString *out = g_string_new(NULL);
+    for (size_t at = 0; at < len; at++)
+        if (!is_secret[at])
+            g_string_append_c(out, text[at]);
+        else if (at == 0 || !is_secret[at - 1])
+            g_string_append(out, "[hidden]");
+    return out;
+}
+
+/* Appends the first line of foreign text. */
 static void quote(GString *out, const struct oauth_settings *s, const char *text)
 {
-    g_autoptr(GString) hidden = g_string_new(text);
-    g_string_replace(hidden, s->credentials, "[hidden]", 0);
-    if (strcmp(s->sent_secret, s->secret) != 0)
-        g_string_replace(hidden, s->sent_secret, "[hidden]", 0);
-    g_string_replace(hidden, s->secret, "[hidden]", 0);
+    g_autoptr(GString) hidden = hide_secrets(s, text);
     size_t len = MIN(strcspn(hidden->str, "\r\n"), MAX_QUOTED);
     g_string_append(out, len > 0 ? ": " : "");
     text_append_printable(out, hidden->str, len);
+}
+
+/* Returns the variable from which curl takes a proxy for https, or NULL. */
+static const char *proxy_variable(void)
+{
+    static const char *const names[] = {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"};
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++)
+        if (g_getenv(names[i]) && *g_getenv(names[i]))
+            return names[i];
+    return NULL;
+}
+
+/* curl quotes a proxy's URL that it cannot parse, and may take a part of the password for the host. */
+static bool may_quote_proxy_password(int status, const char *said)
+{
+    const char *variable = proxy_variable();
+    if (!variable)
+        return false;
+    return strstr(said, "Unsupported proxy") || (status == CURL_BAD_PROXY && strchr(g_getenv(variable), '@'));
 }
 
 static char *curl_failure(const struct oauth_settings *s, int status, const char *said)
 {
     if (status == SHELL_NOT_FOUND)
         return g_strdup("cannot be reached without curl: install it, or add --token-command=CMD");
+    if (may_quote_proxy_password(status, said))
+        return g_strdup_printf(
+                "cannot be reached through the proxy in %s: expected http://[USER:PASSWORD@]HOST:PORT, with a "
+                "known host and a percent-encoded password",
+                proxy_variable());
     GString *why = g_string_new(status == CURL_BAD_CERTIFICATE ? "has a certificate that is not accepted" : "failed");
     quote(why, s, said);
     if (!*said)
@@ -145,12 +217,20 @@ static int64_t lifetime_ms(const cJSON *body)
     return seconds < 0 ? -1 : seconds * 1000;
 }
 
+/* Kafka's client retries these too. */
+static bool is_transient(int code)
+{
+    return code == 408 || code == 429 || (code / 100 == 5 && code != 501 && code != 505);
+}
+
 static char *read_response(void *settings, int status, const GString *out, const char *err, struct token *ret)
 {
     const char *last_line = memrchr(out->str, '\n', out->len);
+    ret->may_retry = status == CURL_EMPTY_RESPONSE || status == CURL_CONNECTION_LOST;
     if (status != 0 || !last_line)
         return curl_failure(settings, status, err);
     int code = (int)strtol(last_line, NULL, 10);
+    ret->may_retry = is_transient(code);
     struct bytes *text = bytes_new(out->str, (size_t)(last_line - out->str));
     cJSON *body = json_document(text, NULL);
     const char *token = member(body, "access_token");
@@ -160,7 +240,7 @@ static char *read_response(void *settings, int status, const GString *out, const
     else if (token[token_length(token)] != '\0')
         why = g_strdup("returned an access_token with characters that SASL does not allow");
     else
-        *ret = (struct token){g_strdup(token), lifetime_ms(body)};
+        *ret = (struct token){.text = g_strdup(token), .lifetime_ms = lifetime_ms(body)};
     cJSON_Delete(body);
     bytes_unref(text);
     return why;
@@ -220,12 +300,14 @@ int oauth_source_new(const char *file, GHashTable *settings, const struct jaas *
     }
     if (!is_encrypted(s->uri) && !stays_on_this_machine(s->uri, detour))
         fprintf(stderr, "kafkafs: %s: the client secret is sent unencrypted to %s; use https\n", file, name);
-    g_autofree char *config = curl_config(s, detour);
+    g_autofree char *config = curl_config(s, detour), *client = g_strconcat("the OAuth client ", s->client_id, NULL);
     *ret = token_source_for(&(struct token_program){.name = name,
+            .client = client,
             .command = CURL,
             .input = config,
             .attachment = s->trusted,
             .read = read_response,
+            .retry_ms = s->retry_ms,
             .arg = s,
             .free_arg = free_settings});
     return 0;

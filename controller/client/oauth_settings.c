@@ -2,11 +2,13 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/client/timeouts.h"
 #include "fs/base/explain.h"
 #include "fs/base/properties.h"
 #include "fs/net/settings.h"
 #include "fs/net/tls.h"
 
+#define DEFAULT_RETRY_MS 10000 /* as in Kafka's client */
 #define SASL "sasl.oauthbearer."
 #define OR_COMMAND "add --token-command=CMD, where CMD prints an access token"
 
@@ -136,6 +138,7 @@ static void read_request(struct oauth_settings *s, const struct reader *r)
 {
     bool encode = get_boolean(r, SASL "header.urlencode", r->spelled[SECRET] == STRIMZI);
     g_autofree char *id = form_value(r->values[ID], encode);
+    s->client_id = g_strdup(r->values[ID]);
     s->secret = g_strdup(r->values[SECRET]);
     s->sent_secret = form_value(s->secret, encode);
     g_autofree char *pair = g_strconcat(id, ":", s->sent_secret, NULL);
@@ -187,6 +190,7 @@ int oauth_settings_read(
     if (rc < 0)
         return rc;
     read_request(ret, &r);
+    ret->retry_ms = timeouts_read_ms(file, settings, "sasl.login.retry.backoff.max.ms") ?: DEFAULT_RETRY_MS;
     return strcmp(g_uri_get_scheme(ret->uri), "https") == 0 ? read_trust(ret, &r, ret_why) : 0;
 }
 
@@ -194,6 +198,7 @@ void oauth_settings_clear(struct oauth_settings *s)
 {
     g_free(s->url);
     g_clear_pointer(&s->uri, g_uri_unref);
+    g_free(s->client_id);
     g_free(s->secret);
     g_free(s->sent_secret);
     g_free(s->credentials);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/client/auto_creation.h"
 #include "controller/client/node_check.h"
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
@@ -14,158 +15,8 @@
 #define WATCH_MS 60000
 /* How long a response shows that its connection is open. */
 #define RECENT_MS 1000
-#define MAX_RELOGINS 3
 /* Some servers close the connection at a request that they do not serve. After so many tries, they are believed. */
 #define MAX_CUT_CHECKS 3
-
-/* ---- the end of a connection ---- */
-
-void peer_give_up(struct peer *p, int err, const char *fmt, ...)
-{
-    va_list args;
-    if (p->err != 0)
-        return;
-    va_start(args, fmt);
-    p->err = err;
-    p->why = g_strdup_vprintf(fmt, args);
-    va_end(args);
-}
-
-void question_fail(struct client_question *q, int err, const char *why)
-{
-    q->err = err;
-    q->answer(q, NULL, err, why);
-}
-
-static void fail_all(struct peer *p, int err, const char *why)
-{
-    GQueue all = p->waiting;
-    p->waiting = (GQueue)G_QUEUE_INIT;
-    for (struct client_question *q; (q = g_queue_pop_head(&all));)
-        question_fail(q, err, why);
-}
-
-/* What was sent waits again, in its old order. */
-static void take_back(struct peer *p)
-{
-    for (struct sent *s; (s = g_queue_pop_tail(&p->sent));) {
-        if (s->question && !client_question_has_deadline(s->question)) {
-            /* its time stands still until the next connection is open */
-            s->question->left_ms = s->question->deadline_ms - now_ms();
-            s->question->deadline_ms = 0;
-        }
-        if (s->question)
-            g_queue_push_head(&p->waiting, s->question);
-        g_free(s);
-    }
-}
-
-static void forget_connection(struct peer *p)
-{
-    take_back(p);
-    greeting_reset(&p->greeting);
-    early_reset(&p->early);
-    p->round_trip_us = p->answered_ms = 0;
-    g_byte_array_set_size(p->in, 0);
-    g_byte_array_set_size(p->out, 0);
-    p->used = false;
-}
-
-static void close_connection(struct peer *p)
-{
-    forget_connection(p);
-    g_clear_pointer(&p->stream, stream_close);
-    p->phase = PHASE_CLOSED;
-}
-
-/* Until the greeting is over, another address of the name may do better. A refused login would be refused there too. */
-bool peer_can_move_on(const struct peer *p)
-{
-    return (p->phase == PHASE_CONNECTING || p->phase == PHASE_GREETING) && !p->used && p->err != EACCES &&
-           stream_has_next(p->stream);
-}
-
-static void move_on(struct peer *p)
-{
-    char *token = g_steal_pointer(&p->greeting.token);
-    forget_connection(p);
-    p->greeting.token = token;
-    p->err = 0;
-    g_clear_pointer(&p->why, g_free);
-    stream_reopen(p->stream, false);
-    p->phase = PHASE_CONNECTING;
-    p->heard_ms = now_ms();
-}
-
-static void fail_sent_writes(struct peer *p, int err, const char *why)
-{
-    GQueue all = p->waiting;
-    p->waiting = (GQueue)G_QUEUE_INIT;
-    for (struct client_question *q; (q = g_queue_pop_head(&all));)
-        if (q->writes && q->sent)
-            question_fail(q, err, why);
-        else
-            g_queue_push_tail(&p->waiting, q);
-}
-
-static bool session_is_ending(const struct peer *p)
-{
-    return p->greeting.renew_ms != 0 && now_ms() >= p->greeting.renew_ms;
-}
-
-/* A broker closes connections that are idle or whose session has expired, and a reused token may have expired too. */
-static bool should_reconnect(struct peer *p)
-{
-    if (p->err == ECONNRESET && p->used)
-        return true;
-    if (p->err == ECONNRESET && p->early.begun) {
-        p->early.cautious = true;
-        return true;
-    }
-    if (p->err == ECONNRESET && p->greeting.node.running && !p->greeting.node.wrong && !session_is_ending(p)) {
-        p->cut_checks++;
-        return true;
-    }
-    bool expired = p->err == ECONNRESET ? session_is_ending(p) : p->err == EACCES && p->old_token;
-    return expired && p->relogins++ < MAX_RELOGINS;
-}
-
-static char *address_of(const struct peer *p)
-{
-    return g_strdup_printf("%s:%s", p->host, p->port);
-}
-
-/* An advertised address that has never worked may only be valid in the cluster's own network. */
-static bool may_need_detour(const struct peer *p)
-{
-    const struct client_question *q = p->waiting.head ? p->waiting.head->data : NULL;
-    const struct detour *detour = p->context->detour;
-    g_autofree char *address = address_of(p);
-    if (!q || !q->names_node || (detour && detour->proxy_host))
-        return false;
-    return p->phase == PHASE_CONNECTING && stream_stage(p->stream) != STREAM_CONNECTED &&
-           !g_hash_table_contains(p->context->greeted, address);
-}
-
-static void end_connection(struct peer *p, bool silent)
-{
-    g_autofree char *reason = g_steal_pointer(&p->why), *way = detour_describe(p->context->detour, p->host, p->port);
-    g_autofree char *why = g_strdup_printf(
-            "%s:%s%s: %s%s", p->host, p->port, way, reason, may_need_detour(p) ? ". " CLIENT_DETOUR_ADVICE : "");
-    int err = p->err == ECONNRESET ? ETIMEDOUT : p->err;
-    bool reconnect = should_reconnect(p);
-    if (err == EACCES)
-        p->context->refused = true;
-    p->err = 0;
-    g_free(p->silent);
-    p->silent = silent ? g_strdup(why) : NULL;
-    close_connection(p);
-    fail_sent_writes(p, err, why);
-    if (!reconnect) {
-        p->relogins = p->cut_checks = 0;
-        fail_all(p, err, why);
-    }
-}
 
 /* ---- sending ---- */
 
@@ -201,8 +52,8 @@ void peer_continue_greeting(struct peer *p)
         return;
     }
     g_clear_pointer(&p->silent, g_free);
-    g_hash_table_add(p->context->greeted, address_of(p));
-    peer_context_note_login(p->context, p->stream);
+    g_hash_table_add(p->context->greeted, peer_address(p));
+    peer_context_note_login(p->context, p->stream, g->token);
 }
 
 static bool needs_node_check(const struct peer *p, const struct client_question *q)
@@ -243,12 +94,15 @@ static void send_question(struct peer *p, struct client_question *q)
                 "%s:%s: the broker supports no version of %s that kafkafs can use", p->host, p->port, q->request->name);
         question_fail(q, EOPNOTSUPP, why);
     } else {
+        const void *body = auto_creation_request(p->context, q);
+        if (q->asks_for_all && q->limit_ms > 0 && !client_question_has_deadline(q))
+            q->limit_ms = timeouts_response_ms(&p->context->timeouts, CLIENT_LARGE_RESPONSE);
         if (q->limit_ms > 0 && !client_question_has_deadline(q))
             q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->limit_ms);
         q->sent = true;
         q->version = version;
         q->connection = p->connection;
-        send_request(p, q->request, version, q->body, q);
+        send_request(p, q->request, version, body, q);
     }
 }
 
@@ -275,10 +129,10 @@ static bool can_send(const struct peer *p, const struct client_question *q)
     if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
         return false;
     if (p->phase != PHASE_OPEN)
-        return p->phase == PHASE_GREETING && (!p->used || p->early.begun) && !session_is_ending(p) &&
-               early_admits(&p->early, &p->greeting, q);
+        return p->phase == PHASE_GREETING && !p->sends_singly && (!p->used || p->early.begun) &&
+               !peer_session_is_ending(p) && early_admits(&p->early, &p->greeting, q);
     /* A write is not queued behind a request that may hang: the broker could apply it long after its timeout. */
-    return p->sent.length == 0 || !(q->writes || session_is_ending(p));
+    return p->sent.length == 0 || !(q->writes || p->sends_singly || peer_session_is_ending(p));
 }
 
 static void send_waiting(struct peer *p)
@@ -286,7 +140,7 @@ static void send_waiting(struct peer *p)
     for (const struct client_question *q; can_send(p, q = g_queue_peek_head(&p->waiting));) {
         if (p->phase != PHASE_OPEN) {
             send_early(p, g_queue_pop_head(&p->waiting));
-        } else if (p->sent.length == 0 && session_is_ending(p)) {
+        } else if (p->sent.length == 0 && peer_session_is_ending(p)) {
             peer_give_up(p, ECONNRESET,
                     "the SASL session expires right after the login: check the token's lifetime and the broker's "
                     "connections.max.reauth.ms");
@@ -457,7 +311,7 @@ static void expire(struct peer *p)
     }
     const struct sent *oldest = g_queue_peek_head(&p->sent);
     if (oldest && oldest->abandoned && p->err == 0)
-        close_connection(p);
+        peer_close(p);
 }
 
 static int64_t earlier(int64_t due, const struct client_question *q)
@@ -475,6 +329,8 @@ static bool needs_connection(const struct peer *p)
 
 void peer_work(struct peer *p)
 {
+    if (p->sent.length + p->waiting.length == 0)
+        p->sends_singly = false;
     if (p->silent && now_ms() - p->asked_ms >= WATCH_MS)
         g_clear_pointer(&p->silent, g_free);
     if (p->phase == PHASE_TOKEN || (p->phase == PHASE_CLOSED && needs_connection(p)))
@@ -494,11 +350,11 @@ void peer_work(struct peer *p)
     /* The next question gets a new connection, because the address may lead to the right broker by then. */
     bool misled = p->greeting.node.wrong && p->sent.length + p->waiting.length == 0;
     if (p->err != 0 && peer_can_move_on(p))
-        move_on(p);
+        peer_move_on(p);
     else if (p->err != 0)
-        end_connection(p, quiet || slow);
+        peer_end_connection(p, quiet || slow);
     else if (quiet || misled)
-        close_connection(p);
+        peer_close(p);
 }
 
 int peer_poll(const struct peer *p, struct pollfd *ret)
@@ -554,8 +410,8 @@ struct peer *peer_new(struct peer_context *context, const char *host, int32_t po
 
 void peer_free(struct peer *p)
 {
-    close_connection(p);
-    fail_all(p, ESHUTDOWN, "kafkafs is shutting down");
+    peer_close(p);
+    peer_fail_all(p, ESHUTDOWN, "kafkafs is shutting down");
     g_byte_array_unref(p->in);
     g_byte_array_unref(p->out);
     arena_free(p->greeting.memory);

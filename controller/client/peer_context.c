@@ -39,10 +39,18 @@ void peer_context_clear(struct peer_context *c)
 }
 
 /* With SASL, Kafka ignores the certificate's name. */
-void peer_context_note_login(struct peer_context *c, const struct stream *stream)
+static char *find_user(const struct security *s, const struct stream *stream, const char *token)
 {
-    const struct security *s = &c->security;
-    char *user = !s->mechanism ? stream_own_subject(stream) : s->login ? g_strdup(sasl_login_user(s->login)) : NULL;
+    if (!s->mechanism)
+        return stream_own_subject(stream);
+    if (token)
+        return token_subject(token) ?: g_strdup(token_client(s->tokens));
+    return s->login ? g_strdup(sasl_login_user(s->login)) : NULL;
+}
+
+void peer_context_note_login(struct peer_context *c, const struct stream *stream, const char *token)
+{
+    char *user = find_user(&c->security, stream, token);
     g_mutex_lock(&c->lock);
     g_free(c->user);
     c->user = user;

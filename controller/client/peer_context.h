@@ -9,13 +9,14 @@
 struct peer_context {
     struct security security;
     struct timeouts timeouts;
-    char *client_id;             /* for the header of each request */
-    const struct detour *detour; /* may be NULL */
-    GHashTable *greeted;         /* the set of the addresses, HOST:PORT, at which a greeting has succeeded */
-    atomic_bool timed_out;       /* a broker has been waited for in vain */
-    atomic_bool refused;         /* a login has been */
-    uint64_t connections;        /* how many have been made */
-    struct journal *errors;      /* may be NULL */
+    char *client_id;                  /* for the header of each request */
+    const struct detour *detour;      /* may be NULL */
+    GHashTable *greeted;              /* the set of the addresses, HOST:PORT, at which a greeting has succeeded */
+    atomic_bool timed_out;            /* a broker has been waited for in vain */
+    atomic_bool refused;              /* a login has been */
+    atomic_bool creates_named_topics; /* auto_creation.h */
+    uint64_t connections;             /* how many have been made */
+    struct journal *errors;           /* may be NULL */
     /* private */
     GHashTable *reported; /* line -> the second from which it is reported again */
     GMutex lock;
@@ -26,8 +27,8 @@ struct peer_context {
 int peer_context_read(struct peer_context *c, const struct client_config *config, char **ret_why);
 void peer_context_clear(struct peer_context *c);
 
-/* A login on `stream` has succeeded. */
-void peer_context_note_login(struct peer_context *c, const struct stream *stream);
+/* A login on `stream` has succeeded. `token` is NULL unless it was one with OAUTHBEARER. */
+void peer_context_note_login(struct peer_context *c, const struct stream *stream, const char *token);
 /* Adds the line to `errors`, at most once a minute. */
 void peer_context_report(struct peer_context *c, const char *line);
 /* As client_user(). */

@@ -1,5 +1,5 @@
 #pragma once
-/* What peer.c and peer_receive.c share. */
+/* What peer.c, peer_end.c and peer_receive.c share. */
 #include "controller/client/early.h"
 #include "controller/client/greeting.h"
 #include "controller/client/peer.h"
@@ -25,9 +25,10 @@ struct peer {
     GQueue sent;    /* struct sent */
     int32_t correlation_id;
     struct greeting greeting;
-    bool old_token;      /* the token was fetched for an earlier connection */
-    int relogins;        /* since the last response to a question */
-    int cut_checks;      /* how many connections in a row were closed during the check of the node id */
+    bool old_token;    /* the token was fetched for an earlier connection */
+    int relogins;      /* since the last response to a question */
+    int cut_checks;    /* how many connections in a row were closed during the check of the node id */
+    bool sends_singly; /* until no question is left, because a request may have made the server close the connection */
     uint64_t connection; /* as in struct client_question */
     bool confirmed;      /* the broker has responded since the last write was queued */
     int64_t answered_ms; /* when it last did */
@@ -53,6 +54,16 @@ static inline int64_t now_ms(void)
 /* Makes peer_work() end the connection. The first reason is kept. */
 void peer_give_up(struct peer *p, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 bool peer_can_move_on(const struct peer *p);
+/* Tries the next address of the host name. */
+void peer_move_on(struct peer *p);
+/* Closes the connection. What was sent waits again. */
+void peer_close(struct peer *p);
+/* The same after peer_give_up(), but questions may fail. With `silent`, later ones fail at once too. */
+void peer_end_connection(struct peer *p, bool silent);
+void peer_fail_all(struct peer *p, int err, const char *why);
+bool peer_session_is_ending(const struct peer *p);
+/* HOST:PORT, to be freed. */
+char *peer_address(const struct peer *p);
 /* Sends the greeting's next request, or opens the connection for questions. */
 void peer_continue_greeting(struct peer *p);
 void question_fail(struct client_question *q, int err, const char *why);

@@ -1,5 +1,6 @@
 /* Cuts a connection's input into responses, and gives each to its question or to the greeting. */
 #include <errno.h>
+#include "controller/client/auto_creation.h"
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
 
@@ -35,7 +36,7 @@ static void take_answer(struct peer *p, const struct sent *s, int64_t work_us, s
     p->relogins = 0;
     note_throttle(p, s->header.response->body, response);
     if (response) {
-        q->answer(q, response, 0, NULL);
+        q->answer(q, auto_creation_response(p->context, q, response), 0, NULL);
         return;
     }
     g_autofree char *why =

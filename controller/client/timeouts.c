@@ -7,7 +7,7 @@
 /* Kafka's defaults. */
 enum { SETUP_MS = 10000, REQUEST_MS = 30000 };
 
-static int read_ms(const char *file, GHashTable *settings, const char *key)
+int timeouts_read_ms(const char *file, GHashTable *settings, const char *key)
 {
     const char *value = settings ? g_hash_table_lookup(settings, key) : NULL;
     guint64 ms = 0;
@@ -18,9 +18,10 @@ static int read_ms(const char *file, GHashTable *settings, const char *key)
 
 void timeouts_read(struct timeouts *t, const char *file, GHashTable *settings)
 {
-    t->setup_ms = read_ms(file, settings, "socket.connection.setup.timeout.ms");
-    t->max_setup_ms = read_ms(file, settings, "socket.connection.setup.timeout.max.ms");
-    t->request_ms = read_ms(file, settings, "request.timeout.ms") ?: read_ms(file, settings, "socket.timeout.ms");
+    t->setup_ms = timeouts_read_ms(file, settings, "socket.connection.setup.timeout.ms");
+    t->max_setup_ms = timeouts_read_ms(file, settings, "socket.connection.setup.timeout.max.ms");
+    t->request_ms = timeouts_read_ms(file, settings, "request.timeout.ms")
+                            ?: timeouts_read_ms(file, settings, "socket.timeout.ms");
 }
 
 int timeouts_response_ms(const struct timeouts *t, int usual_ms)

@@ -21,3 +21,5 @@ void timeouts_read(struct timeouts *t, const char *file, GHashTable *settings);
 int timeouts_silence_ms(const struct timeouts *t, enum wait wait);
 /* The time for a response that usually comes well within `usual_ms`. */
 int timeouts_response_ms(const struct timeouts *t, int usual_ms);
+/* Reads one setting, and returns 0 if it is missing or, with a warning, no positive number. `settings` may be NULL. */
+int timeouts_read_ms(const char *file, GHashTable *settings, const char *key);

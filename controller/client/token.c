@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "controller/kafka/json.h"
 #include "fs/base/descriptors.h"
 #include "fs/base/explain.h"
 
@@ -18,6 +19,8 @@
 #define ATTACHMENT_FD 3
 /* A token needs time to reach the broker before it expires. */
 #define EXPIRY_MARGIN_MS 30000
+/* The pause before the first retry. It doubles, as in Kafka's client. */
+#define FIRST_PAUSE_MS 100
 
 struct output {
     int fd;
@@ -33,6 +36,7 @@ struct token_source {
     char *token, *why; /* the last run's result: one of them */
     int64_t until_ms;  /* the end of the run, or of its result */
     int64_t began_ms;
+    int64_t pause_ms, retry_until_ms; /* of the runs that have failed in a row; `pause_ms` is 0 if there are none */
 };
 
 static int64_t now_ms(void)
@@ -156,6 +160,24 @@ char *token_redact(const char *text, const char *token)
     return g_strstrip(line);
 }
 
+char *token_subject(const char *token)
+{
+    g_auto(GStrv) parts = g_strsplit(token, ".", 4);
+    if (g_strv_length(parts) != 3)
+        return NULL;
+    /* GLib decodes only the standard alphabet, and only whole groups of four. */
+    g_strdelimit(g_strdelimit(parts[1], "-", '+'), "_", '/');
+    g_autofree char *padded = g_strdup_printf("%s%.*s", parts[1], (int)((4 - strlen(parts[1]) % 4) % 4), "===");
+    gsize len = 0;
+    g_autofree guchar *decoded = g_base64_decode(padded, &len);
+    g_autoptr(Bytes) text = bytes_new(decoded, len);
+    cJSON *claims = json_document(text, NULL);
+    const char *subject = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(claims, "sub"));
+    char *copy = subject && *subject ? g_strdup(subject) : NULL;
+    cJSON_Delete(claims);
+    return copy;
+}
+
 size_t token_length(const char *text)
 {
     size_t len = 0;
@@ -180,7 +202,20 @@ static void fail(struct token_source *t, char *failure)
     g_autofree char *end = g_utf8_make_valid(said + len - MIN(len, MAX_QUOTED), -1);
     t->why = g_strdup_printf("%s %s%s%s", t->program.name, failure, len > 0 ? ": " : "", end);
     g_free(failure);
+    t->pause_ms = 0;
     end_run(t, now_ms() + TOKEN_RETRY_MS);
+}
+
+/* Ends the run without a result, so that token_get() starts another after a pause. False: the time is used up. */
+static bool retry_later(struct token_source *t)
+{
+    if (t->pause_ms == 0)
+        t->retry_until_ms = t->began_ms + t->program.retry_ms;
+    if (now_ms() >= t->retry_until_ms)
+        return false;
+    t->pause_ms = t->pause_ms == 0 ? FIRST_PAUSE_MS : t->pause_ms * 2;
+    end_run(t, MIN(now_ms() + t->pause_ms, t->retry_until_ms));
+    return true;
 }
 
 static void start(struct token_source *t)
@@ -224,10 +259,15 @@ static void finish(struct token_source *t, int exit_status)
     struct token got = {.lifetime_ms = -1};
     char *failure = p->read ? p->read(p->arg, exit_status, t->out.text, t->err.text->str, &got)
                             : read_bare_token(exit_status, t->out.text, &got);
+    if (failure && got.may_retry && retry_later(t)) {
+        g_free(failure);
+        return;
+    }
     if (failure) {
         fail(t, failure);
         return;
     }
+    t->pause_ms = 0;
     t->token = got.text;
     end_run(t, now_ms() + TOKEN_REUSE_MS);
     if (got.lifetime_ms >= 0) /* It may have been issued at any time during the run. */
@@ -279,6 +319,11 @@ const char *token_description(const struct token_source *t)
     return t->description;
 }
 
+const char *token_client(const struct token_source *t)
+{
+    return t->program.client;
+}
+
 static const char *keep(struct token_source *t, const char *text)
 {
     return text ? g_string_chunk_insert(t->texts, text) : NULL;
@@ -292,6 +337,7 @@ struct token_source *token_source_for(const struct token_program *program)
     t->texts = g_string_chunk_new(1024);
     t->program = *program;
     t->program.name = keep(t, program->name);
+    t->program.client = keep(t, program->client);
     t->program.command = keep(t, program->command);
     t->program.input = keep(t, program->input);
     t->program.attachment = keep(t, program->attachment);

@@ -33,7 +33,7 @@ static GPtrArray *names_to_try(struct query *q, const struct DescribeAclsRespons
     g_autoptr(GHashTable) names = text_set_new();
     WIRE_FOREACH (resource, acls->Resources) {
         const char *name = resource->ResourceName;
-        const char *longer = query_format(q, "%s_kafkafs-access-probe", name);
+        const char *longer = query_format(q, "%s" ACCESS_PROBE, name);
         if (resource->PatternType == PATTERN_PREFIXED && !topic_name_why_bad(longer))
             name = longer;
         bool would_be_created = lookup_is_internal(name) && !q->facts.kraft; /* See metadata_add_topic(). */
@@ -75,7 +75,9 @@ enum topic_access check_topic_access(struct query *q)
     if (acls && acls->ErrorCode == KERR_SECURITY_DISABLED)
         return TOPICS_ALL_SHOWN;
     g_autoptr(GPtrArray) names = acls && acls->ErrorCode == KERR_NONE ? names_to_try(q, acls) : NULL;
-    if (names && names->len > 0)
+    if (names && names->len > 0 && client_names_no_topics(q->readers->config.client))
+        query_fail(q, EOPNOTSUPP, "ACLs may hide topics, and trying their names could create them on this server");
+    else if (names && names->len > 0)
         try_names(q, names);
     return q->failure.err == 0 ? TOPICS_NONE_DENIED : TOPICS_MAY_BE_HIDDEN;
 }
@@ -109,9 +111,11 @@ void live_check_complete(struct query *q, const struct inventory *v)
         all_searched &= b->no_logs.err == 0 && b->has_logs;
         all_respond &= b->responds;
     }
-    if (q->failure.err != 0 || all_searched)
+    /* Without a request by name, a hidden topic's logs look like those of a deleted one. */
+    bool names_none = q->facts.polled && client_names_no_topics(q->readers->config.client);
+    if (q->failure.err != 0 || (all_searched && !names_none))
         return;
-    if (!all_respond && q->facts.polled)
+    if (names_none || (!all_respond && q->facts.polled))
         check_topic_access(q);
     else if (live_hides_topics(q))
         query_fail(q, EACCES, NEEDS_DESCRIBE);

@@ -185,6 +185,7 @@ extensions_are() { is "$(tr '\1' '|' <"$P/bytes.SaslAuthenticate" | grep -aoP 'B
 
 @test "a response without a token names the endpoint and the cause" {
     local code body says
+    librdkafka_file sasl.login.retry.backoff.max.ms=1
     while IFS='|' read -r code body says; do
         respond "$code" "$body"
         fails "the token endpoint $URL $says"
@@ -202,6 +203,29 @@ extensions_are() { is "$(tr '\1' '|' <"$P/bytes.SaslAuthenticate" | grep -aoP 'B
 END
     respond 200 '{"access_token": "other"}'
     fails "the broker rejected the login: *; check the token from the token endpoint $URL"
+}
+
+@test "a failure that passes is retried until the time is up, and a refusal is not" {
+    echo 503 429 >"$E/failures"
+    logs_in
+    is "$(wc -l <"$E/requests") $(<err)" '3 '
+    echo 401 >"$E/failures"
+    fails 'returned HTTP 401; check the client id and secret'
+    is "$(wc -l <"$E/requests")" 1
+    librdkafka_file sasl.login.retry.backoff.max.ms=300
+    respond 503 ''
+    fails 'returned HTTP 503'
+}
+
+@test ".state/source names the token's subject, or else the client" {
+    source_line() { "$KAFKAFS" --command-config=client "$@" --cat "$C" .state/source; }
+    local token
+    [[ $(source_line) == *'; logged in as the OAuth client my id' ]]
+    token=t0ken.$(printf '{"sub":"anna ???>>>"}' | basenc --base64url | tr -d =).signature
+    respond 200 "{\"access_token\": \"$token\"}"
+    [[ $(source_line) == *'; logged in as anna ???>>>' ]]
+    [[ $(source_line --token-command="echo $token") == *'; logged in as anna ???>>>' ]]
+    [[ $(source_line --token-command='echo t0ken.!.') != *'logged in'* ]]
 }
 
 @test "an endpoint that cannot be reached, and a missing curl" {
@@ -306,6 +330,24 @@ descendants() {
     URL="${URL/127/user:password@127}?key=password" strimzi_file "oauth.ssl.truststore.location='ca.pem'"
     respond 400 "$(jq -n --arg text "$SECRET, $ENCODED, $basic" '{error: "no", error_description: $text}')"
     fails "the token endpoint $URL returned HTTP 400: no: [[]hidden], [[]hidden], [[]hidden]"
+}
+
+@test "nor after the endpoint has decoded or cut it" {
+    local repeated
+    librdkafka_file 'sasl.oauthbearer.client.secret=first+second%41third%FFfourth-fifth-sixth'
+    for repeated in 'first secondAthird' 'first+secondAthird' 'fourth-fifth-'; do
+        respond 400 "{\"error\": \"got <$repeated>\"}"
+        fails 'returned HTTP 400: got <[[]hidden]>'
+    done
+}
+
+@test "no message has the password of a malformed https_proxy" {
+    local url
+    for url in 'http://anna:hunter2@127.0.0.1:port' 'http://anna:hunter2/x@127.0.0.1:1' 'nothing://anna:hunter2@127.0.0.1:1' \
+        127.0.0.1:1:anna:hunter2; do
+        https_proxy=$url fails 'cannot be reached through the proxy in https_proxy: expected *'
+        is "$(grep -c hunter2 err)" 0
+    done
 }
 
 @test "an endpoint that hangs is given up, and meanwhile no command line or environment has the secret" {

@@ -11,6 +11,8 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     error.REQUEST      holds an error code, which replaces all codes in the response
     throttle.REQUEST   the next topic creation or deletion is refused as over the quota
     hangup.REQUEST     the request is applied, but the connection closes
+    forbid.REQUEST     the connection closes, and the requests that were sent with it get no response either
+    create.Metadata    each topic that the request names is created first, and gets a line in DIR/named
     late.REQUEST       the connection closes, and the request is applied before the first one after the file has gone
     slow.REQUEST       the first such request of each connection waits for 3.5 seconds
     lost.REQUEST       the request is neither applied nor answered, and gets a line in DIR/losses
@@ -125,6 +127,16 @@ def distort(name, request, response):
     return response
 
 
+def create_named_topics(broker, version, request):
+    message = wire.MESSAGES['MetadataRequest']
+    client_id_length = max(struct.unpack_from('>h', request, 8)[0], 0)
+    topics = wire.decode(message, version, bytes(4) + request[10 + client_id_length:])[1]['Topics']
+    for name in (topic['Name'] for topic in topics or ()):
+        with open(DIR / 'named', 'a', encoding='utf-8') as log:
+            print(name, file=log)
+        broker.ask('CreateTopics', 7, Topics=[{'Name': name, 'NumPartitions': 1, 'ReplicationFactor': 1}])
+
+
 def answer(broker, port, seen, request):
     """None closes the connection."""
     key, version, correlation = struct.unpack_from('>hh4s', request)
@@ -141,6 +153,8 @@ def answer(broker, port, seen, request):
     if fault('slow', name) and name not in seen:
         time.sleep(3.5)
     seen.add(name)
+    if name == 'Metadata' and fault('create', name):
+        create_named_topics(broker, version, request)
     if fault('late', name):
         LATE.append((name, request))
         return None
@@ -162,10 +176,25 @@ def answer(broker, port, seen, request):
     return None if fault('hangup', name) else correlation + encode(name, version, response)
 
 
+def receive(client):
+    """Yields the requests, until a forbidden one has arrived."""
+    data = b''
+    while more := client.recv(1 << 20):
+        data, arrived = data + more, []
+        while len(data) >= (end := 4 + int.from_bytes(data[:4], 'big')):
+            arrived.append(data[4:end])
+            data = data[end:]
+        if any(fault('forbid', wire.NAMES[int.from_bytes(request[:2], 'big')]) for request in arrived):
+            return
+        yield from arrived
+
+
 def serve(client, port):
-    with client, client.makefile('rb') as stream, contextlib.suppress(OSError, EOFError):
+    with client, contextlib.suppress(OSError, EOFError):
         broker, seen = wire.Broker(int(fault('cross', 'Port') or port)), set()
-        while (size := stream.read(4)) and (response := answer(broker, port, seen, stream.read(int.from_bytes(size, 'big')))):
+        for request in receive(client):
+            if not (response := answer(broker, port, seen, request)):
+                return
             client.sendall(struct.pack('>i', len(response)) + response)
 
 

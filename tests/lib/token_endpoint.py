@@ -4,6 +4,7 @@
 
 DIR/requests gets a line of JSON for each request, with the Basic credentials decoded.
 DIR/response holds the HTTP status, a space and the body. If it holds `hang`, no response is sent.
+DIR/failures holds HTTP statuses, each of which answers one request before that.
 """
 import base64
 import http.server
@@ -23,6 +24,10 @@ class Endpoint(http.server.BaseHTTPRequestHandler):
             'credentials': base64.b64decode(headers.get('authorization', '').removeprefix('Basic ')).decode(),
             'body': self.rfile.read(int(headers.get('content-length', 0))).decode()}
         status, _, body = (DIR / 'response').read_bytes().strip().partition(b' ')
+        failures = DIR / 'failures'
+        if failures.exists() and (statuses := failures.read_bytes().split()):
+            status, body = statuses[0], b'later'
+            failures.write_bytes(b' '.join(statuses[1:]))
         with open(DIR / 'requests', 'a') as log:
             print(json.dumps(request), file=log)
         if status == b'hang':

@@ -98,7 +98,7 @@ static void results_are_reused_for_a_while(void **state)
 /* The token is the output, and `lifetime_ms` points to its lifetime. */
 static char *read_expiring(void *lifetime_ms, int status, const GString *out, const char *err, struct token *ret)
 {
-    *ret = (struct token){g_strdup(out->str), *(int64_t *)lifetime_ms};
+    *ret = (struct token){.text = g_strdup(out->str), .lifetime_ms = *(int64_t *)lifetime_ms};
     return NULL;
 }
 
