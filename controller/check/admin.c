@@ -3,6 +3,7 @@
 
 #include <string.h>
 #include "controller/check/topic.h"
+#include "controller/kafka/lookup.h"
 #include "fs/tree/path.h"
 
 /* ---- /admin/reassign_partitions (ReassignPartitionsZNode) ---- */
@@ -98,6 +99,19 @@ static bool names_gone(struct look *l, const struct reassignment_entry *e)
             g_autofree char *id = g_strdup_printf("%d", e->replicas->id[r]);
             return fact(l, "broker", "%s", id) && wait_for(l, id);
         }
+    return false;
+}
+
+/* Before Kafka 2.4, only the plan shows a running move. */
+static bool plan_has_move(struct check *c)
+{
+    g_autoptr(Bytes) data = lookup_data(c->tree, REASSIGN_PARTITIONS);
+    g_autoptr(GArray) entries = reassignment_entries(data);
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        if (topic_has_partition(c, e->topic, e->partition))
+            return true;
+    }
     return false;
 }
 
@@ -246,6 +260,7 @@ static void check_notifications(struct check *c)
 
 void check_requests(struct check *c)
 {
+    c->reassigning = c->reassigning || plan_has_move(c);
     if (mirror_exists(c->tree, "/admin/reassign_partitions"))
         LOOK_AT_NODE(c, "/admin/reassign_partitions", reassignment);
     if (mirror_exists(c->tree, "/admin/preferred_replica_election"))

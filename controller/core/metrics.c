@@ -135,6 +135,8 @@ void metrics_append(struct controller *c, const struct view_request *r, GString 
     g_autoptr(GHashTable) balances = leader_balances(c);
     struct counts n = {0};
     count_all(c, r->live, &n, balances);
+    g_autoptr(GHashTable) unrecorded = find_unrecorded_moves(c);
+    n.reassigning += g_hash_table_size(unrecorded);
     if (partitions_read_error(c) != 0) {
         n.partitions = n.offline_partitions = n.under_replicated = n.imbalance = n.reassigning = UNKNOWN;
         g_hash_table_remove_all(balances);

@@ -5,6 +5,7 @@
 #include "controller/core/nodes.h"
 #include "controller/core/state_answers.h"
 #include "controller/kafka/dialect.h"
+#include "controller/kafka/lookup.h"
 #include "fs/tree/path.h"
 
 /* ---- unreadable nodes: a list without them would look healthy ---- */
@@ -145,6 +146,44 @@ static int min_isr(struct controller *c, const struct dynamic_broker *b, const c
     return min_isr_read_error(c, topic, !overrides || !g_hash_table_contains(overrides, "min.insync.replicas"));
 }
 
+/* ---- moves before Kafka 2.4 ---- */
+
+/* Since Kafka 2.4, the controller records a move in the topic's znode, and so raises its version to 2. */
+static bool has_old_znode(struct controller *c, const char *topic)
+{
+    g_autofree char *path = topic_path(topic);
+    g_autoptr(Bytes) data = NULL;
+    g_autoptr(TopicAssignment) a = NULL;
+    return c->env.get(c->env.ctx, path, &data, NULL) == ZOK && topic_assignment_decode(data, &a, NULL) &&
+           a->version < 2;
+}
+
+GHashTable *find_unrecorded_moves(struct controller *c)
+{
+    GHashTable *moving = g_hash_table_new(NULL, NULL);
+    g_autoptr(Bytes) plan = NULL;
+    if (c->active || c->env.get(c->env.ctx, REASSIGN_PARTITIONS, &plan, NULL) != ZOK) {
+        return moving;
+    }
+    g_autoptr(GArray) entries = reassignment_entries(plan);
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL), old = g_hash_table_new(NULL, NULL);
+    for (guint i = 0; i < entries->len; i++) {
+        const struct reassignment_entry *e = &g_array_index(entries, struct reassignment_entry, i);
+        struct topic *t = context_topic(&c->ctx, e->topic);
+        struct partition *p = t ? topic_partition(t, e->partition) : NULL;
+        if (!p || p->reassigning) {
+            continue;
+        }
+        if (g_hash_table_add(seen, t) && has_old_znode(c, e->topic)) {
+            g_hash_table_add(old, t);
+        }
+        if (g_hash_table_contains(old, t)) {
+            g_hash_table_add(moving, p);
+        }
+    }
+    return moving;
+}
+
 /* ---- the lists ---- */
 
 /* When a live cluster has lost all brokers, no controller is left to shrink an ISR to its last member. */
@@ -203,6 +242,15 @@ int partition_list_append(struct controller *c, const struct view_request *r, GS
         add_partitions(c, t, r, min, found);
     }
     dynamic_broker_free(b);
+    if (err == 0 && r->view == VIEW_REASSIGNING) {
+        g_autoptr(GHashTable) unrecorded = find_unrecorded_moves(c);
+        GHashTableIter it;
+        gpointer partition;
+        g_hash_table_iter_init(&it, unrecorded);
+        while (g_hash_table_iter_next(&it, &partition, NULL)) {
+            g_ptr_array_add(found, partition);
+        }
+    }
     g_ptr_array_sort(found, partition_compare);
     for (guint i = 0; i < found->len; i++) {
         const struct partition *p = found->pdata[i];

@@ -14,6 +14,9 @@ int moves_read_error(struct controller *c);
 void metrics_append(struct controller *c, const struct view_request *r, GString *out);
 /* `live`: only replicas on registered brokers count. */
 uint32_t partition_count_in_sync(const struct controller *c, const struct partition *p, bool live);
+/* Returns the set of the partitions that a controller older than Kafka 2.4 is moving. Only /admin/reassign_partitions
+ * shows those. The set is empty for our own controller. */
+GHashTable *find_unrecorded_moves(struct controller *c);
 /* Does an ACL hide the node or, if it is missing, the directory that would hold it? */
 bool node_is_denied(struct controller *c, const char *path);
 /* Does one hide a registration? That broker would look dead. */
