@@ -185,26 +185,6 @@ static int split_line(const char *text, size_t len, bool ended, bool quote, stru
     return 0;
 }
 
-/* Does one of the whole lines of `before` set `key`? */
-static bool sets_key(const char *before, size_t len, const char *key)
-{
-    size_t key_len = strlen(key);
-    const char *end = before + len, *at = before;
-    while ((at = memmem(at, (size_t)(end - at), key, key_len))) {
-        const char *start = at, *after = at + key_len;
-        while (start > before && is_space(start[-1]))
-            start--;
-        while (after < end && is_space(*after))
-            after++;
-        if (start - before >= 3 && encoding_mark(start - 3, 3))
-            start -= 3;
-        if ((start == before || start[-1] == '\n') && after < end && *after == '=')
-            return true;
-        at++;
-    }
-    return false;
-}
-
 static int refuse_twice(char **ret_why, const char *key)
 {
     return explain(EINVAL, ret_why, "duplicate key %s", text_clip(key));
@@ -243,22 +223,31 @@ static int check_begun(struct target *t, const struct line *l, char **ret_why)
 }
 
 int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
-        const char *text, size_t len, size_t from, bool ended, char **ret_why)
+        const char *text, size_t len, GHashTable *keys, bool ended, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    const char *end = text + len, *at = text + from;
+    const char *end = text + len, *at = text;
     int err = target_init(d, &t, path, stored, cluster_judges, ret_why);
     while (err == 0 && at < end) {
         __attribute__((cleanup(line_clear))) struct line l = {0};
         const char *newline = memchr(at, '\n', (size_t)(end - at)), *stop = newline ? newline : end;
         bool whole = newline || ended;
         err = split_line(at, (size_t)(stop - at), whole, t.quote, &l, ret_why);
-        if (err == 0 && l.value && (!g_hash_table_add(seen, g_strdup(l.key)) || sets_key(text, from, l.key)))
+        if (err == 0 && l.value && (g_hash_table_contains(seen, l.key) || g_hash_table_contains(keys, l.key)))
             err = refuse_twice(ret_why, l.key);
+        if (err == 0 && l.value && newline)
+            g_hash_table_add(seen, g_strdup(l.key));
         if (err == 0 && l.key)
             err = whole ? check_pair(&t, &l, ret_why) : check_begun(&t, &l, ret_why);
         at = newline ? newline + 1 : end;
+    }
+    GHashTableIter it;
+    gpointer key;
+    g_hash_table_iter_init(&it, seen);
+    while (err == 0 && g_hash_table_iter_next(&it, &key, NULL)) {
+        g_hash_table_iter_steal(&it);
+        g_hash_table_add(keys, key);
     }
     return err;
 }
@@ -357,6 +346,7 @@ int config_text_appended(const struct dialect *d, const char *path, const struct
         const struct bytes *lines, GArray *edits, char **ret_why)
 {
     __attribute__((cleanup(target_clear))) struct target t = {0};
+    g_autoptr(GHashTable) seen = text_set_new();
     const char *text = lines->data, *end = text + lines->len;
     int err = target_init(d, &t, path, stored, cluster_judges, ret_why);
     while (err == 0 && text < end) {
@@ -365,7 +355,8 @@ int config_text_appended(const struct dialect *d, const char *path, const struct
         err = split_line(text, (size_t)(stop - text), /* ended= */ true, t.quote, &l, ret_why);
         if (err == 0 && l.key) {
             err = check_pair(&t, &l, ret_why); /* first: it may rewrite the value */
-            remove_edit(edits, l.key);
+            if (!g_hash_table_add(seen, g_strdup(l.key)))
+                remove_edit(edits, l.key);
             add_line(edits, &l);
         }
         text = newline ? newline + 1 : end;

@@ -14,10 +14,9 @@
 #include "controller/kafka/dialect.h"
 #include "fs/tree/bytes.h"
 
-/* The lines of `text` from the offset `from`; those before it have been found good. The last may have no newline: if it
- * has not `ended`, it is refused only if nothing that may follow can make it right. */
+/* As policy.check_lines. `keys` must free its members. */
 int config_text_check_lines(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
-        const char *text, size_t len, size_t from, bool ended, char **ret_why);
+        const char *text, size_t len, GHashTable *keys, bool ended, char **ret_why);
 /* Both add to `edits` (config/config_edit.h). `*ret_document`: the JSON to be stored; untouched for lines. */
 int config_text_whole(const struct dialect *d, const char *path, const struct bytes *stored, bool cluster_judges,
         const struct bytes *value, GArray *edits, struct bytes **ret_document, char **ret_why);

@@ -43,13 +43,13 @@ static int may_write(void *ctx, const char *path, bool creates, char **ret_reaso
 }
 
 static int check_lines(
-        void *ctx, const char *path, const char *text, size_t len, size_t from, bool ended, char **ret_reason)
+        void *ctx, const char *path, const char *text, size_t len, GHashTable *keys, bool ended, char **ret_reason)
 {
     struct kafka_policy *p = ctx;
     struct bytes *stored = NULL;
     mirror_get(p->actions.admin.mirror, path, &stored, NULL);
     int err = config_text_check_lines(&p->actions.admin.dialect, path, stored, admin_facts(&p->actions.admin).polled,
-            text, len, from, ended, ret_reason);
+            text, len, keys, ended, ret_reason);
     bytes_unref(stored);
     return err;
 }

@@ -1,13 +1,19 @@
 /* Writing `key=value` lines (FORMAT_CONFIG): checked one by one, applied together, or one by one with O_APPEND. */
 #include <string.h>
+#include "fs/base/text.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 
 static int check(struct mount *m, struct handle *h, size_t from, bool ended, char **ret_why)
 {
     g_autofree char *path = inode_path(m->inodes, h->inode);
+    size_t len = staging_len(h->staging), start = MIN(from, len);
+    if (!h->checked_keys)
+        h->checked_keys = text_set_new();
+    if (from == 0)
+        g_hash_table_remove_all(h->checked_keys);
     return m->policy->check_lines(
-            m->policy->ctx, path, staging_data(h->staging), staging_len(h->staging), from, ended, ret_why);
+            m->policy->ctx, path, staging_data(h->staging) + start, len - start, h->checked_keys, ended, ret_why);
 }
 
 int lines_check(struct mount *m, struct handle *h, char **ret_why)

@@ -180,11 +180,17 @@ struct policy {
      * staged, so that every shell sees it where plan() would refuse at the close. 0, or an errno with a reason to be
      * freed. Not asked in a raw mount. */
     int (*may_write)(void *ctx, const char *path, bool creates, char **ret_reason);
-    /* Are these lines of a FORMAT_CONFIG value good for `path`? Those before the offset `from` have been accepted (a
-     * key twice is refused). The last may have no newline: if it has not `ended`, more of it may come, and it is
-     * refused only if that cannot make it right. 0, or an errno with a reason to be freed. Also on the store thread. */
+    /* Are these next lines of a FORMAT_CONFIG value good for `path`? `keys` is the set of the keys of the earlier lines
+     * (a key twice is refused), to which a success adds those of the finished lines. The last may have no newline: if
+     * it has not `ended`, more of it may come, and it is refused only if that cannot make it right. 0, or an errno with
+     * a reason to be freed. Also on the store thread. */
     int (*check_lines)(
-            void *ctx, const char *path, const char *text, size_t len, size_t from, bool ended, char **ret_reason);
+            void *ctx, const char *path, const char *text, size_t len, GHashTable *keys, bool ended, char **ret_reason);
+    /* What to do instead of changing a node that the cluster does not describe, or NULL. The function may be NULL. Any
+     * thread. */
+    const char *(*unsupported_advice)(void *ctx, const char *path);
+    /* A program has read this data of the node, which may be NULL. The function may be NULL. */
+    void (*data_was_read)(void *ctx, const char *path, struct bytes *data);
     /* For a text that is no value of its format: a better reason than the parser's, to be freed, or NULL. The function
      * may be NULL. */
     char *(*why_refused)(const char *text, size_t len);

@@ -109,10 +109,12 @@ def ignore_file(run, d, n):
     return command('--check', save(d + '/dump', ROOTS, users(n, '1MB')), '--ignore', ignored)
 
 
-def written(run, d, path, text):
+def written(run, d, path, text, piece=None):
     cluster = mounts.Cluster(1, d)
     before = run.processor(cluster.p.pid)
-    cluster.write(path, text)
+    with open(cluster.m + path, 'wb', buffering=0) as f:
+        for at in range(0, len(text), piece or len(text)):
+            f.write(text[at:at + (piece or len(text))].encode())
     cluster.settle()
     seconds = run.processor(cluster.p.pid) - before
     with open(f'/proc/{cluster.p.pid}/status') as f:
@@ -125,6 +127,10 @@ def lines(run, d, n):
     return written(run, d, '/config/brokers/1', ''.join(f'my.plugin.k{i}=1\n' for i in range(n)))
 
 
+def lines_through_cat(run, d, n):
+    return written(run, d, '/config/brokers/1', ''.join(f'my.plugin.k{i}=1\n' for i in range(n)), piece=65536)
+
+
 def plan(run, d, n):
     entries = ','.join(f'{{"topic":"t{i}","partition":0,"replicas":[1]}}' for i in range(n))
     return written(run, d, '/admin/reassign_partitions', f'{{"version":1,"partitions":[{entries}]}}\n')
@@ -132,7 +138,8 @@ def plan(run, d, n):
 
 # the larger size, in znodes, lines or entries
 KINDS = [(snapshot, 500000), (transaction_log, 500000), (metadata_log, 500000), (dump, 500000), (utf16_dump, 500000),
-         (load, 500000), (broker_file, 200000), (jaas_config, 500000), (ignore_file, 200000), (lines, 40000), (plan, 20000)]
+         (load, 500000), (broker_file, 200000), (jaas_config, 500000), (ignore_file, 200000), (lines, 40000),
+         (lines_through_cat, 40000), (plan, 20000)]
 
 
 def bench(run):

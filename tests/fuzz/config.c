@@ -127,11 +127,13 @@ static void written(uint8_t which, const uint8_t *input, size_t size)
     } else {
         FUZZ_CHECK(why != NULL);
     }
-    if (!memchr(input, '\n', size) && config_text_check_lines(&kafka3, path, NULL, false, (const char *)input, size, 0,
-                                              /* ended= */ true, &why_line) == 0) {
+    g_autoptr(GHashTable) keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    if (!memchr(input, '\n', size) &&
+            config_text_check_lines(&kafka3, path, NULL, false, (const char *)input, size, keys,
+                    /* ended= */ true, &why_line) == 0) {
         g_autofree char *why_apply = NULL, *why_begun = NULL;
         for (size_t n = 0; n <= size; n++) /* a good line has no bad beginning */
-            FUZZ_CHECK(config_text_check_lines(&kafka3, path, NULL, false, (const char *)input, n, 0,
+            FUZZ_CHECK(config_text_check_lines(&kafka3, path, NULL, false, (const char *)input, n, keys,
                                /* ended= */ false, &why_begun) == 0);
         FUZZ_CHECK(config_write(REQ_APPEND, path, stored, value, &with_line, &why_apply) == 0 || why_apply);
     }

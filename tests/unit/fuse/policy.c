@@ -58,9 +58,9 @@ static int may_write(void *ctx, const char *path, bool creates, char **ret_reaso
 
 /* A line without `=` that has ended, or has a space, is none. */
 static int check_lines(
-        void *ctx, const char *path, const char *text, size_t len, size_t from, bool ended, char **ret_reason)
+        void *ctx, const char *path, const char *text, size_t len, GHashTable *keys, bool ended, char **ret_reason)
 {
-    for (const char *line = text + from, *end = text + len, *stop; line < end; line = stop + 1) {
+    for (const char *line = text, *end = text + len, *stop; line < end; line = stop + 1) {
         const char *newline = memchr(line, '\n', (size_t)(end - line));
         stop = newline ? newline : end;
         size_t n = (size_t)(stop - line);

@@ -357,8 +357,12 @@ static void assert_line(
         const char *path, const char *stored, const char *before, const char *line, bool ended, bool good)
 {
     struct bytes *old = stored ? bytes_from_string(stored) : NULL;
-    g_autofree char *text = g_strconcat(before, line, NULL), *why = NULL;
-    int err = config_text_check_lines(&kafka3, path, old, false, text, strlen(text), strlen(before), ended, &why);
+    g_autoptr(GHashTable) keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autofree char *why = NULL;
+    if (*before)
+        assert_int_equal(
+                config_text_check_lines(&kafka3, path, old, false, before, strlen(before), keys, false, &why), 0);
+    int err = config_text_check_lines(&kafka3, path, old, false, line, strlen(line), keys, ended, &why);
     if (err != (good ? 0 : EINVAL) || !why != good)
         fail_msg("%s: %s%s: %d %s", path, line, ended ? " (ended)" : "", err, why);
     bytes_unref(old);
