@@ -5,11 +5,14 @@
 #include "controller/admin/undo.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
+#include "fs/tree/path.h"
 
+/* There can be a hundred thousand of these, so each is one allocation. */
 struct steps {
-    enum undo_kind kind;
-    GString *text;
+    GList link;                 /* in `changes` */
     struct config_write *write; /* NULL unless this is the latest write of a config */
+    enum undo_kind kind;
+    char text[];
 };
 
 struct undo_script {
@@ -20,6 +23,22 @@ struct undo_script {
     size_t bytes, max_bytes, dropped;
     enum cluster_change change;
 };
+
+static struct steps *steps_new(enum undo_kind kind, const char *text, struct config_write *write)
+{
+    size_t size = strlen(text) + 1;
+    struct steps *steps = g_malloc(sizeof *steps + size);
+    *steps = (struct steps){.link.data = steps, .write = write, .kind = kind};
+    memcpy(steps->text, text, size);
+    return steps;
+}
+
+/* Inserts them after `newer`, or as the newest if that is NULL. */
+static void insert_steps(struct undo_script *s, GList *newer, struct steps *steps)
+{
+    g_queue_insert_after_link(&s->changes, newer, &steps->link);
+    s->bytes += strlen(steps->text);
+}
 
 /* ---- the writes of configs ---- */
 
@@ -65,25 +84,38 @@ static void forget_write(struct undo_script *s, struct steps *steps)
     g_clear_pointer(&steps->write, config_write_free);
 }
 
-/* Removes the steps that `added` takes over from the previous write of its config. */
-static void note_write(struct undo_script *s, struct steps *added)
+static void remove_steps(struct undo_script *s, struct steps *steps)
 {
-    struct steps *previous = g_hash_table_lookup(s->configs, added->write->path);
+    forget_write(s, steps);
+    g_queue_unlink(&s->changes, &steps->link);
+    s->bytes -= strlen(steps->text);
+    g_free(steps);
+}
+
+/* Removes the steps that `added` takes over from the previous write of its config. */
+static void replace_previous(struct undo_script *s, struct steps *previous, const struct steps *added)
+{
+    g_autoptr(GString) rest = g_string_new(previous->text);
     GHashTableIter it;
     gpointer key, step;
     g_hash_table_iter_init(&it, added->write->steps);
-    while (previous && g_hash_table_iter_next(&it, &key, &step)) {
+    while (g_hash_table_iter_next(&it, &key, &step)) {
         const struct key_step *replaced = g_hash_table_lookup(previous->write->steps, key);
         if (!replaced || !((const struct key_step *)step)->is_merged)
             continue;
         g_autofree char *text = g_strconcat(key, " was written again, and the step for that write covers both", NULL);
         g_autofree char *comment = undo_comment_line(text);
-        s->bytes -= previous->text->len;
-        g_string_replace(previous->text, replaced->lines, comment, 1);
-        s->bytes += previous->text->len;
+        g_string_replace(rest, replaced->lines, comment, 1);
     }
+    insert_steps(s, &previous->link, steps_new(previous->kind, rest->str, NULL));
+    remove_steps(s, previous);
+}
+
+static void note_write(struct undo_script *s, struct steps *added)
+{
+    struct steps *previous = g_hash_table_lookup(s->configs, added->write->path);
     if (previous)
-        forget_write(s, previous);
+        replace_previous(s, previous, added);
     g_hash_table_insert(s->configs, added->write->path, added);
     s->latest_config = added;
 }
@@ -101,15 +133,23 @@ bool undo_script_find_step(
     return step != NULL;
 }
 
-/* ---- the script ---- */
-
-static void steps_free(void *item)
+void undo_script_feed(struct undo_script *s, const struct commit *commit)
 {
-    struct steps *steps = item;
-    g_string_free(steps->text, TRUE);
-    config_write_free(steps->write);
-    g_free(steps);
+    for (size_t i = 0; s && i < commit->n_changes; i++) {
+        const struct change *c = &commit->changes[i];
+        const char *topic = c->type == NODE_DELETED ? path_child_of(c->path, "/brokers/topics") : NULL;
+        if (!topic)
+            continue;
+        g_autofree char *path = path_join("/config/topics", topic);
+        pthread_mutex_lock(&s->lock);
+        struct steps *latest = g_hash_table_lookup(s->configs, path);
+        if (latest)
+            forget_write(s, latest);
+        pthread_mutex_unlock(&s->lock);
+    }
 }
+
+/* ---- the script ---- */
 
 struct undo_script *undo_script_new(size_t max_bytes)
 {
@@ -124,8 +164,9 @@ void undo_script_free(struct undo_script *s)
 {
     if (!s)
         return;
+    while (s->changes.head)
+        remove_steps(s, s->changes.head->data);
     g_hash_table_unref(s->configs);
-    g_queue_clear_full(&s->changes, steps_free);
     pthread_mutex_destroy(&s->lock);
     g_free(s);
 }
@@ -141,19 +182,14 @@ static GList *last_moves(const struct undo_script *s)
 
 void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *steps, struct config_write *write)
 {
-    struct steps *added = g_new(struct steps, 1);
-    *added = (struct steps){kind, g_string_new(steps), write};
+    struct steps *added = steps_new(kind, steps, write);
     pthread_mutex_lock(&s->lock);
     if (write)
         note_write(s, added);
-    g_queue_insert_after(&s->changes, kind == UNDO_LATE_THROTTLE ? last_moves(s) : NULL, added);
-    s->bytes += strlen(steps);
+    insert_steps(s, kind == UNDO_LATE_THROTTLE ? last_moves(s) : NULL, added);
     while (s->bytes > s->max_bytes && s->changes.length > 1) {
-        struct steps *oldest = g_queue_pop_tail(&s->changes);
-        s->bytes -= oldest->text->len;
+        remove_steps(s, s->changes.tail->data);
         s->dropped++;
-        forget_write(s, oldest);
-        steps_free(oldest);
     }
     pthread_mutex_unlock(&s->lock);
 }
@@ -165,7 +201,7 @@ bool undo_script_has_commands(struct undo_script *s)
     bool found = false;
     pthread_mutex_lock(&s->lock);
     for (const GList *l = s->changes.head; l && !found; l = l->next)
-        found = g_regex_match(command, ((struct steps *)l->data)->text->str, 0, NULL);
+        found = g_regex_match(command, ((struct steps *)l->data)->text, 0, NULL);
     pthread_mutex_unlock(&s->lock);
     return found;
 }
@@ -199,7 +235,7 @@ static void append_cluster_check(GString *out, struct mirror *m)
             condition->str);
 }
 
-char *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step)
+static GString *script_head(struct mirror *m)
 {
     GString *out = g_string_new("#!/bin/sh\n"
                                 "# Reverts the changes made through one kafkafs mount, newest first.\n"
@@ -208,23 +244,43 @@ char *undo_script_text(struct undo_script *s, struct mirror *m, const char *last
     append_cluster_check(out, m);
     if (mirror_exists(m, DIALECT_ORIGIN))
         g_string_append(out, "touch . || exit 1 # reads the cluster again\n");
-    pthread_mutex_lock(&s->lock);
-    bool may_throttle = false;
+    return out;
+}
+
+/* With the lock. */
+static GString *script_tail(const struct undo_script *s, const char *last_step)
+{
+    GString *out = g_string_new(NULL);
+    bool may_throttle = false, leaves_out = false;
     for (const GList *l = s->changes.head; l; l = l->next) {
         const struct steps *steps = l->data;
-        g_string_append(out, steps->text->str);
         may_throttle |= steps->kind != UNDO_OTHER;
+        leaves_out = leaves_out || g_str_has_prefix(steps->text, "# " UNDO_LEFT_OUT) ||
+                     strstr(steps->text, "\n# " UNDO_LEFT_OUT);
     }
     if (s->dropped > 0)
         g_string_append_printf(
                 out, "\necho 'not undone: %zu older changes; see the system log' >&2\nstatus=1\n", s->dropped);
-    pthread_mutex_unlock(&s->lock);
-    if (strstr(out->str, "\n# " UNDO_LEFT_OUT))
+    if (leaves_out)
         g_string_append(out, "\necho 'some changes were not undone: read the comments in this script' >&2\n");
     if (last_step)
         g_string_append_printf(out, "\n[ $status != 0 ] || %s\n", last_step);
     if (may_throttle)
         g_string_append(out, "\nreport_throttle\n");
-    g_string_append(out, "\nexit $status\n");
-    return g_string_free(out, FALSE);
+    return g_string_append(out, "\nexit $status\n");
+}
+
+/* The script can have megabytes, so it is written once, into memory of its exact size. */
+struct bytes *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step)
+{
+    g_autoptr(GString) head = script_head(m);
+    pthread_mutex_lock(&s->lock);
+    g_autoptr(GString) tail = script_tail(s, last_step);
+    struct bytes *text = bytes_reserve(head->len + s->bytes + tail->len);
+    char *end = stpcpy(text->data, head->str);
+    for (const GList *l = s->changes.head; l; l = l->next)
+        end = stpcpy(end, ((const struct steps *)l->data)->text);
+    pthread_mutex_unlock(&s->lock);
+    stpcpy(end, tail->str);
+    return text;
 }

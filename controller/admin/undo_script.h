@@ -42,6 +42,8 @@ void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *ste
  * `first`. */
 bool undo_script_find_step(
         struct undo_script *s, const char *path, const char *key, const char *state, bool of_all, char **ret_first);
+/* Forgets the latest writes to the configs of deleted topics, which no later write can follow. `s` may be NULL. */
+void undo_script_feed(struct undo_script *s, const struct commit *commit);
 /* Returns whether the script has a step that is more than a comment. */
 bool undo_script_has_commands(struct undo_script *s);
 /* The combined effect of all recorded writes on the cluster. */
@@ -49,4 +51,4 @@ enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANG
 void undo_script_note_change(struct undo_script *s, enum cluster_change change);
 enum cluster_change undo_script_change(struct undo_script *s);
 /* The script runs `last_step`, which may be NULL, if all its other steps have succeeded. */
-char *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step);
+struct bytes *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step);

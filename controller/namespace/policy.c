@@ -237,6 +237,7 @@ void kafka_policy_feed(struct policy *table, const struct commit *commit)
 {
     struct kafka_policy *p = (struct kafka_policy *)table;
     topic_index_feed(p->actions.admin.topics, commit);
+    undo_script_feed(p->actions.admin.undo, commit);
     mover_feed(p->actions.admin.mover, commit);
 }
 

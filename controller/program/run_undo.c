@@ -90,8 +90,9 @@ void run_undo_save(const struct app *a, const char *command, const char *plan)
     if (change == CLUSTER_UNCHANGED)
         return;
     g_autofree char *last_step = plan ? retire_plan_command(plan) : NULL;
-    g_autofree char *text = undo_script_text(undo, a->mirror, last_step);
-    g_autofree char *path = run_save(a->source.name, &(struct saved_kind){"the undo script", "undo", ".sh"}, text);
+    g_autoptr(Bytes) text = undo_script_text(undo, a->mirror, last_step);
+    g_autofree char *path =
+            run_save(a->source.name, &(struct saved_kind){"the undo script", "undo", ".sh"}, text->data);
     if (!path)
         return;
     g_autofree char *word = text_shell_word(path);

@@ -21,7 +21,7 @@ struct state_file {
 
     GString *text;
     struct state_content content;
-    struct bytes *shared_text; /* instead of `text`, from a fetch; may be NULL */
+    struct bytes *shared_text; /* instead of `text`, to spare a copy; may be NULL */
     struct fetch *fetch;       /* that it has joined; may be NULL */
     bool has_turn;             /* of that fetch */
     struct series_step step;   /* of a row with a sweep */

@@ -14,8 +14,7 @@ void read_source(struct state_file *f)
 
 void read_undo(struct state_file *f)
 {
-    g_autofree char *text = undo_script_text(f->state->config.admin->undo, f->query->tree, NULL);
-    g_string_append(f->text, text);
+    f->shared_text = undo_script_text(f->state->config.admin->undo, f->query->tree, NULL);
 }
 
 /* A topic that is made or deleted meanwhile can look wrong for a moment, so a tree that changes is looked at again. */

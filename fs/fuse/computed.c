@@ -68,6 +68,12 @@ void computed_opened(struct mount *m, const struct handle *h)
         snapshot_set(h->inode->virtual_file->snapshot, NULL, snapshots_epoch(m), /* read= */ true);
 }
 
+void computed_closed(const struct inode *i)
+{
+    if (i->virtual_file->snapshot && i->opens == 0)
+        snapshot_drop_if_read(i->virtual_file->snapshot);
+}
+
 /* ---- read ---- */
 
 static void reply_value(fuse_req_t req, struct handle *h, struct bytes *value, struct read_range range)

@@ -409,6 +409,8 @@ void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
             atomic_store(&h->inode->creator, 0);
         notify_poll_end(m->notifier, h);
         handle_close(m->handles, h);
+        if (h->inode->type == INODE_VIRTUAL)
+            computed_closed(h->inode);
     }
     handle_unref(h);
     fuse_reply_err(req, 0);

@@ -104,6 +104,17 @@ struct bytes *snapshot_take(struct snapshot *s, bool again)
     return value;
 }
 
+void snapshot_drop_if_read(struct snapshot *s)
+{
+    pthread_mutex_lock(&s->lock);
+    if (s->read) {
+        s->value = bytes_unref(s->value);
+        s->read = false;
+        s->until_us = 0;
+    }
+    pthread_mutex_unlock(&s->lock);
+}
+
 size_t snapshot_size(struct snapshot *s)
 {
     pthread_mutex_lock(&s->lock);

@@ -35,3 +35,5 @@ struct bytes *snapshot_take(struct snapshot *s, bool again);
 size_t snapshot_size(struct snapshot *s);
 /* That of the content (stamps.h); without one, of the lookup. */
 struct timespec snapshot_time(struct snapshot *s);
+/* For the last close: frees a content that has been read, because the next reader gets a new one. */
+void snapshot_drop_if_read(struct snapshot *s);

@@ -50,6 +50,8 @@ bool outage_admits(struct mount *m, const char *path);
 /* ---- computed.c: inodes with a snapshot ---- */
 void computed_getattr(fuse_req_t req, struct inode *i, const struct fuse_file_info *fi);
 void computed_opened(struct mount *m, const struct handle *h);
+/* Accepts any virtual inode. */
+void computed_closed(const struct inode *i);
 void computed_read(fuse_req_t req, struct handle *h, struct read_range range);
 /* With the answer to a question of that epoch. Any thread. A stat also succeeds without a value. */
 void computed_reply_size(fuse_req_t req, struct inode *i, struct bytes *value, uint64_t epoch);

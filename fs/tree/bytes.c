@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <glib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 struct bytes bytes_denied = {.refs = 1, .data = ""};
 struct bytes bytes_unsupported = {.refs = 1, .data = ""};
@@ -13,15 +14,38 @@ int bytes_error(const struct bytes *b)
     return b == &bytes_denied ? EACCES : b == &bytes_unsupported ? EOPNOTSUPP : b == &bytes_unreachable ? ETIMEDOUT : 0;
 }
 
-struct bytes *bytes_new(const void *data, size_t len)
+/* Larger data gets pages of its own, which go back to the system with it. malloc would keep them in the heap of each
+ * thread that has ever made such a text. */
+enum { MAX_IN_HEAP = 128 << 10 };
+
+static size_t size_of(size_t len)
+{
+    return sizeof(struct bytes) + len + 1;
+}
+
+static void *map_pages(size_t size)
+{
+    void *pages = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+    if (pages == MAP_FAILED)
+        g_error("cannot allocate %zu bytes", size);
+    return pages;
+}
+
+struct bytes *bytes_reserve(size_t len)
 {
     g_assert(len < UINT32_MAX);
-    struct bytes *b = g_malloc(sizeof *b + len + 1);
+    struct bytes *b = len > MAX_IN_HEAP ? map_pages(size_of(len)) : g_malloc(size_of(len));
     atomic_init(&b->refs, 1);
     b->len = (uint32_t)len;
+    b->data[len] = '\0';
+    return b;
+}
+
+struct bytes *bytes_new(const void *data, size_t len)
+{
+    struct bytes *b = bytes_reserve(len);
     if (len > 0)
         memcpy(b->data, data, len);
-    b->data[len] = '\0';
     return b;
 }
 
@@ -39,7 +63,11 @@ struct bytes *bytes_ref(struct bytes *b)
 
 struct bytes *bytes_unref(struct bytes *b)
 {
-    if (b && atomic_fetch_sub_explicit(&b->refs, 1, memory_order_acq_rel) == 1)
+    if (!b || atomic_fetch_sub_explicit(&b->refs, 1, memory_order_acq_rel) != 1)
+        return NULL;
+    if (b->len > MAX_IN_HEAP)
+        munmap(b, size_of(b->len));
+    else
         g_free(b);
     return NULL;
 }

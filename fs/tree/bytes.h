@@ -20,6 +20,8 @@ struct bytes {
 
 /* A copy of `len` bytes at `data`; the caller owns one reference. */
 struct bytes *bytes_new(const void *data, size_t len);
+/* The same without the content, which the caller writes before it shares the result. */
+struct bytes *bytes_reserve(size_t len);
 /* bytes_new() of a C string. */
 struct bytes *bytes_from_string(const char *text);
 /* Both accept NULL. bytes_unref() returns NULL. */

@@ -56,7 +56,8 @@ static void assert_record(const char *lines, const char *steps)
         n += *c == '\n';
     assert_int_equal(n, g_strv_length(each));
 
-    g_autofree char *undo = undo_script_text(actions.admin.undo, mirror, NULL);
+    g_autoptr(Bytes) undo_bytes = undo_script_text(actions.admin.undo, mirror, NULL);
+    const char *undo = undo_bytes->data;
     g_string_append_printf(script, "%s\nexit $status\n", *lines ? steps : "");
     assert_matches("undo", undo, script->str);
 }

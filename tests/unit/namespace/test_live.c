@@ -69,10 +69,12 @@ static char *commit_record(struct plan *plan)
 {
     char line[4096] = "";
     uint64_t position = 0;
-    g_autofree char *empty = undo_script_text(actions.admin.undo, mirror, NULL);
+    g_autoptr(Bytes) empty_bytes = undo_script_text(actions.admin.undo, mirror, NULL);
+    const char *empty = empty_bytes->data;
     completions_run(&plan->completions, TXN_COMMITTED);
     journal_read(actions.admin.events, &position, line, sizeof line - 1);
-    g_autofree char *script = undo_script_text(actions.admin.undo, mirror, NULL);
+    g_autoptr(Bytes) script_bytes = undo_script_text(actions.admin.undo, mirror, NULL);
+    const char *script = script_bytes->data;
     return g_strjoin(
             " | ", strchr(g_strchomp(line), ' ') + 1, script + strlen(empty) - strlen("\nexit $status\n"), NULL);
 }
@@ -340,9 +342,11 @@ static void test_undo_script_is_bounded(void **state)
     struct undo_script *script = undo_script_new(13);
     undo_script_add(script, UNDO_OTHER, "first\n", NULL);
     undo_script_add(script, UNDO_OTHER, "second\n", NULL);
-    g_autofree char *whole = undo_script_text(script, mirror, NULL);
+    g_autoptr(Bytes) whole_bytes = undo_script_text(script, mirror, NULL);
+    const char *whole = whole_bytes->data;
     undo_script_add(script, UNDO_OTHER, "third\n", NULL);
-    g_autofree char *cut = undo_script_text(script, mirror, NULL);
+    g_autoptr(Bytes) cut_bytes = undo_script_text(script, mirror, NULL);
+    const char *cut = cut_bytes->data;
     assert_true(g_str_has_suffix(whole, "second\nfirst\n\nexit $status\n"));
     assert_non_null(strstr(cut, "third\nsecond\n\necho 'not undone: 1 older"));
     undo_script_free(script);
