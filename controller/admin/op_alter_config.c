@@ -3,8 +3,10 @@
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/inherited_config.h"
+#include "controller/admin/last_reads.h"
 #include "controller/admin/min_isr.h"
 #include "controller/admin/protected_keys.h"
+#include "controller/admin/record.h"
 #include "controller/admin/stopped_clients.h"
 #include "controller/admin/unshown_keys.h"
 #include "controller/admin/writer.h"
@@ -420,6 +422,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     if (plan->type == PLAN_TXN) {
         min_isr_check_offline(a, u, plan);
         warn_of_stopped_clients(a, u, plan);
+        last_reads_warn_of_reverts(a, u, plan);
     }
     if (u->op->validate_only && plan->type == PLAN_TXN)
         rehearse(a, u, plan);
@@ -494,6 +497,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
             send_credential(a, u, keys->pdata[i], plan);
     g_autoptr(GHashTable) unshown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     admin_await_shown(a, u->path, shows_update, &(struct awaited_update){a, u, plan, unshown}, plan);
+    if (plan->record->applied)
+        last_reads_note_write(a, u, keys);
     /* mv, install and tar remove a file and then create it with O_EXCL, so the file must disappear from the tree. The
      * next poll brings it back empty. */
     if (!u->value && u->entity.kind == ENTITY_TOPIC)

@@ -1,6 +1,7 @@
 #include "controller/admin/writer.h"
 
 #include <string.h>
+#include "controller/admin/old_kafka.h"
 #include "controller/admin/record.h"
 
 enum { VALIDATE_MS = 10000 };
@@ -36,7 +37,9 @@ static void fail(const struct admin *a, const Request *r, bool unknown, const ch
     } else if (unknown) {
         uncertainty = "the outcome is unknown, and the cluster may still apply it: ";
     }
-    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "", uncertainty, r->why);
+    bool is_missing = r->err == EOPNOTSUPP && !r->question.sent;
+    g_autofree char *why = g_strjoin("; ", r->why, is_missing ? old_kafka_advice(a, r->question.request) : NULL, NULL);
+    outcome_failed(a, plan, r->err, "%s%s%s%s", subject ? subject : "", subject ? ": " : "", uncertainty, why);
 }
 
 /* Returns whether the error may come from a second delivery of this request, after the first has succeeded. "Marked for

@@ -54,6 +54,7 @@ int omit_subtree(struct reader *r, const char *top, const Request *failed, char 
     omission_note(r, top, failed->err, failed->why);
     if (!unanswered || !r->loaded) {
         update_remove(&r->update, top);
+        ages_forget(r->ages, top);
         update_set(&r->update, top, placeholder_for(failed->err));
     }
     return unanswered ? explain(ETIMEDOUT, ret_why, "%s", failed->why) : 0;
@@ -70,6 +71,5 @@ GPtrArray *reader_omissions(const struct reader *r)
 
 void reader_note_read(struct reader *r, const char *path)
 {
-    int64_t now_ms = monotonic_ms();
-    g_hash_table_replace(r->read_ms, g_strdup(path), g_memdup2(&now_ms, sizeof now_ms));
+    g_ptr_array_add(r->just_read, g_strdup(path));
 }

@@ -1,11 +1,8 @@
-#include "controller/bootstrap/poller.h"
+#include "controller/bootstrap/poller_core.h"
 
 #include <errno.h>
 #include <malloc.h>
-#include <pthread.h>
 #include <string.h>
-#include "controller/kafka/own_moves.h"
-#include "controller/bootstrap/schedule.h"
 #include "controller/client/request.h"
 #include "controller/kafka/lookup.h"
 #include "controller/kafka/move.h"
@@ -19,48 +16,6 @@ enum {
     POLL_SLICE = 100, /* topics in one DescribeConfigs request */
     SWEEP_SLICE = 200,
     SWEEP_BATCH = 10, /* parts whose requests are sent together; a write waits behind them */
-};
-#define NEVER INT64_MAX
-
-/* A call of poller_read(). */
-struct job {
-    const char *path;
-    GPtrArray *topics; /* as in struct part */
-    struct reading result;
-    bool done;
-};
-
-struct poller {
-    struct store base;
-    struct poller_config config;
-    pthread_t thread;
-    bool started;
-
-    /* The thread's own. A sweep reads everything, for `settled` or after a lost connection. */
-    struct reader *reader;
-    struct schedule schedule;
-    int64_t topics_due, settings_due, sweep_due;
-    GQueue cycle, sweep; /* struct part: what is left of the periodic reading of settings, and of a sweep */
-    guint cycle_parts;
-    int64_t cycle_began, sweep_began;
-    GQueue settling; /* struct txn: answered when the sweep ends */
-    bool moving;     /* but not while one of own_moves is pending */
-
-    pthread_mutex_t lock; /* protects all below */
-    pthread_cond_t changed;
-    bool closing;
-    GQueue edits, barriers; /* struct txn */
-    GQueue jobs;
-    struct job *running; /* NULL also if its caller has given up */
-    char *stall;         /* why the last job that waited for a timeout failed */
-    int64_t stall_ms;
-    struct own_moves own_moves;
-    int64_t lost_ms;                /* NEVER: connected */
-    int64_t topics_ms, settings_ms; /* when they were last read whole */
-    int64_t oldest_config_ms;
-    int64_t current_ms; /* when the topics were last read without trouble */
-    bool hides_topics;
-    char *address, *since, *trouble;
 };
 
 static const struct part all_topics = {.path = (char *)PART_TOPICS};
@@ -116,7 +71,7 @@ static void note_topics(struct poller *p, const char *trouble)
 
 static void note_oldest_config(struct poller *p)
 {
-    int64_t oldest_ms = reader_oldest_config_ms(p->reader);
+    int64_t oldest_ms = ages_oldest_ms(reader_ages(p->reader), monotonic_ms());
     pthread_mutex_lock(&p->lock);
     p->oldest_config_ms = oldest_ms;
     pthread_mutex_unlock(&p->lock);
@@ -187,6 +142,15 @@ static void publish(void *poller, struct commit *commit)
     settle_release(p->config.settle, now);
 }
 
+/* An open need not wait for the parts that are read ahead. */
+static void wake_waiters(void *poller)
+{
+    struct poller *p = poller;
+    pthread_mutex_lock(&p->lock);
+    pthread_cond_broadcast(&p->changed);
+    pthread_mutex_unlock(&p->lock);
+}
+
 static void log_omission(void *poller, const struct omission *o)
 {
     const struct poller *p = poller;
@@ -195,9 +159,12 @@ static void log_omission(void *poller, const struct omission *o)
             "cannot read %s: %s", is_path ? "it" : o->subject, o->why);
 }
 
-static struct reading read_parts(struct poller *p, const struct part *const *parts, guint n, bool current)
+struct reading poller_read_parts(struct poller *p, const struct part *const *parts, guint n, bool current)
 {
     struct reading r = reader_read(p->reader, parts, n, current);
+    pthread_mutex_lock(&p->lock);
+    p->is_silent = !r.connected;
+    pthread_mutex_unlock(&p->lock);
     if (r.err != 0) /* this round of settings is incomplete, so their age goes on counting */
         p->cycle_began = p->sweep_began = 0;
     if (!r.connected) {
@@ -212,7 +179,7 @@ static struct reading read_parts(struct poller *p, const struct part *const *par
 
 static struct reading read_part(struct poller *p, const struct part *part, bool current)
 {
-    return read_parts(p, &part, 1, current);
+    return poller_read_parts(p, &part, 1, current);
 }
 
 /* Slices and other parts do not share a batch, because a config that a broker cannot encode ends the connection. */
@@ -222,10 +189,10 @@ static struct reading read_next(struct poller *p, GQueue *parts, guint most)
     bool of_slices = ((const struct part *)parts->head->data)->topics != NULL;
     while (batch->len < most && parts->head && (((const struct part *)parts->head->data)->topics != NULL) == of_slices)
         g_ptr_array_add(batch, g_queue_pop_head(parts));
-    return read_parts(p, (const struct part *const *)batch->pdata, batch->len, false);
+    return poller_read_parts(p, (const struct part *const *)batch->pdata, batch->len, false);
 }
 
-static void poll_topics(struct poller *p)
+void poller_poll_topics(struct poller *p)
 {
     struct zstat before, after;
     mirror_get(p->config.mirror, "/brokers/ids", NULL, &before);
@@ -331,21 +298,32 @@ static void note_stall(struct poller *p, const char *why)
         fail_job(job, why);
 }
 
+static struct reading read_for_job(struct poller *p, const struct job *job)
+{
+    if (job->is_open)
+        return opens_read(p, job);
+    if (strcmp(job->path, "/") == 0)
+        return read_everything(p);
+    return read_part(p, &(struct part){(char *)job->path, job->topics}, true);
+}
+
 static void run_job(struct poller *p)
 {
     pthread_mutex_lock(&p->lock);
     p->running = g_queue_pop_head(&p->jobs);
     g_autofree char *path = p->running ? g_strdup(p->running->path) : NULL;
     g_autoptr(GPtrArray) topics = path && p->running->topics ? g_ptr_array_ref(p->running->topics) : NULL;
+    struct job job = path ? *p->running : (struct job){0}; /* a copy, because its caller may give up */
     pthread_mutex_unlock(&p->lock);
     if (!path)
         return;
+    job.path = path;
     int64_t began = monotonic_ms();
-    struct reading r = strcmp(path, "/") == 0 ? read_everything(p) : read_part(p, &(struct part){path, topics}, true);
+    struct reading r = read_for_job(p, &job);
     /* Before the waiter wakes, so that it frees its own array. ThreadSanitizer cannot see GLib's reference counts. */
     g_clear_pointer(&topics, g_ptr_array_unref);
     pthread_mutex_lock(&p->lock);
-    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS)
+    if (r.err == ETIMEDOUT && monotonic_ms() - began >= STALL_MS && !job.is_open)
         note_stall(p, r.why);
     if (p->running)
         *p->running = (struct job){.result = r, .done = true};
@@ -378,7 +356,7 @@ static step *next_step(const struct poller *p, int64_t *ret_due)
         *ret_due = p->sweep_due;
         return step_sweep;
     }
-    return *ret_due == p->topics_due ? poll_topics : poll_settings;
+    return *ret_due == p->topics_due ? poller_poll_topics : poll_settings;
 }
 
 /* Writers and polls take turns, so that neither starves. */
@@ -409,7 +387,7 @@ static void *run(void *poller)
 
 /* ---- other threads ---- */
 
-static struct reading await_job(struct poller *p, struct job job, int64_t deadline_ms)
+struct reading poller_await_job(struct poller *p, struct job job, int64_t deadline_ms)
 {
     pthread_mutex_lock(&p->lock);
     if (p->stall && monotonic_ms() - p->stall_ms < RECONNECT_MS)
@@ -417,25 +395,28 @@ static struct reading await_job(struct poller *p, struct job job, int64_t deadli
     else
         g_queue_push_tail(&p->jobs, &job);
     pthread_cond_broadcast(&p->changed);
-    while (!job.done && !p->closing && wait_until(p, deadline_ms))
+    while (!job.done && !opens_is_served(p, &job) && !p->closing && wait_until(p, deadline_ms))
         ;
     g_queue_remove(&p->jobs, &job);
     if (p->running == &job)
         p->running = NULL;
-    if (!job.done)
+    job.done |= opens_is_served(p, &job);
+    if (!job.done) {
         job.result.err = explain(ETIMEDOUT, &job.result.why, "%s", p->trouble ?: "the cluster did not answer in time");
+        p->is_silent |= job.is_open;
+    }
     pthread_mutex_unlock(&p->lock);
     return job.result;
 }
 
 struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms)
 {
-    return await_job(p, (struct job){.path = path}, deadline_ms);
+    return poller_await_job(p, (struct job){.path = path}, deadline_ms);
 }
 
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms)
 {
-    return await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
+    return poller_await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
 }
 
 bool poller_has_all_topics(struct poller *p)
@@ -470,8 +451,8 @@ static int load(struct store *store, node_visitor *visit, void *arg, char **ret_
 {
     struct poller *p = of(store);
     const struct poller_config *c = &p->config;
-    const struct reader_config reader = {
-            c->servers, c->origin, c->cluster_id, c->client, c->mirror, p, publish, log_omission, c->scope};
+    const struct reader_config reader = {c->servers, c->origin, c->cluster_id, c->client, c->mirror, p, publish,
+            log_omission, c->scope, wake_waiters};
     int rc = reader_open(&reader, &p->reader, ret_why);
     if (rc < 0)
         return rc;
@@ -520,6 +501,8 @@ struct poller *poller_new(const struct poller_config *config)
             .usage = usage,
             .in_reach = in_reach,
             .polled = true,
+            .is_outdated = opens_is_outdated,
+            .refresh = opens_refresh,
             .close = stop};
     struct poller *p = g_new(struct poller, 1);
     pthread_condattr_t monotonic;

@@ -21,6 +21,7 @@ static void replace_subtrees(struct reader *r, const char *const *tops, GHashTab
     for (; *tops; tops++) {
         omission_note(r, *tops, 0, NULL);
         update_replace(&r->update, *tops, nodes);
+        reader_note_read(r, *tops);
     }
 }
 

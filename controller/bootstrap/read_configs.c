@@ -236,6 +236,7 @@ void read_broker_configs(struct reader *r, const char *only, sent_requests *sent
         add_nodes(r, requests->pdata[i], nodes);
     g_autofree char *top = g_strjoin("/", "/config/brokers", only, NULL);
     update_replace(&r->update, top, nodes);
+    reader_note_read(r, top);
 }
 
 static void send_list(struct reader *r, int8_t type, sent_requests *sent)
@@ -268,6 +269,7 @@ static int read_listed(struct reader *r, Request *list, int8_t type, const char 
         add_nodes(r, describe, nodes);
     }
     update_replace(&r->update, top, nodes);
+    reader_note_read(r, top);
     return 0;
 }
 

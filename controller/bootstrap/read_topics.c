@@ -164,8 +164,9 @@ static void remove_if_gone(struct reader *r, const struct MetadataResponse *m, c
     for (size_t i = 0; i < G_N_ELEMENTS(parents); i++) {
         g_autofree char *path = path_join(parents[i], name);
         update_remove(&r->update, path);
-        g_hash_table_remove(r->read_ms, path);
     }
+    g_autofree char *config = path_join(PART_TOPIC_CONFIGS, name);
+    ages_forget(r->ages, config);
 }
 
 /* ---- eligible leader replicas ---- */

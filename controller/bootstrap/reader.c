@@ -25,7 +25,7 @@ void part_free(void *part)
     g_free(p);
 }
 
-static struct part *part_new(const char *path)
+struct part *part_new(const char *path)
 {
     struct part *p = g_new0(struct part, 1);
     p->path = g_strdup(path);
@@ -46,15 +46,14 @@ void reader_list_settings(const struct reader *r, guint slice, GQueue *parts)
         g_queue_push_tail(parts, part_new(settings[i].part.path));
 }
 
-int64_t reader_oldest_config_ms(const struct reader *r)
+struct ages *reader_ages(const struct reader *r)
 {
-    int64_t oldest_ms = monotonic_ms();
-    GHashTableIter it;
-    gpointer read_ms;
-    g_hash_table_iter_init(&it, r->read_ms);
-    while (g_hash_table_iter_next(&it, NULL, &read_ms))
-        oldest_ms = MIN(oldest_ms, *(const int64_t *)read_ms);
-    return oldest_ms;
+    return r->ages;
+}
+
+GHashTable *reader_vanished(const struct reader *r)
+{
+    return r->vanished;
 }
 
 void reader_apply(struct reader *r, struct txn *txn)
@@ -154,7 +153,8 @@ int reader_open(const struct reader_config *config, struct reader **ret, char **
     r->config = *config;
     r->update = (struct update){config->mirror, node_table_new(), config->publish, config->ctx};
     r->omissions = omissions_new();
-    r->read_ms = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    r->ages = ages_new();
+    r->just_read = g_ptr_array_new_with_free_func(g_free);
     r->known = g_hash_table_new(NULL, NULL);
     r->vanished = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     int err = connection_init(
@@ -173,7 +173,8 @@ void reader_close(struct reader *r)
     g_clear_pointer(&r->moves, request_free);
     g_hash_table_unref(r->update.nodes);
     g_hash_table_unref(r->omissions);
-    g_hash_table_unref(r->read_ms);
+    ages_free(r->ages);
+    g_ptr_array_unref(r->just_read);
     g_hash_table_unref(r->known);
     g_hash_table_unref(r->vanished);
     g_free(r);

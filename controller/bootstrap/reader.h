@@ -1,6 +1,7 @@
 #pragma once
 /* Reads a cluster through admin requests, into a mirror. It changes nothing in the cluster. One thread; it blocks. */
 #include <glib.h>
+#include "controller/bootstrap/ages.h"
 #include "controller/bootstrap/scope.h"
 #include "fs/tree/mirror.h"
 #include "fs/tree/txn.h"
@@ -34,6 +35,7 @@ struct reader_config {
     void (*publish)(void *ctx, struct commit *commit);    /* applies it to the mirror */
     void (*omitted)(void *ctx, const struct omission *o); /* once for each cause; may be NULL */
     const struct scope *scope;                            /* borrowed; NULL: everything */
+    void (*part_read)(void *ctx);                         /* after the mirror and the ages show a part; may be NULL */
 };
 
 #define PART_TOPICS "/brokers/topics"
@@ -44,6 +46,7 @@ struct part {
     char *path;
     GPtrArray *topics; /* only these of PART_TOPIC_CONFIGS, or these new ones of PART_TOPICS; else NULL */
 };
+struct part *part_new(const char *path);
 void part_free(void *part);
 
 /* Reads the scope. 0, or -errno with one line. Close the reader even after a failure. */
@@ -52,8 +55,10 @@ void reader_close(struct reader *r);
 /* Reads the parts that have these paths, with requests that are sent together. `current`: the broker must have caught
  * up with the controller. The result has the first error. */
 struct reading reader_read(struct reader *r, const struct part *const *parts, guint n, bool current);
-/* When the config that has gone longest without a reading was read, as monotonic_ms(). It looks at every topic. */
-int64_t reader_oldest_config_ms(const struct reader *r);
+/* They last as long as the reader. */
+struct ages *reader_ages(const struct reader *r);
+/* The set of the topics in the tree that did not exist when their configs were last requested. It is borrowed. */
+GHashTable *reader_vanished(const struct reader *r);
 /* Adds all parts (struct part) but PART_TOPICS, with up to `slice` topics in each. */
 void reader_list_settings(const struct reader *r, guint slice, GQueue *parts);
 /* Applies creations and removals to the mirror alone. */

@@ -17,11 +17,12 @@ struct reader {
     struct reader_config config;
     struct connection connection;
     struct update update;
-    GHashTable *omissions;     /* subject -> struct omission */
-    Request *moves;            /* the last ListPartitionReassignments that succeeded; may be NULL */
-    GHashTable *known;         /* the ids of all brokers that are registered or hold replicas */
-    GHashTable *vanished;      /* the topics (a set) that their last DescribeConfigs did not find */
-    GHashTable *read_ms;       /* the path of a topic's config, or of a part of the settings -> when it was last read */
+    GHashTable *omissions; /* subject -> struct omission */
+    Request *moves;        /* the last ListPartitionReassignments that succeeded; may be NULL */
+    GHashTable *known;     /* the ids of all brokers that are registered or hold replicas */
+    GHashTable *vanished;  /* the topics (a set) that their last DescribeConfigs did not find */
+    struct ages *ages;
+    GPtrArray *just_read;      /* the paths for `ages`, which gets them when the mirror shows their values */
     bool hides_topics;         /* as probe_topic_access() last found */
     bool controller_is_silent; /* when it was last asked */
     bool skips_configs;        /* The scope needs no config of a topic that it does not name. */
@@ -52,7 +53,7 @@ static inline Request *sent_find(const sent_requests *sent, const struct wire_me
 
 /* ---- omissions.c ---- */
 GHashTable *omissions_new(void);
-/* For `read_ms`. */
+/* For `just_read`. */
 void reader_note_read(struct reader *r, const char *path);
 /* Notes the result of reading `subject`; 0 ends an omission. Each cause is reported once. */
 void omission_note(struct reader *r, const char *subject, int err, const char *why);

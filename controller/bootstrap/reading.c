@@ -19,6 +19,7 @@ struct part_reading {
     enum part_kind kind;
     char *name;          /* of the one topic or broker; NULL: all */
     sent_requests *sent; /* NULL: not yet */
+    int64_t sent_ms;
 };
 
 struct batch {
@@ -58,6 +59,7 @@ static void send_part(struct reader *r, struct part_reading *p)
 {
     const GPtrArray *topics = p->part->topics;
     p->sent = g_ptr_array_new();
+    p->sent_ms = monotonic_ms();
     switch (p->kind) {
     case OF_SLICE:
         g_ptr_array_add(p->sent, topic_configs_send(r, (const char *const *)topics->pdata, topics->len));
@@ -116,13 +118,14 @@ static int read_part(struct reader *r, const struct part_reading *p, char **ret_
     }
 }
 
-/* Every round of polls reads these, so their age tells how far the polls have come. */
-static void note_settings(struct reader *r, const struct part_reading *p)
+static void publish_part(struct reader *r, int64_t sent_ms)
 {
-    const char *path = p->part->path;
-    if (strcmp(path, "/config/brokers") == 0 || strcmp(path, "/config/users") == 0 ||
-            strcmp(path, "/config/groups") == 0)
-        reader_note_read(r, path);
+    update_publish(&r->update);
+    for (guint i = 0; i < r->just_read->len; i++)
+        ages_note(r->ages, r->just_read->pdata[i], sent_ms);
+    g_ptr_array_set_size(r->just_read, 0);
+    if (r->config.part_read)
+        r->config.part_read(r->config.ctx);
 }
 
 /* ---- all parts ---- */
@@ -161,11 +164,9 @@ static void read_parts(struct batch *b, struct reading *ret)
     for (const struct part_reading *p = b->parts; p < b->parts + b->n; p++) {
         g_autofree char *why = NULL;
         int err = read_part(b->reader, p, &why);
-        update_publish(&b->reader->update);
+        publish_part(b->reader, p->sent_ms);
         if (err == ETIMEDOUT && needs_moves(p->part->path)) /* only Metadata is required */
             ret->connected = false;
-        if (err == 0)
-            note_settings(b->reader, p);
         if (err == 0 || failed)
             continue;
         failed = true;

@@ -7,7 +7,9 @@
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/inherited_config.h"
+#include "controller/admin/last_reads.h"
 #include "controller/admin/mover/mover.h"
+#include "controller/admin/old_kafka.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
@@ -132,6 +134,18 @@ static void was_read(void *ctx, const char *path)
     state_note_read(p->state, path);
 }
 
+static void data_was_read(void *ctx, const char *path, struct bytes *data)
+{
+    struct kafka_policy *p = ctx;
+    last_reads_note(p->actions.admin.last_reads, path, data);
+}
+
+static const char *unsupported_advice(void *ctx, const char *path)
+{
+    const struct kafka_policy *p = ctx;
+    return old_kafka_advice_for_path(&p->actions.admin, path);
+}
+
 static uint64_t settling(void *ctx)
 {
     struct kafka_policy *p = ctx;
@@ -163,6 +177,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .sensitive = kafka_sensitive,
             .may_write = may_write,
             .check_lines = check_lines,
+            .unsupported_advice = unsupported_advice,
             .why_refused = written_text_why_refused,
             .plan = config->read_only ? refuse_all : plan,
             .plan_blocks = config->read_only ? NULL : plan_blocks,
@@ -201,6 +216,10 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         p->table.backed_dirs.tree = "/brokers/topics";
         p->table.backed_dirs.state = "/.state/topics";
     }
+    if (readers_facts(config->readers).polled && !config->read_only) {
+        p->actions.admin.last_reads = last_reads_new();
+        p->table.data_was_read = data_was_read;
+    }
     shell_tools_install(&p->table, &p->actions.admin);
     p->state = state_new(&(struct state_config){
             .admin = &p->actions.admin, .controller = config->controller, .writable = !config->read_only});
@@ -220,6 +239,7 @@ void kafka_policy_free(struct policy *table)
         state_free(p->state);
         mover_free(p->actions.admin.mover);
         bare_topics_free(p->actions.admin.bare_topics);
+        last_reads_free(p->actions.admin.last_reads);
         topic_index_free(p->actions.admin.topics);
         undo_script_free(p->actions.admin.undo);
         held_writes_free(p->actions.admin.held);
@@ -238,6 +258,7 @@ void kafka_policy_feed(struct policy *table, const struct commit *commit)
     struct kafka_policy *p = (struct kafka_policy *)table;
     topic_index_feed(p->actions.admin.topics, commit);
     undo_script_feed(p->actions.admin.undo, commit);
+    last_reads_feed(p->actions.admin.last_reads, commit);
     mover_feed(p->actions.admin.mover, commit);
 }
 

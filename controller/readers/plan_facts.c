@@ -10,7 +10,10 @@ static int reread(struct query *q, char **ret_why)
 {
     int err = query_reread(q, "/brokers/topics", ret_why);
     g_autoptr(Bytes) moves = lookup_data(q->tree, REASSIGN_PARTITIONS);
-    if (err == 0 && bytes_error(moves))
+    if (err == 0 && bytes_error(moves) == EOPNOTSUPP)
+        err = explain(EOPNOTSUPP, ret_why, "the cluster does not report which partitions are being reassigned%s",
+                q->facts.kraft ? "" : "; before Kafka 2.4, use zk://");
+    else if (err == 0 && bytes_error(moves))
         err = explain(bytes_error(moves), ret_why,
                 "the cluster does not report to this user which partitions are being reassigned");
     return err;

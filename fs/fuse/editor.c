@@ -183,3 +183,16 @@ bool editor_rename(
     }
     return true;
 }
+
+/* ---- backups by copy ---- */
+
+void editor_note_read(const struct handle *h)
+{
+    if (h->opener > 0 && process_is_vim(h->opener))
+        h->inode->read_by_vim = h->opener;
+}
+
+bool editor_reads_again(const struct inode *i, pid_t pid)
+{
+    return pid > 0 && i->read_by_vim == pid;
+}

@@ -27,3 +27,10 @@ bool editor_rename(
         fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t parent, const char *name);
 /* Is it a file that an editor tries to create beside any file that it opens or saves, and can do without? */
 bool editor_tries_name(const char *name, int flags);
+
+/* To save a file, vim first reads it again for its backup. That read belongs to the write: the user does not see its
+ * result, so it must not hide another client's change from the write's guards. This notes a read of the inode's data.
+ */
+void editor_note_read(const struct handle *h);
+/* Is this process a vim that has read the inode before? */
+bool editor_reads_again(const struct inode *i, pid_t pid);

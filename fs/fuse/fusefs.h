@@ -20,6 +20,7 @@ struct notifier;
 struct pending_list;
 struct progress;
 struct prompts;
+struct refresher;
 struct stamps;
 
 /* The kernel keeps what it knows of a znode until it is told otherwise (notify.h). */
@@ -70,7 +71,8 @@ struct mount {
     /* A second notifier, for unlisted.c. Its invalidations can block behind a request to a silent broker, and must not
      * delay those of `notifier`. */
     struct notifier *unlisted_notifier;
-    struct worker *planner; /* for plans that wait for a server; NULL: none does */
+    struct worker *planner;      /* for plans that wait for a server; NULL: none does */
+    struct refresher *refresher; /* NULL unless the store is polled */
     struct pending_list *pending;
     struct progress *progress;
     struct prompts *prompts; /* NULL without config.terminal */

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/refresher.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
@@ -74,6 +75,17 @@ static void reply_unreachable(fuse_req_t req, fuse_ino_t ino, const char *name)
     inode_unref(i);
 }
 
+static void reply_unreadable(fuse_req_t req, int err, fuse_ino_t ino, const char *name)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    g_autofree char *path = refusal_path(mount_of(req), ino, NULL);
+    const char *advice =
+            err == EOPNOTSUPP && policy->unsupported_advice ? policy->unsupported_advice(policy->ctx, path) : NULL;
+    g_autofree char *why =
+            g_strjoin("; ", "the mount cannot read this part of the tree, so it cannot change it", advice, NULL);
+    reply_unknown(req, err, ino, name, why);
+}
+
 /* True: it has been refused. `content`: more is asked for than what it is. */
 static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool content)
 {
@@ -84,7 +96,7 @@ static bool refuses(fuse_req_t req, fuse_ino_t ino, const char *name, bool conte
     }
     int err = content ? read_error(m, ino, name) : 0;
     if (err != 0)
-        reply_unknown(req, err, ino, name, "the mount cannot read this part of the tree, so it cannot change it");
+        reply_unreadable(req, err, ino, name);
     return err != 0;
 }
 
@@ -106,10 +118,16 @@ void gate_readlink(fuse_req_t req, fuse_ino_t ino)
         op_readlink(req, ino);
 }
 
-void gate_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
+static void open_if_known(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     if (!refuses(req, ino, NULL, true))
         op_open(req, ino, fi);
+}
+
+/* A refresh can turn a readable file into an unreadable one, and back, so the gate comes after it. */
+void gate_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
+{
+    refresher_open(mount_of(req)->refresher, req, ino, fi, open_if_known);
 }
 
 void gate_read(fuse_req_t req, fuse_ino_t ino, size_t size, off_t off, struct fuse_file_info *fi)

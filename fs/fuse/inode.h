@@ -98,6 +98,7 @@ struct inode {
     uint64_t nlookup;   /* table lock */
     atomic_uint opens;  /* set under the table lock */
     atomic_int creator; /* pid of who has it open since creating it: his `touch` is no second one */
+    pid_t read_by_vim;  /* see editor_note_read(); the FUSE thread's */
     struct znode *node; /* a reference. NODE, DATA: always; STAGED: once made (table lock) */
     union {
         struct staged *staged;

@@ -19,6 +19,7 @@
 #include "fs/fuse/pending.h"
 #include "fs/fuse/progress.h"
 #include "fs/fuse/prompts.h"
+#include "fs/fuse/refresher.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/stamps.h"
 #include "fs/fuse/temporary.h"
@@ -113,6 +114,7 @@ static void mount_free(struct mount *m)
     prompts_free(m->prompts);
     worker_free(m->planner);
     worker_free(m->last);
+    refresher_free(m->refresher);
     notifier_free(m->notifier);
     notifier_free(m->unlisted_notifier);
     g_free(m->copies);
@@ -153,6 +155,8 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->longest_name = store_is_polled(m->config.store) && !m->config.read_only ? 0 : m->longest;
     if (store_is_remote(m->config.store))
         m->last = worker_new("last", last_answer, m->mirror);
+    if (store_is_polled(m->config.store))
+        m->refresher = refresher_new(m);
     if (m->policy->plan_blocks)
         m->planner = worker_new("planner", edits_plan, NULL);
     clock_gettime(CLOCK_REALTIME, &m->started);

@@ -292,16 +292,24 @@ void op_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,
 static struct bytes *value_for(struct mount *m, struct handle *h, off_t off)
 {
     struct znode *n = inode_node(m->inodes, h->inode);
+    g_autoptr(Bytes) data = NULL;
     pthread_mutex_lock(&h->lock);
-    if (n && (off == 0 || !h->value)) {
+    bool takes_present = n && (off == 0 || !h->value);
+    if (takes_present) {
         bytes_unref(h->value);
         mirror_rdlock(m->mirror);
         h->value = shown_value(h->inode, n);
+        data = bytes_ref(znode_data(n));
         mirror_unlock(m->mirror);
     }
     struct bytes *value = bytes_ref(h->value);
     pthread_mutex_unlock(&h->lock);
     znode_unref(n);
+    if (takes_present && m->policy->data_was_read && !editor_reads_again(h->inode, h->opener)) {
+        editor_note_read(h);
+        g_autofree char *path = inode_path(m->inodes, h->inode);
+        m->policy->data_was_read(m->policy->ctx, path, data);
+    }
     return value;
 }
 

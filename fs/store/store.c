@@ -77,6 +77,16 @@ bool store_is_polled(const struct store *s)
     return s->ops->polled;
 }
 
+bool store_is_outdated(struct store *s, const char *path)
+{
+    return s->ops->is_outdated && s->ops->is_outdated(s, path);
+}
+
+char *store_refresh(struct store *s, const char *path)
+{
+    return s->ops->refresh(s, path);
+}
+
 bool store_is_embedded(const struct store *s)
 {
     return s->ops->session_open != NULL;

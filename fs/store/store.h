@@ -89,6 +89,11 @@ bool store_in_reach(struct store *s);
 
 /* Does it learn of every change by polling? Then no commit names the transaction that caused it. */
 bool store_is_polled(const struct store *s);
+/* Returns whether a polled store's copy of this node is too old for a reader. Any thread; it does not block. */
+bool store_is_outdated(struct store *s, const char *path);
+/* Reads such a node again, and blocks for a few seconds at most. Returns NULL, or a warning about the old copy, which
+ * the caller frees. Only one thread may call this. */
+char *store_refresh(struct store *s, const char *path);
 
 /* Has it sessions to give, and does it check `op->czxid`? */
 bool store_is_embedded(const struct store *s);
@@ -106,6 +111,8 @@ struct store_ops {
     void (*usage)(struct store *s, struct store_usage *ret);
     bool (*in_reach)(struct store *s); /* NULL: it is not remote */
     bool polled;
+    bool (*is_outdated)(struct store *s, const char *path); /* NULL: no node is */
+    char *(*refresh)(struct store *s, const char *path);
     void (*close)(struct store *s);
     /* of the embedded store; NULL elsewhere */
     int64_t (*session_open)(struct store *s);

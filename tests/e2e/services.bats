@@ -63,3 +63,67 @@ restart_recipe() {
     until_says '*/config/brokers/2: this node cannot be empty*' cat "$M/.state/errors"
     run -1 grep /config/brokers/1 "$M/.state/errors"
 }
+
+@test "a proxy that closes the connection at one request fails only what needs it, and the request is named" {
+    local request lost path
+    echo producer_byte_rate=5 >"$H/config/clients/app"
+    while read -r request lost; do
+        touch "$P/forbid.$request"
+        start_kafkafs -o write,refresh=0
+        for path in config/{topics,brokers,clients,ips,users}; do
+            if [[ " $lost " == *" $path "* ]]; then refused 'timed out' ls "$M/$path"; else grep -r '' "$M/$path" || [ $? = 1 ]; fi
+        done
+        grep "cannot read .*closed the connection at ${request}Request" "$M/.state/errors"
+        is "$(grep 'closed the connection' "$M/.state/errors" | grep -vc "${request}Request")" 0
+        echo "flush.ms=${#request}" >>"$M/config/topics/t"
+        grep "\"${#request}\"" "$H/config/topics/t"
+        stop_kafkafs
+        rm "$P/forbid.$request"
+    done <<'END'
+DescribeAcls
+DescribeClientQuotas config/clients config/ips config/users
+DescribeUserScramCredentials config/users
+END
+}
+
+@test "a server that creates the topics that a read names: that is said once, and no other topic is named" {
+    touch "$P/create.Metadata"
+    start_kafkafs -o write,refresh=0
+    settle
+    is "$(grep -c 'WARN .*creates\? every topic that a read names' "$M/.state/errors")" 1
+    rm "$P/named"
+    echo flush.ms=7 >>"$M/config/topics/t"
+    is "$(wc -l <"$M/.state/topics/t/offsets")" 1
+    refused "$ENOENT" put_line "$M/config/topics/typo" flush.ms=7
+    delete_topic t
+    M=$H settle
+    settle
+    cat "$M"/.state/{status,tables/topics}
+    "$KAFKAFS" --check "$C" 2>&1 | grep 'every topic that a read names'
+    [ ! -e "$P/named" ]
+    is "$(ls "$H/brokers/topics") $(ls "$M/brokers/topics")" '_kafkafs-access-probe _kafkafs-access-probe'
+}
+
+@test "a Kafka that is too old for a change points to zk://" {
+    echo ApiVersions Metadata DescribeConfigs >"$P/only.ApiVersions"
+    start_kafkafs -o write,refresh=0
+    refused 'not supported' put_line "$M/config/topics/t" flush.ms=7
+    reason 'before Kafka 2.3, only zk:// can change configs'
+    refused 'not supported' put_line "$M/config/clients/app" producer_byte_rate=7
+    reason 'before Kafka 2.6, only zk:// can change quotas'
+    refused 'not supported' cat "$M/.state/plans/balance"
+    reason 'does not report which partitions are being reassigned; before Kafka 2.4, use zk://'
+}
+
+@test "before Kafka 2.4, only the plan shows a running move" {
+    printf '%s\n' / /admin /brokers /brokers/ids /brokers/topics /config /config/topics \
+        '/brokers/topics/t data={"version":1,"partitions":{"0":[1,2],"1":[1]}}' \
+        '/config/topics/t data={"version":1,"config":{"leader.replication.throttled.replicas":"0:1"}}' >idle
+    cp idle moving
+    echo '/admin/reassign_partitions data={"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}' >>moving
+    is "$("$KAFKAFS" --cat moving .state/partitions/reassigning)" t-0
+    "$KAFKAFS" --cat moving .state/metrics | grep -x '.*reassigningpartitionscount 1'
+    is "$("$KAFKAFS" --check moving | grep -c throttle-left)" 0
+    is "$("$KAFKAFS" --cat idle .state/partitions/reassigning)" ''
+    is "$("$KAFKAFS" --check idle | grep -c throttle-left)" 1
+}

@@ -1,0 +1,77 @@
+#pragma once
+/* What poller.c and opens.c share. */
+#include <pthread.h>
+#include "controller/bootstrap/poller.h"
+#include "controller/bootstrap/schedule.h"
+#include "controller/kafka/own_moves.h"
+
+#define NEVER INT64_MAX
+
+/* A call of poller_read(), or the open of a file. */
+struct job {
+    const char *path;
+    GPtrArray *topics; /* as in struct part */
+    /* For an open: the job is over once the file has been read at `since_ms` or later. */
+    bool is_open, is_walk;
+    int64_t since_ms;
+    struct reading result;
+    bool done;
+};
+
+struct poller {
+    struct store base;
+    struct poller_config config;
+    pthread_t thread;
+    bool started;
+
+    /* The thread's own. A sweep reads everything, for `settled` or after a lost connection. */
+    struct reader *reader;
+    struct schedule schedule;
+    int64_t topics_due, settings_due, sweep_due;
+    GQueue cycle, sweep; /* struct part: what is left of the periodic reading of settings, and of a sweep */
+    guint cycle_parts;
+    int64_t cycle_began, sweep_began;
+    GQueue settling;  /* struct txn: answered when the sweep ends */
+    bool moving;      /* but not while one of own_moves is pending */
+    guint read_ahead; /* how many configs of topics a walk gets at once; 0 before the first walk */
+
+    /* For the one thread that calls store_refresh(). */
+    struct {
+        const char *directory;
+        unsigned opens;
+        int64_t last_ms;
+    } walk;
+
+    pthread_mutex_t lock; /* protects all below */
+    pthread_cond_t changed;
+    bool closing;
+    GQueue edits, barriers; /* struct txn */
+    GQueue jobs;
+    struct job *running; /* NULL also if its caller has given up */
+    char *stall;         /* why the last job that waited for a timeout failed */
+    int64_t stall_ms;
+    struct own_moves own_moves;
+    int64_t lost_ms;                /* NEVER: connected */
+    int64_t topics_ms, settings_ms; /* when they were last read whole */
+    int64_t oldest_config_ms;
+    int64_t current_ms; /* when the topics were last read without trouble */
+    bool hides_topics;
+    bool is_silent; /* an open has waited in vain, or the last reading has found no broker */
+    char *address, *since, *trouble;
+};
+
+/* ---- poller.c ---- */
+/* The first two are for the poller's thread. */
+struct reading poller_read_parts(struct poller *p, const struct part *const *parts, guint n, bool current);
+void poller_poll_topics(struct poller *p);
+/* Gives the job to that thread, and waits for it until the deadline. */
+struct reading poller_await_job(struct poller *p, struct job job, int64_t deadline_ms);
+
+/* ---- opens.c ---- */
+/* For struct store_ops. */
+bool opens_is_outdated(struct store *store, const char *path);
+char *opens_refresh(struct store *store, const char *path);
+/* Returns whether the job is an open whose file is new enough by now. */
+bool opens_is_served(struct poller *p, const struct job *job);
+/* Does the job of an open, on the poller's thread. */
+struct reading opens_read(struct poller *p, const struct job *job);
