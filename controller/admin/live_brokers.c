@@ -11,6 +11,8 @@
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
 
+#define FORMAT_VERSION "message.format.version"
+
 /* ---- describing ---- */
 
 static int describe(const struct live_brokers *r, int32_t id, const char *const *keys, GHashTable *effective,
@@ -72,8 +74,17 @@ static void await_thread_counts(
     }
 }
 
+/* Before Kafka 2.7, a topic that is not in ZooKeeper gets UNKNOWN_SERVER_ERROR, like a value whose validator throws. */
+static bool means_unknown_topic(const struct live_brokers *r, const struct proposal *p, const struct result *verdict)
+{
+    if (verdict->code != KERR_UNKNOWN_SERVER_ERROR || p->entity->kind != ENTITY_TOPIC)
+        return false;
+    return !lookup_topic_exists(r->mirror, p->entity->name) ||
+           (verdict->message && g_str_has_suffix(verdict->message, " does not exist."));
+}
+
 /* Asks one broker to validate the proposal. Returns 0, EINVAL if it is invalid, ENOENT if the broker does not know the
- * topic, or EIO if the broker could not decide. On failure it replaces `*why`. */
+ * topic, EOPNOTSUPP if it lacks the request, or EIO if it could not decide. On failure it replaces `*why`. */
 static int ask(const struct live_brokers *r, int32_t id, validator *v, const struct proposal *p, char **why)
 {
     if (p->entity->kind == ENTITY_BROKER)
@@ -91,6 +102,10 @@ static int ask(const struct live_brokers *r, int32_t id, validator *v, const str
     g_clear_pointer(why, g_free);
     const char *message = verdict.message && *verdict.message ? verdict.message : kafka_error_name(verdict.code);
     int err = error_meaning(verdict.code).err;
+    if (v != stand_in_request && means_unknown_topic(r, p, &verdict))
+        return explain(ENOENT, why, "broker %d: %s", id, message);
+    if (request->err == EOPNOTSUPP)
+        return explain(EOPNOTSUPP, why, "broker %d is too old for %s", id, request->question.request->name);
     if (err == EINVAL || verdict.code == KERR_UNKNOWN_SERVER_ERROR) /* a validator has thrown an exception */
         return explain(EINVAL, why, "broker %d rejects it: %s", id, message);
     return explain(err == ENOENT ? ENOENT : EIO, why, "broker %d: %s", id, message);
@@ -107,12 +122,41 @@ static int ask_all(const struct live_brokers *r, const GArray *ids, const struct
     return worst;
 }
 
+/* Before Kafka 2.3, only CreateTopics can validate a topic's keys. It also rejects the keys that it does not know,
+ * which such a broker ignores in a znode. So the keys that stay are left out, and an unknown key is no reason to
+ * refuse. */
+static int ask_old_controller(const struct live_brokers *r, const struct proposal *p, char **why)
+{
+    g_autoptr(GHashTable) config = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < p->changed->len; i++) {
+        char *value = g_hash_table_lookup(p->config, p->changed->pdata[i]);
+        if (value)
+            g_hash_table_insert(config, p->changed->pdata[i], value);
+    }
+    const struct proposal changes = {p->entity, p->changed, config, /* apply= */ false};
+    int err = ask(r, lookup_controller(r->mirror), stand_in_request, &changes, why);
+    if (err == EINVAL && strstr(*why, "Unknown topic config name"))
+        return EIO;
+    if (err != 0 || !g_hash_table_contains(config, FORMAT_VERSION))
+        return err;
+    /* Kafka 1.1 accepts any text for this key, so its verdict counts only if it rejects nonsense. */
+    g_hash_table_insert(config, (char *)FORMAT_VERSION, (char *)"none");
+    if (ask(r, lookup_controller(r->mirror), stand_in_request, &changes, why) == EINVAL)
+        return 0;
+    g_clear_pointer(why, g_free);
+    return explain(EIO, why,
+            "this Kafka does not check " FORMAT_VERSION
+            ", and a broker will not start with a version that it does not know");
+}
+
 static int ask_any(const struct live_brokers *r, const GArray *ids, const struct proposal *p, char **why)
 {
     enum { TRIES = 3 }; /* each unreachable broker can take seconds */
     int err = EIO;
     for (guint i = 0; i < MIN(ids->len, TRIES) && err == EIO; i++)
         err = ask(r, g_array_index(ids, int32_t, i), proposal_request, p, why);
+    if (err == EOPNOTSUPP && p->entity->kind == ENTITY_TOPIC)
+        return ask_old_controller(r, p, why);
     return err == ENOENT ? ask(r, lookup_controller(r->mirror), stand_in_request, p, why) : err;
 }
 

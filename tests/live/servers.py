@@ -167,6 +167,8 @@ class Kraft(Servers):
 
 class ZooKeeperMode(Servers):
     AUTHORIZER = 'authorizer.class.name=kafka.security.authorizer.AclAuthorizer\n'
+    # Before 2.8, Kafka unmaps its indexes through classes that Java 17 hides.
+    OLD_JAVA = '--add-opens=java.base/java.nio=ALL-UNNAMED', '--add-opens=java.base/sun.nio.ch=ALL-UNNAMED'
 
     def __init__(self, *args, **kwargs):
         super().__init__(*args, **kwargs)
