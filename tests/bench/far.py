@@ -16,7 +16,7 @@ class Distance:
     """Delays connections, and counts the longest chain of requests of which each was sent after a response came."""
 
     def __init__(self) -> None:
-        self.round_trip, self.trips = 0.0, 0
+        self.round_trip, self.trips, self.requests = 0.0, 0, 0
 
     def listen(self, target: int) -> int:
         server = socket.create_server(('127.0.0.1', 0))
@@ -29,12 +29,16 @@ class Distance:
 
     def connect(self, client: socket.socket, target: int) -> None:
         handshake = served = self.trips + 1
+        unfinished = b''
 
-        def request_arrives(trip: int) -> None:
-            nonlocal served
-            served = trip
+        def request_arrives(trip: int, data: bytes) -> None:
+            nonlocal served, unfinished
+            served, unfinished = trip, unfinished + data
+            while len(unfinished) >= (end := 4 + int.from_bytes(unfinished[:4], 'big')):
+                self.requests += 1
+                unfinished = unfinished[end:]
 
-        def response_arrives(trip: int) -> None:
+        def response_arrives(trip: int, _: bytes) -> None:
             self.trips = max(self.trips, trip)
 
         time.sleep(self.round_trip)
@@ -42,7 +46,8 @@ class Distance:
             threading.Thread(target=self.carry, args=[broker, client, lambda: served, response_arrives], daemon=True).start()
             self.carry(client, broker, lambda: max(self.trips, handshake) + 1, request_arrives)
 
-    def carry(self, source: socket.socket, sink: socket.socket, trip_now: Callable[[], int], arrives: Callable[[int], None]) -> None:
+    def carry(self, source: socket.socket, sink: socket.socket, trip_now: Callable[[], int],
+              arrives: Callable[[int, bytes], None]) -> None:
         under_way: queue.Queue[tuple[float, int, bytes]] = queue.Queue()
 
         def receive() -> None:
@@ -56,7 +61,7 @@ class Distance:
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             for due, trip, data in iter(under_way.get, (0, 0, b'')):
                 time.sleep(max(due - time.monotonic(), 0))
-                arrives(trip)
+                arrives(trip, data)
                 sink.sendall(data)
             sink.shutdown(socket.SHUT_RDWR)
 
