@@ -9,16 +9,17 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
-   bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries, clang
+   bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries
    tidy                   static analysis with clang-tidy'
 
 # These files start first, so that none of them runs alone at the end of its stage.
 SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble)
 # files of end-to-end tests that also run with a daemon built with sanitizers
-ASAN_E2E=(ask staged staged_bootstrap groups_bootstrap max_moves addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status)
-# These slow files run under asan only with --long, to keep .ci/run within its time.
-ASAN_LONG_E2E=(clone_offsets throttle_shared detours guard_tools leftovers reasons run)
-TSAN_E2E=(ask staged_bootstrap groups_bootstrap max_moves throttle_shared run detours addresses bootstrap throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons)
+ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status)
+TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons)
+# These slow files run under a sanitizer only with --long, to keep .ci/run within its time.
+ASAN_LONG_E2E=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run)
+TSAN_LONG_E2E=(bootstrap throttle_shared run detours)
 # those that run with the static file, with it on an old kernel, and with the oldest libraries
 STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
 OLD_KERNEL_E2E=(mount security run run_machines)
@@ -140,7 +141,7 @@ build_ahead() {
     for name in "${STAGES[@]}"; do
         case $name in
         asan | tsan | fuzz) kinds+=("$name") ;;
-        package) kinds+=(clang) ;;
+        package) [ "$LONG" = 0 ] || kinds+=(clang) ;;
         esac
     done
     [ ${#kinds[@]} != 0 ] || return 0
@@ -269,10 +270,12 @@ stage_java() {
 # ---- sanitizers ------------------------------------------------------------------------------------------------------
 
 stage_asan() {
+    local options=()
     built asan || return
+    [ "$LONG" = 1 ] || options=(--no-suite slow)
     # the option is on by default only in newer compilers
     ASAN_OPTIONS=detect_stack_use_after_return=1 OPERATIONS=$(scaled 5000 100000) SEQUENCES=$(scaled 5 60) \
-        FLIPS=$(scaled 50 300) unit_tests build-asan
+        FLIPS=$(scaled 50 300) unit_tests build-asan "${options[@]}"
     [ "$LONG" = 0 ] || check simulation-asan build-asan/tests/simulation/sim --twice --seeds 2000
     [ "$LONG" = 0 ] || ASAN_E2E+=("${ASAN_LONG_E2E[@]}")
     e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
@@ -281,6 +284,7 @@ stage_tsan() {
     built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc in_memory unit_tests build-tsan --suite threads
+    [ "$LONG" = 0 ] || TSAN_E2E+=("${TSAN_LONG_E2E[@]}")
     G_SLICE=always-malloc in_memory e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
 }
 
@@ -324,7 +328,7 @@ stage_package() {
     if check old-libraries package_passed old-libraries; then
         e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
     fi
-    if built clang; then
+    if [ "$LONG" = 1 ] && built clang; then
         KAFKAFS=$ROOT/build-clang/kafkafs check example-clang mnt-example/run
     fi
     [ "$LONG" = 0 ] || e2e cross "$ROOT/build/kafkafs" "$ROOT/tests/package/cross.bats"
