@@ -18,7 +18,7 @@ close_terminal() {
     [ -z "$sessions" ] || until_says '' running_in "$sessions"
 }
 # running_in SESSION,...: the processes that still hold their directories.
-running_in() { ps -s "$1" -o stat=,pid=,args= | grep -v '^Z'; }
+running_in() { ps -s "$1" -o stat=,pid=,args= | sed '/^Z/d'; }
 
 # open_terminal [SHELL]: that is the user's shell (default: bash). Its prompt is `inner STATUS>`, and that of the bash
 # which starts kafkafs `outer STATUS>`.
