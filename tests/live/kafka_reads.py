@@ -1,7 +1,8 @@
 """What a kafka:// mount shows, and the commands that read such a source."""
 import json
+import time
 
-from story import equal, eventually, find, story_on
+from story import equal, eventually, find, printed_command, story_on
 
 ORDER = -1  # before other stories leave findings for --check
 
@@ -87,3 +88,20 @@ def a_mount_is_read_only_by_default_and_checks_the_cluster_id(c):
         assert status != 0
         find(reason, output)
     c.intact('cloned')
+
+
+@story_on('kafka', 'primary')
+def an_opened_config_is_fresh_and_a_revert_is_reported(c):
+    c.topic('fresh', '1', 'segment.ms=900000')
+    with c.mounted_with('refresh=0.5'):
+        for value in 7, 8:
+            c.shows(f'set-config topics/fresh flush.ms={value}', 'none')  # given() would read the mount again.
+            c.catch_up()
+            time.sleep(0.6)  # Only time makes the copy older than the interval. A poll takes up to three seconds.
+            equal(document(c, 'config/topics/fresh')['config']['flush.ms'], str(value))
+        c.sh('cp config/topics/fresh $W/saved')
+        c.given('set-config topics/fresh flush.messages=5')
+        warning = c.warning('cp $W/saved config/topics/fresh')
+        c.shows('config topics/fresh', 'flush.ms=8 segment.ms=900000')
+        c.sh(printed_command(find('reverts flush.messages.*', warning)))
+        c.shows('config topics/fresh', 'flush.messages=5 flush.ms=8 segment.ms=900000')
