@@ -9,7 +9,7 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
-   bench, package         each benchmark at a tiny size; the Debian package, the static file, the oldest libraries
+   bench, package         each benchmark at a tiny size; the Debian package and the static file
    tidy                   static analysis with clang-tidy'
 
 # These files start first, so that none of them runs alone at the end of its stage.
@@ -300,7 +300,7 @@ stage_example() {
 
 # ---- the Debian package, the static file and the oldest libraries ----------------------------------------------------
 
-# start_package: runs the package test and the other two builds in the background, one after the other, with the CPU time
+# start_package: runs the package test and the other builds in the background, one after the other, with the CPU time
 # that earlier stages leave.
 start_package() {
     mkdir "$SCRATCH/static"
@@ -309,7 +309,7 @@ start_package() {
     DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout "$((HANG_SECONDS * 3))" nice -n 19 sh -c '
         tests/package/run >"$1/package.out" 2>&1 && : >"$0/package-passed"
         OUTPUT=$0/static controller/program/package/static >"$1/static.out" 2>&1 && : >"$0/static-passed"
-        tests/package/old-libraries >"$1/old-libraries.out" 2>&1 && : >"$0/old-libraries-passed"' "$SCRATCH" "$LOGS" </dev/null &
+        [ "$LONG" = 1 ] && tests/package/old-libraries >"$1/old-libraries.out" 2>&1 && : >"$0/old-libraries-passed"' "$SCRATCH" "$LOGS" </dev/null &
     PACKAGE_PID=$!
     disown
 }
@@ -325,7 +325,7 @@ stage_package() {
     if check static package_passed static; then
         static_tests "$(tail -n 1 "$LOGS/static.out")"
     fi
-    if check old-libraries package_passed old-libraries; then
+    if [ "$LONG" = 1 ] && check old-libraries package_passed old-libraries; then
         e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
     fi
     if [ "$LONG" = 1 ] && built clang; then
