@@ -82,6 +82,10 @@ void reassign_select(const struct admin *a, struct batch *b)
         const struct move *m = &g_array_index(b->moves, struct move, i);
         reassignment_add(b->write->replaced, m->topic, m->partition, NULL);
     }
+    for (guint i = 0; b->kind == BATCH_PLAN && b->write && i < b->sent->len; i++) {
+        const struct move *m = &g_array_index(b->sent, struct move, i);
+        reassignment_add(b->write->sent, m->topic, m->partition, NULL);
+    }
 }
 
 void reassign_take_over(const struct admin *a, const struct batch *b, struct plan *plan)

@@ -95,6 +95,7 @@ void reconciler_retry(struct reconciler *r)
 void reconciler_begin_write(struct reconciler *r, struct move_write *w, int64_t now_ms)
 {
     *w = (struct move_write){.replaced = reassignment_list_new(),
+            .sent = reassignment_list_new(),
             .added = g_ptr_array_new_with_free_func(waiting_move_free),
             .reviewed = text_set_new(),
             .changes = g_ptr_array_new_with_free_func(throttle_change_free)};
@@ -138,6 +139,7 @@ void reconciler_end_write(struct reconciler *r, struct move_write *w, enum txn_f
     if (!throttle_ledger_is_empty(r->ledger))
         tell_throttle(r, NEWS_URGENT);
     g_array_unref(w->replaced);
+    g_array_unref(w->sent);
     g_ptr_array_unref(w->added);
     g_hash_table_unref(w->reviewed);
     g_ptr_array_unref(w->changes);

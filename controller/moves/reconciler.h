@@ -137,6 +137,7 @@ enum queue_drop { DROP_NOTHING, DROP_UNLESS_REFUSED, DROP_ALWAYS };
 /* The changes that reconciler_end_write() applies for one write. The arrays and the set own their items. */
 struct move_write {
     GArray *replaced;     /* The partitions (struct reassignment_entry) whose queued move is dropped on success. */
+    GArray *sent;         /* The partitions (struct reassignment_entry) whose move starts on success. */
     GPtrArray *added;     /* The moves (struct waiting_move) that are queued on success. */
     GHashTable *reviewed; /* See struct reconciler. */
     enum queue_drop drops;

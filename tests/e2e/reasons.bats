@@ -264,11 +264,12 @@ END
 }
 
 @test "settled shows the progress of moves in one line, and erases it" {
-    topic t '{"0":[1],"1":[1],"2":[1]}'
+    topic t '{"0":[1,2],"1":[1],"2":[1]}'
     settle
     echo 't * * 1500000' >"$M/.state/tables/replicas"
     echo paused >"$M/.state/brokers/3/replication"
-    echo '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]},
+    # The first move copies nothing, so it has ended when the write returns.
+    echo '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2,1]},
         {"topic":"t","partition":1,"replicas":[3]},{"topic":"t","partition":2,"replicas":[3]}]}' >plan
     open_terminal
     enter '"$KAFKAFS" -o write --run $LIVE'

@@ -173,6 +173,8 @@ void mover_end_write(struct mover *m, enum txn_fate fate)
     for (guint i = 0; fate == TXN_COMMITTED && i < m->write.changes->len; i++)
         config_writer_record(m, m->write.changes->pdata[i]);
     pthread_mutex_lock(&m->lock);
+    if (fate == TXN_COMMITTED) /* A small move can have ended before its write has. */
+        mover_add_to_batch(m, m->write.sent);
     reconciler_end_write(&m->state, &m->write, fate, monotonic_ms());
     m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);
     mover_show(m, m->gen);

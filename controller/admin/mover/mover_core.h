@@ -49,6 +49,7 @@ void mover_end_write(struct mover *m, enum txn_fate fate);
 
 /* Call these before and after a user's write. */
 void mover_forget_ended_batch(struct mover *m);
+void mover_add_to_batch(struct mover *m, const GArray *moves);
 void mover_add_own_moves_to_batch(struct mover *m);
 
 /* ---- throttling.c; the caller holds the semaphore ---- */

@@ -26,14 +26,19 @@ void mover_forget_ended_batch(struct mover *m)
         g_hash_table_remove_all(m->batch);
 }
 
-void mover_add_own_moves_to_batch(struct mover *m)
+void mover_add_to_batch(struct mover *m, const GArray *moves)
 {
-    g_autoptr(GArray) moves = own_moves(m);
     for (guint i = 0; i < moves->len; i++) {
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
         g_autofree char *name = partition_name(e->topic, e->partition);
         remember(m, name, UNKNOWN);
     }
+}
+
+void mover_add_own_moves_to_batch(struct mover *m)
+{
+    g_autoptr(GArray) moves = own_moves(m);
+    mover_add_to_batch(m, moves);
 }
 
 struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished)
