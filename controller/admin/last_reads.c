@@ -33,18 +33,11 @@ void last_reads_free(struct last_reads *l)
     g_free(l);
 }
 
-void last_reads_feed(struct last_reads *l, const struct commit *commit)
+void last_reads_forget(struct last_reads *l, const char *path)
 {
-    for (size_t i = 0; l && i < commit->n_changes; i++) {
-        const struct change *c = &commit->changes[i];
-        const char *topic = c->type == NODE_DELETED ? path_child_of(c->path, "/brokers/topics") : NULL;
-        if (!topic)
-            continue;
-        g_autofree char *path = path_join("/config/topics", topic);
-        pthread_mutex_lock(&l->lock);
-        g_hash_table_remove(l->data, path);
-        pthread_mutex_unlock(&l->lock);
-    }
+    pthread_mutex_lock(&l->lock);
+    g_hash_table_remove(l->data, path);
+    pthread_mutex_unlock(&l->lock);
 }
 
 void last_reads_note(struct last_reads *l, const char *path, struct bytes *data)

@@ -8,10 +8,9 @@
 struct last_reads;
 
 struct last_reads *last_reads_new(void);
-/* The next two accept NULL. */
+/* Accepts NULL. */
 void last_reads_free(struct last_reads *l);
-/* Forgets the configs of deleted topics. */
-void last_reads_feed(struct last_reads *l, const struct commit *commit);
+void last_reads_forget(struct last_reads *l, const char *path);
 void last_reads_note(struct last_reads *l, const char *path, struct bytes *data);
 
 /* Warns of each key that a replacement of the file takes back to the value that was last read. */

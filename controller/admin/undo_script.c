@@ -5,7 +5,6 @@
 #include "controller/admin/undo.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
-#include "fs/tree/path.h"
 
 /* There can be a hundred thousand of these, so each is one allocation. */
 struct steps {
@@ -133,20 +132,13 @@ bool undo_script_find_step(
     return step != NULL;
 }
 
-void undo_script_feed(struct undo_script *s, const struct commit *commit)
+void undo_script_forget_config(struct undo_script *s, const char *path)
 {
-    for (size_t i = 0; s && i < commit->n_changes; i++) {
-        const struct change *c = &commit->changes[i];
-        const char *topic = c->type == NODE_DELETED ? path_child_of(c->path, "/brokers/topics") : NULL;
-        if (!topic)
-            continue;
-        g_autofree char *path = path_join("/config/topics", topic);
-        pthread_mutex_lock(&s->lock);
-        struct steps *latest = g_hash_table_lookup(s->configs, path);
-        if (latest)
-            forget_write(s, latest);
-        pthread_mutex_unlock(&s->lock);
-    }
+    pthread_mutex_lock(&s->lock);
+    struct steps *latest = g_hash_table_lookup(s->configs, path);
+    if (latest)
+        forget_write(s, latest);
+    pthread_mutex_unlock(&s->lock);
 }
 
 /* ---- the script ---- */

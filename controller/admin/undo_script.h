@@ -42,8 +42,8 @@ void undo_script_add(struct undo_script *s, enum undo_kind kind, const char *ste
  * `first`. */
 bool undo_script_find_step(
         struct undo_script *s, const char *path, const char *key, const char *state, bool of_all, char **ret_first);
-/* Forgets the latest writes to the configs of deleted topics, which no later write can follow. `s` may be NULL. */
-void undo_script_feed(struct undo_script *s, const struct commit *commit);
+/* No later write is merged with the latest one of this config. Its steps stay. */
+void undo_script_forget_config(struct undo_script *s, const char *path);
 /* Returns whether the script has a step that is more than a comment. */
 bool undo_script_has_commands(struct undo_script *s);
 /* The combined effect of all recorded writes on the cluster. */

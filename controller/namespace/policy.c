@@ -253,12 +253,25 @@ const struct admin *kafka_policy_admin(const struct policy *table)
     return &((const struct kafka_policy *)table)->actions.admin;
 }
 
+/* What the mount remembers about a topic's config would otherwise pile up, and apply to a new topic of that name. */
+static void forget_deleted_topics(const struct admin *a, const struct commit *commit)
+{
+    for (size_t i = 0; i < commit->n_changes; i++) {
+        const struct change *c = &commit->changes[i];
+        const char *topic = c->type == NODE_DELETED ? path_child_of(c->path, "/brokers/topics") : NULL;
+        g_autofree char *config = topic ? path_join("/config/topics", topic) : NULL;
+        if (config && a->undo)
+            undo_script_forget_config(a->undo, config);
+        if (config && a->last_reads)
+            last_reads_forget(a->last_reads, config);
+    }
+}
+
 void kafka_policy_feed(struct policy *table, const struct commit *commit)
 {
     struct kafka_policy *p = (struct kafka_policy *)table;
     topic_index_feed(p->actions.admin.topics, commit);
-    undo_script_feed(p->actions.admin.undo, commit);
-    last_reads_feed(p->actions.admin.last_reads, commit);
+    forget_deleted_topics(&p->actions.admin, commit);
     mover_feed(p->actions.admin.mover, commit);
 }
 
