@@ -41,7 +41,7 @@ struct admin {
     void *random_ctx;
     struct journal *events, *errors; /* `.state/events` and `.state/errors` */
     struct undo_script *undo;        /* NULL without `checks_writes` */
-    struct mover *mover;             /* mover/mover.h; NULL only in tests */
+    struct mover *mover;             /* reassign/mover/mover.h; NULL only in tests */
     struct bare_topics *bare_topics; /* bare_topics.h; NULL only in tests */
     struct last_reads *last_reads;   /* last_reads.h; NULL unless the tree is polled and writable */
     /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live

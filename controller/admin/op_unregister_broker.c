@@ -1,6 +1,6 @@
 /* Unregistering a KRaft broker. The checks are made here, because Kafka unregisters even a broker that holds the only
  * replica of a partition. */
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/moves.h"
+#include "controller/admin/reassign/moves.h"
 #include "controller/admin/record.h"
 #include "fs/base/explain.h"
 

@@ -7,7 +7,7 @@
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"

@@ -6,7 +6,7 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"

@@ -8,7 +8,7 @@
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/inherited_config.h"
 #include "controller/admin/last_reads.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/old_kafka.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"

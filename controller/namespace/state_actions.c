@@ -4,7 +4,7 @@
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
 

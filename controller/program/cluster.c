@@ -1,7 +1,7 @@
 #include "controller/program/cluster.h"
 #include <pthread.h>
 #include "controller/admin/live_brokers.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/engine/broker_files.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/engine.h"

@@ -1,7 +1,7 @@
 #include "controller/program/run_moves.h"
 
 #include <inttypes.h>
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/moves/throttle.h"
 #include "controller/namespace/policy.h"
 #include "controller/program/cluster.h"

@@ -1,5 +1,5 @@
 /* What the files of `admin` show. namespace/state_actions.c plans the writes to them. */
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/state/files.h"
 
 void read_throttle(struct state_file *f)

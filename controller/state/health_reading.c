@@ -1,7 +1,7 @@
 /* Reads what `.state/status` needs, with the readers of the tables and of the partition lists. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
 #include "controller/state/for_people.h"
 #include "controller/state/health.h"

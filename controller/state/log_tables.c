@@ -1,6 +1,6 @@
 /* `tables/replicas`, `tables/disks` and `tables/moves`: three views of the brokers' log dirs. */
 #include <string.h>
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
 #include "controller/state/files.h"
 

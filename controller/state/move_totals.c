@@ -1,6 +1,6 @@
 #include "controller/state/move_totals.h"
 
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/state/for_people.h"
 #include "fs/base/units.h"
 

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/config/config_edit.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
 #include "controller/readers/settings.h"
 #include "controller/state/files.h"

@@ -1,6 +1,6 @@
 /* `plans`. */
 #include <errno.h>
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/plans/plans.h"
 #include "controller/readers/hidden_topics.h"
 #include "controller/readers/plan_facts.h"

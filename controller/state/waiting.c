@@ -1,6 +1,6 @@
 /* What a read of `settled` is waiting for, as one line without a newline. fs/ serves the file itself, and shows this
  * line on the reader's terminal. */
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/moves/throttle.h"
 #include "controller/state/for_people.h"
 #include "controller/state/move_totals.h"

@@ -1,5 +1,5 @@
 /* max_moves on a live cluster, and how long `.state/settled` waits. The six partitions of t begin on broker 1. */
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/namespace/policy.h"
 #include "tests/unit/mover/moves.h"
 

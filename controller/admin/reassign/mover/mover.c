@@ -1,7 +1,7 @@
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 
 #include <errno.h>
-#include "controller/admin/mover/mover_core.h"
+#include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/moves/pacer.h"
 
 /* ---- events ---- */

@@ -1,5 +1,5 @@
 /* Stops the mover, and reports the moves and throttles that it leaves in the cluster. */
-#include "controller/admin/mover/mover_core.h"
+#include "controller/admin/reassign/mover/mover_core.h"
 #include "fs/base/log.h"
 
 /* The timeout of the last readings and edits. */

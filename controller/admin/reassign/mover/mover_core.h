@@ -2,7 +2,7 @@
 /* The mover's state, and the functions that its files share. Other modules use mover.h. */
 #include <pthread.h>
 #include <stdatomic.h>
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/write.h"
 #include "controller/moves/throttle.h"
 

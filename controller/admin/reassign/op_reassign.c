@@ -1,6 +1,6 @@
 /* Moving partitions, and cancelling moves. */
 #include "controller/admin/min_isr.h"
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/json.h"

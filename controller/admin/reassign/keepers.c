@@ -4,7 +4,7 @@
  * Kafka deletes a replica at once if the move has nothing to copy, and trusts the ISR for the replicas that stay. But a
  * dead broker stays in the ISR until its session ends. So the brokers of those replicas, the keepers, must respond.
  */
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/readers/broker_reads.h"
 
 /* Returns the replicas that Kafka deletes without waiting for a copy. The added replicas of a running move go as soon

@@ -1,6 +1,6 @@
 /* Decides which moves of a plan are sent now, and which wait because of max_moves. A broker has max_moves slots, and
  * each replica that is being copied to it takes one. On KRaft, the number of moving partitions is limited too. */
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/moves/pacer.h"
 

@@ -1,6 +1,6 @@
 /* Sums up a reassignment plan: what it copies, under which limits, and what it does to brokers and racks. */
 #include <inttypes.h>
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/plans/placement.h"
 #include "controller/plans/usable_brokers.h"
 #include "fs/base/units.h"

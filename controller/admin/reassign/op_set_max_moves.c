@@ -3,7 +3,7 @@
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/undo.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "fs/base/text.h"
 
 struct setting {

@@ -1,5 +1,5 @@
 /* Remembers the moves of the current batch. Kafka forgets a move when it ends, so a progress bar needs this memory. */
-#include "controller/admin/mover/mover_core.h"
+#include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/readers/fields.h"
 
 /* The caller holds the lock. */

@@ -1,7 +1,7 @@
 /* Keeps a cordon from leaving a plan half applied. Kafka refuses only the moves whose targets name a broker with all
  * log dirs cordoned, and starts the others of the same request. */
 #include <string.h>
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 
 /* Cordoned log dirs came after Kafka 4.1, whose last metadata.version is 27. */
 bool reassign_can_cordon(const struct admin *a)

@@ -1,7 +1,7 @@
 /* The thread that carries out the reconciler's steps. */
 #include <errno.h>
-#include "controller/admin/mover/mover_core.h"
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/mover/mover_core.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
 #include "controller/moves/backlog.h"

@@ -1,4 +1,4 @@
-#include "controller/admin/moves.h"
+#include "controller/admin/reassign/moves.h"
 
 GPtrArray *moves_names(const GArray *moves)
 {

@@ -1,6 +1,6 @@
 /* Setting the throttle of this mount's moves. */
 #include <string.h>
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/undo.h"

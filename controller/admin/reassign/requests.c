@@ -1,5 +1,5 @@
 /* Starts and cancels moves on a polled cluster, with AlterPartitionReassignments. */
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
 

@@ -1,7 +1,7 @@
 /* The throttle's part in a write: a new rate, the start of moves, and a takeover. */
 #include <errno.h>
 #include <string.h>
-#include "controller/admin/mover/mover_core.h"
+#include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/kafka/move.h"
 #include "fs/base/explain.h"
 

@@ -6,8 +6,8 @@
  * that one operation starts or cancels. Under max_moves, some moves of a user's plan wait in a queue. The mover
  * (mover/mover.h) starts them later, as batches of their own.
  */
-#include "controller/admin/moves.h"
-#include "controller/admin/mover/mover.h"
+#include "controller/admin/reassign/moves.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/plans/space.h"
 #include "controller/readers/unclean.h"
 
@@ -73,11 +73,11 @@ static inline bool reassign_is_small(const struct batch *b)
     return b->moves->len + b->waiting->len <= REVIEW_MAX_PARTITIONS;
 }
 
-/* ---- reassign_review.c ---- */
+/* ---- review.c ---- */
 
 operation_step reassign_review;
 
-/* ---- reassign_totals.c ---- */
+/* ---- totals.c ---- */
 
 /* Appends to `text`, the preview's first clause, what is copied, under which limits, and what each broker gains and
  * loses. It also binds the limits. */
@@ -85,7 +85,7 @@ void reassign_tell_totals(const struct admin *a, const struct batch *b, GString 
 /* Warns of partitions whose replicas would span fewer racks. */
 void reassign_check_racks(const struct admin *a, const struct batch *b, struct plan *plan);
 
-/* ---- reassign_pacing.c ---- */
+/* ---- pacing.c ---- */
 
 /* Fills `b->sent` with the moves that can start now. The others are queued if the write succeeds. */
 void reassign_select(const struct admin *a, struct batch *b);
@@ -104,7 +104,7 @@ void reassign_add_waiting(const struct admin *a, struct batch *b);
 /* For BATCH_WAITING: refuses the batch if it has a risk that the review of the user's plan did not have. */
 void reassign_refuse_new_risks(const struct admin *a, const struct batch *b, struct plan *plan);
 
-/* ---- reassign_guards.c; the state is a struct batch ---- */
+/* ---- guards.c; the state is a struct batch ---- */
 
 operation_step reassign_guard;
 /* For a mount without the guard: returns why the guard would have refused the move, or NULL. It binds that risk. The
@@ -130,33 +130,33 @@ struct replica_change {
 void reassign_bind_replicas(
         const struct admin *a, const struct batch *b, const char *topic, int32_t partition, struct replica_change c);
 
-/* ---- reassign_keepers.c ---- */
+/* ---- keepers.c ---- */
 
 /* Pings the in-sync replicas that stay where a move deletes others at once. It does not wait. */
 GPtrArray *reassign_ping_keepers(const struct admin *a, const struct batch *b);
 /* Waits for the pings, warns of the partitions in which none of these replicas responds, and tells the review. */
 void reassign_check_keepers(const struct admin *a, const struct batch *b, const GPtrArray *pings, struct plan *plan);
 
-/* ---- reassign_cordons.c ---- */
+/* ---- cordons.c ---- */
 
 bool reassign_can_cordon(const struct admin *a);
 /* Nobody can read the cordon of a broker that is down, so only Kafka's refusal shows it. For each such broker, this
  * puts one of the `moves` that name it at the front, as a trial. Returns the number of trials. */
 guint reassign_put_trials_first(const struct admin *a, const struct batch *b, GArray *moves);
 
-/* ---- reassign_defaults.c ---- */
+/* ---- defaults.c ---- */
 
 /* Warns of the protected keys that get worse on a new broker, and tells the review. */
 void reassign_check_defaults(const struct admin *a, const struct batch *b, struct plan *plan);
 
-/* ---- reassign_space.c ---- */
+/* ---- space.c ---- */
 
 /* Warns of each disk that the new replicas would fill beyond the limit, and of unknown sizes. Only replicas that exceed
  * the free space count as a loss in the review. BATCH_WAITING gets only that warning, because the user's plan has had
  * the others. */
 void reassign_check_space(const struct admin *a, struct batch *b, struct plan *plan);
 
-/* ---- reassign_requests.c ---- */
+/* ---- requests.c ---- */
 
 operation_step reassign_check_for_requests, reassign_foresee_cancels, reassign_send_requests;
 /* Returns whether KRaft reaches the new target of a running move only after that move is cancelled. */

@@ -1,5 +1,5 @@
 /* Checks whether the new replicas of a written plan fit on the brokers' disks. */
-#include "controller/admin/reassign.h"
+#include "controller/admin/reassign/reassign.h"
 #include "controller/readers/disk_space.h"
 
 /* A partition with replicas that may have something to fetch. */
