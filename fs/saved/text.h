@@ -6,5 +6,3 @@
 /* Reads it into a new tree. What makes no sense is left out, as is what lies below it: then -EUCLEAN with the first
  * such line, and how many more there are. -EINVAL: it is no such text; -EFBIG: it is above a limit. */
 int saved_text_read_stream(FILE *in, struct data_tree *t, char **ret_why);
-/* The same from memory. */
-int saved_text_read(char *text, size_t size, struct data_tree *t, char **ret_why);

@@ -1,7 +1,7 @@
-# store.h is the port; local/ is the store of a cluster directory, and memory
+# store.h is the port; local/ is the store of a cluster directory
 libstore = static_library('store', files(
     'store.c', 'tree_text.c', 'local/local_store.c', 'local/intake.c', 'local/session.c', 'local/apply.c',
-    'local/overlay.c', 'local/tree_walk.c', 'local/record.c', 'local/memory.c', 'local/lmdb.c',
+    'local/overlay.c', 'local/tree_walk.c', 'local/record.c', 'local/lmdb.c',
     'local/lmdb_dir.c', 'local/lmdb_format.c', 'local/lmdb_walk.c', 'local/lmdb_space.c', 'local/check.c', 'local/dump.c',
     'local/build.c'),
     include_directories: root, implicit_include_directories: false, # <lmdb.h> is not ours

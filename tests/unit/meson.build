@@ -1,20 +1,20 @@
 # The unit tests, a directory for each room of the program: `meson test --suite core`.
 
 # The clusters, stores and kernels that tests of a room share.
-store_fixture = declare_dependency(dependencies: [store_dep, zookeeper_dep], link_with: static_library('store_fixture',
+store_fixture = declare_dependency(dependencies: [memory_store, zookeeper_dep], link_with: static_library('store_fixture',
     files('store/store_fixture.c', '../fixture/plain_store.c', '../fixture/ensemble.c'), include_directories: root,
     dependencies: [store_dep, zookeeper_dep, cmocka]))
 config_fixture = declare_dependency(dependencies: config_dep, link_with: static_library('config_fixture',
     files('config/config_fixture.c'), include_directories: root, dependencies: [config_dep, cmocka]))
-memory_tree = declare_dependency(dependencies: store_dep, link_with: static_library('memory_tree',
+memory_tree = declare_dependency(dependencies: memory_store, link_with: static_library('memory_tree',
     files('../fixture/memory_tree.c'), include_directories: root, dependencies: store_dep))
 core_fixture = declare_dependency(dependencies: [core_dep, state_dep, memory_tree], link_with: static_library('core_fixture',
     files('core/world.c', 'core/world_brokers.c', 'core/world_env.c', 'core/world_view.c'), include_directories: root,
     dependencies: [core_dep, state_dep, memory_tree, cmocka]))
-memory_cluster = declare_dependency(dependencies: [cluster_dep, store_dep], link_with: static_library('memory_cluster',
+memory_cluster = declare_dependency(dependencies: [cluster_dep, memory_store], link_with: static_library('memory_cluster',
     files('../fixture/memory_cluster.c'), include_directories: root, dependencies: [cluster_dep, store_dep]))
 # the kernel's side of the FUSE socket; tests and fuzzer share the stream of requests
-fuse_kernel_dep = declare_dependency(dependencies: [fusefs_dep, cmocka], link_with: static_library('fuse_kernel',
+fuse_kernel_dep = declare_dependency(dependencies: [fusefs_dep, memory_store, cmocka], link_with: static_library('fuse_kernel',
     files('fuse/kernel.c', 'fuse/policy.c', 'fuse/requests.c', '../fixture/plain_store.c', '../fuzz/stream.c'),
     include_directories: root, dependencies: [fusefs_dep, cmocka]))
 check_tree = declare_dependency(dependencies: [check_dep, saved_dep], link_with: static_library('check_tree',
@@ -59,7 +59,7 @@ rooms = {
     'broker': [broker_dep, ['alter_log_dirs', 'broker', 'controlled_shutdown', 'fetch', 'isr', 'log_dirs',
         'paused_deletion']],
     'disk': [disk_dep, ['log_dir', 'log_load', 'log_offsets', 'meta_properties']],
-    'engine': [[engine_dep, state_dep], ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
+    'engine': [[engine_dep, state_dep, memory_store], ['cluster_files', 'controller_thread', 'engine', 'log_dirs']],
     'ensemble': [[ensemble_dep, memory_tree], ['awaited']],
     'state': [[state_dep, memory_tree], ['layout', 'table', 'views']],
     'readers': [readers_dep, ['fetch', 'group']],

@@ -51,9 +51,6 @@ struct backend {
     enum last_space last_space; /* for the next commit */
 };
 
-/* An empty tree: the root alone. */
-struct backend *backend_new_memory(void);
-
 /* Puts a store on top of a backend, which it then owns, also after an error. `read_only`: nothing is written, and the
  * ephemerals that are left in it are hidden. */
 int store_open_backend(

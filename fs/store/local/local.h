@@ -1,6 +1,6 @@
 #pragma once
 /*
- * The embedded store (LMDB) of a cluster directory, and the same in memory for tests.
+ * The embedded store (LMDB) of a cluster directory.
  *
  * One store thread takes queued transactions, validates each against what is stored plus what the batch has done so
  * far, commits the batch with one fsync, and then publishes and answers each of them in order.
@@ -19,7 +19,6 @@ int store_open_lmdb(const char *dir, bool create, bool read_only, const struct s
         char **ret_why);
 /* That process, as it has said itself; 0: nobody has. */
 pid_t store_holder(const char *dir);
-int store_open_memory(const struct store_config *config, struct store **ret);
 
 /* ---- offline: `kafkafs --check`, `--dump`, `--load`, `--clone` ---- */
 /* Tells `fault` each fault: the path of the znode that it is in, or, without a leading slash, the place in the file.

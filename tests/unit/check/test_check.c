@@ -10,8 +10,8 @@
 #include <time.h>
 #include "controller/check/report.h"
 #include "controller/kafka/znodes.h"
-#include "fs/saved/text.h"
 #include "fs/tree/path.h"
+#include "tests/fixture/saved_text.h"
 #include "tests/unit/check/check_tree.h"
 
 /* As Kafka's namespace has it, where the rules look at it. */

@@ -8,7 +8,7 @@
 #include <string.h>
 #include "controller/check/report.h"
 #include "controller/check/survey.h"
-#include "fs/saved/text.h"
+#include "tests/fixture/saved_text.h"
 
 #define ID "Rk3Jd7gWSxKJ1mR0yv0q9A"
 #define OTHER_ID "b1Xy7gWSTxKJ1mR0yv0q9Q"

@@ -13,7 +13,7 @@
 #include <string.h>
 #include "controller/check/rule.h"
 #include "controller/check/survey.h"
-#include "fs/saved/text.h"
+#include "tests/fixture/saved_text.h"
 #include "tests/unit/check/check_tree.h"
 
 #define PAGE "docs/reference/check-rules.md"

@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/clone/clone.h"
-#include "fs/saved/text.h"
+#include "tests/fixture/saved_text.h"
 
 #define ID "AAAAAAAAQACAAAAAAAAAAA"
 

@@ -21,6 +21,7 @@
 #include "controller/engine/controller_thread.h"
 #include "fs/store/local/local.h"
 #include "fs/tree/mirror.h"
+#include "tests/fixture/memory_store.h"
 #include "tests/fixture/state_text.h"
 #include "tests/fixture/dialects.h"
 

@@ -12,6 +12,7 @@
 #include "controller/kafka/znodes.h"
 #include "controller/engine/controller_thread.h"
 #include "fs/store/local/local.h"
+#include "tests/fixture/memory_store.h"
 #include "tests/fixture/state_text.h"
 #include "fs/tree/mirror.h"
 

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <glib/gstdio.h>
 #include "fs/store/zookeeper/zookeeper.h"
+#include "tests/fixture/memory_store.h"
 #include "tests/fixture/plain_store.h"
 
 static int64_t now_ms(void *ctx)

@@ -6,6 +6,7 @@
 #include <stdatomic.h>
 #include <time.h>
 #include <unistd.h>
+#include "tests/fixture/memory_store.h"
 #include "tests/unit/store/store_fixture.h"
 
 #define NEVER_US INT64_C(60000000)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "fs/store/local/apply.h"
+#include "tests/fixture/memory_store.h"
 
 /* ---- memory that counts commits, and fails on demand ---- */
 
