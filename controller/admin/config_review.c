@@ -8,6 +8,7 @@
 #include "controller/config/java_text.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fields.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"
 
@@ -230,7 +231,7 @@ static char *expiry_period_text(const struct usage *u)
 /* The count of expiring messages covers only the next minutes, so this says when the last one follows. */
 static void tell_last_expiry(const struct judgement *j)
 {
-    int64_t now_ms = g_get_real_time() / 1000, last_ms = -1;
+    int64_t now_ms = wall_time_ms(), last_ms = -1;
     bool is_known = true;
     for (guint i = 0; i < j->harms->len; i++) {
         const struct topic_usage *t = &g_array_index(j->usage.topics, struct topic_usage, i);

@@ -8,6 +8,7 @@
 #include "controller/admin/writer.h"
 #include "controller/kafka/staged.h"
 #include "controller/readers/groups.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"
 
@@ -31,7 +32,7 @@ static bool parse(struct query *q, const char *text, position_list *ret, struct 
     WIRE_FOREACH (p, *ret) {
         if (p->kind == POSITION_NONE)
             query_fail(q, EINVAL, "none is a position only for a group's offsets; - changes nothing");
-        else if (p->kind == POSITION_TIME && p->value > g_get_real_time() / 1000)
+        else if (p->kind == POSITION_TIME && p->value > wall_time_ms())
             query_fail(q, ERANGE, "the time for %s is in the future. To delete all messages, write latest", p->topic);
         else if (lookup_is_internal(p->topic))
             query_fail(q, EINVAL, "%s is one of Kafka's internal topics", p->topic);

@@ -6,6 +6,7 @@
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
 #include "controller/readers/stored_groups.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 
 struct setting {

@@ -3,6 +3,7 @@
 #include "controller/admin/record.h"
 #include "controller/bootstrap/poller.h"
 #include "controller/kafka/lookup.h"
+#include "fs/base/clock.h"
 
 enum {
     SHOW_MS = 10000,

@@ -5,6 +5,7 @@
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/readers/fields.h"
+#include "fs/base/clock.h"
 #include "fs/base/units.h"
 
 int64_t usage_sum(int64_t a, int64_t b)
@@ -68,7 +69,7 @@ enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };
 
 bool usage_is_idle(const struct topic_usage *t)
 {
-    return t->last_write_ms >= 0 && g_get_real_time() / 1000 - t->last_write_ms > HOUR_MS;
+    return t->last_write_ms >= 0 && wall_time_ms() - t->last_write_ms > HOUR_MS;
 }
 
 char *usage_last_write(const struct topic_usage *t)
@@ -76,7 +77,7 @@ char *usage_last_write(const struct topic_usage *t)
     if (t->last_write_ms < 0)
         return g_strdup("unknown");
     GString *text = g_string_new(NULL);
-    int64_t age_ms = g_get_real_time() / 1000 - t->last_write_ms;
+    int64_t age_ms = wall_time_ms() - t->last_write_ms;
     append_time(text, t->last_write_ms, "");
     if (usage_is_idle(t)) {
         g_autofree char *age = units_duration(age_ms - age_ms % (age_ms < DAY_MS ? HOUR_MS : DAY_MS));

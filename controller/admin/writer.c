@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/old_kafka.h"
 #include "controller/admin/record.h"
+#include "fs/base/clock.h"
 
 enum { VALIDATE_MS = 10000 };
 

@@ -5,6 +5,7 @@
  */
 #include <glib.h>
 #include <stdint.h>
+#include "fs/base/clock.h"
 
 #define NEVER_READ INT64_MIN
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include "controller/bootstrap/poller_core.h"
 #include "controller/client/request.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 

@@ -6,6 +6,7 @@
 #include "controller/client/request.h"
 #include "controller/kafka/lookup.h"
 #include "controller/kafka/move.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 
 enum {

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/bootstrap/reader_core.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 

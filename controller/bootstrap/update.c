@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/kraft/changes.h"
+#include "fs/base/clock.h"
 #include "fs/tree/path.h"
 
 static struct bytes removed = {.refs = 1};
@@ -83,7 +84,7 @@ static bool get_node(void *model, const char *path, struct bytes **ret_data, str
 
 void update_publish(struct update *u)
 {
-    struct model m = {u->nodes, {mirror_zxid(u->mirror) + 1, g_get_real_time() / 1000}};
+    struct model m = {u->nodes, {mirror_zxid(u->mirror) + 1, wall_time_ms()}};
     changes_publish_model(get_node, &m, u->nodes, u->mirror, m.at, u->publish, u->ctx);
     g_hash_table_remove_all(u->nodes);
 }

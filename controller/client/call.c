@@ -3,6 +3,7 @@
 #include "controller/client/messages.h"
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/znodes.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 

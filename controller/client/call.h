@@ -1,6 +1,7 @@
 #pragma once
 /* Sending a change, or its validation. These functions block. */
 #include "controller/client/results.h"
+#include "fs/base/clock.h"
 
 enum {
     TO_CONTROLLER = -1,

@@ -7,6 +7,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 #include "controller/client/peer.h"
+#include "fs/base/clock.h"
 
 struct client {
     struct peer_context context;
@@ -101,7 +102,7 @@ void client_ask(struct client *c, struct client_question *q)
     q->version = -1;
     bool fixed = client_question_has_deadline(q) || q->timeout_ms == 0;
     q->limit_ms = fixed ? q->timeout_ms : timeouts_response_ms(&c->context.timeouts, q->timeout_ms);
-    q->deadline_ms = fixed && q->timeout_ms > 0 ? g_get_monotonic_time() / 1000 + q->timeout_ms : 0;
+    q->deadline_ms = fixed && q->timeout_ms > 0 ? monotonic_ms() + q->timeout_ms : 0;
     pthread_mutex_lock(&c->lock);
     bool stopping = c->stopping;
     if (!stopping)

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 
 #define SERVERS_FORM "HOST[:PORT][,HOST[:PORT]...]"

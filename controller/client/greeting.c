@@ -5,6 +5,7 @@
 #include "controller/client/node_check.h"
 #include "controller/kafka/requests.h"
 #include "controller/wire/messages.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 
 /* The first version of ApiVersions that names the client's software. */
@@ -56,7 +57,7 @@ static void authenticate(struct greeting *g, struct bytes *message)
     body->AuthBytes.items = (int8_t *)arena_text(g->memory, message->data, message->len);
     body->AuthBytes.n = (int32_t)message->len;
     ask(g, &SaslAuthenticateRequest_message, greeting_version(g, &SaslAuthenticateRequest_message, 0), body);
-    g->login_ms = g_get_monotonic_time() / 1000;
+    g->login_ms = monotonic_ms();
     bytes_unref(message);
 }
 

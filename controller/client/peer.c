@@ -6,6 +6,7 @@
 #include "controller/client/node_check.h"
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
+#include "fs/base/clock.h"
 
 /* How often to check on the token command, or on a stream without a descriptor. */
 #define CHECK_MS 20
@@ -40,7 +41,7 @@ static void send_request(struct peer *p, const struct wire_message *request, int
     uint32_t len = GUINT32_TO_BE(p->out->len - start - 4);
     memcpy(p->out->data + start, &len, sizeof len);
     if (p->sent.length == 1)
-        p->heard_ms = now_ms();
+        p->heard_ms = monotonic_ms();
 }
 
 void peer_continue_greeting(struct peer *p)
@@ -98,7 +99,7 @@ static void send_question(struct peer *p, struct client_question *q)
         if (q->asks_for_all && q->limit_ms > 0 && !client_question_has_deadline(q))
             q->limit_ms = timeouts_response_ms(&p->context->timeouts, CLIENT_LARGE_RESPONSE);
         if (q->limit_ms > 0 && !client_question_has_deadline(q))
-            q->deadline_ms = now_ms() + (q->sent ? q->left_ms : q->limit_ms);
+            q->deadline_ms = monotonic_ms() + (q->sent ? q->left_ms : q->limit_ms);
         q->sent = true;
         q->version = version;
         q->connection = p->connection;
@@ -116,17 +117,17 @@ static void send_early(struct peer *p, struct client_question *q)
 
 static bool is_cut_off(const struct client_question *q)
 {
-    return q->cutoff_ms != 0 && now_ms() >= q->cutoff_ms;
+    return q->cutoff_ms != 0 && monotonic_ms() >= q->cutoff_ms;
 }
 
 static bool is_late(const struct client_question *q)
 {
-    return q->deadline_ms != 0 && now_ms() >= q->deadline_ms;
+    return q->deadline_ms != 0 && monotonic_ms() >= q->deadline_ms;
 }
 
 static bool can_send(const struct peer *p, const struct client_question *q)
 {
-    if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || now_ms() < p->throttled_ms)
+    if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || monotonic_ms() < p->throttled_ms)
         return false;
     if (p->phase != PHASE_OPEN)
         return p->phase == PHASE_GREETING && !p->sends_singly && (!p->used || p->early.begun) &&
@@ -186,7 +187,7 @@ static void transfer(struct peer *p)
             p->first_byte_us = g_get_monotonic_time();
         /* also after a failed write: a response or a TLS alert may have come first */
         if ((got = stream_read(p->stream, p->in, &read_why)) == 1) {
-            p->heard_ms = now_ms();
+            p->heard_ms = monotonic_ms();
             peer_take_messages(p);
         }
     }
@@ -208,7 +209,7 @@ static void begin(struct peer *p)
 {
     int rc = p->context->security.tokens ? token_get(p->context->security.tokens, &p->greeting.token, &p->why) : 1;
     p->old_token = p->greeting.token && p->phase == PHASE_CLOSED;
-    p->heard_ms = now_ms();
+    p->heard_ms = monotonic_ms();
     p->phase = rc == 1 ? PHASE_CONNECTING : PHASE_TOKEN;
     if (rc == 1)
         p->stream = stream_open(p->host, p->port, p->context->security.tls, p->context->detour);
@@ -222,7 +223,7 @@ static void continue_connecting(struct peer *p)
     enum stream_stage before = stream_stage(p->stream);
     int rc = stream_connect(p->stream, &why);
     if (rc == 0 && stream_stage(p->stream) != before)
-        p->heard_ms = now_ms();
+        p->heard_ms = monotonic_ms();
     if (rc == 1) {
         p->connection = ++p->context->connections;
         greeting_begin(&p->greeting);
@@ -275,7 +276,7 @@ static int64_t quiet_until(const struct peer *p)
 /* True: it cannot be answered in time, and has failed. */
 static bool time_out(const struct peer *p, struct client_question *q)
 {
-    int64_t pause_ms = p->throttled_ms - now_ms();
+    int64_t pause_ms = p->throttled_ms - monotonic_ms();
     g_autofree char *why = NULL;
     if (is_cut_off(q)) {
         why = g_strdup_printf(
@@ -331,7 +332,7 @@ void peer_work(struct peer *p)
 {
     if (p->sent.length + p->waiting.length == 0)
         p->sends_singly = false;
-    if (p->silent && now_ms() - p->asked_ms >= WATCH_MS)
+    if (p->silent && monotonic_ms() - p->asked_ms >= WATCH_MS)
         g_clear_pointer(&p->silent, g_free);
     if (p->phase == PHASE_TOKEN || (p->phase == PHASE_CLOSED && needs_connection(p)))
         begin(p);
@@ -340,9 +341,9 @@ void peer_work(struct peer *p)
     if (p->phase > PHASE_CONNECTING)
         transfer(p);
     expire(p);
-    bool quiet = p->stream && p->err == 0 && now_ms() >= quiet_until(p);
+    bool quiet = p->stream && p->err == 0 && monotonic_ms() >= quiet_until(p);
     /* A lookup that has failed slowly is not waited for again either. */
-    bool slow = p->phase == PHASE_CONNECTING && now_ms() - p->heard_ms >= CLIENT_SILENCE_MS;
+    bool slow = p->phase == PHASE_CONNECTING && monotonic_ms() - p->heard_ms >= CLIENT_SILENCE_MS;
     if (quiet && is_waited_for(p)) {
         give_up_silent(p);
         p->context->timed_out |= stream_stage(p->stream) != STREAM_LOOKUP;
@@ -365,14 +366,14 @@ int peer_poll(const struct peer *p, struct pollfd *ret)
     if (ret->fd < 0)
         return CHECK_MS;
     ret->events = stream_events(p->stream, p->out->len > 0);
-    int64_t due = now_ms() < p->throttled_ms ? p->throttled_ms : quiet_until(p);
+    int64_t due = monotonic_ms() < p->throttled_ms ? p->throttled_ms : quiet_until(p);
     if (p->waiting.head && can_send(p, p->waiting.head->data))
         return 0;
     for (const GList *l = p->sent.head; l; l = l->next)
         due = earlier(due, ((const struct sent *)l->data)->question);
     for (const GList *l = p->waiting.head; l; l = l->next)
         due = earlier(due, l->data);
-    due -= now_ms();
+    due -= monotonic_ms();
     return (int)CLAMP(due, 0, INT_MAX);
 }
 
@@ -383,12 +384,12 @@ void peer_ask(struct peer *p, struct client_question *q)
         g_clear_pointer(&p->silent, g_free);
     p->patient = patient;
     p->life = q->life;
-    p->asked_ms = now_ms();
+    p->asked_ms = monotonic_ms();
     if (p->silent) {
         question_fail(q, ETIMEDOUT, p->silent);
         return;
     }
-    bool has_answered = q->began_ms != 0 && p->answered_ms > MAX(q->began_ms, now_ms() - RECENT_MS);
+    bool has_answered = q->began_ms != 0 && p->answered_ms > MAX(q->began_ms, monotonic_ms() - RECENT_MS);
     if (q->writes && !has_answered)
         p->confirmed = false;
     g_queue_push_tail(&p->waiting, q);

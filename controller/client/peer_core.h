@@ -46,11 +46,6 @@ struct peer {
     char *why;
 };
 
-static inline int64_t now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
-
 /* Makes peer_work() end the connection. The first reason is kept. */
 void peer_give_up(struct peer *p, int err, const char *fmt, ...) G_GNUC_PRINTF(3, 4);
 bool peer_can_move_on(const struct peer *p);

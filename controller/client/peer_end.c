@@ -1,6 +1,7 @@
 /* The end of a connection: which questions fail, and which are sent again. */
 #include <errno.h>
 #include "controller/client/peer_core.h"
+#include "fs/base/clock.h"
 
 #define MAX_RELOGINS 3
 
@@ -35,7 +36,7 @@ static void take_back(struct peer *p)
     for (struct sent *s; (s = g_queue_pop_tail(&p->sent));) {
         if (s->question && !client_question_has_deadline(s->question)) {
             /* its time stands still until the next connection is open */
-            s->question->left_ms = s->question->deadline_ms - now_ms();
+            s->question->left_ms = s->question->deadline_ms - monotonic_ms();
             s->question->deadline_ms = 0;
         }
         if (s->question)
@@ -78,7 +79,7 @@ void peer_move_on(struct peer *p)
     g_clear_pointer(&p->why, g_free);
     stream_reopen(p->stream, false);
     p->phase = PHASE_CONNECTING;
-    p->heard_ms = now_ms();
+    p->heard_ms = monotonic_ms();
 }
 
 static void fail_sent_writes(struct peer *p, int err, const char *why)
@@ -94,7 +95,7 @@ static void fail_sent_writes(struct peer *p, int err, const char *why)
 
 bool peer_session_is_ending(const struct peer *p)
 {
-    return p->greeting.renew_ms != 0 && now_ms() >= p->greeting.renew_ms;
+    return p->greeting.renew_ms != 0 && monotonic_ms() >= p->greeting.renew_ms;
 }
 
 /* A broker closes connections that are idle or whose session has expired, and a reused token may have expired too. */

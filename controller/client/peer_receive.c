@@ -3,6 +3,7 @@
 #include "controller/client/auto_creation.h"
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
+#include "fs/base/clock.h"
 
 /* The largest answer that is taken: the metadata of a million partitions is below it. */
 #define MAX_MESSAGE (256U << 20)
@@ -17,7 +18,7 @@ static void note_throttle(struct peer *p, const struct wire_struct *type, const 
         wire_get(type, response, "ThrottleTimeMs", WIRE_INT32, &ms);
     if (ms <= 0)
         return;
-    p->throttled_ms = now_ms() + ms;
+    p->throttled_ms = monotonic_ms() + ms;
     for (const GList *l = p->sent.head; l; l = l->next) {
         struct client_question *q = ((struct sent *)l->data)->question;
         if (q && q->deadline_ms != 0) /* a read: writes are sent behind nothing */
@@ -78,7 +79,7 @@ static void extend_later_reads(const struct peer *p)
     for (const GList *l = p->sent.head ? p->sent.head->next : NULL; l; l = l->next) {
         struct client_question *q = ((struct sent *)l->data)->question;
         if (q && q->deadline_ms != 0 && !client_question_has_deadline(q))
-            q->deadline_ms = MAX(q->deadline_ms, now_ms() + q->limit_ms);
+            q->deadline_ms = MAX(q->deadline_ms, monotonic_ms() + q->limit_ms);
     }
 }
 
@@ -89,7 +90,7 @@ static void take_message(struct peer *p, const uint8_t *data, size_t len)
     if (s && response_header_read(&s->header, &in)) {
         int64_t work_us = measure_work(p, s);
         p->confirmed = true;
-        p->answered_ms = now_ms();
+        p->answered_ms = monotonic_ms();
         if (s->question)
             take_answer(p, s, work_us, &in);
         else if (!s->abandoned)

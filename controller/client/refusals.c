@@ -2,6 +2,7 @@
 
 #include "controller/client/messages.h"
 #include "controller/client/node_check.h"
+#include "fs/base/clock.h"
 
 enum { REUSE_MS = 1000 };
 

@@ -62,8 +62,3 @@ const void *request_wait(Request *r);
 /* The same with only two errors: EOPNOTSUPP, or ETIMEDOUT for any other cause. A refused login then cannot be taken
  * for a refused request. */
 const void *request_await_response(Request *r);
-
-static inline int64_t monotonic_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}

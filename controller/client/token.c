@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "controller/kafka/json.h"
+#include "fs/base/clock.h"
 #include "fs/base/descriptors.h"
 #include "fs/base/explain.h"
 
@@ -38,11 +39,6 @@ struct token_source {
     int64_t began_ms;
     int64_t pause_ms, retry_until_ms; /* of the runs that have failed in a row; `pause_ms` is 0 if there are none */
 };
-
-static int64_t now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
 
 /* ---- the process ---- */
 
@@ -203,7 +199,7 @@ static void fail(struct token_source *t, char *failure)
     t->why = g_strdup_printf("%s %s%s%s", t->program.name, failure, len > 0 ? ": " : "", end);
     g_free(failure);
     t->pause_ms = 0;
-    end_run(t, now_ms() + TOKEN_RETRY_MS);
+    end_run(t, monotonic_ms() + TOKEN_RETRY_MS);
 }
 
 /* Ends the run without a result, so that token_get() starts another after a pause. False: the time is used up. */
@@ -211,10 +207,10 @@ static bool retry_later(struct token_source *t)
 {
     if (t->pause_ms == 0)
         t->retry_until_ms = t->began_ms + t->program.retry_ms;
-    if (now_ms() >= t->retry_until_ms)
+    if (monotonic_ms() >= t->retry_until_ms)
         return false;
     t->pause_ms = t->pause_ms == 0 ? FIRST_PAUSE_MS : t->pause_ms * 2;
-    end_run(t, MIN(now_ms() + t->pause_ms, t->retry_until_ms));
+    end_run(t, MIN(monotonic_ms() + t->pause_ms, t->retry_until_ms));
     return true;
 }
 
@@ -222,7 +218,7 @@ static void start(struct token_source *t)
 {
     g_clear_pointer(&t->token, g_free);
     g_clear_pointer(&t->why, g_free);
-    t->began_ms = now_ms();
+    t->began_ms = monotonic_ms();
     t->until_ms = t->began_ms + TOKEN_COMMAND_MS;
     int in = -1, out = output_open(&t->out), err = output_open(&t->err), attachment = -1;
     int rc = out < 0 || err < 0 ? errno : 0;
@@ -269,7 +265,7 @@ static void finish(struct token_source *t, int exit_status)
     }
     t->pause_ms = 0;
     t->token = got.text;
-    end_run(t, now_ms() + TOKEN_REUSE_MS);
+    end_run(t, monotonic_ms() + TOKEN_REUSE_MS);
     if (got.lifetime_ms >= 0) /* It may have been issued at any time during the run. */
         token_expire(t, t->token, t->began_ms + got.lifetime_ms - MIN(got.lifetime_ms / 2, EXPIRY_MARGIN_MS));
 }
@@ -281,7 +277,7 @@ static void follow(struct token_source *t)
     bool ended = waitpid(t->pid, &status, WNOHANG) != 0;
     output_read(&t->out);
     output_read(&t->err);
-    bool too_much = MAX(t->out.text->len, t->err.text->len) > MAX_OUTPUT, late = now_ms() >= t->until_ms;
+    bool too_much = MAX(t->out.text->len, t->err.text->len) > MAX_OUTPUT, late = monotonic_ms() >= t->until_ms;
     if (!ended && (too_much || late))
         kill_command(t->pid);
     if (too_much)
@@ -297,10 +293,10 @@ static void follow(struct token_source *t)
 int token_get(struct token_source *t, char **ret, char **ret_why)
 {
     /* If nobody has waited for a run, its token may have expired before it is read. */
-    bool overdue = now_ms() >= t->until_ms;
+    bool overdue = monotonic_ms() >= t->until_ms;
     if (t->pid != 0)
         follow(t);
-    if (overdue && now_ms() >= t->until_ms)
+    if (overdue && monotonic_ms() >= t->until_ms)
         start(t);
     if (t->why)
         return explain(-EACCES, ret_why, "%s", t->why);

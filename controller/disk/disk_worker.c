@@ -3,6 +3,7 @@
 #include "controller/disk/log_names.h"
 #include "controller/disk/meta_properties.h"
 #include "controller/disk/watcher.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include <errno.h>
 #include <pthread.h>
@@ -43,11 +44,6 @@ void disk_job_free(struct disk_job *job)
     g_free(job);
 }
 
-static int64_t now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
-
 static void warn(void *arg, const char *entry, const char *why)
 {
     struct disk_worker *w = arg;
@@ -80,7 +76,7 @@ static void set_errno(struct disk_worker *w, struct disk_job *job, int err, cons
  * elects leaders. */
 static int look_inside(struct disk_worker *w, struct disk_job *job, char **ret_why)
 {
-    int64_t due = log_due_ms(now_ms(), atomic_load(&w->delete_delay_ms));
+    int64_t due = log_due_ms(monotonic_ms(), atomic_load(&w->delete_delay_ms));
 
     job->found = g_array_new(FALSE, TRUE, sizeof(struct found_log));
     return log_dir_load(w->dir, due, job->found, ret_why);
@@ -131,7 +127,7 @@ static void do_take(struct disk_worker *w, struct disk_job *job)
     if (job->cluster_id)
         set_errno(w, job, meta_properties_write(w->dir, job->broker_id, job->cluster_id), "meta.properties");
     /* without a delay, directories that an earlier run has not finished deleting are gone before the broker runs */
-    w->next_doomed_ms = log_remove_doomed(w->dir, now_ms(), warn, w);
+    w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), warn, w);
 }
 
 static void say_aside(struct disk_worker *w, const struct log_task *t)
@@ -156,7 +152,7 @@ static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *
         *ret_fatal = log_dir_error_is_fatal(r);
         return r;
     case DISK_DELETE:
-        r = log_delete(w->dir, t, now_ms(), atomic_load(&w->delete_delay_ms), ret_fatal);
+        r = log_delete(w->dir, t, monotonic_ms(), atomic_load(&w->delete_delay_ms), ret_fatal);
         say_aside(w, t);
         return r;
     default:
@@ -274,7 +270,7 @@ static void *run(void *arg)
         } else if (queue_ended(w->queue)) {
             break;
         } else if (w->dir) {
-            w->next_doomed_ms = log_remove_doomed(w->dir, now_ms(), warn, w);
+            w->next_doomed_ms = log_remove_doomed(w->dir, monotonic_ms(), warn, w);
         }
     }
     if (w->watch >= 0)

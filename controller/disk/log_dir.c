@@ -1,6 +1,7 @@
 #include "controller/disk/listing.h"
 #include "controller/disk/log_dir.h"
 #include "controller/disk/log_names.h"
+#include "fs/base/clock.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
 #include <errno.h>
@@ -339,5 +340,5 @@ int log_dir_read_file(int dir_fd, const char *name, GString **ret)
 void log_dir_alive(struct log_dir *d)
 {
     if (d->alive_ms)
-        atomic_store_explicit(d->alive_ms, g_get_monotonic_time() / 1000, memory_order_relaxed);
+        atomic_store_explicit(d->alive_ms, monotonic_ms(), memory_order_relaxed);
 }

@@ -4,6 +4,7 @@
  * and its generation stays held until that event has been handled. What follows from the event carries the oldest of
  * these generations. */
 #include "controller/engine/controller_thread_core.h"
+#include "fs/base/clock.h"
 
 /* What is queued. Each kind embeds this as its first member. */
 struct item {
@@ -240,7 +241,7 @@ static void hold_merged(struct watch *w, gen_t gen)
 
 static void push_watch(struct controller_thread *t, struct controller_event *event, gen_t gen)
 {
-    event->enqueued_us = thread_now_ms() * 1000;
+    event->enqueued_us = monotonic_ms() * 1000;
     pthread_mutex_lock(&t->lock);
     struct watch *pending = t->pending[event->type];
     if (pending && controller_event_merge(pending->event, event)) {
@@ -318,7 +319,7 @@ static void handle_message(struct controller_thread *t, struct item *item)
 static void push_message(struct controller_thread *t, int32_t controller_id, struct controller_event *event, gen_t gen)
 {
     struct message *m = item_new(sizeof *m, event->type, handle_message, free_message);
-    event->enqueued_us = thread_now_ms() * 1000;
+    event->enqueued_us = monotonic_ms() * 1000;
     m->controller_id = controller_id;
     m->event = event;
     push(t, &m->item, gen);
@@ -384,7 +385,7 @@ static void fire(struct controller_thread *t, struct candidate *c)
 
 static void fire_timers(struct controller_thread *t)
 {
-    int64_t now = thread_now_ms();
+    int64_t now = monotonic_ms();
     for (guint i = 0; i < t->candidates->len; i++) {
         struct candidate *c = t->candidates->pdata[i];
         if (c->timer_ms >= 0 && c->timer_ms <= now) {

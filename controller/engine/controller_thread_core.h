@@ -44,7 +44,6 @@ struct controller_thread {
     GPtrArray *late; /* struct item: came between the closing of the queue and that */
 };
 
-int64_t thread_now_ms(void); /* CLOCK_MONOTONIC */
 /* The environment of a candidate (controller.h). */
 struct controller_env candidate_env(struct candidate *candidate);
 /* Is it a transaction of this thread's? */

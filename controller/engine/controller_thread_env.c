@@ -1,5 +1,6 @@
 /* The environment of the candidates in production: mirror, store, brokers, clock, journals. Controller thread. */
 #include "controller/engine/controller_thread_core.h"
+#include "fs/base/clock.h"
 #include "fs/tree/mirror.h"
 
 #include <stdlib.h>
@@ -86,21 +87,12 @@ static char *env_broker_fault(void *ctx, int32_t broker_id)
 
 static int64_t env_now_ms(void *ctx)
 {
-    struct timespec t;
-    clock_gettime(CLOCK_REALTIME, &t);
-    return t.tv_sec * INT64_C(1000) + t.tv_nsec / 1000000;
+    return wall_time_ms();
 }
 
 static int64_t env_monotonic_us(void *ctx)
 {
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return t.tv_sec * INT64_C(1000000) + t.tv_nsec / 1000;
-}
-
-int64_t thread_now_ms(void)
-{
-    return env_monotonic_us(NULL) / 1000;
+    return g_get_monotonic_time();
 }
 
 static uint32_t env_random(void *ctx)
@@ -112,7 +104,7 @@ static uint32_t env_random(void *ctx)
 static void env_timer(void *ctx, int64_t delay_ms)
 {
     struct candidate *me = ctx;
-    me->timer_ms = delay_ms < 0 ? -1 : thread_now_ms() + delay_ms;
+    me->timer_ms = delay_ms < 0 ? -1 : monotonic_ms() + delay_ms;
 }
 
 /* ---- people ---- */

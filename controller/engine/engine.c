@@ -13,6 +13,7 @@
 #include "controller/engine/shutdown.h"
 #include "controller/engine/startup.h"
 #include "controller/engine/state.h"
+#include "fs/base/clock.h"
 
 #define STOP_PATIENCE_MS 30000
 
@@ -57,7 +58,7 @@ static void fire_timers(struct incarnation *inc, int64_t now, gen_t gen)
 /* Does everything that is due. Returns when the next thing is, -1: nothing waits. */
 static int64_t tick(struct engine *e)
 {
-    int64_t now = engine_now_ms(), next;
+    int64_t now = monotonic_ms(), next;
 
     e->gen = settle_hold_now(e->config.settle);
     for (guint i = 0; i < e->brokers->len; i++) {
@@ -112,7 +113,7 @@ static void *run(void *arg)
     pthread_setname_np(pthread_self(), "brokers");
     while (!e->stopping || parts_left(e)) {
         int64_t next = tick(e);
-        if (e->stopping && engine_now_ms() >= e->stop_deadline_ms) {
+        if (e->stopping && monotonic_ms() >= e->stop_deadline_ms) {
             e->hung = true;
             break;
         }
@@ -152,7 +153,7 @@ static void start_all(struct engine *e, struct engine_msg *m)
 static void stop_all(struct engine *e, struct engine_msg *m)
 {
     e->stopping = true;
-    e->stop_deadline_ms = engine_now_ms() + STOP_PATIENCE_MS;
+    e->stop_deadline_ms = monotonic_ms() + STOP_PATIENCE_MS;
     for (guint i = 0; i < e->brokers->len; i++) {
         struct hosted_broker *h = g_ptr_array_index(e->brokers, i);
         h->start_again = false;

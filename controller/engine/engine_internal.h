@@ -46,8 +46,6 @@ struct engine {
     void (*part_ended)(struct hosted_broker *h, gen_t gen);
 };
 
-int64_t engine_now_ms(void); /* monotonic; clock.c */
-
 /* Each kind of message embeds this as its first member. */
 struct engine_msg {
     struct queue_item item;                              /* first */

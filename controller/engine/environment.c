@@ -5,6 +5,7 @@
 #include "controller/engine/jobs.h"
 #include "controller/engine/registration.h"
 #include "controller/engine/shutdown.h"
+#include "fs/base/clock.h"
 
 /* ---- struct broker_env ---- */
 
@@ -110,12 +111,12 @@ static void env_timer(void *ctx, enum broker_timer timer, int64_t delay_ms)
 {
     struct incarnation *inc = ctx;
 
-    inc->timers[timer] = delay_ms < 0 ? -1 : engine_now_ms() + delay_ms;
+    inc->timers[timer] = delay_ms < 0 ? -1 : monotonic_ms() + delay_ms;
 }
 
 static int64_t env_now_ms(void *ctx)
 {
-    return engine_now_ms();
+    return monotonic_ms();
 }
 
 static void env_topic_created(void *ctx, const char *topic)
@@ -242,7 +243,7 @@ static GPtrArray *config_children(void *ctx, const char *path)
 
 static int64_t config_now_ms(void *ctx)
 {
-    return g_get_real_time() / 1000;
+    return wall_time_ms();
 }
 
 static void removed(struct engine_txn *t)
@@ -373,7 +374,7 @@ void inc_registered(struct incarnation *inc, gen_t gen)
     }
     if (!broker_config_ibp_at_least(inc->config, 3, 0, 0))
         registration_take_producer_ids(inc, gen);
-    inc->look_ms = engine_now_ms() + LOOK_PERIOD_MS;
+    inc->look_ms = monotonic_ms() + LOOK_PERIOD_MS;
     broker_loaded(inc->core, gen);
     hosted_set_state(inc->broker, HOSTED_RUNNING);
 }

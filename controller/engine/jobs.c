@@ -1,6 +1,7 @@
 #include "controller/engine/jobs.h"
 #include <errno.h>
 #include "controller/disk/log_names.h"
+#include "fs/base/clock.h"
 
 /* ---- from the worker's thread ---- */
 
@@ -34,7 +35,7 @@ static void handle_done(struct engine *e, struct engine_msg *m)
     struct inc_dir *d = &inc->dirs[s->job->dir];
 
     g_queue_remove(&d->outstanding, s->job);
-    d->last_answer_ms = engine_now_ms();
+    d->last_answer_ms = monotonic_ms();
     if (d->silent) {
         d->silent = false;
         journal_error(e->config.errors, 0, d->path, "broker %d: the disk is responding again", inc->broker->id);
@@ -126,7 +127,7 @@ void inc_submit_job(struct incarnation *inc, int dir, struct disk_job *job, job_
     job->owner = s;
     job->dir = dir;
     job->gen = gen;
-    job->submitted_ms = engine_now_ms();
+    job->submitted_ms = monotonic_ms();
     if (!d->silent) {
         settle_hold(inc->engine->config.settle, gen);
         atomic_store(&job->held, true);
@@ -152,7 +153,7 @@ void inc_end_worker(struct incarnation *inc, int dir, bool abrupt, gen_t gen)
     inc_ref(inc); /* until it has ended */
     inc->broker->old_parts++;
     d->end_gen = gen;
-    d->end_ms = engine_now_ms();
+    d->end_ms = monotonic_ms();
     if (!d->silent) {
         settle_hold(inc->engine->config.settle, gen);
         atomic_store(&d->end_held, true);

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/random.h>
+#include "fs/base/clock.h"
 
 /* ZkData.PersistentZkPaths; parents first. */
 static const char *const persistent_paths[] = {
@@ -77,7 +78,7 @@ struct bytes *registration_encode(
             .n_endpoints = n_endpoints,
             .rack = config->rack,
             .jmx_port = -1,
-            .timestamp_ms = g_get_real_time() / 1000};
+            .timestamp_ms = wall_time_ms()};
 
     r.version = broker_config_ibp_at_least(config, 2, 7, 0)      ? 5
                 : broker_config_ibp_at_least(config, 0, 1000, 1) ? 4

@@ -8,6 +8,7 @@
 #include "controller/engine/jobs.h"
 #include "controller/engine/registration.h"
 #include "controller/engine/shutdown.h"
+#include "fs/base/clock.h"
 
 #define ROOTS_ATTEMPTS 10
 
@@ -237,7 +238,7 @@ static void open_stage(struct start_group *g)
     struct engine *e = g->engine;
 
     g->stage = GROUP_OPEN;
-    g->deadline_ms = engine_now_ms() + DISK_SILENCE_MS;
+    g->deadline_ms = monotonic_ms() + DISK_SILENCE_MS;
     g_free(e->cluster_id);
     e->cluster_id = registration_cluster_id(e);
     if (!e->cluster_id) {

@@ -12,6 +12,7 @@
 #include "controller/kraft/changes.h"
 #include "controller/kraft/quorum.h"
 #include "controller/kraft/replay.h"
+#include "fs/base/clock.h"
 
 enum {
     RETRY_MS = 200,       /* while the log is being made anew */
@@ -129,7 +130,7 @@ static void begin_to_follow(struct kraft_store *s)
 static void note_end(struct kraft_store *s, const char *lost)
 {
     struct stamp end = replay_end(s->replay);
-    int64_t now = g_get_real_time() / 1000;
+    int64_t now = wall_time_ms();
     pthread_mutex_lock(&s->lock);
     bool has_moved = end.offset != s->end.offset;
     if (!s->following) /* only at first is the controller's clock trusted */
@@ -206,7 +207,7 @@ static int read_on(struct kraft_store *s)
         int wait_ms = s->quorum && (s->held || !is_confirmed(s)) ? quorum_ask(s->quorum) : -1;
         if (s->held)
             return wait_ms;
-        int64_t now = g_get_monotonic_time() / 1000;
+        int64_t now = monotonic_ms();
         s->incomplete_ms = state != REPLAY_INCOMPLETE ? 0 : s->incomplete_ms ? s->incomplete_ms : now;
         if (state == REPLAY_INCOMPLETE && now < s->incomplete_ms + INCOMPLETE_MS)
             return INCOMPLETE_MS;
@@ -432,7 +433,7 @@ int store_open_kraft(
 /* With the lock. */
 static bool is_silent(const struct kraft_store *s)
 {
-    return s->was_live && g_get_real_time() / 1000 - s->advanced_ms > SILENT_MS;
+    return s->was_live && wall_time_ms() - s->advanced_ms > SILENT_MS;
 }
 
 struct source_health kraft_health(struct store *store)
@@ -440,7 +441,7 @@ struct source_health kraft_health(struct store *store)
     struct kraft_store *s = of(store);
     pthread_mutex_lock(&s->lock);
     struct source_health h = {.up = !s->lost && !is_silent(s),
-            .age_ms = s->end.time_ms > 0 ? MAX(g_get_real_time() / 1000 - s->end.time_ms, 0) : -1};
+            .age_ms = s->end.time_ms > 0 ? MAX(wall_time_ms() - s->end.time_ms, 0) : -1};
     pthread_mutex_unlock(&s->lock);
     return h;
 }

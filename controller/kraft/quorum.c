@@ -6,6 +6,7 @@
 #include "controller/client/messages.h"
 #include "controller/kraft/log_files.h"
 #include "controller/wire/messages.h"
+#include "fs/base/clock.h"
 #include "fs/tree/path.h"
 
 /* Followers fetch what is new at once, so a leader who has not heard of it will soon. */
@@ -29,7 +30,7 @@ struct quorum {
 
 static void finish(struct quorum *q, int64_t offset)
 {
-    int64_t now = g_get_monotonic_time() / 1000;
+    int64_t now = monotonic_ms();
     if (q->refusal && g_strcmp0(q->refusal, q->last_refusal) != 0)
         q->config.warn(q->config.ctx, q->refusal);
     g_free(q->last_refusal);
@@ -101,7 +102,7 @@ static void answered(Request *request)
 
 int quorum_ask(struct quorum *q)
 {
-    int64_t now = g_get_monotonic_time() / 1000;
+    int64_t now = monotonic_ms();
     pthread_mutex_lock(&q->lock);
     bool open = q->asked > q->answered, ask = !open && now >= q->next_ms;
     int wait_ms = open || ask ? -1 : (int)(q->next_ms - now);

@@ -19,6 +19,7 @@
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
 #include "controller/state/state.h"
+#include "fs/base/clock.h"
 
 #define UNDO_BYTES (16u << 20)
 
@@ -99,18 +100,16 @@ static void plan_or_hold(void *ctx, const struct request *request, struct plan *
 }
 
 /* A held write also ages while the machine sleeps. */
-static int64_t boot_time_ms(void *unused)
+static int64_t held_clock_ms(void *unused)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return boot_time_ms();
 }
 
 static void install_confirm(struct kafka_policy *p, enum confirm_mode mode)
 {
     struct admin *a = &p->actions.admin;
     a->confirm = mode;
-    a->held = held_writes_new(&(struct held_config){p, boot_time_ms, next_random});
+    a->held = held_writes_new(&(struct held_config){p, held_clock_ms, next_random});
     a->prepared_configs = prepared_configs_new();
     p->table.plan = plan_or_hold;
     p->table.holds_writes = true;

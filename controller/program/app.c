@@ -11,6 +11,7 @@
 #include "controller/core/change_words.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
@@ -25,9 +26,7 @@
 
 static int64_t now_ms(void *ctx)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return wall_time_ms();
 }
 
 static void note_event(void *events, const char *text)

@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "controller/program/run.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/fuse/tty.h"
 
@@ -154,7 +155,7 @@ static struct run_end await_child(pid_t child, int signals)
     int64_t deadline_ms = 0;
     for (;;) {
         struct signalfd_siginfo info;
-        int wait_ms = deadline_ms == 0 ? -1 : (int)MAX(deadline_ms - g_get_monotonic_time() / 1000, 0);
+        int wait_ms = deadline_ms == 0 ? -1 : (int)MAX(deadline_ms - monotonic_ms(), 0);
         int ready = poll(&(struct pollfd){.fd = signals, .events = POLLIN}, 1, wait_ms);
         if (ready == 0) { /* An interactive shell ignores SIGTERM, and would stay in a dead directory. */
             kill(child, SIGHUP);
@@ -170,7 +171,7 @@ static struct run_end await_child(pid_t child, int signals)
             continue;
         kill(child, signal);
         if (deadline_ms == 0 && (signal == SIGTERM || signal == SIGHUP)) {
-            deadline_ms = g_get_monotonic_time() / 1000 + GRACE_MS;
+            deadline_ms = monotonic_ms() + GRACE_MS;
             end.signal = signal;
         }
     }

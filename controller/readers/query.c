@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/client/results.h"
+#include "fs/base/clock.h"
 #include "fs/tree/path.h"
 
 void query_init(struct query *q, struct readers *readers, const char *path)

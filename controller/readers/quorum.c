@@ -1,6 +1,7 @@
 /* Describes the KRaft quorum, and checks whether it would keep a majority without one node. */
 #include <errno.h>
 #include "controller/readers/live.h"
+#include "fs/base/clock.h"
 
 typedef struct DescribeQuorumResponse_PartitionData Quorum;
 typedef struct DescribeQuorumResponse_ReplicaState Node;

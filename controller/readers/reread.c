@@ -5,6 +5,7 @@
 #include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
 #include "controller/kafka/lookup.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/tree/path.h"
 

@@ -9,6 +9,7 @@
 #include "controller/readers/live.h"
 #include "controller/readers/reread.h"
 #include "controller/readers/topic_users.h"
+#include "fs/base/clock.h"
 
 #define REMOTE_STORAGE "remote.storage.enable"
 
@@ -147,7 +148,7 @@ static void count(struct query *q, const struct topic_info *t, struct topic_usag
 
 static void read_messages(struct query *q, struct usage *u, struct inventory *v)
 {
-    int64_t then_ms = g_get_real_time() / 1000 + u->ahead_ms;
+    int64_t then_ms = wall_time_ms() + u->ahead_ms;
     for (guint k = 0; k < u->topics->len; k++) {
         struct topic_info *t = inventory_topic(v, wanted_at(u, k)->name);
         if (t && wanted_at(u, k)->retention_ms >= 0)

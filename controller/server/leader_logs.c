@@ -10,6 +10,7 @@
 #include "controller/server/apis.h"
 #include "controller/server/new_topic.h"
 #include "controller/server/operation.h"
+#include "fs/base/clock.h"
 
 #define ANY_EPOCH (-1)
 
@@ -130,7 +131,7 @@ static void answer_offset(struct call *call, const struct running_broker *b, con
         if (log.end > log.start && asked->Timestamp != LATEST_TIERED)
             p->ErrorCode = KERR_UNKNOWN_SERVER_ERROR;
         /* version 0 lists the segments that were modified before that time */
-        else if (call->header.version == 0 && asked->MaxNumOffsets > 0 && asked->Timestamp >= g_get_real_time() / 1000)
+        else if (call->header.version == 0 && asked->MaxNumOffsets > 0 && asked->Timestamp >= wall_time_ms())
             *wire_add(call->memory, p->OldStyleOffsets) = log.end;
         return;
     }

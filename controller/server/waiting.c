@@ -1,14 +1,10 @@
 #include "controller/server/waiting.h"
-
-static int64_t now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
+#include "fs/base/clock.h"
 
 /* Its time has come, or nobody waits for the answer any more. */
 static bool is_over(const struct call *call)
 {
-    return now_ms() >= call->deadline_ms || !connection_is_open(call->connection) ||
+    return monotonic_ms() >= call->deadline_ms || !connection_is_open(call->connection) ||
            network_ended(call->server->network);
 }
 
@@ -42,7 +38,7 @@ void wait_for_metadata(
         struct call *call, int32_t timeout_ms, bool (*met)(const struct call *call), void (*then)(struct call *call))
 {
     struct server *s = call->server;
-    call->deadline_ms = now_ms() + MAX(timeout_ms, 0);
+    call->deadline_ms = monotonic_ms() + MAX(timeout_ms, 0);
     call->met = met;
     call->then = then;
     g_ptr_array_add(s->waiting, call);
@@ -58,7 +54,7 @@ void waiting_look(struct server *s)
 
 int waiting_tick(struct server *s)
 {
-    int64_t now = now_ms(), next = -1;
+    int64_t now = monotonic_ms(), next = -1;
     for (guint i = 0; i < s->waiting->len; i++) {
         struct call *call = g_ptr_array_index(s->waiting, i);
         if (call->asked)

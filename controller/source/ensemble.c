@@ -9,6 +9,7 @@
 #include "controller/namespace/schema.h"
 #include "controller/ensemble/zookeeper_executor.h"
 #include "controller/ensemble/awaited.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/store/zookeeper/zookeeper.h"
@@ -118,11 +119,6 @@ struct ensemble {
     char *since;     /* NULL: nothing is known yet */
     char *why;       /* the server, or why there is no connection */
 };
-
-static int64_t monotonic_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
 
 static int ensemble_open(
         struct source *s, const struct source_mount *mount, const struct store_config *config, char **ret_why)

@@ -7,6 +7,7 @@
 #include "controller/readers/live.h"
 #include "controller/readers/reread.h"
 #include "controller/state/for_people.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -279,7 +280,7 @@ static bool deletion_waits(struct checks *c, const char *topic)
     show_view(&of_topic, (struct view_request){.view = VIEW_DELETION}, state);
     if (c->query->failure.err == ENOENT)
         query_take_failure(c->query);
-    bool is_slow = g_get_real_time() / 1000 - stat.ctime > SLOW_DELETION_MS;
+    bool is_slow = wall_time_ms() - stat.ctime > SLOW_DELETION_MS;
     return g_str_has_prefix(state->str, "ineligible") || c->deletion_paused || is_slow;
 }
 

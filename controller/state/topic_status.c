@@ -6,6 +6,7 @@
 #include "controller/readers/reread.h"
 #include "controller/state/for_people.h"
 #include "controller/state/move_totals.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"
 #include "fs/tree/path.h"
@@ -79,7 +80,7 @@ static void append_messages(struct state_file *f, struct inventory *v, const str
     const char *why = take_doubt(q), *last_write = "";
     g_autofree char *count = units_count(messages);
     if (last_write_ms >= 0) {
-        g_autofree char *age = units_age(g_get_real_time() / 1000 - last_write_ms);
+        g_autofree char *age = units_age(wall_time_ms() - last_write_ms);
         last_write = query_format(q, "; last write %s", age);
     } else if (why) {
         last_write = query_format(q, "; last write " UNKNOWN_WORD ": %s", why);

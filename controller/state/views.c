@@ -3,6 +3,7 @@
 #include "controller/readers/fields.h"
 #include "controller/state/for_people.h"
 #include "controller/state/table.h"
+#include "fs/base/clock.h"
 #include "fs/base/units.h"
 
 enum column_type {
@@ -152,10 +153,8 @@ void read_table_view(struct state_file *f)
     bool has_doubt = !table || q->warnings->len > 0;
     g_autoptr(Sheet) sheet = sheet_new(view->headers);
     g_autofree char *lines = g_strdup(table);
-    struct rendering r = {.view = view,
-            .sheet = sheet,
-            .optional = has_doubt ? 0 : view->optional,
-            .now_ms = g_get_real_time() / 1000};
+    struct rendering r = {
+            .view = view, .sheet = sheet, .optional = has_doubt ? 0 : view->optional, .now_ms = wall_time_ms()};
     for (char *rest = lines; rest && *rest;)
         add_row(&r, strsep(&rest, "\n"));
     sheet_append(sheet, f->text);

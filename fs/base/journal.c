@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <string.h>
 #include <time.h>
+#include "fs/base/clock.h"
 #include "fs/base/errno_name.h"
 #include "fs/base/log.h"
 #include "fs/base/text.h"
@@ -217,7 +218,7 @@ static GString *begin_line(void)
 {
     static _Thread_local int64_t last_ms;
     static _Thread_local char time[32];
-    int64_t now_ms = g_get_real_time() / 1000;
+    int64_t now_ms = wall_time_ms();
     if (now_ms != last_ms) {
         time_t second = (time_t)(now_ms / 1000);
         struct tm utc;

@@ -8,6 +8,7 @@
 #include <syslog.h>
 #include <time.h>
 #include <unistd.h>
+#include "fs/base/clock.h"
 #include "fs/base/queue.h"
 #include "fs/base/text.h"
 
@@ -44,11 +45,6 @@ static struct limit {
     unsigned taken, left_out;
 } limits[G_N_ELEMENTS(levels)];
 
-static int64_t now_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
-
 /* ---- writing ---- */
 
 /* One write(2), so that lines of several threads do not mix. */
@@ -75,7 +71,7 @@ static void write_line(enum log_level level, const char *text)
 /* When the next window is over, and what it has left out is due; -1: there is nothing to wait for. */
 static int64_t next_count(void)
 {
-    int64_t next = -1, now = now_ms();
+    int64_t next = -1, now = monotonic_ms();
     pthread_mutex_lock(&lock);
     for (size_t i = 0; i < G_N_ELEMENTS(levels); i++)
         if ((limits[i].until_ms > now || limits[i].left_out > 0) && (next < 0 || limits[i].until_ms < next))
@@ -89,7 +85,7 @@ static void write_counts(bool at_end)
     for (size_t i = 0; i < G_N_ELEMENTS(levels); i++) {
         unsigned left_out = 0;
         pthread_mutex_lock(&lock);
-        if (at_end || limits[i].until_ms <= now_ms()) {
+        if (at_end || limits[i].until_ms <= monotonic_ms()) {
             left_out = limits[i].left_out;
             limits[i].left_out = 0;
         }
@@ -124,7 +120,7 @@ static void *write_lines(void *arg)
 static bool has_room(enum log_level level)
 {
     struct limit *l = &limits[level];
-    int64_t now = now_ms();
+    int64_t now = monotonic_ms();
     pthread_mutex_lock(&lock);
     if (l->until_ms <= now) {
         l->until_ms = now + WINDOW_MS;

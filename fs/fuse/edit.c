@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include "fs/base/clock.h"
 #include "fs/base/terminal.h"
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
@@ -72,7 +73,7 @@ static void begin_step(struct edit *e, unsigned step)
     e->step = step;
     e->rounds = 0;
     e->explained = false;
-    e->arrived_ms = g_get_monotonic_time() / 1000;
+    e->arrived_ms = monotonic_ms();
 }
 
 /* The path that a reason is about. */

@@ -2,6 +2,7 @@
 
 #include <time.h>
 #include <unistd.h>
+#include "fs/base/clock.h"
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
 #include "fs/fuse/notices.h"
@@ -30,14 +31,6 @@ struct prompts {
     GHashTable *series;    /* the set of those that it covers */
     int64_t series_end_ms; /* CLOCK_MONOTONIC */
 };
-
-/* A question also ages while the machine sleeps. */
-static int64_t boot_time_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 /* ---- beginning and ending the wait ---- */
 
@@ -257,7 +250,7 @@ static void end_turn(struct prompts *p, struct edit *e)
     e->agreed = NULL;
     p->is_applying = false;
     if (p->applies_series)
-        p->series_end_ms = g_get_monotonic_time() / 1000;
+        p->series_end_ms = monotonic_ms();
 }
 
 void prompts_add(struct prompts *p, struct edit *e, struct prompt *prompt)

@@ -3,6 +3,7 @@
 #include "controller/admin/reassign/reassign.h"
 #include "controller/admin/record.h"
 #include "controller/moves/pacer.h"
+#include "fs/base/clock.h"
 
 /* ---- a user's write ---- */
 

@@ -1,6 +1,7 @@
 #include "fs/store/zookeeper/follower.h"
 
 #include <string.h>
+#include "fs/base/clock.h"
 #include "fs/store/zookeeper/news.h"
 #include "fs/store/zookeeper/reader.h"
 #include "fs/tree/path.h"

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include <time.h>
+#include "fs/base/clock.h"
 #include "fs/net/stream.h"
 #include "fs/tree/zerr.h"
 
@@ -61,13 +62,6 @@ struct session {
     int64_t next_ms; /* PHASE_WAITING: when to try again */
     int64_t begun_ms, heard_ms, sent_ms;
 };
-
-int64_t monotonic_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return t.tv_sec * INT64_C(1000) + t.tv_nsec / 1000000;
-}
 
 static const struct server *server_of(const struct session *s)
 {

@@ -99,5 +99,3 @@ int64_t session_heard_ms(const struct session *s);
 int session_poll(const struct session *s, struct pollfd *ret);
 /* Does what can be done now. */
 void session_work(struct session *s);
-
-int64_t monotonic_ms(void);

@@ -1,6 +1,7 @@
 #include "fs/store/zookeeper/transactions.h"
 
 #include <string.h>
+#include "fs/base/clock.h"
 #include "fs/store/zookeeper/outcome.h"
 #include "fs/tree/path.h"
 #include "fs/tree/zerr.h"

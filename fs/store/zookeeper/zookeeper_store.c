@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/net/settings.h"
 #include "fs/store/zookeeper/transactions.h"

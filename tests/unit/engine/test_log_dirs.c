@@ -61,11 +61,11 @@ int __wrap_inotify_add_watch(int fd, const char *path, uint32_t mask)
     return __real_inotify_add_watch(fd, path, mask);
 }
 
-int64_t __real_engine_now_ms(void);
-int64_t __wrap_engine_now_ms(void);
-int64_t __wrap_engine_now_ms(void)
+int64_t __real_monotonic_ms(void);
+int64_t __wrap_monotonic_ms(void);
+int64_t __wrap_monotonic_ms(void)
 {
-    return __real_engine_now_ms() + atomic_load(&clock_offset);
+    return __real_monotonic_ms() + atomic_load(&clock_offset);
 }
 
 static void a_start_that_is_refused(void **state)

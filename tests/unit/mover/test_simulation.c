@@ -15,6 +15,7 @@
  * The runs are the same each time. To try others, set RUNS to their number and SEED to the first. TRACE prints them.
  */
 #include "tests/fixture/seed.h"
+#include "fs/base/clock.h"
 #include "tests/unit/mover/moves.h"
 
 enum { PARTITIONS = 4, BROKERS = 4, ACTIONS = 60, FOREIGNER = FAKE_MOUNTS, CLIENTS, MAX_DELAY_MS = 20000 };

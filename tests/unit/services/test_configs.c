@@ -1,5 +1,6 @@
 /* Config writes on services that validate, store or describe less than Kafka does. */
 #include <string.h>
+#include "fs/base/clock.h"
 #include "tests/fixture/fake/mount.h"
 
 #define ORDERS "/config/topics/orders"

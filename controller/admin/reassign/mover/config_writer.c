@@ -3,6 +3,7 @@
 #include "controller/config/notifications.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/admin/reassign/mover/mover_core.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/store/store.h"

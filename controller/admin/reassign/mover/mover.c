@@ -3,6 +3,7 @@
 #include <errno.h>
 #include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/moves/pacer.h"
+#include "fs/base/clock.h"
 
 /* ---- events ---- */
 
@@ -105,7 +106,7 @@ void mover_show(struct mover *m, gen_t gen)
     if (bytes_equal(before, m->cover))
         return;
     struct change change = {.path = REASSIGN_PARTITIONS, .data = m->cover};
-    struct commit commit = {.time_ms = g_get_real_time() / 1000, .gen = gen, .changes = &change, .is_cover = true};
+    struct commit commit = {.time_ms = wall_time_ms(), .gen = gen, .changes = &change, .is_cover = true};
     mirror_cover(m->state.config.tree, &commit);
     m->config.covered(m->config.ctx, &commit);
 }

@@ -1,6 +1,7 @@
 /* Remembers the moves of the current batch. Kafka forgets a move when it ends, so a progress bar needs this memory. */
 #include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/readers/fields.h"
+#include "fs/base/clock.h"
 
 /* The caller holds the lock. */
 static GArray *own_moves(struct mover *m)

@@ -7,6 +7,7 @@
 #include "controller/moves/backlog.h"
 #include "controller/moves/pacer.h"
 #include "controller/readers/inventory.h"
+#include "fs/base/clock.h"
 #include "fs/store/store.h"
 
 /* The timeout of a reading, or of one batch of throttle edits with its readings. */

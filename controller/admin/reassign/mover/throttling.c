@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/reassign/mover/mover_core.h"
 #include "controller/kafka/move.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
 
 enum {

@@ -1,5 +1,6 @@
 /* Stops the mover, and reports the moves and throttles that it leaves in the cluster. */
 #include "controller/admin/reassign/mover/mover_core.h"
+#include "fs/base/clock.h"
 #include "fs/base/log.h"
 
 /* The timeout of the last readings and edits. */

@@ -1,6 +1,7 @@
 /* Reads the throttles of other clients, and warns of what a write does to them. */
 #include <inttypes.h>
 #include "controller/admin/reassign/mover/mover_core.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 
 /* A polled tree is slow to update the configs of topics, so they are requested from the cluster. */
