@@ -1,4 +1,5 @@
-cmocka = dependency('cmocka')
+cmocka = declare_dependency(dependencies: dependency('cmocka'), link_args: '-Wl,--wrap=_cmocka_run_group_tests',
+    link_with: static_library('test_filter', 'fixture/test_filter.c', dependencies: [dependency('cmocka'), glib]))
 subdir('fixture')
 subdir('unit')
 subdir('simulation')
