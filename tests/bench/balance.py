@@ -41,16 +41,12 @@ def save(path, racks, topics):
 def measure(dump, m):
     """Seconds until the first ls, seconds for the plan, and the plan."""
     start = time.monotonic()
-    with open(m + '.log', 'a') as log:
-        p = mounts.daemon([mounts.kafkafs, '-f', dump, m], stdout=log, stderr=log)
-    while not os.path.ismount(m) and p.poll() is None:
-        time.sleep(0.002)
+    p = mounts.mount(dump, m, log=m + '.log')
     os.listdir(m)
     mounted = time.monotonic()
     plan = mounts.sh('cat', m + '/.state/plans/balance')
     planned = time.monotonic()
-    mounts.sh('umount', m)
-    p.wait()
+    p.unmount()
     return mounted - start, planned - mounted, plan
 
 

@@ -73,15 +73,11 @@ class Relay:
 @contextlib.contextmanager
 def mounted(port, *options):
     root = tempfile.mkdtemp(prefix='m.', dir=mounts.where)
-    process = mounts.daemon([mounts.kafkafs, '-f', *options, f'kafka://127.0.0.1:{port}', root], stderr=subprocess.DEVNULL)
-    while not os.path.exists(root + '/config'):
-        assert process.poll() is None, 'the mount failed'
-        time.sleep(0.001)
+    process = mounts.mount(f'kafka://127.0.0.1:{port}', root, options, ready='config')
     try:
         yield root, process.pid
     finally:
-        mounts.sh('umount', root)
-        process.wait()
+        process.unmount()
 
 
 def topic_names(tools, count):

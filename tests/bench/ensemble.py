@@ -45,15 +45,12 @@ class Mount:
     def __init__(self, run, port):
         self.run, self.m = run, tempfile.mkdtemp(prefix='m.', dir=run.SHM)
         start = time.monotonic()
-        self.p = run.daemon([run.A.kafkafs, '-f', f'zk://127.0.0.1:{port}', self.m], stderr=subprocess.DEVNULL)
-        while not os.path.ismount(self.m) and self.p.poll() is None:
-            time.sleep(0.002)
+        self.p = run.mounts.mount(f'zk://127.0.0.1:{port}', self.m)
         os.listdir(self.m)
         self.took = time.monotonic() - start
 
     def close(self):
-        self.run.sh('umount', self.m)
-        self.p.wait()
+        self.p.unmount()
 
 
 def received(port):

@@ -4,6 +4,9 @@
 """
 import json, os, re, shutil, subprocess, sys, tempfile, time
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '../lib'))
+from daemon import HOSTED_READY, Daemon
+
 where = kafkafs = floor = None
 daemons = []
 # The least speed of a repeated call, relative to the floor. A read waits for OPEN and for READ, while the floor's waits
@@ -34,9 +37,11 @@ class Disk:
         os.unlink(self.file)
 
 
-def daemon(argv, **kw):
-    p = subprocess.Popen(argv, **kw)
+def mount(source, m, options=(), ready=None, log=os.devnull):
+    """Returns a daemon whose mount is ready. `run` ends it if the benchmark does not."""
+    p = Daemon(kafkafs, source, m, options, log)
     daemons.append(p)
+    p.wait_ready(ready, seconds=3600)
     return p
 
 
@@ -50,15 +55,10 @@ class Cluster:
             os.makedirs(f'{self.w}/logs/{b}')
             with open(f'{self.c}/server-{b}.properties', 'w') as f:
                 f.write(f'broker.id={b}\nlog.dirs={self.w}/logs/{b}\nlisteners=PLAINTEXT://localhost:0\nauto.leader.rebalance.enable=false\n{extra}')
-        self.log = open(self.w + '/log', 'a')
         self.mount()
 
     def mount(self):
-        self.p = daemon([kafkafs, '-f', self.c, self.m], stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log)
-        while not os.path.exists(self.m + '/.state/controller/epoch'):
-            if self.p.poll() is not None:
-                sys.exit(f'the daemon ended: {open(self.w + "/log").read()[-500:]}')
-            time.sleep(0.01)
+        self.p = mount(self.c, self.m, ready=HOSTED_READY, log=self.w + '/log')
 
     def settle(self):
         open(self.m + '/.state/settled').read()
@@ -75,8 +75,7 @@ class Cluster:
             f.write(text)
 
     def unmount(self):
-        sh('umount', self.m)
-        if self.p.wait(60):
+        if self.p.unmount():
             sys.exit(f'the daemon ended with {self.p.returncode}')
 
     def remount(self):
@@ -85,7 +84,6 @@ class Cluster:
 
     def close(self):
         self.unmount()
-        self.log.close()
         shutil.rmtree(self.w)
 
 
@@ -94,7 +92,8 @@ class Floor:
     def __init__(self, count, mount, cached=3600):
         self.m = mount + '-floor'
         os.mkdir(self.m)
-        self.p = daemon([floor, self.m, str(count), str(cached)])
+        self.p = subprocess.Popen([floor, self.m, str(count), str(cached)])
+        daemons.append(self.p)
         while not os.path.ismount(self.m) and self.p.poll() is None:
             time.sleep(0.01)
 

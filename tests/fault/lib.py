@@ -14,6 +14,8 @@ import tempfile
 import time
 import traceback
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '../lib'))
+from daemon import HOSTED_READY, Daemon, NotReady
 
 # what the shim can do at a call (enum kind in shim.c)
 KINDS = {'crash': 1, 'EIO': 2, 'ENOSPC': 4, 'EROFS': 8, 'EMFILE': 16, 'ENOMEM': 32, 'EINTR': 64, 'short': 128}
@@ -52,10 +54,6 @@ class Shim:
         for field in ('at', 'kind', 'calls', 'pretend'):
             self[field] = 0
         self.map[self.LAST:] = bytes(self.SIZE - self.LAST)
-
-
-class NotReady(Exception):
-    pass
 
 
 class Stuck(Exception):
@@ -128,18 +126,14 @@ class Cluster:
         if shim:
             shim['owner'] = 0
             env.update(KAFKAFS_SHIM=shim.path, LD_PRELOAD=os.environ['SHIM_LIBRARY'])
-        with open(f'{self.w}/daemon.log', 'a') as log:
-            self.daemon = subprocess.Popen([self.kafkafs, '-f', *self.options, *options, self.c, self.m],
-                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=env,
-                                           start_new_session=True)
-        limit = time.monotonic() + seconds
-        while not os.path.exists(f'{self.m}/.state/controller/epoch'):
+        self.daemon = Daemon(self.kafkafs, self.c, self.m, [*self.options, *options], f'{self.w}/daemon.log', env=env,
+                             start_new_session=True)
+        try:
+            self.daemon.wait_ready(HOSTED_READY, seconds)
+        except NotReady:
             if self.daemon.poll() is not None:
-                status, self.daemon = self.daemon.returncode, None
-                raise NotReady(f'ended with {status}: {self.log_tail()}')
-            if time.monotonic() > limit:
-                raise NotReady(f'not ready after {seconds} s: {self.log_tail()}')
-            time.sleep(0.005)
+                self.daemon = None
+            raise
 
     def log_tail(self):
         if not os.path.exists(f'{self.w}/daemon.log'):
@@ -185,9 +179,8 @@ class Cluster:
 
     def stop(self):
         """Unmounts; returns the daemon's exit status."""
-        subprocess.run(['umount', self.m], check=True)
         try:
-            status = self.daemon.wait(60)
+            status = self.daemon.unmount()
         except subprocess.TimeoutExpired:
             raise Stuck(f'the daemon did not end after umount: {self.where_it_hangs()}') from None
         self.daemon = None

@@ -2,10 +2,14 @@
 import contextlib
 import os
 import subprocess
+import sys
 import tempfile
 import threading
 import time
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+from daemon import HOSTED_READY, Daemon, NotReady
 
 BROKERS = (1, 2, 3)
 LISTENER = "PLAINTEXT://127.0.0.1:0"
@@ -80,18 +84,18 @@ class Cluster:
         self.properties_file(broker).write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
 
     def mount(self):
-        command = [self.program, "-f", "-o", "raw", self.directory, self.mountpoint]
-        with self.daemon_log.open("a") as log:
-            self.daemon = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.daemon = Daemon(self.program, self.directory, self.mountpoint, ["-o", "raw"], self.daemon_log)
         # Killing a hung daemon turns a blocked file operation into an error.
         self.watchdog = threading.Timer(WATCHDOG_SECONDS, self.daemon.kill)
         self.watchdog.daemon = True
         self.watchdog.start()
-        self.wait_until((self.state / "controller/epoch").exists, "the mount")
+        try:
+            self.daemon.wait_ready(HOSTED_READY, WAIT_SECONDS)
+        except NotReady as error:
+            raise ClusterError(f"kafkafs {error}") from None
 
     def unmount(self):
-        subprocess.run(["fusermount3", "-u", self.mountpoint], check=True)
-        if self.daemon.wait(WAIT_SECONDS) != 0:
+        if self.daemon.unmount(WAIT_SECONDS) != 0:
             raise self.exit_error()
 
     def kill(self):

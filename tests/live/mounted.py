@@ -7,6 +7,7 @@ import re
 import signal
 import subprocess
 
+from daemon import Daemon, NotReady
 from story import PATIENCE, PLAN, equal, eventually, find
 
 SENTINELS = itertools.count(1000000)
@@ -31,17 +32,13 @@ class Mounted:
         """Replaces the mount, because a cluster directory can only be mounted once."""
         self.unmount()
         options = f'{self.options},{extra}' if extra else self.options
-        log = self.dir / 'kafkafs.log'
-        with log.open('a') as output:
-            self.daemon = subprocess.Popen([self.kafkafs, '-f', '-o', options, *self.arguments, self.source, self.root],
-                                           stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-
-        def ready():
+        self.daemon = Daemon(self.kafkafs, self.source, self.root, ['-o', options, *self.arguments], self.dir / 'kafkafs.log')
+        try:
+            self.daemon.wait_ready(self.ready_file, PATIENCE)
+        except NotReady:
             if self.daemon.poll() is not None:
                 self.daemon = None
-                raise RuntimeError(f'kafkafs -o {options} ended: {log.read_text()[-400:]}')
-            assert self.exists(self.ready_file), 'the mount is not ready'
-        eventually(ready)
+            raise
 
     def unmount(self):
         daemon, self.daemon = self.daemon, None
