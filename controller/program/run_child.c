@@ -13,7 +13,7 @@
 #include "controller/program/run.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
-#include "fs/fuse/tty.h"
+#include "fs/fuse/programs.h"
 
 /* How long a command that is told to end can still use the mount, for its traps. */
 enum { GRACE_MS = 2000 };
@@ -46,7 +46,7 @@ bool run_child_is_interactive(char *const *command)
         if (**argument != '-')
             return false;
     g_autofree char *name = g_path_get_basename(command[0]);
-    return tty_is_shell_name(name);
+    return program_is(name, PROGRAM_SHELL);
 }
 
 /* ---- in the child ---- */

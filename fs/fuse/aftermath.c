@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/programs.h"
 
 void aftermath_clear(struct aftermath *a)
 {
@@ -72,7 +73,7 @@ void aftermath_not_found(fuse_req_t req, const char *path)
 {
     struct mount *m = mount_of(req);
     g_autofree char *program = take(m, &m->marker, fuse_req_ctx(req)->pid, path, NULL) ? caller_program(req) : NULL;
-    if (g_strcmp0(program, "mkdir") == 0)
+    if (program_is(program, PROGRAM_MKDIR))
         journal_error(m->errors, 0, path,
                 "mkdir -p has created this entry on its way, which has started the deletion, although mkdir fails");
 }

@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include "fs/base/process_watch.h"
+#include "fs/fuse/programs.h"
 
 /* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep. */
 #define MAX_YIELDS 20
@@ -266,7 +267,7 @@ bool process_is_vim(pid_t pid)
 {
     g_autofree char *link = g_strdup_printf("/proc/%d/exe", proc_pid(pid)), *program = g_file_read_link(link, NULL);
     g_autofree char *name = program ? g_path_get_basename(program) : NULL;
-    return name && (strstr(name, "vim") || strcmp(name, "vi") == 0);
+    return program_is(name, PROGRAM_VIM);
 }
 
 char *caller_program(fuse_req_t req)

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/name.h"
+#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
 
@@ -78,17 +79,11 @@ bool copy_makes(fuse_req_t req, const struct entry *entry)
     return made_all(req, directory) && !(entry->directory && made_by_caller(req, entry->path));
 }
 
-/* mkdir and shells ask for all write bits; a copy has the mode of its source. */
-static bool may_be_copied(mode_t mode)
-{
-    return (mode & 0222) != 0222;
-}
-
 /* The kernel gives the EEXIST itself, after a lookup, so this is the last request that is known to belong to a copy. */
 void copy_warn_if_unseen(fuse_req_t req, const struct entry *directory, mode_t mode)
 {
     const struct mount *m = mount_of(req);
-    if (fuse_req_ctx(req)->pid != 0 || !may_be_copied(mode) || !is_kept(m, directory->path, true))
+    if (fuse_req_ctx(req)->pid != 0 || !mode_may_be_copied(mode) || !is_kept(m, directory->path, true))
         return;
     g_autofree char *path = g_strconcat(m->config.mountpoint, directory->path, "/" NAME_DATA, NULL);
     g_autofree char *quoted = g_shell_quote(path);
@@ -193,17 +188,15 @@ bool copy_has_source(fuse_req_t req, const char *path, bool data)
 
 /* ---- delete markers ---- */
 
-/* A marker is shown without the owner's write bit, and a copy keeps that mode. Unless root runs them, tar and `cp -a`
- * add the bit while they work, as `rsync --inplace` always does. mkdir, touch and shells ask for all write bits. */
+/* A marker is shown without the owner's write bit, and a copy keeps that mode. */
 static bool is_copied_mode(fuse_req_t req, mode_t mode)
 {
-    static const char *const copiers[] = {"cp", "tar", "gtar", "bsdtar", "cpio", "rsync", NULL};
     if (!(mode & S_IWUSR))
         return true;
-    if (!may_be_copied(mode))
+    if (!mode_may_be_copied(mode))
         return false;
     g_autofree char *program = caller_program(req);
-    return !program || g_strv_contains(copiers, program);
+    return !program || program_is(program, PROGRAM_COPIER);
 }
 
 bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode)

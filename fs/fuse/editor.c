@@ -2,59 +2,26 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <fnmatch.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/notify.h"
+#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/tree/path.h"
 
-/* vim tries 4913, 5036, ... until a name is free. */
-enum { PROBE_FIRST = 4913, PROBE_STEP = 123, PROBE_LAST = PROBE_FIRST + 100 * PROBE_STEP };
-
 /* ---- names ---- */
-
-static bool has_vim_flags(int flags)
-{
-    return (flags & O_EXCL) && (flags & O_NOFOLLOW);
-}
-
-static bool is_probe_name(const char *name)
-{
-    int32_t n;
-    return path_number(name, &n) && n >= PROBE_FIRST && n <= PROBE_LAST && (n - PROBE_FIRST) % PROBE_STEP == 0;
-}
-
-/* Swap, lock, auto-save and numbered backup files, and any backup of `.data`. */
-static bool is_editor_name(const char *name)
-{
-    static const char *const patterns[] = {".*.sw[a-x]", ".sw[a-x]", ".*.kate-swp", "#*#", ".#*", "*.~[0-9]*~",
-            ".data[.~]*", "*___jb_old___", "*___jb_bak___"};
-    for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++)
-        if (fnmatch(patterns[i], name, 0) == 0)
-            return true;
-    return false;
-}
 
 bool editor_tries_name(const char *name, int flags)
 {
-    return (flags & O_EXCL) && (is_editor_name(name) || (has_vim_flags(flags) && is_probe_name(name)));
-}
-
-/* GTK, JetBrains and VS Code. */
-static bool is_staging_name(const char *name)
-{
-    return g_str_has_prefix(name, ".goutputstream-") || g_str_has_suffix(name, "___jb_tmp___") ||
-           g_str_has_suffix(name, ".vsctmp");
+    return (flags & O_EXCL) && (name_is_editor_file(name) || (opens_like_vim(flags) && name_is_vim_probe(name)));
 }
 
 /* Is it the path of an existing file followed by a backup suffix? */
 static bool is_backup_of_file(struct mount *m, const char *path)
 {
-    static const char *const suffixes[] = {"~", ".bak", ".backup", ".orig", ".rej", ".save", ".swp", ".tmp", NULL};
-    const char *name = path_name(path), *suffix = strrchr(name, g_str_has_suffix(name, "~") ? '~' : '.');
-    if (!suffix || suffix == name || !g_strv_contains(suffixes, suffix))
+    const char *suffix = name_backup_suffix(path_name(path));
+    if (!suffix)
         return false;
     g_autofree char *original = g_strndup(path, (size_t)(suffix - path));
     mirror_rdlock(m->mirror);
@@ -67,19 +34,19 @@ static bool is_backup_of_file(struct mount *m, const char *path)
 enum editor_file editor_file(struct mount *m, const struct entry *entry, int flags)
 {
     const struct policy *policy = m->policy;
-    bool vim = has_vim_flags(flags), staging = is_staging_name(path_name(entry->path));
+    bool vim = opens_like_vim(flags), staging = name_is_staging_file(path_name(entry->path));
     if (!(vim || staging || policy->guard) || m->raw || entry->node || !policy->managed ||
             !policy->managed(entry->path))
         return EDITOR_NONE;
     const char *name = path_name(entry->path);
-    if (vim && is_probe_name(name))
+    if (vim && name_is_vim_probe(name))
         return EDITOR_PROBE;
     if (policy->name_in_use(m->mirror, entry->path))
         return EDITOR_NONE;
     if (staging)
         return EDITOR_STAGING;
     bool tilde = g_str_has_suffix(name, "~"), backup = is_backup_of_file(m, entry->path);
-    if (is_editor_name(name) || (backup && (tilde || g_str_has_suffix(name, ".tmp"))))
+    if (name_is_editor_file(name) || (backup && (tilde || g_str_has_suffix(name, ".tmp"))))
         return EDITOR_PRIVATE;
     if (tilde || backup)
         return vim ? EDITOR_PRIVATE : EDITOR_AMBIGUOUS;
@@ -94,11 +61,11 @@ bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags)
         return false;
     bool impossible = m->policy->is_impossible && m->policy->is_impossible(m->mirror, entry->path);
     bool would_be_held = m->policy->holds_writes && (flags & O_EXCL) && m->policy->is_entity(entry->path) &&
-                         g_regex_match_simple("^\\.o[[:alnum:]]{6}$", suffix, 0, 0);
+                         suffix_is_patch_output(suffix);
     if (!impossible && !would_be_held)
         return false;
     g_autofree char *original = g_strndup(entry->path, (size_t)(suffix - entry->path)), *program = caller_program(req);
-    return (strcmp(suffix, ".new") == 0 || g_strcmp0(program, "patch") == 0) && mirror_exists(m->mirror, original);
+    return (strcmp(suffix, ".new") == 0 || program_is(program, PROGRAM_PATCH)) && mirror_exists(m->mirror, original);
 }
 
 void editor_refuse(fuse_req_t req, const struct entry *entry)
@@ -110,7 +77,7 @@ void editor_refuse(fuse_req_t req, const struct entry *entry)
 
 void editor_warn(struct mount *m, const struct entry *entry, int flags)
 {
-    if (!has_vim_flags(flags))
+    if (!opens_like_vim(flags))
         journal_error(m->errors, 0, entry->path,
                 "this file is kept in memory only: it is not listed, and is lost at unmount");
 }

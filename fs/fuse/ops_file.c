@@ -6,6 +6,7 @@
 #include "fs/fuse/editor.h"
 #include "fs/fuse/notices.h"
 #include "fs/fuse/notify.h"
+#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
@@ -131,12 +132,6 @@ void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 
 /* ---- create ---- */
 
-/* What editors and mkstemp(3) do. */
-static bool is_private(mode_t mode, int flags)
-{
-    return (flags & O_ACCMODE) == O_RDWR && (flags & O_EXCL) && (mode & 0777) == 0600;
-}
-
 static void create_temp(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, bool backup)
 {
     struct inode *i = entry_new_temp(req, parent, name, mode & ~fuse_req_ctx(req)->umask, backup);
@@ -164,12 +159,6 @@ static void reply_new(fuse_req_t req, struct inode *i, int flags, double timeout
 static bool is_action(struct mount *m, const struct entry *entry)
 {
     return entry->type == ENTRY_NODE && m->policy->created_empty(m->policy->ctx, entry->path);
-}
-
-/* A shell's redirection, or a copy; touch(1) opens otherwise. */
-static bool value_may_come(int flags)
-{
-    return flags & (O_TRUNC | O_APPEND | O_EXCL);
 }
 
 static void create_staged(fuse_req_t req, const struct entry *entry, int flags)
@@ -242,7 +231,7 @@ static void create_new(
     }
     if (copy_refuses_marker(req, entry, mode))
         return;
-    if (is_action(m, entry) ? value_may_come(flags) : must_be_staged(m, entry->path))
+    if (is_action(m, entry) ? !opens_like_touch(flags) : must_be_staged(m, entry->path))
         create_staged(req, entry, flags);
     else
         create_empty(req, entry, flags);
@@ -270,7 +259,7 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
         open_temp(req, entry->temp, flags, true);
     } else if (entry->exists) {
         open_existing(req, entry, flags);
-    } else if (entry->type == ENTRY_NODE && is_private(mode, flags)) {
+    } else if (entry->type == ENTRY_NODE && opens_like_mkstemp(mode, flags)) {
         create_temp(req, parent, name, mode, flags, /* backup= */ false);
     } else {
         create_new(req, parent, name, mode, flags, entry);

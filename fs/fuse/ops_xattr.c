@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/xattr.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 
 #define PREFIX "user.zk."
@@ -104,15 +105,13 @@ void op_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
     inode_unref(i);
 }
 
-/* cp -p, mv and sed -i try to give each file the ACL and the label of its original, and cp -a also our own attributes.
- * They go on without them. */
+/* Is it a copy of the original's ACL, label or attributes, which the program can do without? */
 static bool is_routine(fuse_req_t req, const char *name)
 {
-    static const char *const setters[] = {"setfattr", "setfacl", "chcon", NULL};
     if (!g_str_has_prefix(name, PREFIX) && !g_str_has_prefix(name, "system.") && !g_str_has_prefix(name, "security."))
         return false;
     g_autofree char *program = caller_program(req);
-    return !program || !g_strv_contains(setters, program);
+    return !program || !program_is(program, PROGRAM_ATTRIBUTE_SETTER);
 }
 
 /* All are read-only. Not EPERM: `mv` and `cp -p` from a disk that has kept them would complain of each one. */

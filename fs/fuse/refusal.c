@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/programs.h"
 #include "fs/tree/path.h"
 
 const char *refusal_words(int err)
@@ -93,10 +94,9 @@ void refuse_inode(fuse_req_t req, int err, struct inode *i, const char *why)
 
 void refusal_note_removal(fuse_req_t req, int err, const char *path, const char *why)
 {
-    static const char *const removers[] = {"rm", "rmdir", "unlink", NULL};
     struct mount *m = mount_of(req);
     g_autofree char *program = caller_program(req);
-    if (!program || !g_strv_contains(removers, program))
+    if (!program_is(program, PROGRAM_REMOVER))
         return;
     unsigned removal = g_str_hash(path) ^ (unsigned)fuse_req_ctx(req)->pid;
     if (atomic_exchange(&m->noted_removal, removal) != removal) /* rm looks a name up several times */

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
 
@@ -54,11 +55,11 @@ static bool names_whole_root(fuse_req_t req)
 static bool removes_root_in_name_order(fuse_req_t req)
 {
     g_autofree char *program = caller_program(req);
-    if (g_strcmp0(program, "rsync") == 0) { /* it runs in its destination */
+    if (program_is(program, PROGRAM_RSYNC)) {
         g_autofree char *directory = caller_directory(req);
         return directory && path_is_under(mount_of(req)->config.mountpoint, directory);
     }
-    return g_strcmp0(program, "rm") == 0 && names_whole_root(req);
+    return program_is(program, PROGRAM_RM) && names_whole_root(req);
 }
 
 static struct ban *ban_of(fuse_req_t req, struct process process)

@@ -8,6 +8,7 @@
 #include <sys/sysmacros.h>
 #include <termios.h>
 #include <unistd.h>
+#include "fs/fuse/programs.h"
 
 /* The major number of /dev/tty, /dev/console and /dev/ptmx. Opening them does not give the caller's terminal. */
 enum { ALIAS_MAJOR = 5 };
@@ -18,13 +19,6 @@ struct job {
     pid_t group, session, foreground;
     dev_t terminal;
 };
-
-bool tty_is_shell_name(const char *name)
-{
-    static const char *const shells[] = {
-            "ash", "bash", "csh", "dash", "fish", "ksh", "mksh", "sh", "tcsh", "zsh", NULL};
-    return g_strv_contains(shells, name);
-}
 
 /* To be freed; NULL if it cannot be read. */
 static char *read_proc(pid_t pid, const char *file)
@@ -61,7 +55,7 @@ static bool read_job(pid_t pid, struct job *ret)
 bool tty_process_is_shell(pid_t pid)
 {
     g_autofree char *name = read_proc(pid, "comm");
-    return name && tty_is_shell_name(g_strchomp(name));
+    return name && program_is(g_strchomp(name), PROGRAM_SHELL);
 }
 
 bool tty_process_is_in_foreground(pid_t pid)

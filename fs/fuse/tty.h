@@ -41,5 +41,3 @@ enum tty_use tty_current_use(const struct tty *t, int fd);
 bool tty_process_is_shell(pid_t pid);
 /* Returns false only if the process, which must be waiting for a request, is known to be in a background job. */
 bool tty_process_is_in_foreground(pid_t pid);
-/* Returns whether this is the name of a shell's program. */
-bool tty_is_shell_name(const char *name);

@@ -1,0 +1,117 @@
+#include "fs/fuse/programs.h"
+
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <glib.h>
+#include <string.h>
+#include "fs/tree/path.h"
+
+#define PATTERNS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+static const char *const *const program_names[] = {
+        /* To save a file, vim reads it again for its backup, which must not hide another client's change (editor.c).
+         * After a failed write it writes that backup back (aftermath.c). It prints the file's name without a newline,
+         * so a prompt has to begin with one (prompts.c). */
+        [PROGRAM_VIM] = PATTERNS("*vim*", "vi"),
+        /* patch writes its result beside the file, and then renames it. The cluster must not get that file
+         * (editor.c). */
+        [PROGRAM_PATCH] = PATTERNS("patch"),
+        /* A copied delete marker must start no deletion. A marker is shown without the owner's write bit, and a copy
+         * keeps that mode. But unless root runs them, tar and `cp -a` add the bit while they work, and
+         * `rsync --inplace` always does. Only their names then give them away (copy.c). */
+        [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync"),
+        /* A recursive removal normally meets a permanent node first, which stops it. `rsync --delete` sorts the names,
+         * so it does not. It runs in its destination, and is recognized by that (removal.c). */
+        [PROGRAM_RSYNC] = PATTERNS("rsync"),
+        /* A shell sorts the names of `rm -r *` too, so rm is recognized by its arguments (removal.c). */
+        [PROGRAM_RM] = PATTERNS("rm"),
+        /* If the lookup before a removal fails, the kernel sends no removal. For these programs, the lookup therefore
+         * logs the reason (refusal.c). */
+        [PROGRAM_REMOVER] = PATTERNS("rm", "rmdir", "unlink"),
+        /* `mkdir -p MARKER/x` reports a failure although it has created the marker, which starts the deletion
+         * (aftermath.c). */
+        [PROGRAM_MKDIR] = PATTERNS("mkdir"),
+        /* cp -p, mv and sed -i try to copy extended attributes, and go on without them. Only the user of one of these
+         * programs wants to hear why that fails (ops_xattr.c). */
+        [PROGRAM_ATTRIBUTE_SETTER] = PATTERNS("setfattr", "setfacl", "chcon"),
+        /* A shell at its prompt sets the same terminal flags as a full-screen program, but a line may be written over
+         * it (tty.c). */
+        [PROGRAM_SHELL] = PATTERNS("ash", "bash", "csh", "dash", "fish", "ksh", "mksh", "sh", "tcsh", "zsh"),
+};
+
+static bool matches_any(const char *name, const char *const *patterns)
+{
+    for (; *patterns; patterns++)
+        if (fnmatch(*patterns, name, 0) == 0)
+            return true;
+    return false;
+}
+
+bool program_is(const char *name, enum program_kind kind)
+{
+    return name && matches_any(name, program_names[kind]);
+}
+
+/* ---- flags and modes ---- */
+
+/* vim creates its swap, backup and probe files in this way, which tells them from a user's file of the same name. */
+bool opens_like_vim(int flags)
+{
+    return (flags & O_EXCL) && (flags & O_NOFOLLOW);
+}
+
+/* sed -i, rsync and many editors write such a file, and then rename it. It must not become a znode before that. */
+bool opens_like_mkstemp(mode_t mode, int flags)
+{
+    return (flags & O_ACCMODE) == O_RDWR && (flags & O_EXCL) && (mode & 0777) == 0600;
+}
+
+/* touch writes nothing. A shell's redirection and a copy may write a value, and each uses one of these flags. */
+bool opens_like_touch(int flags)
+{
+    return !(flags & (O_TRUNC | O_APPEND | O_EXCL));
+}
+
+/* mkdir, touch and shells ask for all write bits, but a copy has the mode of its source. */
+bool mode_may_be_copied(mode_t mode)
+{
+    return (mode & 0222) != 0222;
+}
+
+/* ---- names ---- */
+
+/* To see whether it can replace a file, vim tries to create 4913, 5036 and so on beside it. If that fails, it
+ * overwrites the file, which is what a znode needs. */
+bool name_is_vim_probe(const char *name)
+{
+    enum { FIRST = 4913, STEP = 123, LAST = FIRST + 100 * STEP };
+    int32_t n;
+    return path_number(name, &n) && n >= FIRST && n <= LAST && (n - FIRST) % STEP == 0;
+}
+
+/* These are the swap, lock, auto-save and backup files of vim, Kate, Emacs and JetBrains, and any backup of `.data`. */
+bool name_is_editor_file(const char *name)
+{
+    return matches_any(name, PATTERNS(".*.sw[a-x]", ".sw[a-x]", ".*.kate-swp", "#*#", ".#*", "*.~[0-9]*~", ".data[.~]*",
+                                     "*___jb_old___", "*___jb_bak___"));
+}
+
+/* GTK, JetBrains and VS Code do not open these files like mkstemp(3), so only the name tells. */
+bool name_is_staging_file(const char *name)
+{
+    return matches_any(name, PATTERNS(".goutputstream-*", "*___jb_tmp___", "*.vsctmp"));
+}
+
+/* Editors, patch and `sed -i` add these. They are also valid in the name of a topic or a user. */
+const char *name_backup_suffix(const char *name)
+{
+    static const char *const suffixes[] = {"~", ".bak", ".backup", ".orig", ".rej", ".save", ".swp", ".tmp", NULL};
+    const char *suffix = strrchr(name, g_str_has_suffix(name, "~") ? '~' : '.');
+    return suffix && suffix != name && g_strv_contains(suffixes, suffix) ? suffix : NULL;
+}
+
+/* GNU patch names its result FILE.oXXXXXX. */
+bool suffix_is_patch_output(const char *suffix)
+{
+    return g_regex_match_simple("^\\.o[[:alnum:]]{6}$", suffix, 0, 0);
+}
