@@ -76,7 +76,7 @@ static void warn_after_pause(void *bare_topics, GPtrArray *unused)
 static bool is_followed(const struct bare_topics *b, const struct request *r)
 {
     const char *path = r->new_path ? r->new_path : r->path;
-    return b && !r->in_state && path_is_under(path, TOPICS);
+    return b && r->context != CONTEXT_STATE && path_is_under(path, TOPICS);
 }
 
 void bare_topics_begin_write(struct bare_topics *b, const struct request *r)

@@ -294,7 +294,7 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
     }
     /* The tree has been refreshed, so a retry would pass this check. Later writes to the open file must fail too. */
-    plan->final = !bytes_equal(u->node.shown, u->node.now);
+    plan->refusal = bytes_equal(u->node.shown, u->node.now) ? REFUSAL_PLAIN : REFUSAL_FINAL;
 }
 
 static void review(const struct admin *a, void *state, struct plan *plan)

@@ -181,7 +181,7 @@ static void refuse_stale_value(const struct entity_update *u, struct plan *plan)
         plan_refuse(plan, EBUSY,
                 "another client has changed %s since the last poll: read the file again. To set the old value: %s", key,
                 command);
-        plan->final = true; /* the tree has been refreshed, so a retry would pass this check */
+        plan->refusal = REFUSAL_FINAL; /* the tree has been refreshed, so a retry would pass this check */
         return;
     }
 }

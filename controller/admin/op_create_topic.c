@@ -199,7 +199,7 @@ static void check_for_znodes(const struct admin *a, void *state, struct plan *pl
  * access. */
 static bool is_copy(const struct request *r)
 {
-    return r && (r->copy || (r->type == REQ_MKDIR && r->mode != 0777));
+    return r && (r->context == CONTEXT_COPY || (r->type == REQ_MKDIR && r->mode != 0777));
 }
 
 /* Kafka creates config/topics/T for every topic. A copied tree brings its own file, which `cp -n` would not write over

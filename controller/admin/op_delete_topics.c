@@ -175,7 +175,7 @@ static void resolve(const struct admin *a, struct deletion *d, struct plan *plan
         return;
     d->state = FAILED;
     if (d->topic) { /* the error is not ESTALE, because the kernel would then repeat the call */
-        plan->final = true;
+        plan->refusal = REFUSAL_FINAL;
         outcome_failed(a, plan, EBUSY,
                 "topic %s was not deleted: it is a new topic, not the one that the mount showed. To delete it, repeat "
                 "the command",

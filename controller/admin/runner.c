@@ -68,7 +68,8 @@ static void run(const struct admin *a, const struct operation *type, void *op, s
     type->undo(a, op, plan);
     if (run_step(way->execute, a, op, plan))
         return;
-    plan->final |= record->applied || record->in_doubt;
+    if (record->applied || record->in_doubt)
+        plan->refusal = REFUSAL_FINAL;
     if (record->contradicted || (record->applied && !record->in_doubt)) {
         record_forget_undo(record);
         if (record->applied)

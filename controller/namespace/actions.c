@@ -238,7 +238,7 @@ static void plan_value(const struct actions *a, const struct request *r, struct 
     if (ret->type == PLAN_TXN && strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
         g_autoptr(GArray) entries = reassignment_entries(stored);
         staged_follow_moves(a->admin.mirror, entries, ret);
-        if (a->admin.mover && !r->copy) { /* A backup is restored as it is, with its throttles. */
+        if (a->admin.mover && r->context != CONTEXT_COPY) { /* A backup is restored as it is, with its throttles. */
             mover_begin_write(a->admin.mover, ret);
             mover_take_over(&a->admin, entries, /* is_trial= */ false, ret);
         }
@@ -454,14 +454,15 @@ static void plan_judged(const struct actions *a, const struct request *r, struct
             plan_write(a, r, ret);
     } else if (r->value) {
         plan_write(a, r, ret);
-    } else if (!(r->temporary && plan_entity_removal(&a->admin, r, ret)) && !plan_admin_removal(a, r, ret)) {
+    } else if (!(r->context == CONTEXT_TEMPORARY && plan_entity_removal(&a->admin, r, ret)) &&
+               !plan_admin_removal(a, r, ret)) {
         plan_default(a->admin.mirror, r, ret);
     }
 }
 
 static void plan_request(const struct actions *a, const struct request *request, struct plan *ret)
 {
-    if ((request->copy && plan_copied(a, request, ret)) || plan_always(a, request, ret))
+    if ((request->context == CONTEXT_COPY && plan_copied(a, request, ret)) || plan_always(a, request, ret))
         return;
     if (request->raw)
         plan_raw(a, request, ret);
@@ -504,7 +505,7 @@ void actions_plan_reviewed(
     writing.admin = write_begin(&shared->admin, &write, request, review);
     *ret = (struct plan){0};
     bare_topics_begin_write(a->admin.bare_topics, request);
-    if (request->in_state)
+    if (request->context == CONTEXT_STATE)
         plan_state_write(a, request, ret);
     else
         plan_for_source(a, request, ret);

@@ -137,7 +137,7 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (is_operation)
         admin_reassign(a, entries, ret);
-    else if (!a->write->request->copy) /* A backup is restored as it is. */
+    else if (a->write->request->context != CONTEXT_COPY) /* A backup is restored as it is. */
         return admin_refuse_cordoned(a, entries, NULL, ret);
     return is_operation;
 }
@@ -179,11 +179,13 @@ bool plan_admin_document(const struct actions *a, const struct request *r, const
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
-    const struct alter_config op = {
-            .path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE, .temporary = r->temporary};
+    const struct alter_config op = {.path = r->path,
+            .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE,
+            .temporary = r->context == CONTEXT_TEMPORARY};
     struct acl_resource resource;
     if (acl_resource_of(r->path, &resource))
-        admin_alter_acls(a, &(struct alter_acls){resource, .replace = true, .temporary = r->temporary}, ret);
+        admin_alter_acls(
+                a, &(struct alter_acls){resource, .replace = true, .temporary = r->context == CONTEXT_TEMPORARY}, ret);
     else if (kafka_format(NULL, r->path) == FORMAT_CONFIG &&
              config_entity_parse(&a->dialect, r->path + strlen("/config/"), &e, NULL) == 0)
         admin_alter_config(a, &op, ret);

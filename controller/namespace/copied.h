@@ -1,5 +1,5 @@
 #pragma once
-/* What a program that copies a tree (request.copy) writes to a node that the cluster keeps by itself. For actions.c. */
+/* What a program that copies a tree (CONTEXT_COPY) writes to a node that the cluster keeps by itself. For actions.c. */
 #include "controller/namespace/actions.h"
 
 /* The value is left out, and the request succeeds. False: it is a request like any other. */

@@ -100,8 +100,9 @@ static void plan_next_value(
     }
     /* A program that copies a topic may make the directories of its partitions first. They have been placed by then,
      * and now the copied assignment follows. Where it differs, it becomes a reassignment. */
-    g_autoptr(GArray) moves = old && r->copy && !admin_facts(&a->admin).polled ? topic_value_take_moves(topic, old, doc)
-                                                                               : reassignment_list_new();
+    g_autoptr(GArray) moves = old && r->context == CONTEXT_COPY && !admin_facts(&a->admin).polled
+                                      ? topic_value_take_moves(topic, old, doc)
+                                      : reassignment_list_new();
     g_autoptr(Bytes) text = moves->len > 0 ? document_print(doc) : bytes_ref(stored);
     int err = old ? topic_value_next(&a->admin, topic, old, doc, text, &value, &why)
                   : topic_value_first(&a->admin, topic, doc, text, &value, &why);
@@ -264,10 +265,10 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
     if (old && lookup_topic_is_marked(a->admin.mirror, topic))
         plan_refuse(ret, EBUSY, "topic %s is being deleted", topic);
     else if (old && path_number(path_name(r->path), &number)) {
-        bool made = r->copy && plan_copied_directory(a, r, old, number, ret);
+        bool made = r->context == CONTEXT_COPY && plan_copied_directory(a, r, old, number, ret);
         if (!made && !refuse_number(old, topic, number, ret))
             plan_grown(a, r, topic_path, stored, &stat, old, ret);
-        if (!made && r->copy && ret->type == PLAN_REFUSE) /* there are no brokers to place it on */
+        if (!made && r->context == CONTEXT_COPY && ret->type == PLAN_REFUSE) /* there are no brokers to place it on */
             plan_copied_directory(a, r, old, number, ret);
     }
     bytes_unref(stored);

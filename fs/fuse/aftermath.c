@@ -61,7 +61,7 @@ void aftermath_held(const struct edit *e)
 
 bool aftermath_restores_held(const struct edit *e)
 {
-    return !e->dry_run && take(e->mount, &e->mount->held, e->pid, target_of(e), e->value);
+    return !e->request.dry_run && take(e->mount, &e->mount->held, e->pid, target_of(e), e->value);
 }
 
 void aftermath_marker_made(const struct edit *e)

@@ -9,7 +9,7 @@
  *     get EEXIST.
  *   - tar removes a file that it could not create, and creates it again. Then the removal does nothing, and the
  *     creation succeeds.
- *   - The policy is told that a value is a copy (request.copy), and keeps the cluster's own.
+ *   - The policy is told that a value is a copy (CONTEXT_COPY), and keeps the cluster's own.
  *
  * Before mkdir(2) and an exclusive open(2) the kernel looks the name up, and goes no further if it is there. This
  * request is the same as stat(2) causes, so only the process itself can tell them apart (caller.h).

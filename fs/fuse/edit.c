@@ -16,7 +16,8 @@
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
 #define MAX_ROUNDS 100
 
-static void plan_edit(struct edit *e);
+static void committed(struct txn *txn, void *arg);
+static void command_answered(void *arg, int err);
 
 struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
 {
@@ -26,7 +27,7 @@ struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, 
     e->type = type;
     e->path = g_strdup(path);
     e->finish = finish;
-    e->user = fuse_req_ctx(req)->uid;
+    e->request.user = fuse_req_ctx(req)->uid;
     e->pid = fuse_req_ctx(req)->pid;
     e->requester = notices_requester(e->mount->config.notices);
     e->change = notices_begin_change(e->mount->config.notices);
@@ -39,7 +40,7 @@ void edit_free(struct edit *e)
     g_free(e->path);
     g_free(e->new_path);
     g_free(e->result_path);
-    g_free(e->warning);
+    plan_clear(&e->plan);
     bytes_unref(e->value);
     bytes_unref(e->patched);
     inode_unref(e->inode);
@@ -56,82 +57,320 @@ void edit_reply_err(struct edit *e, int err)
     edit_free(e);
 }
 
-/* ---- reply ---- */
+/* ---- deciding ---- */
 
-static void release_edit(struct mount *m)
+/* The path that a line is about. For a rename that is the target, unless the plan refuses the source. */
+static const char *subject(const struct edit *e)
 {
-    pthread_mutex_lock(&m->lock);
-    g_assert(m->edits > 0);
-    m->edits--;
-    pthread_cond_broadcast(&m->changed);
-    pthread_mutex_unlock(&m->lock);
+    bool blames_source = e->plan.type == PLAN_REFUSE && e->plan.of_source && e->plan.reason;
+    return e->new_path && !blames_source ? e->new_path : e->path;
 }
+
+static void log_warnings(const struct edit *e)
+{
+    if (!e->plan.reason)
+        return;
+    g_auto(GStrv) lines = g_strsplit(e->plan.reason, "\n", -1);
+    for (char **line = lines; *line; line++)
+        journal_error(e->mount->errors, 0, subject(e), "%s", *line);
+}
+
+/* The cluster can make a directory before a copy gets to it, which is no failure of the copy. */
+static bool is_harmless(const struct edit *e, int err)
+{
+    return err == 0 || (err == EEXIST && e->type == REQ_MKDIR && e->request.context == CONTEXT_COPY);
+}
+
+/* For an outcome whose reason has been logged already. */
+static enum edit_state decide_quietly(struct edit *e, int err)
+{
+    e->err = is_harmless(e, err) ? 0 : err;
+    return EDIT_DECIDED;
+}
+
+/* Each failure gets one line in `.state/errors`. If `why` is NULL, that has the general words for the errno. */
+static enum edit_state decide(struct edit *e, int err, const char *why)
+{
+    if (why || !is_harmless(e, err))
+        journal_error(e->mount->errors, err, subject(e), "%s", why ? why : refusal_words(err));
+    return decide_quietly(e, err);
+}
+
+/* ---- planning: what does the request mean for the tree as it is now? ---- */
+
+/* Makes `patched` from the node's data. 0 or an errno. */
+static int make_patched(struct edit *e, const struct bytes *data)
+{
+    size_t old = data ? data->len : 0, add = e->value ? e->value->len : 0, len;
+    uint64_t offset = e->offset < 0 ? old : (uint64_t)e->offset;
+    if (offset > ZNODE_MAX_DATA || add > ZNODE_MAX_DATA - offset)
+        return EFBIG;
+    len = e->extent == EXTENT_TRUNCATION ? offset : MAX(old, offset + add);
+    g_autofree char *text = g_malloc0(len + 1);
+    if (data)
+        memcpy(text, data->data, MIN(old, len));
+    if (e->value)
+        memcpy(text + offset, e->value->data, add);
+    bytes_unref(e->patched);
+    e->patched = bytes_new(text, len);
+    return 0;
+}
+
+static bool depends_on_node(const struct edit *e)
+{
+    return e->creation != CREATION_AS_TYPE_SAYS || e->extent != EXTENT_WHOLE || e->node;
+}
+
+/* Looks at the node, where the request depends on it. 0 or an errno. */
+static int look(struct edit *e)
+{
+    if (!depends_on_node(e))
+        return 0;
+    struct mirror *mirror = e->mount->mirror;
+    struct bytes *data = NULL;
+    mirror_rdlock(mirror);
+    struct znode *n = mirror_find_shown(mirror, e->path);
+    g_autofree char *parent = n ? NULL : path_parent(e->path);
+    bool parent_exists = n || mirror_find(mirror, parent);
+    if (n) {
+        data = bytes_ref(znode_data(n));
+        e->seen = *znode_stat(n);
+    }
+    mirror_unlock(mirror);
+    int err = 0;
+    if (e->node && n != e->node)
+        err = ESTALE;
+    else if (!n && (!parent_exists || e->creation == CREATION_AS_TYPE_SAYS))
+        err = ENOENT;
+    else if (n && e->creation == CREATION_EXCLUSIVE)
+        err = EEXIST;
+    else if (e->creation != CREATION_AS_TYPE_SAYS)
+        e->type = n ? REQ_SET : REQ_CREATE;
+    if (err == 0 && e->extent != EXTENT_WHOLE)
+        err = make_patched(e, data);
+    bytes_unref(data);
+    return err;
+}
+
+bool edit_can_ask(const struct mount *m, pid_t pid)
+{
+    return m->config.terminal && process_is_in_foreground(pid, terminal_session(m->config.terminal));
+}
+
+static void complete_request(struct edit *e)
+{
+    const struct mount *m = e->mount;
+    const struct handle *h = e->handle;
+    struct request *r = &e->request;
+    bool is_patched = e->extent != EXTENT_WHOLE;
+    r->type = e->type;
+    r->path = e->path;
+    r->new_path = e->new_path;
+    r->value = is_patched ? e->patched : e->value;
+    r->seen = (is_patched || e->node) && e->type == REQ_SET ? &e->seen : NULL;
+    r->raw = m->raw;
+    r->selection = h ? h->selection : SELECTION_NONE;
+    r->follows_lines = h && h->applied_lines;
+    r->appends = h && (h->flags & O_APPEND);
+    r->can_ask = e->call != CALL_LAST_CLOSE && !e->has_left_foreground && edit_can_ask(m, e->pid);
+    r->agreed = e->agreed;
+    r->interrupted = r->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req));
+    r->by_owner = r->user == 0 || r->user == m->config.uid;
+}
+
+static void ask_policy(struct edit *e)
+{
+    struct mount *m = e->mount;
+    struct plan *plan = &e->plan;
+    g_autoptr(Bytes) shown = NULL;
+    bool may_be_stale = e->handle && store_is_polled(m->config.store);
+    if (may_be_stale && aftermath_restores_stale(e)) {
+        plan_refuse(
+                plan, EBUSY, "another client has changed this file, so its old value was not restored: read it again");
+        plan->refusal = REFUSAL_FINAL;
+        return;
+    }
+    if (aftermath_restores_held(e)) {
+        plan->type = PLAN_NOTHING;
+        return;
+    }
+    if (may_be_stale)
+        mirror_get(m->mirror, e->path, &shown, NULL);
+    complete_request(e);
+    m->policy->plan(m->policy->ctx, &e->request, plan);
+    if (plan->type == PLAN_REFUSE && plan->refusal != REFUSAL_PLAIN && plan->err == EBUSY)
+        aftermath_stale(e, shown);
+    if (plan->type == PLAN_REFUSE && plan->refusal == REFUSAL_HELD)
+        aftermath_held(e);
+    if (e->handle && plan->selection > e->handle->selection)
+        e->handle->selection = plan->selection;
+}
+
+/* A delete marker goes when its deletion is done. A write that comes after that must not ask for another one. */
+static bool writes_to_gone_marker(const struct edit *e, int err)
+{
+    const struct policy *policy = e->mount->policy;
+    bool is_gone = err == ESTALE || (err == 0 && e->type == REQ_CREATE);
+    return is_gone && e->extent != EXTENT_WHOLE && policy->is_request && policy->is_request(policy->ctx, e->path);
+}
+
+static enum edit_state make_plan(struct edit *e)
+{
+    struct plan *plan = &e->plan;
+    e->rounds++;
+    int err = look(e);
+    if (writes_to_gone_marker(e, err))
+        return decide(e, 0, NULL);
+    if (err != 0)
+        return decide(e, err, err == EFBIG ? TOO_LARGE : NULL);
+    ask_policy(e);
+    if (plan->type == PLAN_REFUSE) {
+        if (plan->refusal != REFUSAL_PLAIN && e->handle)
+            e->handle->failed = plan->err;
+        return decide(e, plan->err, plan->reason);
+    }
+    if (e->request.dry_run)
+        return decide(e, 0, NULL);
+    if (plan->type == PLAN_TXN) /* Its warnings wait for the commit. */
+        return EDIT_AWAITS_STORE;
+    log_warnings(e);
+    if (plan->type == PLAN_NOTHING)
+        return decide(e, 0, NULL);
+    completions_run(&plan->completions, TXN_NOT_COMMITTED);
+    return plan->type == PLAN_COMMAND ? EDIT_AWAITS_COMMAND : EDIT_AWAITS_ANSWER;
+}
+
+bool edit_plan_blocks(const struct mount *m, const char *path)
+{
+    const struct policy *policy = m->policy;
+    return path && policy->plan_blocks &&
+           (policy->plan_blocks(policy->ctx, path) || policy_plans_state(m->policy, path));
+}
+
+/* ---- the state machine ---- */
 
 static void begin_step(struct edit *e, unsigned step)
 {
     g_clear_pointer(&e->result_path, g_free);
-    e->step = step;
     e->rounds = 0;
-    e->explained = false;
-    e->arrived_ms = monotonic_ms();
+    e->request.step = step;
+    e->request.arrived_ms = monotonic_ms();
 }
 
-/* The path that a reason is about. */
-static const char *subject(const struct edit *e, bool of_source)
+static void send_to_store(struct edit *e)
 {
-    return e->new_path && !of_source ? e->new_path : e->path;
+    struct txn *txn = g_steal_pointer(&e->plan.txn);
+    txn->origin = TXN_CLIENT;
+    txn->gen = e->gen;
+    txn->done = committed;
+    txn->arg = e;
+    store_submit(e->mount->config.store, txn);
 }
 
-static void explain_failure(struct edit *e, int err, bool of_source, const char *why)
+/* Ends a step that has its outcome. Returns true if another one follows. */
+static bool end_step(struct edit *e)
 {
-    journal_error(e->mount->errors, err, subject(e, of_source), "%s", why);
-    e->explained = true;
-}
-
-/* Hands the outcome to `finish`. True: that has submitted the edit again, or it has another step, and the caller goes
- * on with it. (Within `finish` it would nest: a write may be a million lines with nothing to do.) */
-static bool conclude(struct edit *e, int err)
-{
-    struct mount *m = e->mount;
-    bool again = false;
-    if (err == EEXIST && e->type == REQ_MKDIR && e->copy) /* the cluster was quicker than the copy */
-        err = 0;
-    if (err != 0 && !e->explained)
-        explain_failure(e, err, /* of_source= */ false, refusal_words(err));
+    completions_run(&e->plan.completions, TXN_NOT_COMMITTED); /* Those of a transaction have run. */
     if (e->agreed)
-        prompts_end(m->prompts, e);
-    if (err == 0 && e->more) {
-        begin_step(e, e->step + 1);
+        prompts_end(e->mount->prompts, e);
+    if (e->err == 0 && e->plan.more) {
+        begin_step(e, e->request.step + 1);
         return true;
     }
-    if (err == 0 && !e->result_path && e->path)
+    if (e->err == 0 && !e->result_path)
         e->result_path = g_strdup(e->path);
-    e->again = &again;
-    snapshots_expire(m);
-    e->finish(e, err);
-    if (again)
-        e->again = NULL;
-    else
-        release_edit(m);
-    return again;
+    snapshots_expire(e->mount);
+    if (!e->next || !e->next(e, e->err))
+        return false;
+    begin_step(e, 0);
+    return true;
 }
 
-/* ---- submit ---- */
+static void count_edit(struct mount *m, int difference)
+{
+    pthread_mutex_lock(&m->lock);
+    m->edits += difference;
+    g_assert(m->edits >= 0);
+    if (difference < 0)
+        pthread_cond_broadcast(&m->changed);
+    pthread_mutex_unlock(&m->lock);
+}
+
+/* Takes the edit from the state `from` to `state`, and on until it waits or has finished. Each `return` gives it to
+ * another thread or frees it, so the caller must not use it afterwards. This is a loop because one write can have a
+ * million lines that need no transaction. */
+static void advance(struct edit *e, enum edit_state from, enum edit_state state)
+{
+    struct mount *m = e->mount;
+    WORK_FOR(e->requester);
+    g_assert(e->state == from);
+    for (;;) {
+        e->state = state;
+        switch (state) {
+        case EDIT_NEW:
+            g_assert_not_reached();
+        case EDIT_READY: {
+            plan_clear(&e->plan);
+            bool is_on_planner = from == EDIT_AWAITS_PLANNER;
+            bool must_move = !is_on_planner && (edit_plan_blocks(m, e->path) || edit_plan_blocks(m, e->new_path));
+            state = must_move ? EDIT_AWAITS_PLANNER : EDIT_PLANNING;
+            break;
+        }
+        case EDIT_AWAITS_PLANNER: {
+            int err = worker_add(m->planner, e);
+            if (err == 0)
+                return;
+            state = decide(e, err, "cannot start a thread");
+            break;
+        }
+        case EDIT_PLANNING:
+            state = make_plan(e);
+            break;
+        case EDIT_AWAITS_STORE:
+            send_to_store(e);
+            return;
+        case EDIT_AWAITS_COMMAND:
+            e->errors_end = journal_end(m->errors);
+            e->plan.command(e->plan.command_ctx, e->path, e->gen, command_answered, e);
+            return;
+        case EDIT_AWAITS_ANSWER:
+            prompts_add(m->prompts, e, g_steal_pointer(&e->plan.prompt));
+            return;
+        case EDIT_DECIDED:
+            if (end_step(e)) {
+                state = EDIT_READY;
+                break;
+            }
+            e->finish(e, e->err);
+            count_edit(m, -1);
+            return;
+        }
+    }
+}
+
+/* ---- what wakes an edit ---- */
+
+void edit_submit(struct edit *e)
+{
+    g_assert(e->path || e->new_path);
+    count_edit(e->mount, 1);
+    begin_step(e, 0);
+    advance(e, EDIT_NEW, EDIT_READY);
+}
+
+void edits_plan(void *unused, GPtrArray *edits)
+{
+    for (guint i = 0; i < edits->len; i++)
+        advance(edits->pdata[i], EDIT_AWAITS_PLANNER, EDIT_PLANNING);
+}
 
 static bool may_plan_again(const struct edit *e, int rc)
 {
     if (e->rounds >= MAX_ROUNDS)
         return false;
     if (rc == ZBADVERSION || rc == ZNODEEXISTS || rc == ZNONODE)
-        return e->plan_again || e->set_or_create || e->patch || e->node;
-    return e->plan_again && (rc == ZNOTEMPTY || rc == ZNOCHILDRENFOREPHEMERALS);
-}
-
-static void log_warnings(const struct edit *e, const char *text)
-{
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    for (char **line = lines; *line; line++)
-        journal_error(e->mount->errors, 0, subject(e, false), "%s", *line);
+        return e->plan.plan_again || depends_on_node(e);
+    return e->plan.plan_again && (rc == ZNOTEMPTY || rc == ZNOCHILDRENFOREPHEMERALS);
 }
 
 static const char *failure_words(int rc)
@@ -154,279 +393,49 @@ static const char *failure_words(int rc)
     }
 }
 
+static enum edit_state after_commit(struct edit *e, int rc, bool in_doubt)
+{
+    enum txn_fate failure = in_doubt ? TXN_IN_DOUBT : TXN_NOT_COMMITTED;
+    completions_run(&e->plan.completions, rc == ZOK ? TXN_COMMITTED : failure);
+    if (rc == ZOK) {
+        log_warnings(e);
+        return decide(e, 0, NULL);
+    }
+    if (may_plan_again(e, rc))
+        return EDIT_READY;
+    if (!in_doubt)
+        return decide(e, zerr_errno(rc), failure_words(rc));
+    if (e->handle)
+        e->handle->failed = zerr_errno(rc);
+    return decide(e, zerr_errno(rc), "ZooKeeper is unreachable, and the outcome is unknown");
+}
+
 static void committed(struct txn *txn, void *arg)
 {
     struct edit *e = arg;
     WORK_FOR(e->requester);
-    int rc = e->carried_out ? ZOK : txn->rc;
+    int rc = e->plan.carried_out ? ZOK : txn->rc;
     bool in_doubt = txn->in_doubt;
-    if (rc == ZOK && e->result_op < txn->n_ops) {
-        const struct op *op = &txn->ops[e->result_op];
+    if (rc == ZOK && e->plan.result_op < txn->n_ops) {
+        const struct op *op = &txn->ops[e->plan.result_op];
         e->result_path = g_strdup(op->result_path ? op->result_path : op->path);
     }
     txn_free(txn);
-    completions_run(&e->completions, rc == ZOK ? TXN_COMMITTED : in_doubt ? TXN_IN_DOUBT : TXN_NOT_COMMITTED);
-    if (rc != ZOK && may_plan_again(e, rc)) {
-        plan_edit(e);
-        return;
-    }
-    if (rc != ZOK && in_doubt && e->handle)
-        e->handle->failed = zerr_errno(rc);
-    const char *words =
-            rc != ZOK && in_doubt ? "ZooKeeper is unreachable, and the outcome is unknown" : failure_words(rc);
-    if (words)
-        explain_failure(e, zerr_errno(rc), /* of_source= */ false, words);
-    else if (rc == ZOK && e->warning)
-        log_warnings(e, e->warning);
-    if (conclude(e, rc == ZOK ? 0 : zerr_errno(rc)))
-        plan_edit(e);
-}
-
-const struct edit *edit_of_commit(const struct commit *c)
-{
-    return c->txn && c->txn->done == committed ? c->txn->arg : NULL;
-}
-
-static void submit(struct edit *e, struct plan *plan)
-{
-    struct txn *txn = plan->txn;
-    plan->txn = NULL;
-    e->plan_again = plan->plan_again;
-    e->result_op = plan->result_op;
-    g_free(e->warning);
-    e->warning = g_steal_pointer(&plan->reason);
-    e->completions = g_steal_pointer(&plan->completions);
-    e->carried_out = plan->carried_out;
-    txn->origin = TXN_CLIENT;
-    txn->gen = e->gen;
-    txn->done = committed;
-    txn->arg = e;
-    store_submit(e->mount->config.store, txn);
+    advance(e, EDIT_AWAITS_STORE, after_commit(e, rc, in_doubt));
 }
 
 static void command_answered(void *arg, int err)
 {
     struct edit *e = arg;
     WORK_FOR(e->requester);
-    e->explained = journal_end(e->mount->errors) != e->errors_end; /* a command writes its own reason */
-    if (conclude(e, err))
-        plan_edit(e);
-}
-
-/* ---- plan: what does the request mean for the tree as it is now? ---- */
-
-/* Makes `patched` from the node's data. 0 or an errno. */
-static int make_patched(struct edit *e, const struct bytes *data)
-{
-    size_t old = data ? data->len : 0, add = e->value ? e->value->len : 0, len;
-    uint64_t offset = e->offset < 0 ? old : (uint64_t)e->offset;
-    if (offset > ZNODE_MAX_DATA || add > ZNODE_MAX_DATA - offset)
-        return EFBIG;
-    len = e->truncate ? offset : MAX(old, offset + add);
-    g_autofree char *text = g_malloc0(len + 1);
-    if (data)
-        memcpy(text, data->data, MIN(old, len));
-    if (e->value)
-        memcpy(text + offset, e->value->data, add);
-    bytes_unref(e->patched);
-    e->patched = bytes_new(text, len);
-    return 0;
-}
-
-/* Looks at the node, where the request depends on it. 0 or an errno. */
-static int look(struct edit *e)
-{
-    if (!e->set_or_create && !e->patch && !e->node)
-        return 0;
-    struct mirror *mirror = e->mount->mirror;
-    struct bytes *data = NULL;
-    mirror_rdlock(mirror);
-    struct znode *n = mirror_find_shown(mirror, e->path);
-    g_autofree char *parent = n ? NULL : path_parent(e->path);
-    bool parent_exists = n || mirror_find(mirror, parent);
-    if (n) {
-        data = bytes_ref(znode_data(n));
-        e->seen = *znode_stat(n);
-    }
-    mirror_unlock(mirror);
-    int err = 0;
-    if (e->node && n != e->node)
-        err = ESTALE;
-    else if (!n && (!parent_exists || !e->set_or_create))
-        err = ENOENT;
-    else if (n && e->exclusive)
-        err = EEXIST;
-    else if (e->set_or_create)
-        e->type = n ? REQ_SET : REQ_CREATE;
-    if (err == 0 && e->patch)
-        err = make_patched(e, data);
-    bytes_unref(data);
-    return err;
-}
-
-static void ask_policy(struct edit *e, const struct request *request, struct plan *plan)
-{
-    struct mount *m = e->mount;
-    struct bytes *shown = NULL;
-    bool may_be_stale = e->handle && store_is_polled(m->config.store);
-    if (may_be_stale && aftermath_restores_stale(e)) {
-        plan_refuse(
-                plan, EBUSY, "another client has changed this file, so its old value was not restored: read it again");
-        plan->final = true;
-        return;
-    }
-    if (aftermath_restores_held(e)) {
-        plan->type = PLAN_NOTHING;
-        return;
-    }
-    if (may_be_stale)
-        mirror_get(m->mirror, e->path, &shown, NULL);
-    m->policy->plan(m->policy->ctx, request, plan);
-    if (plan->type == PLAN_REFUSE && plan->final && plan->err == EBUSY)
-        aftermath_stale(e, shown);
-    if (plan->held && plan->type == PLAN_REFUSE)
-        aftermath_held(e);
-    e->more = plan->more;
-    if (e->handle && plan->selection > e->handle->selection)
-        e->handle->selection = plan->selection;
-    e->changes = plan->type == PLAN_TXN;
-    bytes_unref(shown);
-}
-
-/* Plans, and submits or concludes. True: the edit has been submitted again. */
-static bool plan_once(struct edit *e)
-{
-    struct mount *m = e->mount;
-    bool again = false;
-    e->rounds++;
-    int err = look(e);
-    bool gone = err == ESTALE || (err == 0 && e->type == REQ_CREATE); /* a write must not repeat the request */
-    if (gone && e->patch && m->policy->is_request && m->policy->is_request(m->policy->ctx, e->path))
-        return conclude(e, 0);
-    if (err == EFBIG)
-        explain_failure(e, err, /* of_source= */ true, TOO_LARGE);
-    if (err != 0)
-        return conclude(e, err);
-    const struct request request = {
-            .type = e->type,
-            .path = e->path,
-            .new_path = e->new_path,
-            .value = e->patch ? e->patched : e->value,
-            .seen = (e->patch || e->node) && e->type == REQ_SET ? &e->seen : NULL,
-            .in_state = e->in_state,
-            .replace = e->replace,
-            .raw = m->raw,
-            .copy = e->copy,
-            .temporary = e->temporary,
-            .dry_run = e->dry_run,
-            .selection = e->handle ? e->handle->selection : SELECTION_NONE,
-            .is_cut = e->is_cut,
-            .follows_lines = e->handle && e->handle->applied_lines,
-            .appends = e->handle && (e->handle->flags & O_APPEND),
-            .can_ask = !e->cannot_ask && edit_can_ask(m, e->pid),
-            .agreed = e->agreed,
-            .interrupted = e->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req)),
-            .mode = e->mode,
-            .user = e->user,
-            .by_owner = e->user == 0 || e->user == m->config.uid,
-            .recursion = e->recursion,
-            .step = e->step,
-            .arrived_ms = e->arrived_ms,
-    };
-    struct plan plan = {0};
-    ask_policy(e, &request, &plan);
-    if (e->dry_run && plan.type != PLAN_REFUSE) {
-        plan_clear(&plan);
-        return conclude(e, 0);
-    }
-    if (plan.reason && plan.type == PLAN_REFUSE)
-        explain_failure(e, plan.err, plan.of_source, plan.reason);
-    else if (plan.reason && plan.type != PLAN_TXN)
-        log_warnings(e, plan.reason);
-    switch (plan.type) {
-    case PLAN_REFUSE:
-        if (plan.final && e->handle)
-            e->handle->failed = plan.err;
-        again = conclude(e, plan.err);
-        break;
-    case PLAN_NOTHING:
-        again = conclude(e, 0);
-        break;
-    case PLAN_TXN:
-        submit(e, &plan);
-        break;
-    case PLAN_COMMAND:
-        e->errors_end = journal_end(m->errors);
-        plan.command(plan.command_ctx, e->path, e->gen, command_answered, e);
-        break;
-    case PLAN_ASK:
-        prompts_add(m->prompts, e, g_steal_pointer(&plan.prompt));
-        break;
-    }
-    plan_clear(&plan);
-    return again;
-}
-
-static void plan_here(struct edit *e)
-{
-    WORK_FOR(e->requester);
-    while (plan_once(e))
-        ;
-}
-
-void edits_plan(void *unused, GPtrArray *edits)
-{
-    for (guint i = 0; i < edits->len; i++)
-        plan_here(edits->pdata[i]);
-}
-
-bool edit_plan_blocks(const struct mount *m, const char *path)
-{
-    const struct policy *policy = m->policy;
-    return path && policy->plan_blocks &&
-           (policy->plan_blocks(policy->ctx, path) || policy_plans_state(m->policy, path));
-}
-
-static void plan_edit(struct edit *e)
-{
-    struct mount *m = e->mount;
-    if (!edit_plan_blocks(m, e->path) && !edit_plan_blocks(m, e->new_path)) {
-        plan_here(e);
-        return;
-    }
-    int err = worker_add(m->planner, e);
-    if (err == 0)
-        return;
-    explain_failure(e, err, /* of_source= */ false, "cannot start a thread");
-    while (conclude(e, err))
-        ;
-}
-
-void edit_submit(struct edit *e)
-{
-    struct mount *m = e->mount;
-    g_assert(e->path || e->new_path);
-    begin_step(e, 0);
-    if (e->again) { /* conclude() sees to it, and it counts still */
-        *e->again = true;
-        return;
-    }
-    pthread_mutex_lock(&m->lock);
-    m->edits++;
-    pthread_mutex_unlock(&m->lock);
-    plan_edit(e);
-}
-
-bool edit_can_ask(const struct mount *m, pid_t pid)
-{
-    return m->config.terminal && process_is_in_foreground(pid, terminal_session(m->config.terminal));
+    bool has_logged = journal_end(e->mount->errors) != e->errors_end; /* A command writes its own reason. */
+    advance(e, EDIT_AWAITS_COMMAND, has_logged ? decide_quietly(e, err) : decide(e, err, NULL));
 }
 
 void edit_go_on(struct edit *e)
 {
-    WORK_FOR(e->requester);
-    begin_step(e, e->step);
-    plan_edit(e);
+    begin_step(e, e->request.step);
+    advance(e, EDIT_AWAITS_ANSWER, EDIT_READY);
 }
 
 /* Whoever has said no needs no reason, unless the shell will not show the failure. */
@@ -434,16 +443,21 @@ void edit_decline(struct edit *e, const char *why)
 {
     WORK_FOR(e->requester);
     g_autofree char *text = g_strconcat("nothing was applied, because ", why ? why : "the answer was no", NULL);
-    if (why || e->at_close)
-        journal_error(e->mount->errors, EPERM, subject(e, false), "%s", text);
+    if (why || e->call == CALL_CLOSE)
+        journal_error(e->mount->errors, EPERM, subject(e), "%s", text);
     else
-        journal_error_quietly(e->mount->errors, EPERM, subject(e, false), text);
-    e->explained = true;
+        journal_error_quietly(e->mount->errors, EPERM, subject(e), text);
     if (e->handle) /* Some programs repeat a failed write, and later lines may count on this one. */
         e->handle->failed = EPERM;
     aftermath_held(e);
-    if (conclude(e, EPERM))
-        plan_edit(e);
+    advance(e, EDIT_AWAITS_ANSWER, decide_quietly(e, EPERM));
+}
+
+/* ---- for those who watch edits ---- */
+
+const struct edit *edit_of_commit(const struct commit *c)
+{
+    return c->txn && c->txn->done == committed ? c->txn->arg : NULL;
 }
 
 void edit_wait(struct mount *m, struct handle *h)

@@ -1,75 +1,96 @@
 #pragma once
 /*
- * A change on its way from a request of the kernel to its one answer:
+ * An edit is a change on its way from a request of the kernel to its one reply.
  *
- *   op       op_*() (ops_*.c) or a write (write*.c) makes an edit, fills in what is asked for, and submits it;
- *   plan     the policy says what that means for the tree as it is now: a transaction, a command, a refusal;
- *   ask      a plan may need a person's yes first (prompts.h); the edit is then planned again;
- *   submit   the transaction goes to the store. If the tree has changed since, a new plan is made, on the store thread;
- *   reply    `finish`, which stands right above the function that made the edit, gets the outcome. It answers the
- *            request and frees the edit, or submits it again.
- *
- * `finish` is called once for each submission: on the FUSE thread (refused, nothing to do), the store thread
- * (committed, failed), the planner, or the thread that answers a command.
+ * A FUSE handler makes the edit, fills in what is asked for, and submits it. The policy turns it into a plan, and
+ * edit.c carries that out. `finish` then gets the outcome, replies, and frees the edit. An edit has no thread of its
+ * own: whichever thread wakes it runs it until it waits again, so `finish` can run on any of them.
  */
 #include "fs/fuse/fusefs.h"
 
-struct edit;
+/*
+ * NEW -> READY -> [AWAITS_PLANNER] -> PLANNING -> [AWAITS_STORE or AWAITS_COMMAND] -> DECIDED
+ *
+ * These are all the places where an edit waits. advance() in edit.c makes every transition.
+ *
+ *   state            woken by             on the thread   and becomes
+ *   AWAITS_PLANNER   edits_plan()         planner         PLANNING
+ *   AWAITS_STORE     committed()          store           DECIDED, or READY if the tree has changed since the plan
+ *   AWAITS_COMMAND   command_answered()   any             DECIDED
+ *   AWAITS_ANSWER    edit_go_on()         ask             READY
+ *                    edit_decline()       ask             DECIDED
+ */
+enum edit_state {
+    EDIT_NEW,
+    EDIT_READY,          /* It needs a plan. */
+    EDIT_AWAITS_PLANNER, /* Its plan may block, which the FUSE thread and the store thread must not. */
+    EDIT_PLANNING,
+    EDIT_AWAITS_STORE,
+    EDIT_AWAITS_COMMAND,
+    EDIT_AWAITS_ANSWER, /* A person is asked at the terminal (prompts.h). */
+    EDIT_DECIDED,       /* It finishes, or becomes READY for its next step or request. */
+};
+
+/* The system call that waits for the edit, where that matters. */
+enum edit_call {
+    CALL_OTHER,
+    CALL_NAME_CHANGE, /* After a success, the kernel itself makes, removes or renames the name in its cache. */
+    CALL_CREATE,      /* The edit has a handle, but the kernel has locked the directory too. */
+    CALL_CLOSE,       /* A shell ignores its error. */
+    CALL_LAST_CLOSE,  /* It has returned already, so nobody can be asked. */
+};
+
+/* What to do if the node is missing. With the last two, each plan sets `type` to REQ_SET or REQ_CREATE. */
+enum edit_creation { CREATION_AS_TYPE_SAYS, CREATION_IF_MISSING, CREATION_EXCLUSIVE };
+
+/* With the last two, each plan makes the new value from the node's present one. */
+enum edit_extent {
+    EXTENT_WHOLE,      /* `value` is the new value. */
+    EXTENT_AT_OFFSET,  /* `value` is written at `offset`, or at the end if that is -1. */
+    EXTENT_TRUNCATION, /* The value ends at `offset`. */
+};
 
 struct edit {
     struct mount *mount;
     fuse_req_t req;
-    enum request_type type;
-    char *path, *new_path; /* owned */
-    struct bytes *value;   /* a reference */
-    bool in_state, replace, copy, temporary;
-    int64_t arrived_ms;
-    bool dry_run;       /* only planned: the outcome is a refusal or 0 */
-    bool is_cut;        /* as in struct request */
-    unsigned recursion; /* likewise */
-    mode_t mode;
-    /* Set if the node is there, else create (`type` follows). With `exclusive` it must not be there. */
-    bool set_or_create, exclusive;
-    /* A reference: `path` must still be this node, or else it is ESTALE; another one by that name is another file. */
-    struct znode *node;
-    /* The value is made from the node's present one, for each plan: the bytes `value` (NULL: none) at `offset`
-     * (-1: at the end), or a cut at `offset` if `truncate`. */
-    bool patch, truncate;
-    int64_t offset;
-    /* The kernel does to `path` (and `new_path`) what the request asks for by itself, once it has succeeded. */
-    bool kernel_knows;
-    bool in_create;        /* it has a handle, but its request is a create, for which the kernel locks the directory */
-    bool at_close;         /* its request is a close, whose error a shell ignores */
-    bool cannot_ask;       /* nobody waits for its outcome, or its caller has left the foreground */
-    struct prompt *agreed; /* prompts.c's */
 
+    /* ---- what is asked for; edit_free() frees the paths and drops the references ---- */
+    enum request_type type;
+    char *path, *new_path;
+    struct bytes *value;
+    struct request request; /* the rest of what the policy is told; edit.c adds what it knows itself */
+    enum edit_call call;
+    enum edit_creation creation;
+    enum edit_extent extent;
+    int64_t offset;
+    struct znode *node; /* If `path` names another znode by now, the edit fails with ESTALE. May be NULL. */
+
+    /* ---- what happens after the outcome ---- */
+    /* May be NULL. Returns true if it has filled in another request, which is then planned in place of finishing. */
+    bool (*next)(struct edit *e, int err);
     void (*finish)(struct edit *e, int err);
-    /* ---- for `finish`; references are dropped by edit_free() ---- */
     char *result_path; /* the node that was made or set */
-    bool changes;      /* its last plan was a transaction */
     struct inode *inode;
     struct handle *handle;
     size_t count;
     void *arg;
 
-    /* ---- edit.c's own ---- */
-    uid_t user; /* who asks; the request of a last close is answered before its edit */
-    pid_t pid;
+    /* ---- set by prompts.c ---- */
+    struct prompt *agreed;
+    bool has_left_foreground;
+
+    /* ---- set by edit.c ---- */
+    enum edit_state state;
+    struct plan plan; /* the latest */
+    int err;          /* the outcome, in EDIT_DECIDED */
+    unsigned rounds;  /* how often this step has been planned */
+    pid_t pid;        /* `req` does not last, if it is a last close */
     struct requester requester;
     uint64_t change; /* from notices_begin_change() */
     gen_t gen;
-    struct bytes *patched;
-    struct zstat seen;   /* of the node that was looked at */
-    bool plan_again;     /* if a check of the transaction fails */
-    bool *again;         /* while `finish` runs: set if that submits it again */
-    bool explained;      /* its failure has a line in `.state/errors` */
-    uint64_t errors_end; /* of that log, when its command began */
-    unsigned rounds;
-    size_t result_op;
-    char *warning;                  /* to be said when it is done */
-    struct completion *completions; /* while its transaction is in the store */
-    bool carried_out, more;         /* as in struct plan */
-    unsigned step;
+    struct bytes *patched; /* the new value, unless the extent is EXTENT_WHOLE */
+    struct zstat seen;     /* of the node that the latest plan was made from */
+    uint64_t errors_end;   /* the end of `.state/errors` when the command began */
 };
 
 /* Holds the present generation until it is freed. `path` is copied. */

@@ -83,7 +83,7 @@ struct mount {
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */
     struct aftermath stale, held, marker;
-    unsigned edits; /* on their way through the store */
+    int edits; /* that have been submitted and have not finished */
 };
 
 static inline struct mount *mount_of(fuse_req_t req)

@@ -23,7 +23,7 @@ static bool known(const struct feed *f, uint64_t ino)
 static bool own(const struct feed *f, const char *path, enum request_type a, enum request_type b)
 {
     const struct edit *e = f->edit;
-    return e && e->kernel_knows && (e->type == a || e->type == b) && e->path && strcmp(e->path, path) == 0;
+    return e && e->call == CALL_NAME_CHANGE && (e->type == a || e->type == b) && e->path && strcmp(e->path, path) == 0;
 }
 
 /* Whoever made the change must see the new attributes when it is answered. A polled commit names nobody, and
@@ -161,6 +161,6 @@ void notify_commit(struct notifier *n, const struct commit *commit)
         else
             data_changed(&f, c);
     }
-    if (f.edit && f.edit->type == REQ_RENAME && f.edit->kernel_knows)
+    if (f.edit && f.edit->type == REQ_RENAME && f.edit->call == CALL_NAME_CHANGE)
         renamed(&f);
 }

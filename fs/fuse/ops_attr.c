@@ -83,7 +83,7 @@ static void truncate_by_path(fuse_req_t req, struct inode *i, size_t len)
     if (i->format == FORMAT_OPAQUE) {
         struct edit *e = edit_new(req, REQ_SET, path, attr_changed);
         e->node = znode_ref(n);
-        e->patch = e->truncate = true;
+        e->extent = EXTENT_TRUNCATION;
         e->offset = (int64_t)len;
         e->inode = inode_ref(i);
         edit_submit(e);

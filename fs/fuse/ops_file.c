@@ -33,7 +33,7 @@ static void truncated(struct edit *e, int err)
 {
     struct mount *m = e->mount;
     struct handle *h = e->handle;
-    bool create = e->count;
+    bool create = e->call == CALL_CREATE;
     struct inode *i = inode_ref(h->inode);
     atomic_store_explicit(&h->busy, false, memory_order_release);
     if (err == 0) {
@@ -53,8 +53,7 @@ static void truncate_at_open(fuse_req_t req, struct handle *h, bool create)
     struct edit *e = value_edit(req, h, REQ_SET, truncated);
     e->node = inode_node(e->mount->inodes, h->inode);
     e->value = bytes_new("", 0);
-    e->count = create;
-    e->in_create = create;
+    e->call = create ? CALL_CREATE : CALL_OTHER;
     edit_submit(e);
 }
 
@@ -194,7 +193,7 @@ static void create_empty(fuse_req_t req, const struct entry *entry, int flags)
     struct edit *e = edit_new(req, entry->type == ENTRY_DATA ? REQ_SET : REQ_CREATE, entry->path, created);
     e->value = bytes_new("", 0);
     e->arg = GINT_TO_POINTER(flags);
-    e->kernel_knows = true;
+    e->call = CALL_NAME_CHANGE;
     edit_submit(e);
 }
 

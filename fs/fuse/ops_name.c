@@ -49,9 +49,9 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
     } else if (!copy_refuses_marker(req, &entry, mode)) {
         copy_warn_if_unseen(req, &entry, mode);
         struct edit *e = edit_new(req, REQ_MKDIR, entry.path, directory_made);
-        e->kernel_knows = true;
-        e->copy = copy;
-        e->mode = mode & 0777;
+        e->call = CALL_NAME_CHANGE;
+        e->request.context = copy ? CONTEXT_COPY : CONTEXT_TREE;
+        e->request.mode = mode & 0777;
         edit_submit(e);
     }
     entry_clear(&entry);
@@ -92,7 +92,7 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
     } else if (!copy_refuses_marker(req, &entry, mode)) {
         struct edit *e = edit_new(req, REQ_CREATE, entry.path, file_made);
         e->value = bytes_new("", 0);
-        e->kernel_knows = true;
+        e->call = CALL_NAME_CHANGE;
         edit_submit(e);
     }
     entry_clear(&entry);
@@ -129,8 +129,8 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     } else if (!removal_refused(req, &entry)) {
         /* Without its `.data` a node has null data. */
         struct edit *e = edit_new(req, entry.type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry.path, edit_reply_err);
-        e->recursion = removal_recursion(req, &entry);
-        e->kernel_knows = true;
+        e->request.recursion = removal_recursion(req, &entry);
+        e->call = CALL_NAME_CHANGE;
         edit_submit(e);
     }
     entry_clear(&entry);
@@ -149,8 +149,8 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
         refuse_plainly(req, ENOTDIR, entry.path);
     } else if (!removal_refused(req, &entry)) {
         struct edit *e = edit_new(req, REQ_RMDIR, entry.path, edit_reply_err);
-        e->recursion = removal_recursion(req, &entry);
-        e->kernel_knows = true;
+        e->request.recursion = removal_recursion(req, &entry);
+        e->call = CALL_NAME_CHANGE;
         edit_submit(e);
     }
     entry_clear(&entry);
@@ -188,12 +188,12 @@ static struct edit *rename_temp(fuse_req_t req, const struct entry *from, const 
     } else {
         e = edit_new(req, REQ_RENAME, NULL, temp_renamed);
         e->new_path = g_strdup(to->path);
+        e->call = CALL_NAME_CHANGE;
+        e->request.context = t->dated ? CONTEXT_COPY : CONTEXT_TREE;
     }
-    e->copy = t->dated && to->type != ENTRY_DATA;
     e->value = bytes_new(staging_data(t->content), staging_len(t->content));
     e->inode = inode_ref(from->temp);
     e->inode->temp->taken = true;
-    e->kernel_knows = to->type != ENTRY_DATA;
     return e;
 }
 
@@ -201,7 +201,7 @@ static struct edit *rename_node(fuse_req_t req, const struct entry *from, const 
 {
     struct edit *e = edit_new(req, REQ_RENAME, from->path, renamed);
     e->new_path = g_strdup(to->path);
-    e->kernel_knows = true;
+    e->call = CALL_NAME_CHANGE;
     return e;
 }
 
@@ -227,7 +227,7 @@ static void rename_found(fuse_req_t req, const struct entry *from, const struct 
         refuse(req, EPERM, from->path, "a directory's .data cannot be renamed or replaced with mv: copy it with cp");
     } else if (from->temp ? !copy_refuses_marker(req, to, from->temp->temp->mode) : !removal_refused(req, from)) {
         struct edit *e = from->type == ENTRY_TEMP ? rename_temp(req, from, to) : rename_node(req, from, to);
-        e->replace = replace;
+        e->request.replace = replace;
         e->arg = to->type == ENTRY_TEMP ? inode_ref(to->temp) : NULL;
         edit_submit(e);
     }

@@ -50,10 +50,10 @@ static GArray *find_locked(const struct edit *e)
 {
     GArray *inodes = g_array_new(FALSE, FALSE, sizeof(uint64_t));
     const char *paths[] = {e->path, e->new_path};
-    bool changes_name = !e->handle || e->in_create;
+    bool changes_name = !e->handle || e->call == CALL_CREATE;
     if (e->handle)
         g_array_append_val(inodes, e->handle->inode->ino);
-    for (size_t i = 0; changes_name && !e->in_state && i < G_N_ELEMENTS(paths); i++) {
+    for (size_t i = 0; changes_name && e->request.context != CONTEXT_STATE && i < G_N_ELEMENTS(paths); i++) {
         if (!paths[i])
             continue;
         g_autofree char *parent = path_parent(paths[i]);
@@ -138,7 +138,7 @@ static bool is_withdrawn(void *waiting)
 static bool is_covered(struct prompts *p, const struct waiting *w)
 {
     pthread_mutex_lock(&p->lock);
-    if (w->edit->arrived_ms > p->series_end_ms + SERIES_GAP_MS)
+    if (w->edit->request.arrived_ms > p->series_end_ms + SERIES_GAP_MS)
         g_hash_table_remove_all(p->series);
     bool covered = w->prompt->series && g_hash_table_contains(p->series, w->prompt->series);
     pthread_mutex_unlock(&p->lock);
@@ -190,7 +190,7 @@ static void decide(struct prompts *p, struct waiting *w)
         return;
     }
     if (answer == TERMINAL_BACKGROUND)
-        w->edit->cannot_ask = true;
+        w->edit->has_left_foreground = true;
     else
         w->edit->agreed = g_steal_pointer(&w->prompt);
     p->config.go_on(end_wait(w));

@@ -10,8 +10,8 @@
 
 struct prompts;
 
-/* `go_on` plans an edit again: with `agreed` after a yes, or with `cannot_ask` if nobody can be asked any more.
- * `decline` fails it with EPERM. `why` is NULL if the answer was no. Both are called on the asking thread. */
+/* `go_on` plans an edit again: with `agreed` after a yes, or with `has_left_foreground`. `decline` fails it
+ * with EPERM. `why` is NULL if the answer was no. Both are called on the asking thread. */
 struct prompts_config {
     struct mount *mount;
     void (*go_on)(struct edit *e);

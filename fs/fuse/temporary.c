@@ -69,7 +69,8 @@ static void removed(struct edit *e, int err)
     edit_reply_err(e, s->err != 0 ? s->err : err);
 }
 
-static void written(struct edit *e, int err)
+/* After the write, whatever its outcome, the same edit removes the temporary file. */
+static bool remove_next(struct edit *e, int err)
 {
     struct save *s = e->arg;
     s->err = err;
@@ -77,9 +78,9 @@ static void written(struct edit *e, int err)
     e->value = bytes_unref(e->value);
     e->path = g_steal_pointer(&s->source);
     e->type = REQ_UNLINK;
-    e->temporary = true;
-    e->finish = removed;
-    edit_submit(e);
+    e->request.context = CONTEXT_TEMPORARY;
+    e->next = NULL;
+    return true;
 }
 
 bool temporary_rename(fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t parent,
@@ -97,11 +98,12 @@ bool temporary_rename(fuse_req_t req, const struct entry *from, const struct ent
         bytes_unref(value);
         return true;
     }
-    struct edit *e = edit_new(req, REQ_RENAME, NULL, written);
+    struct edit *e = edit_new(req, REQ_RENAME, NULL, removed);
     const struct save save = {.source = g_strdup(from->path), .name = g_strdup(name), .parent = parent};
     e->new_path = g_strdup(to->path);
     e->value = value;
-    e->replace = replace;
+    e->request.replace = replace;
+    e->next = remove_next;
     e->arg = g_memdup2(&save, sizeof save);
     edit_submit(e);
     return true;

@@ -30,10 +30,10 @@ static void planned(struct edit *e, int err)
     if (err != 0) {
         staging_truncate(e->handle->staging, 0);
         e->handle->failed = err;
-    } else if (e->changes) {
+    } else if (e->plan.type == PLAN_TXN) {
         e->handle->applied_lines = true;
     }
-    value_answer(e, e->at_close ? ANSWER_FLUSH : ANSWER_WRITE, err);
+    value_answer(e, e->call == CALL_CLOSE ? ANSWER_FLUSH : ANSWER_WRITE, err);
 }
 
 /* Plans the first `len` staged bytes, and keeps the rest. A `count` of 0 answers a close. */
@@ -45,8 +45,8 @@ static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type
     e->handle = handle_ref(h);
     e->value = bytes_new(staging_data(h->staging), len);
     e->count = count;
-    e->at_close = count == 0;
-    e->is_cut = left > 0 || (count > 0 && count % BLOCK_BYTES == 0);
+    e->call = count == 0 ? CALL_CLOSE : CALL_OTHER;
+    e->request.is_cut = left > 0 || (count > 0 && count % BLOCK_BYTES == 0);
     staging_set(h->staging, rest, left);
     atomic_store_explicit(&h->busy, true, memory_order_relaxed);
     edit_submit(e);

@@ -8,7 +8,7 @@ struct edit *virtual_edit(
         fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
 {
     struct edit *e = edit_new(req, type, path, finish);
-    e->in_state = true;
+    e->request.context = CONTEXT_STATE;
     return e;
 }
 

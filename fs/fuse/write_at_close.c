@@ -33,7 +33,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
             .path = path,
             .value = value,
             .raw = m->raw,
-            .copy = h->copy,
+            .context = h->copy ? CONTEXT_COPY : CONTEXT_TREE,
             .dry_run = true,
             .can_ask = edit_can_ask(m, fuse_req_ctx(req)->pid),
     };

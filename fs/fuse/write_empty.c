@@ -10,13 +10,14 @@ static bool is_unmade(struct mount *m, struct inode *i)
     return !inode_has_node(m->inodes, i) && i->staged->size == 0;
 }
 
-static void offer_empty(fuse_req_t req, struct inode *i, bool is_awaited, void (*finish)(struct edit *e, int err))
+static void offer_empty(fuse_req_t req, struct inode *i, enum edit_call call, void (*finish)(struct edit *e, int err))
 {
     struct edit *e = edit_new(req, REQ_SET, i->staged->path, finish);
-    e->set_or_create = !i->staged->data; /* somebody else may have made it */
+    if (!i->staged->data) /* somebody else may have made it */
+        e->creation = CREATION_IF_MISSING;
     e->value = bytes_new("", 0);
     e->inode = inode_ref(i);
-    e->cannot_ask = !is_awaited;
+    e->call = call;
     edit_submit(e);
 }
 
@@ -34,7 +35,7 @@ bool empty_touch(fuse_req_t req, struct inode *i)
 {
     bool unmade = is_unmade(mount_of(req), i);
     if (unmade)
-        offer_empty(req, i, /* is_awaited= */ true, touched);
+        offer_empty(req, i, CALL_OTHER, touched);
     return unmade;
 }
 
@@ -60,7 +61,7 @@ void empty_release(fuse_req_t req, struct handle *h)
     /* Lines can be applied and leave no node: they remove a key, or the cluster does not show it. */
     bool has_taken_lines = h->appending && h->inode->format == FORMAT_CONFIG;
     if (h->created && !has_taken_lines && is_unmade(mount_of(req), h->inode) && !h->inode->staged->refused)
-        offer_empty(req, h->inode, /* is_awaited= */ false, released);
+        offer_empty(req, h->inode, CALL_LAST_CLOSE, released);
     else if (h->fresh && !h->created)
         empty_warn(mount_of(req), h->inode);
 }

@@ -84,6 +84,7 @@ static void begin_last(struct edit *e)
 {
     struct append *a = e->arg;
     g_autofree char *why = NULL;
+    lines_keep_rest(e->handle, a->start);
     int err = check(e->mount, e->handle, 0, /* ended= */ false, &why);
     if (err != 0) {
         value_improve_reason(e->mount, e->handle, &why);
@@ -96,48 +97,55 @@ static void begin_last(struct edit *e)
     answer_append(e, 0, staging_len(e->handle->staging) > 0 ? WRITE_BEGUN : WRITE_NONE);
 }
 
-/* Applies the next finished line, if there is one. */
-static void append_next(struct edit *e)
+/* Makes the next finished line the edit's value. Returns false if there is none. */
+static bool take_line(struct edit *e)
 {
     struct append *a = e->arg;
     struct handle *h = e->handle;
     size_t line = finished_line(h, a->start, e->mount->policy->holds_writes);
     if (line == 0 && a->answer == ANSWER_FLUSH)
         line = staging_len(h->staging);
-    if (line == 0) {
-        lines_keep_rest(h, a->start);
-        begin_last(e);
-        return;
-    }
+    if (line == 0)
+        return false;
     bytes_unref(e->value);
     e->value = bytes_new(staging_data(h->staging) + a->start, line);
-    edit_submit(e);
+    return true;
+}
+
+static bool next_line(struct edit *e, int err)
+{
+    struct append *a = e->arg;
+    if (err != 0)
+        return false;
+    value_made(e);
+    if (a->answer == ANSWER_FLUSH)
+        return false;
+    a->start += e->value->len;
+    a->taken += e->value->len - a->before;
+    a->before = 0;
+    return take_line(e);
 }
 
 static void appended(struct edit *e, int err)
 {
-    struct append *a = e->arg;
-    if (err != 0) {
+    if (err != 0)
         refused(e, err);
-        return;
-    }
-    value_made(e);
-    if (a->answer == ANSWER_FLUSH) {
+    else if (e->call == CALL_CLOSE)
         answer_append(e, 0, WRITE_TAKEN); /* it stays: what comes next may be the rest of this line */
-        return;
-    }
-    a->start += e->value->len;
-    a->taken += e->value->len - a->before;
-    a->before = 0;
-    append_next(e);
+    else
+        begin_last(e);
 }
 
 static void begin(fuse_req_t req, struct handle *h, struct append append)
 {
     struct edit *e = value_edit(req, h, REQ_APPEND, appended);
+    e->next = next_line;
     e->arg = g_memdup2(&append, sizeof append);
-    e->at_close = append.answer == ANSWER_FLUSH;
-    append_next(e);
+    e->call = append.answer == ANSWER_FLUSH ? CALL_CLOSE : CALL_OTHER;
+    if (take_line(e))
+        edit_submit(e);
+    else
+        begin_last(e);
 }
 
 void lines_append(fuse_req_t req, struct handle *h, const char *data, size_t len)

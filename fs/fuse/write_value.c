@@ -132,10 +132,10 @@ static struct edit *staged_edit(fuse_req_t req, struct handle *h, size_t len, vo
     struct mount *m = mount_of(req);
     bool made = inode_has_node(m->inodes, h->inode);
     struct edit *e = value_edit(req, h, REQ_SET, finish);
-    e->set_or_create = !inode_is_data(h->inode) && (!made || h->fresh);
+    if (!inode_is_data(h->inode) && (!made || h->fresh))
+        e->creation = !made && h->inode->staged->exclusive ? CREATION_EXCLUSIVE : CREATION_IF_MISSING;
     e->node = h->fresh ? NULL : inode_node(m->inodes, h->inode);
-    e->exclusive = !made && h->inode->staged->exclusive;
-    e->copy = h->copy;
+    e->request.context = h->copy ? CONTEXT_COPY : CONTEXT_TREE;
     e->value = bytes_new(staging_data(h->staging), len);
     return e;
 }
@@ -145,8 +145,10 @@ void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t c
     struct edit *e = staged_edit(req, h, staging_len(h->staging), committed);
     e->count = count;
     e->arg = GINT_TO_POINTER(answer);
-    e->at_close = answer == ANSWER_FLUSH;
-    e->cannot_ask = answer == ANSWER_NONE;
+    if (answer == ANSWER_FLUSH)
+        e->call = CALL_CLOSE;
+    else if (answer == ANSWER_NONE)
+        e->call = CALL_LAST_CLOSE;
     edit_submit(e);
 }
 
@@ -163,7 +165,7 @@ static void dry_run_done(struct edit *e, int err)
 void value_dry_run(fuse_req_t req, struct handle *h, size_t count)
 {
     struct edit *e = staged_edit(req, h, h->checked, dry_run_done);
-    e->dry_run = true;
+    e->request.dry_run = true;
     e->count = count;
     edit_submit(e);
 }
@@ -171,10 +173,10 @@ void value_dry_run(fuse_req_t req, struct handle *h, size_t count)
 void value_patch(fuse_req_t req, struct handle *h, const char *data, size_t len, int64_t offset)
 {
     struct edit *e = value_edit(req, h, REQ_SET, committed);
-    e->patch = true;
-    e->truncate = !data;
+    e->extent = data ? EXTENT_AT_OFFSET : EXTENT_TRUNCATION;
     e->node = inode_node(e->mount->inodes, h->inode);
-    e->set_or_create = !inode_is_data(h->inode) && !e->node;
+    if (!inode_is_data(h->inode) && !e->node)
+        e->creation = CREATION_IF_MISSING;
     e->value = data ? bytes_new(data, len) : NULL;
     e->offset = offset;
     e->count = len;

@@ -34,6 +34,14 @@ enum request_type {
     REQ_TOUCH,  /* touch of an existing node (utimensat to now) */
 };
 
+/* What a request belongs to. */
+enum request_context {
+    CONTEXT_TREE,  /* It is an ordinary change of a znode. */
+    CONTEXT_STATE, /* Its path is in `.state`, and is not a znode of that name. */
+    CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/copy.h). */
+    CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/temporary.h). */
+};
+
 /* A file of `.state` can take only its own lines from a text that is meant for several files. */
 enum selection { SELECTION_NONE, SELECTION_EMPTY, SELECTION_FOUND };
 
@@ -53,12 +61,9 @@ struct request {
     const char *new_path;
     const struct bytes *value; /* as written, whole; the policy strips a final newline where the format says so */
     const struct zstat *seen;  /* REQ_SET: `value` was made from this version of the node; NULL: it stands by itself */
-    bool in_state;             /* `path` is of `.state`, and not of a znode that has that name */
+    enum request_context context;
     bool replace;
-    bool raw; /* the mount is `-o raw` */
-    /* A program that copies a tree asks (fs/fuse/copy.h): what the cluster keeps by itself is not what it is after. */
-    bool copy;
-    bool temporary;              /* REQ_UNLINK: of a temporary file, which no guard protects (fs/fuse/temporary.h) */
+    bool raw;                    /* the mount is `-o raw` */
     bool dry_run;                /* only a refusal counts: any other plan is dropped */
     enum selection selection;    /* REQ_APPEND: the highest of the earlier plans for this open file */
     bool is_cut;                 /* REQ_APPEND: the writer seems to have more lines */
@@ -83,6 +88,12 @@ enum plan_type {
     PLAN_ASK,     /* the request waits for the answer to `prompt`; after a yes it is planned again */
 };
 
+enum refusal_kind {
+    REFUSAL_PLAIN,
+    REFUSAL_FINAL, /* Repeating the write would do harm, so later writes to the open file fail too. */
+    REFUSAL_HELD,  /* It is final too, and the policy keeps the request to carry it out later. */
+};
+
 enum txn_fate { TXN_COMMITTED, TXN_IN_DOUBT, TXN_NOT_COMMITTED };
 
 /* What the policy does when the outcome of a plan is known. Called once, on any thread, before the request is answered.
@@ -94,6 +105,7 @@ struct record;
 struct plan {
     enum plan_type type;
     int err;
+    enum refusal_kind refusal; /* of PLAN_REFUSE */
     /* For `.state/errors`: why it is refused, or what is not quite as it was asked for (of PLAN_TXN: said when it is
      * done). Owned by the plan. */
     char *reason;
@@ -114,8 +126,6 @@ struct plan {
     struct record *record;          /* the policy's own: what it keeps of the change, until a completion frees it */
     bool reviewed;                  /* the policy's own: the transaction has met the rules of a live cluster */
     bool carried_out; /* PLAN_TXN: the cluster has the change, so the request succeeds whatever becomes of `txn` */
-    bool final;       /* PLAN_REFUSE: repeating the write would do harm, so later writes to the open file fail too */
-    bool held;        /* PLAN_REFUSE: the policy keeps the request, to carry it out later */
     enum selection selection; /* a file that is closed with SELECTION_EMPTY fails */
     bool more;                /* when it has succeeded, the request is planned again, for its next step */
 };

@@ -49,7 +49,7 @@ static void note_lines(const struct request *request, struct review *review)
     if (request->type != REQ_APPEND && !request->dry_run)
         return;
     size_t n = request_count_lines(request);
-    if (n > 1 || (!request->in_state && acl_resource_of(request->path, &resource)))
+    if (n > 1 || (request->context != CONTEXT_STATE && acl_resource_of(request->path, &resource)))
         review_result(review, "covers %zu line%s", n, n == 1 ? "" : "s");
 }
 
@@ -68,7 +68,7 @@ static void hold(const struct admin *a, const struct request *request, struct re
     supersede(a, review, /* except_same= */ true);
     g_autofree char *text = finish_review(a, review);
     g_autoptr(HeldWrite) w = held_writes_add(a->held, request, review);
-    ret->final = ret->held = true;
+    ret->refusal = REFUSAL_HELD;
     if (!w) {
         plan_refuse(ret, ENOSPC,
                 "this write needs a confirmation, but a mount holds at most %d writes and %d MiB: nothing was held or "
@@ -261,7 +261,7 @@ static void release_end(void *arg, enum txn_fate fate)
 /* A write whose outcome is unknown must not be sent twice, so only one that was never sent stays held. */
 static void release(const struct admin *a, struct held_write *w, struct plan *plan)
 {
-    bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && !plan->final;
+    bool may_work_later = (plan->err == ETIMEDOUT || plan->err == EAGAIN) && plan->refusal == REFUSAL_PLAIN;
     if (plan->type == PLAN_TXN) {
         struct release *r = g_new(struct release, 1);
         *r = (struct release){a->held, g_atomic_rc_box_acquire(w)};
@@ -323,17 +323,17 @@ static void plan_confirmation(
 void confirm_plan(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
-    const char *id = request->in_state ? path_child_of(request->path, HELD_DIRECTORY) : NULL;
+    const char *id = request->context == CONTEXT_STATE ? path_child_of(request->path, HELD_DIRECTORY) : NULL;
     *ret = (struct plan){0};
-    if (request->in_state && request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
+    if (request->context == CONTEXT_STATE && request->type == REQ_SET && strcmp(request->path, CONFIRM_FILE) == 0) {
         plan_confirmation(a, planner, request, ret);
-        ret->final = true; /* Later lines may depend on this one, so they must fail if it does. */
+        ret->refusal = REFUSAL_FINAL; /* Later lines may depend on this one, so they must fail if it does. */
     } else if (request->type == REQ_UNLINK && id) {
         if (held_writes_remove(a->held, id))
             ret->type = PLAN_NOTHING;
         else
             plan_refuse_with(ret, ENOENT, NULL);
-    } else if (request->temporary || (request->dry_run && request->can_ask)) {
+    } else if (request->context == CONTEXT_TEMPORARY || (request->dry_run && request->can_ask)) {
         /* The removal of a temporary file is never held, because the file must not stay on the cluster. A dry run asks
          * no question, because the user is asked later, about the whole value. */
         planner->plan(planner->ctx, request, NULL, ret);

@@ -31,7 +31,7 @@ void held_write_unref(struct held_write *w)
 char *held_file(const struct request *request)
 {
     const char *path = (request->new_path ? request->new_path : request->path) + 1;
-    return request->in_state ? g_strdup(path) : name_encode_path(path);
+    return request->context == CONTEXT_STATE ? g_strdup(path) : name_encode_path(path);
 }
 
 char *held_write_line(struct held_writes *h, const struct held_write *w)

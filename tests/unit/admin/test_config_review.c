@@ -300,7 +300,7 @@ static char *write_lines(enum request_type type, const char *path, const char *l
     confirm_plan(&actions.admin, &(struct request_planner){NULL, plan_with, kafka_sensitive},
             &(struct request){.type = type,
                     .path = path,
-                    .in_state = g_str_has_prefix(path, "/.state"),
+                    .context = g_str_has_prefix(path, "/.state") ? CONTEXT_STATE : CONTEXT_TREE,
                     .value = value,
                     .by_owner = true},
             &plan);

@@ -283,7 +283,7 @@ static void a_confirmed_write_stays_held_only_if_its_transaction_has_failed(void
         g_autoptr(HeldWrite) w = add((struct setting){.entity = 1}, NULL);
         g_autoptr(Bytes) id = bytes_from_string(w->id);
         const struct request request = {
-                .type = REQ_SET, .path = CONFIRM_FILE, .value = id, .in_state = true, .by_owner = true};
+                .type = REQ_SET, .path = CONFIRM_FILE, .value = id, .context = CONTEXT_STATE, .by_owner = true};
         struct plan plan;
         confirm_plan(
                 &(struct admin){.held = held}, &(struct request_planner){.plan = plan_transaction}, &request, &plan);

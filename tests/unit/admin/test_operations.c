@@ -254,7 +254,7 @@ static void test_trial(void **state)
     if (plan.err != f->err)
         fail_msg("errno %d instead of %d: %s", plan.err, f->err, reason);
     assert_int_equal(plan.type, f->outcome == DONE ? PLAN_TXN : PLAN_REFUSE);
-    assert_int_equal(plan.final, partly || f->outcome == UNKNOWN);
+    assert_int_equal(plan.refusal == REFUSAL_FINAL, partly || f->outcome == UNKNOWN);
     assert_int_equal(strstr(reason, "the outcome is unknown") != NULL, f->outcome == UNKNOWN);
     assert_int_equal(strstr(reason, "a part of the change was applied") != NULL, partly);
     assert_true(f->outcome != DONE || plan.carried_out);

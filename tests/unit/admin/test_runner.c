@@ -164,7 +164,7 @@ static void test_scenario(void **state)
     assert_string_equal(run.steps, s->steps);
     assert_int_equal(plan.type, s->err != 0 ? PLAN_REFUSE : s->finds_nothing ? PLAN_NOTHING : PLAN_TXN);
     assert_int_equal(plan.err, s->err);
-    assert_int_equal(plan.final, s->final);
+    assert_int_equal(plan.refusal == REFUSAL_FINAL, s->final);
     assert_int_equal(now.stopped, s->stopped);
     assert_int_equal(plan.completions != NULL, plan.type == PLAN_TXN && !s->polled && !s->not_live);
     if (plan.completions) { /* it waits for the transaction */

@@ -141,7 +141,7 @@ static void plan_step(struct kernel *k, const struct request *r, struct plan *re
     else if (g_ascii_isalpha(path[1]))
         plan_default(k->mirror, &(struct request){.type = type, .path = path, .value = value}, ret);
     ret->more = r->step + 1 < r->value->len - ends(r->value->data, "\n");
-    ret->final = true;
+    ret->refusal = REFUSAL_FINAL;
     bytes_unref(value);
 }
 
@@ -165,7 +165,7 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
         plan_refuse(ret, EPERM, "it is fixed");
         return;
     }
-    if (r.copy && r.type != REQ_MKDIR) {
+    if (r.context == CONTEXT_COPY && r.type != REQ_MKDIR) {
         ret->type = PLAN_NOTHING;
         ret->reason = g_strdup("not copied");
         return;

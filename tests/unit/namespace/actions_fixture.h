@@ -196,7 +196,7 @@ static void expect(const struct expectation *e, bool raw)
             .new_path = e->new_path,
             .value = value,
             .replace = e->replace,
-            .copy = e->copy,
+            .context = e->copy ? CONTEXT_COPY : CONTEXT_TREE,
             .mode = e->mode ? e->mode : 0777,
             .raw = raw};
     struct plan plan;

@@ -325,8 +325,8 @@ static void test_writes_without_effect(void **state)
     check(REQ_APPEND, "/config/brokers/1", "retention.ms=-1\n", "create * | Kafka has no broker key *");
     check(REQ_CREATE, "/kafka-acl/Cluster/mine", ACLS(ACL("a", "Deny")), "EINVAL: *kafka-cluster");
     check(REQ_CREATE, "/kafka-acl/Cluster/kafka-cluster", ACLS(ACL("a", "Deny")), "create *");
-    check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .copy = true, .mode = 0777}, NULL,
-            "EINVAL: *out of order*");
+    check_request((struct request){.type = REQ_MKDIR, T "empty/partitions/1", .context = CONTEXT_COPY, .mode = 0777},
+            NULL, "EINVAL: *out of order*");
 }
 
 static void test_undo_widens_no_access(void **state)
