@@ -3,7 +3,6 @@
 #include <string.h>
 #include "controller/admin/bare_topics.h"
 #include "controller/admin/write.h"
-#include "controller/kafka/staged.h"
 #include "controller/config/notifications.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
@@ -14,59 +13,17 @@
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/plain_edit.h"
-#include "controller/namespace/policy.h"
 #include "controller/namespace/polled_rules.h"
 #include "controller/namespace/schema.h"
-#include "controller/namespace/state_actions.h"
-#include "controller/namespace/topic_actions.h"
-#include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
+#include "controller/state/advice.h"
 #include "fs/tree/path.h"
-
-#define CONTROLLER "/controller"
-#define BROKER_IDS "/brokers/ids"
-#define PARTITION_STATE "/brokers/topics/*/partitions/*/state"
-
-static bool is_broker(const char *path, int32_t *ret_id)
-{
-    const char *name = path_child_of(path, BROKER_IDS);
-    return name && path_number(name, ret_id);
-}
-
-/* ---- commands ---- */
-
-static void start_broker(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg)
-{
-    const struct brokers_port *brokers = &((struct actions *)ctx)->admin.brokers;
-    int32_t id;
-    is_broker(path, &id);
-    brokers->start(brokers->ctx, id, gen, answer, arg);
-}
-
-static void kill_broker(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg)
-{
-    const struct brokers_port *brokers = &((struct actions *)ctx)->admin.brokers;
-    int32_t id;
-    is_broker(path, &id);
-    brokers->kill(brokers->ctx, id, gen, answer, arg);
-}
-
-static void plan_command(const struct actions *a,
-        void (*command)(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg),
-        struct plan *ret)
-{
-    ret->type = PLAN_COMMAND;
-    ret->command = command;
-    ret->command_ctx = (void *)a;
-}
 
 /* ---- sequential names ---- */
 
 static bool is_sequential_prefix(const char *path)
 {
-    g_autofree char *parent = path_parent(path);
-    const char *prefix = kafka_sequential_prefix(NULL, parent);
-    return prefix && strcmp(path_name(path), prefix) == 0;
+    return path_is_sequential_prefix(path_row_of(path), path);
 }
 
 static void plan_sequential(const char *path, struct bytes *data, struct plan *ret)
@@ -74,78 +31,24 @@ static void plan_sequential(const char *path, struct bytes *data, struct plan *r
     ret->result_op = txn_create(plan_txn(ret, false), path, bytes_ref(data), CREATE_SEQUENTIAL);
 }
 
-/* ---- brokers/ids and controller, which are the same in every mount ---- */
+/* ---- every mount ---- */
 
-/* A registration without a session was written by hand in a raw mount. There is no broker behind it. */
-static bool has_session(const struct actions *a, const char *path)
+static bool run_always(const struct actions *a, const char *path, const struct request *r, struct plan *ret)
 {
-    struct zstat stat;
-    return mirror_get(a->admin.mirror, path, NULL, &stat) == ZOK && stat.ephemeral_owner != 0;
-}
-
-static bool plan_registration(const struct actions *a, const struct request *r, struct plan *ret)
-{
-    switch (r->type) {
-    case REQ_CREATE:
-        if (r->value->len == 0)
-            plan_command(a, start_broker, ret);
-        else
-            plan_refuse(
-                    ret, EPERM, "only the broker can write its registration; to start the broker, `touch` this path");
-        return true;
-    case REQ_MKDIR:
-        plan_refuse(ret, EPERM, "only the broker can write its registration; to start the broker, `touch` this path");
-        return true;
-    case REQ_TOUCH: /* starts a broker that is dying, and changes nothing for one that runs */
-        if (has_session(a, r->path))
-            plan_command(a, start_broker, ret);
-        else
-            ret->type = PLAN_NOTHING;
-        return true;
-    case REQ_UNLINK:
-    case REQ_RMDIR:
-        if (!has_session(a, r->path))
-            return false;
-        plan_command(a, kill_broker, ret);
-        return true;
-    default:
-        return false;
-    }
-}
-
-/* Only a broker makes its registration, and only an election makes a controller. */
-static bool refuse_planting(const struct request *r, struct plan *ret)
-{
-    const char *target = r->type == REQ_RENAME ? r->new_path : r->path;
-    bool makes = r->type == REQ_CREATE || r->type == REQ_MKDIR || r->type == REQ_RENAME;
-    int32_t id;
-    if (makes && strcmp(target, CONTROLLER) == 0) {
-        plan_refuse(
-                ret, EPERM, "the controller is elected and cannot be set by hand. To start an election: rm controller");
-        return true;
-    }
-    if (r->type == REQ_RENAME && (is_broker(target, &id) || (r->path && is_broker(r->path, &id)))) {
-        plan_refuse(ret, EPERM, "a broker's registration cannot be renamed or replaced");
-        return true;
-    }
-    return false;
+    const struct path_operations *operations = path ? &path_row_of(path)->operations : NULL;
+    return operations && operations->always && operations->always(a, r, ret);
 }
 
 /* The rules that hold in a raw mount, too. False: none applies. */
 static bool plan_always(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    int32_t id;
-    if (refuse_planting(r, ret))
+    if (run_always(a, r->new_path, r, ret) || run_always(a, r->path, r, ret))
         return true;
-    if (r->path && is_broker(r->path, &id) && plan_registration(a, r, ret))
-        return true;
-    if (plan_mark(a, r, ret))
-        return true;
-    if (r->type == REQ_TOUCH) {
+    if (r->type == REQ_RENAME)
+        return refuse_mark_rename(a, r, ret);
+    if (r->type == REQ_TOUCH)
         ret->type = PLAN_NOTHING;
-        return true;
-    }
-    return false;
+    return r->type == REQ_TOUCH;
 }
 
 static void plan_raw(const struct actions *a, const struct request *r, struct plan *ret)
@@ -161,41 +64,27 @@ static void plan_raw(const struct actions *a, const struct request *r, struct pl
 
 /* ---- what is refused outside raw ---- */
 
-static bool is_removal(const struct request *r)
-{
-    return r->type == REQ_UNLINK || r->type == REQ_RMDIR;
-}
-
 /* Refuses changes that only the cluster itself may make. */
-static bool refuse_protected(const struct request *r, struct plan *ret)
+static bool refuse_protected(const struct path_row *row, const struct request *r, struct plan *ret)
 {
-    bool is_request = r->type == REQ_SET && r->value && is_marks_document(r->path);
-    if (schema_protected(r->path) && !(r->type == REQ_MKDIR && schema_is_root(r->path)) && !is_request) {
+    bool is_operation = r->type == REQ_SET && r->value && row->operations.write;
+    bool makes_again = r->type == REQ_MKDIR && (row->flags & PATH_MADE_NULL);
+    if ((row->flags & PATH_PERMANENT) && !makes_again && !is_operation) {
         plan_refuse(ret, EPERM, "the cluster depends on this node; mount with `-o raw` to change or remove it");
         return true;
     }
-    if (strcmp(r->path, CONTROLLER) == 0 && !is_removal(r)) {
-        plan_refuse(
-                ret, EPERM, "the controller is elected and cannot be set by hand. To start an election: rm controller");
-        return true;
-    }
-    if ((r->type == REQ_CREATE || r->type == REQ_MKDIR) && path_matches(r->path, PARTITION_STATE)) {
-        plan_refuse(ret, EPERM, "only the controller can create a partition's state");
-        return true;
-    }
-    if (r->type == REQ_CREATE && kafka_format(NULL, r->path) == FORMAT_OPAQUE &&
-            kafka_always_directory(NULL, r->path)) {
+    if (r->type == REQ_CREATE && row->format == FORMAT_OPAQUE && (row->flags & PATH_DIRECTORY)) {
         plan_refuse(ret, EISDIR, "this is a directory in Kafka's tree: use mkdir");
         return true;
     }
-    return false;
+    return row->operations.guard && row->operations.guard(r, ret);
 }
 
 /* Refuses to make a node of an impossible name. */
 static bool refuse_name(const char *path, struct plan *ret)
 {
     char *why;
-    int err = is_sequential_prefix(path) ? 0 : schema_check_name(path, &why);
+    int err = schema_check_name(path, &why);
     if (err != 0)
         plan_refuse_with(ret, err, why);
     if (strcmp(path, "/config/topics/<default>") == 0)
@@ -207,10 +96,9 @@ int actions_may_write(const char *path, bool creates, char **ret_why)
 {
     const struct request r = {.type = creates ? REQ_CREATE : REQ_SET, .path = path};
     struct plan plan = {0};
-    int32_t id;
-    if (creates && is_broker(path, &id))
-        plan_refuse(&plan, EPERM, "only the broker can write its registration; to start the broker, `touch` this path");
-    else if (!is_marks_document(path) && !refuse_protected(&r, &plan) && creates)
+    const struct path_row *row = path_row_of(path);
+    bool is_operation = (row->flags & PATH_PERMANENT) && row->operations.write;
+    if (!is_operation && !refuse_protected(row, &r, &plan) && creates)
         refuse_name(path, &plan);
     *ret_why = g_steal_pointer(&plan.reason);
     return plan.err;
@@ -218,51 +106,18 @@ int actions_may_write(const char *path, bool creates, char **ret_why)
 
 /* ---- values ---- */
 
-static bool is_topic(const char *path)
-{
-    return path_child_of(path, "/brokers/topics") != NULL;
-}
-
-/* Plans to create or set a node with a value that has been found good, `stored`. */
-static void plan_value(const struct actions *a, const struct request *r, struct bytes *stored, struct plan *ret)
-{
-    if (r->type == REQ_CREATE && is_sequential_prefix(r->path)) {
-        plan_sequential(r->path, stored, ret);
-        return;
-    }
-    struct request judged = *r;
-    judged.value = stored;
-    char *warning = ret->reason;
-    plan_default(a->admin.mirror, &judged, ret);
-    ret->reason = warning;
-    if (ret->type == PLAN_TXN && strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
-        g_autoptr(GArray) entries = reassignment_entries(stored);
-        staged_follow_moves(a->admin.mirror, entries, ret);
-        if (a->admin.mover && r->context != CONTEXT_COPY) { /* A backup is restored as it is, with its throttles. */
-            mover_begin_write(a->admin.mover, ret);
-            mover_take_over(&a->admin, entries, /* is_trial= */ false, ret);
-        }
-    }
-}
-
-static bool has_data(const struct actions *a, const char *path)
-{
-    struct bytes *data = NULL;
-    mirror_get(a->admin.mirror, path, &data, NULL);
-    bytes_unref(data);
-    return data;
-}
-
 static void plan_clean_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (kafka_format(NULL, r->path) != FORMAT_OPAQUE && r->value->len == 0) {
-        if (r->type == REQ_SET && has_data(a, r->path))
+    const struct path_row *row = path_row_of(r->path);
+    if (row->format != FORMAT_OPAQUE && r->value->len == 0) {
+        g_autoptr(Bytes) old = lookup_data(a->admin.mirror, r->path);
+        if (r->type == REQ_SET && old)
             ret->type = PLAN_NOTHING; /* the old value stays until there is a new one */
         else
             plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, r->type == REQ_SET));
         return;
     }
-    if (kafka_format(NULL, r->path) == FORMAT_CONFIG) {
+    if (row->format == FORMAT_CONFIG) {
         plan_config_write(a, r, ret);
         return;
     }
@@ -270,14 +125,16 @@ static void plan_clean_write(const struct actions *a, const struct request *r, s
     g_autoptr(cJSON) doc = NULL;
     char *why;
     int err = schema_check_value(&a->admin.dialect, r->path, r->value, &stored, &doc, &why);
-    if (err != 0)
+    if (err != 0) {
         plan_refuse_with(ret, err, why);
-    else if (is_topic(r->path))
-        plan_topic_value(a, r, doc, stored, ret);
-    else if (is_marks_document(r->path))
-        plan_marks(a, doc, ret);
-    else if (!doc || !plan_admin_document(a, r, doc, stored, ret))
-        plan_value(a, r, stored, ret);
+        return;
+    }
+    if (row->operations.write && row->operations.write(a, r, doc, stored, ret))
+        return;
+    if (r->type == REQ_CREATE && path_is_sequential_prefix(row, r->path))
+        plan_sequential(r->path, stored, ret);
+    else
+        plan_stored_value(a->admin.mirror, r, stored, ret);
 }
 
 /* The first document of a resource is stored as it is written, where nothing else needs to happen. */
@@ -299,7 +156,7 @@ static void plan_appended_acls(const struct actions *a, const struct request *r,
 
 static void plan_text(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (kafka_format(NULL, r->path) == FORMAT_OPAQUE) {
+    if (path_row_of(r->path)->format == FORMAT_OPAQUE) {
         plan_clean_write(a, r, ret);
         return;
     }
@@ -325,7 +182,7 @@ static void plan_text(const struct actions *a, const struct request *r, struct p
 static void plan_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     plan_text(a, r, ret);
-    if (kafka_format(NULL, r->path) == FORMAT_CONFIG || !schema_is_kafkas(r->path) ||
+    if (path_row_of(r->path)->format == FORMAT_CONFIG || path_has(r->path, PATH_NOT_KAFKAS) ||
             !password_is_in(r->value->data, r->value->len))
         return;
     if (ret->type == PLAN_TXN) {
@@ -356,11 +213,11 @@ static bool take_source(
         plan_refuse(ret, ENOENT, "the node does not exist");
     else if (directory)
         plan_refuse(ret, EPERM, "a directory cannot be moved");
-    else if (schema_protected(path))
+    else if (path_has(path, PATH_PERMANENT))
         plan_refuse(ret, EPERM, "the cluster depends on this node; mount with `-o raw` to change or remove it");
     else if (ret_stat->ephemeral_owner != 0)
         plan_refuse(ret, EPERM, "an ephemeral entry cannot be moved%s",
-                strcmp(path, CONTROLLER) == 0 ? ". To start an election: rm controller" : "");
+                strcmp(path, "/controller") == 0 ? ". To start an election: rm controller" : "");
     else if (strcmp(path, REASSIGN_PARTITIONS) == 0)
         plan_refuse(ret, EPERM, "a reassignment plan cannot be renamed; to cancel it, remove it with `rm`");
     else
@@ -415,28 +272,32 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
 
 /* ---- the whole ---- */
 
-static void plan_create(const struct actions *a, const struct request *r, struct plan *ret)
+static void plan_create(const struct actions *a, const struct path_row *row, const struct request *r, struct plan *ret)
 {
     if (refuse_name(r->path, ret))
         return;
-    const char *marked = marked_topic(r->path);
-    if (marked)
-        admin_delete_topics(&a->admin, &(struct delete_topics){&marked, 1, (struct bytes *)r->value}, ret);
+    if (row->operations.mkdir && (r->type == REQ_MKDIR || (row->flags & PATH_MARKER)))
+        row->operations.mkdir(a, r, ret);
     else if (r->type == REQ_CREATE)
         plan_write(a, r, ret);
     else if (schema_needs_value(r->path))
         plan_refuse_with(ret, EINVAL, schema_why_needed(r->path, false));
     else if (is_sequential_prefix(r->path))
         plan_sequential(r->path, NULL, ret);
-    else if (is_topic(r->path))
-        plan_new_topic(a, r, ret);
-    else if (path_matches(r->path, "/brokers/topics/*/partitions/*"))
-        plan_new_partition(a, r, ret);
     else
         plan_default(a->admin.mirror, r, ret);
     g_autofree char *meant = ret->type == PLAN_TXN ? schema_meant_path(r->path) : NULL;
     if (meant)
         plan_warn(ret, "Kafka ignores this node; did you mean %s?", meant + 1);
+}
+
+static void plan_removal(const struct actions *a, const struct path_row *row, const struct request *r, struct plan *ret)
+{
+    bool is_temporary = r->context == CONTEXT_TEMPORARY && (row->flags & PATH_ENTITY);
+    if (is_temporary && plan_entity_removal(&a->admin, r, ret))
+        return;
+    if (!row->operations.remove || !row->operations.remove(a, r, ret))
+        plan_default(a->admin.mirror, r, ret);
 }
 
 static void plan_judged(const struct actions *a, const struct request *r, struct plan *ret)
@@ -445,18 +306,18 @@ static void plan_judged(const struct actions *a, const struct request *r, struct
         plan_rename(a, r, ret);
         return;
     }
-    if (refuse_protected(r, ret))
+    const struct path_row *row = path_row_of(r->path);
+    if (refuse_protected(row, r, ret))
         return;
     if (r->type == REQ_MKDIR || r->type == REQ_CREATE) {
-        plan_create(a, r, ret);
+        plan_create(a, row, r, ret);
     } else if (r->type == REQ_APPEND) {
         if (mirror_exists(a->admin.mirror, r->path) || !refuse_name(r->path, ret))
             plan_write(a, r, ret);
     } else if (r->value) {
         plan_write(a, r, ret);
-    } else if (!(r->context == CONTEXT_TEMPORARY && plan_entity_removal(&a->admin, r, ret)) &&
-               !plan_admin_removal(a, r, ret)) {
-        plan_default(a->admin.mirror, r, ret);
+    } else {
+        plan_removal(a, row, r, ret);
     }
 }
 
@@ -482,7 +343,7 @@ static void plan_for_source(const struct actions *a, const struct request *reque
                 "it");
         return;
     }
-    if (a->external && !schema_is_kafkas(request->new_path ? request->new_path : request->path)) {
+    if (a->external && path_has(request->new_path ? request->new_path : request->path, PATH_NOT_KAFKAS)) {
         plan_refuse(ret, EINVAL, "only Kafka's own top-level nodes are mounted: use zookeeper-shell.sh for others");
         return;
     }
@@ -494,6 +355,23 @@ static void plan_for_source(const struct actions *a, const struct request *reque
                                             : "kafkafs cannot start or stop the brokers of a live cluster: use "
                                               "kafka-server-start.sh or kafka-server-stop.sh");
     plain_edit_review(&a->admin, request->raw, ret);
+}
+
+static void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    static const struct state_operations none;
+    bool has_brokers = a->admin.readers->reader != NULL;
+    const struct state_operations *operations = has_brokers ? &path_row_of(r->path)->state : &none;
+    g_autoptr(Bytes) text = r->value ? written_text_clean(r->value) : NULL;
+    if (text && strlen(text->data) != text->len)
+        plan_refuse_with(ret, EINVAL,
+                written_text_why_refused(r->value->data, r->value->len) ?: g_strdup("the text has a NUL byte"));
+    else if (r->type == REQ_MKDIR && operations->mkdir)
+        operations->mkdir(a, r, ret);
+    else if (text && operations->lines)
+        operations->lines(&a->admin, text->data, ret);
+    else if (r->type != REQ_RMDIR || !operations->rmdir || !operations->rmdir(a, r, ret))
+        plan_refuse_with(ret, EPERM, state_why_fixed(r->path, r->type));
 }
 
 void actions_plan_reviewed(
@@ -515,7 +393,7 @@ void actions_plan_reviewed(
         notifications_add(ret->txn, /* encode= */ a->admin.checks_writes);
     mover_join(&a->admin, ret);
     bare_topics_follow_plan(a->admin.bare_topics, request, ret);
-    if (ret->type == PLAN_COMMAND) /* it runs when the copy has gone */
+    if (ret->type == PLAN_COMMAND) /* It runs when `writing` has gone. */
         ret->command_ctx = (void *)shared;
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 /*
  * What a request on a path of Kafka's tree means: an admin operation, a plain transaction, a command to brokers or
- * controller, or a refusal with its reason. Reads the mirror; any thread that may block if actions_may_block().
+ * controller, or a refusal with its reason. actions.c has the rules for all paths, and calls the operations in the
+ * path's row (paths.h). Reads the mirror; any thread that may block if the path has PATH_BLOCKS.
  */
 #include "controller/kafka/ports.h"
 #include "controller/namespace/topic_value.h"
@@ -19,11 +20,5 @@ void actions_plan(const struct actions *a, const struct request *request, struct
 /* For -o confirm. */
 void actions_plan_reviewed(
         const struct actions *shared, const struct request *request, struct review *review, struct plan *ret);
-/* With `admin.checks_writes`: can a request for this path make actions_plan() wait for a broker? */
-static inline bool actions_may_block(void *unused, const char *path)
-{
-    return path_is_under(path, "/config") || path_is_under(path, "/admin") || path_is_under(path, "/brokers/topics") ||
-           g_str_has_prefix(path, "/kafka-acl") || path_depth(path) == 0;
-}
 /* Can `path` be written at all, or be created? 0, or an errno with a reason to be freed. Pure. */
 int actions_may_write(const char *path, bool creates, char **ret_why);

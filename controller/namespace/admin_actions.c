@@ -7,10 +7,10 @@
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
 #include "controller/admin/reassign/mover/mover.h"
+#include "controller/kafka/staged.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"
-#include "controller/namespace/schema.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -119,8 +119,24 @@ static void warn_of_unknown_field(const cJSON *doc, struct plan *ret)
         plan_warn(ret, "the field \"%s\" is not part of a plan and has no effect", text_clip(field));
 }
 
-static bool plan_reassignment(const struct admin *a, const cJSON *doc, const struct bytes *stored, struct plan *ret)
+/* Without an admin operation the plan is stored as it is, and the hosted controller reads it. */
+static void store_reassignment(
+        const struct admin *a, const struct request *r, struct bytes *stored, GArray *entries, struct plan *ret)
 {
+    plan_stored_value(a->mirror, r, stored, ret);
+    if (ret->type != PLAN_TXN)
+        return;
+    staged_follow_moves(a->mirror, entries, ret);
+    if (a->mover && r->context != CONTEXT_COPY) { /* A backup is restored as it is, with its throttles. */
+        mover_begin_write(a->mover, ret);
+        mover_take_over(a, entries, /* is_trial= */ false, ret);
+    }
+}
+
+bool plan_reassignment(
+        const struct actions *actions, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
+{
+    const struct admin *a = &actions->admin;
     warn_of_unknown_field(doc, ret);
     g_autofree char *why = admin_why_log_dirs_matter(a, doc);
     if (why) {
@@ -137,72 +153,77 @@ static bool plan_reassignment(const struct admin *a, const cJSON *doc, const str
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (is_operation)
         admin_reassign(a, entries, ret);
-    else if (a->write->request->context != CONTEXT_COPY) /* A backup is restored as it is. */
-        return admin_refuse_cordoned(a, entries, NULL, ret);
-    return is_operation;
+    else if (r->context == CONTEXT_COPY || !admin_refuse_cordoned(a, entries, NULL, ret))
+        store_reassignment(a, r, stored, entries, ret);
+    return true;
+}
+
+bool plan_cancellation(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    if (r->type == REQ_SET)
+        return false;
+    admin_reassign(&a->admin, NULL, ret);
+    return true;
+}
+
+bool plan_election(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
+{
+    g_autoptr(GArray) partitions = NULL;
+    if (!a->admin.checks_writes || !partition_list_decode(stored, &partitions, NULL))
+        return false;
+    admin_elect_preferred_leaders(&a->admin, partitions, ret);
+    return true;
 }
 
 /* A notification for a name that is not encoded makes brokers forget that user's credentials. */
-static bool refuse_notification(const struct dialect *d, const struct bytes *stored, struct plan *ret)
+bool plan_notification(
+        const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     g_autofree char *entity = NULL;
-    g_autofree char *path = config_change_decode(stored, &entity, NULL) ? g_strconcat("/config/", entity, NULL) : NULL;
-    g_autofree char *encoded = path ? config_encoded_path(d, path) : NULL;
+    if (!a->admin.checks_writes || !config_change_decode(stored, &entity, NULL))
+        return false;
+    g_autofree char *path = g_strconcat("/config/", entity, NULL);
+    g_autofree char *encoded = config_encoded_path(&a->admin.dialect, path);
     if (encoded)
         plan_refuse(ret, EINVAL, "Kafka percent-encodes this name; use %s", encoded + strlen("/config/"));
     return encoded != NULL;
 }
 
-bool plan_admin_document(const struct actions *a, const struct request *r, const cJSON *doc, const struct bytes *stored,
-        struct plan *ret)
+bool plan_acls(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
-    g_autoptr(GArray) list = NULL;
     struct acl_resource resource;
-    if (strcmp(r->path, REASSIGN_PARTITIONS) == 0)
-        return plan_reassignment(&a->admin, doc, stored, ret);
-    if (acl_resource_of(r->path, &resource)) {
-        list = acls_decode(stored);
-        if (!a->admin.checks_writes)
-            return admin_refuse_acl_resource(&a->admin, &resource, list, ret);
-        admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = list, .replace = true}, ret);
-        return true;
-    }
+    acl_resource_of(r->path, &resource);
+    g_autoptr(GArray) acls = acls_decode(stored);
     if (!a->admin.checks_writes)
-        return false;
-    if (strcmp(r->path, PREFERRED_ELECTION) == 0 && partition_list_decode(stored, &list, NULL)) {
-        admin_elect_preferred_leaders(&a->admin, list, ret);
-        return true;
-    }
-    return path_child_of(r->path, "/config/changes") && refuse_notification(&a->admin.dialect, stored, ret);
+        return admin_refuse_acl_resource(&a->admin, &resource, acls, ret);
+    admin_alter_acls(&a->admin, &(struct alter_acls){resource, .add = acls, .replace = true}, ret);
+    return true;
 }
 
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret)
 {
     __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
-    const struct alter_config op = {.path = r->path,
-            .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE,
-            .temporary = r->context == CONTEXT_TEMPORARY};
+    bool temporary = r->context == CONTEXT_TEMPORARY;
+    const struct alter_config op = {
+            .path = r->path, .scope = r->type == REQ_SET ? SCOPE_DOCUMENT : SCOPE_NODE, .temporary = temporary};
     struct acl_resource resource;
     if (acl_resource_of(r->path, &resource))
-        admin_alter_acls(
-                a, &(struct alter_acls){resource, .replace = true, .temporary = r->context == CONTEXT_TEMPORARY}, ret);
-    else if (kafka_format(NULL, r->path) == FORMAT_CONFIG &&
-             config_entity_parse(&a->dialect, r->path + strlen("/config/"), &e, NULL) == 0)
+        admin_alter_acls(a, &(struct alter_acls){resource, .replace = true, .temporary = temporary}, ret);
+    else if (config_entity_parse(&a->dialect, r->path + strlen("/config/"), &e, NULL) == 0)
         admin_alter_config(a, &op, ret);
-    else /* also a name that Kafka cannot read, which configures nothing */
+    else
         return false;
     return true;
 }
 
-bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret)
+bool plan_config_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (r->type != REQ_SET && strcmp(r->path, REASSIGN_PARTITIONS) == 0) {
-        admin_reassign(&a->admin, NULL, ret);
-        return true;
-    }
-    if (!a->admin.checks_writes || !path_is_under(r->path, "/config"))
-        return false;
-    /* Users stay in ZooKeeper, unless their name is a mistake. */
+    return a->admin.checks_writes && plan_entity_removal(&a->admin, r, ret);
+}
+
+/* Users stay in ZooKeeper, unless their name is a mistake. */
+bool plan_user_removal(const struct actions *a, const struct request *r, struct plan *ret)
+{
     g_autofree char *encoded = config_encoded_path(&a->admin.dialect, r->path);
-    return (encoded || !path_is_under(r->path, "/config/users")) && plan_entity_removal(&a->admin, r, ret);
+    return encoded && plan_config_removal(a, r, ret);
 }

@@ -1,5 +1,6 @@
 #pragma once
-/* File operations on configurations, ACLs and the controller's request files, as admin operations. For actions.c. */
+/* File operations on configurations, ACLs and the controller's request files, as admin operations. */
+#include <cjson/cJSON.h>
 #include "controller/namespace/actions.h"
 
 /* A write or `>>` line for a FORMAT_CONFIG node. */
@@ -7,10 +8,18 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
 /* Lines and documents that are appended to an ACL file. */
 void plan_acl_append(
         const struct admin *a, const struct request *r, const struct acl_resource *resource, struct plan *ret);
-/* A valid JSON value, `stored`, parsed in `doc`. False: it is stored as it is; `ret` may have got a warning. */
-bool plan_admin_document(const struct actions *a, const struct request *r, const cJSON *doc, const struct bytes *stored,
-        struct plan *ret);
-/* rm, rmdir, or rm of `.data`. False: it is a plain removal. */
-bool plan_admin_removal(const struct actions *a, const struct request *r, struct plan *ret);
-/* Removes all ACLs of a resource, or all keys of a config entity. False: the path is neither. */
+/* Removes all ACLs or all keys of a node with PATH_ENTITY. Returns false if Kafka cannot read its name, because it then
+ * configures nothing. */
 bool plan_entity_removal(const struct admin *a, const struct request *r, struct plan *ret);
+
+/* ---- operations of paths.c ---- */
+bool plan_reassignment(
+        const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);
+bool plan_election(
+        const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);
+bool plan_acls(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);
+bool plan_notification(
+        const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);
+bool plan_cancellation(const struct actions *a, const struct request *r, struct plan *ret);
+bool plan_config_removal(const struct actions *a, const struct request *r, struct plan *ret);
+bool plan_user_removal(const struct actions *a, const struct request *r, struct plan *ret);

@@ -7,11 +7,11 @@
 #include "controller/config/log_level.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/password_text.h"
-#include "controller/namespace/schema.h"
 #include "controller/namespace/values.h"
 #include "fs/base/encoding.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
+#include "fs/tree/path.h"
 
 static bool is_space(char c)
 {
@@ -48,7 +48,7 @@ static void target_clear(struct target *t)
 static int target_init(const struct dialect *d, struct target *t, const char *path, const struct bytes *stored,
         bool cluster_judges, char **ret_why)
 {
-    t->quote = !kafka_sensitive(NULL, path);
+    t->quote = !path_is_under(path, "/config/users") && !path_is_under(path, "/config/brokers");
     t->stored = stored;
     int err = -config_entity_parse(d, path + strlen("/config/"), &t->entity, ret_why);
     t->cluster_judges = cluster_judges && config_cluster_judges(&t->entity);

@@ -69,12 +69,13 @@ static void take_over(const struct actions *a, const char *path, const struct by
 bool plan_copied(const struct actions *a, const struct request *r, struct plan *ret)
 {
     const char *path = r->type == REQ_RENAME ? r->new_path : r->path;
+    const struct path_row *row = path_row_of(path);
     bool writes = r->type == REQ_CREATE || r->type == REQ_SET || (r->type == REQ_RENAME && !r->path);
-    if (!writes || !kafka_kept(NULL, path, false))
+    if (!writes || !schema_is_kept(row, path))
         return false;
     struct bytes *present = NULL;
     bool exists = mirror_get(a->admin.mirror, path, &present, NULL) == ZOK;
-    bool ephemeral = path_child_of(path, "/brokers/ids") || strcmp(path, "/controller") == 0;
+    bool ephemeral = row->flags & PATH_EPHEMERAL;
     if (present || ephemeral)
         leave_out(r->value, present, ret);
     else if (!exists && a->admin.checks_writes && path_matches(path, STATE))

@@ -1,7 +1,6 @@
 #include "controller/namespace/deletion_marks.h"
 #include <errno.h>
 #include <stdint.h>
-#include <string.h>
 #include "controller/kafka/lookup.h"
 #include "fs/tree/path.h"
 
@@ -33,7 +32,7 @@ static void plan_removal(const struct actions *a, const struct request *r, struc
     bytes_unref(data);
 }
 
-static bool refuse_rename(const struct actions *a, const struct request *r, struct plan *ret)
+bool refuse_mark_rename(const struct actions *a, const struct request *r, struct plan *ret)
 {
     struct zstat stat;
     if (marked_topic(r->path) && mirror_get(a->admin.mirror, r->path, NULL, &stat) == ZOK && stat.version > 0) {
@@ -58,15 +57,10 @@ static void retry(void *ctx, const char *path, gen_t gen, void (*answer)(void *a
 
 bool plan_mark(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    if (r->type == REQ_RENAME)
-        return refuse_rename(a, r, ret);
-    if (!marked_topic(r->path))
-        return false;
     switch (r->type) {
     case REQ_TOUCH:
         ret->type = PLAN_COMMAND;
         ret->command = retry;
-        ret->command_ctx = (void *)a;
         return true;
     case REQ_SET: /* nobody reads what is in it */
         ret->type = PLAN_NOTHING;
@@ -80,13 +74,14 @@ bool plan_mark(const struct actions *a, const struct request *r, struct plan *re
     }
 }
 
-bool is_marks_document(const char *path)
+void plan_new_mark(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    return strcmp(path, DELETE_TOPICS) == 0;
+    const char *topic = marked_topic(r->path);
+    admin_delete_topics(&a->admin, &(struct delete_topics){&topic, 1, (struct bytes *)r->value}, ret);
 }
 
 /* Marks the topics of the list. Topics that are marked already stay marked, in the list or not. */
-void plan_marks(const struct actions *a, const cJSON *doc, struct plan *ret)
+bool plan_marks(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     const cJSON *topic;
     g_autoptr(GPtrArray) names = g_ptr_array_new();
@@ -102,4 +97,5 @@ void plan_marks(const struct actions *a, const cJSON *doc, struct plan *ret)
                 &a->admin, &(struct delete_topics){(const char *const *)names->pdata, names->len, NULL}, ret);
     ret->plan_again = true;
     ret->result_op = SIZE_MAX;
+    return true;
 }

@@ -11,10 +11,11 @@
 
 /* The topic that a mark is for, inside `path`; NULL: it is no mark. */
 const char *marked_topic(const char *path);
-/* False: no rule applies, and the request is one like any other. */
-bool plan_mark(const struct actions *a, const struct request *r, struct plan *ret);
+/* Returns true if it has refused this rename, which may involve no mark. */
+bool refuse_mark_rename(const struct actions *a, const struct request *r, struct plan *ret);
 
-/* `.data` of the directory of marks: a list of topics that is written there marks them all, and is not kept. */
-bool is_marks_document(const char *path);
-/* REQ_SET of it. `doc` is possible by itself. */
-void plan_marks(const struct actions *a, const cJSON *doc, struct plan *ret);
+/* ---- operations of paths.c ---- */
+bool plan_mark(const struct actions *a, const struct request *r, struct plan *ret);
+void plan_new_mark(const struct actions *a, const struct request *r, struct plan *ret);
+/* A list of topics that is written to `.data` of the directory of marks marks them all, and is not kept. */
+bool plan_marks(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret);

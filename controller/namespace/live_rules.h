@@ -1,7 +1,7 @@
 #pragma once
 /*
  * Which plain znode edits a live cluster accepts. Admin operations have their own rules; every other write inside
- * Kafka's part of the tree is refused unless a row here allows it. Pure.
+ * Kafka's part of the tree is refused unless its row in paths.c allows it. Pure.
  */
 #include "controller/admin/admin.h"
 

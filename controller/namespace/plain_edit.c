@@ -8,9 +8,8 @@
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/live_rules.h"
 #include "controller/namespace/password_text.h"
-#include "controller/namespace/policy.h"
 #include "controller/namespace/polled_rules.h"
-#include "controller/namespace/schema.h"
+#include "controller/namespace/paths.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -27,7 +26,7 @@ static char *emit(const char *path, const char *name, struct side s, bool raw, c
 {
     g_autoptr(GString) text = g_string_new_len(s.data->data, s.data->len);
     g_autofree char *file = g_strconcat(name, s.directory ? "/.data" : "", NULL);
-    if (!raw && kafka_format(NULL, path) != FORMAT_OPAQUE)
+    if (!raw && path_row_of(path)->format != FORMAT_OPAQUE)
         g_string_append_c(text, '\n');
     return undo_write_command(text->str, text->len, redirection, file);
 }
@@ -61,7 +60,7 @@ static bool has_password(const struct bytes *data)
 
 static bool may_show(const char *path, const struct bytes *data)
 {
-    return data && data->len > 0 && !kafka_sensitive(NULL, path) && !has_password(data);
+    return data && data->len > 0 && !path_has(path, PATH_SECRET) && !has_password(data);
 }
 
 static const char *why_impossible(const struct op *op, const struct bytes *old, bool ephemeral, bool raw)
@@ -70,7 +69,7 @@ static const char *why_impossible(const struct op *op, const struct bytes *old, 
         return "the node was ephemeral";
     if (op->flags & CREATE_SEQUENTIAL || marked_topic(op->path) || (!raw && !live_rules_is_foreign(op->path)))
         return "Kafka may have acted on it";
-    if (old && (old == &bytes_denied || kafka_sensitive(NULL, op->path)))
+    if (old && (old == &bytes_denied || path_has(op->path, PATH_SECRET)))
         return "the old value may hold secrets";
     if (has_password(old) || has_password(op->data))
         return "the value holds a password";
@@ -90,7 +89,7 @@ static void undo_op(struct mirror *m, const struct op *op, bool raw, struct plan
     bool ephemeral = n && znode_stat(n)->ephemeral_owner != 0;
     mirror_unlock(m);
     struct side now = {
-            op->type != OP_DELETE, old.directory || !op->data || kafka_always_directory(NULL, op->path), op->data};
+            op->type != OP_DELETE, old.directory || !op->data || path_has(op->path, PATH_DIRECTORY), op->data};
     const char *impossible = why_impossible(op, data, ephemeral, raw);
     if (impossible) {
         bool shown = may_show(op->path, data) && data->len <= MAX_SHOWN;

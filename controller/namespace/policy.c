@@ -13,9 +13,8 @@
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
+#include "controller/namespace/password_text.h"
 #include "controller/namespace/schema.h"
-#include "controller/namespace/shell_tools.h"
-#include "controller/namespace/state_actions.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
 #include "controller/state/state.h"
@@ -27,6 +26,7 @@ struct kafka_policy {
     struct policy table; /* first: the table is the object */
     struct actions actions;
     struct state *state;
+    bool read_only;
     atomic_ullong seed;
 };
 
@@ -40,9 +40,40 @@ static uint32_t next_random(void *ctx)
     return (uint32_t)((z ^ (z >> 31)) >> 32);
 }
 
-static int may_write(void *ctx, const char *path, bool creates, char **ret_reason)
+/* A tool that visits directories before files begins with /admin, where it must not reach a reassignment plan. */
+static const char *const sentinels[] = {"/controller_epoch", "/admin", "/admin/delete_topics", NULL};
+
+/* A row has each flag that its path can have. This leaves those that hold in this mount. */
+static struct path_traits describe(void *ctx, const char *path)
 {
-    return actions_may_write(path, creates, ret_reason);
+    const struct kafka_policy *p = ctx;
+    const struct admin *a = &p->actions.admin;
+    const struct path_row *row = path_row_of(path);
+    unsigned flags = row->flags;
+    if (!schema_is_kept(row, path))
+        flags &= ~PATH_KEPT;
+    if (path_is_sequential_prefix(row, path))
+        flags |= PATH_SEQUENTIAL;
+    if (!(flags & PATH_NOT_KAFKAS) || (a->guard && path_depth(path) == 1))
+        flags |= PATH_MANAGED;
+    if (!a->checks_writes)
+        flags &= ~PATH_ENTITY;
+    else if (row->area != AREA_NONE)
+        flags |= PATH_BLOCKS;
+    if (!readers_are_polled(a->readers))
+        flags &= ~PATH_NEEDS_NAME_IN_USE;
+    if (p->read_only || (row->is_offered && !row->is_offered(a)))
+        flags &= ~(PATH_BLOCKS | PATH_BLOCKS_IF_EXISTS | PATH_PLANNED | PATH_TAKES_LINES);
+    return (struct path_traits){flags, row->format, row->finished_batch};
+}
+
+/* A topic may be called orders.bak. Its config, ACLs and delete marker have the same name. */
+static bool names_topic(struct mirror *mirror, const char *path)
+{
+    const struct path_row *row = path_row_of(path);
+    g_autofree char *parent = path_parent(path), *topic = path_join("/brokers/topics", path_name(path));
+    bool is_topic_acl = row->check_in == check_acl && strcmp(path_name(parent), "Topic") == 0;
+    return ((row->flags & PATH_NAMED_BY_TOPIC) || is_topic_acl) && mirror_exists(mirror, topic);
 }
 
 static int check_lines(
@@ -63,28 +94,9 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
     actions_plan(&p->actions, request, ret);
 }
 
-static bool plan_blocks(void *ctx, const char *path)
+static bool is_secret(void *ctx, const char *path)
 {
-    const struct kafka_policy *p = ctx;
-    if (p->actions.admin.checks_writes)
-        return actions_may_block(NULL, path);
-    /* A write that starts moves waits for the mover's turn. A copied assignment can be one. */
-    bool is_assignment = path_child_of(path, "/brokers/topics") && mirror_exists(p->actions.admin.mirror, path);
-    return is_assignment || strcmp(path, REASSIGN_PARTITIONS) == 0;
-}
-
-static bool takes_lines(void *ctx, const char *path)
-{
-    return state_has_operation(path);
-}
-
-static bool plans_state(void *ctx, const char *path)
-{
-    const struct kafka_policy *p = ctx;
-    bool of_confirm = strcmp(path, CONFIRM_FILE) == 0 || path_is_under(path, HELD_DIRECTORY);
-    if (of_confirm)
-        return p->actions.admin.held != NULL;
-    return state_has_operation(path) || state_can_unregister(&p->actions.admin, path);
+    return path_has(path, PATH_SECRET);
 }
 
 static void plan_with(void *ctx, const struct request *request, struct review *review, struct plan *ret)
@@ -96,7 +108,7 @@ static void plan_with(void *ctx, const struct request *request, struct review *r
 static void plan_or_hold(void *ctx, const struct request *request, struct plan *ret)
 {
     struct kafka_policy *p = ctx;
-    confirm_plan(&p->actions.admin, &(struct request_planner){p, plan_with, kafka_sensitive}, request, ret);
+    confirm_plan(&p->actions.admin, &(struct request_planner){p, plan_with, is_secret}, request, ret);
 }
 
 /* A held write also ages while the machine sleeps. */
@@ -166,29 +178,24 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     struct kafka_policy *p = g_new0(struct kafka_policy, 1);
     p->table = (struct policy){
             .ctx = p,
-            .always_directory = kafka_always_directory,
-            .format = kafka_format,
-            .created_empty = kafka_created_empty,
-            .is_request = kafka_is_request,
-            .kept = kafka_kept,
-            .stays = schema_stays,
-            .sequential_prefix = kafka_sequential_prefix,
-            .sensitive = kafka_sensitive,
-            .may_write = may_write,
+            .guard = config->guard,
+            .asks_recursion = config->checks_writes,
+            .sentinels = sentinels,
+            .describe = describe,
+            .name_in_use = names_topic,
+            .may_write = actions_may_write,
             .check_lines = check_lines,
+            .needs_batches = password_is_in,
             .unsupported_advice = unsupported_advice,
             .why_refused = written_text_why_refused,
             .plan = config->read_only ? refuse_all : plan,
-            .plan_blocks = config->read_only ? NULL : plan_blocks,
-            .plans_state = config->read_only ? NULL : plans_state,
-            .takes_lines = config->read_only ? NULL : takes_lines,
-            .takes_number = state_is_limit,
             .settling = settling,
             .settled = settled,
             .why_fixed = state_why_fixed,
             .ask = ask,
             .was_read = was_read,
     };
+    p->read_only = config->read_only;
     p->actions = (struct actions){
             .admin = {.mirror = config->mirror,
                     .dialect = dialect_of(config->mirror),
@@ -219,7 +226,6 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         p->actions.admin.last_reads = last_reads_new();
         p->table.data_was_read = data_was_read;
     }
-    shell_tools_install(&p->table, &p->actions.admin);
     p->state = state_new(&(struct state_config){
             .admin = &p->actions.admin, .controller = config->controller, .writable = !config->read_only});
     if (config->confirm != CONFIRM_NONE && !config->read_only)

@@ -3,11 +3,11 @@
  * Kafka's namespace policy: what its paths look like, which values are possible, what a shell action means. See
  * fs/tree/policy.h for the functions, which thread calls them, and who owns what.
  *
- *   schema.c       shape and format of every path; values.c and values_cluster.c: which values are possible
+ *   paths.c        one row for each path, with its format, rules and operations
+ *   schema.c       checks names and values by a row; values.c and values_cluster.c: which values are possible
  *   config_text.c  `key=value` lines and JSON under /config
- *   actions.c      requests -> transactions or commands (rm brokers/ids/2, renames, ...)
- *   topic_actions.c, topic_value.c  topics, their assignments and partitions (mkdir .../partitions/3, ...)
- *   admin_actions.c  configurations, ACLs, plans and elections as operations of controller/admin
+ *   actions.c      requests -> transactions or commands, by the rules for all paths and the row's operations
+ *   *_actions.c, deletion_marks.c  those operations
  *   live_rules.c   which other writes a live cluster accepts
  *   plain_edit.c   those writes as an operation, with their undo
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
@@ -41,5 +41,3 @@ const struct admin *kafka_policy_admin(const struct policy *p);
 void kafka_policy_feed(struct policy *p, const struct commit *commit);
 /* The start is done: `.state/controller/epoch` may appear. */
 void kafka_policy_ready(struct policy *p);
-
-bool kafka_always_directory(void *unused, const char *path);

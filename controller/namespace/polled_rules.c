@@ -4,21 +4,10 @@
 #include "controller/kafka/lookup.h"
 #include "controller/admin/reread.h"
 #include "controller/namespace/admin_actions.h"
-#include "controller/namespace/schema.h"
-#include "controller/namespace/shell_tools.h"
+#include "controller/namespace/paths.h"
+#include "controller/namespace/topic_actions.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
-
-static bool is_plain_directory(const char *path)
-{
-    static const char *const patterns[] = {"/brokers/topics/*", "/brokers/topics/*/partitions",
-            "/brokers/topics/*/partitions/*", "/config/users/*", "/config/users/*/clients"};
-    g_autofree char *resource = path_join(path, "any");
-    for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++)
-        if (path_matches(path, patterns[i]))
-            return true;
-    return acl_resource_of(resource, &(struct acl_resource){0});
-}
 
 static bool is_empty(struct mirror *m, const char *path)
 {
@@ -30,14 +19,12 @@ static bool is_empty(struct mirror *m, const char *path)
 static void refuse(const struct admin *a, const char *path, struct plan *plan)
 {
     g_autofree char *name = path_component(path, 2), *word = text_shell_word(name ? name : "NAME");
-    if (shell_tools_remove_topic(a, path))
-        plan_refuse(plan, EPERM,
-                "removing its files does not delete a topic. To delete a topic with its data: mkdir "
-                "admin/delete_topics/%s",
-                word);
-    else if (path_is_under(path, "/brokers/topics") && path_depth(path) > 3) /* not a wish to delete the whole topic */
+    enum admin_area area = path_row_of(path)->area;
+    if (write_removes_topic(a, path))
+        plan_refuse(plan, EPERM, "removing its files does not delete a topic. " DELETE_TOPIC_ADVICE "%s", word);
+    else if (area == AREA_INSIDE_TOPIC) /* not a wish to delete the whole topic */
         plan_refuse(plan, EPERM, "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions");
-    else if (path_is_under(path, "/brokers/topics"))
+    else if (area == AREA_TOPIC)
         plan_refuse(plan, EPERM,
                 "kafka:// cannot change this node. To move replicas, write admin/reassign_partitions. To delete the "
                 "topic with its data: mkdir admin/delete_topics/%s",
@@ -46,7 +33,7 @@ static void refuse(const struct admin *a, const char *path, struct plan *plan)
         plan_refuse(plan, EPERM,
                 "kafka:// changes only topics, topic and broker configs, quotas, ACLs, reassignments and preferred "
                 "leaders: use %s",
-                path_is_under(path, "/config") ? "kafka-configs.sh" : "Kafka's own tools");
+                area == AREA_CONFIG ? "kafka-configs.sh" : "Kafka's own tools");
 }
 
 bool polled_rules_begin(const struct actions *actions, const struct request *r, struct plan *ret)
@@ -55,6 +42,7 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
     if (!admin_facts(a).polled)
         return false;
     const char *path = r->new_path ? r->new_path : r->path;
+    const struct path_row *row = path_row_of(path);
     if (r->path && r->new_path) {
         plan_refuse(ret, EPERM,
                 "kafka:// does not support renaming. Copy configs with cp, move replicas with "
@@ -62,16 +50,17 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
         ret->of_source = true;
         return true;
     }
-    if (!schema_is_kafkas(path)) {
+    if (row->flags & PATH_NOT_KAFKAS) {
         if (r->type == REQ_TOUCH)
             ret->type = PLAN_NOTHING;
         else
             refuse(a, path, ret);
         return true;
     }
-    if (!actions_may_block(NULL, path))
+    if (row->area == AREA_NONE)
         return false;
-    if ((r->type == REQ_UNLINK || (r->type == REQ_SET && !r->value)) && plan_entity_removal(a, r, ret))
+    bool removes = r->type == REQ_UNLINK || (r->type == REQ_SET && !r->value);
+    if (removes && (row->flags & PATH_ENTITY) && plan_entity_removal(a, r, ret))
         return true;
     if (r->type == REQ_TOUCH) { /* reads it again */
         if (admin_reread(a, path_depth(path) < 3 ? "/" : path, ret))
@@ -79,7 +68,8 @@ bool polled_rules_begin(const struct actions *actions, const struct request *r, 
         return true;
     }
     /* The other operations read again themselves. Kafka lets a user create a topic that it may not describe. */
-    bool builds_topic = path_is_under(path, "/brokers/topics") && r->type != REQ_UNLINK && r->type != REQ_RMDIR;
+    bool is_of_topic = row->area == AREA_TOPIC || row->area == AREA_INSIDE_TOPIC;
+    bool builds_topic = is_of_topic && r->type != REQ_UNLINK && r->type != REQ_RMDIR;
     if (builds_topic && !admin_reread(a, path, ret) && ret->err == EACCES)
         plan_clear(ret);
     return ret->err != 0;
@@ -92,13 +82,14 @@ void polled_rules_apply(const struct admin *a, struct plan *plan)
     const struct op *op = &plan->txn->ops[0];
     g_autofree char *encoded = config_encoded_path(&a->dialect, op->path);
     bool is_local = op->type == OP_CREATE ? !op->data : op->type == OP_DELETE && is_empty(a->mirror, op->path);
-    if (path_child_of(op->path, "/config/changes")) { /* brokers need no notification */
+    const struct path_row *row = path_row_of(op->path);
+    if (row->area == AREA_NOTIFICATION) {
         txn_free(plan->txn);
         plan_txn(plan, /* plan_again= */ false);
     } else if (encoded) {
         g_autofree char *file = mirror_offer_path(a->mirror, encoded + 1);
         plan_refuse(plan, EINVAL, "Kafka percent-encodes this name; use %s", file);
-    } else if (plan->txn->n_ops > 1 || !is_local || !is_plain_directory(op->path)) {
+    } else if (plan->txn->n_ops > 1 || !is_local || !row->has_local_directory) {
         refuse(a, op->path, plan);
     }
 }

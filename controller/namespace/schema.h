@@ -1,36 +1,14 @@
 #pragma once
 /*
- * What every path of Kafka's tree looks like (kafka.zk.ZkData): directory or file, format, sequential children,
- * secrets, and which values are possible. Pure functions of path and value, any thread.
+ * Which names and values are possible for a path, by its row in paths.c. Pure functions of path and value, any thread.
  */
-#include <cjson/cJSON.h>
-#include "controller/kafka/dialect.h"
-#include "fs/tree/policy.h"
-
-/* For struct policy; `unused` is its ctx. */
-enum node_format kafka_format(void *unused, const char *path);
-bool kafka_created_empty(void *unused, const char *path);
-bool kafka_is_request(void *unused, const char *path);
-bool kafka_kept(void *unused, const char *path, bool data);
-const char *kafka_sequential_prefix(void *unused, const char *parent);
-bool kafka_sensitive(void *unused, const char *path);
-
-/* The persistent roots with what is above them, `controller_epoch`, `cluster/id`, and ZooKeeper's own nodes: not to be
- * written or removed. */
-bool schema_protected(const char *path);
-/* Implements `stays` of struct policy. A topic's `.data`, its assignment, is removed only with the topic's
- * directory. */
-bool schema_stays(const char *path, bool data);
-/* Of those, what Kafka makes with null data: it may be made again, by mkdir. */
-bool schema_is_root(const char *path);
+#include "controller/namespace/paths.h"
 
 /* A file that begins with its first value. As a directory it would stand in the way of that. */
 bool schema_needs_value(const char *path);
 
-/* The names of all nodes in the root that have a meaning, ended by NULL. */
-const char *const *schema_roots(void);
-/* Is it the root, one of those nodes, or below one? */
-bool schema_is_kafkas(const char *path);
+/* Does the cluster make and write this node by itself? It makes none of an impossible name. */
+bool schema_is_kept(const struct path_row *row, const char *path);
 /* For a path that means nothing to Kafka, returns the one that it misses by a final s or by a dash, or NULL. The caller
  * frees it. */
 char *schema_meant_path(const char *path);

@@ -1,14 +1,16 @@
 #pragma once
-/* The writes under `.state` that are admin operations. */
+/* The operations of paths.c for `.state`. */
 #include "controller/namespace/actions.h"
 
-/* Is it a file or directory whose changes are admin operations, or the directory that lists those? Pure. */
-bool state_has_operation(const char *path);
-void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret);
-/* Is it `throttle` or `max_moves`? */
-bool state_is_limit(const char *path);
-/* Is it `.state/brokers` or one of its entries, on a cluster where rmdir unregisters a broker? */
-bool state_can_unregister(const struct admin *a, const char *path);
+void plan_new_group(const struct actions *a, const struct request *r, struct plan *ret);
+bool plan_group_removal(const struct actions *a, const struct request *r, struct plan *ret);
+void plan_group_offsets(const struct admin *a, const char *text, struct plan *ret);
+void plan_staged_members(const struct admin *a, const char *text, struct plan *ret);
+void plan_staged_offsets(const struct admin *a, const char *text, struct plan *ret);
+
+/* Is it a cluster on which the rmdir of `.state/brokers/B` unregisters a broker? */
+bool can_unregister(const struct admin *a);
+bool plan_unregistration(const struct actions *a, const struct request *r, struct plan *ret);
 
 /* create_topics.c */
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);

@@ -1,6 +1,7 @@
 #include "controller/namespace/topic_actions.h"
 #include <errno.h>
 #include <inttypes.h>
+#include "controller/admin/write.h"
 #include "controller/config/document.h"
 #include "controller/kafka/lookup.h"
 #include "controller/admin/runner.h"
@@ -115,7 +116,7 @@ static void plan_next_value(
         plan_moves(a, moves, ret);
 }
 
-void plan_topic_value(
+bool plan_topic_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     bool ignored = !topic_has_counts(doc) && (cJSON_GetObjectItemCaseSensitive(doc, "config") ||
@@ -133,6 +134,7 @@ void plan_topic_value(
         plan_first_value(a, r, doc, stored, ret);
     else
         plan_next_value(a, r, doc, stored, ret);
+    return true;
 }
 
 /* ---- partitions ---- */
@@ -273,4 +275,24 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
     }
     bytes_unref(stored);
     topic_assignment_free(old);
+}
+
+bool refuse_partition_state(const struct request *r, struct plan *ret)
+{
+    bool creates = r->type == REQ_CREATE || r->type == REQ_MKDIR;
+    if (creates)
+        plan_refuse(ret, EPERM, "only the controller can create a partition's state");
+    return creates;
+}
+
+bool write_removes_topic(const struct admin *a, const char *path)
+{
+    const struct request *r = a->write->request;
+    size_t depth = path_depth(path);
+    if (!r || !path_is_under(path, "/brokers/topics") || depth < path_depth("/brokers/topics/T"))
+        return false;
+    if (r->recursion > 0)
+        return depth <= r->recursion + path_depth("/brokers/topics/T/partitions");
+    bool removes = r->type == REQ_UNLINK || r->type == REQ_RMDIR || (r->type == REQ_SET && !r->value);
+    return removes && depth == path_depth("/brokers/topics/T");
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include "controller/client/client.h"
 #include "controller/core/change_words.h"
+#include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "fs/base/clock.h"
@@ -201,7 +202,7 @@ int app_open(struct app *a, char **why)
         journal_keep(a->errors);
     if (a->options->log == LOG_ALL)
         journal_keep(a->events);
-    a->mirror = mirror_new(cluster_always_directory, NULL);
+    a->mirror = mirror_new(kafka_always_directory, NULL);
     const struct store_config config = {
             .now_ms = now_ms, .feed = feed, .failed = store_failed, .state = store_state, .ctx = a};
     int rc = source_client_new(&a->source, &a->client, why);

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/check/report.h"
+#include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/engine/cluster_files.h"
 #include "controller/engine/properties_file.h"
@@ -150,7 +151,7 @@ static bool reread_assignments(const struct findings *f)
 {
     if (!f->source.can.remote_brokers && !f->source.can.hosts_brokers)
         return false;
-    struct mirror *tree = mirror_new(cluster_always_directory, NULL);
+    struct mirror *tree = mirror_new(kafka_always_directory, NULL);
     g_autofree char *why = NULL;
     const struct source_reader reader = {.visit = mirror_load, .arg = tree, .is_repeated = true};
     if (source_read(&f->source, &reader, &why) == 0)
@@ -219,7 +220,7 @@ static int report_source(const struct findings *f, const struct options *o, bool
 int check_source(const struct options *o, char **ret_why)
 {
     struct findings f = {
-            .tree = mirror_new(cluster_always_directory, NULL),
+            .tree = mirror_new(kafka_always_directory, NULL),
             .survey = survey_new(),
             .brokers = log_dirs_new(),
             .faults = g_ptr_array_new_with_free_func(g_free),

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/clone/clone.h"
+#include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/engine/cluster_dir.h"
 #include "controller/engine/cluster_files.h"
@@ -82,7 +83,7 @@ static int read_with_offsets(const struct source *s, struct mirror **tree, struc
             return rc;
         g_clear_pointer(ret_why, g_free);
         mirror_free(*tree);
-        *tree = mirror_new(cluster_always_directory, NULL);
+        *tree = mirror_new(kafka_always_directory, NULL);
         query_pause(earlier);
     }
 }
@@ -329,7 +330,7 @@ int clone_source(const struct options *o, char **ret_why)
 {
     struct source s;
     struct work w = {.target = directory_resolve(o->clone)};
-    struct mirror *tree = mirror_new(cluster_always_directory, NULL);
+    struct mirror *tree = mirror_new(kafka_always_directory, NULL);
     int rc = w.target ? find_source(o, &s, ret_why) : fail(errno, ret_why, o->clone);
     if (rc == 0)
         rc = check_target(&w, ret_why);

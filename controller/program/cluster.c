@@ -27,11 +27,6 @@ struct cluster {
     bool settled, stopping;
 };
 
-bool cluster_always_directory(void *unused, const char *path)
-{
-    return kafka_always_directory(unused, path);
-}
-
 /* Loopback is open to every program of the machine, and where real log dirs are hosted, some of them may be looking for
  * the real cluster at this very port. They change nothing unless somebody has opened it to them. */
 static const char *refuse_clients(const struct cluster_config *config)

@@ -38,8 +38,6 @@ struct cluster_config {
     void *ctx;
 };
 
-/* The policy's pure half, needed for the mirror before there is a cluster. */
-bool cluster_always_directory(void *unused, const char *path);
 /* Reads the broker files. 0 or -errno with one line. */
 int cluster_open(const struct cluster_config *config, struct cluster **ret, char **ret_why);
 /* Returns whether this is a hosted cluster without any broker. Call it before cluster_start(). */

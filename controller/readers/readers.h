@@ -78,3 +78,5 @@ struct readers *readers_new(const struct readers_config *config);
 void readers_free(struct readers *r);
 /* Any thread may call this. A query keeps a copy of the result in `facts`. */
 struct cluster_facts readers_facts(const struct readers *r);
+/* As `polled` of the facts, but without taking the lock of the tree. */
+bool readers_are_polled(const struct readers *r);

@@ -6,7 +6,7 @@
 #include <string.h>
 #include "controller/kafka/lookup.h"
 #include "controller/client/client.h"
-#include "controller/namespace/schema.h"
+#include "controller/namespace/paths.h"
 #include "controller/ensemble/zookeeper_executor.h"
 #include "controller/ensemble/awaited.h"
 #include "fs/base/clock.h"
@@ -54,7 +54,7 @@ static int open_store(const struct source *s, const struct source_mount *mount, 
             .tls_file = s->options.zk_tls_file,
             .auth_file = s->options.zk_auth_file,
             .detour = s->options.detour,
-            .roots = schema_roots(),
+            .roots = path_roots(),
             .needed = "brokers",
             .session_timeout_ms = SESSION_TIMEOUT_MS,
             .read_only = !s->can.writable,

@@ -1,4 +1,4 @@
-/* What the files of `admin` show. namespace/state_actions.c plans the writes to them. */
+/* What the files of `admin` show. Their rows in namespace/paths.c plan the writes. */
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/state/files.h"
 

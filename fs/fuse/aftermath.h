@@ -13,7 +13,7 @@ void aftermath_held(const struct edit *e);
 /* Is this vim restoring its backup after that? It is no new write, which would replace the held one. True once. */
 bool aftermath_restores_held(const struct edit *e);
 
-/* mkdir(2) has made a marker (policy.is_marker). */
+/* mkdir(2) has made a marker (PATH_MARKER). */
 void aftermath_marker_made(const struct edit *e);
 /* The caller has not found `path`. `mkdir -p MARKER/x` then says that it cannot create the marker, so this logs that it
  * has. */

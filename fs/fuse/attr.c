@@ -124,7 +124,7 @@ static void attr_of_virtual(const struct mount *m, const struct inode *i, struct
                   : v->kind == VIRTUAL_WRITABLE ? S_IFREG | 0666
                   : v->kind == VIRTUAL_LAST     ? S_IFREG | 0400
                                                 : S_IFREG | 0444;
-    begin(m, i, mode | (policy_plans_state(m->policy, v->path) ? 0222 : 0), st);
+    begin(m, i, mode | (policy_path_is(m->policy, v->path, PATH_PLANNED) ? 0222 : 0), st);
     if (v->kind == VIRTUAL_LINK)
         st->st_mode |= 0777; /* as links everywhere */
     st->st_ino = v->shown_ino;

@@ -52,8 +52,7 @@ static bool made_by_caller(fuse_req_t req, const char *path)
 
 static bool is_kept(const struct mount *m, const char *path, bool data)
 {
-    const struct policy *policy = m->policy;
-    return !m->raw && policy->kept && policy->kept(policy->ctx, path, data);
+    return !m->raw && policy_path_is(m->policy, path, data ? PATH_DATA_KEPT : PATH_KEPT);
 }
 
 static bool entry_is_kept(const struct mount *m, const struct entry *entry)
@@ -202,7 +201,8 @@ static bool is_copied_mode(fuse_req_t req, mode_t mode)
 bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode)
 {
     const struct policy *policy = mount_of(req)->policy;
-    if (!policy->guard || entry->node || !policy->is_marker(entry->path) || !is_copied_mode(req, mode))
+    if (!policy->guard || entry->node || !policy_path_is(policy, entry->path, PATH_MARKER) ||
+            !is_copied_mode(req, mode))
         return false;
     g_autofree char *quoted = g_shell_quote(entry->path + 1);
     refuse(req, EPERM, entry->path, "a copied delete marker starts no deletion; to start one: mkdir %s", quoted);

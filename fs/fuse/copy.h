@@ -3,7 +3,7 @@
  * Trees that are copied into the mount: cp -r, tar, rsync, shutil.copytree.
  *
  * Such a program makes a directory and then all that belongs in it, while the cluster makes some of the same nodes as
- * soon as it can (a topic's partitions). For what the cluster keeps by itself (policy.kept) there are these rules:
+ * soon as it can (a topic's partitions). For what the cluster keeps by itself (PATH_KEPT) there are these rules:
  *
  *   - The program that has made a directory can make in it, once, what the cluster has made there meanwhile. All others
  *     get EEXIST.
@@ -36,5 +36,5 @@ bool copy_hides(fuse_req_t req, const struct entry *entry);
 /* Is the value that the caller writes to the znode `path` (`data`: a directory's) read from a file of the same name? */
 bool copy_has_source(fuse_req_t req, const char *path, bool data);
 
-/* Refuses the request, and returns true, if creating `entry` with `mode` copies a delete marker (policy.is_marker). */
+/* Refuses the request, and returns true, if creating `entry` with `mode` copies a delete marker (PATH_MARKER). */
 bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode);

@@ -209,9 +209,8 @@ static void ask_policy(struct edit *e)
 /* A delete marker goes when its deletion is done. A write that comes after that must not ask for another one. */
 static bool writes_to_gone_marker(const struct edit *e, int err)
 {
-    const struct policy *policy = e->mount->policy;
     bool is_gone = err == ESTALE || (err == 0 && e->type == REQ_CREATE);
-    return is_gone && e->extent != EXTENT_WHOLE && policy->is_request && policy->is_request(policy->ctx, e->path);
+    return is_gone && e->extent != EXTENT_WHOLE && policy_path_is(e->mount->policy, e->path, PATH_MARKER);
 }
 
 static enum edit_state make_plan(struct edit *e)
@@ -242,9 +241,9 @@ static enum edit_state make_plan(struct edit *e)
 
 bool edit_plan_blocks(const struct mount *m, const char *path)
 {
-    const struct policy *policy = m->policy;
-    return path && policy->plan_blocks &&
-           (policy->plan_blocks(policy->ctx, path) || policy_plans_state(m->policy, path));
+    unsigned flags = path ? policy_describe(m->policy, path).flags : 0;
+    return (flags & (PATH_BLOCKS | PATH_PLANNED)) ||
+           ((flags & PATH_BLOCKS_IF_EXISTS) && mirror_exists(m->mirror, path));
 }
 
 /* ---- the state machine ---- */

@@ -105,7 +105,7 @@ void edit_go_on(struct edit *e);
 void edit_decline(struct edit *e, const char *why);
 /* request.can_ask for this caller. */
 bool edit_can_ask(const struct mount *m, pid_t pid);
-/* policy.plan_blocks or plans_state; `path` may be NULL. */
+/* May the plan for this path, which may be NULL, wait for a server? */
 bool edit_plan_blocks(const struct mount *m, const char *path);
 
 /* The edit behind a commit, or NULL if it is not one of this mount's. Store thread. */

@@ -35,8 +35,8 @@ enum editor_file editor_file(struct mount *m, const struct entry *entry, int fla
 {
     const struct policy *policy = m->policy;
     bool vim = opens_like_vim(flags), staging = name_is_staging_file(path_name(entry->path));
-    if (!(vim || staging || policy->guard) || m->raw || entry->node || !policy->managed ||
-            !policy->managed(entry->path))
+    if (!(vim || staging || policy->guard) || m->raw || entry->node ||
+            !policy_path_is(policy, entry->path, PATH_MANAGED))
         return EDITOR_NONE;
     const char *name = path_name(entry->path);
     if (vim && name_is_vim_probe(name))
@@ -59,9 +59,10 @@ bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags)
     const char *suffix = strrchr(path_name(entry->path), '.');
     if (!suffix || !(flags & (O_TRUNC | O_EXCL)))
         return false;
-    bool impossible = m->policy->is_impossible && m->policy->is_impossible(m->mirror, entry->path);
-    bool would_be_held = m->policy->holds_writes && (flags & O_EXCL) && m->policy->is_entity(entry->path) &&
-                         suffix_is_patch_output(suffix);
+    unsigned traits = policy_describe(m->policy, entry->path).flags;
+    bool impossible = (traits & PATH_NEEDS_NAME_IN_USE) && !m->policy->name_in_use(m->mirror, entry->path);
+    bool would_be_held =
+            m->policy->holds_writes && (flags & O_EXCL) && (traits & PATH_ENTITY) && suffix_is_patch_output(suffix);
     if (!impossible && !would_be_held)
         return false;
     g_autofree char *original = g_strndup(entry->path, (size_t)(suffix - entry->path)), *program = caller_program(req);
@@ -125,7 +126,8 @@ bool editor_rename(
     if (!m->policy->guard)
         return false;
     bool backup = editor_file(m, to, 0) != EDITOR_NONE;
-    bool saving = from->node && m->policy->managed(from->path) && inode_has_temp_of(m->inodes, caller_process(req));
+    bool saving = from->node && policy_path_is(m->policy, from->path, PATH_MANAGED) &&
+                  inode_has_temp_of(m->inodes, caller_process(req));
     if (!backup && !saving)
         return false;
     if (from->node) /* vim follows a refused rename with a copy and an unlink */

@@ -1,6 +1,6 @@
 #pragma once
 /*
- * Keeps editors' backup, swap and probe files out of the cluster's directories (policy.managed). Such a file becomes a
+ * Keeps editors' backup, swap and probe files out of the cluster's directories (PATH_MANAGED). Such a file becomes a
  * private file. If it could also be meant as a node it is refused, because a private file would hide that the write had
  * no effect. Without policy.guard only unmistakable files are recognised. FUSE thread only.
  */

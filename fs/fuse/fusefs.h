@@ -52,7 +52,7 @@ struct mount {
     bool raw;
     struct worker *last; /* of `.state/last`; NULL: there is none */
     double longest;      /* that the kernel may keep anything, in seconds */
-    double longest_name; /* the same for a negative entry, and for a name that policy.stays does not accept */
+    double longest_name; /* the same for a negative entry, and for a name that a write can remove */
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
@@ -71,7 +71,7 @@ struct mount {
     /* A second notifier, for unlisted.c. Its invalidations can block behind a request to a silent broker, and must not
      * delay those of `notifier`. */
     struct notifier *unlisted_notifier;
-    struct worker *planner;      /* for plans that wait for a server; NULL: none does */
+    struct worker *planner;      /* for plans that wait for a server */
     struct refresher *refresher; /* NULL unless the store is polled */
     struct pending_list *pending;
     struct progress *progress;

@@ -40,7 +40,7 @@ struct handle {
     bool fresh;               /* starts from nothing: truncated, or new */
     enum selection selection; /* as in struct request */
     bool appending;           /* lines of a FORMAT_CONFIG node, one by one */
-    bool batches;             /* with `appending`: see policy.appends_batches */
+    bool batches;             /* with `appending`: see policy.needs_batches */
     bool refused_line;        /* with `appending`: a write has failed */
     size_t checked;           /* lines: those before this offset are good */
     GHashTable *checked_keys; /* the keys of those lines; may be NULL */

@@ -121,10 +121,11 @@ static struct inode *enter(struct inode_table *t, enum inode_type type, uint64_t
 
 static void set_shape(struct inode_table *t, struct inode *i, const char *path)
 {
-    i->format = t->raw ? FORMAT_OPAQUE : t->policy->format(t->policy->ctx, path);
-    i->sensitive = t->policy->sensitive(t->policy->ctx, path);
-    i->marker = t->policy->guard && t->policy->is_marker(path);
-    i->stays = t->policy->stays && t->policy->stays(path, i->type == INODE_DATA);
+    struct path_traits traits = policy_describe(t->policy, path);
+    i->format = t->raw ? FORMAT_OPAQUE : traits.format;
+    i->sensitive = traits.flags & PATH_SECRET;
+    i->marker = t->policy->guard && (traits.flags & PATH_MARKER);
+    i->stays = traits.flags & (i->type == INODE_DATA ? PATH_DATA_KEPT : PATH_PERMANENT);
 }
 
 /* Drops an inode that nobody has any more. */
@@ -223,6 +224,7 @@ static bool is_reusable_for(const struct inode *i, const struct virtual_file *v)
 
 struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v, pid_t caller)
 {
+    bool is_secret = policy_path_is(t->policy, v->path, PATH_SECRET); /* This may take the mirror's lock. */
     pthread_mutex_lock(&t->lock);
     v->awaits_open = v->snapshot;
     if (v->snapshot)
@@ -241,7 +243,7 @@ struct inode *inode_lookup_virtual(struct inode_table *t, struct virtual_file *v
     } else {
         i = enter(t, INODE_VIRTUAL, t->next_own++);
         i->virtual_file = v;
-        i->sensitive = t->policy->sensitive(t->policy->ctx, v->path);
+        i->sensitive = is_secret;
         v->shown_ino = shown_ino(v->path);
         g_hash_table_replace(t->virtuals, g_strdup(v->path), i);
     }

@@ -93,8 +93,8 @@ struct inode {
     enum inode_type type : 8;
     enum node_format format : 8; /* of the znode's data */
     bool sensitive;
-    bool marker;        /* policy.is_marker, with policy.guard */
-    bool stays;         /* policy.stays */
+    bool marker;        /* PATH_MARKER, with policy.guard */
+    bool stays;         /* no write removes this name */
     uint64_t nlookup;   /* table lock */
     atomic_uint opens;  /* set under the table lock */
     atomic_int creator; /* pid of who has it open since creating it: his `touch` is no second one */

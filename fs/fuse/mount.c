@@ -157,8 +157,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
         m->last = worker_new("last", last_answer, m->mirror);
     if (store_is_polled(m->config.store))
         m->refresher = refresher_new(m);
-    if (m->policy->plan_blocks)
-        m->planner = worker_new("planner", edits_plan, NULL);
+    m->planner = worker_new("planner", edits_plan, NULL);
     clock_gettime(CLOCK_REALTIME, &m->started);
     m->budget.max = MAX_ALL_STAGED;
     m->temps_budget.max = MAX_ALL_TEMPS;

@@ -37,9 +37,7 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
  * the first one's file, and overwrite that znode instead of making the next. */
 static bool is_sequential_prefix(const struct mount *m, const char *path)
 {
-    g_autofree char *parent = path_parent(path);
-    const char *prefix = m->policy->sequential_prefix ? m->policy->sequential_prefix(m->policy->ctx, parent) : NULL;
-    return g_strcmp0(prefix, path_name(path)) == 0;
+    return policy_path_is(m->policy, path, PATH_SEQUENTIAL);
 }
 
 static void lookup_node(fuse_req_t req, const struct entry *entry)

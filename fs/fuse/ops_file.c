@@ -157,7 +157,7 @@ static void reply_new(fuse_req_t req, struct inode *i, int flags, double timeout
 
 static bool is_action(struct mount *m, const struct entry *entry)
 {
-    return entry->type == ENTRY_NODE && m->policy->created_empty(m->policy->ctx, entry->path);
+    return entry->type == ENTRY_NODE && policy_path_is(m->policy, entry->path, PATH_CREATED_EMPTY);
 }
 
 static void create_staged(fuse_req_t req, const struct entry *entry, int flags)

@@ -23,7 +23,7 @@ static void reply_directory(fuse_req_t req, const char *path, const char *asked)
 
 static void directory_made(struct edit *e, int err)
 {
-    if (err == 0 && store_is_polled(e->mount->config.store) && e->mount->policy->is_marker(e->path))
+    if (err == 0 && store_is_polled(e->mount->config.store) && policy_path_is(e->mount->policy, e->path, PATH_MARKER))
         aftermath_marker_made(e);
     if (err == 0)
         reply_directory(e->req, e->result_path, e->path);

@@ -102,7 +102,7 @@ static void reply_list(fuse_req_t req, const struct pending_question *q, const s
 static bool is_missing_operand(const struct pending_question *q, int err)
 {
     return q->question.query == STATE_LOOKUP && err == ENOENT && !strchr(q->path, '*') &&
-           policy_plans_state(q->mount->policy, q->path);
+           policy_path_is(q->mount->policy, q->path, PATH_PLANNED);
 }
 
 static void reply_error(fuse_req_t req, const struct pending_question *q, int err)

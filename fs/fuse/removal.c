@@ -43,7 +43,7 @@ static bool names_whole_root(fuse_req_t req)
     unsigned named = 0;
     for (guint i = 0; i < names->len; i++) {
         g_autofree char *path = path_join("/", names->pdata[i]);
-        if (!m->policy->permanent(path) || !m->policy->always_directory(m->policy->ctx, path))
+        if (!policy_path_is(m->policy, path, PATH_PERMANENT) || !policy_path_is(m->policy, path, PATH_DIRECTORY))
             continue;
         if (!g_hash_table_contains(arguments, names->pdata[i]))
             return false;
@@ -89,7 +89,8 @@ static bool shows_recursion(const struct policy *policy, const struct entry *ent
 {
     if (entry->type != ENTRY_NODE)
         return false;
-    return entry->directory ? policy->permanent(entry->path) : g_strv_contains(policy->sentinels, entry->path);
+    return entry->directory ? policy_path_is(policy, entry->path, PATH_PERMANENT)
+                            : g_strv_contains(policy->sentinels, entry->path);
 }
 
 bool removal_refused(fuse_req_t req, const struct entry *entry)

@@ -27,7 +27,7 @@ static gboolean has_expired(void *path, void *temporary, void *unused)
 void temporary_written(struct mount *m, const char *path, bool created)
 {
     struct zstat stat;
-    if (!m->policy->is_entity || !m->policy->is_entity(path) || mirror_get(m->mirror, path, NULL, &stat) != ZOK)
+    if (!policy_path_is(m->policy, path, PATH_ENTITY) || mirror_get(m->mirror, path, NULL, &stat) != ZOK)
         return;
     pthread_mutex_lock(&m->lock);
     if (created && g_hash_table_size(m->temporaries) % PRUNE_EVERY == 0)

@@ -238,7 +238,7 @@ void virtual_read(fuse_req_t req, struct handle *h, struct read_range range)
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus)
 {
     struct virtual_file *v = dir->virtual_file;
-    if (off == 0 && policy_plans_state(mount_of(req)->policy, v->path))
+    if (off == 0 && policy_path_is(mount_of(req)->policy, v->path, PATH_PLANNED))
         removal_note_visit(req, v->path);
     if (!v->listings)
         v->listings = listings_new();

@@ -29,11 +29,7 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory);
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus);
 void virtual_readlink(fuse_req_t req, struct inode *i);
 
-/* ---- virtual_names.c: edit_new() for a path in `.state` ---- */
-struct edit *virtual_edit(
-        fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err));
-
-/* ---- virtual_lines.c: policy.takes_lines ---- */
+/* ---- virtual_lines.c: PATH_TAKES_LINES ---- */
 bool virtual_takes_lines(const struct mount *m, const struct handle *h);
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
 void virtual_lines_flush(fuse_req_t req, struct handle *h);

@@ -14,7 +14,7 @@
 
 bool virtual_takes_lines(const struct mount *m, const struct handle *h)
 {
-    return m->policy->takes_lines && m->policy->takes_lines(m->policy->ctx, h->inode->virtual_file->path);
+    return policy_path_is(m->policy, h->inode->virtual_file->path, PATH_TAKES_LINES);
 }
 
 static int fail(struct mount *m, struct handle *h, int err, const char *why)
@@ -39,16 +39,14 @@ static void planned(struct edit *e, int err)
 /* Plans the first `len` staged bytes, and keeps the rest. A `count` of 0 answers a close. */
 static void plan_staged(fuse_req_t req, struct handle *h, enum request_type type, size_t len, size_t count)
 {
-    struct edit *e = virtual_edit(req, type, h->inode->virtual_file->path, planned);
+    struct edit *e = value_edit(req, h, type, planned);
     size_t left = staging_len(h->staging) - len;
     g_autofree char *rest = g_memdup2(staging_data(h->staging) + len, left);
-    e->handle = handle_ref(h);
     e->value = bytes_new(staging_data(h->staging), len);
     e->count = count;
     e->call = count == 0 ? CALL_CLOSE : CALL_OTHER;
     e->request.is_cut = left > 0 || (count > 0 && count % BLOCK_BYTES == 0);
     staging_set(h->staging, rest, left);
-    atomic_store_explicit(&h->busy, true, memory_order_relaxed);
     edit_submit(e);
 }
 
@@ -123,8 +121,7 @@ static int refuse_rest(struct mount *m, struct handle *h)
 /* A writer that was killed may have been cut short. */
 static bool has_number(fuse_req_t req, struct handle *h)
 {
-    const struct policy *policy = mount_of(req)->policy;
-    if (!policy->takes_number || !policy->takes_number(h->inode->virtual_file->path))
+    if (!policy_path_is(mount_of(req)->policy, h->inode->virtual_file->path, PATH_TAKES_NUMBER))
         return false;
     return !is_blank(staging_data(h->staging), staging_len(h->staging)) && !caller_is_killed(req);
 }

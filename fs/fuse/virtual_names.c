@@ -1,15 +1,15 @@
 /* mkdir, rmdir and unlink in `.state`. */
 #include <errno.h>
+#include "fs/fuse/edit.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/virtual.h"
 
-struct edit *virtual_edit(
-        fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
+static void submit(fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
 {
     struct edit *e = edit_new(req, type, path, finish);
     e->request.context = CONTEXT_STATE;
-    return e;
+    edit_submit(e);
 }
 
 static void made(struct edit *e, int err)
@@ -23,8 +23,8 @@ static void made(struct edit *e, int err)
 
 void virtual_mkdir(fuse_req_t req, const char *path)
 {
-    if (policy_plans_state(mount_of(req)->policy, path))
-        edit_submit(virtual_edit(req, REQ_MKDIR, path, made));
+    if (policy_path_is(mount_of(req)->policy, path, PATH_PLANNED))
+        submit(req, REQ_MKDIR, path, made);
     else
         refuse_in_state(req, EPERM, REQ_MKDIR, path);
 }
@@ -42,7 +42,8 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory)
     const struct policy *policy = mount_of(req)->policy;
     g_autofree char *parent = g_path_get_dirname(path);
     enum request_type type = directory ? REQ_RMDIR : REQ_UNLINK;
-    bool planned = policy_plans_state(policy, path) && (!directory || policy_plans_state(policy, parent));
+    bool planned =
+            policy_path_is(policy, path, PATH_PLANNED) && (!directory || policy_path_is(policy, parent, PATH_PLANNED));
     if (!directory || !planned)
         removal_note_visit(req, STATE_ROOT);
     if (!planned)
@@ -50,5 +51,5 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory)
     else if (directory && (removal_has_visited(req, path) || removal_has_visited(req, STATE_ROOT)))
         refuse(req, EPERM, path, "a recursive removal deletes nothing in .state: use a separate rmdir");
     else
-        edit_submit(virtual_edit(req, type, path, removed));
+        submit(req, type, path, removed);
 }

@@ -13,11 +13,9 @@ static void value_planned(struct edit *e, int err)
 
 static void plan_value(fuse_req_t req, struct handle *h, struct bytes *value, size_t count)
 {
-    struct edit *e = virtual_edit(req, REQ_SET, h->inode->virtual_file->path, value_planned);
-    e->handle = handle_ref(h);
+    struct edit *e = value_edit(req, h, REQ_SET, value_planned);
     e->value = bytes_ref(value);
     e->count = count;
-    atomic_store_explicit(&h->busy, true, memory_order_relaxed);
     edit_submit(e);
 }
 
@@ -26,7 +24,7 @@ static void send_value(fuse_req_t req, struct handle *h, size_t count)
 {
     struct bytes *value = bytes_new(staging_data(h->staging), staging_len(h->staging));
     staging_truncate(h->staging, 0);
-    if (policy_plans_state(mount_of(req)->policy, h->inode->virtual_file->path))
+    if (policy_path_is(mount_of(req)->policy, h->inode->virtual_file->path, PATH_PLANNED))
         plan_value(req, h, value, count);
     else
         question_ask(req, &(struct question){.query = STATE_WRITE,

@@ -11,8 +11,8 @@
 
 bool must_be_staged(struct mount *m, const char *path)
 {
-    const struct policy *policy = m->policy;
-    return m->raw || (policy->format(policy->ctx, path) != FORMAT_OPAQUE && !policy->created_empty(policy->ctx, path));
+    struct path_traits traits = policy_describe(m->policy, path);
+    return m->raw || (traits.format != FORMAT_OPAQUE && !(traits.flags & PATH_CREATED_EMPTY));
 }
 
 static bool is_busy(const struct handle *h)
@@ -58,7 +58,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h)
     if (h->staging || h->copy)
         return false;
     g_autofree char *path = inode_path(m->inodes, h->inode), *why = NULL;
-    int err = m->policy->may_write(m->policy->ctx, path, !inode_has_node(m->inodes, h->inode), &why);
+    int err = m->policy->may_write(path, !inode_has_node(m->inodes, h->inode), &why);
     if (err == 0)
         return false;
     h->state = write_state_after(h->state, WRITE_REFUSED);

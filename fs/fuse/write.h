@@ -52,7 +52,7 @@ int lines_check_last(struct mount *m, struct handle *h, char **ret_why);
 /* Drops what is staged before this offset. */
 void lines_keep_rest(struct handle *h, size_t start);
 
-/* ---- write_batch.c: policy.appends_batches ---- */
+/* ---- write_batch.c: policy.needs_batches ---- */
 /* Does the handle append in batches from this text on? */
 bool batches_begin(struct mount *m, struct handle *h, const char *text, size_t len);
 /* Applies the finished part of what is staged, and answers the write of `count` bytes. */

@@ -1,5 +1,6 @@
-/* Appending in batches (policy.appends_batches): what one write finishes is one request, and a failure is final. */
+/* Appending in batches (policy.needs_batches): what one write finishes is one request, and a failure is final. */
 #include <errno.h>
+#include <string.h>
 #include "fs/base/encoding.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
@@ -7,11 +8,22 @@
 
 bool batches_begin(struct mount *m, struct handle *h, const char *text, size_t len)
 {
-    if (h->batches || !m->policy->appends_batches)
-        return h->batches;
+    if (h->batches)
+        return true;
     g_autofree char *path = inode_path(m->inodes, h->inode);
-    h->batches = m->policy->appends_batches(path, text, len);
+    const struct policy *policy = m->policy;
+    h->batches =
+            policy_describe(policy, path).finished_batch || (policy->needs_batches && policy->needs_batches(text, len));
     return h->batches;
+}
+
+static size_t finished_length(const struct mount *m, const char *path, const struct staging *s)
+{
+    struct path_traits traits = policy_describe(m->policy, path);
+    if (traits.finished_batch)
+        return traits.finished_batch(staging_data(s), staging_len(s));
+    const char *newline = memrchr(staging_data(s), '\n', staging_len(s));
+    return newline ? (size_t)(newline + 1 - staging_data(s)) : 0;
 }
 
 static enum write_state state_of_rest(const struct staging *s)
@@ -38,7 +50,7 @@ void batches_send(fuse_req_t req, struct handle *h, size_t count)
 {
     struct mount *m = mount_of(req);
     g_autofree char *path = inode_path(m->inodes, h->inode);
-    size_t finished = m->policy->finished_batch(path, staging_data(h->staging), staging_len(h->staging));
+    size_t finished = finished_length(m, path, h->staging);
     if (h->refused_line) {
         h->failed = EINVAL;
         refuse(req, EINVAL, path, "not applied, because an earlier line in this open file was refused");

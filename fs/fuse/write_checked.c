@@ -39,7 +39,7 @@ static bool all_space(const char *data, size_t len)
 /* A server may refuse lines that check_lines() accepts, and a shell does not see an error at close. */
 static bool needs_dry_run(struct mount *m, struct handle *h, size_t from)
 {
-    if (!m->planner || h->checked <= from || all_space(staging_data(h->staging), h->checked))
+    if (h->checked <= from || all_space(staging_data(h->staging), h->checked))
         return false;
     g_autofree char *path = inode_path(m->inodes, h->inode);
     return edit_plan_blocks(m, path);

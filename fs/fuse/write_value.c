@@ -70,8 +70,11 @@ void value_improve_reason(struct mount *m, const struct handle *h, char **why)
 struct edit *value_edit(
         fuse_req_t req, struct handle *h, enum request_type type, void (*finish)(struct edit *e, int err))
 {
-    g_autofree char *path = inode_path(mount_of(req)->inodes, h->inode);
+    bool in_state = h->inode->type == INODE_VIRTUAL;
+    g_autofree char *path =
+            in_state ? g_strdup(h->inode->virtual_file->path) : inode_path(mount_of(req)->inodes, h->inode);
     struct edit *e = edit_new(req, type, path, finish);
+    e->request.context = in_state ? CONTEXT_STATE : CONTEXT_TREE;
     e->handle = handle_ref(h);
     g_assert(!atomic_load_explicit(&h->busy, memory_order_relaxed)); /* one change of a handle at a time */
     atomic_store_explicit(&h->busy, true, memory_order_relaxed);

@@ -103,6 +103,8 @@ char *path_component(const char *path, size_t i)
 bool path_matches(const char *path, const char *pattern)
 {
     for (; *pattern; pattern++) {
+        if (pattern[0] == '*' && pattern[1] == '*')
+            return *path != '\0';
         size_t len = *pattern == '*' ? strcspn(path, "/") : *path == *pattern;
         if (len == 0)
             return false;

@@ -22,8 +22,8 @@ bool path_is_under(const char *path, const char *top);
 size_t path_depth(const char *path);
 /* Component `i` (from 0) as a newly allocated string, or NULL if there are fewer. */
 char *path_component(const char *path, size_t i);
-/* Does `path` have the shape of `pattern`, where a component `*` stands for any one component?
- * path_matches("/brokers/topics/t", "/brokers/topics/" "*") is true. */
+/* Does `path` have the shape of `pattern`, where a component `*` stands for any one component, and a
+ * final `**` for one or more? path_matches("/brokers/topics/t", "/brokers/topics/" "*") is true. */
 bool path_matches(const char *path, const char *pattern);
 /* Is the name a number as Kafka writes the ids of brokers and partitions? "0", "17": decimal without sign or leading
  * zeros, up to INT32_MAX. */

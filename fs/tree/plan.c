@@ -194,3 +194,12 @@ void plan_default(struct mirror *m, const struct request *request, struct plan *
         break;
     }
 }
+
+void plan_stored_value(struct mirror *m, const struct request *request, const struct bytes *stored, struct plan *ret)
+{
+    struct request judged = *request;
+    judged.value = stored;
+    char *warnings = ret->reason;
+    plan_default(m, &judged, ret);
+    ret->reason = warnings;
+}

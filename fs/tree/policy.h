@@ -21,11 +21,54 @@ enum node_format {
                       with O_APPEND each finished line is a change of its own */
 };
 
+enum path_flag {
+    PATH_DIRECTORY = 1 << 0, /* It is shown as a directory even if it has data and no children. */
+    PATH_SECRET = 1 << 1,    /* Only the mount's owner may read it. */
+    /* plan() never removes it. Where the effects of a write arrive by polling, the kernel may cache only such names. */
+    PATH_PERMANENT = 1 << 2,
+    /* The cluster makes and writes the node by itself, which matters to a copy (fs/fuse/copy.h). */
+    PATH_KEPT = 1 << 3,
+    PATH_DATA_KEPT = 1 << 4,  /* The same holds for its `.data`, which is removed only with the directory. */
+    PATH_SEQUENTIAL = 1 << 5, /* Creating this name makes the next sequential node. */
+    /* Creating it empty is an action, although its format needs a value. So REQ_CREATE comes at the open for touch, and
+     * at the close if a value could have followed. For other nodes with a format, it comes with the first whole value.
+     * If none comes, an empty one is planned, for the reason of its refusal. */
+    PATH_CREATED_EMPTY = 1 << 6,
+    /* Creating it deletes data, so a copy must not. It goes when that is done, and a late write to it is no error. */
+    PATH_MARKER = 1 << 7,
+    PATH_MANAGED = 1 << 8, /* The cluster reads its directory, so no editor's file may go there (fs/fuse/editor.h). */
+    PATH_ENTITY = 1 << 9,  /* A temporary file may be saved over it (fs/fuse/temporary.h). */
+    PATH_NEEDS_NAME_IN_USE = 1 << 10, /* The cluster can hold it only while policy.name_in_use is true. */
+    /* plan() may wait for a server. It is then called on a thread of its own, and can refuse lines that check_lines()
+     * accepts. */
+    PATH_BLOCKS = 1 << 11,
+    PATH_BLOCKS_IF_EXISTS = 1 << 12,
+
+    /* ---- in `.state` ---- */
+    /* Writes to this file, or changes of this directory and its entries, are requests to plan(), which may block. */
+    PATH_PLANNED = 1 << 13,
+    /* It takes only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET). Any other file
+     * takes REQ_SET, at a final newline or at the close. */
+    PATH_TAKES_LINES = 1 << 14,
+    PATH_TAKES_NUMBER = 1 << 15, /* Its one line is a number, which needs no newline and is taken at the close. */
+
+    PATH_POLICY_FLAG = 1 << 16, /* This bit and the higher ones are the policy's own. */
+};
+
+/* All that fs/ knows about a path in this mount. */
+struct path_traits {
+    unsigned flags;
+    enum node_format format; /* of the node's data, in a file or in `.data` */
+    /* If set, appended text is always taken in batches (policy.needs_batches). It returns the length of the finished
+     * part. */
+    size_t (*finished_batch)(const char *text, size_t len);
+};
+
 enum request_type {
     REQ_MKDIR,  /* make `path` with null data */
     REQ_CREATE, /* make `path` with `value` (never NULL; empty for an empty file) */
     REQ_SET,    /* new value of an existing `path`; `value` NULL: null data (`rm .data`) */
-    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.holds_writes and appends_batches), `value`, for
+    REQ_APPEND, /* FORMAT_CONFIG: one finished line (or see policy.holds_writes and needs_batches), `value`, for
                    an existing or new `path` */
     REQ_UNLINK, /* rm of a file */
     REQ_RMDIR,
@@ -138,64 +181,30 @@ struct policy {
     bool holds_writes;
     bool asks_recursion; /* plan() refuses removals, with advice that depends on what the user asked to remove */
 
-    /* ---- shape; pure functions of the path, any thread ---- */
-    bool (*always_directory)(void *ctx, const char *path);
-    enum node_format (*format)(void *ctx, const char *path); /* of the node's data, file or `.data` */
-    /* Is it an action of its own to create the node empty, although its format needs a value (touch brokers/ids/B)?
-     * Then REQ_CREATE comes with an empty value: at the open (touch), or, if it was opened as if a value would follow
-     * (`>`, cp), at the close. A value that does come is offered as REQ_CREATE too, to be refused. Otherwise REQ_CREATE
-     * comes with the first whole value; where none comes (touch, mknod, `: >`) an empty one is offered, to be refused
-     * with the reason. */
-    bool (*created_empty)(void *ctx, const char *path);
-    /* Is the node, which has no format, a request that goes when it is done? Then what is still written to one that has
-     * gone is no error. NULL: no node is. */
-    bool (*is_request)(void *ctx, const char *path);
-    /* Does the cluster make and write this node (`data`: its data) by itself? Only then `copy` is found out. NULL:
-     * none. */
-    bool (*kept)(void *ctx, const char *path, bool data);
-    /* The prefix whose exact name under `parent` makes the next sequential node ("config_change_"), or NULL. */
-    const char *(*sequential_prefix)(void *ctx, const char *parent);
-    /* Returns true if no write to the mount can remove this node. With `data`, it returns true if none can remove the
-     * node's `.data` without the node. If the effects of a write arrive by polling, the kernel may cache only such
-     * names. If this is NULL, any node may be removed. */
-    bool (*stays)(const char *path, bool data);
-    /* Secrets may be in there: readable by the owner only (0600 and 0700 instead of 0644 and 0755). */
-    bool (*sensitive)(void *ctx, const char *path);
-
-    /* ---- shell tools; all are required with `guard` ---- */
-    /* Does plan() always refuse to remove this node? */
-    bool (*permanent)(const char *path);
-    /* Permanent nodes that are listed first in their directories (fs/fuse/removal.h). Ends with NULL. */
+    /* With `guard`: permanent nodes that are listed first in their directories (fs/fuse/removal.h). Ends with NULL. */
     const char *const *sentinels;
-    /* Does creating this node delete data? Then a copy must not create it (fs/fuse/copy.h). Any thread. */
-    bool (*is_marker)(const char *path);
-    /* Is it in a directory that the cluster reads, where editors' files must not go (fs/fuse/editor.h)? NULL: never. */
-    bool (*managed)(const char *path);
+
+    /* ---- paths ---- */
+    /* Any thread. For a znode, the caller may hold the mirror's lock. */
+    struct path_traits (*describe)(void *ctx, const char *path);
     /* Is this managed path named after something in the cluster, even if it looks like a backup? */
     bool (*name_in_use)(struct mirror *mirror, const char *path);
-
-    /* Is it a file of a live cluster that a temporary one may be saved over (fs/fuse/temporary.h)? NULL: none is. */
-    bool (*is_entity)(const char *path);
-    /* Can the cluster hold no file of this name at present? NULL: never known. */
-    bool (*is_impossible)(struct mirror *mirror, const char *path);
-    /* Is this text, which is being appended, taken in batches, with all that follows it in the open file? Then what
-     * one write(2) finishes is one REQ_APPEND, an unfinished rest is never applied, and a failure is final. A node of
-     * another format than FORMAT_CONFIG is asked without a text. NULL: none is. */
-    bool (*appends_batches)(const char *path, const char *text, size_t len);
-    /* The length of the finished part of such a text. */
-    size_t (*finished_batch)(const char *path, const char *text, size_t len);
 
     /* ---- changes ---- */
     /* Can the data of `path` be written at all (`creates`: as a new node)? Asked before the first bytes of a value are
      * staged, so that every shell sees it where plan() would refuse at the close. 0, or an errno with a reason to be
      * freed. Not asked in a raw mount. */
-    int (*may_write)(void *ctx, const char *path, bool creates, char **ret_reason);
+    int (*may_write)(const char *path, bool creates, char **ret_reason);
     /* Are these next lines of a FORMAT_CONFIG value good for `path`? `keys` is the set of the keys of the earlier lines
      * (a key twice is refused), to which a success adds those of the finished lines. The last may have no newline: if
      * it has not `ended`, more of it may come, and it is refused only if that cannot make it right. 0, or an errno with
      * a reason to be freed. Also on the store thread. */
     int (*check_lines)(
             void *ctx, const char *path, const char *text, size_t len, GHashTable *keys, bool ended, char **ret_reason);
+    /* Must this appended text be taken in batches, with all that follows it in the open file? Then the lines that one
+     * write(2) finishes are one REQ_APPEND, an unfinished rest is never applied, and a failure is final. May be NULL.
+     */
+    bool (*needs_batches)(const char *text, size_t len);
     /* What to do instead of changing a node that the cluster does not describe, or NULL. The function may be NULL. Any
      * thread. */
     const char *(*unsupported_advice)(void *ctx, const char *path);
@@ -207,9 +216,6 @@ struct policy {
     /* Judges a request against the tree as the mirror has it now, and says what to do. Fills in `ret`. Whatever has no
      * rule of its own gets plan_default(). Also on the store thread (plan_again). */
     void (*plan)(void *ctx, const struct request *request, struct plan *ret);
-    /* May plan() wait for a server when a request names this path? Then it is called on a thread of its own, and can
-     * refuse lines that check_lines() accepts. NULL: never. */
-    bool (*plan_blocks)(void *ctx, const char *path);
 
     /* ---- `.state` ---- */
     /* Each child of the znode `tree` backs a directory of the same name in `state`: the directory exists for at least
@@ -224,14 +230,6 @@ struct policy {
     /* A read of `settled` is about to be answered: 0, or an errno if some of the work was given up. Any thread. May be
      * NULL. */
     int (*settled)(void *ctx, uint64_t at_open);
-    /* Are writes to this file of `.state`, or changes of this directory and its entries, requests to plan()? They come
-     * on the thread of plan_blocks(). NULL: none are. Any thread. */
-    bool (*plans_state)(void *ctx, const char *path);
-    /* Does such a file take only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET)?
-     * Any other takes REQ_SET, at a final newline or at the close. NULL: none does. */
-    bool (*takes_lines)(void *ctx, const char *path);
-    /* Is the one line of such a file a number? Then it needs no newline, and is taken at the close. May be NULL. */
-    bool (*takes_number)(const char *path);
     /* Why `.state` does not offer this change of the path, and what to do instead; to be freed. Any thread. The
      * function may be NULL. */
     char *(*why_fixed)(const char *path, enum request_type type);
@@ -240,9 +238,15 @@ struct policy {
     void (*was_read)(void *ctx, const char *path);
 };
 
-static inline bool policy_plans_state(const struct policy *p, const char *path)
+static inline struct path_traits policy_describe(const struct policy *p, const char *path)
 {
-    return p->plans_state && p->plans_state(p->ctx, path);
+    return p->describe(p->ctx, path);
+}
+
+/* Does the path have one of these flags? */
+static inline bool policy_path_is(const struct policy *p, const char *path, unsigned flags)
+{
+    return policy_describe(p, path).flags & flags;
 }
 
 /* The lines of its value, with an unfinished last one. */
@@ -251,6 +255,8 @@ size_t request_count_lines(const struct request *request);
 /* Plain ZooKeeper: create, set, delete; a rename is create + delete of a leaf in one transaction (EPERM for a
  * directory; EEXIST, or a set, where the target exists). fs/tree/plan.c. */
 void plan_default(struct mirror *m, const struct request *request, struct plan *ret);
+/* The same with `stored` in place of the request's value. It keeps the warnings that `ret` has. */
+void plan_stored_value(struct mirror *m, const struct request *request, const struct bytes *stored, struct plan *ret);
 /* Fills `ret` as a refusal. The second takes the reason over; NULL: the errno says it all. */
 void plan_refuse(struct plan *ret, int err, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void plan_refuse_with(struct plan *ret, int err, char *reason);

@@ -21,9 +21,11 @@ def rows():
 
 
 def covers_schema():
-    schema = set(re.findall(r'\{\s*"(/[^"]*)"', (HERE / '../../controller/namespace/schema.c').read_text()))
-    assert '/config/topics/*' in schema, 'cannot find the patterns in schema.c'
-    equal(sorted(schema - {pattern.rstrip('/') for pattern, _ in rows()}), [])
+    patterns = re.findall(r'\{\s*"(/\w[^"]*)"', (HERE / '../../controller/namespace/paths.c').read_text())
+    schema = {pattern for pattern in patterns if not pattern.endswith('**')}
+    assert '/config/topics/*' in schema, 'cannot find the patterns in paths.c'
+    covered = {path for pattern, row in rows() for path in (pattern.rstrip('/'), f'/{row.get("node")}')}
+    equal(sorted(schema - covered), [])
 
 
 class Cell:

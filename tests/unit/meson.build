@@ -67,7 +67,7 @@ rooms = {
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plan_rules', 'plans', 'positions',
         'review', 'runner']],
-    'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'placement', 'schema', 'topic_actions']],
+    'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'paths', 'placement', 'schema', 'topic_actions']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'harm', 'moves', 'records', 'retries', 'safe_to_stop',
         'space', 'topics']],
     'mover': [fake_cluster, ['brokers', 'limits', 'pacing', 'simulation', 'throttling']],

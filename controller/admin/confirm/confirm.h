@@ -18,7 +18,7 @@ struct request_planner {
     void *ctx;
     /* Runs the request's operations in a write context with this review, which may be NULL. */
     void (*plan)(void *ctx, const struct request *request, struct review *review, struct plan *ret);
-    bool (*sensitive)(void *ctx, const char *path); /* as in struct policy */
+    bool (*sensitive)(void *ctx, const char *path); /* Does it have PATH_SECRET? */
 };
 
 /* Plans any request of a mount that has `a->held`. That includes a confirmation, and the removal of a held write. */

@@ -286,6 +286,11 @@ static void enter(const struct world *w)
     world = w;
 }
 
+static bool is_secret(void *ctx, const char *path)
+{
+    return path_has(path, PATH_SECRET);
+}
+
 static void plan_with(void *ctx, const struct request *request, struct review *review, struct plan *ret)
 {
     actions_plan_reviewed(&actions, request, review, ret);
@@ -297,7 +302,7 @@ static char *write_lines(enum request_type type, const char *path, const char *l
     __attribute__((cleanup(plan_clear))) struct plan plan = {0};
     g_autofree char *text = g_strconcat(lines, "\n", NULL);
     g_autoptr(Bytes) value = bytes_from_string(text);
-    confirm_plan(&actions.admin, &(struct request_planner){NULL, plan_with, kafka_sensitive},
+    confirm_plan(&actions.admin, &(struct request_planner){NULL, plan_with, is_secret},
             &(struct request){.type = type,
                     .path = path,
                     .context = g_str_has_prefix(path, "/.state") ? CONTEXT_STATE : CONTEXT_TREE,

@@ -81,7 +81,7 @@ struct kernel *kernel_new(bool raw)
     k->settle = settle_new();
     k->events = journal_new(4096);
     k->errors = journal_new(65536);
-    k->mirror = mirror_new(k->policy.always_directory, NULL);
+    k->mirror = mirror_new(kernel_always_directory, NULL);
     k->answers = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, g_free);
     k->asked = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     k->interrupts = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);

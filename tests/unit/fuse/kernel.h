@@ -62,6 +62,7 @@ struct notice_seen {
 };
 
 /* policy.c */
+bool kernel_always_directory(void *ctx, const char *path);
 struct policy kernel_policy(struct kernel *k);
 
 struct kernel *kernel_new(bool raw);

@@ -15,7 +15,7 @@ static bool ends(const char *path, const char *suffix)
     return g_str_has_suffix(path, suffix);
 }
 
-static bool always_directory(void *ctx, const char *path)
+bool kernel_always_directory(void *ctx, const char *path)
 {
     return path[1] == '\0' || ends(path, ".dir");
 }
@@ -28,27 +28,7 @@ static enum node_format format(void *ctx, const char *path)
                                                                                         : FORMAT_OPAQUE;
 }
 
-static bool created_empty(void *ctx, const char *path)
-{
-    return ends(path, ".cmd") || ends(path, ".mark");
-}
-
-static bool kept(void *ctx, const char *path, bool data)
-{
-    return !data && ends(path, ".kept.json");
-}
-
-static const char *sequential_prefix(void *ctx, const char *parent)
-{
-    return strcmp(parent, "/seq") == 0 ? "n-" : NULL;
-}
-
-static bool sensitive(void *ctx, const char *path)
-{
-    return path_is_under(path, "/secret") || strcmp(path, "/.state/dir/dir/file") == 0;
-}
-
-static int may_write(void *ctx, const char *path, bool creates, char **ret_reason)
+static int may_write(const char *path, bool creates, char **ret_reason)
 {
     if (strcmp(path, "/fixed") != 0)
         return 0;
@@ -240,19 +220,22 @@ static void ask(void *ctx, struct state_question *q)
     }
 }
 
+static struct path_traits describe(void *ctx, const char *path)
+{
+    bool is_secret = path_is_under(path, "/secret") || strcmp(path, "/.state/dir/dir/file") == 0;
+    unsigned flags = (kernel_always_directory(ctx, path) ? PATH_DIRECTORY : 0) | (is_secret ? PATH_SECRET : 0) |
+                     (ends(path, ".cmd") || ends(path, ".mark") ? PATH_CREATED_EMPTY : 0) |
+                     (ends(path, ".kept.json") ? PATH_KEPT : 0) | (strcmp(path, "/seq/n-") == 0 ? PATH_SEQUENTIAL : 0) |
+                     (plan_blocks(ctx, path) ? PATH_BLOCKS : 0) | (plans_state(ctx, path) ? PATH_PLANNED : 0);
+    return (struct path_traits){.flags = flags, .format = format(ctx, path)};
+}
+
 struct policy kernel_policy(struct kernel *k)
 {
     return (struct policy){.ctx = k,
-            .always_directory = always_directory,
-            .format = format,
-            .created_empty = created_empty,
-            .kept = kept,
-            .sequential_prefix = sequential_prefix,
-            .sensitive = sensitive,
+            .describe = describe,
             .may_write = may_write,
             .check_lines = check_lines,
             .plan = plan,
-            .plan_blocks = plan_blocks,
-            .plans_state = plans_state,
             .ask = ask};
 }

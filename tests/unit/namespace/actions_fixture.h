@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/namespace/actions.h"
+#include "controller/namespace/paths.h"
 #include "controller/namespace/policy.h"
 
 #pragma GCC diagnostic ignored "-Wunused-function" /* each test uses what it needs */

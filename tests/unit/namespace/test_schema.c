@@ -27,8 +27,8 @@
 
 static int check_value(const char *path, const struct bytes *value, struct bytes **ret, char **ret_why)
 {
-    return kafka_format(NULL, path) == FORMAT_CONFIG ? config_write(REQ_SET, path, NULL, value, ret, ret_why)
-                                                     : schema_check_value(&kafka3, path, value, ret, NULL, ret_why);
+    return path_row_of(path)->format == FORMAT_CONFIG ? config_write(REQ_SET, path, NULL, value, ret, ret_why)
+                                                      : schema_check_value(&kafka3, path, value, ret, NULL, ret_why);
 }
 
 struct shape {
@@ -79,18 +79,18 @@ static void test_shapes(void **state)
     };
     for (size_t i = 0; i < G_N_ELEMENTS(shapes); i++) {
         const struct shape *s = &shapes[i];
-        const char *prefix = kafka_sequential_prefix(NULL, s->path);
-        if (kafka_always_directory(NULL, s->path) != s->directory || kafka_format(NULL, s->path) != s->format ||
-                g_strcmp0(prefix, s->sequential) != 0 || kafka_sensitive(NULL, s->path) != s->sensitive ||
-                schema_protected(s->path) != s->protected_)
+        g_autofree char *child = path_join(s->path, "child");
+        if (kafka_always_directory(NULL, s->path) != s->directory || path_row_of(s->path)->format != s->format ||
+                g_strcmp0(path_row_of(child)->sequential, s->sequential) != 0 ||
+                path_has(s->path, PATH_SECRET) != s->sensitive || path_has(s->path, PATH_PERMANENT) != s->protected_)
             fail_msg("%s", s->path);
     }
-    assert_true(kafka_created_empty(NULL, "/brokers/ids/1"));
-    assert_false(kafka_created_empty(NULL, TOPIC));
-    assert_true(schema_is_root("/brokers/topics"));
-    assert_true(schema_is_root("/latest_producer_id_block"));
-    assert_false(schema_is_root("/cluster/id"));
-    assert_false(schema_is_root("/controller_epoch"));
+    assert_true(path_has("/brokers/ids/1", PATH_CREATED_EMPTY));
+    assert_false(path_has(TOPIC, PATH_CREATED_EMPTY));
+    assert_true(path_has("/brokers/topics", PATH_MADE_NULL));
+    assert_true(path_has("/latest_producer_id_block", PATH_MADE_NULL));
+    assert_false(path_has("/cluster/id", PATH_MADE_NULL));
+    assert_false(path_has("/controller_epoch", PATH_MADE_NULL));
 }
 
 /* Each is stored as it is. */

@@ -78,6 +78,10 @@ static void test_patterns(void **state)
                                                                "*"
                                                                "/partitions/"
                                                                "*"));
+    assert_true(path_matches("/a/b", "/a/**"));
+    assert_true(path_matches("/a/b/c", "/a/**"));
+    assert_false(path_matches("/a", "/a/**"));
+    assert_false(path_matches("/ab/c", "/a/**"));
     assert_false(path_matches("/brokers/topics", "/brokers/topics/"
                                                  "*"));
     assert_false(path_matches("/brokers/topics/t/partitions", "/brokers/topics/"

@@ -1,0 +1,278 @@
+#include "controller/namespace/paths.h"
+
+#include <string.h>
+#include "controller/namespace/acl_text.h"
+#include "controller/namespace/admin_actions.h"
+#include "controller/namespace/broker_actions.h"
+#include "controller/namespace/deletion_marks.h"
+#include "controller/namespace/state_actions.h"
+#include "controller/namespace/topic_actions.h"
+
+static bool is_broker(const char *path)
+{
+    return path_number(path_name(path), &(int32_t){0});
+}
+
+static bool is_acl(const char *path)
+{
+    return acl_resource_of(path, &(struct acl_resource){0});
+}
+
+static bool is_resource_type(const char *path)
+{
+    g_autofree char *resource = path_join(path, "any");
+    return is_acl(resource);
+}
+
+static bool has_confirm(const struct admin *a)
+{
+    return a->held != NULL;
+}
+
+// clang-format off
+#define ROOT (PATH_PERMANENT | PATH_MADE_NULL)
+#define ROOT_DIRECTORY (ROOT | PATH_DIRECTORY)
+#define REGISTRATION (PATH_CREATED_EMPTY | PATH_KEPT | PATH_EPHEMERAL)
+#define PLANNED (PATH_NOT_KAFKAS | PATH_PLANNED)
+#define PLANNED_LINES (PLANNED | PATH_TAKES_LINES)
+
+#define JSON(check_) .format = FORMAT_JSON, .check = (check_)
+#define JSON_IN(check_) .format = FORMAT_JSON, .check_in = (check_)
+#define CONFIG(remove_) .format = FORMAT_CONFIG, .operations.remove = (remove_)
+#define ACL_FILE \
+    .only_if = is_acl, JSON_IN(check_acl), .finished_batch = acl_text_finished, .operations.write = plan_acls
+
+/* The rules for creating, setting and removing a znode, and the advice in a refusal. */
+#define RULES(create, set, remove, instead) .znodes = {ZNODE_##create, ZNODE_##set, ZNODE_##remove, instead}
+#define UNREAD RULES(UNREAD, UNREAD, UNREAD, NULL)
+#define NO_EFFECT RULES(GUARDED, GUARDED, YES, "Kafka reads no node of this name, so the write would have no effect")
+#define BROKERS_OWN "brokers create this node for themselves and need it"
+#define PERMANENT RULES(MKDIR, RAW, RAW, BROKERS_OWN)
+#define CONTAINER RULES(MKDIR, GUARDED, GUARDED, BROKERS_OWN)
+#define BROKER_ONLY \
+    RULES(RAW, RAW, RAW, "only the broker writes its registration, which is removed when the broker stops")
+#define SETTINGS "a topic's settings are in config/topics"
+#define NO_DATA RULES(MKDIR, GUARDED, RAW, \
+    "Kafka reads no data here, and cannot remove a partition. To move one, write admin/reassign_partitions")
+#define USER_KEYS "To remove a quota or credential, use kafka-configs.sh or: echo KEY= >> config/users/{}/.data"
+#define USER RULES(MKDIR, GUARDED, RAW, "users are not removed from the tree. " USER_KEYS)
+#define IN_USER \
+    RULES(GUARDED, GUARDED, RAW, "a user has only .data and clients/CLIENT, which are not removed. " USER_KEYS)
+#define TOKEN RULES(GUARDED, REPAIR, REPAIR, "brokers cache tokens: use kafka-delegation-tokens.sh")
+#define NOTIFICATION(prefix) RULES(PREFIX, GUARDED, REPAIR, \
+    "the controller reads a notification once, when it is created, and then removes it: write to " prefix)
+#define ACL(create) RULES(create, GUARDED, RAW, \
+    "ACLs are the files kafka-acl/TYPE/NAME and kafka-acl-extended/prefixed/TYPE/NAME; see also kafka-acls.sh")
+#define ACL_CHANGE(create) RULES(create, GUARDED, REPAIR, \
+    "brokers are notified of each edit of a file in kafka-acl, and remove old notifications themselves")
+
+/* The znodes are those of Kafka's ZkData, and the secrets those of ZkData.SensitiveRootPaths. The first row that
+ * matches counts, and inherits nothing from other rows. */
+const struct path_row path_rows[] = {
+    {"/", PATH_DIRECTORY, AREA_OTHER, UNREAD},
+
+    {"/admin", ROOT_DIRECTORY, AREA_OTHER, PERMANENT},
+    {"/admin/delete_topics", ROOT_DIRECTORY, AREA_OTHER, PERMANENT, JSON(check_deletions),
+        .operations.write = plan_marks},
+    {"/admin/delete_topics/*", PATH_MARKER | PATH_NAMED_BY_TOPIC, AREA_OTHER, RULES(YES, YES, YES, NULL),
+        .name = NAME_TOPIC, .operations = {.always = plan_mark, .mkdir = plan_new_mark}},
+    {"/admin/preferred_replica_election", 0, AREA_OTHER,
+        RULES(GUARDED, GUARDED, YES, "write a complete election request to this file"),
+        JSON(check_partition_list), .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0}]}",
+        .operations.write = plan_election},
+    {"/admin/reassign_partitions", PATH_BLOCKS, AREA_OTHER, NO_EFFECT, JSON(check_reassignment),
+        .example = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[1,2]}]}",
+        .operations = {.write = plan_reassignment, .remove = plan_cancellation}},
+    {"/admin/**", 0, AREA_OTHER, NO_EFFECT},
+
+    {"/brokers", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
+    {"/brokers/ids", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
+    {"/brokers/ids/*", REGISTRATION, AREA_NONE, BROKER_ONLY, .only_if = is_broker, JSON(check_registration),
+        .operations = {.always = plan_registration, .guard = refuse_registration}},
+    {"/brokers/ids/*", REGISTRATION, AREA_NONE, BROKER_ONLY, JSON(check_registration), .name = NAME_BROKER},
+    {"/brokers/ids/**", 0, AREA_NONE, BROKER_ONLY},
+    {"/brokers/seqid", ROOT, AREA_NONE, PERMANENT},
+    {"/brokers/topics", ROOT_DIRECTORY, AREA_TOPIC, PERMANENT},
+    /* A copied assignment can start moves, and so waits for the mover. */
+    {"/brokers/topics/*", PATH_DIRECTORY | PATH_DATA_KEPT | PATH_BLOCKS_IF_EXISTS, AREA_TOPIC,
+        RULES(GUARDED, GUARDED, RAW, SETTINGS ". " DELETE_TOPIC_ADVICE "{}"), .has_local_directory = true,
+        JSON(check_topic), .name = NAME_TOPIC, .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
+        .operations = {.mkdir = plan_new_topic, .write = plan_topic_value}},
+    {"/brokers/topics/*/partitions", PATH_DIRECTORY | PATH_KEPT, AREA_INSIDE_TOPIC, NO_DATA,
+        .has_local_directory = true},
+    {"/brokers/topics/*/partitions/*", PATH_DIRECTORY | PATH_KEPT, AREA_INSIDE_TOPIC, NO_DATA,
+        .has_local_directory = true, .name = NAME_PARTITION, .operations.mkdir = plan_new_partition},
+    {"/brokers/topics/*/partitions/*/state", PATH_KEPT, AREA_INSIDE_TOPIC, RULES(RAW, RAW, RAW,
+        "only the controller writes a partition's state: use admin/preferred_replica_election or "
+        "admin/reassign_partitions"), JSON(check_partition_state), .operations.guard = refuse_partition_state},
+    {"/brokers/topics/**", 0, AREA_INSIDE_TOPIC, RULES(GUARDED, GUARDED, RAW, SETTINGS)},
+
+    {"/cluster", PATH_DIRECTORY, AREA_NONE, CONTAINER},
+    {"/cluster/id", PATH_PERMANENT | PATH_KEPT, AREA_NONE, PERMANENT, JSON(check_cluster_id)},
+
+    {"/config", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
+    {"/config/brokers", ROOT_DIRECTORY | PATH_SECRET, AREA_CONFIG, PERMANENT},
+    {"/config/brokers/*", PATH_ENTITY | PATH_SECRET, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal),
+        .name = NAME_BROKER_OR_DEFAULT},
+    {"/config/brokers/**", PATH_SECRET, AREA_CONFIG, NO_EFFECT},
+    {"/config/changes", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
+    {"/config/changes/*", 0, AREA_NOTIFICATION, RULES(PREFIX, GUARDED, YES,
+        "brokers skip notifications that are rewritten or out of sequence: write to config/changes/config_change_"),
+        JSON_IN(check_config_change), .sequential = "config_change_",
+        .example = "{\"version\":2,\"entity_path\":\"topics/t\"}", .operations.write = plan_notification},
+    {"/config/client-metrics", PATH_DIRECTORY, AREA_CONFIG, NO_EFFECT},
+    {"/config/clients", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
+    {"/config/clients/*", PATH_ENTITY, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal)},
+    {"/config/groups", PATH_DIRECTORY, AREA_CONFIG, NO_EFFECT},
+    {"/config/ips", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
+    {"/config/ips/*", PATH_ENTITY, AREA_CONFIG, NO_EFFECT, CONFIG(plan_config_removal)},
+    {"/config/topics", ROOT_DIRECTORY, AREA_CONFIG, PERMANENT},
+    {"/config/topics/*", PATH_ENTITY | PATH_NAMED_BY_TOPIC | PATH_NEEDS_NAME_IN_USE, AREA_CONFIG, NO_EFFECT,
+        CONFIG(plan_config_removal), .name = NAME_TOPIC},
+    {"/config/users", ROOT_DIRECTORY | PATH_SECRET, AREA_CONFIG, PERMANENT},
+    {"/config/users/*", PATH_DIRECTORY | PATH_ENTITY | PATH_SECRET, AREA_CONFIG, USER, .has_local_directory = true,
+        CONFIG(plan_user_removal)},
+    {"/config/users/*/clients", PATH_DIRECTORY | PATH_SECRET, AREA_CONFIG, USER, .has_local_directory = true},
+    {"/config/users/*/clients/*", PATH_ENTITY | PATH_SECRET, AREA_CONFIG, IN_USER, CONFIG(plan_user_removal)},
+    {"/config/users/**", PATH_SECRET, AREA_CONFIG, IN_USER},
+    {"/config/**", 0, AREA_CONFIG, NO_EFFECT},
+
+    {"/consumers", ROOT_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/*", PATH_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/*/ids", PATH_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/*/ids/*", 0, AREA_NONE, UNREAD, JSON(check_consumer)},
+    {"/consumers/*/offsets", PATH_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/*/offsets/*", PATH_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/*/offsets/*/*", 0, AREA_NONE, UNREAD, .format = FORMAT_NUMBER, .name = NAME_PARTITION},
+    {"/consumers/*/owners", PATH_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/*/owners/*", PATH_DIRECTORY, AREA_NONE, UNREAD},
+    {"/consumers/**", 0, AREA_NONE, UNREAD},
+
+    {"/controller", PATH_KEPT | PATH_EPHEMERAL, AREA_NONE, RULES(RAW, RAW, YES, CONTROLLER_IS_ELECTED),
+        JSON(check_controller), .operations = {.always = plan_controller, .guard = refuse_controller}},
+    {"/controller_epoch", PATH_PERMANENT | PATH_KEPT, AREA_NONE, PERMANENT, .format = FORMAT_NUMBER},
+
+    {"/delegation_token", PATH_DIRECTORY, AREA_NONE, CONTAINER},
+    {"/delegation_token/token_changes", PATH_DIRECTORY, AREA_NONE, CONTAINER},
+    {"/delegation_token/token_changes/*", 0, AREA_NONE, TOKEN, .sequential = "token_change_"},
+    {"/delegation_token/tokens", PATH_DIRECTORY | PATH_SECRET, AREA_NONE, CONTAINER},
+    {"/delegation_token/tokens/*", PATH_SECRET, AREA_NONE, TOKEN, JSON(check_delegation_token)},
+    {"/delegation_token/tokens/**", PATH_SECRET, AREA_NONE, TOKEN},
+    {"/delegation_token/**", 0, AREA_NONE, TOKEN},
+
+    {"/feature", PATH_KEPT, AREA_NONE,
+        RULES(REPAIR, REPAIR, REPAIR, "the controller maintains this node: use kafka-features.sh"),
+        JSON(check_feature)},
+    {"/isr_change_notification", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
+    {"/isr_change_notification/*", 0, AREA_NONE, NOTIFICATION("isr_change_"), JSON(check_partition_list),
+        .sequential = "isr_change_"},
+
+    /* An ACL's node has null data if its name is the beginning of a name with a slash. */
+    {"/kafka-acl", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
+    {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true, .only_if = is_resource_type},
+    {"/kafka-acl/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl/*/*", PATH_MADE_NULL | PATH_ENTITY, AREA_OTHER, ACL(GUARDED), ACL_FILE},
+    {"/kafka-acl/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), JSON_IN(check_acl)},
+    {"/kafka-acl/**", 0, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl-changes", PATH_DIRECTORY, AREA_OTHER, CONTAINER},
+    {"/kafka-acl-changes/*", 0, AREA_OTHER, ACL_CHANGE(GUARDED), .sequential = "acl_changes_"},
+    {"/kafka-acl-changes/**", 0, AREA_OTHER, ACL_CHANGE(GUARDED)},
+    {"/kafka-acl-extended", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
+    {"/kafka-acl-extended/prefixed", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR)},
+    {"/kafka-acl-extended/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl-extended/*/*", PATH_DIRECTORY, AREA_OTHER, ACL(MKDIR), .has_local_directory = true,
+        .only_if = is_resource_type},
+    {"/kafka-acl-extended/*/*", PATH_DIRECTORY, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL | PATH_ENTITY, AREA_OTHER, ACL(GUARDED), ACL_FILE},
+    {"/kafka-acl-extended/*/*/*", PATH_MADE_NULL, AREA_OTHER, ACL(GUARDED), JSON_IN(check_acl)},
+    {"/kafka-acl-extended/**", 0, AREA_OTHER, ACL(GUARDED)},
+    {"/kafka-acl-extended-changes", PATH_DIRECTORY, AREA_OTHER, CONTAINER},
+    {"/kafka-acl-extended-changes/*", 0, AREA_OTHER, ACL_CHANGE(PREFIX), JSON(check_extended_acl_change),
+        .sequential = "acl_changes_"},
+    {"/kafka-acl-extended-changes/**", 0, AREA_OTHER, ACL_CHANGE(PREFIX)},
+
+    /* ZooKeeper never had these. Only the log of a KRaft cluster has them. */
+    {"/kraft/*/*", PATH_NOT_KAFKAS, AREA_NONE, UNREAD, JSON(check_object)},
+    {"/latest_producer_id_block", ROOT | PATH_KEPT, AREA_NONE, PERMANENT, JSON(check_producer_id_block)},
+    {"/log_dir_event_notification", ROOT_DIRECTORY, AREA_NONE, PERMANENT},
+    {"/log_dir_event_notification/*", 0, AREA_NONE, NOTIFICATION("log_dir_event_"), JSON(check_log_dir_event),
+        .sequential = "log_dir_event_"},
+    {"/migration", 0, AREA_NONE, RULES(RAW, RAW, YES, "only KRaft controllers write the state of their migration"),
+        JSON(check_migration)},
+    {"/zookeeper", PATH_DIRECTORY | PATH_PERMANENT, AREA_NONE, PERMANENT},
+    {"/zookeeper/quota", PATH_DIRECTORY | PATH_PERMANENT, AREA_NONE, PERMANENT},
+    {"/zookeeper/**", PATH_PERMANENT, AREA_NONE, PERMANENT},
+
+    /* These are no znodes. state/table.c says how they are read, and admin/confirm/confirm.c plans the held writes. */
+    {"/.state/admin/create_topics", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_create_topics},
+    {"/.state/admin/delete_records", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = admin_delete_records},
+    {"/.state/admin/max_moves", PLANNED_LINES | PATH_TAKES_NUMBER, AREA_NONE, UNREAD,
+        .state.lines = admin_set_max_moves},
+    {"/.state/admin/throttle", PLANNED_LINES | PATH_TAKES_NUMBER, AREA_NONE, UNREAD,
+        .state.lines = admin_set_throttle},
+    {"/.state/brokers", PLANNED, AREA_NONE, UNREAD, .is_offered = can_unregister},
+    {"/.state/brokers/*", PLANNED, AREA_NONE, UNREAD, .is_offered = can_unregister,
+        .state.rmdir = plan_unregistration},
+    {"/.state/confirm", PLANNED, AREA_NONE, UNREAD, .is_offered = has_confirm},
+    {"/.state/groups", PLANNED, AREA_NONE, UNREAD},
+    {"/.state/groups/*", PLANNED, AREA_NONE, UNREAD, .state = {.mkdir = plan_new_group, .rmdir = plan_group_removal}},
+    {"/.state/groups/*/members", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_staged_members},
+    {"/.state/groups/*/offsets", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_group_offsets},
+    {"/.state/held", PLANNED, AREA_NONE, UNREAD, .is_offered = has_confirm},
+    {"/.state/held/**", PLANNED, AREA_NONE, UNREAD, .is_offered = has_confirm},
+    {"/.state/tables/disks", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = admin_stage_disks},
+    {"/.state/tables/replicas", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = admin_stage_sizes},
+    {"/.state/topics/*/offsets", PLANNED_LINES, AREA_NONE, UNREAD, .state.lines = plan_staged_offsets},
+    {"/.state/undo", PATH_NOT_KAFKAS | PATH_SECRET, AREA_NONE, UNREAD},
+};
+const size_t n_path_rows = G_N_ELEMENTS(path_rows);
+
+static const struct path_row unknown_row = {NULL, 0, AREA_NONE, NO_EFFECT};
+static const struct path_row not_kafkas_row = {NULL, PATH_NOT_KAFKAS, AREA_NONE, UNREAD};
+// clang-format on
+
+const char *const *path_roots(void)
+{
+    static const char *roots[G_N_ELEMENTS(path_rows) + 1];
+    static gsize filled;
+    if (g_once_init_enter(&filled)) {
+        size_t n = 0;
+        for (size_t i = 0; i < G_N_ELEMENTS(path_rows); i++)
+            if (path_depth(path_rows[i].pattern) == 1)
+                roots[n++] = path_rows[i].pattern + 1;
+        g_once_init_leave(&filled, 1);
+    }
+    return roots;
+}
+
+/* Each lookup and each loaded znode asks for its row, so a comparison of two letters rules out most of them. The first
+ * component of a pattern is never a wildcard. */
+const struct path_row *path_row_of(const char *path)
+{
+    if (path[1] == '\0')
+        return &path_rows[0];
+    for (const struct path_row *row = path_rows + 1; row < path_rows + G_N_ELEMENTS(path_rows); row++)
+        if (row->pattern[1] == path[1] && row->pattern[2] == path[2] && path_matches(path, row->pattern) &&
+                (!row->only_if || row->only_if(path)))
+            return row;
+    for (const char *const *root = path_roots(); *root; root++)
+        if (**root == path[1] && g_str_has_prefix(path + 1, *root) && path[1 + strlen(*root)] == '/')
+            return &unknown_row;
+    return &not_kafkas_row;
+}
+
+bool path_is_known(const char *path)
+{
+    const char *pattern = path_row_of(path)->pattern;
+    return pattern && !g_str_has_suffix(pattern, "**") && !path_is_under(pattern, "/.state");
+}
+
+bool path_is_sequential_prefix(const struct path_row *row, const char *path)
+{
+    return row->sequential && strcmp(path_name(path), row->sequential) == 0;
+}
+
+bool kafka_always_directory(void *unused, const char *path)
+{
+    return path_has(path, PATH_DIRECTORY);
+}
