@@ -5,8 +5,8 @@
  *
  * reconciler_next() compares the plans and limits with what the tree shows, and returns the next step. The caller
  * carries the step out and reports the result. A user's write may come between two steps, but never during one. An
- * event that reconciler_next() has not processed yet is called "news". Pure: admin/reassign/mover/ has the thread and
- * the requests.
+ * event that reconciler_next() has not processed yet is called "news". The reconciler is a deterministic state machine
+ * without I/O. admin/reassign/mover/ has the thread and the requests.
  *
  *   pacer.h            when a waiting move starts, and how long `.state/settled` waits for the plan
  *   move_queue.h       the moves that wait under max_moves
