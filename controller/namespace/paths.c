@@ -1,5 +1,6 @@
 #include "controller/namespace/paths.h"
 
+#include <limits.h>
 #include <string.h>
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/admin_actions.h"
@@ -231,31 +232,44 @@ static const struct path_row unknown_row = {NULL, 0, AREA_NONE, NO_EFFECT};
 static const struct path_row not_kafkas_row = {NULL, PATH_NOT_KAFKAS, AREA_NONE, UNREAD};
 // clang-format on
 
-const char *const *path_roots(void)
+/* Each lookup and each loaded znode asks for its row, so only the rows with the path's first letter are tried. The
+ * first component of a pattern is never a wildcard. */
+struct row_index {
+    const struct path_row *begin[UCHAR_MAX + 1], *end[UCHAR_MAX + 1];
+    const char *roots[G_N_ELEMENTS(path_rows) + 1];
+};
+
+static const struct row_index *row_index(void)
 {
-    static const char *roots[G_N_ELEMENTS(path_rows) + 1];
+    static struct row_index index;
     static gsize filled;
     if (g_once_init_enter(&filled)) {
-        size_t n = 0;
-        for (size_t i = 0; i < G_N_ELEMENTS(path_rows); i++)
-            if (path_depth(path_rows[i].pattern) == 1)
-                roots[n++] = path_rows[i].pattern + 1;
+        const char **root = index.roots;
+        for (const struct path_row *row = path_rows; row < path_rows + n_path_rows; row++) {
+            unsigned char letter = row->pattern[1];
+            index.begin[letter] = index.begin[letter] ?: row;
+            index.end[letter] = row + 1;
+            if (path_depth(row->pattern) == 1)
+                *root++ = row->pattern + 1;
+        }
         g_once_init_leave(&filled, 1);
     }
-    return roots;
+    return &index;
 }
 
-/* Each lookup and each loaded znode asks for its row, so a comparison of two letters rules out most of them. The first
- * component of a pattern is never a wildcard. */
+const char *const *path_roots(void)
+{
+    return row_index()->roots;
+}
+
 const struct path_row *path_row_of(const char *path)
 {
-    if (path[1] == '\0')
-        return &path_rows[0];
-    for (const struct path_row *row = path_rows + 1; row < path_rows + G_N_ELEMENTS(path_rows); row++)
-        if (row->pattern[1] == path[1] && row->pattern[2] == path[2] && path_matches(path, row->pattern) &&
-                (!row->only_if || row->only_if(path)))
+    const struct row_index *index = row_index();
+    const struct path_row *begin = index->begin[(unsigned char)path[1]], *end = index->end[(unsigned char)path[1]];
+    for (const struct path_row *row = begin; row != end; row++)
+        if (path_matches(path, row->pattern) && (!row->only_if || row->only_if(path)))
             return row;
-    for (const char *const *root = path_roots(); *root; root++)
+    for (const char *const *root = index->roots; *root; root++)
         if (**root == path[1] && g_str_has_prefix(path + 1, *root) && path[1 + strlen(*root)] == '/')
             return &unknown_row;
     return &not_kafkas_row;

@@ -103,12 +103,16 @@ char *path_component(const char *path, size_t i)
 bool path_matches(const char *path, const char *pattern)
 {
     for (; *pattern; pattern++) {
-        if (pattern[0] == '*' && pattern[1] == '*')
-            return *path != '\0';
-        size_t len = *pattern == '*' ? strcspn(path, "/") : *path == *pattern;
-        if (len == 0)
+        if (*pattern != '*') {
+            if (*path++ != *pattern)
+                return false;
+        } else if (*path == '\0' || *path == '/') {
             return false;
-        path += len;
+        } else if (pattern[1] == '*') {
+            return true;
+        } else {
+            path += strcspn(path, "/");
+        }
     }
     return *path == '\0';
 }
