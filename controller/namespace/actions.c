@@ -266,6 +266,8 @@ static void plan_rename(const struct actions *a, const struct request *r, struct
         admin_merge_plans(ret, &removal);
     else if (ret->type == PLAN_NOTHING && ret->reason)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
+    else if (ret->type == PLAN_NOTHING && path_row_of(r->new_path)->flags & PATH_ENTITY)
+        plan_refuse(ret, EINVAL, "%s cannot be empty; to remove a key, append KEY= with >>", r->new_path);
     else if (ret->type == PLAN_NOTHING)
         plan_refuse(ret, EINVAL, "%s cannot be empty", r->new_path);
 }
