@@ -23,6 +23,17 @@ static bool creates_topic(const struct txn *txn, const char *config_path)
     return topic && g_strcmp0(topic, path_child_of(config_path, "/config/topics")) == 0;
 }
 
+char *notification_text(const char *entity)
+{
+    cJSON *doc = cJSON_CreateObject();
+    cJSON_AddNumberToObject(doc, "version", 2);
+    cJSON_AddStringToObject(doc, "entity_path", entity);
+    char *printed = cJSON_PrintUnformatted(doc), *text = g_strdup(printed);
+    cJSON_free(printed);
+    cJSON_Delete(doc);
+    return text;
+}
+
 void notifications_add(struct txn *txn, bool encode)
 {
     for (size_t i = 0, n = txn->n_ops; i < n; i++) {
@@ -32,12 +43,7 @@ void notifications_add(struct txn *txn, bool encode)
         bool is_parent = op->type == OP_CREATE && !op->data && i + 1 < n;
         if (!entity || is_parent || creates_topic(txn, op->path))
             continue;
-        cJSON *doc = cJSON_CreateObject();
-        cJSON_AddNumberToObject(doc, "version", 2);
-        cJSON_AddStringToObject(doc, "entity_path", entity);
-        char *text = cJSON_PrintUnformatted(doc);
+        g_autofree char *text = notification_text(entity);
         txn_create(txn, "/config/changes/config_change_", bytes_from_string(text), CREATE_SEQUENTIAL);
-        cJSON_free(text);
-        cJSON_Delete(doc);
     }
 }

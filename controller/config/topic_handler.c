@@ -175,6 +175,21 @@ void config_manager_topic_created(struct config_manager *m, const char *topic)
     put_state(m, topic, mzxid, read_overrides(m, path, /* lenient= */ true), /* hosted= */ true);
 }
 
+bool config_manager_topic_is_behind(struct config_manager *m, const char *topic, GHashTable *stored)
+{
+    const struct topic_state *s = topic_state_find(m, topic);
+    if (!s || !s->hosted)
+        return false;
+    g_autoptr(GHashTable) overrides = NULL;
+    g_ptr_array_unref(topic_config_parse_lenient(&m->env.dialect, stored, &overrides));
+    GHashTableIter iter;
+    g_hash_table_iter_init(&iter, overrides);
+    for (gpointer key, value; g_hash_table_iter_next(&iter, &key, &value);)
+        if (g_strcmp0(value, g_hash_table_lookup(s->overrides, key)) != 0)
+            return true;
+    return g_hash_table_size(overrides) != g_hash_table_size(s->overrides);
+}
+
 void config_manager_topic_removed(struct config_manager *m, const char *topic)
 {
     g_hash_table_remove(m->topics, topic);

@@ -99,6 +99,8 @@ void append_deleted_replicas(struct state_file *f, const struct topic_info *t)
     g_autoptr(GHashTable) by_broker = g_hash_table_new_full(NULL, NULL, NULL, directories_free);
     g_autoptr(Sheet) sheet = sheet_new(">PARTITION,>BROKER,STATE,DIRECTORY");
     WIRE_FOREACH (p, t->partitions) {
+        /* The order of an assignment names the preferred leader, which no longer matters here. */
+        WIRE_SORT(p->replicas, id_compare);
         WIRE_FOREACH (r, p->replicas) {
             sheet_id(sheet, p->id);
             sheet_id(sheet, r->broker);

@@ -3,6 +3,8 @@
 #include <string.h>
 #include "controller/admin/config_words.h"
 #include "controller/config/config_edit.h"
+#include "controller/config/manager.h"
+#include "controller/config/notifications.h"
 #include "controller/readers/reread.h"
 #include "controller/state/for_people.h"
 #include "controller/state/move_totals.h"
@@ -88,7 +90,43 @@ static void append_messages(struct state_file *f, struct inventory *v, const str
     append_item(f, "MESSAGES", query_format(q, "%s%s", count, last_write));
 }
 
-static void append_overrides(struct state_file *f)
+struct brokers_behind {
+    const char *topic;
+    GHashTable *stored;
+    GString *ids;
+    unsigned count;
+};
+
+static void note_if_behind(void *brokers_behind, const struct hosted_view *b)
+{
+    struct brokers_behind *behind = brokers_behind;
+    if (b->now.configs && config_manager_topic_is_behind(b->now.configs, behind->topic, behind->stored))
+        g_string_append_printf(behind->ids, "%s%d", behind->count++ > 0 ? ", " : "", b->id);
+}
+
+/* Hosted brokers apply a config only when they are notified, so the stored overrides alone could mislead. */
+static void append_if_not_applied(struct state_file *f, GHashTable *stored)
+{
+    struct query *q = f->query;
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    g_autoptr(GString) ids = g_string_new(NULL);
+    struct brokers_behind behind = {.topic = f->topic, .stored = stored, .ids = ids};
+    brokers->inspect(brokers->ctx, -1, note_if_behind, &behind);
+    if (behind.count == 0)
+        return;
+    bool is_one = behind.count == 1;
+    append_item(f, "PENDING",
+            query_format(q, "%s %s still %s earlier overrides. To apply these:", is_one ? "broker" : "brokers",
+                    ids->str, is_one ? "uses" : "use"));
+
+    g_autofree char *notification = notification_text(query_format(q, "topics/%s", f->topic));
+    g_autofree char *word = text_shell_word(notification);
+    /* The command is not wrapped, so that it can be copied. */
+    append_ascii(f->text, query_format(q, INDENT "echo %s > config/changes/config_change_", word));
+    g_string_append_c(f->text, '\n');
+}
+
+static void append_overrides(struct state_file *f, bool is_being_deleted)
 {
     struct query *q = f->query;
     g_autofree char *path = path_join("/config/topics", f->topic), *why = NULL;
@@ -103,16 +141,18 @@ static void append_overrides(struct state_file *f)
         query_fail(q, EIO, "%s is not a valid config: see .state/check", path + 1);
     if (append_if_unknown(f, "OVERRIDES"))
         return;
-    if (!config || g_hash_table_size(config) == 0) {
+    if (!config)
+        config = g_hash_table_new(g_str_hash, g_str_equal);
+    if (g_hash_table_size(config) == 0)
         append_item(f, "OVERRIDES", "none");
-        return;
-    }
     g_autoptr(GPtrArray) keys = text_sorted_keys(config);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i];
         g_autofree char *value = config_value_words(key, g_hash_table_lookup(config, key), /* is_default= */ false);
         append_item(f, i == 0 ? "OVERRIDES" : "", query_format(q, "%s=%s", key, value));
     }
+    if (q->facts.hosted_brokers && !is_being_deleted)
+        append_if_not_applied(f, config);
 }
 
 static void append_groups(struct state_file *f)
@@ -244,7 +284,7 @@ void read_topic_status(struct state_file *f)
         append_size(f, &v, t);
         append_messages(f, &v, t);
     }
-    append_overrides(f);
+    append_overrides(f, shows_deletion);
     if (t && q->reader)
         append_groups(f);
     if (shows_deletion)

@@ -251,6 +251,35 @@ topic_and_group() {
     shows groups/billing/status '^UNKNOWN state, members and lag: .'
 }
 
+@test "a topic's status names the brokers that have not applied its overrides, and its command applies them" {
+    is_applied() { shows topics/t/status "$1" && [[ $TEXT != *PENDING* ]]; }
+    start_kafkafs
+    topic t '{"0":[1,2]}'
+    settle
+    cd "$M"
+    is_applied '^OVERRIDES none$'
+    echo retention.ms=60000 >>config/topics/t
+    shows topics/t/status '^OVERRIDES retention.ms=60000' '^PENDING brokers 1, 2 still use earlier'
+    # A broker reads all configs when it starts.
+    kill_broker 2
+    shows topics/t/status '^PENDING broker 1 still uses earlier'
+    start_broker 2
+    shows topics/t/status '^PENDING broker 1 still uses earlier'
+    for change in retention.ms=70000 retention.ms=; do
+        echo "$change" >>config/topics/t
+        shows topics/t/status '^PENDING brokers 1, 2 '
+        eval "$(grep '^ *echo ' <<<"$TEXT")"
+        settle
+        is_applied '^OVERRIDES '
+    done
+    grep -x retention.ms=604800000 .state/brokers/1/config/topics/t
+    # These values are stored as written, and brokers use them in another form.
+    printf '%s\n' 'cleanup.policy=compact, delete' preallocate=TRUE min.cleanable.dirty.ratio=0.50 | cat >>config/topics/t
+    echo '{"version":2,"entity_path":"topics/t"}' >config/changes/config_change_
+    settle
+    is_applied 'preallocate='
+}
+
 @test "a deletion shows the state and the directory of each replica, also on a broker that is down" {
     hosted
     echo paused >.state/brokers/2/deletion
@@ -259,6 +288,7 @@ topic_and_group() {
     settle
     shows topics/orders/status '^DELETION ineligible: broker 3 is not running' '^ 0 1 ReplicaDeletionSuccessful removed$' \
         '^ 0 2 ReplicaDeletionStarted still there$' "^ 1 3 $(replica_state orders 1 3) still there$"
+    is "$(awk '$1 == "1" { print $2 }' <<<"$TEXT" | xargs)" '1 2 3' 'the brokers of a partition that is assigned to 2,3,1'
     mv "$D/3/orders-0" "$D/3/orders-0.0123-delete"
     rm -r "$D/3/orders-1"
     shows topics/orders/status '^ 0 3 \w+ renamed, still there$' '^ 1 3 \w+ removed$'
