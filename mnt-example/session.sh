@@ -1,18 +1,26 @@
-# Host three brokers, and create two topics. Reading .state/settled waits until the cluster has finished.
-mkdir mnt; kafkafs --brokers=3 cluster mnt
-for t in orders payments; do echo '{"partitions":1,"replication_factor":3}' > mnt/brokers/topics/$t; done
-cat mnt/.state/settled >/dev/null; echo cluster/*/payments-0
-# Delete one. Each broker removes its directory, and the controller records that.
-mkdir mnt/admin/delete_topics/payments
-cat mnt/.state/settled >/dev/null; grep -Eo 'broker . (log .* deleted|.*Successful)' mnt/.state/events | sort -sk2,2
-# Store a config, then tell the brokers to apply it.
-echo retention.ms=60000 >> mnt/config/topics/orders
-echo '{"version":2,"entity_path":"topics/orders"}' > mnt/config/changes/config_change_
-cat mnt/.state/settled >/dev/null; grep ^retention.ms mnt/.state/brokers/1/config/topics/orders
-# Kill broker 3. A deletion now waits for it, and says so.
+kafkafs --brokers=3 --run cluster
+ls
+# Create two topics.
+echo '{"partitions":1,"replication_factor":3}' > brokers/topics/orders
+echo '{"partitions":6}' > brokers/topics/payments
+# Delete one, with mkdir: rm -r would leave its logs on the disks. Pause broker 3 first, to see it half done.
+echo paused > .state/brokers/3/deletion
+mkdir admin/delete_topics/orders
+cat .state/topics/orders/status
+echo running > .state/brokers/3/deletion
+ls brokers/topics
+# Append KEY=VALUE to set a config, or KEY= to remove it. If a write fails, kafkafs says why, also in .state/errors.
+echo retention.ms=soon >> config/topics/payments
+echo retention.ms=60000 >> config/topics/payments
+# Brokers apply a config when they get a notification. Kafka's tools hide this step, and so does -o notify.
+echo '{"version":2,"entity_path":"topics/payments"}' > config/changes/config_change_
+grep ^retention.ms .state/brokers/1/config/topics/payments
+exit
+# Mount the same cluster at mnt, and kill broker 3. A deletion now waits for it, and the status says so.
+mkdir mnt; kafkafs cluster mnt
 rm mnt/brokers/ids/3
-mkdir mnt/admin/delete_topics/orders
-cat mnt/.state/settled >/dev/null; cat mnt/.state/topics/orders/deletion
+mkdir mnt/admin/delete_topics/payments
+cat mnt/.state/status
 # Check the metadata for problems.
 umount mnt
 kafkafs --check cluster
@@ -20,4 +28,4 @@ kafkafs --check cluster
 kafkafs --clone cluster rehearsal
 kafkafs -o guard rehearsal mnt
 touch mnt/brokers/ids/3
-cat mnt/.state/settled >/dev/null; grep -o "topic orders deletion.*" mnt/.state/events
+grep -o "topic payments deletion.*" mnt/.state/events

@@ -3,10 +3,11 @@
 
 /* This text ends within the list of mount options, so that --help=all can continue that list. */
 static const char common_options[] =
+        "  kafkafs --brokers=3 --run cluster             try it: host three brokers, and start a shell in the mount\n"
         "  kafkafs --brokers=3 ~/cluster /mnt/kafka      host a new cluster of three brokers\n"
         "  kafkafs kafka://broker:9092 /mnt/prod         mount a live cluster, read-only\n"
         "  cat /mnt/prod/.state/status                   what is wrong with it, on one screen\n"
-        "  kafkafs -i kafka://broker:9092                a shell in the cluster, which asks before each change\n"
+        "  kafkafs -i kafka://broker:9092                a shell in the mount, which asks before each change\n"
         "\n"
         "usage: kafkafs [OPTION...] SOURCE MOUNTPOINT\n"
         "\n"

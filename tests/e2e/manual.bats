@@ -27,22 +27,12 @@ start_live_cluster() {
     examples guide/install.md
 }
 
-@test "deletion.md: the states of a replica, and a stuck deletion" {
-    start_kafkafs
-    topic drafts '{"0":[1,2,3]}'
-    topic clicks '{"0":[1,2,3]}'
-    topic payments '{"0":[1,2,3],"1":[2,3,1]}'
-    settle
-    cd "$M"
-    examples reference/deletion.md
+@test "README.md: the hosted example, at a terminal" {
+    examples ../README.md
 }
 
-@test "configuration.md: a notification makes the brokers apply a config" {
-    start_kafkafs
-    topic orders '{"0":[1]}'
-    settle
-    cd "$M"
-    examples 'reference/configuration.md#The dynamic config manager'
+@test "hosted.md: the state machines, deletions, a notification and a zombie controller" {
+    examples guide/hosted.md
 }
 
 @test "tasks.md: the table of moves" {
@@ -55,6 +45,20 @@ start_live_cluster() {
     echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}' >admin/reassign_partitions
     settle
     examples guide/tasks.md
+}
+
+@test "bats.md: a full staged disk shows in the status and warns of a plan, but stops no move" {
+    start_kafkafs -o guard
+    topic orders '{"0":[1]}'
+    settle
+    cd "$M"
+    echo 'orders * * 1000000' >.state/tables/replicas
+    echo '2 - 10 10000000' >.state/tables/disks
+    grep 'broker 2 has a disk' .state/status
+    echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[2]}]}' >admin/reassign_partitions
+    settle
+    grep 'exceed the free space of broker 2' .state/errors
+    is "$(assigned orders 0)" 2
 }
 
 @test "cluster-directory.md: the example's broker files start three brokers" {
@@ -95,7 +99,7 @@ kafkafs_lag_unknown 3'
     topic payments '{"0":[1]}'
     settle
     echo 'orders 0 0 100 2026-01-01T00:00:00Z' >"$M/.state/topics/orders/offsets"
-    XDG_STATE_HOME=$W/state examples 'guide/writing.md#' "kafka://broker:9092=$LIVE"
+    XDG_STATE_HOME=$W/state examples guide/writing.md "kafka://broker:9092=$LIVE"
     is "$(jq -c .config "$M"/config/topics/{orders,payments} | uniq)" '{"compression.type":"zstd"}'
 }
 
@@ -109,13 +113,6 @@ kafkafs_lag_unknown 3'
     cd "$M"
     HOME=$W/user examples reference/confirm.md
     is "$(jq -cS .config config/topics/orders)" '{"flush.ms":"1000","segment.ms":"900000"}'
-}
-
-@test "writing.md: a refusal" {
-    start_kafkafs -o guard
-    topic orders '{"0":[1]}'
-    cd "$M"
-    examples 'guide/writing.md#When a write fails'
 }
 
 @test "rehearsing.md: a broker is drained on a clone, and not in the original" {
@@ -147,6 +144,11 @@ kafkafs_lag_unknown 3'
 @test "control: an example with other output, or with a failing command, fails" {
     run -1 examples guide/install.md 'mnt/brokers/ids=mnt/brokers' 'cluster mnt=cluster mnt; false'
     [[ $output == *$'\n+exit status 1'*$'\n+topics'* ]]
+}
+
+@test "control: a typed example fails if the terminal shows another reason" {
+    run -1 examples ../README.md soon=later
+    [[ $output == *$'\n+kafkafs: EINVAL'* ]]
 }
 
 @test "control: a script fails at its first failing command" {

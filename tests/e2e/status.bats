@@ -91,12 +91,13 @@ is_healthy() {
     is_healthy
 }
 
-@test "the example in the guide" {
+@test "the examples in the guide" {
     start_kafkafs --name=production
     populate
+    "$BATS_TEST_DIRNAME/../lib/manual.py" 'guide/reading.md#Topics, groups and lag' tests/e2e/status.bats
     disk 2 70000000
     kill_broker 3
-    "$BATS_TEST_DIRNAME/../lib/manual.py" guide/reading.md tests/e2e/status.bats
+    "$BATS_TEST_DIRNAME/../lib/manual.py" 'guide/reading.md#Start with the status' tests/e2e/status.bats
 }
 
 @test "a broker without replicas that is down, and an offline log dir, are problems" {

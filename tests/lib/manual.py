@@ -11,7 +11,8 @@ After `kafkafs --run` or `-i` without a command, the commands up to `exit`, or u
 page shows questions, the shell gets a terminal, at which the page's answers are typed.
 
 The comment can have an option. With <!-- TEST, numbers vary -->, each number in the output stands for any number. With
-<!-- TEST, answer yes -->, an `sh` block may ask questions that the page does not show.
+<!-- TEST, answer yes -->, an `sh` block may ask questions that the page does not show. With <!-- TEST, typed -->, the shell has a
+terminal of 80 columns, and the cluster settles between two commands, as it does while a person types.
 """
 import contextlib
 import difflib
@@ -32,9 +33,11 @@ kafkafs() {
     { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { [ -z "$warnings" ] || echo "$warnings"; return 1; }
 }
 '''
+SETTLE = '[ -z "${KAFKAFS_MOUNT-}" ] || cat "$KAFKAFS_MOUNT/.state/settled" >/dev/null'
 END_OF_SHELL = 'END_OF_SHELL'
 LAST_LINE = 'The examples end here.\n'
 EXAMPLE_NAMES = r'broker:909\d|/var/lib/kafka'  # In the output, each stands for any word.
+EXAMPLE_DISK = '500 GB'  # It stands for the size of the disk on which the test runs.
 QUESTION = r'\[y/N(?:/a)?\] '
 
 
@@ -49,7 +52,7 @@ def sections(address):
 
 
 def pattern_of(output, numbers_vary):
-    pattern = re.sub(EXAMPLE_NAMES, lambda _: r'\S+', '.*'.join(map(re.escape, output.split('...'))))
+    pattern = re.sub(EXAMPLE_NAMES, lambda _: r'\S+', '.*'.join(map(re.escape, output.replace(EXAMPLE_DISK, '...').split('...'))))
     return re.sub(r'\d+', lambda _: r'\d+', pattern) if numbers_vary else pattern
 
 
@@ -71,7 +74,7 @@ def steps(text, test):
         if kind == 'sh':
             yield block, f'output=$(exec 2>&1; set -e\n{block}); [ $? = 0 ] || echo "failed: $output"', '', option
             continue
-        for command, output in re.findall(r'^\$ (.*\n)((?:(?!\$ ).*\n)*)', re.sub(r'(?m)^# .*\n', '', block), re.M):
+        for command, output in re.findall(r'^\$ (.*\n)((?:(?!\$ ).*\n)*)', re.sub(r'(?m)^\n?# .*\n', '', block), re.M):
             yield f'$ {command}', code_of(command, output), output, option
 
 
@@ -94,13 +97,16 @@ def run_in_terminal(command, answers):
 
 
 def main(address, test, *replacements):
-    shown, pattern, script, answers, in_shell = '', '', [PRELUDE], [], False
+    shown, pattern, script, answers, in_shell, typed = '', '', [PRELUDE], [], False, False
     for text, code, output, option in steps(sections(address), test):
         for pair in replacements:
             code = code.replace(*pair.split('=', 1))
         shown += text + output
         pattern += re.escape(text) + pattern_of(output, option == 'numbers vary')
         script += f'printf %s {shlex.quote(text)}', code
+        if option == 'typed':
+            typed = True
+            script.append(SETTLE)
         answers += re.findall(f'{QUESTION}(.*)', output)
         if option == 'answer yes':
             pattern += rf'(?:.*\n.*{QUESTION}y\n)+'
@@ -113,13 +119,17 @@ def main(address, test, *replacements):
         script += f'printf %s {shlex.quote(LAST_LINE)}', END_OF_SHELL
         pattern += rf'{re.escape(LAST_LINE)}(?:(?!exit status).*\n)*'
     command = ['bash', '-c', '\n'.join(script)]
-    if answers or ' -i ' in shown:
+    if typed:
+        seen = run_in_terminal(['env', '-u', 'KAFKAFS_MOUNT', 'COLUMNS=80', 'TABSIZE=0', *command], answers)
+    elif answers or ' -i ' in shown:
         seen = run_in_terminal(command, answers)
     else:
         seen = subprocess.run(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
     seen = re.sub(r'(?m)(?:^|(?<=applied: )|(?<=applied ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
-    # The shell also shows what the mount notices in the background, such as a broker that is down. That depends on timing.
-    seen = re.sub(r'kafkafs: (?:WARN|E(?!PERM)[A-Z]+) /.*\n', '', seen)
+    if typed:  # The pages leave out the greeting. A default port may be taken.
+        seen = re.sub(r'kafkafs: .*(?: is writable\. Start with|Address already in use).*\n', '', seen)
+    else:  # The shell also shows what the mount notices in the background, such as a broker that is down. That depends on timing.
+        seen = re.sub(r'kafkafs: (?:WARN|E(?!PERM)[A-Z]+) /.*\n', '', seen)
     if not re.fullmatch(pattern, seen):
         sys.exit(''.join(difflib.unified_diff(shown.splitlines(True), seen.splitlines(True), address, 'actual')))
 

@@ -41,6 +41,7 @@ class Site(Real):
         self.source = f'kafka://{self.servers.bootstrap()}' if mode is Kraft else f'zk://{self.servers.zookeeper}'
         self.attach()
         self.topic('orders', ORDERS)
+        self.topic('users', '1,2,3', 'cleanup.policy=compact')
         self.produce('orders:0')
         self.given('commit billing orders:0 60', 'set-password operator secret',
                    *(f'allow operator {operation} {resource}' for resource in RIGHTS for operation in RIGHTS[resource].split()))
@@ -67,9 +68,16 @@ class Site(Real):
 
 
 def readme(c):
-    c.topic('users', '1,2,3', 'cleanup.policy=compact')
-    c.given('commit profiles users 0')
-    c.follow('../README.md')
+    """The example shows a KRaft cluster whose broker 3 is down."""
+    c.servers.stop(3)
+    try:
+        c.connect(c.brokers)
+        c.shows('brokers', '1 2')
+        c.follow('../README.md')
+    finally:
+        c.servers.start(3)
+        c.connect(c.brokers)
+    eventually(lambda: equal(c.sh('cat .state/settled >/dev/null; cat .state/partitions/under_replicated').strip(), ''))
     c.catch_up()
     c.shows('config topics/orders', 'none')
     c.shows('count orders:0', '100')
@@ -77,9 +85,7 @@ def readme(c):
 
 def reading(c):
     c.settle()
-    c.follow('guide/reading.md#Health#Topics and disks#Groups and lag#Configs', directory='.')
-    if c.users_source.startswith('kafka://'):
-        c.follow('guide/reading.md#The quorum', directory='.')
+    c.follow('guide/reading.md', directory='.')
 
 
 def unused_topics(c):
@@ -203,6 +209,7 @@ def recipes(run):
     for mode, version in scaled([(Kraft, '4.4.0')], [(Kraft, '4.4.0'), (ZooKeeperMode, '3.9.1')]):
         c = run.cluster(Site, run.judge(version), f'recipes-{version}')
         c.start(mode, version)
-        for test in readme, reading, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding:
+        tests = reading, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding
+        for test in (readme, *tests) if mode is Kraft else tests:
             run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
         c.close()

@@ -3,7 +3,7 @@ bats_require_minimum_version 1.5.0
 
 setup() {
     local root=$BATS_TEST_DIRNAME/../..
-    cp -r "$root"/{README.md,docs,fs,controller,tests} "$BATS_TEST_TMPDIR"
+    cp -r "$root"/{README.md,LICENSE,docs,fs,controller,tests} "$BATS_TEST_TMPDIR"
     cd "$BATS_TEST_TMPDIR" || return
 }
 
@@ -18,7 +18,7 @@ setup() {
     sed -i '/^| .server/s/.broker\/., //' controller/README.md
     sed -i 's|"tables/disks"|"tables/drives"|' controller/state/table.c
     sed -i 's/query_tolerate/query_accept/' controller/state/topic_offsets.c
-    seq 100 >>README.md
+    seq 120 >>README.md
     run -1 tests/style/docs
     for expected in 'link to gone.md' 'link to guide/install.md#gone' 'no core/gone.c' 'no test runs' 'not link to docs/new.md' \
         'no docs/gone.md' 'row of controller/server' 'describe .state/tables/drives' 'no row for tables/disks' \

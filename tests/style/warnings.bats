@@ -9,7 +9,7 @@ setup() {
     mkdir -p tests/lib mnt-example tree
     cp "$root"/tests/lib/{build,packages.bash} tests/lib
     : >tests/lib/packages
-    cp "$root/mnt-example/run" mnt-example
+    cp "$root"/mnt-example/{run,play} mnt-example
     echo kafkafs >mnt-example/session.sh
     sed '/^$/q' "$root/meson.build" >meson.build
     echo "add_project_arguments('-Wno-pedantic', language: 'c')" >>meson.build
