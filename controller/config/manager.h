@@ -50,9 +50,11 @@ void config_manager_topic_removed(struct config_manager *m, const char *topic);
 GPtrArray *config_manager_entities(struct config_manager *m, const char *kind);
 char *config_manager_effective(struct config_manager *m, const char *kind, const char *entity);
 char *config_manager_source(struct config_manager *m, const char *kind, const char *entity);
-/* Returns true if this broker has a replica of the topic, and uses other overrides for it than `stored` (char* ->
- * char*). It then lacks a notification. Invalid values in `stored` are left out of the comparison. */
-bool config_manager_topic_is_behind(struct config_manager *m, const char *topic, GHashTable *stored);
+/* Returns true if this broker has a replica of the topic, and uses other overrides for it than the tree has. It then
+ * lacks a notification. Invalid values in the tree are left out of the comparison. */
+bool config_manager_topic_is_behind(struct config_manager *m, const char *topic);
+/* Adds a copy of the name of each such topic to the set. */
+void config_manager_find_topics_behind(struct config_manager *m, GHashTable *topics);
 /* Quotas in force for a pair; names percent-encoded as under /config/users. Never NULL. */
 char *config_manager_quota(struct config_manager *m, const char *user, const char *client);
 /* leader or follower: the topics with a throttle (names), and one topic's partitions: "0,2", "*", or NULL. */

@@ -1,5 +1,6 @@
 /* TopicConfigHandler, and what LogManager reads when it makes a log. */
 #include <errno.h>
+#include "controller/config/config_edit.h"
 #include "controller/config/manager_core.h"
 #include "controller/config/throttle.h"
 
@@ -175,12 +176,16 @@ void config_manager_topic_created(struct config_manager *m, const char *topic)
     put_state(m, topic, mzxid, read_overrides(m, path, /* lenient= */ true), /* hosted= */ true);
 }
 
-bool config_manager_topic_is_behind(struct config_manager *m, const char *topic, GHashTable *stored)
+bool config_manager_topic_is_behind(struct config_manager *m, const char *topic)
 {
-    const struct topic_state *s = topic_state_find(m, topic);
-    if (!s || !s->hosted)
+    const struct topic_state *s = g_hash_table_lookup(m->topics, topic);
+    if (!s || !s->hosted || s->mzxid == manager_topic_mzxid(m, topic))
         return false;
-    g_autoptr(GHashTable) overrides = NULL;
+    /* read_overrides() would report invalid values, and a view must add nothing to .state/errors. */
+    g_autofree char *path = g_strconcat("/config/topics/", topic, NULL);
+    g_autoptr(Bytes) data = NULL;
+    m->env.get(m->env.ctx, path, &data, NULL);
+    g_autoptr(GHashTable) stored = config_pairs(data), overrides = NULL;
     g_ptr_array_unref(topic_config_parse_lenient(&m->env.dialect, stored, &overrides));
     GHashTableIter iter;
     g_hash_table_iter_init(&iter, overrides);
@@ -188,6 +193,15 @@ bool config_manager_topic_is_behind(struct config_manager *m, const char *topic,
         if (g_strcmp0(value, g_hash_table_lookup(s->overrides, key)) != 0)
             return true;
     return g_hash_table_size(overrides) != g_hash_table_size(s->overrides);
+}
+
+void config_manager_find_topics_behind(struct config_manager *m, GHashTable *topics)
+{
+    GHashTableIter iter;
+    g_hash_table_iter_init(&iter, m->topics);
+    for (gpointer topic; g_hash_table_iter_next(&iter, &topic, NULL);)
+        if (!g_hash_table_contains(topics, topic) && config_manager_topic_is_behind(m, topic))
+            g_hash_table_add(topics, g_strdup(topic));
 }
 
 void config_manager_topic_removed(struct config_manager *m, const char *topic)

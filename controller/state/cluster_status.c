@@ -72,7 +72,7 @@ static void append_verdict(GString *out, struct query *q, const struct health *h
 
 static void append_activity(GString *out, struct query *q, const struct health *h)
 {
-    if (h->moves.unfinished > 0 || h->throttle || h->deletions > 0)
+    if (h->moves.unfinished > 0 || h->throttle || h->deletions > 0 || h->pending_configs > 0)
         g_string_append_c(out, '\n');
     if (h->moves.unfinished > 0) {
         const char *throttle = h->throttle_known ? "no throttle" : "throttle " UNKNOWN_WORD;
@@ -85,6 +85,9 @@ static void append_activity(GString *out, struct query *q, const struct health *
     }
     if (h->deletions > 0)
         append_with_file(out, q, "DELETING   ", counted(q, h->deletions, "topic"), h->deletion_file);
+    if (h->pending_configs > 0)
+        append_with_file(out, q, "PENDING    ",
+                query_format(q, "the config of %s", counted(q, h->pending_configs, "topic")), h->pending_file);
 }
 
 /* ---- the table of brokers ---- */

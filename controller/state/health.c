@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/config/config_edit.h"
+#include "controller/config/manager.h"
 #include "controller/moves/throttle.h"
 #include "controller/readers/live.h"
 #include "controller/readers/reread.h"
@@ -421,6 +422,31 @@ static void check_throttles(struct checks *c)
     check_leftover_throttles(c);
 }
 
+/* ---- configs ---- */
+
+static void note_topics_behind(void *topics, const struct hosted_view *b)
+{
+    if (b->now.configs)
+        config_manager_find_topics_behind(b->now.configs, topics);
+}
+
+/* A config that waits for its notification is no problem, but the user may think that it has been applied. */
+static void check_pending_configs(struct checks *c)
+{
+    struct query *q = c->query;
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    if (!q->facts.hosted_brokers)
+        return;
+    g_autoptr(GHashTable) behind = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    brokers->inspect(brokers->ctx, -1, note_topics_behind, behind);
+    WIRE_FOREACH (t, c->reading.topics.topics) {
+        if (!g_hash_table_contains(behind, t->name) || lookup_deletion_has_started(q->tree, t->name))
+            continue;
+        if (c->health->pending_configs++ == 0)
+            c->health->pending_file = path_word(q, ".state/topics/%s/status", t->name);
+    }
+}
+
 void check_health(struct state_file *f, struct health *ret)
 {
     struct checks c = {.file = f, .query = f->query, .health = ret};
@@ -438,4 +464,5 @@ void check_health(struct state_file *f, struct health *ret)
     check_deletions(&c);
     check_moves(&c);
     check_throttles(&c);
+    check_pending_configs(&c);
 }

@@ -34,6 +34,8 @@ struct health {
     bool throttle_known;
     int64_t deletions;         /* those that are not waiting for anything */
     const char *deletion_file; /* the status of one of them */
+    int64_t pending_configs;   /* the topics whose overrides a hosted broker has not applied */
+    const char *pending_file;  /* the status of one of them */
 };
 
 void check_health(struct state_file *f, struct health *ret);

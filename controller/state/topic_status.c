@@ -92,7 +92,6 @@ static void append_messages(struct state_file *f, struct inventory *v, const str
 
 struct brokers_behind {
     const char *topic;
-    GHashTable *stored;
     GString *ids;
     unsigned count;
 };
@@ -100,17 +99,17 @@ struct brokers_behind {
 static void note_if_behind(void *brokers_behind, const struct hosted_view *b)
 {
     struct brokers_behind *behind = brokers_behind;
-    if (b->now.configs && config_manager_topic_is_behind(b->now.configs, behind->topic, behind->stored))
+    if (b->now.configs && config_manager_topic_is_behind(b->now.configs, behind->topic))
         g_string_append_printf(behind->ids, "%s%d", behind->count++ > 0 ? ", " : "", b->id);
 }
 
 /* Hosted brokers apply a config only when they are notified, so the stored overrides alone could mislead. */
-static void append_if_not_applied(struct state_file *f, GHashTable *stored)
+static void append_if_not_applied(struct state_file *f)
 {
     struct query *q = f->query;
     const struct brokers_port *brokers = q->readers->config.brokers;
     g_autoptr(GString) ids = g_string_new(NULL);
-    struct brokers_behind behind = {.topic = f->topic, .stored = stored, .ids = ids};
+    struct brokers_behind behind = {.topic = f->topic, .ids = ids};
     brokers->inspect(brokers->ctx, -1, note_if_behind, &behind);
     if (behind.count == 0)
         return;
@@ -126,7 +125,7 @@ static void append_if_not_applied(struct state_file *f, GHashTable *stored)
     g_string_append_c(f->text, '\n');
 }
 
-static void append_overrides(struct state_file *f, bool is_being_deleted)
+static void append_overrides(struct state_file *f)
 {
     struct query *q = f->query;
     g_autofree char *path = path_join("/config/topics", f->topic), *why = NULL;
@@ -141,18 +140,16 @@ static void append_overrides(struct state_file *f, bool is_being_deleted)
         query_fail(q, EIO, "%s is not a valid config: see .state/check", path + 1);
     if (append_if_unknown(f, "OVERRIDES"))
         return;
-    if (!config)
-        config = g_hash_table_new(g_str_hash, g_str_equal);
-    if (g_hash_table_size(config) == 0)
+    if (!config || g_hash_table_size(config) == 0) {
         append_item(f, "OVERRIDES", "none");
+        return;
+    }
     g_autoptr(GPtrArray) keys = text_sorted_keys(config);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i];
         g_autofree char *value = config_value_words(key, g_hash_table_lookup(config, key), /* is_default= */ false);
         append_item(f, i == 0 ? "OVERRIDES" : "", query_format(q, "%s=%s", key, value));
     }
-    if (q->facts.hosted_brokers && !is_being_deleted)
-        append_if_not_applied(f, config);
 }
 
 static void append_groups(struct state_file *f)
@@ -284,7 +281,9 @@ void read_topic_status(struct state_file *f)
         append_size(f, &v, t);
         append_messages(f, &v, t);
     }
-    append_overrides(f, shows_deletion);
+    append_overrides(f);
+    if (q->facts.hosted_brokers && !shows_deletion)
+        append_if_not_applied(f);
     if (t && q->reader)
         append_groups(f);
     if (shows_deletion)

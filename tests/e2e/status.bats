@@ -252,8 +252,11 @@ topic_and_group() {
     shows groups/billing/status '^UNKNOWN state, members and lag: .'
 }
 
-@test "a topic's status names the brokers that have not applied its overrides, and its command applies them" {
-    is_applied() { shows topics/t/status "$1" && [[ $TEXT != *PENDING* ]]; }
+@test "the status names a topic whose overrides are not applied, and the topic's has the command that applies them" {
+    is_applied() {
+        shows topics/t/status "$1"
+        is "$(cat .state/status .state/topics/t/status | grep -c PENDING)" 0
+    }
     start_kafkafs
     topic t '{"0":[1,2]}'
     settle
@@ -261,6 +264,7 @@ topic_and_group() {
     is_applied '^OVERRIDES none$'
     echo retention.ms=60000 >>config/topics/t
     shows topics/t/status '^OVERRIDES retention.ms=60000' '^PENDING brokers 1, 2 still use earlier'
+    shows status '^PENDING the config of 1 topic .state/topics/t/status$'
     # A broker reads all configs when it starts.
     kill_broker 2
     shows topics/t/status '^PENDING broker 1 still uses earlier'
@@ -279,6 +283,17 @@ topic_and_group() {
     echo '{"version":2,"entity_path":"topics/t"}' >config/changes/config_change_
     settle
     is_applied 'preallocate='
+    # Another document with the same values needs no notification.
+    jq . config/topics/t >"$W/same"
+    cat "$W/same" >config/topics/t
+    is_applied 'preallocate='
+    rm config/topics/t
+    shows topics/t/status '^OVERRIDES none$' '^PENDING brokers 1, 2 '
+    # The config of a topic that is being deleted no longer matters.
+    echo paused >.state/brokers/1/deletion
+    delete_topic t
+    settle
+    is_applied '^DELETION started$'
 }
 
 @test "a deletion shows the state and the directory of each replica, also on a broker that is down" {
