@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include <errno.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -22,14 +23,16 @@ static int lose_pidfds(void **state)
 }
 
 struct child {
-    pthread_t main;
+    pthread_mutex_t held_by_main;
     int ready;
 };
 
+/* The kernel releases a robust mutex when its thread ends. GCC 14's AddressSanitizer cannot join the main thread. */
 static void *outlive_main(void *arg)
 {
-    const struct child *c = arg;
-    pthread_join(c->main, NULL);
+    struct child *c = arg;
+    if (pthread_mutex_lock(&c->held_by_main) != EOWNERDEAD)
+        _exit(1);
     close(c->ready);
     for (;;)
         pause();
@@ -47,11 +50,17 @@ static pid_t start_half_dead(void)
     if (pid == 0) {
         static struct child c;
         pthread_t other;
-        c = (struct child){pthread_self(), fds[1]};
+        pthread_mutexattr_t robust;
+        pthread_mutexattr_init(&robust);
+        pthread_mutexattr_setrobust(&robust, PTHREAD_MUTEX_ROBUST);
+        pthread_mutex_init(&c.held_by_main, &robust);
+        pthread_mutex_lock(&c.held_by_main);
+        c.ready = fds[1];
         prctl(PR_SET_NAME, "a) Z 1 1");
         alarm(2 * PATIENCE_MS / 1000);
         pthread_create(&other, NULL, outlive_main, &c);
         syscall(SYS_exit, 0);
+        __builtin_unreachable();
     }
     close(fds[1]);
     assert_int_equal(read(fds[0], &byte, 1), 0);
