@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "fs/base/log.h"
+#include "fs/base/procfs.h"
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
@@ -261,6 +262,14 @@ int mount_open_local(const struct mount_config *config, struct mount **ret, int 
     return rc;
 }
 
+static void unmount_session(struct fuse_session *session, const char *mountpoint)
+{
+    fuse_session_unmount(session);
+    /* For root, libfuse 3.17 leaves the work to umount(8), which fails without /proc. */
+    if (geteuid() == 0 && !procfs_is_mounted())
+        mountpoint_detach_if_disconnected(mountpoint);
+}
+
 static bool try_to_mount(const char *mountpoint)
 {
     static const struct fuse_lowlevel_ops none = {0};
@@ -268,7 +277,7 @@ static bool try_to_mount(const char *mountpoint)
     struct fuse_session *session = fuse_session_new(&args, &none, sizeof none, NULL);
     if (!session || fuse_session_mount(session, mountpoint) != 0)
         return false;
-    fuse_session_unmount(session);
+    unmount_session(session, mountpoint);
     return true;
 }
 
@@ -334,7 +343,7 @@ static void finish(struct mount *m)
     journal_observe(m->events, NULL, NULL);
     journal_observe(m->errors, NULL, NULL);
     if (m->mounted)
-        fuse_session_unmount(m->session);
+        unmount_session(m->session, m->config.mountpoint);
     m->mounted = false;
 }
 
@@ -417,7 +426,7 @@ void mount_close(struct mount *m)
     if (!m)
         return;
     if (m->mounted)
-        fuse_session_unmount(m->session);
+        unmount_session(m->session, m->config.mountpoint);
     fuse_session_destroy(m->session);
     mount_free(m);
 }

@@ -200,6 +200,13 @@ int mountpoint_detach_dead(const char *mountpoint, char **ret_why)
     }
 }
 
+void mountpoint_detach_if_disconnected(const char *mountpoint)
+{
+    int err = probe(mountpoint);
+    if (err == ENOTCONN || err == ECONNABORTED)
+        (void)detach(mountpoint);
+}
+
 static int check_directory(const char *mountpoint, char **ret_why)
 {
     DIR *dir = opendir(mountpoint);

@@ -11,6 +11,8 @@ char *mountpoint_resolve(const char *path);
 int mountpoint_prepare(const char *mountpoint, char **ret_why);
 /* Only the first part of that. */
 int mountpoint_detach_dead(const char *mountpoint, char **ret_why);
+/* Detaches a FUSE mount whose daemon has closed its connection. It needs no mount table, and reports no failure. */
+void mountpoint_detach_if_disconnected(const char *mountpoint);
 /* Where this source (absolute) is mounted, as the mount table says, or NULL. To be freed. */
 char *mounted_at(const char *source);
 /* The minor device number of the kafkafs mount on top of `mountpoint`, as text (FUSE's connection number), or NULL. To

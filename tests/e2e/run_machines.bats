@@ -101,7 +101,10 @@ $(cat /proc/self/uid_map)"
 
 @test "without /proc, what needs it says so, and the rest works" {
     needs_mount_namespace
-    without_proc() { unshare -m sh -c 'mount -t tmpfs tmpfs /proc && exec "$@"' sh "$KAFKAFS" "$@"; }
+    # With /etc/mtab, libfuse 3.17 unmounts through umount(8).
+    cp -a /etc "$W/etc"
+    ln -sf ../proc/self/mounts "$W/etc/mtab"
+    without_proc() { unshare -m sh -c 'mount --bind "$0" /etc && mount -t tmpfs tmpfs /proc && exec "$@"' "$W/etc" "$KAFKAFS" "$@"; }
     is "$(without_proc --run "$LIVE" -- ls brokers/topics)" orders
     refused '/proc is not mounted' without_proc --brokers=1 --run new -- true
     refused '/proc is not mounted' without_proc --clone "$LIVE" clone

@@ -61,8 +61,9 @@ use_modules() {
     done
 }
 
-@test "it hosts a cluster in a root that has only /proc and /dev" {
-    mkdir -p "$W"/root/{proc,dev,mnt}
+@test "it hosts a cluster in a root that has only /proc, /dev and a container's /etc/mtab" {
+    mkdir -p "$W"/root/{proc,dev,mnt,etc}
+    ln -s /proc/mounts "$W/root/etc/mtab"
     cp "$KAFKAFS" "$W/root/kafkafs"
     unshare -m bash -ec 'cd "$0"; mount -t proc proc proc; mount --rbind /dev dev
         chroot . /kafkafs --brokers=3 /cluster /mnt
