@@ -127,3 +127,15 @@ begin() {
     exits 0 --cat "$C" .state/brokers/2/safe_to_stop
     has_line out 'no: .*waiting does not help'
 }
+
+@test "--cat reads the status files and views, also of a dump" {
+    local source
+    begin
+    mkdir "$M/.state/groups/g"
+    echo 't 0 0' >"$M/.state/groups/g/offsets"
+    "$KAFKAFS" --dump "$LIVE" >tree
+    exits 0 --cat "$LIVE" .state/groups/g/status
+    for source in "$LIVE" tree; do
+        exits 0 --cat --name=production "$source" .state/{status,topics/t/status,views/partitions}
+    done
+}

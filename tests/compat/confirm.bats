@@ -20,6 +20,15 @@ begin() {
     cd "$M" || return
 }
 
+# begin_without BROKER: enters a kafka:// mount of the mounted cluster, with -o confirm, that cannot reach this broker.
+begin_without() {
+    # shellcheck disable=SC2034 # teardown reads HOSTED, and start_kafkafs reads C.
+    HOSTED=$DAEMON DAEMON='' H=$M M=$W/live C=kafka://$(<"$H/.state/bootstrap")
+    mkdir "$M"
+    start_kafkafs -o confirm --connect-to="127.0.0.1:$(field "$H/brokers/ids/$1" .port):127.0.0.1:$(reserve_ports 1)"
+    cd "$M" || return
+}
+
 # These state the effects in writes.txt.
 sets() { matches "$(field "config/$1" ".config[\"$2\"]")" "$3"; }
 replicas() { is "$(assigned t 0)" "$1"; }
@@ -111,6 +120,77 @@ check_writes() {
     hold admin/delete_topics/orders mkdir
     echo "$ID" >.state/confirm
     shows 'gone orders'
+}
+
+@test "a new topic is held if it inherits a harmful config that this mount did not write" {
+    start_kafkafs
+    echo retention.ms=7 >>"$M/config/topics/harmful"
+    echo retention.ms=-1 >>"$M/config/topics/harmless"
+    stop_kafkafs
+    begin hosted confirm
+    echo retention.ms=7 >>config/topics/own
+    write brokers/topics/own '> {"partitions":1}'
+    write brokers/topics/harmless '> {"partitions":1}'
+    hold brokers/topics/harmful '> {"partitions":1}'
+    refused "$ENOENT" shows 'ls brokers/topics/harmful/partitions/0'
+    echo "$ID" >.state/confirm
+    shows 'ls brokers/topics/{own,harmless,harmful}/partitions/0'
+    sets topics/harmful retention.ms 7
+}
+
+@test "a Kafka Streams topic is used by its group, so its deletion is held" {
+    local name
+    begin hosted confirm
+    for name in g-store-{changelog,repartition} nobody-store-changelog; do
+        topic "$name" '{"0":[1]}'
+        settle
+        echo "$name 0 0 0 -" >".state/topics/$name/offsets"
+    done
+    delete_topic nobody-store-changelog
+    for name in g-store-{changelog,repartition}; do
+        is "$(<".state/topics/$name/groups")" g
+        has_line .state/tables/topics "$name .* 1"
+        hold "admin/delete_topics/$name" mkdir
+        echo "$ID" >.state/confirm
+        shows "gone $name"
+    done
+}
+
+@test "a plan or cancel is held if it can delete the only reachable copy" {
+    local plan='> {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[TARGET]}]}'
+    start_kafkafs
+    topic t '{"0":[2]}'
+    settle
+    echo paused >"$M/.state/brokers/3/replication"
+    write "$M/admin/reassign_partitions" "${plan/TARGET/1,3}"
+    settle
+    is "$(in_sync t 0)" 1,2
+    begin_without 2
+    hold admin/reassign_partitions "${plan/TARGET/2,3}"
+    hold admin/reassign_partitions rm
+    shows 'replicas 1,3,2'
+    echo "$ID" >.state/confirm
+    shows 'replicas 2'
+}
+
+@test "a lower retention fails with EBUSY if the topic has gained its first group" {
+    begin hosted confirm
+    topic unread '{"0":[1]}'
+    settle
+    hold config/topics/unread '>> retention.ms=7'
+    echo 'unread 0 earliest' >>.state/groups/g/offsets
+    refused "$EBUSY" put_line .state/confirm "$ID"
+    sets topics/unread retention.ms null
+}
+
+@test "writes that stop clients pass with a warning" {
+    begin hosted confirm
+    echo min.insync.replicas=3 >>config/topics/t
+    echo max.connections=0 >>config/brokers/3
+    sets topics/t min.insync.replicas 3
+    sets brokers/3 max.connections 0
+    has_line .state/errors "$TIME WARN /config/topics/t: .*min.insync.replicas.*"
+    has_line .state/errors "$TIME WARN /config/brokers/3: .*max.connections.*"
 }
 
 @test "zk:// with -o confirm and -o confirm=all" {

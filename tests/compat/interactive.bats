@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
-# The released forms of -i. Of a question, only the cluster's name and the end are compared. See README.md.
+# The released forms of -i, and of reasons on a terminal. Of a question, only the cluster's name and the end are compared.
+# See README.md.
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
 load ../lib/mount
 load ../lib/run
@@ -51,4 +52,40 @@ config() { field "$M/config/topics/$1" ".config[\"$2\"]"; }
     open_terminal
     enter '"$KAFKAFS" -i -o ro $LIVE -- true'
     sees 'outer 125>'
+}
+
+@test "a is not offered for a broker's config" {
+    open_terminal
+    interact
+    enter 'echo log.cleaner.threads=2 >>config/brokers/1'
+    answers y/N n
+    sees "$EPERM*inner 1>"
+}
+
+@test "--name names the directory and the cluster in a question, and must not be empty" {
+    open_terminal
+    interact '--name=production $LIVE'
+    is "${I##*/}" production
+    enter 'clear; echo flush.ms=5 >>config/topics/orders'
+    until_says '*production*\[y/N/a]' visible
+    enter y
+    sees 'inner 0>'
+    run -125 "$KAFKAFS" --name= --run "$LIVE" -- true
+}
+
+@test "a reason appears on the writer's terminal, but not in a file, and not with -o quiet" {
+    local write='echo retention.ms=soon >>$W/mnt/config/topics/orders'
+    open_terminal
+    enter "$write"
+    sees $'\nkafkafs: EINVAL /config/topics/orders: *outer 1>'
+    enter "$write 2>\$W/stderr; (exit 2)"
+    sees 'outer 2>'
+    grep "$EINVAL" stderr
+    run -1 grep kafkafs: stderr
+    stop_kafkafs
+    start_kafkafs -o quiet
+    enter "$write; (exit 3)"
+    sees 'outer 3>'
+    reason 'EINVAL /config/topics/orders'
+    is "$(screen | grep -c '^kafkafs: ')" 1 'reasons on the terminal'
 }

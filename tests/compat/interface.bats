@@ -68,6 +68,7 @@ load released
 --no-such-flag cluster mnt
 -o no_such_option cluster mnt
 --brokers=0 cluster mnt
+--name= cluster mnt
 cluster missing/mnt
 --dump missing
 --clone missing clone
@@ -325,6 +326,37 @@ END
     has_json config/topics/b '.config == {}'
 }
 
+@test "a paused deletion continues after running, or after a restart" {
+    start_kafkafs
+    topic t '{"0":[1,2,3]}'
+    settle
+    echo paused | tee "$M"/.state/brokers/{2,3}/deletion
+    delete_topic t
+    settle
+    has_line "$M/.state/brokers/2/deletion" paused
+    has_line "$M/.state/topics/t/deletion" 'started(: .+)?'
+    is "$(replica_state t 0 1) $(replica_state t 0 2)" 'ReplicaDeletionSuccessful ReplicaDeletionStarted'
+    is "$(replicas_on_disk t)" '2/t-0 3/t-0'
+    refused "$EINVAL" put_line "$M/.state/brokers/2/deletion" invalid
+    echo running >"$M/.state/brokers/2/deletion"
+    settle
+    is "$(replicas_on_disk t)" 3/t-0
+    kill_broker 3
+    start_broker 3
+    gone t
+}
+
+@test "a notification that kafkafs has numbered is applied after a higher number" {
+    local number rate=0
+    start_kafkafs
+    for number in 12231 ''; do
+        echo "producer_byte_rate=$((++rate))" >>"$M/config/clients/app"
+        put_line "$M/config/changes/config_change_$number" '{"version":2,"entity_path":"clients/app"}'
+        settle
+        has_line "$M/.state/brokers/1/config/clients/app" "producer_byte_rate=$rate"
+    done
+}
+
 @test ".state, metrics and events of a cluster directory" {
     busy_cluster
     refused "$EINVAL" put_line "$M/config/topics/orders" invalid
@@ -425,6 +457,24 @@ END
     printf '%s\n' process.roles=broker node.id=3 "log.dirs=$D/3" >broker
     reports log-dir-leftover -b broker __cluster_metadata-0
     reports log-dir-stray -b broker __cluster_metadata-0
+}
+
+@test "rules about a half-done deletion in ZooKeeper mode are notes" {
+    local rule
+    start_kafkafs
+    topic t '{"0":[1]}'
+    echo retention.ms=-1 >>"$M/config/topics/t"
+    settle
+    rm -r "$M/brokers/topics/t"
+    settle
+    mkdir "$D/1/old-0.0123456789abcdef0123456789abcdef-stray"
+    cat "$M/.state/check" >hosted
+    publish_cluster
+    exits 0 --check --fail-on= -b cluster/server-1.properties "$C"
+    for rule in log-dir-leftover log-dir-stray topic-config-orphan topic-cache-leftover; do
+        has_line hosted "note $rule /.+"
+        has_line out "note $rule /.+"
+    done
 }
 
 @test "rules about broker files, log dirs and the store" {

@@ -70,6 +70,15 @@ throttle() {
     has_json "$H/config/topics/t" '.config == {"retention.ms": "-1"}'
 }
 
+empty_directories() {
+    mkdir brokers/topics/{a,b}
+    settle
+    put_line brokers/topics/a/.data '{"partitions":2}'
+    put_line .state/admin/create_topics '{"topics":{"b":{"partitions":2}}}'
+    M=$H settle
+    ls "$H"/brokers/topics/{a,b}/partitions/1/state
+}
+
 @test "offsets: each form of a line, copies, errors and undo" {
     local line want file=.state/groups/g/offsets
     begin
@@ -106,6 +115,21 @@ END
     committed g '5 6'
 }
 
+@test "offsets: a group with members takes only none, for topics that it does not read" {
+    local file=.state/groups/g/offsets
+    begin
+    topic old '{"0":[1]}'
+    settle
+    mkdir .state/groups/g
+    printf '%s\n' 'old 0 4' 't 0 5' >>$file
+    echo 'app-1 app /10.0.0.5 t-0' >.state/groups/g/members
+    refused "$EBUSY" put_line $file 'old 0 3'
+    refused "$EBUSY" put_line $file 't * none'
+    committed g '4 5'
+    echo 'old * none' >>$file
+    committed g 5
+}
+
 @test "delete_records takes lines and Kafka's JSON, and refuses unread messages" {
     local form file=.state/admin/delete_records
     begin
@@ -139,6 +163,16 @@ END
     throttle
 }
 
+@test "an empty directory becomes a topic on a hosted cluster" {
+    begin
+    empty_directories
+}
+
+@test "an empty directory becomes a topic on kafka://" {
+    begin_bootstrap
+    empty_directories
+}
+
 @test "create_topics creates all or none, and .state/events tells the outcomes apart" {
     begin_bootstrap
     refused "$EEXIST" put_line .state/admin/create_topics '{"topics":{"a":{"partitions":1},"t":{"partitions":1}}}'
@@ -149,4 +183,17 @@ END
     touch "$P/hangup.DeleteTopics"
     run -1 delete_topic t
     has_line .state/events "$TIME user $EUID may have created /admin/delete_topics/t.*"
+}
+
+@test "the undo script gives status 1 if it cannot read a file that it checks" {
+    needs_ptrace
+    begin
+    mkdir .state/groups/g
+    echo 't 0 5' >.state/groups/g/offsets
+    cat .state/undo >"$W/undo"
+    run -1 strace -f -o "$W/trace" -P .state/groups/g/offsets -e inject=%file:error=EIO sh "$W/undo"
+    grep -q INJECTED "$W/trace"
+    committed g 5
+    sh "$W/undo"
+    [ ! -e .state/groups/g ]
 }

@@ -141,6 +141,7 @@ check_state() {
         line) has_line "$file" "$want" ;;
         event) has_line "$file" "$TIME $want" ;;
         json) is "$(wc -l <"$file")" 1 && has_json "$file" "$want" ;;
+        readable) cat "$file" >/dev/null ;;
         link) matches "$(readlink "$file")" "$want" ;;
         *) false ;;
         esac || wrong+=("$path")
