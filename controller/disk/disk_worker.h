@@ -25,6 +25,7 @@ struct disk_job {
     void *owner;
     int dir;
     gen_t gen;
+    gen_t held_as;    /* `gen`, or its background form (settle.h) */
     atomic_bool held; /* whoever takes this flag down releases the generation */
     int64_t submitted_ms;
     /* in */

@@ -1,4 +1,5 @@
 #include "controller/engine/incarnation.h"
+#include "fs/base/clock.h"
 
 struct incarnation *inc_new(struct hosted_broker *h)
 {
@@ -118,23 +119,37 @@ static bool any_dir_silent(const struct incarnation *inc)
     return false;
 }
 
+gen_t inc_held_as(struct incarnation *inc, gen_t gen)
+{
+    /* A healthy disk can have a job of an overdue generation too, but not for this long. */
+    enum { STALL_MS = 1000 };
+
+    for (size_t i = 0; i < inc->n_dirs; i++) {
+        const struct disk_job *head = g_queue_peek_head(&inc->dirs[i].outstanding);
+        bool is_stalled = head && monotonic_ms() - head->submitted_ms >= STALL_MS;
+        if (is_stalled && settle_is_overdue(inc->engine->config.settle, head->gen))
+            return settle_background(gen);
+    }
+    return gen;
+}
+
 /* Nobody waits for a silent disk, nor for what the core has still to do after it. */
 void inc_hold(void *incarnation, gen_t gen)
 {
     struct incarnation *inc = incarnation;
-    gint64 key = (gint64)gen;
 
     if (gen < inc->gen_floor || any_dir_silent(inc))
         return;
+    gen_t key = inc_held_as(inc, gen);
     guint n = GPOINTER_TO_UINT(g_hash_table_lookup(inc->holds, &key));
-    settle_hold(inc->engine->config.settle, gen);
+    settle_hold(inc->engine->config.settle, key);
     g_hash_table_replace(inc->holds, g_memdup2(&key, sizeof key), GUINT_TO_POINTER(n + 1));
 }
 
 void inc_release(void *incarnation, gen_t gen)
 {
     struct incarnation *inc = incarnation;
-    gint64 key = (gint64)gen;
+    gen_t key = g_hash_table_contains(inc->holds, &gen) ? gen : settle_background(gen);
     guint n = GPOINTER_TO_UINT(g_hash_table_lookup(inc->holds, &key));
 
     if (n == 0)
@@ -143,7 +158,7 @@ void inc_release(void *incarnation, gen_t gen)
         g_hash_table_remove(inc->holds, &key);
     else
         g_hash_table_replace(inc->holds, g_memdup2(&key, sizeof key), GUINT_TO_POINTER(n - 1));
-    settle_release(inc->engine->config.settle, gen);
+    settle_release(inc->engine->config.settle, key);
 }
 
 void inc_drop_holds(struct incarnation *inc)

@@ -72,6 +72,9 @@ void inc_empty_early(struct incarnation *inc, bool deliver);
 /* ---- generations that the core holds ---- */
 /* A generation that is held: `gen`, or the current one if it has been given up since (jobs.c). */
 gen_t inc_gen(struct incarnation *inc, gen_t gen);
+/* Returns the value with which new work of this broker holds `gen`. If a change has already waited too long for one of
+ * its disks, the work would be stuck behind that disk too, and so it is background work (settle.h). */
+gen_t inc_held_as(struct incarnation *inc, gen_t gen);
 /* broker_env.hold and release. */
 void inc_hold(void *incarnation, gen_t gen);
 void inc_release(void *incarnation, gen_t gen);

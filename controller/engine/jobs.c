@@ -51,11 +51,14 @@ static void worker_done(void *ctx, struct disk_job *job)
 {
     struct engine *e = ((struct incarnation *)ctx)->engine;
     struct submitted *s = job->owner;
-    gen_t gen = atomic_exchange(&job->held, false) ? job->gen : settle_hold_now(e->config.settle);
+    gen_t gen = job->gen, held_as = job->held_as;
+
+    if (!atomic_exchange(&job->held, false))
+        gen = held_as = settle_hold_now(e->config.settle);
 
     struct settle *settle = e->config.settle; /* the engine may be freed once it has the message */
     engine_post(e, &s->msg, gen);
-    settle_release(settle, gen);
+    settle_release(settle, held_as);
 }
 
 static void worker_warn(void *ctx, const char *path, const char *entry, const char *why)
@@ -127,9 +130,10 @@ void inc_submit_job(struct incarnation *inc, int dir, struct disk_job *job, job_
     job->owner = s;
     job->dir = dir;
     job->gen = gen;
+    job->held_as = inc_held_as(inc, gen);
     job->submitted_ms = monotonic_ms();
     if (!d->silent) {
-        settle_hold(inc->engine->config.settle, gen);
+        settle_hold(inc->engine->config.settle, job->held_as);
         atomic_store(&job->held, true);
     }
     g_queue_push_tail(&d->outstanding, job);
@@ -152,10 +156,10 @@ void inc_end_worker(struct incarnation *inc, int dir, bool abrupt, gen_t gen)
         return;
     inc_ref(inc); /* until it has ended */
     inc->broker->old_parts++;
-    d->end_gen = gen;
+    d->end_gen = inc_held_as(inc, gen);
     d->end_ms = monotonic_ms();
     if (!d->silent) {
-        settle_hold(inc->engine->config.settle, gen);
+        settle_hold(inc->engine->config.settle, d->end_gen);
         atomic_store(&d->end_held, true);
     }
     disk_worker_end(g_steal_pointer(&d->worker), abrupt);
@@ -217,7 +221,7 @@ void inc_look(struct incarnation *inc, int dir, GPtrArray *names, gen_t gen)
 static void give_up(struct engine *e, struct disk_job *job)
 {
     if (atomic_exchange(&job->held, false))
-        settle_release(e->config.settle, job->gen);
+        settle_release(e->config.settle, job->held_as);
 }
 
 static void fall_silent(struct incarnation *inc, struct inc_dir *d)

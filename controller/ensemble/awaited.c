@@ -130,11 +130,17 @@ static enum verdict verdict_of(struct mirror *m, struct request *r)
     return mirror_exists(m, "/controller") ? verdict : MIN(verdict, VERDICT_BLOCKED);
 }
 
+/* A move can take hours, so --wait does not wait for it. */
+static gen_t held_by(const struct request *r)
+{
+    return r->type == REQUEST_PLAN ? settle_background(r->gen) : r->gen;
+}
+
 static void release(struct awaited *a, struct request *r)
 {
     if (r->gen == 0)
         return;
-    settle_release(a->mount.settle, r->gen);
+    settle_release(a->mount.settle, held_by(r));
     r->gen = 0;
     a->held--;
 }
@@ -161,7 +167,7 @@ static void judge(struct awaited *a, struct request *r, bool restart)
         r->progress_ms = a->now_ms();
         if (r->gen == 0) {
             r->gen = a->cause;
-            settle_hold(a->mount.settle, r->gen);
+            settle_hold(a->mount.settle, held_by(r));
             a->held++;
         }
     }

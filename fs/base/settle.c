@@ -2,7 +2,15 @@
 
 #include <glib.h>
 #include <pthread.h>
-#include <stdbool.h>
+
+#define BACKGROUND_BIT (UINT64_C(1) << 63)
+
+/* The pieces of work that hold one generation. */
+struct count {
+    uint32_t all;
+    uint32_t foreground; /* those that are not background work */
+    bool is_overdue;
+};
 
 struct settle_waiter {
     gen_t bound;
@@ -14,15 +22,16 @@ struct settle_waiter {
 struct settle {
     pthread_mutex_t mutex; /* protects all below; a leaf: no callback under it */
     gen_t oldest;          /* generation of counts[first] */
-    GArray *counts;        /* uint64_t: pieces of work held, one a generation from `oldest` to the current one */
+    GArray *counts;        /* struct count: one a generation from `oldest` to the current one */
     guint first;           /* elements before it are gone; compacted now and then */
     GPtrArray *waiters;    /* not yet called */
+    sem_t *progress;       /* may be NULL */
 };
 
-static uint64_t *count_of(struct settle *s, gen_t gen)
+static struct count *count_of(struct settle *s, gen_t gen)
 {
     g_assert(gen >= s->oldest && gen - s->oldest < s->counts->len - s->first);
-    return &g_array_index(s->counts, uint64_t, s->first + (guint)(gen - s->oldest));
+    return &g_array_index(s->counts, struct count, s->first + (guint)(gen - s->oldest));
 }
 
 static gen_t current(const struct settle *s)
@@ -33,7 +42,7 @@ static gen_t current(const struct settle *s)
 /* Drops the generations at the front that nothing holds any more; the current one always stays. */
 static void advance(struct settle *s)
 {
-    while (s->counts->len - s->first > 1 && g_array_index(s->counts, uint64_t, s->first) == 0)
+    while (s->counts->len - s->first > 1 && count_of(s, s->oldest)->all == 0)
         s->first++, s->oldest++;
     if (s->first > 1024 && s->first > s->counts->len / 2) {
         g_array_remove_range(s->counts, 0, s->first);
@@ -75,7 +84,7 @@ struct settle *settle_new(void)
 {
     struct settle *s = g_new0(struct settle, 1);
     pthread_mutex_init(&s->mutex, NULL);
-    s->counts = g_array_new(FALSE, TRUE, sizeof(uint64_t));
+    s->counts = g_array_new(FALSE, TRUE, sizeof(struct count));
     s->waiters = g_ptr_array_new();
     s->oldest = 1;
     g_array_set_size(s->counts, 1);
@@ -92,11 +101,32 @@ void settle_free(struct settle *s)
     g_free(s);
 }
 
+/* The caller holds the mutex. */
+static void hold(struct settle *s, gen_t gen)
+{
+    struct count *count = count_of(s, gen & ~BACKGROUND_BIT);
+    count->all++;
+    if (!(gen & BACKGROUND_BIT))
+        count->foreground++;
+}
+
+/* The caller holds the mutex. */
+static void release_foreground(struct settle *s, gen_t gen)
+{
+    struct count *count = count_of(s, gen);
+    g_assert(count->foreground > 0);
+    if (--count->foreground > 0)
+        return;
+    count->is_overdue = false;
+    if (s->progress && gen != current(s)) /* Nobody waits for the current generation. */
+        sem_post(s->progress);
+}
+
 gen_t settle_hold_now(struct settle *s)
 {
     pthread_mutex_lock(&s->mutex);
     gen_t gen = current(s);
-    ++*count_of(s, gen);
+    hold(s, gen);
     pthread_mutex_unlock(&s->mutex);
     return gen;
 }
@@ -104,7 +134,7 @@ gen_t settle_hold_now(struct settle *s)
 void settle_hold(struct settle *s, gen_t gen)
 {
     pthread_mutex_lock(&s->mutex);
-    ++*count_of(s, gen);
+    hold(s, gen);
     pthread_mutex_unlock(&s->mutex);
 }
 
@@ -112,9 +142,12 @@ void settle_release(struct settle *s, gen_t gen)
 {
     GArray *due = NULL;
     pthread_mutex_lock(&s->mutex);
-    uint64_t *count = count_of(s, gen);
-    g_assert(*count > 0);
-    if (--*count == 0 && gen == s->oldest) {
+    if (!(gen & BACKGROUND_BIT))
+        release_foreground(s, gen);
+    gen &= ~BACKGROUND_BIT;
+    struct count *count = count_of(s, gen);
+    g_assert(count->all > count->foreground);
+    if (--count->all == 0 && gen == s->oldest) {
         advance(s);
         due = take_due(s);
     }
@@ -155,4 +188,59 @@ int settle_cancel(struct settle *s, struct settle_waiter *w)
     pthread_mutex_unlock(&s->mutex);
     g_free(w);
     return withdrawn;
+}
+
+/* ---- changes that wait ---- */
+
+gen_t settle_background(gen_t gen)
+{
+    return gen | BACKGROUND_BIT;
+}
+
+gen_t settle_hold_background_now(struct settle *s)
+{
+    pthread_mutex_lock(&s->mutex);
+    gen_t gen = current(s);
+    hold(s, settle_background(gen));
+    pthread_mutex_unlock(&s->mutex);
+    return gen;
+}
+
+/* Older generations count too, because work with several causes takes the generation of the oldest. */
+bool settle_change_is_done(struct settle *s, gen_t own, gen_t bound)
+{
+    bool is_done = true;
+    pthread_mutex_lock(&s->mutex);
+    for (gen_t gen = bound - 1; is_done && gen >= s->oldest; gen--) {
+        const struct count *count = count_of(s, gen);
+        is_done = count->foreground == 0 || (count->is_overdue && gen < own);
+    }
+    pthread_mutex_unlock(&s->mutex);
+    return is_done;
+}
+
+void settle_post_progress_to(struct settle *s, sem_t *progress)
+{
+    pthread_mutex_lock(&s->mutex);
+    s->progress = progress;
+    pthread_mutex_unlock(&s->mutex);
+}
+
+void settle_mark_overdue(struct settle *s)
+{
+    gen_t bound = settle_begin(s);
+    pthread_mutex_lock(&s->mutex);
+    for (gen_t gen = s->oldest; gen < bound; gen++) {
+        struct count *count = count_of(s, gen);
+        count->is_overdue = count->foreground > 0;
+    }
+    pthread_mutex_unlock(&s->mutex);
+}
+
+bool settle_is_overdue(struct settle *s, gen_t gen)
+{
+    pthread_mutex_lock(&s->mutex);
+    bool is_overdue = gen >= s->oldest && count_of(s, gen)->is_overdue;
+    pthread_mutex_unlock(&s->mutex);
+    return is_overdue;
 }

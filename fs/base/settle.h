@@ -7,6 +7,8 @@
  * its read returns when no piece of work of an older one is outstanding. So it ends even while others keep the system
  * busy. A cause is released only after its consequences are held. All functions may be called by any thread.
  */
+#include <semaphore.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 typedef uint64_t gen_t;
@@ -30,3 +32,24 @@ struct settle_waiter *settle_wait(struct settle *s, gen_t bound, void (*settled)
 /* Takes a waiter back. True: it will not be called any more. False: it has been, or is being, called. Either way the
  * waiter is gone afterwards; call exactly once for each settle_wait(), also after `settled`. */
 int settle_cancel(struct settle *s, struct settle_waiter *w);
+
+/*
+ * With --wait, a change waits behind the same barrier. Only `settled` waits for these two kinds of work:
+ *
+ *   - Background work, which can take any time or may need the change's reply, such as a move on a live cluster.
+ *   - Overdue work, for which an earlier change has already waited too long.
+ */
+
+/* Returns the value with which background work of `gen` is held and released. It is valid for nothing else, so the
+ * consequences of background work are ordinary work again. */
+gen_t settle_background(gen_t gen);
+/* Like settle_hold_now(), for background work. It returns the plain generation. */
+gen_t settle_hold_background_now(struct settle *s);
+/* Returns whether a change of generation `own`, which waits for the work older than `bound`, may return. */
+bool settle_change_is_done(struct settle *s, gen_t own, gen_t bound);
+/* Posts the semaphore whenever a release may have made that true. NULL stops it. */
+void settle_post_progress_to(struct settle *s, sem_t *progress);
+/* Makes each generation that has work now overdue, until that work is done. */
+void settle_mark_overdue(struct settle *s);
+/* `gen` need not be held. */
+bool settle_is_overdue(struct settle *s, gen_t gen);

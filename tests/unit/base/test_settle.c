@@ -93,6 +93,51 @@ static void test_many_generations(void **state)
     settle_free(s);
 }
 
+static void test_background_work(void **state)
+{
+    struct settle *s = settle_new();
+    static atomic_int n;
+    gen_t move = settle_hold_background_now(s);
+    gen_t own = settle_begin(s), bound = settle_begin(s);
+    struct settle_waiter *reader = settle_wait(s, bound, count, &n);
+    assert_true(settle_change_is_done(s, own, bound));
+    settle_hold(s, move); /* A consequence of background work can include the change's own work. */
+    assert_false(settle_change_is_done(s, own, bound));
+    settle_release(s, move);
+    assert_true(settle_change_is_done(s, own, bound));
+    assert_int_equal(n, 0);
+    settle_release(s, settle_background(move));
+    assert_int_equal(n, 1);
+    settle_cancel(s, reader);
+    settle_free(s);
+}
+
+static void test_overdue_work(void **state)
+{
+    struct settle *s = settle_new();
+    sem_t progress;
+    sem_init(&progress, 0, 0);
+    settle_post_progress_to(s, &progress);
+    gen_t slow = settle_hold_now(s);
+    settle_hold(s, settle_background(slow));
+    settle_mark_overdue(s);
+    gen_t later = settle_hold_now(s), bound = settle_begin(s);
+    assert_false(settle_change_is_done(s, later, bound));
+    assert_int_equal(sem_trywait(&progress), -1);
+    settle_release(s, later);
+    assert_int_equal(sem_trywait(&progress), 0);
+    assert_true(settle_change_is_done(s, later, bound));
+    assert_false(settle_change_is_done(s, slow, bound)); /* A change always waits for its own work. */
+    settle_release(s, slow);
+    settle_hold(s, slow); /* This is new work, which is not overdue. */
+    assert_false(settle_change_is_done(s, later, bound));
+    settle_release(s, slow);
+    settle_release(s, settle_background(slow));
+    assert_false(settle_is_overdue(s, slow));
+    settle_free(s);
+    sem_destroy(&progress);
+}
+
 #define N_THREADS 4
 #define N_EACH 20000
 
@@ -135,6 +180,8 @@ int main(void)
             cmocka_unit_test(test_several_waiters),
             cmocka_unit_test(test_cancel),
             cmocka_unit_test(test_many_generations),
+            cmocka_unit_test(test_background_work),
+            cmocka_unit_test(test_overdue_work),
             cmocka_unit_test(test_threads),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -7,13 +7,26 @@
 
 /* ---- events ---- */
 
+/* A move on a live cluster can take hours, so --wait does not wait for it. */
+static gen_t held_for_moves(const struct mover *m, gen_t gen)
+{
+    return m->state.config.is_live ? settle_background(gen) : gen;
+}
+
+gen_t mover_hold_now(struct mover *m)
+{
+    if (m->state.config.is_live)
+        return settle_hold_background_now(m->config.settle);
+    return settle_hold_now(m->config.settle);
+}
+
 void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other)
 {
     pthread_mutex_unlock(&m->lock);
     if (one != 0)
-        settle_release(m->config.settle, one);
+        settle_release(m->config.settle, held_for_moves(m, one));
     if (other != 0)
-        settle_release(m->config.settle, other);
+        settle_release(m->config.settle, held_for_moves(m, other));
 }
 
 /* Wakes the thread and unlocks the mutex. If the reconciler has unprocessed events, `.state/settled` waits for them as
@@ -22,7 +35,7 @@ static void wake(struct mover *m, gen_t gen)
 {
     gen_t newer = 0;
     if (!m->is_stopping && reconciler_has_news(&m->state) && (m->news_gen == 0 || gen < m->news_gen)) {
-        settle_hold(m->config.settle, gen);
+        settle_hold(m->config.settle, held_for_moves(m, gen));
         newer = m->news_gen;
         m->news_gen = gen;
     }

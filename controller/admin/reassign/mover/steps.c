@@ -179,7 +179,7 @@ static int64_t advance(struct mover *m)
     gen_t newer = hand_over_news(m), finished = 0;
     m->is_active = m->state.pacer.is_active || !throttle_ledger_is_empty(m->state.ledger);
     if (m->work_gen == 0 && (step.type != STEP_WAIT || step.delays_settled || queue_may_change))
-        m->work_gen = settle_hold_now(m->config.settle);
+        m->work_gen = mover_hold_now(m);
     if (queue_may_change)
         mover_show(m, m->news_gen != 0 ? MIN(m->news_gen, m->work_gen) : m->work_gen);
     if (step.type != STEP_WAIT) {
