@@ -21,8 +21,13 @@ static guint count_after(const struct add_partitions *op)
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
-    if (topic_refuse_size(op->assignment, plan) || !a->checks_writes)
+    if (topic_refuse_size(op->assignment, plan))
         return;
+    if (!a->checks_writes) {
+        if (lookup_topic_is_marked(a->mirror, op->topic))
+            plan_warn(plan, "topic %s is being deleted%s", op->topic, topic_deletion_advice(a));
+        return;
+    }
     g_autoptr(TopicAssignment) old = topic_assignment_read(a->mirror, op->topic, NULL);
     g_autoptr(TopicAssignment) now = NULL;
     if (old && topic_assignment_decode(op->assignment, &now, NULL) && now->partitions->len <= old->partitions->len)
@@ -36,8 +41,10 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     bool moving = false, marked = old && lookup_topic_is_marked(a->mirror, op->topic);
     for (guint i = 0; old && i < old->partitions->len; i++)
         moving |= partition_is_moving(&g_array_index(old->partitions, struct partition_assignment, i));
-    if (moving || marked)
-        plan_refuse(plan, EBUSY, "topic %s is being %s", op->topic, marked ? "deleted" : "reassigned");
+    if (marked)
+        plan_refuse(plan, EBUSY, "topic %s is being deleted%s", op->topic, topic_deletion_advice(a));
+    else if (moving)
+        plan_refuse(plan, EBUSY, "topic %s is being reassigned", op->topic);
     else
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }

@@ -38,6 +38,21 @@ void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assig
     }
 }
 
+const char *topic_deletion_advice(const struct admin *a)
+{
+    if (!admin_facts(a).hosted_brokers)
+        return "";
+    return ". In a mount with --wait, a deletion returns when it is done, unless it is paused or stuck";
+}
+
+char *topic_why_name_is_not_free(const struct admin *a, const char *topic)
+{
+    if (!lookup_topic_is_marked(a->mirror, topic))
+        return NULL;
+    return g_strdup_printf(
+            "a topic of this name is being deleted (admin/delete_topics/%s)%s", topic, topic_deletion_advice(a));
+}
+
 /* AdminZkClient.validateTopicCreate; the caller has checked the form of the name. */
 static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
@@ -46,8 +61,9 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     g_autofree char *other = topic_index_colliding(a->topics, topic);
     if (c->op->partitions > 0)
         bare_topics_forget(a->bare_topics, topic);
-    if (lookup_topic_is_marked(a->mirror, topic))
-        plan_refuse(plan, EEXIST, "a topic of this name is being deleted (admin/delete_topics/%s)", topic);
+    char *why_not_free = topic_why_name_is_not_free(a, topic);
+    if (why_not_free)
+        plan_refuse_with(plan, EEXIST, why_not_free);
     else if (other)
         plan_refuse(plan, EEXIST, "the name collides with topic %s (`.` and `_` are the same in metric names)", other);
     else if (!topic_refuse_size(c->op->assignment, plan) && c->op->config)

@@ -14,6 +14,10 @@ extern const struct operation topic_creation;
 void creation_init(struct creation *c, const struct create_topic *op);
 void creation_clear(struct creation *c);
 
+/* Returns what to append to a message that says that a topic is being deleted. It can be empty. */
+const char *topic_deletion_advice(const struct admin *a);
+/* If a topic of this name is being deleted, returns the reason that a creation gets, to be freed. Otherwise NULL. */
+char *topic_why_name_is_not_free(const struct admin *a, const char *topic);
 /* Refuses the plan and returns true if the assignment is too large for a znode. */
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan);
 /* Warns of unregistered brokers among the replicas of the new partitions, which begin at index `from`. */

@@ -34,6 +34,7 @@ static bool has_confirm(const struct admin *a)
 #define ROOT (PATH_PERMANENT | PATH_MADE_NULL)
 #define ROOT_DIRECTORY (ROOT | PATH_DIRECTORY)
 #define REGISTRATION (PATH_CREATED_EMPTY | PATH_KEPT | PATH_EPHEMERAL)
+#define IN_TOPIC (PATH_KEPT | PATH_STABLE)
 #define PLANNED (PATH_NOT_KAFKAS | PATH_PLANNED)
 #define PLANNED_LINES (PLANNED | PATH_TAKES_LINES)
 
@@ -99,11 +100,11 @@ const struct path_row path_rows[] = {
         RULES(GUARDED, GUARDED, RAW, SETTINGS ". " DELETE_TOPIC_ADVICE "{}"), .has_local_directory = true,
         JSON(check_topic), .name = NAME_TOPIC, .example = "{\"version\":1,\"partitions\":{\"0\":[1,2]}}",
         .operations = {.mkdir = plan_new_topic, .write = plan_topic_value}},
-    {"/brokers/topics/*/partitions", PATH_DIRECTORY | PATH_KEPT, AREA_INSIDE_TOPIC, NO_DATA,
+    {"/brokers/topics/*/partitions", PATH_DIRECTORY | IN_TOPIC, AREA_INSIDE_TOPIC, NO_DATA,
         .has_local_directory = true},
-    {"/brokers/topics/*/partitions/*", PATH_DIRECTORY | PATH_KEPT, AREA_INSIDE_TOPIC, NO_DATA,
+    {"/brokers/topics/*/partitions/*", PATH_DIRECTORY | IN_TOPIC, AREA_INSIDE_TOPIC, NO_DATA,
         .has_local_directory = true, .name = NAME_PARTITION, .operations.mkdir = plan_new_partition},
-    {"/brokers/topics/*/partitions/*/state", PATH_KEPT, AREA_INSIDE_TOPIC, RULES(RAW, RAW, RAW,
+    {"/brokers/topics/*/partitions/*/state", IN_TOPIC, AREA_INSIDE_TOPIC, RULES(RAW, RAW, RAW,
         "only the controller writes a partition's state: use admin/preferred_replica_election or "
         "admin/reassign_partitions"), JSON(check_partition_state), .operations.guard = refuse_partition_state},
     {"/brokers/topics/**", 0, AREA_INSIDE_TOPIC, RULES(GUARDED, GUARDED, RAW, SETTINGS)},
@@ -229,7 +230,7 @@ const struct path_row path_rows[] = {
 const size_t n_path_rows = G_N_ELEMENTS(path_rows);
 
 static const struct path_row unknown_row = {NULL, 0, AREA_NONE, NO_EFFECT};
-static const struct path_row not_kafkas_row = {NULL, PATH_NOT_KAFKAS, AREA_NONE, UNREAD};
+static const struct path_row not_kafkas_row = {NULL, PATH_NOT_KAFKAS | PATH_STABLE, AREA_NONE, UNREAD};
 // clang-format on
 
 /* Each lookup and each loaded znode asks for its row, so only the rows with the path's first letter are tried. The

@@ -10,6 +10,7 @@
 #include "controller/admin/last_reads.h"
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/old_kafka.h"
+#include "controller/admin/topics.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
@@ -157,6 +158,14 @@ static const char *unsupported_advice(void *ctx, const char *path)
     return old_kafka_advice_for_path(&p->actions.admin, path);
 }
 
+static char *why_still_there(void *ctx, const char *path)
+{
+    const struct admin *a = &((struct kafka_policy *)ctx)->actions.admin;
+    const char *topic = path_child_of(path, "/brokers/topics");
+    g_autofree char *why = topic ? topic_why_name_is_not_free(a, topic) : NULL;
+    return why && admin_facts(a).hosted_brokers ? g_steal_pointer(&why) : NULL;
+}
+
 static uint64_t settling(void *ctx)
 {
     struct kafka_policy *p = ctx;
@@ -187,6 +196,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .check_lines = check_lines,
             .needs_batches = password_is_in,
             .unsupported_advice = unsupported_advice,
+            .why_still_there = why_still_there,
             .why_refused = written_text_why_refused,
             .plan = config->read_only ? refuse_all : plan,
             .settling = settling,

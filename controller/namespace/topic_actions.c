@@ -1,6 +1,7 @@
 #include "controller/namespace/topic_actions.h"
 #include <errno.h>
 #include <inttypes.h>
+#include "controller/admin/topics.h"
 #include "controller/admin/write.h"
 #include "controller/config/document.h"
 #include "controller/kafka/lookup.h"
@@ -46,6 +47,11 @@ static void plan_counts(const struct actions *a, const struct request *r, const 
 {
     const char *topic = path_name(r->path);
     if (r->type != REQ_CREATE && !lookup_topic_is_bare(a->admin.mirror, topic)) {
+        char *why_not_free = topic_why_name_is_not_free(&a->admin, topic);
+        if (why_not_free) {
+            plan_refuse_with(ret, EINVAL, why_not_free);
+            return;
+        }
         plan_refuse(ret, EINVAL,
                 "partitions: a count is for a new topic only. To add partition N: mkdir -p "
                 "brokers/topics/%s/partitions/N",
@@ -265,7 +271,7 @@ void plan_new_partition(const struct actions *a, const struct request *r, struct
         plan_refuse(ret, EINVAL, "the assignment of topic %s cannot be read: %s", topic, why);
 
     if (old && lookup_topic_is_marked(a->admin.mirror, topic))
-        plan_refuse(ret, EBUSY, "topic %s is being deleted", topic);
+        plan_refuse(ret, EBUSY, "topic %s is being deleted%s", topic, topic_deletion_advice(&a->admin));
     else if (old && path_number(path_name(r->path), &number)) {
         bool made = r->context == CONTEXT_COPY && plan_copied_directory(a, r, old, number, ret);
         if (!made && !refuse_number(old, topic, number, ret))

@@ -164,6 +164,7 @@ static int open_mount(struct app *a, char **why)
             .fuse_options = o->fuse_options,
             .read_only = !a->source.can.writable,
             .raw = o->raw,
+            .waits = o->wait,
             .is_live = a->source.can.live,
             .uid = o->uid,
             .gid = o->gid,

@@ -3,7 +3,7 @@
 
 /* This text ends within the list of mount options, so that --help=all can continue that list. */
 static const char common_options[] =
-        "  kafkafs --brokers=3 --run cluster             try it: host three brokers, and start a shell in the mount\n"
+        "  kafkafs --wait --brokers=3 --run demo         try it: host three brokers, and start a shell in the mount\n"
         "  kafkafs --brokers=3 ~/cluster /mnt/kafka      host a new cluster of three brokers\n"
         "  kafkafs kafka://broker:9092 /mnt/prod         mount a live cluster, read-only\n"
         "  cat /mnt/prod/.state/status                   what is wrong with it, on one screen\n"
@@ -31,6 +31,7 @@ static const char common_options[] =
         "  --command-config=FILE    Kafka client properties (TLS, SASL)\n"
         "  --proxy=socks5h://HOST:PORT  connect through this SOCKS5 proxy, such as that of ssh -D\n"
         "  --brokers=N              host brokers 1 to N, and create the files that are missing\n"
+        "  --wait                   a change returns when the cluster has carried it out\n"
         "  --with-offsets           for --clone: also copy offsets, sizes, disk capacities and groups\n"
         "  -f                       stay in the foreground and log to stderr\n"
         "  -h, --help               show this help\n"
@@ -58,6 +59,7 @@ static const char other_options[] =
         "                             refresh=SECONDS  polling interval of kafka:// (default: 5)\n"
         "                             cluster_id=ID   refuse a kafka:// cluster with another id\n"
         "                             config_change_expiry=SECONDS  notification lifetime (default: 900)\n"
+        "                             wait            --wait, for fstab\n"
         "                             chroot=PATH     --chroot, for fstab\n"
         "                             command_config=FILE  --command-config, for fstab\n"
         "                             token_command=CMD  --token-command, for fstab\n"

@@ -35,7 +35,8 @@ enum {
     OPT_ZK_AUTH,
     OPT_PROXY,
     OPT_CONNECT_TO,
-    OPT_NAME
+    OPT_NAME,
+    OPT_WAIT
 };
 
 static const struct option long_options[] = {
@@ -64,6 +65,8 @@ static const struct option long_options[] = {
         {.name = "i", .has_arg = required_argument, .val = OPT_IGNORE}, /* the released abbreviation */
         {"ignore", required_argument, NULL, OPT_IGNORE},
         {"json", no_argument, NULL, OPT_JSON},
+        {"wait", no_argument, NULL, OPT_WAIT},
+        {.name = "w", .val = OPT_WITH_OFFSETS}, /* the released abbreviation */
         {"with-offsets", no_argument, NULL, OPT_WITH_OFFSETS},
         {0},
 };
@@ -237,6 +240,7 @@ static const struct {
         {"adopt", offsetof(struct options, adopt)},
         {"notify", offsetof(struct options, notify)},
         {"quiet", offsetof(struct options, quiet)},
+        {"wait", offsetof(struct options, wait)},
 };
 static const struct {
     const char *name;
@@ -399,6 +403,9 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
         return 0;
     case OPT_JSON:
         o->json = true;
+        return 0;
+    case OPT_WAIT:
+        o->wait = true;
         return 0;
     case OPT_WITH_OFFSETS:
         o->with_offsets = true;

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -151,6 +152,18 @@ static void die_of_interrupt(void)
     sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
+/* Sets the variables of the bats library, unless the caller has set them. */
+static void export_hosted_cluster(const struct app *a)
+{
+    g_autofree char *path = g_build_filename(a->mountpoint, ".state", "bootstrap", NULL), *servers = NULL;
+    struct stat st;
+    setenv("KAFKAFS_CLUSTER", a->source.cluster_dir, 0);
+    /* If no broker listens, a read would log an error that the user has not caused. A stat tells that quietly. */
+    bool is_known = stat(path, &st) == 0 && st.st_size != UNKNOWN_SIZE;
+    if (is_known && g_file_get_contents(path, &servers, NULL, NULL))
+        setenv("KAFKAFS_BOOTSTRAP", g_strchomp(servers), 0);
+}
+
 static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd, const struct run_signals *signals)
 {
     struct statfs ignored;
@@ -160,6 +173,8 @@ static struct run_end supervise(const struct app *a, pid_t daemon, int ready_fd,
         end_daemon(daemon, interruption > 0 ? SIGKILL : SIGTERM);
         return (struct run_end){.status = RUN_FAILED, .signal = MAX(interruption, 0)};
     }
+    if (a->source.cluster_dir)
+        export_hosted_cluster(a);
     struct run_end end = run_child(a->options->operands, a->mountpoint, signals);
     /* The kernel does not wait for the release of a file. This request goes behind it. */
     statfs(a->mountpoint, &ignored);

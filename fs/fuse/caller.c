@@ -119,6 +119,34 @@ enum purpose caller_purpose(fuse_req_t req)
     return is_mkdir(&call) || ((flags & O_CREAT) && (flags & O_EXCL)) ? PURPOSE_MAKE : PURPOSE_USE;
 }
 
+bool caller_creates(fuse_req_t req)
+{
+    struct call call;
+    return caller_call(req, &call) && (is_mkdir(&call) || (open_flags(&call) & O_CREAT));
+}
+
+bool caller_sets_attributes(fuse_req_t req)
+{
+    struct call call;
+    if (!caller_call(req, &call))
+        return false;
+    switch (call.number) {
+#ifdef SYS_chmod
+    case SYS_chmod:
+    case SYS_chown:
+    case SYS_lchown:
+#endif
+    case SYS_fchmodat:
+    case SYS_fchownat:
+    case SYS_utimensat:
+    case SYS_setxattr:
+    case SYS_lsetxattr:
+        return true;
+    default:
+        return false;
+    }
+}
+
 bool caller_opens_to_write(fuse_req_t req)
 {
     struct call call;
@@ -144,6 +172,13 @@ bool caller_is_only_notified(fuse_req_t req)
     g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
     uint64_t pending = pending_signals(status);
     return pending != 0 && (pending & ~NEWS_SIGNALS) == 0;
+}
+
+bool caller_has_signal(fuse_req_t req)
+{
+    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    uint64_t harmless = NEWS_SIGNALS | signals_after(status, "\nSigBlk:");
+    return !status || (pending_signals(status) & ~harmless) != 0;
 }
 
 bool process_is_told_to_end(pid_t pid, bool otherwise)

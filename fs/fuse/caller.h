@@ -11,8 +11,15 @@ enum purpose { PURPOSE_UNKNOWN, PURPOSE_USE, PURPOSE_MAKE };
 enum purpose caller_purpose(fuse_req_t req);
 /* Is it in an open(2) for writing only? */
 bool caller_opens_to_write(fuse_req_t req);
+/* Returns whether it is in mkdir(2), or in an open(2) that may create the file. */
+bool caller_creates(fuse_req_t req);
+/* Returns whether it is setting the mode, the owner, the times or an extended attribute of a path. */
+bool caller_sets_attributes(fuse_req_t req);
 /* Are its pending signals all of those that only bring news: SIGCHLD, SIGURG, SIGWINCH? */
 bool caller_is_only_notified(fuse_req_t req);
+/* Returns whether any other signal waits for it, unless it has blocked that one. Returns true if /proc does not tell.
+ */
+bool caller_has_signal(fuse_req_t req);
 /* Does a signal wait for this thread that ends it or asks it to end, such as that of Ctrl-C? A thread that waits for a
  * FUSE request takes no signal, not even SIGKILL, and the kernel reports only the first. `otherwise`: the result if
  * /proc does not tell. */

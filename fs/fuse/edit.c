@@ -7,10 +7,12 @@
 #include "fs/base/terminal.h"
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/consumed.h"
 #include "fs/fuse/notices.h"
 #include "fs/fuse/prompts.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
+#include "fs/fuse/waits.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -18,6 +20,7 @@
 
 static void committed(struct txn *txn, void *arg);
 static void command_answered(void *arg, int err);
+static void work_ended(void *edit);
 
 struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
 {
@@ -272,6 +275,8 @@ static bool end_step(struct edit *e)
     completions_run(&e->plan.completions, TXN_NOT_COMMITTED); /* Those of a transaction have run. */
     if (e->agreed)
         prompts_end(e->mount->prompts, e);
+    if (e->err == 0 && !e->request.dry_run)
+        e->has_changed = true;
     if (e->err == 0 && e->plan.more) {
         begin_step(e, e->request.step + 1);
         return true;
@@ -336,10 +341,17 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
             prompts_add(m->prompts, e, g_steal_pointer(&e->plan.prompt));
             return;
         case EDIT_DECIDED:
-            if (end_step(e)) {
+            if (end_step(e))
                 state = EDIT_READY;
-                break;
-            }
+            else if (m->waits && e->has_changed && e->call != CALL_LAST_CLOSE)
+                state = EDIT_AWAITS_WORK;
+            else
+                state = EDIT_DONE;
+            break;
+        case EDIT_AWAITS_WORK:
+            waits_add(m->waits, &(struct waiting_change){e->req, subject(e), &e->gen, e->requester, work_ended, e});
+            return;
+        case EDIT_DONE:
             e->finish(e, e->err);
             count_edit(m, -1);
             return;
@@ -429,6 +441,12 @@ static void command_answered(void *arg, int err)
     WORK_FOR(e->requester);
     bool has_logged = journal_end(e->mount->errors) != e->errors_end; /* A command writes its own reason. */
     advance(e, EDIT_AWAITS_COMMAND, has_logged ? decide_quietly(e, err) : decide(e, err, NULL));
+}
+
+static void work_ended(void *edit)
+{
+    consumed_note(edit);
+    advance(edit, EDIT_AWAITS_WORK, EDIT_DONE);
 }
 
 void edit_go_on(struct edit *e)

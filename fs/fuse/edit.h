@@ -9,7 +9,7 @@
 #include "fs/fuse/fusefs.h"
 
 /*
- * NEW -> READY -> [AWAITS_PLANNER] -> PLANNING -> [AWAITS_STORE or AWAITS_COMMAND] -> DECIDED
+ * NEW -> READY -> [AWAITS_PLANNER] -> PLANNING -> [AWAITS_STORE or AWAITS_COMMAND] -> DECIDED -> [AWAITS_WORK] -> DONE
  *
  * These are all the places where an edit waits. advance() in edit.c makes every transition.
  *
@@ -19,6 +19,7 @@
  *   AWAITS_COMMAND   command_answered()   any             DECIDED
  *   AWAITS_ANSWER    edit_go_on()         ask             READY
  *                    edit_decline()       ask             DECIDED
+ *   AWAITS_WORK      work_ended()         wait, or any    DONE
  */
 enum edit_state {
     EDIT_NEW,
@@ -28,7 +29,9 @@ enum edit_state {
     EDIT_AWAITS_STORE,
     EDIT_AWAITS_COMMAND,
     EDIT_AWAITS_ANSWER, /* A person is asked at the terminal (prompts.h). */
-    EDIT_DECIDED,       /* It finishes, or becomes READY for its next step or request. */
+    EDIT_DECIDED,       /* It has its outcome, or becomes READY for its next step or request. */
+    EDIT_AWAITS_WORK,   /* With --wait, the cluster acts on the change (waits.h). */
+    EDIT_DONE,
 };
 
 /* The system call that waits for the edit, where that matters. */
@@ -83,6 +86,7 @@ struct edit {
     enum edit_state state;
     struct plan plan; /* the latest */
     int err;          /* the outcome, in EDIT_DECIDED */
+    bool has_changed; /* one of its steps has succeeded, even if a later one has failed */
     unsigned rounds;  /* how often this step has been planned */
     pid_t pid;        /* `req` does not last, if it is a last close */
     struct requester requester;

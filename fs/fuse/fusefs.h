@@ -22,6 +22,7 @@ struct progress;
 struct prompts;
 struct refresher;
 struct stamps;
+struct waits;
 
 /* The kernel keeps what it knows of a znode until it is told otherwise (notify.h). */
 #define LONG_TIMEOUT 3600.0
@@ -56,10 +57,12 @@ struct mount {
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
-    atomic_bool serving;                /* the kernel has said hello */
-    bool kernel_opens_directories;      /* ops_dir.c */
-    atomic_bool failed_at_close;        /* mount_has_failed_at_close() */
-    atomic_uint noted_removal;          /* refusal_note_removal() */
+    atomic_bool serving;           /* the kernel has said hello */
+    bool kernel_opens_directories; /* ops_dir.c */
+    atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
+    atomic_uint noted_removal;     /* refusal_note_removal() */
+    unsigned noted_creation;       /* refusal_note_creation() */
+    int64_t noted_creation_ms;
     _Atomic uint64_t epoch, cached_ino; /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;
@@ -76,12 +79,14 @@ struct mount {
     struct pending_list *pending;
     struct progress *progress;
     struct prompts *prompts; /* NULL without config.terminal */
+    struct waits *waits;     /* NULL if no change waits for its work */
     pthread_mutex_t feeding; /* held by mount_feed(); protects the end of `serving` */
     pthread_t loop;          /* in mount_serve() */
     pthread_mutex_t lock;    /* protects the members below */
     pthread_cond_t changed;
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */
+    GHashTable *consumed;    /* consumed.h */
     struct aftermath stale, held, marker;
     int edits; /* that have been submitted and have not finished */
 };
@@ -103,6 +108,8 @@ bool attr_lacks_backing_znode(struct mount *m, const struct inode *i);
 /* The znode's data as `cat` prints it (one final newline where the format says so). Never NULL; a new reference. Under
  * the read lock. */
 struct bytes *shown_value(const struct inode *i, const struct znode *n);
+/* Returns for how long the kernel may cache the name of this inode at most, in seconds. */
+double longest_name_of(const struct mount *m, const struct inode *i);
 /* Fills in the reply to a lookup of this inode. Returns 0 or ESTALE. */
 int fill_entry(struct mount *m, struct inode *i, double entry_timeout, struct fuse_entry_param *e);
 /* Answers with an inode (lookup, mkdir, ...), whose last lookup goes with the answer. */

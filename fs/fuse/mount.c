@@ -12,6 +12,7 @@
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/consumed.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/gate.h"
@@ -25,6 +26,7 @@
 #include "fs/fuse/stamps.h"
 #include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
+#include "fs/fuse/waits.h"
 
 /* Interrupts the read of the FUSE device. */
 #define WAKE_SIGNAL SIGUSR1
@@ -114,6 +116,7 @@ static void mount_free(struct mount *m)
 {
     prompts_free(m->prompts);
     worker_free(m->planner);
+    waits_free(m->waits);
     worker_free(m->last);
     refresher_free(m->refresher);
     notifier_free(m->notifier);
@@ -125,6 +128,7 @@ static void mount_free(struct mount *m)
     aftermath_clear(&m->marker);
     g_hash_table_unref(m->bans);
     g_hash_table_unref(m->temporaries);
+    g_hash_table_unref(m->consumed);
     handle_table_free(m->handles);
     inode_table_free(m->inodes);
     pending_list_free(m->pending);
@@ -152,11 +156,15 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->errors = config->errors;
     m->raw = config->raw;
     m->longest = store_is_remote(m->config.store) ? AWAY_TIMEOUT : LONG_TIMEOUT;
-    /* A writer must see its change at once. Of a polled commit, only the attributes can be told in time (notify.h). */
-    m->longest_name = store_is_polled(m->config.store) && !m->config.read_only ? 0 : m->longest;
+    /* A change of a polled store always returns only when the tree shows its result, so it needs no further wait. */
+    bool is_polled = store_is_polled(config->store);
+    bool waits = config->waits && !config->read_only && !is_polled;
+    /* A writer must see its change at once. Of a polled commit, or of the work that a change waits for, only the
+     * attributes can be told in time (notify.h). */
+    m->longest_name = waits || (is_polled && !config->read_only) ? 0 : m->longest;
     if (store_is_remote(m->config.store))
         m->last = worker_new("last", last_answer, m->mirror);
-    if (store_is_polled(m->config.store))
+    if (is_polled)
         m->refresher = refresher_new(m);
     m->planner = worker_new("planner", edits_plan, NULL);
     clock_gettime(CLOCK_REALTIME, &m->started);
@@ -177,9 +185,12 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->stamps = stamps_new();
     m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
+    m->consumed = consumed_table_new();
     m->notifier = notifier_new(m);
     m->unlisted_notifier = notifier_new(m);
     int rc = config->terminal ? prompts_new(&(struct prompts_config){m, edit_go_on, edit_decline}, &m->prompts) : 0;
+    if (rc == 0 && waits)
+        rc = waits_new(m, &m->waits);
     if (rc < 0) {
         *ret_why = g_strdup_printf("cannot start a thread: %s", strerror(-rc));
         mount_free(m);
@@ -331,6 +342,7 @@ static void stop_notices(struct mount *m)
 static void finish(struct mount *m)
 {
     progress_stop(m->progress);
+    waits_close(m->waits);
     pending_list_close(m->pending);
     prompts_close(m->prompts);
     edits_drain(m);
@@ -397,6 +409,7 @@ void mount_stop(struct mount *m)
     m->stopping = true;
     pthread_mutex_unlock(&m->lock);
     prompts_close(m->prompts); /* The notifier may be waiting for a lock that a question holds. */
+    waits_close(m->waits);
     if (looping)
         stop_notices(m);
     fuse_session_exit(m->session);

@@ -6,6 +6,10 @@
 #include "fs/store/store.h"
 #include "fs/tree/policy.h"
 
+/* The size of a file in `.state` whose read would fail. It is not 0, which would mean "empty", and wc(1) does not trust
+ * a whole page. */
+#define UNKNOWN_SIZE 4096
+
 struct mount;
 struct notices;  /* notices.h */
 struct terminal; /* fs/base/terminal.h */
@@ -15,6 +19,7 @@ struct mount_config {
     const char *mountpoint;  /* absolute */
     GPtrArray *fuse_options; /* strings for -o, already without our own */
     bool read_only, raw;
+    bool waits;   /* --wait */
     bool is_live; /* the tree is a running cluster's, so a directory can be unlistable */
     uid_t uid;    /* whose the files are */
     gid_t gid;

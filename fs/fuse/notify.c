@@ -38,6 +38,7 @@ struct notifier {
     GQueue put_off;           /* struct notice */
     GArray *polls;            /* struct poll */
     atomic_uint n_polls;
+    atomic_uint n_held; /* the notices that hold a generation */
 };
 
 static void notice_free(void *p)
@@ -92,6 +93,24 @@ void notifier_free(struct notifier *n)
 
 /* ---- queueing ---- */
 
+/* A notice can need the lock of a change that waits, so it is background work (waits.h). */
+static void hold(struct notifier *n, gen_t gen)
+{
+    atomic_fetch_add(&n->n_held, 1);
+    settle_hold(n->mount->settle, settle_background(gen));
+}
+
+static void release(struct notifier *n, gen_t gen)
+{
+    atomic_fetch_sub(&n->n_held, 1);
+    settle_release(n->mount->settle, settle_background(gen));
+}
+
+bool notifier_is_behind(struct notifier *n)
+{
+    return atomic_load(&n->n_held) > 0;
+}
+
 /* With the lock held. */
 static void queue(struct notifier *n, enum notice_type type, uint64_t parent, uint64_t ino, const char *name, gen_t gen)
 {
@@ -100,7 +119,7 @@ static void queue(struct notifier *n, enum notice_type type, uint64_t parent, ui
     struct notice *notice = g_new(struct notice, 1);
     *notice = (struct notice){.type = type, .parent = parent, .ino = ino, .name = g_strdup(name), .gen = gen};
     if (gen != 0)
-        settle_hold(n->mount->settle, gen);
+        hold(n, gen);
     if (type == NOTICE_INODE)
         g_hash_table_insert(n->queued_inode, &notice->ino, notice);
     g_queue_push_tail(&n->queue, notice);
@@ -128,8 +147,8 @@ void notify_inode(struct notifier *n, uint64_t parent, uint64_t ino, gen_t gen)
     if (!queued) {
         queue(n, NOTICE_INODE, parent, ino, NULL, gen);
     } else if (gen < queued->gen) {
-        settle_hold(n->mount->settle, gen);
-        settle_release(n->mount->settle, queued->gen);
+        hold(n, gen);
+        release(n, queued->gen);
         queued->gen = gen;
     }
     sleeper_wake(&n->sleeper, &n->lock);
@@ -234,7 +253,7 @@ static void deliver(struct notifier *n, const struct notice *notice)
             break;
         /* A lookup that is just being answered may bring the old attributes. The kernel holds the directory's lock for
          * it. A notice about a name that never exists waits for that lock; after it the attributes are told again. */
-        fuse_lowlevel_notify_inval_entry(session, notice->parent, "\001", 1);
+        fuse_lowlevel_notify_inval_entry(session, notice->parent, NAME_OF_NOTHING, strlen(NAME_OF_NOTHING));
         fuse_lowlevel_notify_inval_inode(session, notice->ino, 0, 0);
         break;
     }
@@ -292,7 +311,7 @@ static void deliver_next(struct notifier *n)
     }
     pthread_mutex_unlock(&n->lock);
     if (gen != 0)
-        settle_release(n->mount->settle, gen);
+        release(n, gen);
     pthread_mutex_lock(&n->lock);
 }
 
@@ -380,7 +399,7 @@ void notifier_avoid(struct notifier *n, const GArray *inodes)
     }
     pthread_mutex_unlock(&n->lock);
     if (gen != 0)
-        settle_release(n->mount->settle, gen);
+        release(n, gen);
 }
 
 void notifier_allow(struct notifier *n, const GArray *inodes, gen_t gen)
@@ -407,7 +426,7 @@ void notifier_stop(struct notifier *n)
     pthread_mutex_unlock(&n->stopping);
     for (struct notice *notice; (notice = g_queue_pop_head(&dropped)); notice_free(notice))
         if (notice->gen != 0)
-            settle_release(n->mount->settle, notice->gen);
+            release(n, notice->gen);
 }
 
 /* ---- poll ---- */

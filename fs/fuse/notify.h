@@ -10,6 +10,9 @@
  */
 #include "fs/fuse/fusefs.h"
 
+/* No znode has this name. A notice about it only waits for the directory's lock. */
+#define NAME_OF_NOTHING "\001"
+
 struct notifier;
 
 struct notifier *notifier_new(struct mount *m);
@@ -28,6 +31,8 @@ void notifier_free(struct notifier *n);
 void notifier_avoid(struct notifier *n, const GArray *inodes);
 void notifier_allow(struct notifier *n, const GArray *inodes, gen_t gen);
 
+/* Returns whether `settled` would wait for a notice now. */
+bool notifier_is_behind(struct notifier *n);
 struct mount *notifier_mount(const struct notifier *n);
 /* Queues the notices of a commit. Store thread. (invalidate.c) */
 void notify_commit(struct notifier *n, const struct commit *commit);

@@ -117,6 +117,17 @@ static void set_size(fuse_req_t req, struct inode *i, off_t size, struct fuse_fi
     handle_unref(h);
 }
 
+/* With --wait, the work of a touch can remove the znode. Only an open inode still has attributes for the reply. */
+static void touched(struct edit *e, int err)
+{
+    struct inode_table *inodes = e->mount->inodes;
+    struct inode *i = inode_ref(e->inode);
+    inode_opened(inodes, i);
+    attr_changed(e, err);
+    inode_closed(inodes, i);
+    inode_unref(i);
+}
+
 /* `touch` changes no data, but the policy may give it a meaning. */
 static void touch(fuse_req_t req, struct inode *i)
 {
@@ -129,7 +140,7 @@ static void touch(fuse_req_t req, struct inode *i)
         reply_attr(req, i);
     } else {
         g_autofree char *path = znode_path(n);
-        struct edit *e = edit_new(req, REQ_TOUCH, path, attr_changed);
+        struct edit *e = edit_new(req, REQ_TOUCH, path, touched);
         e->inode = inode_ref(i);
         edit_submit(e);
     }

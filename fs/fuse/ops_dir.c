@@ -1,9 +1,11 @@
 /* Operations on directories: lookup, forget, readdir. */
 #include <errno.h>
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/consumed.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/notify.h"
+#include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
@@ -40,13 +42,27 @@ static bool is_sequential_prefix(const struct mount *m, const char *path)
     return policy_path_is(m->policy, path, PATH_SEQUENTIAL);
 }
 
+static void reply_found(fuse_req_t req, const struct entry *entry, struct inode *i)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    g_autofree char *why = NULL;
+    if (entry->directory && policy->why_still_there)
+        why = policy->why_still_there(policy->ctx, entry->path);
+    if (why)
+        refusal_note_creation(req, entry->path, why);
+    /* With the name in its cache, the kernel would refuse the next creation without a request. */
+    reply_inode(req, i, why ? 0 : LONG_TIMEOUT);
+}
+
 static void lookup_node(fuse_req_t req, const struct entry *entry)
 {
     struct inode *i = entry->exists ? entry_inode(mount_of(req), entry) : NULL;
     if (!i && store_is_polled(mount_of(req)->config.store))
         aftermath_not_found(req, entry->path);
+    if (!i && mount_of(req)->waits && entry->type == ENTRY_NODE)
+        i = consumed_find(req, entry->path);
     if (i)
-        reply_inode(req, i, LONG_TIMEOUT);
+        reply_found(req, entry, i);
     else
         reply_no_entry(req, !is_sequential_prefix(mount_of(req), entry->path));
     inode_unref(i);
@@ -56,7 +72,8 @@ static void lookup_node(fuse_req_t req, const struct entry *entry)
 static void reply_dying(fuse_req_t req, struct inode *i)
 {
     struct mount *m = mount_of(req);
-    struct fuse_entry_param e = {.ino = i->ino, .entry_timeout = LONG_TIMEOUT};
+    /* With --wait, a writer may already have been told that the name is gone, and must not find it in the cache. */
+    struct fuse_entry_param e = {.ino = i->ino, .entry_timeout = m->waits ? 0 : LONG_TIMEOUT};
     mirror_rdlock(m->mirror);
     attr_of_node(m, i, i->node, &e.attr);
     mirror_unlock(m->mirror);
@@ -109,12 +126,14 @@ void op_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_data *forg
 
 /* Directories are read without a handle. The kernel is told so once and opens them by itself from then on, with its
  * cache of the listing: FUSE_NO_OPENDIR_SUPPORT, Linux 5.1 (so `find` asks nothing where nothing has changed).
- * On a live cluster, each open must reach gate_opendir(), so the reply only asks for the same cache. */
+ * On a live cluster, each open must reach gate_opendir(), so the reply only asks for the same cache.
+ * With --wait, the cache is used only if no invalidation is still on its way (waits.h). */
 void op_opendir(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     const struct mount *m = mount_of(req);
-    fi->cache_readdir = fi->keep_cache = m->kernel_opens_directories;
-    if (m->kernel_opens_directories && !m->config.is_live)
+    bool may_be_stale = m->waits && notifier_is_behind(m->notifier);
+    fi->cache_readdir = fi->keep_cache = m->kernel_opens_directories && !may_be_stale;
+    if (m->kernel_opens_directories && !m->config.is_live && !m->waits)
         fuse_reply_err(req, ENOSYS);
     else /* An older kernel would pass the error on. */
         fuse_reply_open(req, fi);
@@ -167,12 +186,11 @@ static bool add_node(
 {
     if (entry_size(l, name) > l->size - l->used)
         return false;
-    struct fuse_entry_param e = {.attr_timeout = l->m->longest, .entry_timeout = l->m->longest_name};
+    struct fuse_entry_param e = {.attr_timeout = l->m->longest};
     if (l->plus) {
         struct inode *i = inode_lookup_node(l->m->inodes, n, type, path);
         e.ino = i->ino;
-        if (i->stays)
-            e.entry_timeout = e.attr_timeout;
+        e.entry_timeout = MIN(e.attr_timeout, longest_name_of(l->m, i));
         attr_of_node(l->m, i, n, &e.attr);
         g_array_append_val(l->entered, i->ino);
         inode_unref(i);

@@ -18,7 +18,8 @@ static const char *const *const program_names[] = {
         [PROGRAM_PATCH] = PATTERNS("patch"),
         /* A copied delete marker must start no deletion. A marker is shown without the owner's write bit, and a copy
          * keeps that mode. But unless root runs them, tar and `cp -a` add the bit while they work, and
-         * `rsync --inplace` always does. Only their names then give them away (copy.c). */
+         * `rsync --inplace` always does. Only their names then give them away (copy.c). They also return to
+         * each directory that they have made, which fails if it was a marker (consumed.c). */
         [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync"),
         /* A recursive removal normally meets a permanent node first, which stops it. `rsync --delete` sorts the names,
          * so it does not. It runs in its destination, and is recognized by that (removal.c). */

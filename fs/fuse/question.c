@@ -7,6 +7,7 @@
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/virtual.h"
+#include "fs/fuse/waits.h"
 
 /* The asker's reference goes with the answer, which may come long after the request has been interrupted. */
 struct pending_question {
@@ -20,6 +21,7 @@ struct pending_question {
     struct read_range range;
     size_t count;
     uint64_t change; /* STATE_WRITE: from notices_begin_change() */
+    fuse_req_t req;  /* from pending_take(); NULL if nobody waits any more */
     bool plus;
 };
 
@@ -141,10 +143,16 @@ static void reply(fuse_req_t req, const struct pending_question *q, const struct
     }
 }
 
-static void answered(struct state_question *question, const struct state_answer *a)
+/* A read can wait for a silent broker, and must not delay another process's change. */
+static gen_t held_by(const struct state_question *question)
 {
-    struct pending_question *q = (void *)((char *)question - offsetof(struct pending_question, question));
-    fuse_req_t req = pending_take(&q->pending); /* NULL: nobody waits any more */
+    return question->query == STATE_WRITE ? question->gen : settle_background(question->gen);
+}
+
+static void finish(struct pending_question *q, const struct state_answer *a)
+{
+    const struct state_question *question = &q->question;
+    fuse_req_t req = q->req;
     if (question->query == STATE_WRITE) {
         snapshots_expire(q->mount);
         notices_end_change(q->mount->config.notices, q->change);
@@ -155,8 +163,24 @@ static void answered(struct state_question *question, const struct state_answer 
         reply(req, q, a);
     if (req)
         pending_answered(&q->pending);
-    settle_release(q->mount->settle, question->gen);
+    settle_release(q->mount->settle, held_by(question));
     pending_unref(&q->pending);
+}
+
+static void work_ended(void *question)
+{
+    finish(question, &(struct state_answer){0});
+}
+
+static void answered(struct state_question *question, const struct state_answer *a)
+{
+    struct pending_question *q = (void *)((char *)question - offsetof(struct pending_question, question));
+    struct waits *waits = q->mount->waits;
+    q->req = pending_take(&q->pending);
+    if (waits && q->req && question->query == STATE_WRITE && a->err == 0)
+        waits_add(waits, &(struct waiting_change){q->req, q->path, &question->gen, question->requester, work_ended, q});
+    else
+        finish(q, a);
 }
 
 /* Not EINTR: a shell gets SIGCHLD at any time, and its `test -s` takes any error for "empty". */
@@ -173,7 +197,7 @@ void question_ask(fuse_req_t req, const struct question *question)
     struct mount *m = mount_of(req);
     struct pending_question *q = g_new0(struct pending_question, 1);
     pending_init(m->pending, &q->pending, req, question_free, question->for_size ? stat_interrupted : NULL);
-    q->pending.patient = question->query == STATE_LOOKUP;
+    q->pending.patient = question->query == STATE_LOOKUP || question->query == STATE_WRITE;
     q->mount = m;
     q->path = g_strdup(question->path);
     q->value = bytes_ref((struct bytes *)question->value);
@@ -188,7 +212,7 @@ void question_ask(fuse_req_t req, const struct question *question)
             .query = question->query,
             .path = q->path,
             .value = q->value,
-            .gen = settle_hold_now(m->settle),
+            .gen = question->query == STATE_WRITE ? settle_hold_now(m->settle) : settle_hold_background_now(m->settle),
             .epoch = snapshots_epoch(m),
             .caller = fuse_req_ctx(req)->pid,
             .for_size = question->for_size,

@@ -4,13 +4,19 @@
 #include <errno.h>
 #include "fs/fuse/notices.h"
 
+double longest_name_of(const struct mount *m, const struct inode *i)
+{
+    if (i->type == INODE_VIRTUAL || i->stays || (m->waits && i->is_stable))
+        return LONG_TIMEOUT;
+    return m->longest_name;
+}
+
 int fill_entry(struct mount *m, struct inode *i, double entry_timeout, struct fuse_entry_param *e)
 {
     *e = (struct fuse_entry_param){.ino = i->ino};
     int err = attr_get(m, i, &e->attr, &e->attr_timeout);
     e->entry_timeout = MIN(entry_timeout, e->attr_timeout);
-    if (i->type != INODE_VIRTUAL && !i->stays)
-        e->entry_timeout = MIN(e->entry_timeout, m->longest_name);
+    e->entry_timeout = MIN(e->entry_timeout, longest_name_of(m, i));
     return err;
 }
 

@@ -8,9 +8,6 @@
  */
 #include "fs/fuse/fusefs.h"
 
-/* The size where there is no content. Never 0, which would mean "empty"; and wc(1) does not trust a whole page. */
-#define UNKNOWN_SIZE 4096
-
 /* `path` must outlive it. */
 struct snapshot *snapshot_new(struct mount *m, const char *path);
 void snapshot_free(struct snapshot *s);

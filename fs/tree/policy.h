@@ -43,16 +43,19 @@ enum path_flag {
      * accepts. */
     PATH_BLOCKS = 1 << 11,
     PATH_BLOCKS_IF_EXISTS = 1 << 12,
+    /* The cluster's work never removes it, except together with a directory above it. So the kernel may cache the name
+     * with --wait too. */
+    PATH_STABLE = 1 << 13,
 
     /* ---- in `.state` ---- */
     /* Writes to this file, or changes of this directory and its entries, are requests to plan(), which may block. */
-    PATH_PLANNED = 1 << 13,
+    PATH_PLANNED = 1 << 14,
     /* It takes only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET). Any other file
      * takes REQ_SET, at a final newline or at the close. */
-    PATH_TAKES_LINES = 1 << 14,
-    PATH_TAKES_NUMBER = 1 << 15, /* Its one line is a number, which needs no newline and is taken at the close. */
+    PATH_TAKES_LINES = 1 << 15,
+    PATH_TAKES_NUMBER = 1 << 16, /* Its one line is a number, which needs no newline and is taken at the close. */
 
-    PATH_POLICY_FLAG = 1 << 16, /* This bit and the higher ones are the policy's own. */
+    PATH_POLICY_FLAG = 1 << 17, /* This bit and the higher ones are the policy's own. */
 };
 
 /* All that fs/ knows about a path in this mount. */
@@ -208,6 +211,9 @@ struct policy {
     /* What to do instead of changing a node that the cluster does not describe, or NULL. The function may be NULL. Any
      * thread. */
     const char *(*unsupported_advice)(void *ctx, const char *path);
+    /* If this directory exists only because its deletion has not ended, returns the reason for a program that tries to
+     * create it, to be freed. Otherwise it returns NULL. The function may be NULL. */
+    char *(*why_still_there)(void *ctx, const char *path);
     /* A program has read this data of the node, which may be NULL. The function may be NULL. */
     void (*data_was_read)(void *ctx, const char *path, struct bytes *data);
     /* For a text that is no value of its format: a better reason than the parser's, to be freed, or NULL. The function

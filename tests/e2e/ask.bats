@@ -377,3 +377,18 @@ creates_with_one_answer() {
     sees 'expired after 15 minutes, and not applied: ?????? config/topics/orders: flush.ms*'
     is "$(config orders)$(ls "$M/brokers/topics")" orders
 }
+
+@test "with --wait, a write that got a yes returns when its work is done" {
+    release_directory
+    open_terminal
+    interact "--wait $C"
+    enter 'mkdir admin/delete_topics/orders; echo $? brokers/topics/*'
+    asked 1 '*'
+    enter n
+    sees $'\n1 brokers/topics/orders\ninner 0>'
+    enter 'mkdir admin/delete_topics/orders; echo $? brokers/topics/*'
+    asked 2 '*'
+    enter y
+    sees $'\n0 brokers/topics/[*]\ninner 0>'
+    is "$(replicas_on_disk orders)" ''
+}

@@ -15,8 +15,8 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
 # These files start first, so that none of them runs alone at the end of its stage.
 SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble)
 # files of end-to-end tests that also run with a daemon built with sanitizers
-ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status)
-TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons)
+ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
+TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
 # These slow files run under a sanitizer only with --long, to keep .ci/run within its time.
 ASAN_LONG_E2E=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run)
 TSAN_LONG_E2E=(bootstrap throttle_shared run detours)

@@ -1,12 +1,13 @@
 # shellcheck shell=bash
 # Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See bats.md in kafkafs's documentation.
 
-# kafkafs_start [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
+# kafkafs_start [--wait] [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
 #
 # Mounts a new cluster and returns when it has settled. Each KEY=VALUE is a setting of every broker, and each OPTION is
 # passed to kafkafs. Exports KAFKAFS_MOUNT, KAFKAFS_CLUSTER (the directory with the log dirs) and KAFKAFS_BOOTSTRAP.
+# With --wait, each change through the mount returns when the cluster has carried it out.
 kafkafs_start() {
-    local brokers=3 source='' cloning=() settings=() status=0 dir id file
+    local brokers=3 source='' cloning=() mounting=() settings=() status=0 dir id file
     while [ $# -gt 0 ] && [ "$1" != -- ]; do
         if [[ $1 =~ ^--brokers=([1-9][0-9]*)$ ]]; then
             brokers=${BASH_REMATCH[1]}
@@ -14,6 +15,8 @@ kafkafs_start() {
             source=${1#*=}
         elif [ "$1" = --with-offsets ]; then
             cloning+=("$1")
+        elif [ "$1" = --wait ]; then
+            mounting+=("$1")
         elif [[ $1 == [!-]*=* ]]; then
             settings+=("$1")
         else
@@ -47,7 +50,7 @@ kafkafs_start() {
     done
 
     _kafkafs_unmount_at_exit "$KAFKAFS_MOUNT"
-    "${KAFKAFS:-kafkafs}" "$@" "$KAFKAFS_CLUSTER" "$KAFKAFS_MOUNT" || status=$?
+    "${KAFKAFS:-kafkafs}" "${mounting[@]}" "$@" "$KAFKAFS_CLUSTER" "$KAFKAFS_MOUNT" || status=$?
     if [ "$status" != 0 ]; then
         _kafkafs_print_remedy "$dir"
         return "$status"

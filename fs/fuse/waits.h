@@ -1,0 +1,35 @@
+#pragma once
+/*
+ * With --wait, the reply to a change waits until the work that follows from the change is done (fs/base/settle.h).
+ * One thread ends all waits: when the work is done, after ten seconds, on a signal to the caller, or at the unmount.
+ *
+ * The kernel keeps the locks of a request until its reply, and most invalidations need a directory's lock. So a change
+ * never waits for the notifier. Instead, the kernel gets nothing to cache that only the notifier could take back:
+ *
+ *   - It caches no name that the cluster's work can create or remove (mount.longest_name).
+ *   - Each commit invalidates attributes at once, which needs no lock (invalidate.c).
+ *   - It uses its cached listings only while the notifier has nothing left to send (ops_dir.c).
+ */
+#include "fs/fuse/fusefs.h"
+
+struct waits;
+
+/* A change that has been made. Its pointers must stay valid until `reply` is called. */
+struct waiting_change {
+    fuse_req_t req;
+    const char *path;
+    /* The change's generation. The wait releases it, and holds a new one in its place before it calls `reply`. */
+    gen_t *gen;
+    struct requester requester;
+    void (*reply)(void *arg);
+    void *arg;
+};
+
+/* Returns 0, or -errno if the thread cannot start. The caller frees `*ret` in both cases. */
+int waits_new(struct mount *m, struct waits **ret);
+/* Ends every wait, and lets no later change wait. It does not block. Any thread. Both functions accept NULL. */
+void waits_close(struct waits *w);
+void waits_free(struct waits *w);
+
+/* Calls `reply` once: on this thread if there is no work to wait for, and otherwise later. Any thread. */
+void waits_add(struct waits *w, const struct waiting_change *change);

@@ -1,0 +1,215 @@
+# --wait: a change returns when its work is done.
+# wait_limits.bats has the waits that end early, and tests/live/waits.py the live clusters.
+# shellcheck disable=SC2016 # Inner shells expand their own variables.
+load ../lib/mount
+
+ALL='{"0":[1,2,3]}'
+PLAN='{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
+
+setup() {
+    new_cluster
+    start_kafkafs --wait
+    cd "$M" || return
+}
+remount() {
+    cd / && stop_kafkafs
+    start_kafkafs "$@"
+    cd "$M" || return
+}
+has_no_errors() { is "$(cat .state/errors)" '' errors; }
+
+# cycles WRITERS ROUNDS: each writer creates and deletes its topic, and checks the result with its next system calls.
+# Another thread keeps filling the kernel's caches.
+cycles() {
+    python3 - "$D" "$@" <<'P'
+import concurrent.futures, os, pathlib, sys, threading
+logs, writers, rounds = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
+
+def check(t, present):
+    for path in (f'{logs}/3/{t}-1', f'brokers/topics/{t}/partitions/1/state', f'brokers/topics/{t}', f'config/topics/{t}',
+                 f'.state/brokers/2/metadata/{t}'):
+        assert os.path.exists(path) == present, f'not done: {path}'
+    for _ in range(2):
+        assert (t in os.listdir('brokers/topics')) == present, f'not done: the listing, for {t}'
+    assert not os.path.exists(f'admin/delete_topics/{t}') and t not in os.listdir('admin/delete_topics'), 'not done: the marker'
+
+def write(t):
+    for _ in range(rounds):
+        pathlib.Path(f'brokers/topics/{t}').write_text('{"partitions":2,"replication_factor":3,"config":{"flush.ms":"1"}}')
+        check(t, True)
+        os.mkdir(f'admin/delete_topics/{t}')
+        check(t, False)
+
+def read():
+    while True:
+        list(os.walk('.'))
+
+threading.Thread(target=read, daemon=True).start()
+with concurrent.futures.ThreadPoolExecutor(writers) as pool:
+    list(pool.map(write, [f't{n}' for n in range(writers)]))
+P
+}
+
+@test "beside other writers and a reader, the next system call sees each creation and deletion" {
+    cycles 4 25
+    has_no_errors
+}
+
+@test "control: without the option, the same writers see unfinished work" {
+    remount
+    run -1 cycles 4 1000
+    [[ $output == *'not done: '* ]]
+}
+
+@test "each way to ask for a deletion waits" {
+    local command
+    for command in 'mkdir -p t' 'touch t' ': >t' 'echo now >t' 'echo "{\"version\":1,\"topics\":[\"t\"]}" >.data' \
+        'touch ../../x; mv ../../x t'; do
+        topic t "$ALL"
+        cd admin/delete_topics
+        eval "$command"
+        cd "$M"
+        gone t
+    done
+}
+
+@test "a paused or stuck deletion succeeds at once, and the command that frees it waits for its end" {
+    topic t "$ALL"
+    echo paused >.state/brokers/3/deletion
+    delete_topic t
+    is "$(replicas_on_disk t)" 3/t-0
+    printf running >.state/brokers/3/deletion # Without a newline, the close makes the change.
+    [ ! -e brokers/topics/t ]
+    topic t "$ALL"
+    rm brokers/ids/1
+    is "$(leader t 0)" 2
+    delete_topic t
+    is "$(replicas_on_disk t)" 1/t-0
+    touch brokers/ids/1
+    gone t
+    run -1 grep 'the change was made' .state/errors
+}
+
+@test "a touch that lets a deletion end succeeds, although the marker is gone" {
+    topic t '{"0":[1]}'
+    mkdir "$D/1/t-0/in"
+    mount -t tmpfs none "$D/1/t-0/in"
+    touch admin/delete_topics/t
+    grep 'could not delete' .state/topics/t/deletion
+    umount "$D/1/t-0/in"
+    perl -e 'utime undef, undef, "admin/delete_topics/t" or die $!'
+    gone t
+}
+
+@test "moves, elections, brokers and new partitions are done when their commands return" {
+    topic t "$ALL"
+    echo stopped >.state/brokers/1/state
+    [ ! -e brokers/ids/1 ]
+    echo running >.state/brokers/1/state
+    [ -e brokers/ids/1 ]
+    cat .state/plans/preferred_leaders >admin/preferred_replica_election
+    is "$(leader t 0) $(echo admin/*)" '1 admin/delete_topics'
+    echo 1 >.state/admin/max_moves
+    echo 1M >.state/admin/throttle
+    { printf %s "$PLAN" && echo; } >admin/reassign_partitions
+    [ ! -e admin/reassign_partitions ]
+    is "$(replicas_on_disk t) $(cat config/*/[t123] | grep -c throttled)" '2/t-0 0'
+    mkdir brokers/topics/t/partitions/1
+    [ -e brokers/topics/t/partitions/1/state ]
+    rm controller
+    [ -e controller ]
+    has_no_errors
+}
+
+@test "a confirmation waits for the write that it applies" {
+    remount -o wait,confirm
+    topic t "$ALL"
+    refused "$EPERM" delete_topic t
+    ls .state/held >.state/confirm
+    gone t
+}
+
+@test "a value that is stored at a close waits there" {
+    remount -o wait,raw
+    put brokers/topics/t "{\"version\":1,\"partitions\":$ALL}"
+    [ -d "$D/3/t-0" ]
+    : >admin/delete_topics/t
+    [ ! -e brokers/topics/t ]
+}
+
+@test "the warnings of the work come before the next command" {
+    run -0 "$KAFKAFS" --wait --brokers=1 --run "$W/demo" -- sh -c '
+        mkdir -p brokers/topics/t/partitions/0; rm -r brokers/topics/t; echo next >&2' 3>&-
+    [[ $output == *"only the topic's znode was removed"*$'\nnext' ]]
+}
+
+@test "inotify still reports the end of a deletion" {
+    topic t "$ALL"
+    inotifywait -e delete_self brokers/topics/t 2>"$W/watcher" 3>&- &
+    until_says '*established*' cat "$W/watcher"
+    delete_topic t
+    gone t
+    wait $!
+}
+
+@test "a tree with a topic, delete markers and a plan can be copied into the mount" {
+    local command
+    topic saved '{"0":[1,2],"1":[2,3]}'
+    mkdir -p "$W"/tree/{admin/delete_topics/{a,b},brokers/topics}
+    touch "$W/tree/admin/delete_topics/c"
+    echo "$PLAN" >"$W/tree/admin/reassign_partitions"
+    cp -r brokers/topics/saved "$W/tree/brokers/topics"
+    for command in 'cp -r "$0/." .' 'cp -a "$0/." .' 'tar -C "$0" -c . | tar -x' 'rsync -a "$0/" .' \
+        'python3 -c "import shutil; shutil.copytree(\"$0\", \".\", dirs_exist_ok=True)"'; do
+        echo "$command"
+        delete_topic saved
+        for name in a b c t; do topic $name '{"0":[1]}'; done
+        sh -c "$command" "$W/tree"
+        is "$(cd brokers/topics && echo *) $(replicas_on_disk t) $(ls admin/delete_topics)" 'saved t 2/t-0 '
+        is "$(replicas_on_disk saved)" '1/saved-0 2/saved-0 2/saved-1 3/saved-1'
+        delete_topic t
+    done
+}
+
+@test "only the writer can still set the mode of a plan that is gone" {
+    topic t '{"0":[1]}'
+    echo "$PLAN" >"$W/plan"
+    install -m 644 "$W/plan" admin/reassign_partitions
+    is "$(replicas_on_disk t)" 2/t-0
+    refused "$ENOENT" chmod 644 admin/reassign_partitions
+    refused "$ENOENT" cp admin/reassign_partitions "$W/back"
+}
+
+@test "without the option, a creation that meets a deletion gets a line that names --wait" {
+    local command count=0
+    remount
+    topic t "$ALL"
+    echo paused >.state/brokers/3/deletion
+    delete_topic t
+    for command in 'echo "$0" >brokers/topics/t' 'echo "$0" >brokers/topics/t' 'mkdir brokers/topics/t' \
+        'mkdir brokers/topics/t/partitions/1' 'echo "$0" >brokers/topics/t/.data' \
+        'echo "{\"topics\":{\"t\":$0}}" >.state/admin/create_topics'; do
+        run ! bash -c "$command" '{"partitions":1}'
+        tail -n +$((count + 1)) .state/errors | tail -n 1 | grep 'being deleted.*--wait' || fail "no line for $command"
+        count=$(wc -l <.state/errors)
+        settle
+    done
+    ls -lR brokers/topics
+    topic other "$ALL"
+    refused "$EEXIST" mkdir brokers/topics/other
+    is "$(grep -c -e --wait .state/errors)" "$count"
+}
+
+@test "--run names a hosted cluster in the variables of the bats library, unless they are set" {
+    local show='echo "${KAFKAFS_CLUSTER-unset} ${KAFKAFS_BOOTSTRAP-unset}"'
+    cd "$W"
+    is "$("$KAFKAFS" --run "kafka://$(cat "$M/.state/bootstrap")" -- sh -c "$show")" 'unset unset'
+    stop_kafkafs
+    run -0 "$KAFKAFS" --run cluster -- sh -c "$show; cat .state/bootstrap"
+    is "${lines[0]}" "$C ${lines[1]}"
+    is "$(KAFKAFS_CLUSTER=a KAFKAFS_BOOTSTRAP=b "$KAFKAFS" --run cluster -- sh -c "$show")" 'a b'
+    mkdir no-brokers
+    run -0 "$KAFKAFS" --run no-brokers -- sh -c "$show"
+    is "${lines[-1]}" "$W/no-brokers unset"
+    [[ $output != *bootstrap* ]]
+}

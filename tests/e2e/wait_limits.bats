@@ -1,0 +1,102 @@
+# --wait where the work does not end: the disk of broker 3 is frozen.
+load ../lib/mount
+
+setup() {
+    needs_loop_device
+    new_cluster
+    truncate -s 16M "$W/disk"
+    mkfs.ext4 -q "$W/disk"
+    mount -o loop "$W/disk" "$D/3"
+    rmdir "$D/3/lost+found"
+    start_kafkafs --wait
+    topic t '{"0":[1,3]}'
+    fsfreeze -f "$D/3"
+    FROZEN=yes
+}
+thaw() {
+    [ -z "${FROZEN-}" ] || fsfreeze -u "$D/3"
+    FROZEN=
+}
+teardown() {
+    thaw
+    end_cluster
+}
+
+# start_deletion: WRITER deletes t, and handles SIGCHLD and SIGALRM. This returns when only the frozen disk is left.
+start_deletion() {
+    perl -e '$SIG{CHLD} = $SIG{ALRM} = sub {}; mkdir shift or die $!' "$M/admin/delete_topics/t" 3>&- &
+    WRITER=$!
+    until_says ReplicaDeletionSuccessful replica_state t 0 1
+}
+early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
+
+@test "a hanging disk delays one change, and SIGCHLD does not end that wait" {
+    start_deletion
+    kill -CHLD "$WRITER"
+    wait "$WRITER"
+    reason 'WARN /admin/delete_topics/t: the change was made, but its work is not done after 10 seconds'
+    reason 'cat .state/settled'
+
+    # Later changes wait for the other disks only.
+    for name in a b c; do
+        topic $name '{"0":[1,3]}'
+        [ -d "$D/1/$name-0" ]
+    done
+    is "$(early_ends)" 1
+
+    # settled still waits for everything.
+    { settle && replicas_on_disk c; } >"$W/settled" 3>&- &
+    topic d '{"0":[2]}'
+    thaw
+    wait $!
+    is "$(<"$W/settled")" '1/c-0 3/c-0'
+    gone t
+    topic e '{"0":[3]}'
+    [ -d "$D/3/e-0" ]
+}
+
+@test "a handled signal ends the wait, and the call succeeds" {
+    start_deletion
+    kill -ALRM "$WRITER"
+    wait "$WRITER"
+    reason 'a signal has ended the wait'
+}
+
+@test "a writer can be killed, also after a harmless signal, and its change goes on" {
+    local status=0
+    start_deletion
+    kill -CHLD "$WRITER"
+    replica_state t 0 3
+    kill -KILL "$WRITER"
+    wait "$WRITER" || status=$?
+    is $status 137
+    reason 'a signal has ended the wait'
+    thaw
+    settle
+    gone t
+}
+
+@test "a refused change and a read do not wait for another writer's work" {
+    start_deletion
+    refused "$EINVAL" put_line "$M/brokers/topics/u" '{"partitions":0}'
+    grep -r leader "$M/brokers/topics"
+    thaw
+    wait "$WRITER"
+    is "$(early_ends)" 0
+    gone t
+}
+
+@test "at an unmount, waiting writes to the tree and to .state succeed, and the next mount finishes the work" {
+    start_deletion
+    echo paused >"$M/.state/brokers/2/replication" 3>&- &
+    until_says '*broker 2 replication paused*' cat "$M/.state/events"
+    until_says paused cat "$M/.state/brokers/2/replication"
+    kill "$DAEMON"
+    wait "$WRITER"
+    wait $!
+    thaw
+    daemon_ends 0
+    grep 'delete_topics/t: the change was made, but kafkafs is shutting down' "$W/daemon.log"
+    start_kafkafs
+    gone t
+}
