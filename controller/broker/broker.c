@@ -125,12 +125,21 @@ static void start_request(struct broker *b, struct pending_request *p)
     request_work_submit(b, b->work);
 }
 
+static void run_next_step(struct broker *b, struct request_work *w)
+{
+    w->next_step(b, w);
+    w->next_step = NULL;
+    request_work_submit(b, w);
+}
+
 void broker_run(struct broker *b)
 {
     while (!b->halted) {
         if (b->work && b->work->batches > 0)
             return;
-        if (b->work)
+        if (b->work && b->work->next_step)
+            run_next_step(b, b->work);
+        else if (b->work)
             finish_work(b);
         else if (b->loaded && !g_queue_is_empty(&b->requests))
             start_request(b, g_queue_pop_head(&b->requests));

@@ -16,6 +16,7 @@
  *   broker.c             all that comes in: fencing and order of requests
  *   request_work.c       the request in work: its answer, and what it asks of the log dirs
  *   leader_and_isr.c, stop_replica.c, update_metadata.c  the rules of each request
+ *   assignment.c         a newly assigned replica meets what an earlier one left behind
  *   paused_deletion.c    the only requests that later ones may overtake
  *   loading.c            what the log dirs hold at the start, and what becomes of it
  *   controlled_shutdown.c
@@ -81,7 +82,8 @@ struct broker_env {
     int64_t (*now_ms)(void *ctx);                                        /* monotonic */
     void (*hold)(void *ctx, gen_t gen);
     void (*release)(void *ctx, gen_t gen);
-    /* The first replica of a topic is made here; the last one is gone. For the topic's configuration. */
+    /* The first replica of a topic is made here; the last one is gone. For the topic's configuration.
+     * If leftovers have the name of a new topic, `topic_created` is called again without a `topic_removed`. */
     void (*topic_created)(void *ctx, const char *topic);
     void (*topic_removed)(void *ctx, const char *topic);
     /* A log dir has failed: "/path: why". */

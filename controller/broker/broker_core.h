@@ -11,7 +11,7 @@ struct pending_request {
     uint64_t arrival;                /* its position among the requests that the broker has received, from 1 */
 };
 
-#define DISK_WORKS (DISK_STRAY + 1)
+#define DISK_WORKS (DISK_CHECK + 1)
 
 enum item_action {
     MAKE_LEADER,
@@ -22,6 +22,7 @@ enum item_action {
     SET_ASIDE, /* at start: the directory of another topic of that name */
     CLEAR_UP,  /* at start: a torn directory of a replica that lives in another dir */
     MOVE_LOG,
+    CHECK_LOG,
 };
 
 /* One replica that the request in work asks disk work or a state change for. */
@@ -43,6 +44,8 @@ struct request_work {
     struct disk_batch **building; /* per dir and kind of work; not submitted yet */
     void (*task_done)(struct broker *b, struct request_work *w, struct work_item *item, const struct log_task *task,
             const struct disk_batch *batch);
+    /* If it is set, it runs once when the batches are done, and may ask for more disk work. */
+    void (*next_step)(struct broker *b, struct request_work *w);
     void (*finish)(struct broker *b, struct request_work *w); /* all disk work is done; may be NULL */
 };
 
@@ -138,6 +141,13 @@ void loading_start(struct broker *b, struct request_work *w);
 void leader_and_isr_start(struct broker *b, struct request_work *w);
 void stop_replica_start(struct broker *b, struct request_work *w);
 void update_metadata_apply(struct broker *b, struct request_work *w);
+
+/* ---- assignment.c ---- */
+/* The first step of LeaderAndIsr. It reports topics that replace earlier ones, and asks the disks whether the logs of
+ * newly assigned replicas still exist. */
+void assignments_check(struct broker *b, struct request_work *w);
+/* Forgets the logs that are gone, after the disks have responded. It leaves `w` without items. */
+void assignments_begin(struct broker *b, struct request_work *w);
 
 /* ---- paused_deletion.c ---- */
 /* Returns true, and takes the request over, if it has to wait for the end of the pause. */

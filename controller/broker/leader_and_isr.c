@@ -160,6 +160,7 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
     if (!r)
         r = replica_add(b, s->topic, s->partition);
     r->hosted = true;
+    r->assigned = true;
     r->assigned_by = w->cause->arrival;
     if (r->dir < 0 && !s->is_new && replica_manager_any_dir_offline(&b->rm)) {
         /* The replica may live in the log dir that is offline. It must not be made a second time. */
@@ -265,10 +266,11 @@ static void finish(struct broker *b, struct request_work *w)
         finish_one(b, w, &g_array_index(w->items, struct work_item, i));
 }
 
-void leader_and_isr_start(struct broker *b, struct request_work *w)
+static void start_all(struct broker *b, struct request_work *w)
 {
     guint n = w->cause->request->partition_states->len;
 
+    assignments_begin(b, w);
     w->task_done = task_done;
     w->finish = finish;
     g_array_set_size(w->response->partition_errors, n);
@@ -277,4 +279,10 @@ void leader_and_isr_start(struct broker *b, struct request_work *w)
     /* leaders first (makeLeaders, then makeFollowers): where the logs of one request go depends on it */
     place_logs(b, w, true);
     place_logs(b, w, false);
+}
+
+void leader_and_isr_start(struct broker *b, struct request_work *w)
+{
+    assignments_check(b, w);
+    w->next_step = start_all;
 }

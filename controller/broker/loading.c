@@ -166,8 +166,10 @@ void broker_log_removed(struct broker *b, int dir, const char *topic, int32_t pa
 {
     if (!broker_has_log(b, dir, topic, partition))
         return;
-    replica_manager_find(&b->rm, topic, partition)->removed = true;
-    if (read_topic_czxid(b, topic) < 0) { /* Somebody is cleaning up after a topic that was removed by hand. */
+    struct replica *r = replica_manager_find(&b->rm, topic, partition);
+    r->removed = true;
+    bool is_leftover = !r->assigned || read_topic_czxid(b, topic) != r->topic_czxid;
+    if (is_leftover) { /* Removing it is the repair that .state/check recommends. */
         b->env->event(b->env->ctx, "broker %d log %s-%d removed by another program", b->id, topic, partition);
         return;
     }

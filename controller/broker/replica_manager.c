@@ -7,6 +7,7 @@
 /* A topic that has replicas here. */
 struct hosted_topic {
     struct topic_ref *ref; /* of the first that came; the key lies in it */
+    int64_t czxid;         /* of the latest topic of this name that was assigned here, or 0 */
     size_t n;
 };
 
@@ -96,17 +97,29 @@ struct replica *replica_manager_add(
     if (!t) {
         t = g_new0(struct hosted_topic, 1);
         t->ref = topic_ref_ref(topic);
+        t->czxid = topic->czxid;
         g_hash_table_insert(m->topics, t->ref->name, t);
     }
     if (ret_first)
         *ret_first = t->n == 0;
     t->n++;
     r->topic = topic_ref_ref(strcmp(t->ref->id, topic->id) == 0 ? t->ref : topic);
+    r->topic_czxid = topic->czxid;
     r->partition = partition;
     r->dir = r->future_dir = -1;
     replica_forget_state(r);
     g_hash_table_add(m->replicas, r);
     return r;
+}
+
+bool replica_manager_renew_topic(struct replica_manager *m, const struct topic_ref *topic)
+{
+    struct hosted_topic *t = g_hash_table_lookup(m->topics, topic->name);
+
+    if (!t || t->czxid >= topic->czxid)
+        return false;
+    t->czxid = topic->czxid;
+    return true;
 }
 
 bool replica_manager_remove(struct replica_manager *m, struct replica *r)

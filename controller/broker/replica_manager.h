@@ -15,12 +15,14 @@ struct replica {
     int16_t future_dir; /* log dir of its `-future` log, -1: none */
     enum replica_role role;
     bool hosted;      /* a partition object exists: a LeaderAndIsr has named it */
+    bool assigned;    /* a LeaderAndIsr has named it, and no later request has taken it from this broker */
     bool present;     /* the directory is made, completely */
     bool removed;     /* somebody removed the directory */
     bool busy;        /* the request in work is about it */
     bool out_of_sync; /* a follower that is not known to be in the ISR */
     bool fenced;      /* a leader of an epoch that is over: it proposes nothing until it is told of the next; isr.c */
     uint64_t assigned_by; /* the `arrival` of the last LeaderAndIsr that was accepted for it, or 0 */
+    int64_t topic_czxid;  /* of the topic for which it was last assigned, or 0 */
     /* ---- of the last state applied; before: LEADER_EPOCH_NONE, -1, LEADER_NONE, -1, NULL ---- */
     int32_t leader_epoch, partition_epoch, leader, controller_epoch;
     struct broker_ids *replicas; /* owned reference */
@@ -47,6 +49,8 @@ struct replica *replica_manager_find(const struct replica_manager *m, const char
  * a reference if they have the same topic id. */
 struct replica *replica_manager_add(
         struct replica_manager *m, struct topic_ref *topic, int32_t partition, bool *ret_first);
+/* Returns true, once, if the replicas of this name were only found on the disk, or belong to an earlier topic. */
+bool replica_manager_renew_topic(struct replica_manager *m, const struct topic_ref *topic);
 /* Frees it. True: it was the last one of its topic. */
 bool replica_manager_remove(struct replica_manager *m, struct replica *r);
 /* Gives the replica's log a dir (-1: takes it away) and keeps the counts. */

@@ -59,6 +59,7 @@ static void start_one(struct broker *b, struct request_work *w, uint32_t index)
         return;
     r->busy = true;
     r->hosted = false;
+    r->assigned = false;
     replica_forget_state(r);
     request_work_add(w, index, r, DELETE_LOG);
     if (r->dir >= 0)

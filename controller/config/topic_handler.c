@@ -26,7 +26,10 @@ void topic_throttle_free(void *throttle)
 static gboolean is_state_outdated(gpointer topic, gpointer state, gpointer m)
 {
     const struct topic_state *s = state;
-    return !s->hosted && s->czxid != manager_topic_czxid(m, topic);
+    int64_t czxid = manager_topic_czxid(m, topic);
+    if (s->hosted && czxid == 0) /* Logs that outlive their znode keep their config until a new topic takes the name. */
+        return false;
+    return s->czxid != czxid;
 }
 
 static gboolean is_throttle_outdated(gpointer topic, gpointer throttle, gpointer m)
@@ -178,7 +181,7 @@ void config_manager_topic_created(struct config_manager *m, const char *topic)
 
 bool config_manager_topic_is_behind(struct config_manager *m, const char *topic)
 {
-    const struct topic_state *s = g_hash_table_lookup(m->topics, topic);
+    const struct topic_state *s = topic_state_find(m, topic);
     if (!s || !s->hosted || s->mzxid == manager_topic_mzxid(m, topic))
         return false;
     /* read_overrides() would report invalid values, and a view must add nothing to .state/errors. */

@@ -252,6 +252,7 @@ struct topic *context_topic_add(struct context *x, const char *name, const char 
     g_assert(!context_topic(x, name));
     struct topic *t = g_new0(struct topic, 1);
     t->ref = topic_ref_new(name, id);
+    t->ref->czxid = czxid;
     t->czxid = czxid;
     t->partitions = g_ptr_array_new_with_free_func(clear_partition);
     t->blocks = g_ptr_array_new_with_free_func(g_free);
@@ -271,6 +272,7 @@ void topic_set_id(struct context *x, struct topic *t, const char *id)
     g_hash_table_steal(x->topics, t->ref->name);
     struct topic_ref *old = t->ref;
     t->ref = topic_ref_new(old->name, id);
+    t->ref->czxid = t->czxid;
     topic_ref_unref(old);
     g_hash_table_insert(x->topics, t->ref->name, t);
     if (t->ref->id[0]) {

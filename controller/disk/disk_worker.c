@@ -155,6 +155,11 @@ static int do_task(struct disk_worker *w, enum disk_work work, struct log_task *
         r = log_delete(w->dir, t, monotonic_ms(), atomic_load(&w->delete_delay_ms), ret_fatal);
         say_aside(w, t);
         return r;
+    case DISK_CHECK:
+        r = log_name_current(t->topic->name, t->partition, name);
+        if (r == 0 && !log_dir_has(w->dir, name))
+            r = -ENOENT;
+        return r;
     default:
         r = log_name_current(t->topic->name, t->partition, name);
         if (r == 0)

@@ -12,6 +12,7 @@ enum disk_work {
                     counts as deleted; one of another topic id gets its `-stray` name. The log dir is fsynced once a
                     batch. */
     DISK_STRAY,  /* renames the directory to its `-stray` name, and never removes it */
+    DISK_CHECK,  /* changes nothing; the result is -ENOENT if the directory is missing */
 };
 
 /* One replica's directory. */

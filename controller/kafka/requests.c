@@ -164,6 +164,7 @@ struct topic_ref *topic_ref_new(const char *name, const char *id)
 {
     size_t len = strlen(name) + 1;
     struct topic_ref *t = g_malloc(sizeof(*t) + len);
+    t->czxid = 0;
     atomic_init(&t->refs, 1);
     g_strlcpy(t->id, id != NULL ? id : "", sizeof(t->id));
     memcpy(t->name, name, len);

@@ -106,6 +106,9 @@ GArray *ids_sorted_keys(GHashTable *table);
 
 /* A topic's name and id, shared by all that speak of it. `id` is the 22 character text, "" if the topic has none. */
 struct topic_ref {
+    /* The czxid of the topic's znode, or 0 if it is unknown. It distinguishes a topic from an earlier one of the same
+     * name, even if both have the same id or none. The controller sets it before it shares the reference. */
+    int64_t czxid;
     atomic_uint refs;
     char id[23];
     char name[];

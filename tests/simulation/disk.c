@@ -100,7 +100,7 @@ static void create(struct machine *n, struct disk *d, const struct log_task *t, 
     e->of = of;
 }
 
-static void delete (struct machine *n, struct disk *d, const struct log_task *t)
+static void delete(struct machine *n, struct disk *d, const struct log_task *t)
 {
     guint index;
     struct log_entry *e = find_in(d, t->topic->name, t->partition, &index);
@@ -117,10 +117,10 @@ static void delete (struct machine *n, struct disk *d, const struct log_task *t)
 static void do_task(
         struct machine *n, struct disk *d, enum disk_work work, struct log_task *t, struct topic_history *of)
 {
-    static const char *const words[] = {"makes", "deletes", "sets aside"};
+    static const char *const words[] = {"makes", "deletes", "sets aside", "looks for"};
     sim_log(n->sim, "disk %zu of broker %d %s %s-%d of topic %s", (size_t)(d - n->disks), n->id, words[work],
             t->topic->name, t->partition, t->topic->id);
-    if (d->refuses && !n->sim->healing && sim_chance(n->sim, 150)) {
+    if (d->refuses && work != DISK_CHECK && !n->sim->healing && sim_chance(n->sim, 150)) {
         n->sim->disk_errors++;
         n->needs_restart = n->needs_restart || work == DISK_CREATE; /* the replica is offline until then */
         sim_log(n->sim, "broker %d: the disk refuses a task for %s-%d", n->id, t->topic->name, t->partition);
@@ -135,6 +135,10 @@ static void do_task(
     case DISK_DELETE:
         delete (n, d, t);
         break;
+    case DISK_CHECK:
+        if (find_in(d, t->topic->name, t->partition, NULL) == NULL)
+            t->err = -ENOENT;
+        break;
     case DISK_STRAY:
         e = find_in(d, t->topic->name, t->partition, NULL);
         if (e != NULL)
@@ -143,7 +147,7 @@ static void do_task(
     }
 }
 
-void disk_remove_by_hand(struct machine *n, size_t dir, guint index)
+void disk_remove_by_hand(struct machine *n, size_t dir, guint index, bool noticed)
 {
     struct log_entry *e = &g_array_index(n->disks[dir].logs, struct log_entry, index);
     g_autofree char *topic = g_strdup(e->topic);
@@ -153,7 +157,7 @@ void disk_remove_by_hand(struct machine *n, size_t dir, guint index)
     sim_log(n->sim, "somebody removes %s-%d in log dir %zu of broker %d", topic, partition, dir, n->id);
     g_array_remove_index(n->disks[dir].logs, index);
     struct process *p = machine_up(n->sim, n->id);
-    if (p == NULL || !p->loaded)
+    if (p == NULL || !p->loaded || !noticed)
         return;
     process_enter(p);
     broker_log_removed(p->broker, (int)dir, topic, partition);

@@ -3,7 +3,7 @@
 
 /* Runs until nothing is left to happen but timers that change nothing (a follower whose leader or state a hand removed
  * asks for ever): no commit and no control request for two minutes. */
-static void run_until_quiet(struct sim *s, const char *what)
+void run_until_quiet(struct sim *s, const char *what)
 {
     enum { MOST_STEPS = 200000 };
     const int64_t quiet_us = 120000000;

@@ -241,8 +241,14 @@ static void env_release(void *ctx, gen_t gen)
         sim_fail(p->sim, "broker %d releases more than it holds", p->machine->id);
 }
 
-static void env_topic(void *ctx, const char *topic)
+static void env_topic_created(void *ctx, const char *topic)
 {
+    config_manager_topic_created(((struct process *)ctx)->configs, topic);
+}
+
+static void env_topic_removed(void *ctx, const char *topic)
+{
+    config_manager_topic_removed(((struct process *)ctx)->configs, topic);
 }
 
 static void env_dir_failed(void *ctx, const char *why)
@@ -301,8 +307,8 @@ static void make_broker(struct process *p)
             .now_ms = env_now_ms,
             .hold = env_hold,
             .release = env_release,
-            .topic_created = env_topic,
-            .topic_removed = env_topic,
+            .topic_created = env_topic_created,
+            .topic_removed = env_topic_removed,
             .dir_failed = env_dir_failed,
             .halt = env_halt,
             .shutdown_done = env_shutdown_done,
@@ -310,6 +316,7 @@ static void make_broker(struct process *p)
             .error = env_error,
     };
     struct machine *n = p->machine;
+    p->configs = configs_start(p);
     p->broker = broker_new(n->id, p->epoch, n->config, n->dirs, n->n_dirs, &p->broker_env);
 }
 
@@ -466,6 +473,7 @@ static void reap(struct process *p)
     p->controller = NULL;
     broker_free(p->broker);
     p->broker = NULL;
+    config_manager_free(g_steal_pointer(&p->configs));
     for (guint i = 0; i < p->in_work->len; i++)
         control_request_unref(g_array_index(p->in_work, struct request_in_work, i).request);
     g_array_set_size(p->in_work, 0);

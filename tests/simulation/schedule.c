@@ -51,7 +51,7 @@ static int32_t any_machine(struct sim *s)
     return 1 + (int32_t)sim_below(s, (uint64_t)s->profile.nodes);
 }
 
-static struct broker_ids *draw_replicas(struct sim *s)
+struct broker_ids *schedule_draw_replicas(struct sim *s)
 {
     int32_t ids[SIM_MAX_NODES];
     int32_t n = s->profile.nodes;
@@ -84,7 +84,7 @@ static void create_topic(struct sim *s)
         uuid_generate(draw_word, s, a->topic_id);
     int32_t n = 1 + (int32_t)sim_below(s, SIM_MOST_PARTITIONS - 1);
     for (int32_t i = 0; i < n; i++)
-        topic_assignment_add(a, i, draw_replicas(s), NULL, NULL);
+        topic_assignment_add(a, i, schedule_draw_replicas(s), NULL, NULL);
     struct txn *txn = txn_new(TXN_CLIENT);
     if (!mirror_exists(s->tree.mirror, config))
         txn_create(txn, config, bytes_from_string("{\"version\":1,\"config\":{}}"), 0);
@@ -112,7 +112,7 @@ static void add_partitions(struct sim *s)
     if (a == NULL)
         return;
     if (a->partitions->len < SIM_MOST_PARTITIONS) {
-        topic_assignment_add(a, (int32_t)a->partitions->len, draw_replicas(s), NULL, NULL);
+        topic_assignment_add(a, (int32_t)a->partitions->len, schedule_draw_replicas(s), NULL, NULL);
         tree_set(&s->tree, path, topic_assignment_encode(a), version);
     }
     topic_assignment_free(a);
@@ -204,7 +204,7 @@ static GArray *draw_entries(struct sim *s, bool with_replicas)
         struct reassignment_entry e = {
                 .topic = g_strdup(schedule_likely_topic(s)), .partition = (int32_t)sim_below(s, 3)};
         if (with_replicas)
-            e.replicas = draw_replicas(s);
+            e.replicas = schedule_draw_replicas(s);
         g_array_append_val(entries, e);
     }
     return entries;
@@ -406,7 +406,7 @@ static void remove_log_by_hand(struct sim *s)
     size_t dir = sim_below(s, n->n_dirs);
     GArray *logs = n->disks[dir].logs;
     if (logs->len > 0 && n->disks[dir].jobs.length == 0)
-        disk_remove_by_hand(n, dir, (guint)sim_below(s, logs->len));
+        disk_remove_by_hand(n, dir, (guint)sim_below(s, logs->len), /* noticed= */ true);
 }
 
 /* A client asks for another log dir. The log leaves the one where it is. */

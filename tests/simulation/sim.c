@@ -70,6 +70,8 @@ bool sim_run(uint64_t seed, bool verbose, struct sim_result *ret)
         heal(s);
     if (!s->failed)
         settled_check(s);
+    if (!s->failed && seed % 4 == 0)
+        leftovers_run(s);
     bool good = !s->failed;
     *ret = (struct sim_result){.why = g_strdup(s->why), .digest = s->digest, .steps = s->steps, .count = s->count};
     end(s);

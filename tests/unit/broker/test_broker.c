@@ -188,6 +188,16 @@ static void says_its_leader_epoch(void **state)
     destroy(f);
 }
 
+/* The broker asks whether the log still exists, and the disk says that it does. */
+static void confirm_log(struct fixture *f)
+{
+    struct disk_batch *batch = g_queue_pop_head(&f->batches);
+
+    assert_non_null(batch);
+    assert_int_equal(batch->work, DISK_CHECK);
+    finish_batch(f, batch);
+}
+
 static void topic_ids(void **state)
 {
     struct fixture *f = make("");
@@ -200,9 +210,10 @@ static void topic_ids(void **state)
     broker_loaded(f->b, 1);
     live(f, "12");
     assert_int_equal(leader_and_isr(f, (struct want){.id = ID_B, .leader = ME}), KERR_INCONSISTENT_TOPIC_ID);
-    /* known already: no disk work */
+    /* known already: nothing is created */
     f->manual = true;
     leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 5});
+    confirm_log(f);
     assert_int_equal(g_queue_get_length(&f->batches), 0);
     assert_int_equal(first_error(f), KERR_NONE);
     f->manual = false;
@@ -213,6 +224,7 @@ static void topic_ids(void **state)
     /* a log without an id takes the request's */
     f->manual = true;
     leader_and_isr(f, (struct want){.topic = "old", .leader = ME});
+    confirm_log(f);
     struct disk_batch *batch = g_queue_peek_head(&f->batches);
     assert_non_null(batch);
     assert_int_equal(batch->work, DISK_CREATE);
@@ -242,6 +254,7 @@ static void a_topic_id_of_the_tree(void **state)
                               "\",\"adding_replicas\":{},\"removing_replicas\":{}}"));
     f->manual = true;
     leader_and_isr(f, (struct want){.id = ID_B, .leader = ME});
+    confirm_log(f);
     struct disk_batch *batch = g_queue_peek_head(&f->batches);
     assert_non_null(batch);
     assert_int_equal(batch->work, DISK_CREATE); /* which sets the other one aside */
