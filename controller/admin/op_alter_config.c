@@ -5,6 +5,7 @@
 #include "controller/admin/inherited_config.h"
 #include "controller/admin/last_reads.h"
 #include "controller/admin/min_isr.h"
+#include "controller/admin/missing_topic.h"
 #include "controller/admin/protected_keys.h"
 #include "controller/admin/record.h"
 #include "controller/admin/stopped_clients.h"
@@ -280,9 +281,8 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
 
 static void warn_of_missing_topic(const struct admin *a, const struct entity_update *u, struct plan *plan)
 {
-    if (a->checks_writes && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC &&
-            !lookup_topic_exists(a->mirror, u->entity.name))
-        plan_warn(plan, "topic %s does not exist, so this configuration has no effect", u->entity.name);
+    if (a->checks_writes && u->value && !bytes_equal(u->value, u->node.now) && u->entity.kind == ENTITY_TOPIC)
+        missing_topic_warn(a, u->entity.name, "configuration", plan);
 }
 
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)

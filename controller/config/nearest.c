@@ -2,7 +2,7 @@
 #include <glib.h>
 #include <string.h>
 
-enum { MAX_KEY = 64 };
+enum { MAX_KEY = 64, MAX_NAME = 255 };
 
 static bool is_synonym(const struct config_def *def, const char *key)
 {
@@ -12,11 +12,16 @@ static bool is_synonym(const struct config_def *def, const char *key)
     return false;
 }
 
-/* Levenshtein's distance, whatever the case: letters put in, taken out or replaced. Both have MAX_KEY at most.
+/* Levenshtein's distance, whatever the case: letters put in, taken out or replaced. Both have MAX_NAME at most.
  * Gives up at `limit`. */
 static size_t distance(const char *a, const char *b, size_t limit)
 {
-    size_t row[MAX_KEY + 1], len = strlen(b);
+    /* Topic names often share a long prefix, which does not change the distance. */
+    while (*a && *a == *b) {
+        a++;
+        b++;
+    }
+    size_t row[MAX_NAME + 1], len = strlen(b);
     for (size_t i = 0; i <= len; i++)
         row[i] = i;
     for (size_t n = 1; *a; a++, n++) {
@@ -70,6 +75,28 @@ const char *config_meant_broker_key(const struct dialect *d, const char *key)
         if (typos < best) {
             best = typos;
             nearest = name;
+        }
+    }
+    return nearest;
+}
+
+const char *config_nearest_name(const GPtrArray *names, const char *name)
+{
+    enum { MAX_TYPOS = 8 }; /* This bounds the work for long names. */
+    const char *nearest = NULL;
+    size_t len = strlen(name);
+    if (len > MAX_NAME)
+        return NULL;
+    size_t best = CLAMP(len / 3, 2, MAX_TYPOS) + 1;
+    for (guint i = 0; i < names->len; i++) {
+        const char *candidate = names->pdata[i];
+        size_t n = strlen(candidate);
+        if (n > MAX_NAME || MAX(n, len) - MIN(n, len) >= best)
+            continue;
+        size_t typos = distance(name, candidate, best);
+        if (typos < best) {
+            best = typos;
+            nearest = candidate;
         }
     }
     return nearest;

@@ -11,6 +11,7 @@
 #include "controller/namespace/admin_actions.h"
 #include "controller/namespace/copied.h"
 #include "controller/namespace/deletion_marks.h"
+#include "controller/namespace/notified_topic.h"
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/plain_edit.h"
 #include "controller/namespace/polled_rules.h"
@@ -390,8 +391,10 @@ void actions_plan_reviewed(
     else
         plan_for_source(a, request, ret);
     record_close(request, ret);
-    if (ret->type == PLAN_TXN && !ret->carried_out &&
-            (a->external ? !request->raw : a->notify || a->admin.checks_writes))
+    bool mount_notifies = a->external ? !request->raw : a->notify || a->admin.checks_writes;
+    bool adds_notifications = mount_notifies && ret->type == PLAN_TXN && !ret->carried_out;
+    notified_topic_check(&a->admin, request, adds_notifications, ret);
+    if (adds_notifications)
         notifications_add(ret->txn, /* encode= */ a->admin.checks_writes);
     mover_join(&a->admin, ret);
     bare_topics_follow_plan(a->admin.bare_topics, request, ret);

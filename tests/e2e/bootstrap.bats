@@ -528,3 +528,12 @@ pathlib.Path(sys.argv[1]).write_text('{"PartitionSize": 70}')
 assert size(9) != '0\n'
 END
 }
+
+@test "a notification for a missing topic gets a warning, but not one for a topic that is newer than the last poll" {
+    writable
+    other "echo '{\"partitions\":1}' >brokers/topics/recent"
+    put_line config/changes/config_change_ '{"version":2,"entity_path":"topics/recent"}'
+    put_line config/changes/config_change_ '{"version":2,"entity_path":"topics/ordres"}'
+    reason 'did you mean orders?'
+    is "$(grep -c 'does not exist' .state/errors)" 1
+}

@@ -163,3 +163,35 @@ P
     settle
     run -1 grep -qx retention.ms=5 "$M/.state/brokers/2/config/topics/t"
 }
+
+missing_topics() { sed -n 's/.* WARN .*\(topic .* does not exist\)/\1/p' "$M/.state/errors"; }
+
+@test "a notification for a missing topic is stored, and gets one warning with the nearest name" {
+    long=$(printf 'long.%.0s' {1..40})
+    topic orders '{"0":[1]}'
+    topic "${long}name" '{"0":[1]}'
+    notify topics/orders
+    notify clients/ordres
+    notify topics/ordres
+    grep -r topics/ordres "$N"
+    echo '{"version":1,"entity_type":"topics","entity_name":"Orders"}' >"$W/note"
+    cp "$W/note" "$N/config_change_"
+    notify "topics/${long}nme"
+    notify topics/payments
+    is "$(missing_topics)" "topic ordres does not exist, so this notification has no effect; did you mean orders?
+topic Orders does not exist, so this notification has no effect; did you mean orders?
+topic ${long}nme does not exist, so this notification has no effect; did you mean ${long}name?
+topic payments does not exist, so this notification has no effect"
+}
+
+@test "the notification that kafkafs adds gets one warning, unless the config is removed or comes with its topic" {
+    for option in notify guard; do
+        stop_kafkafs
+        start_kafkafs -o "$option"
+        echo segment.ms=100000 >"$M/config/topics/tt"
+        rm "$M/config/topics/tt"
+        put_line "$M/brokers/topics/$option" '{"partitions":1,"config":{"retention.ms":"-1"}}'
+        settle
+        is "$(missing_topics)" 'topic tt does not exist, so this configuration has no effect; did you mean t?'
+    done
+}

@@ -317,3 +317,9 @@ LIST
     is "$(grep -c config/topics/x "$M/.state/errors")" 0 'failures that the read has waited for'
     zk back # or the unmount waits for the write's timeout
 }
+
+@test "a notification for a missing topic gets a warning" {
+    mount_ensemble -o write
+    put_line "$M/config/changes/config_change_" '{"version":2,"entity_path":"topics/ordres"}'
+    reason 'did you mean orders?'
+}
