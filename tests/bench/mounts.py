@@ -37,9 +37,9 @@ class Disk:
         os.unlink(self.file)
 
 
-def mount(source, m, options=(), ready=None, log=os.devnull):
+def mount(source, m, options=(), ready=None, log=os.devnull, program=None):
     """Returns a daemon whose mount is ready. `run` ends it if the benchmark does not."""
-    p = Daemon(kafkafs, source, m, options, log)
+    p = Daemon(program or kafkafs, source, m, options, log)
     daemons.append(p)
     p.wait_ready(ready, seconds=3600)
     return p
@@ -47,7 +47,8 @@ def mount(source, m, options=(), ready=None, log=os.devnull):
 
 class Cluster:
     """A mounted kafkafs with n brokers of one log dir each."""
-    def __init__(self, brokers, at=None, extra=''):
+    def __init__(self, brokers, at=None, extra='', options=(), program=None):
+        self.options, self.program = options, program
         self.w = tempfile.mkdtemp(prefix='c.', dir=at or where)
         self.m, self.c = self.w + '/mnt', self.w + '/cluster'
         os.makedirs(self.m), os.makedirs(self.c)
@@ -58,7 +59,7 @@ class Cluster:
         self.mount()
 
     def mount(self):
-        self.p = mount(self.c, self.m, ready=HOSTED_READY, log=self.w + '/log')
+        self.p = mount(self.c, self.m, self.options, HOSTED_READY, self.w + '/log', self.program)
 
     def settle(self):
         open(self.m + '/.state/settled').read()
