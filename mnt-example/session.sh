@@ -1,12 +1,14 @@
-kafkafs --brokers=3 --run cluster
+kafkafs --wait --brokers=3 --run demo
 ls
-# Create two topics.
+# Create two topics. Their replicas are real directories, outside the mount.
 echo '{"partitions":1,"replication_factor":3}' > brokers/topics/orders
 echo '{"partitions":6}' > brokers/topics/payments
+(cd "$KAFKAFS_CLUSTER" && echo broker-*/orders-*)
 # mkdir deletes a topic; rm -r would leave its logs behind. To see it half done, pause broker 3's deletions first.
 echo paused > .state/brokers/3/deletion
 mkdir admin/delete_topics/orders
 cat .state/topics/orders/status
+(cd "$KAFKAFS_CLUSTER" && echo broker-*/orders-*)
 echo running > .state/brokers/3/deletion
 ls brokers/topics
 # Append KEY=VALUE to set a config, or KEY= to remove it. If a write fails, kafkafs says why, also in .state/errors.
@@ -17,15 +19,15 @@ echo '{"version":2,"entity_path":"topics/payments"}' > config/changes/config_cha
 grep ^retention.ms .state/brokers/1/config/topics/payments
 exit
 # Mount the same cluster at mnt, and kill broker 3. A deletion now waits for it, and the status says so.
-mkdir mnt; kafkafs cluster mnt
+mkdir mnt; kafkafs --wait demo mnt
 rm mnt/brokers/ids/3
 mkdir mnt/admin/delete_topics/payments
 cat mnt/.state/status
 # Check the metadata for problems.
 umount mnt
-kafkafs --check cluster
+kafkafs --check demo
 # Rehearse on a clone: what happens when broker 3 returns?
-kafkafs --clone cluster rehearsal
-kafkafs -o guard rehearsal mnt
+kafkafs --clone demo rehearsal
+kafkafs --wait -o guard rehearsal mnt
 touch mnt/brokers/ids/3
 grep -o "topic payments deletion.*" mnt/.state/events

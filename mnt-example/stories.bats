@@ -6,10 +6,9 @@ setup() {
     BATS_LIB_PATH=$BATS_TEST_DIRNAME/../controller/program/bats:$BATS_LIB_PATH
 
     bats_load_library kafkafs
-    kafkafs_start default.replication.factor=3
+    kafkafs_start --wait default.replication.factor=3
     cd "$KAFKAFS_MOUNT" || return
     mkdir -p brokers/topics/orders/partitions/0
-    kafkafs_settle
 }
 
 teardown() {
@@ -24,7 +23,6 @@ teardown() {
 
     rm brokers/ids/3
     mkdir admin/delete_topics/orders
-    kafkafs_settle
     grep '^ineligible: broker 3 is not running' .state/topics/orders/deletion
     for broker in 1 2; do
         [ "$(cat .state/topics/orders/0/replicas/$broker)" = ReplicaDeletionSuccessful ]
@@ -34,7 +32,6 @@ teardown() {
     [ -d "$KAFKAFS_CLUSTER/broker-3/orders-0" ]
 
     touch brokers/ids/3
-    kafkafs_settle
     [ ! -e "$KAFKAFS_CLUSTER/broker-3/orders-0" ]
     [ ! -e brokers/topics/orders ]
     [ ! -e admin/delete_topics/orders ]
@@ -42,11 +39,9 @@ teardown() {
 
 @test "brokers apply a stored config when config/changes announces it" {
     echo retention.ms=60000 >>config/topics/orders
-    kafkafs_settle
     grep -x retention.ms=604800000 .state/brokers/1/config/topics/orders
 
     echo '{"version":2,"entity_path":"topics/orders"}' >config/changes/config_change_
-    kafkafs_settle
     for broker in 1 2 3; do
         grep -x retention.ms=60000 .state/brokers/$broker/config/topics/orders
     done
@@ -88,14 +83,13 @@ retire_unused_topics() {
 retire() {
     XDG_STATE_HOME=$BATS_TEST_TMPDIR kafkafs -o write --run "kafka://$KAFKAFS_BOOTSTRAP" -- \
         bash -c "$(declare -f is_unused retire_unused_topics); retire_unused_topics"
-    kafkafs_settle
+    kafkafs_settle # The script has used another mount, so --wait of this one does not cover it.
     topics=$(ls brokers/topics)
 }
 
 # written AGE: gives orders two partitions with 500 messages each.
 written() {
     mkdir -p brokers/topics/orders/partitions/{0,1}
-    kafkafs_settle
     echo "orders * 0 500 $(date -ud "$1" +%FT%TZ)" >.state/topics/orders/offsets
 }
 
@@ -142,7 +136,6 @@ written() {
     [ "$topics" = orders ]
 
     mkdir admin/delete_topics/orders
-    kafkafs_settle
     written 'last year'
     retire
     [ "$topics" = '' ]

@@ -17,9 +17,8 @@ examples() {
 # A hosted cluster of four brokers stands in for the live one. Each broker has two replicas of `orders`.
 start_live_cluster() {
     broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 >"$C/server-4.properties"
-    start_kafkafs
+    start_kafkafs --wait
     topic orders '{"0":[1,2],"1":[2,3],"2":[3,4],"3":[4,1]}'
-    settle
     LIVE=kafka://$(cat "$M/.state/bootstrap")
 }
 
@@ -36,41 +35,36 @@ start_live_cluster() {
 }
 
 @test "tasks.md: the table of moves" {
-    start_kafkafs
+    start_kafkafs --wait
     topic orders '{"0":[1]}'
-    settle
     cd "$M"
     echo 'orders * * 1000000' >.state/tables/replicas
     echo paused >.state/brokers/3/replication
     echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}' >admin/reassign_partitions
-    settle
     examples guide/tasks.md
 }
 
 @test "bats.md: a full staged disk shows in the status and warns of a plan, but stops no move" {
-    start_kafkafs -o guard
+    start_kafkafs --wait -o guard
     topic orders '{"0":[1]}'
-    settle
     cd "$M"
     echo 'orders * * 1000000' >.state/tables/replicas
     echo '2 - 10 10000000' >.state/tables/disks
     grep 'broker 2 has a disk' .state/status
     echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[2]}]}' >admin/reassign_partitions
-    settle
     grep 'exceed the free space of broker 2' .state/errors
     is "$(assigned orders 0)" 2
 }
 
 @test "cluster-directory.md: the example's broker files start three brokers" {
     cp "$BATS_TEST_DIRNAME"/../../mnt-example/cluster/*.properties "$C"
-    start_kafkafs
+    start_kafkafs --wait
     is "$(cat "$M"/.state/brokers/*/state | xargs)" 'running running running'
 }
 
 @test "check.md: a report" {
-    start_kafkafs
+    start_kafkafs --wait
     topic orders '{"0":[1],"1":[1]}'
-    settle
     stop_kafkafs
     "$KAFKAFS" --dump "$C" >tree.txt
     echo '/config/users/anna data={"version":1,"config":{"consumer_byte_rate":"10MB"}}' >>tree.txt
@@ -79,9 +73,8 @@ start_live_cluster() {
 
 @test "metrics.md: the lag of all groups, and what is unknown" {
     export_lag() { examples reference/metrics.md "/mnt/prod=$1" "/var/lib/prometheus/node-exporter=$PWD" && grep -v '^#' kafka_lag.prom; }
-    start_kafkafs
+    start_kafkafs --wait
     topic orders '{"0":[1]}'
-    settle
     mkdir "$M/.state/groups/a \"b\\"
     echo 'orders 0 0' >>"$M/.state/groups/a \"b\\/offsets"
     is "$(export_lag "$M")" 'kafka_consumergroup_lag{consumergroup="a%20\"b\\",topic="orders",partition="0"} 0
@@ -97,19 +90,17 @@ kafkafs_lag_unknown 3'
 @test "writing.md: a typo is declined, and one answer covers a loop" {
     start_live_cluster
     topic payments '{"0":[1]}'
-    settle
     echo 'orders 0 0 100 2026-01-01T00:00:00Z' >"$M/.state/topics/orders/offsets"
     XDG_STATE_HOME=$W/state examples guide/writing.md "kafka://broker:9092=$LIVE"
     is "$(jq -c .config "$M"/config/topics/{orders,payments} | uniq)" '{"compression.type":"zstd"}'
 }
 
 @test "confirm.md: two lines are held as one write" {
-    start_kafkafs -o guard
+    start_kafkafs --wait -o guard
     topic orders '{"0":[1]}'
-    settle
     echo 'orders 0 0 100 -' >"$M/.state/topics/orders/offsets"
     stop_kafkafs
-    start_kafkafs -o confirm=all
+    start_kafkafs --wait -o confirm=all
     cd "$M"
     HOME=$W/user examples reference/confirm.md
     is "$(jq -cS .config config/topics/orders)" '{"flush.ms":"1000","segment.ms":"900000"}'
@@ -142,13 +133,19 @@ kafkafs_lag_unknown 3'
 }
 
 @test "control: an example with other output, or with a failing command, fails" {
-    run -1 examples guide/install.md 'mnt/brokers/ids=mnt/brokers' 'cluster mnt=cluster mnt; false'
+    run -1 examples guide/install.md 'mnt/brokers/ids=mnt/brokers' 'demo mnt=demo mnt; false'
     [[ $output == *$'\n+exit status 1'*$'\n+topics'* ]]
 }
 
-@test "control: a typed example fails if the terminal shows another reason" {
+@test "control: an example fails if the terminal shows another reason" {
     run -1 examples ../README.md soon=later
     [[ $output == *$'\n+kafkafs: EINVAL'* ]]
+}
+
+@test "control: without --wait, the README's example fails on a slow cluster" {
+    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so examples ../README.md demo=first
+    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait=
+    [[ $output == *$'\n-broker-1/orders-0 broker-2'* ]]
 }
 
 @test "control: a script fails at its first failing command" {
@@ -158,7 +155,8 @@ kafkafs_lag_unknown 3'
 }
 
 @test "commands.md: each command of the tables has an effect" {
-    start_kafkafs -o guard
+    versions() { getfattr -R -d -m 'user.zk.[mp]zxid' .; }
+    start_kafkafs --wait -o guard
     topic other '{"0":[1]}'
     echo '{"version":1,"partitions":[{"topic":"T","partition":0,"replicas":[3,2]}]}' >"$W/F"
     cd "$M"
@@ -168,25 +166,24 @@ kafkafs_lag_unknown 3'
     while read -r command; do
         # Only a KRaft cluster has fenced brokers to unregister, so tests/live tries this command.
         [[ $command != 'rmdir .state/brokers/'* ]] || continue
-        before=$(cat .state/settled)
+        before=$(versions)
         output=$(eval "${command/ F / $W/F }") || fail "$command: $(tail -n 1 .state/errors)"
         # a read prints something, and a write changes the tree; here are no records to delete or moves to throttle
-        [[ -n $output || $command == *@(under_replicated|delete_records|throttle) || $(cat .state/settled) -gt $before ]] || fail "no effect: $command"
+        [[ -n $output || $command == *@(under_replicated|delete_records|throttle) || $(versions) != "$before" ]] || fail "no effect: $command"
     done <<<"$commands"
 }
 
 @test "metrics.md lists exactly the metrics of a mount" {
-    start_kafkafs
+    start_kafkafs --wait
     topic orders '{"0":[1]}'
-    settle
     diff <(grep -oP '^\| `\Kkafka[a-z_]*' "$DOCS/reference/metrics.md" | sort) <(awk '$2 == "TYPE" { print $3 }' "$M/.state/metrics" | sort)
 }
 
 @test "live-writes.md: the undo script warns if, and only if, it leaves a change in place" {
-    start_kafkafs -o guard
+    start_kafkafs --wait -o guard
     topic t '{"0":[1]}'
     stop_kafkafs
-    start_kafkafs -o guard
+    start_kafkafs --wait -o guard
     cd "$M"
     for _ in 1 2; do echo retention.ms=1000 >>config/topics/t; done
     run -0 sh -c "$(cat .state/undo)"
@@ -198,7 +195,7 @@ kafkafs_lag_unknown 3'
 }
 
 @test "semantics.md: writes that fail with status 0, and a failed command that changed something" {
-    start_kafkafs
+    start_kafkafs --wait
     topic t '{"0":[1]}'
     echo '{"version":1,"config":{"retention.ms":"1"}' >"$M/config/topics/t"
     settle

@@ -11,8 +11,8 @@ After `kafkafs --run` or `-i` without a command, the commands up to `exit`, or u
 page shows questions, the shell gets a terminal, at which the page's answers are typed.
 
 The comment can have an option. With <!-- TEST, numbers vary -->, each number in the output stands for any number. With
-<!-- TEST, answer yes -->, an `sh` block may ask questions that the page does not show. With <!-- TEST, typed -->, the shell has a
-terminal of 80 columns, and the cluster settles between two commands, as it does while a person types.
+<!-- TEST, answer yes -->, an `sh` block may ask questions that the page does not show. With <!-- TEST, at a terminal -->, the
+output goes to a terminal of 80 columns.
 """
 import contextlib
 import difflib
@@ -33,7 +33,6 @@ kafkafs() {
     { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { [ -z "$warnings" ] || echo "$warnings"; return 1; }
 }
 '''
-SETTLE = '[ -z "${KAFKAFS_MOUNT-}" ] || cat "$KAFKAFS_MOUNT/.state/settled" >/dev/null'
 END_OF_SHELL = 'END_OF_SHELL'
 LAST_LINE = 'The examples end here.\n'
 EXAMPLE_NAMES = r'broker:909\d|/var/lib/kafka'  # In the output, each stands for any word.
@@ -97,16 +96,15 @@ def run_in_terminal(command, answers):
 
 
 def main(address, test, *replacements):
-    shown, pattern, script, answers, in_shell, typed = '', '', [PRELUDE], [], False, False
+    shown, pattern, script, answers, in_shell, at_terminal = '', '', [PRELUDE], [], False, False
     for text, code, output, option in steps(sections(address), test):
         for pair in replacements:
             code = code.replace(*pair.split('=', 1))
         shown += text + output
         pattern += re.escape(text) + pattern_of(output, option == 'numbers vary')
         script += f'printf %s {shlex.quote(text)}', code
-        if option == 'typed':
-            typed = True
-            script.append(SETTLE)
+        if option == 'at a terminal':
+            at_terminal = True
         answers += re.findall(f'{QUESTION}(.*)', output)
         if option == 'answer yes':
             pattern += rf'(?:.*\n.*{QUESTION}y\n)+'
@@ -119,14 +117,14 @@ def main(address, test, *replacements):
         script += f'printf %s {shlex.quote(LAST_LINE)}', END_OF_SHELL
         pattern += rf'{re.escape(LAST_LINE)}(?:(?!exit status).*\n)*'
     command = ['bash', '-c', '\n'.join(script)]
-    if typed:
-        seen = run_in_terminal(['env', '-u', 'KAFKAFS_MOUNT', 'COLUMNS=80', 'TABSIZE=0', *command], answers)
+    if at_terminal:
+        seen = run_in_terminal(['env', '-u', 'KAFKAFS_CLUSTER', 'COLUMNS=80', 'TABSIZE=0', *command], answers)
     elif answers or ' -i ' in shown:
         seen = run_in_terminal(command, answers)
     else:
         seen = subprocess.run(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
     seen = re.sub(r'(?m)(?:^|(?<=applied: )|(?<=applied ))[0-9a-f]{6}(?= \S+: )|(?<=held as )\w+|(?<=apply it: echo )\w+', ID, re.sub(r'(?m)^bash: line \d+: ', 'bash: ', seen))
-    if typed:  # The pages leave out the greeting. A default port may be taken.
+    if at_terminal:  # The pages leave out the greeting. A default port may be taken.
         seen = re.sub(r'kafkafs: .*(?: is writable\. Start with|Address already in use).*\n', '', seen)
     else:  # The shell also shows what the mount notices in the background, such as a broker that is down. That depends on timing.
         seen = re.sub(r'kafkafs: (?:WARN|E(?!PERM)[A-Z]+) /.*\n', '', seen)

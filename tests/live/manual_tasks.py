@@ -15,7 +15,8 @@ def examples(address, test, *replacements):
 
 def run(c, heading):
     # These brokers have only SHA-256.
-    c.sh('PASSWORD=secret ' + examples(f'guide/tasks.md#{heading}', 'manual_tasks.py', 'SHA-512=SHA-256'))
+    with c.mounted_with('wait'):
+        c.sh('PASSWORD=secret ' + examples(f'guide/tasks.md#{heading}', 'manual_tasks.py', 'SHA-512=SHA-256'))
 
 
 @story
@@ -44,8 +45,7 @@ def configs(c):
 @story
 def moves(c):
     c.full_topic('parcels')
-    with c.mounted_with(None):  # the throttle would last for later stories
-        run(c, 'Move partitions')
+    run(c, 'Move partitions')
     c.shows('replicas parcels', '2,1')
     c.intact('parcels')
 
