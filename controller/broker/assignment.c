@@ -35,7 +35,7 @@ static void check_done(struct broker *b, struct request_work *w, struct work_ite
         const struct disk_batch *batch)
 {
     /* A log dir that has failed proves nothing about its logs. */
-    if (task->err == -ENOENT && broker_dir_online(b, batch->dir))
+    if (task->err == -ENOENT && b->rm.dirs[batch->dir].online)
         replica_manager_place(&b->rm, item->replica, -1);
 }
 
