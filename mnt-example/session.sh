@@ -3,7 +3,6 @@ ls
 # Create two topics. Their replicas are real directories, outside the mount.
 echo '{"partitions":1,"replication_factor":3}' > brokers/topics/orders
 echo '{"partitions":6}' > brokers/topics/payments
-(cd "$KAFKAFS_CLUSTER" && echo broker-*/orders-*)
 # mkdir deletes a topic; rm -r would leave its logs behind. To see it half done, pause broker 3's deletions first.
 echo paused > .state/brokers/3/deletion
 mkdir admin/delete_topics/orders

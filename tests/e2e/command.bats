@@ -17,7 +17,7 @@ wrong() {
 @test "-h and -V" {
     run -0 "$KAFKAFS" -h
     # examples come first, and `.state`, which no listing shows
-    [[ ${lines[0]} == *"kafkafs --brokers=3 "* && ${output%%usage:*} == *.state* ]]
+    [[ ${lines[0]} == *"kafkafs --wait --brokers=3 "* && ${output%%usage:*} == *.state* ]]
     [[ $output == *SOURCE*MOUNTPOINT* ]]
     [[ $output == *--brokers* ]]
     run -0 "$KAFKAFS" -V

@@ -145,7 +145,7 @@ kafkafs_lag_unknown 3'
 @test "control: without --wait, the README's example fails on a slow cluster" {
     LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so examples ../README.md demo=first
     LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait=
-    [[ $output == *$'\n-broker-1/orders-0 broker-2'* ]]
+    [[ $output == *$'\n-broker-3/orders-0'* ]]
 }
 
 @test "control: a script fails at its first failing command" {
