@@ -39,11 +39,12 @@ struct admin {
     const struct executor *executor; /* executor.h; NULL if transactions or requests do everything */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
-    struct journal *events, *errors; /* `.state/events` and `.state/errors` */
-    struct undo_script *undo;        /* NULL without `checks_writes` */
-    struct mover *mover;             /* reassign/mover/mover.h; NULL only in tests */
-    struct bare_topics *bare_topics; /* bare_topics.h; NULL only in tests */
-    struct last_reads *last_reads;   /* last_reads.h; NULL unless the tree is polled and writable */
+    struct journal *events, *errors;     /* `.state/events` and `.state/errors` */
+    struct undo_script *undo;            /* NULL without `checks_writes` */
+    struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */
+    struct bare_topics *bare_topics;     /* bare_topics.h; NULL only in tests */
+    struct last_reads *last_reads;       /* last_reads.h; NULL unless the tree is polled and writable */
+    struct awaited_deletions *deletions; /* awaited_deletions.h; NULL without --wait */
     /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
      * cluster, and on a hosted one with -o guard or -o confirm. */
     bool checks_writes;

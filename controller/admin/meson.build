@@ -1,7 +1,7 @@
 # typed admin operations, shared by the mount and the server
 admin_deps = [moves_dep, plans_dep, readers_dep, client_dep, config_dep, kafka_dep]
 libadmin = static_library('kafka_admin', files(
-    'acl_advice.c', 'acl_numbers.c', 'acl_review.c', 'assign.c', 'bare_topics.c', 'config_requests.c',
+    'acl_advice.c', 'acl_numbers.c', 'acl_review.c', 'assign.c', 'awaited_deletions.c', 'bare_topics.c', 'config_requests.c',
     'config_review.c', 'config_undo.c', 'config_words.c', 'effective.c', 'group_change.c', 'hosted_rules.c',
     'inherited_config.c', 'last_reads.c', 'line_fields.c', 'live_brokers.c', 'min_isr.c', 'missing_topic.c', 'old_kafka.c',
     'op_add_partitions.c', 'op_alter_acls.c', 'op_alter_config.c', 'op_create_topic.c', 'op_create_topics.c',

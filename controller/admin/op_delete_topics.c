@@ -1,4 +1,5 @@
 /* Deleting topics. */
+#include "controller/admin/awaited_deletions.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
@@ -339,6 +340,19 @@ static void note_shown(const struct admin *a, void *state, struct plan *plan)
     }
 }
 
+/* A deletion that needs a dead broker cannot go on, and has had its warning. */
+static void await_ends(const struct admin *a, const GPtrArray *all, GHashTable *probes)
+{
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state != DELETED)
+            continue;
+        g_autoptr(GPtrArray) dead_holders = find_dead_holders(a, d->name, d->topic, probes);
+        if (dead_holders->len == 0)
+            awaited_deletions_add(a->deletions, d->name);
+    }
+}
+
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const GPtrArray *all = ((struct deletions *)state)->all;
@@ -361,6 +375,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     }
     plan->result_op = SIZE_MAX;
     admin_await_shown(a, path, shows_deletions, all, plan);
+    if (a->deletions && !admin_facts(a).kraft)
+        await_ends(a, all, probes);
 }
 
 void admin_delete_topics(const struct admin *a, const struct delete_topics *op, struct plan *ret)

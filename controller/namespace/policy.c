@@ -3,6 +3,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/random.h>
+#include "controller/admin/awaited_deletions.h"
 #include "controller/admin/bare_topics.h"
 #include "controller/admin/confirm/confirm.h"
 #include "controller/admin/confirm/held_writes.h"
@@ -236,6 +237,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         p->actions.admin.last_reads = last_reads_new();
         p->table.data_was_read = data_was_read;
     }
+    if (config->waits)
+        p->actions.admin.deletions = awaited_deletions_new(&p->actions.admin, config->settle);
     p->state = state_new(&(struct state_config){
             .admin = &p->actions.admin, .controller = config->controller, .writable = !config->read_only});
     if (config->confirm != CONFIRM_NONE && !config->read_only)
@@ -252,6 +255,7 @@ void kafka_policy_free(struct policy *table)
     if (table) {
         struct kafka_policy *p = (struct kafka_policy *)table;
         state_free(p->state);
+        awaited_deletions_free(p->actions.admin.deletions);
         mover_free(p->actions.admin.mover);
         bare_topics_free(p->actions.admin.bare_topics);
         last_reads_free(p->actions.admin.last_reads);

@@ -31,6 +31,7 @@ struct kafka_policy_config {
     bool checks_writes;        /* as in struct admin */
     bool guard;                /* accidents are refused; only with `checks_writes` */
     enum confirm_mode confirm; /* only with `checks_writes` */
+    bool waits;                /* --wait */
     bool notify;               /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */

@@ -142,6 +142,7 @@ static int open_cluster(struct app *a, char **why)
             .adopt = o->adopt,
             .client = a->client,
             .notify = o->notify,
+            .waits = o->wait,
             .read_only = !a->source.can.writable,
             .covered = tell_kernel,
             .ctx = a,

@@ -117,6 +117,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .guard = config->guard,
             .confirm = config->confirm,
             .notify = config->notify,
+            .waits = config->waits,
     });
     return c;
 }

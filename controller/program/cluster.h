@@ -31,6 +31,7 @@ struct cluster_config {
     /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:
      * those that there are run here. */
     struct client *client;
+    bool waits;     /* --wait */
     bool notify;    /* a changed configuration is in force at once */
     bool read_only; /* nothing will be changed */
     /* Gets the result of each mirror_cover(), on any thread. */

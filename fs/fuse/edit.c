@@ -34,7 +34,7 @@ struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, 
     e->pid = fuse_req_ctx(req)->pid;
     e->requester = notices_requester(e->mount->config.notices);
     e->change = notices_begin_change(e->mount->config.notices);
-    e->gen = settle_hold_now(e->mount->settle);
+    e->gen = settle_hold_background_now(e->mount->settle);
     return e;
 }
 
@@ -50,7 +50,7 @@ void edit_free(struct edit *e)
     handle_unref(e->handle);
     znode_unref(e->node);
     notices_end_change(e->mount->config.notices, e->change);
-    settle_release(e->mount->settle, e->gen);
+    settle_release(e->mount->settle, settle_background(e->gen));
     g_free(e);
 }
 
@@ -266,6 +266,7 @@ static void send_to_store(struct edit *e)
     txn->gen = e->gen;
     txn->done = committed;
     txn->arg = e;
+    settle_hold(e->mount->settle, txn->gen); /* The commit is visible before its consequences are held. */
     store_submit(e->mount->config.store, txn);
 }
 
@@ -431,6 +432,7 @@ static void committed(struct txn *txn, void *arg)
         const struct op *op = &txn->ops[e->plan.result_op];
         e->result_path = g_strdup(op->result_path ? op->result_path : op->path);
     }
+    settle_release(e->mount->settle, txn->gen);
     txn_free(txn);
     advance(e, EDIT_AWAITS_STORE, after_commit(e, rc, in_doubt));
 }

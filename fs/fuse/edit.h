@@ -97,7 +97,8 @@ struct edit {
     uint64_t errors_end;   /* the end of `.state/errors` when the command began */
 };
 
-/* Holds the present generation until it is freed. `path` is copied. */
+/* Holds the present generation until it is freed, as background work: an edit that waits for a silent broker must not
+ * delay another one. `path` is copied. */
 struct edit *edit_new(
         fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err));
 void edit_free(struct edit *e);

@@ -156,9 +156,8 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->errors = config->errors;
     m->raw = config->raw;
     m->longest = store_is_remote(m->config.store) ? AWAY_TIMEOUT : LONG_TIMEOUT;
-    /* A change of a polled store always returns only when the tree shows its result, so it needs no further wait. */
     bool is_polled = store_is_polled(config->store);
-    bool waits = config->waits && !config->read_only && !is_polled;
+    bool waits = config->waits && !config->read_only;
     /* A writer must see its change at once. Of a polled commit, or of the work that a change waits for, only the
      * attributes can be told in time (notify.h). */
     m->longest_name = waits || (is_polled && !config->read_only) ? 0 : m->longest;

@@ -73,14 +73,14 @@ static struct waiting *begin_wait(struct prompts *p, struct edit *e, struct prom
             .expires_ms = boot_time_ms() + prompt->minutes * INT64_C(60000),
             .locked = find_locked(e)};
     notifier_avoid(e->mount->notifier, w->locked);
-    settle_release(e->mount->settle, e->gen);
+    settle_release(e->mount->settle, settle_background(e->gen));
     return w;
 }
 
 static struct edit *end_wait(struct waiting *w)
 {
     struct edit *e = w->edit;
-    e->gen = settle_hold_now(e->mount->settle);
+    e->gen = settle_hold_background_now(e->mount->settle);
     notifier_allow(e->mount->notifier, w->locked, e->gen);
     if (w->prompt)
         w->prompt->free(w->prompt);

@@ -143,12 +143,6 @@ static void reply(fuse_req_t req, const struct pending_question *q, const struct
     }
 }
 
-/* A read can wait for a silent broker, and must not delay another process's change. */
-static gen_t held_by(const struct state_question *question)
-{
-    return question->query == STATE_WRITE ? question->gen : settle_background(question->gen);
-}
-
 static void finish(struct pending_question *q, const struct state_answer *a)
 {
     const struct state_question *question = &q->question;
@@ -163,7 +157,7 @@ static void finish(struct pending_question *q, const struct state_answer *a)
         reply(req, q, a);
     if (req)
         pending_answered(&q->pending);
-    settle_release(q->mount->settle, held_by(question));
+    settle_release(q->mount->settle, settle_background(question->gen));
     pending_unref(&q->pending);
 }
 
@@ -212,7 +206,7 @@ void question_ask(fuse_req_t req, const struct question *question)
             .query = question->query,
             .path = q->path,
             .value = q->value,
-            .gen = question->query == STATE_WRITE ? settle_hold_now(m->settle) : settle_hold_background_now(m->settle),
+            .gen = settle_hold_background_now(m->settle), /* It can wait for a silent broker. */
             .epoch = snapshots_epoch(m),
             .caller = fuse_req_ctx(req)->pid,
             .for_size = question->for_size,

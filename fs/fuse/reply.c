@@ -6,7 +6,9 @@
 
 double longest_name_of(const struct mount *m, const struct inode *i)
 {
-    if (i->type == INODE_VIRTUAL || i->stays || (m->waits && i->is_stable))
+    /* On a polled store, any write can bring in other clients' removals. */
+    bool is_stable = i->is_stable && m->waits && !store_is_polled(m->config.store);
+    if (i->type == INODE_VIRTUAL || i->stays || is_stable)
         return LONG_TIMEOUT;
     return m->longest_name;
 }

@@ -31,15 +31,16 @@ void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name)
 static void store_answered(struct txn *txn, void *arg)
 {
     const struct mount *m = arg;
-    settle_release(m->settle, txn->gen);
+    settle_release(m->settle, settle_background(txn->gen));
     txn_free(txn);
 }
 
-/* What others have changed by now is work, too, until it is shown. */
+/* What others have changed by now is work, too, until it is shown. On a polled store that includes the end of
+ * moves, so it is background work. */
 static void hold_others(struct mount *m)
 {
     struct txn *txn = txn_new(TXN_CLIENT);
-    txn->gen = settle_hold_now(m->settle);
+    txn->gen = settle_hold_background_now(m->settle);
     txn->refreshes = true;
     txn->done = store_answered;
     txn->arg = m;

@@ -30,7 +30,7 @@ struct waits {
 
 static void reply(struct mount *m, const struct waiting_change *change)
 {
-    *change->gen = settle_hold_now(m->settle);
+    *change->gen = settle_hold_background_now(m->settle);
     snapshots_expire(m); /* Other processes may have read `.state` while the work was half done. */
     change->reply(change->arg);
 }
@@ -121,7 +121,7 @@ static bool hand_over(struct waits *w, const struct wait *wait)
 void waits_add(struct waits *w, const struct waiting_change *change)
 {
     struct mount *m = w->mount;
-    settle_release(m->settle, *change->gen);
+    settle_release(m->settle, settle_background(*change->gen));
     const struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_SECONDS * INT64_C(1000)};
     if (is_done(m, &wait) || !hand_over(w, &wait))
         reply(m, change);

@@ -18,7 +18,8 @@ struct waits;
 struct waiting_change {
     fuse_req_t req;
     const char *path;
-    /* The change's generation. The wait releases it, and holds a new one in its place before it calls `reply`. */
+    /* The change's generation, held as background work. The wait releases it, and holds a new one in its place before
+     * it calls `reply`. */
     gen_t *gen;
     struct requester requester;
     void (*reply)(void *arg);

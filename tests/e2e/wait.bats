@@ -2,6 +2,7 @@
 # wait_limits.bats has the waits that end early, and tests/live/waits.py the live clusters.
 # shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../lib/mount
+load ../lib/proxy
 
 ALL='{"0":[1,2,3]}'
 PLAN='{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}'
@@ -178,6 +179,40 @@ P
     is "$(replicas_on_disk t)" 2/t-0
     refused "$ENOENT" chmod 644 admin/reassign_partitions
     refused "$ENOENT" cp admin/reassign_partitions "$W/back"
+}
+
+# delete_through_kafka: runs in the background, and leaves the output in $W/out.
+delete_through_kafka() {
+    XDG_STATE_HOME=$W/state "$KAFKAFS" --wait -o write --run "kafka://$(cat .state/bootstrap)" -- \
+        sh -c 'mkdir admin/delete_topics/t && echo "left: $(ls "$0/3" | grep -c t-0)"' "$D" >"$W/out" 2>&1 3>&- &
+}
+
+@test "kafka://: in ZooKeeper mode a deletion waits for the disks, but not for a dead broker" {
+    topic t "$ALL"
+    echo paused >.state/brokers/3/deletion
+    delete_through_kafka
+    until_says ReplicaDeletionSuccessful replica_state t 0 1
+    until_says '*deletions*' sh -c 'ps -L -o comm= --ppid "$0"' $!
+    echo running >.state/brokers/3/deletion
+    wait $!
+    grep -x 'left: 0' "$W/out"
+    run -1 grep WARN "$W/out"
+    gone t
+
+    topic t "$ALL"
+    rm brokers/ids/3
+    delete_through_kafka
+    wait $!
+    grep 'the deletion finishes when the broker returns' "$W/out"
+    run -1 grep 'the change was made' "$W/out"
+}
+
+@test "kafka://: a deletion whose end the user may not ask about succeeds with a warning" {
+    topic t "$ALL"
+    H=$M start_proxy
+    echo 29 >"$P/error.CreateTopics"
+    XDG_STATE_HOME=$W/state run -0 "$KAFKAFS" --wait -o write --run "$C" -- mkdir admin/delete_topics/t
+    [[ $output == *'cannot wait for its end: '*TOPIC_AUTHORIZATION_FAILED* ]]
 }
 
 @test "without the option, a creation that meets a deletion gets a line that names --wait" {

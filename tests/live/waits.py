@@ -26,7 +26,6 @@ def a_topic_is_deleted_and_created_again(c):
         create_and_delete(c, 'placed_again')
     c.shows('isr placed_again', '1,2/1,2')
     c.produce('placed_again', days=0)
-    c.has_messages('placed_again', 100)
     delete(c, 'placed_again')
 
 

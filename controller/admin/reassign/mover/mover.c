@@ -176,7 +176,7 @@ void mover_acquire_semaphore(struct mover *m)
     }
     m->write_waits = false;
     m->semaphore = SEMAPHORE_WRITE;
-    m->gen = settle_hold_now(m->config.settle);
+    m->gen = mover_hold_now(m);
     mover_forget_ended_batch(m);
     reconciler_begin_write(&m->state, &m->write, monotonic_ms());
     pthread_mutex_unlock(&m->lock);
@@ -204,7 +204,7 @@ void mover_release_semaphore(void *mover, enum txn_fate fate)
     mover_add_own_moves_to_batch(m);
     m->semaphore = SEMAPHORE_FREE;
     wake(m, gen);
-    settle_release(m->config.settle, gen);
+    settle_release(m->config.settle, held_for_moves(m, gen));
 }
 
 struct move_write *mover_begin_write(struct mover *m, struct plan *plan)

@@ -37,7 +37,7 @@ struct mover {
 /* Unlocks the mutex, and then releases each generation that is not 0. A release may answer a reader of `.state/settled`
  * on this thread. */
 void mover_unlock_and_release(struct mover *m, gen_t one, gen_t other);
-/* Holds the current generation for `work_gen`, and returns it. */
+/* Holds the current generation for `gen` or `work_gen`, and returns it. */
 gen_t mover_hold_now(struct mover *m);
 /* These begin and end a write. The second also applies `m->write`. */
 void mover_acquire_semaphore(struct mover *m);

@@ -1,0 +1,18 @@
+#pragma once
+/*
+ * With --wait on kafka://, this holds the barrier (fs/base/settle.h) until a cluster in ZooKeeper mode has finished a
+ * deletion.
+ *
+ * Such a cluster responds to DeleteTopics, and drops the topic from Metadata, when the deletion begins. The name stays
+ * taken until the brokers have deleted their replicas, and only CreateTopics shows that. So a thread repeats a
+ * CreateTopics that cannot create anything: it has ValidateOnly, and an invalid assignment that Kafka checks after the
+ * name.
+ */
+#include "controller/admin/admin.h"
+
+/* `shared` is the mount's own struct, and is borrowed. */
+struct awaited_deletions *awaited_deletions_new(const struct admin *shared, struct settle *settle);
+/* Accepts NULL. */
+void awaited_deletions_free(struct awaited_deletions *d);
+/* The cluster has accepted the deletion of this topic. Any thread. */
+void awaited_deletions_add(struct awaited_deletions *d, const char *topic);
