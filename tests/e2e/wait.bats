@@ -209,6 +209,7 @@ delete_through_kafka() {
 
 @test "kafka://: a deletion whose end the user may not ask about succeeds with a warning" {
     topic t "$ALL"
+    cd "$W"
     H=$M start_proxy
     echo 29 >"$P/error.CreateTopics"
     XDG_STATE_HOME=$W/state run -0 "$KAFKAFS" --wait -o write --run "$C" -- mkdir admin/delete_topics/t
