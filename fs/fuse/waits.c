@@ -5,7 +5,7 @@
 #include "fs/fuse/caller.h"
 #include "fs/fuse/snapshot.h"
 
-#define LIMIT_SECONDS 10
+enum { LIMIT_MS = 10000 };
 
 /* The kernel reports only a caller's first signal, which can be a harmless one. So the thread polls for signals. */
 enum { POLL_MS = 50 };
@@ -51,9 +51,8 @@ static bool ends_early(struct mount *m, const struct wait *wait, bool closed)
         why = "a signal has ended the wait for its work. To wait for that: cat .state/settled";
     } else if (monotonic_ms() >= wait->deadline_ms) {
         settle_mark_overdue(m->settle);
-        why = "its work is not done after " G_STRINGIFY(
-                LIMIT_SECONDS) " seconds. Later changes do not wait for this "
-                               "work, or for work that is stuck behind it. To wait for all of it: cat .state/settled";
+        why = "its work is not done after 10 seconds. Later changes do not wait for this work, or for work that is "
+              "stuck behind it. To wait for all of it: cat .state/settled";
     } else {
         return false;
     }
@@ -122,7 +121,7 @@ void waits_add(struct waits *w, const struct waiting_change *change)
 {
     struct mount *m = w->mount;
     settle_release(m->settle, settle_background(*change->gen));
-    const struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_SECONDS * INT64_C(1000)};
+    const struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_MS};
     if (is_done(m, &wait) || !hand_over(w, &wait))
         reply(m, change);
 }
