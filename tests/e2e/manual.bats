@@ -30,6 +30,11 @@ start_live_cluster() {
     examples ../README.md
 }
 
+# An interactive zsh has no comments by default, so it would run what follows a semicolon.
+@test "README.md: no example has an exit, or a comment that is unsafe to paste" {
+    run -1 grep -E "^\\\$ exit|^# .*[;'|&<>\`]" "$DOCS/../README.md"
+}
+
 @test "hosted.md: the state machines, deletions, a notification and a zombie controller" {
     examples guide/hosted.md
 }
