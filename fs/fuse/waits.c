@@ -122,8 +122,12 @@ void waits_add(struct waits *w, const struct waiting_change *change)
     struct mount *m = w->mount;
     settle_release(m->settle, settle_background(*change->gen));
     const struct wait wait = {*change, settle_begin(m->settle), monotonic_ms() + LIMIT_MS};
-    if (is_done(m, &wait) || !hand_over(w, &wait))
+    if (is_done(m, &wait)) {
         reply(m, change);
+    } else if (!hand_over(w, &wait)) {
+        ends_early(m, &wait, /* closed= */ true);
+        reply(m, change);
+    }
 }
 
 int waits_new(struct mount *m, struct waits **ret)

@@ -1,21 +1,35 @@
 # --wait where the work does not end: the disk of broker 3 is frozen.
 load ../lib/mount
 
+# mount_disk DIRECTORY: an empty filesystem that can be frozen.
+mount_disk() {
+    local image=$BATS_TEST_TMPDIR/${1##*/}.ext4
+    mkdir -p "$1"
+    truncate -s 64M "$image"
+    mkfs.ext4 -q "$image"
+    mount -o loop "$image" "$1"
+    rmdir "$1/lost+found"
+}
 setup() {
     needs_loop_device
+    mount_disk "$BATS_TEST_TMPDIR/cluster"
     new_cluster
-    truncate -s 16M "$W/disk"
-    mkfs.ext4 -q "$W/disk"
-    mount -o loop "$W/disk" "$D/3"
-    rmdir "$D/3/lost+found"
+    mount_disk "$D/3"
     start_kafkafs --wait
     topic t '{"0":[1,3]}'
-    fsfreeze -f "$D/3"
-    FROZEN=yes
+    freeze "$D/3"
+}
+FROZEN=()
+freeze() {
+    fsfreeze -f "$1"
+    FROZEN+=("$1")
+}
+thaw_last() {
+    fsfreeze -u "${FROZEN[-1]}"
+    unset 'FROZEN[-1]'
 }
 thaw() {
-    [ -z "${FROZEN-}" ] || fsfreeze -u "$D/3"
-    FROZEN=
+    while [ ${#FROZEN[@]} -gt 0 ]; do thaw_last; done
 }
 teardown() {
     thaw
@@ -28,6 +42,8 @@ start_deletion() {
     WRITER=$!
     until_says ReplicaDeletionSuccessful replica_state t 0 1
 }
+# Prints the name and the state of each of the daemon's threads.
+threads() { ps -L -o comm=,state= -p "$DAEMON" | tr -s ' '; }
 early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
 
 @test "a hanging disk delays one change, and SIGCHLD does not end that wait" {
@@ -99,4 +115,17 @@ early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
     grep 'delete_topics/t: the change was made, but kafkafs is shutting down' "$W/daemon.log"
     start_kafkafs
     gone t
+}
+
+@test "a change that commits during the shutdown gets the warning too" {
+    freeze "$C"
+    delete_topic t 3>&- &
+    until_says '*store D*' threads
+    kill "$DAEMON"
+    until_says '!(*wait *)' threads
+    thaw_last
+    wait $!
+    thaw
+    daemon_ends 0
+    grep 'delete_topics/t: the change was made, but kafkafs is shutting down' "$W/daemon.log"
 }
