@@ -147,10 +147,17 @@ kafkafs_lag_unknown 3'
     [[ $output == *$'\n+kafkafs: EINVAL'* ]]
 }
 
-@test "control: without --wait, the README's example fails on a slow cluster" {
-    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so examples ../README.md demo=first
-    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait=
-    [[ $output == *$'\n-broker-3/orders-0'* ]]
+@test "the README's example has the same output on a slow cluster" {
+    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so examples ../README.md
+}
+
+@test "control: without --wait, nothing in the README's example waits for the disks" {
+    export LAG_DISK_LOCK=$W/disk.lock
+    # The disks stand still until the example has listed the replicas.
+    exec 9>"$LAG_DISK_LOCK"
+    flock 9
+    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait= 'echo running=flock -u 9; echo running'
+    grep -xF '+broker-*/orders-*' <<<"$output" || fail "$output"
 }
 
 @test "control: a script fails at its first failing command" {

@@ -4,11 +4,16 @@
  */
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <semaphore.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 /* Reads of .state/brokers queue behind the brokers' work, so a long delay there would hide the other delays. */
 static const struct {
@@ -54,4 +59,26 @@ int poll(struct pollfd *fds, nfds_t nfds, int timeout)
 
     *(void **)&real = dlsym(RTLD_NEXT, "poll");
     return late(real(fds, nfds, timeout));
+}
+
+/*
+ * The disk threads create no directory while the file $LAG_DISK_LOCK is locked. A test that must see unfinished work
+ * holds that lock, because a busy machine can delay the test for longer than any lag.
+ */
+int mkdirat(int fd, const char *path, mode_t mode)
+{
+    int (*real)(int, const char *, mode_t);
+    const char *lock_path = getenv("LAG_DISK_LOCK");
+    char name[16] = "";
+
+    prctl(PR_GET_NAME, name);
+    if (lock_path && strcmp(name, "disk") == 0) {
+        int lock = open(lock_path, O_RDONLY | O_CLOEXEC);
+
+        if (lock < 0 || TEMP_FAILURE_RETRY(flock(lock, LOCK_SH)) < 0)
+            abort();
+        close(lock);
+    }
+    *(void **)&real = dlsym(RTLD_NEXT, "mkdirat");
+    return real(fd, path, mode);
 }
