@@ -1,6 +1,7 @@
 /* The groups that share an fsync: who is waited for, and for how long. */
 #include "fs/store/local/intake.h"
 
+#include <errno.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdatomic.h>
@@ -11,6 +12,24 @@
 
 #define NEVER_US INT64_C(60000000)
 
+/* The limits of a group, as in intake.c. */
+#define GROUP_OPS 10000
+#define GROUP_BYTES (4u << 20)
+
+static atomic_int n_timed_waits, n_timeouts;
+
+int __real_sem_clockwait(sem_t *sem, clockid_t clock, const struct timespec *until);
+int __wrap_sem_clockwait(sem_t *sem, clockid_t clock, const struct timespec *until);
+
+int __wrap_sem_clockwait(sem_t *sem, clockid_t clock, const struct timespec *until)
+{
+    atomic_fetch_add(&n_timed_waits, 1);
+    int result = __real_sem_clockwait(sem, clock, until);
+    if (result < 0 && errno == ETIMEDOUT)
+        atomic_fetch_add(&n_timeouts, 1);
+    return result;
+}
+
 static int64_t now_us(void)
 {
     struct timespec t;
@@ -18,19 +37,29 @@ static int64_t now_us(void)
     return t.tv_sec * INT64_C(1000000) + t.tv_nsec / 1000;
 }
 
-static void push(struct intake *in, enum txn_origin origin)
+static void push_bytes(struct intake *in, enum txn_origin origin, size_t size)
 {
+    g_autofree char *value = g_malloc0(size);
     struct store_item *item = g_new0(struct store_item, 1);
     item->type = ITEM_TXN;
     item->txn = txn_new(origin);
-    txn_set(item->txn, "/a", bytes_new("1", 1), -1);
+    txn_set(item->txn, "/a", bytes_new(value, size), -1);
     assert_true(intake_push(in, item));
+}
+
+static void push(struct intake *in, enum txn_origin origin)
+{
+    push_bytes(in, origin, 1);
 }
 
 static size_t take(struct intake *in, size_t n_clients, int64_t linger_us)
 {
     size_t n = 0;
+    atomic_store(&n_timeouts, 0);
     struct store_item *item = intake_take(in, NEVER_US, n_clients, linger_us);
+    /* A wait that runs out returns the same group, only later. */
+    if (linger_us == NEVER_US)
+        assert_int_equal(n_timeouts, 0);
     for (struct store_item *next; item; item = next, n++) {
         next = item->next;
         txn_free(item->txn);
@@ -66,13 +95,23 @@ static void test_nobody_joins(void **state)
     intake_free(in);
 }
 
-static void test_full_group_waits_for_nobody(void **state)
+/* Whether the store waits for a client when it has `n` internal changes of this size. */
+static bool waits_with(size_t n, size_t size)
 {
     struct intake *in = intake_new();
-    for (int i = 0; i < 1000; i++)
-        push(in, TXN_INTERNAL);
-    assert_int_equal(take(in, 1, NEVER_US), 1000);
+    for (size_t i = 0; i < n; i++)
+        push_bytes(in, TXN_INTERNAL, size);
+    assert_int_equal(take(in, 1, 1), n);
     intake_free(in);
+    return n_timeouts > 0;
+}
+
+static void test_full_group_waits_for_nobody(void **state)
+{
+    assert_true(waits_with(GROUP_OPS - 1, 1));
+    assert_false(waits_with(GROUP_OPS, 1));
+    assert_true(waits_with(1, GROUP_BYTES / 2));
+    assert_false(waits_with(1, GROUP_BYTES));
 }
 
 static void *push_three(void *arg)
@@ -111,6 +150,7 @@ static void test_close_ends_the_wait(void **state)
     assert_int_equal(take(in, 2, NEVER_US), 1);
     pthread_join(thread, NULL);
     assert_null(intake_take(in, NEVER_US, 0, 0));
+    assert_int_equal(n_timeouts, 0);
     intake_free(in);
 }
 
@@ -123,16 +163,6 @@ static struct backend_ops slow_ops;
 static const struct backend_ops *quick_ops;
 static unsigned commit_us;
 static int n_commits; /* of the store thread */
-static atomic_int n_timed_waits;
-
-int __real_sem_clockwait(sem_t *sem, clockid_t clock, const struct timespec *until);
-int __wrap_sem_clockwait(sem_t *sem, clockid_t clock, const struct timespec *until);
-
-int __wrap_sem_clockwait(sem_t *sem, clockid_t clock, const struct timespec *until)
-{
-    atomic_fetch_add(&n_timed_waits, 1);
-    return __real_sem_clockwait(sem, clock, until);
-}
 
 static int slow_commit(struct backend *b, const struct record_write *writes, size_t n, const struct meta *meta)
 {
