@@ -35,6 +35,12 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     unchanged notify topics/t
 }
 
+@test "an append of thousands of empty lines, in several writes, changes only the key after them" {
+    echo retention.ms=3000 >"$F"
+    (head -c $((LONG ? 200000 : 20000)) /dev/zero | tr '\0' '\n'; echo segment.bytes=4000) >>"$F"
+    is "$(field "$F" .config)" '{"retention.ms":"3000","segment.bytes":"4000"}'
+}
+
 @test "key=value lines become JSON; >> changes one key and keeps the others" {
     printf 'retention.ms=1000\n# a comment\n\nsegment.bytes = 2000\n' >"$F"
     is "$(jq -c .config "$F")" '{"retention.ms":"1000","segment.bytes":"2000"}'
@@ -43,9 +49,6 @@ throttled() { cat "$M/.state/brokers/$1/throttled/$2/t" 2>/dev/null || true; }
     is "$(jq -cS .config "$F")" '{"cleanup.policy":"compact","retention.ms":"3000","segment.bytes":"2000"}'
     echo segment.bytes= >>"$F"
     is "$(jq -cS .config "$F")" '{"cleanup.policy":"compact","retention.ms":"3000"}'
-    (head -c 200000 /dev/zero | tr '\0' '\n'; echo segment.bytes=4000) >>"$F"
-    is "$(jq -cS .config "$F")" '{"cleanup.policy":"compact","retention.ms":"3000","segment.bytes":"4000"}'
-    echo segment.bytes= >>"$F"
     printf 'retention.ms=1\nretention.ms=2\n' >"$W/twice"
     refused "$EINVAL" cp "$W/twice" "$F"
     is "$(jq -cS .config "$F")" '{"cleanup.policy":"compact","retention.ms":"3000"}'

@@ -20,15 +20,21 @@ teardown() {
     end_cluster
 }
 
+# nap SECONDS: sleep for polling loops. Starting a process would cost more than the poll, so this reads from a silent FIFO.
+nap() {
+    local fifo=$BATS_RUN_TMPDIR/silent
+    [ -p "$fifo" ] || mkfifo "$fifo" 2>/dev/null || true # Another test may have been faster.
+    read -r -t "$1" _ <>"$fifo" || true
+}
+
 # ---- a cluster -------------------------------------------------------------------------------------------------------
 
 # new_cluster [KEY=VALUE...]: three server.properties files with these settings beside the usual ones; nothing runs yet.
 new_cluster() {
     local b
     W=$BATS_TEST_TMPDIR M=$W/mnt C=$W/cluster D=$W/logs DAEMON=
-    mkdir -p "$M" "$C" "$D"
+    mkdir -p "$M" "$C" "$D"/{1,2,3}
     for b in 1 2 3; do
-        mkdir -p "$D/$b"
         broker_file "$b" "$@" >"$C/server-$b.properties"
     done
     log_sanitizers
@@ -67,7 +73,7 @@ start_kafkafs() {
     until [ -e "$M/.state/controller/epoch" ]; do
         kill -0 "$DAEMON" 2>/dev/null || fail "kafkafs ended: $(tail -n 5 "$W/daemon.log")"
         [ $SECONDS -lt $limit ] || fail "kafkafs is not ready after 50 s: $(tail -n 5 "$W/daemon.log")"
-        sleep 0.02
+        nap 0.01
     done
     settle
 }
@@ -82,8 +88,11 @@ stop_kafkafs() {
 
 # daemon_ends STATUS: waits until the daemon has ended by itself, with this status.
 daemon_ends() {
-    local status=0
-    timeout 30 tail -s 0.01 --pid="$DAEMON" -f /dev/null || { where_it_hangs; kill -9 "$DAEMON"; fail "kafkafs does not end"; }
+    local status=0 limit=$((SECONDS + 30))
+    while kill -0 "$DAEMON" 2>/dev/null; do
+        [ $SECONDS -lt $limit ] || { where_it_hangs; kill -9 "$DAEMON"; fail "kafkafs does not end"; break; }
+        nap 0.005
+    done
     wait "$DAEMON" || status=$?
     DAEMON=
     is "$status" "$1" "exit status of kafkafs"
@@ -137,7 +146,7 @@ end_cluster() {
         fi
     fi
     # innermost first; a path holds no white space here. W is unset if the test was skipped before its setup.
-    for mounted in $(awk -v w="${BATS_TEST_TMPDIR:?}/" 'index($5, w) == 1 { print $5 }' /proc/self/mountinfo | tac); do
+    for mounted in $(awk -v w="${BATS_TEST_TMPDIR:?}/" 'index($5, w) == 1 { all = $5 " " all } END { print all }' /proc/self/mountinfo); do
         umount -l "$mounted"
     done
     if compgen -G "$W/sanitizer.*" >/dev/null; then
@@ -192,7 +201,7 @@ until_says() {
     # shellcheck disable=SC2053
     until [[ $("$@" 2>&1) == $pattern ]]; do
         [ $SECONDS -lt $limit ] || fail "$* does not say '$pattern': $("$@" 2>&1)"
-        sleep 0.05
+        nap 0.05
     done
 }
 

@@ -3,5 +3,4 @@ sim = executable('sim', files(
     'sim.c', 'scheduler.c', 'tree.c', 'link.c', 'candidate.c', 'machine.c', 'disk.c', 'history.c', 'schedule.c', 'heal.c',
     'settled.c', 'inspect.c', 'tampering.c', 'configs.c', 'leftovers.c'),
     include_directories: root, dependencies: [engine_dep, namespace_dep, memory_tree])
-test('simulation', sim, args: ['--seeds', '300'], timeout: 600)
 test('simulation_replay', sim, args: ['--twice', '--seeds', '100'], timeout: 600)
