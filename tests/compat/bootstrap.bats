@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # The released interface of kafka://, on hosted brokers behind a proxy. See README.md.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 load released

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # Scripts that use -o confirm: what is held, and what passes. See README.md.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/ensemble
 load ../lib/proxy

@@ -357,6 +357,7 @@ END
     done
 }
 
+# bats test_tags=slow
 @test ".state, metrics and events of a cluster directory" {
     busy_cluster
     refused "$EINVAL" put_line "$M/config/topics/orders" invalid
@@ -370,6 +371,7 @@ END
     check_state events.txt d
 }
 
+# bats test_tags=slow
 @test ".state, metrics and events of zk://" {
     local registration
     busy_cluster
@@ -439,6 +441,7 @@ END
 
 # ---- rule names ----
 
+# bats test_tags=slow
 @test "rules about the tree" {
     local rule count=0
     while read -r _ rule; do

@@ -148,6 +148,7 @@ END
     plans
 }
 
+# bats test_tags=slow
 @test "plans of kafka://" {
     begin_bootstrap
     plans
@@ -158,6 +159,7 @@ END
     throttle
 }
 
+# bats test_tags=slow
 @test "the throttle of kafka://" {
     begin_bootstrap
     throttle

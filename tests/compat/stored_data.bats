@@ -174,19 +174,23 @@ kafka_dump_is_cloned() {
     kraft_clone_works
 }
 
+# bats test_tags=slow
 @test "directories and clones have every node, with its data and stat fields" {
     for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone
 }
 
+# bats test_tags=slow
 @test "dumps load and mount with every node" {
     for_each dump_opens_whole cluster clone kraft-clone kafka-clone offsets-clone
 }
 
+# bats test_tags=slow
 @test "a dump of kafka:// loads and mounts with every node, and can be cloned" {
     for_each kafka_dump_opens_whole kafka
     for_each kafka_dump_is_cloned kafka
 }
 
+# bats test_tags=slow
 @test "clones of a KRaft cluster keep its dead broker, its move, its configs and its rules" {
     for_each kraft_clone_works kraft-clone kafka-clone
 }
@@ -202,14 +206,17 @@ kafka_dump_is_cloned() {
     "$KAFKAFS" --dump "$W/new-clone" | grep '^/cluster/clone .*"parsed_values":false'
 }
 
+# bats test_tags=slow
 @test "stored configs and quotas are effective, and sequence numbers continue" {
     for_each configs_are_effective
 }
 
+# bats test_tags=slow
 @test "a stored deletion is pending, then finishes down to the disk" {
     for_each deletion_finishes
 }
 
+# bats test_tags=slow
 @test "a dump loaded beside the old log dirs finishes the deletion and applies the configs" {
     for_each restored_dump_works
 }

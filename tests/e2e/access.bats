@@ -136,6 +136,7 @@ passwords() {
     run -1 grep hunter2 .state/{errors,events} "$W/daemon.log"
 }
 
+# bats test_tags=slow
 @test "kafka:// takes ACL lines and passwords, with undo" {
     begin_bootstrap -o write,refresh=0
     acl_lines

@@ -1,4 +1,5 @@
 # Backups as people have them: chroots, layouts, missing logs, archives and limits. docs/reference/backups.md has the rules.
+# bats file_tags=slow
 load ../lib/mount
 
 SAVED=$BATS_TEST_DIRNAME/../saved

@@ -46,6 +46,7 @@ warns_once_with_a_command_that_works() {
     warns_once_with_a_command_that_works
 }
 
+# bats test_tags=slow
 @test "the warning comes by itself, and not for mkdir -p or a raw mount" {
     mount_with
     mkdir -p brokers/topics/whole/partitions/0

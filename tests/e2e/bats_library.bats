@@ -1,4 +1,5 @@
 # The bats library, used by test files that run in a bats of their own.
+# bats file_tags=slow
 load ../lib/mount
 
 setup() {

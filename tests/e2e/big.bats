@@ -1,4 +1,5 @@
 # Many entries, many processes at once.
+# bats file_tags=slow
 BATS_TEST_TIMEOUT=$((${BATS_TEST_TIMEOUT:-60} * 3))
 load ../lib/mount
 

@@ -37,6 +37,7 @@ agrees_with_mount() {
     [ $count -gt 40 ]
 }
 
+# bats test_tags=slow
 @test "each path of kafka:// is what a mount shows, with a broker down and a move running" {
     other 'echo paused >.state/brokers/2/replication; rm brokers/ids/3
         echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":1,\"replicas\":[1,2]}]}" >admin/reassign_partitions'
@@ -45,6 +46,7 @@ agrees_with_mount() {
     is "$(show .state/topics/orders/1/adding .state/partitions/under_min_isr)" $'2\norders-1'
 }
 
+# bats test_tags=slow
 @test "so is each path of a dump" {
     "$KAFKAFS" --dump "$C" >"$W/dump"
     C=$W/dump
@@ -97,6 +99,7 @@ agrees_with_mount() {
     C=kafka://127.0.0.1:$(reserve_ports 1) refused 'Connection refused' show .state/partitions/unavailable
 }
 
+# bats test_tags=slow
 @test "long files and listings are whole, and an output that fails is an error" {
     other 'mkdir -p brokers/topics/big && echo "{\"partitions\":3000,\"replication_factor\":3}" >brokers/topics/wide'
     is "$(show brokers/topics/wide/partitions | sort -n | xargs)" "$(seq 0 2999 | xargs)"

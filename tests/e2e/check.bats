@@ -171,6 +171,7 @@ try_all_repairs() {
     return $status
 }
 
+# bats test_tags=slow
 @test "every repair works in a guarded mount, with the option that it names" {
     run try_all_repairs
     [ "$status" = 0 ] || fail "$(grep -v ^repaired <<<"$output")"

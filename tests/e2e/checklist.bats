@@ -1,4 +1,5 @@
 # The rest of the security checklist (tests/security.md): what security.bats, names.bats, users.bats and others leave.
+# bats file_tags=slow
 load ../lib/mount
 
 setup() {
@@ -7,7 +8,7 @@ setup() {
     "S3"* | "S23"* | "S30"*) ;;
     "S11"*) sed -i '$a log.segment.delete.delay.ms=60000' "$C"/server-*.properties && start_kafkafs ;;
     "S12"*) start_kafkafs -o raw ;;
-    "S18"*) start_kafkafs -o allow_other ;;
+    "S18"*) needs_root 'act as another user'; start_kafkafs -o allow_other ;;
     *) start_kafkafs ;;
     esac
 }

@@ -1,4 +1,5 @@
 # client.id of --command-config, as tests/lib/kafka_proxy.py receives it.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 

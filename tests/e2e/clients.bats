@@ -215,6 +215,7 @@ error, message = alter("1", "num.io.threads", "80")
 assert error == 42 and "at most double" in message, message'
 }
 
+# bats test_tags=slow
 @test "the offsets of a log that holds messages are its own" {
     start_kafkafs
     topic t '{"0":[1],"1":[1]}'

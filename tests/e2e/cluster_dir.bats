@@ -25,6 +25,7 @@ everything() {
     find "$@" -printf '%p %s %T@ %C@\n' | sort
 }
 
+# bats test_tags=slow
 @test "a directory of Kafka's or ZooKeeper's is never made into a cluster" {
     mounted "$C"
     topic t '{"0":[1]}'

@@ -51,7 +51,7 @@ completed_in_zsh() {
     PATH=$(dirname "$KAFKAFS"):$PATH timeout 50 zsh -f -c '
         zmodload zsh/zpty
         zpty shell "TERM=dumb zsh -f -i"
-        zpty -w shell "fpath=($1 \$fpath); autoload -Uz compinit; compinit -u -D; bindkey -e"
+        zpty -w shell "fpath=($1 \$fpath); autoload -Uz compinit; compinit -u -d $1.dump; bindkey -e"
         for line in "${@:2}"; do # Tab; then the line is printed, not run
             zpty -n -w shell $line$'"'\t\C-Aprint -r -- \"<\C-E>\"\n'"'
         done
@@ -60,6 +60,7 @@ completed_in_zsh() {
         tr -d '\r' | sed -n 's/^<\(.*\)>$/\1/p' | tail -n 1
 }
 
+# bats test_tags=slow
 @test "every option is in the help, from which the shells complete it, and in the manual" {
     local program=$BATS_TEST_DIRNAME/../../controller/program option
     options=$(sed -nE 's/^ *\{"([a-z-]+)", [a-z]+_argument, .*/--\1/p; s/^ *\{"([a-z_]+=?)", (offsetof|set_|GUARD_).*/-o \1/p' \
@@ -81,6 +82,7 @@ completed_in_zsh() {
     is "$(completed_in_bash "kafkafs clus")" ""
 }
 
+# bats test_tags=slow
 @test "zsh does too, and knows .state in a mount" {
     is "$(completed_in_zsh "kafkafs --che")" "kafkafs --check"
     is "$(completed_in_zsh "kafkafs --in")" "kafkafs --interactive"
@@ -121,6 +123,7 @@ kafkafs zk://zk1:2181,zk2:2181/kafka"
 }
 
 @test "options of mount(8) and FUSE" {
+    needs_root 'use allow_other'
     for o in defaults,relatime,lazytime,nodiratime,nofail,_netdev noatime,sync,allow_other,auto_unmount; do
         "$KAFKAFS" -o $o "$C" "$M" 3>&- 4>&-
         umount "$M"
@@ -159,6 +162,7 @@ kafkafs zk://zk1:2181,zk2:2181/kafka"
 }
 
 @test "a user who may not open /dev/fuse is told that, and not to install fuse3" {
+    needs_mount_namespace
     # shellcheck disable=SC2016 # the inner shell expands it
     run ! unshare -m --propagation private bash -ec 'exec 5<"$0"; mount -t tmpfs none /tmp; cd /tmp
         install /dev/fd/5 kafkafs; mknod -m 600 fuse c 10 229; mount --bind fuse /dev/fuse; install -d -o nobody mnt

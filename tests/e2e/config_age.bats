@@ -118,6 +118,8 @@ assert size == len(data) and sys.argv[1].encode() in data, (size, data)' $key
     refused "$EACCES" cat config/topics/orders
     rm "$P/error.DescribeConfigs"
     outlast_interval
+    # The file has mode 000 now, so the kernel refuses an ordinary user until the next poll.
+    [ "$EUID" = 0 ] || until_says '-r*' stat -c %A config/topics/orders
     grep 900000 config/topics/orders
     other 'mkdir admin/delete_topics/orders'
     outlast_interval

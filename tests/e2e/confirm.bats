@@ -140,8 +140,10 @@ call("mkdir", "admin/delete_topics/u")'
     : >.state/confirm
     touch .state/confirm
     refused '' eval 'echo $ID >.state/held/$ID'
-    refused "$EPERM" rm .state/confirm
-    refused "$EPERM" rmdir .state/held
+    # An ordinary user is already stopped by the mode of .state.
+    if [ "$EUID" = 0 ]; then error=$EPERM; else error=$EACCES; fi
+    refused "$error" rm .state/confirm
+    refused "$error" rmdir .state/held
     holds "$ID"
     rm ".state/held/$ID"
     refused "$ENOENT" confirm "$ID"
@@ -252,6 +254,7 @@ assert gone["ErrorCode"] == 0, gone' "$(field brokers/ids/1 .port)"
 }
 
 @test "only a user who may write can confirm or discard, and the record names both" {
+    needs_root 'act as another user'
     local secret
     member() { setpriv --reuid=1001 --regid=tty --clear-groups bash -c "$1"; }
     stranger() { setpriv --reuid=1002 --regid=1002 --clear-groups bash -c "$1"; }

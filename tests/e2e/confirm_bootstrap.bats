@@ -1,5 +1,6 @@
 # -o confirm on kafka://, through a proxy in front of hosted brokers, as in bootstrap.bats. Their topics are empty.
 # shellcheck disable=SC2016 # held evaluates its script
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 load ../lib/held

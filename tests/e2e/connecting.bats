@@ -1,4 +1,5 @@
 # Slow brokers, and values of the properties file that are not understood. H is a hosted cluster behind the proxy.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 

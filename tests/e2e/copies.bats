@@ -1,4 +1,5 @@
 # Trees that are copied into the mount, while the controller works on them: cp, tar, rsync, shutil.copytree.
+# bats file_tags=slow
 load ../lib/mount
 
 T() { echo "$M/brokers/topics/$1"; }

@@ -45,6 +45,7 @@ waits() { # waits TOPIC: the deletion is halted, and says why
 }
 
 @test "something is mounted in the way: it waits, also when asked again, and ends after the repair" {
+    needs_root 'mount a disk'
     topic t '{"0":[1,2]}'
     settle
     mount -t tmpfs -o size=1m none "$D/2/t-0"
@@ -64,6 +65,7 @@ waits() { # waits TOPIC: the deletion is halted, and says why
 }
 
 @test "what it waits for is true and says what to do, also of a controller that has just been elected" {
+    needs_root 'mount a disk'
     topic t '{"0":[1,3],"1":[1,2]}'
     topic u '{"0":[2,1]}'
     settle

@@ -9,7 +9,7 @@ setup() {
     new_cluster
     case $BATS_TEST_DESCRIPTION in
     *"two log dirs"*) two_dirs ;;
-    *"own disk"*) mount -t tmpfs -o size=8m none "$D/2" ;;
+    *"own disk"*) needs_root 'mount a disk'; mount -t tmpfs -o size=8m none "$D/2" ;;
     *"own ext4"*)
         needs_loop_device
         truncate -s 16M "$W/image"

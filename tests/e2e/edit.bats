@@ -59,11 +59,12 @@ setup() {
     is "$(cat "$M/kept")" kept
 }
 
+# bats test_tags=slow
 @test "a directory takes the private files in it along, and their memory" {
     for i in {1..40}; do
         mkdir "$M/d"
         f=$(mktemp "$M/d/tmp.XXXXXX")
-        head -c 10000000 /dev/zero >"$f"
+        dd if=/dev/zero bs=1000000 count=10 status=none >"$f"
         rm -r "$M/d"
         [ ! -e "$f" ]
     done

@@ -159,6 +159,7 @@ events() {
     [[ $(cat "$(S source)") == "migrating, connected "* ]]
 }
 
+# bats test_tags=slow
 @test "-o write: while the ensemble is away a change waits, then fails" {
     short_sessions
     mount_ensemble -o write
@@ -189,6 +190,7 @@ events() {
     is "$(cat "$M/controller_epoch")" 7
 }
 
+# bats test_tags=slow
 @test "the ensemble stays away: errors after the session's timeout, then all is back" {
     short_sessions
     mount_ensemble
@@ -266,6 +268,7 @@ events() {
     until_says "connected $Z since *Z" cat "$(S source)"
 }
 
+# bats test_tags=slow
 @test "a start that fails says why in one line" {
     refused "Connection refused" "$KAFKAFS" zk://127.0.0.1:1 "$M"
     refused "/kafka does not exist" "$KAFKAFS" "zk://$Z/kafka" "$M"

@@ -30,12 +30,14 @@ disks() { awk '$2 != "-" { print $1 }' "$M/.state/tables/disks" | uniq | xargs; 
     is "$(disks)" "1 2 3"
 }
 
+# bats test_tags=slow
 @test "a server that hangs up when it is asked for its id is believed" {
     touch "$P/hangup.DescribeConfigs"
     start_kafkafs
     is "$(ls "$M/brokers/topics") $(disks)" "t 1 2 3"
 }
 
+# bats test_tags=slow
 @test "a broker that lists no topics yet does not empty the tree" {
     start_kafkafs
     echo "$FIRST" >"$P/empty.Metadata"

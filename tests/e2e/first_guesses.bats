@@ -47,17 +47,20 @@ try_all() {
 
 # ---- refusals --------------------------------------------------------------------------------------------------------
 
+# bats test_tags=slow
 @test "each kind of refusal has a line, on each row of .state: hosted" {
     try_all "$TABLE"
     is "$output" $'absent last\nabsent tables/quorum\nabsent views/quorum'
 }
 
+# bats test_tags=slow
 @test "each kind of refusal has a line, on each row of .state: kafka://" {
     on_kafka confirm=all
     try_all "$TABLE"
     is "$output" $'absent tables/quorum\nabsent views/quorum\nabsent brokers/B/replication\nabsent brokers/B/deletion'
 }
 
+# bats test_tags=slow
 @test "control: a row that is not tried, and a refusal without a line, are found" {
     sed 's/^    {"metrics"/    {"new\/X", "a row", .read = NULL},\n&/' "$TABLE" >"$W/table.c"
     try_all "$W/table.c" user.zk.version # cp -a copies this attribute, so it has no line
@@ -152,6 +155,7 @@ warned() { sed -n 's|.* WARN /brokers/topics/\([^:]*\): nothing was created.*|\1
     [ -e "$H/brokers/topics/half/partitions/0/state" ]
 }
 
+# bats test_tags=slow
 @test "the warning comes by itself, but not after a creation that is held" {
     on_kafka confirm=all
     says 'held as' mkdir -p brokers/topics/held/partitions/0

@@ -1,5 +1,6 @@
 # What the kernel keeps of a kafka:// mount so that globs are cheap, and that none of it outlasts a change. H is the
 # hosted cluster behind the mount.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 

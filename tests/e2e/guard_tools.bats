@@ -40,6 +40,7 @@ stopped() {
 
 # ---- recursive removal ----
 
+# bats test_tags=slow
 @test "a recursive removal of the mount or of its parent changes nothing" {
     start guard
     git init -q "$W/work"
@@ -133,7 +134,9 @@ old_backup() {
     settle
 }
 
+# bats test_tags=slow
 @test "a restored copy starts no deletion" {
+    needs_root 'act as another user'
     old_backup guard
     is "$(stat -c %a backup/admin/delete_topics/* | xargs)" "555 444"
     tar cf backup.tar -C backup .
@@ -161,6 +164,7 @@ old_backup() {
 }
 
 @test "control: without the guard a restored copy deletes topics" {
+    needs_root 'act as another user'
     old_backup noguard
     # cp looks at each marker after making it, so the deletion must not remove it yet.
     echo paused >mnt/.state/brokers/1/deletion

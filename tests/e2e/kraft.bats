@@ -43,6 +43,7 @@ append() { # BYTES OF FROM: as a controller writes
     diff -r -x records.txt "$LOGS/4.4" "$C"
 }
 
+# bats test_tags=slow
 @test "what a controller writes shows at once, and is said in words" {
     whole=$LOGS/4.4/00000000000000000000.log
     rm "$C"/*
@@ -111,6 +112,7 @@ append() { # BYTES OF FROM: as a controller writes
 }
 
 @test "snapshots belong to Kafka's user: who may read the log alone is told the right, if he needs them" {
+    needs_root 'act as another user'
     local dir=$C
     while [ "$dir" != / ]; do
         chmod o+x "$dir"

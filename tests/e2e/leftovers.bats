@@ -90,6 +90,7 @@ unmounted() {
     run -1 grep leftover "$W/reports"
 }
 
+# bats test_tags=slow
 @test "a disk that hangs is not checked, and delays one read" {
     needs_ptrace
     remove_by_hand t

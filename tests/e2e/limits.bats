@@ -37,6 +37,7 @@ works() {
     refused "$EINVAL" put_line "$M/config/topics/t" "$(printf '[%.0s' {1..5000})$(printf ']%.0s' {1..5000})"
 }
 
+# bats test_tags=slow
 @test "S23: files may not grow over 8 MiB: the change is refused, the rest goes on" {
     limited "-f 8192"
     start_kafkafs
@@ -52,6 +53,7 @@ works() {
 }
 
 @test "no room for the store: ENOSPC, everything stays usable, and goes on when there is room" {
+    needs_root 'mount a disk'
     mkdir "$W/disk"
     mount -t tmpfs -o size=3m none "$W/disk"
     mv "$C"/*.properties "$W/disk"
@@ -88,7 +90,9 @@ full_store() {
     refused 'No space left' mkdir "$M/app/more"
 }
 
+# bats test_tags=slow
 @test "no room for the store: topics can be deleted, whichever way, also after a remount" {
+    needs_root 'mount a disk'
     full_store 3 a b c d e
     mkdir "$M/admin/delete_topics/a"
     settle
@@ -110,6 +114,7 @@ full_store() {
 }
 
 @test "a store on a read-only disk: one line, or a mount that reads" {
+    needs_root 'mount a disk'
     start_kafkafs
     topic t '{"0":[1]}'
     settle

@@ -74,6 +74,7 @@ END
 }
 
 @test "a replica that cannot be removed is not reported as deleted and blocks no other topic" {
+    needs_root 'mount a disk'
     mount -t tmpfs -o size=1m none "$D/2/t-0"
     delete_topic t
     settle

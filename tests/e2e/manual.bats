@@ -76,6 +76,7 @@ start_live_cluster() {
     examples reference/check.md
 }
 
+# bats test_tags=slow
 @test "metrics.md: the lag of all groups, and what is unknown" {
     export_lag() { examples reference/metrics.md "/mnt/prod=$1" "/var/lib/prometheus/node-exporter=$PWD" && grep -v '^#' kafka_lag.prom; }
     start_kafkafs --wait
@@ -166,6 +167,7 @@ kafkafs_lag_unknown 3'
     [[ $output != *'mv: '* ]]
 }
 
+# bats test_tags=slow
 @test "commands.md: each command of the tables has an effect" {
     versions() { getfattr -R -d -m 'user.zk.[mp]zxid' .; }
     start_kafkafs --wait -o guard

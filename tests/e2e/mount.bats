@@ -101,6 +101,7 @@ load ../lib/mount
 }
 
 @test "mount -t fuse.kafkafs, as an fstab line would" {
+    needs_root 'use mount(8)'
     stop_kafkafs
     [ ! -e /usr/local/bin/kafkafs ] || skip "a kafkafs is installed here"
     ln -s "$KAFKAFS" /usr/local/bin/kafkafs
@@ -126,6 +127,7 @@ load ../lib/mount
 }
 
 @test "no process of a mount keeps the directory busy in which it was started" {
+    needs_root 'mount a disk'
     mkdir "$W/second" "$W/place"
     mount -t tmpfs tmpfs "$W/place"
     env -C "$W/place" "$KAFKAFS" "kafka://$(cat "$M/.state/bootstrap")" "$W/second"

@@ -1,6 +1,7 @@
 # Logins with OAuth's client credentials. E is the directory of tests/lib/token_endpoint.py, and URL its address.
 # The requests that are expected here are those of Kafka's clients 3.9.1 and 4.4.0 and of librdkafka 2.16.
 # Strimzi's follow its source.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/proxy
 

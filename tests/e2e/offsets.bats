@@ -160,6 +160,7 @@ END
 }
 
 @test "no recursive removal deletes a group, whoever runs it" {
+    needs_root 'act as another user'
     local as command
     chmod -R o+x "$W"
     begin -o allow_other,umask=000

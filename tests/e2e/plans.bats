@@ -99,6 +99,7 @@ host() {
     done
 }
 
+# bats test_tags=slow
 @test "kafka:// reads the cluster anew, and needs to know that no topic is hidden" {
     host
     start_proxy

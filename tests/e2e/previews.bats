@@ -70,6 +70,7 @@ foretold_everywhere() {
     foretold 'mkdir brokers/topics/__transaction_state/partitions/1'
 }
 
+# bats test_tags=slow
 @test "a held line has each warning of its write on a hosted cluster" {
     remount -o confirm=all
     foretold_everywhere
@@ -83,6 +84,7 @@ foretold_everywhere() {
     foretold 'plan nothing 0 1 >admin/preferred_replica_election'
 }
 
+# bats test_tags=slow
 @test "a held line has each warning of its write on kafka://" {
     through_brokers -o confirm=all
     foretold_everywhere

@@ -1,5 +1,6 @@
 # The lines of .state/errors on the terminal of the command that has caused them, and the progress of .state/settled.
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/run
 load ../lib/terminal
@@ -74,6 +75,7 @@ in_shell() {
 }
 
 @test "one command shows the same refusal once, and at most ten different ones" {
+    needs_root 'get past the modes in .state'
     visit
     finish 'rm .state/brokers/1/{state,replication,deletion}'
     is "$(logged 'cannot be removed') $(shown)" '3 1'
@@ -113,6 +115,7 @@ for value in "soon", "later", "later":
 }
 
 @test "with allow_other, a user's line goes only to a terminal of that user" {
+    needs_root 'act as another user'
     remount -o allow_other,umask=0
     visit
     as_nobody() {

@@ -91,6 +91,7 @@ HB() { echo "$H/.state/brokers/$1"; }
     is "$(ls "$(B 1/offline_log_dirs)" 2>&1)" ""
 }
 
+# bats test_tags=slow
 @test "a broker that is gone, one that hangs, and one that comes back" {
     start_kafkafs -o write
     M=$H kill_broker 2

@@ -120,6 +120,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     is_tidy
 }
 
+# bats test_tags=slow
 @test "a command that ignores SIGTERM does not keep the mount" {
     start_waiting ro 'trap "" TERM'
     kill "$PID"

@@ -1,5 +1,6 @@
 # What --run leaves of an unfinished plan, and what the next shell learns. Broker 3 of the hosted cluster is paused.
 # shellcheck disable=SC2016 # --run and the shell in the terminal expand their commands.
+# bats file_tags=slow
 load ../lib/mount
 load ../lib/moves
 load ../lib/run

@@ -42,6 +42,7 @@ precious() { is "$(cat "$W/outside/f")" precious; }
 }
 
 @test "S6: a mount inside a replica directory is not crossed" {
+    needs_root 'mount a disk'
     mkdir "$D/1/t-0/inner"
     mount --bind "$W/outside" "$D/1/t-0/inner"
     delete_topic t
@@ -52,6 +53,7 @@ precious() { is "$(cat "$W/outside/f")" precious; }
 }
 
 @test "S9: links, sockets, pipes and devices in a replica directory are removed as names" {
+    needs_root 'create a device'
     ln "$W/outside/f" "$D/1/t-0/hard"
     mkfifo "$D/1/t-0/pipe"
     mknod "$D/1/t-0/null" c 1 3
@@ -73,6 +75,7 @@ precious() { is "$(cat "$W/outside/f")" precious; }
 }
 
 @test "S20: a store that is a link, or belongs to another user, is not opened" {
+    needs_root 'act as another user'
     stop_kafkafs
     mv "$C/metadata" "$W/store"
     ln -s "$W/store" "$C/metadata"

@@ -111,6 +111,7 @@ S() { echo "$M/.state/$1"; }
     run -1 grep -vE '^(#.*|[a-zA-Z_:][a-zA-Z0-9_:]*(\{[^}]*\})? [-+0-9.eInfNa]+)$' "$(S metrics)"
 }
 
+# bats test_tags=slow
 @test "promtool accepts the metrics" {
     command -v promtool || skip "no promtool"
     topic t '{"0":[1],"1":[2]}'

@@ -3,6 +3,7 @@ load ../lib/mount
 
 replicate() { echo "$1" >"$M/.state/brokers/2/replication"; }
 
+# bats test_tags=slow
 @test "stat gives the size of every file and link in .state" {
     topic t '{"0":[1,2,3]}'
     settle
@@ -39,6 +40,7 @@ replicate() { echo "$1" >"$M/.state/brokers/2/replication"; }
     rsync -a controller/ "$W/saved"
     kill_broker 1
     rsync -a controller/ "$W/saved"
+    chmod u+w "$W/saved" # Otherwise only root could remove the copy.
     is "$(cat "$W/saved/epoch")" 2
 }
 
@@ -54,6 +56,7 @@ replicate() { echo "$1" >"$M/.state/brokers/2/replication"; }
     exec 7<&- 8<&-
 }
 
+# bats test_tags=slow
 @test "concurrent readers of a changing file each get one whole value and its size" {
     cat >"$W/readers.py" <<'PY'
 import os, sys

@@ -164,6 +164,7 @@ is_healthy() {
     fits_screen
 }
 
+# bats test_tags=slow
 @test "on kafka://, a check that cannot be made is unknown, and the cluster is then not healthy" {
     bootstrap
     is_healthy
@@ -184,6 +185,7 @@ is_healthy() {
     is "$(grep -c LogDirs "$P/requests") $(grep -c 'Offset\|Group' "$P/requests")" '3 0'
 }
 
+# bats test_tags=slow
 @test "on kafka://, it shows a dead broker before the next poll, and says so if no broker responds" {
     bootstrap
     other 'rm brokers/ids/3'
@@ -199,6 +201,7 @@ is_healthy() {
     [[ $TEXT != *'no topics'* ]]
 }
 
+# bats test_tags=slow
 @test "on zk://, the files can be read during an outage, and say that" {
     start_ensemble
     zk create /brokers/topics/t '{"version":1,"partitions":{"0":[1]}}'
@@ -243,6 +246,7 @@ topic_and_group() {
     shows topics/orders/status '^MESSAGES unknown: .*no leader' '^ 0 none .* unknown unknown unknown no leader$'
     shows groups/billing/status 'lag unknown$' '^UNKNOWN the lag: .' '^orders 1 1,500 unknown unknown none$'
 }
+# bats test_tags=slow
 @test "kafka://: the same, without waiting for a poll" {
     bootstrap
     topic_and_group

@@ -156,6 +156,7 @@ steps() { sed -n "s/^then echo '\?$1=\([0-9]*\).*/\1/p" .state/undo | sed 's/^$/
     is "$(config topics/t)" '{"segment.ms":"5"}'
 }
 
+# bats test_tags=slow
 @test "a throttle is removed only after the move back has ended, in either order of the changes" {
     local order pid
     throttle() { echo 'leader.replication.throttled.replicas=*' >>config/topics/t; }

@@ -24,7 +24,7 @@ undo_without() {
 }
 # undo_cannot_read FILE: the script must fail, change nothing, and not even try to write the file.
 undo_cannot_read() {
-    cp .state/undo "$W/undo"
+    cat .state/undo >"$W/undo"
     unchanged run -1 failing %file EIO "$1" dash -eu "$W/undo"
     diff "$W/undo" .state/undo
     run -1 grep O_WRONLY "$W/trace"

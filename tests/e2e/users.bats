@@ -4,6 +4,7 @@ load ../lib/mount
 nobody() { runuser -u nobody -- "$@"; }
 setup() {
     new_cluster
+    [ "$EUID" = 0 ] || return 0
     # the way to the mount point must not be what refuses
     local dir=$W
     while [ "$dir" != / ] && [ ! -k "$dir" ]; do
@@ -13,12 +14,14 @@ setup() {
 }
 
 @test "S17: without allow_other another user is refused" {
+    needs_root 'act as another user'
     start_kafkafs
     refused "$EACCES" nobody ls "$M"
     refused "$EACCES" nobody cat "$M/controller"
 }
 
 @test "S17: with allow_other the modes are obeyed; secrets are the owner's" {
+    needs_root 'act as another user'
     start_kafkafs -o allow_other
     nobody ls "$M/brokers/topics"
     is "$(nobody cat "$M/controller_epoch")" 1
@@ -39,6 +42,7 @@ setup() {
 }
 
 @test "uid=, gid=, umask=: another user owns the files, a group writes; secrets are the owner's" {
+    needs_root 'act as another user'
     start_kafkafs -o allow_other,uid=nobody,gid=tty,umask=007
     is "$(stat -c '%U:%G %a' "$M/brokers" "$M/controller" "$M/.state/brokers/1/state" | xargs)" \
         "nobody:tty 770 nobody:tty 660 nobody:tty 660"
@@ -63,6 +67,7 @@ setup() {
 }
 
 @test "an ordinary user mounts a cluster of his own" {
+    needs_root 'act as another user'
     needs_fusermount_for_users
     chown -R nobody "$C" "$D" "$M" "$W"
     nobody test -w /dev/fuse || skip "/dev/fuse is not for ordinary users here"

@@ -92,6 +92,7 @@ P
 }
 
 @test "a touch that lets a deletion end succeeds, although the marker is gone" {
+    needs_root 'mount a disk'
     topic t '{"0":[1]}'
     mkdir "$D/1/t-0/in"
     mount -t tmpfs none "$D/1/t-0/in"

@@ -46,6 +46,7 @@ start_deletion() {
 threads() { ps -L -o comm=,state= -p "$DAEMON" | tr -s ' '; }
 early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
 
+# bats test_tags=slow
 @test "a hanging disk delays one change, and SIGCHLD does not end that wait" {
     start_deletion
     kill -CHLD "$WRITER"

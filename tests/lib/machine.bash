@@ -2,13 +2,20 @@
 # Each function skips the test if the machine lacks a feature, as a chroot or a container can. None of them runs kafkafs,
 # so a fault in kafkafs cannot turn into a skipped test.
 
+# needs_root PURPOSE
+needs_root() {
+    [ "$EUID" = 0 ] || skip "needs root to $1"
+}
 needs_mount_namespace() {
+    needs_root 'create a mount namespace'
     unshare -m true || skip 'cannot create a mount namespace; in a chroot, / must be a mount point'
 }
 needs_network_namespace() {
+    needs_root 'create a network namespace'
     unshare -n true || skip 'cannot create a network namespace'
 }
 needs_loop_device() {
+    needs_root 'mount a disk image'
     [ -b "$(losetup -f)" ] || skip 'this machine has no free loop device'
 }
 needs_ptrace() {
