@@ -17,16 +17,3 @@ echo retention.ms=60000 >> config/topics/payments
 echo '{"version":2,"entity_path":"topics/payments"}' > config/changes/config_change_
 grep ^retention.ms .state/brokers/1/config/topics/payments
 exit
-# Mount the same cluster at mnt, and kill broker 3. A deletion now waits for it, and the status says so.
-mkdir mnt; kafkafs --wait demo mnt
-rm mnt/brokers/ids/3
-mkdir mnt/admin/delete_topics/payments
-cat mnt/.state/status
-# Check the metadata for problems.
-umount mnt
-kafkafs --check demo
-# Rehearse on a clone: what happens when broker 3 returns?
-kafkafs --clone demo rehearsal
-kafkafs --wait -o guard rehearsal mnt
-touch mnt/brokers/ids/3
-grep -o "topic payments deletion.*" mnt/.state/events

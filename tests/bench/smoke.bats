@@ -1,4 +1,4 @@
-# Every benchmark runs to its end at a tiny size, those on real Kafka only with --long. No test here depends on a measured time.
+# Every benchmark runs to its end at a tiny size, those on real Kafka only in the extended stage. No test here depends on a measured time.
 bats_require_minimum_version 1.5.0
 
 setup() {
@@ -22,7 +22,7 @@ skip_like() {
 @test "every benchmark of tests/bench/run gives figures" {
     local names
     mapfile -t names < <(sed -n '/bench_bootstrap_real/d; s/^def bench_\(.*\)():$/\1/p' "$BATS_TEST_DIRNAME/run")
-    [ "${LONG:-}" != 1 ] || names+=(bootstrap_real{,_writes,_waiting,_fresh,_far,_far_configs,_pacing})
+    [ "${EXTENDED-}" != 1 ] || names=(bootstrap_real{,_writes,_waiting,_fresh,_far,_far_configs,_pacing})
     run bench run --smoke "${names[@]}"
     # The many figures would hide the line of a benchmark that failed.
     grep -B 5 -A 5 FAILED <<<"$output" || echo "$output"

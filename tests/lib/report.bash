@@ -32,15 +32,16 @@ check() {
     return 1
 }
 
-# skipped LABEL REASON: a test that cannot run here.
+# skipped LABEL REASON [COUNT]: a test that cannot run here, or so many of them.
 skipped() {
-    count 0 0 1
-    SKIPS+=("$1: $2")
+    local n
+    count 0 0 "${3:-1}"
+    for ((n = 0; n < ${3:-1}; n++)); do SKIPS+=("$1: $2"); done
 }
 
 # stage NAME FUNCTION [ARG...]: runs a stage and prints its sums and its time.
 stage() {
-    local name=$1 started=$SECONDS
+    local name=$1 STAGE=$1 started=$SECONDS
     shift
     STAGE_PASSED=0 STAGE_FAILED=0 STAGE_SKIPPED=0
     echo "== $name"
@@ -142,6 +143,7 @@ summary() {
         printf '%s\n' "${SKIPS[@]}" | sort | uniq -c
     fi
     [ -z "$NOT_RUN" ] || echo "== $NOT_RUN"
+    [ -z "${MOUNT_FAULTS-}" ] || printf '%s\n' "== NO MOUNT WAS TESTED, because you cannot mount here:" "$MOUNT_FAULTS"
     echo "== total ($SECONDS s)"
     echo "$PASSED passed, $FAILED failed, $SKIPPED skipped"
     [ "$FAILED" = 0 ] && [ "$PASSED" != 0 ]

@@ -1,29 +1,30 @@
 # The stages of tests/run; sourced by it. Each runs its tests and counts them (report.bash).
-# style is last, because the linters run in the background until then.
 DEFAULT_STAGES=(unit simulation e2e compat golden example style)
 # The first ones mostly wait for Kafka, which leaves CPU time for the background work of the last ones.
-REMAINING_STAGES=(live clusters java bench faults asan tsan fuzz package tidy)
-MANUAL_STAGES=(fresh lag)
+REMAINING_STAGES=(live clusters java slow bench faults asan tsan fuzz package clang arm64 lint tidy)
+MANUAL_STAGES=(extended fresh lag)
 QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
-   live, clusters, java   real Kafka and ZooKeeper: three Kafka versions, logins, outages, the differential test
+   slow                   the slowest tests of the stages above
+   live, clusters, java   real Kafka and ZooKeeper: five Kafka versions, logins, outages, the differential test
    faults                 kill -9, failing system calls and disks, power cuts, corruption; planted mistakes
    asan, tsan, fuzz       sanitizers and fuzzers
    bench, package         each benchmark at a tiny size; the Debian package and the static file
-   tidy                   static analysis with clang-tidy'
+   clang, arm64           another compiler and another architecture
+   lint, tidy             linters, and static analysis with clang-tidy'
+# Which tests the stages unit, e2e, compat and style run: `fast`, `slow` or `any`.
+DEFAULT_SPEED=any
 
 # These files start first, so that none of them runs alone at the end of its stage.
-SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble)
+SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data)
 # files of end-to-end tests that also run with a daemon built with sanitizers
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
 TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
-# These slow files run under a sanitizer only with --long, to keep .ci/run within its time.
-ASAN_LONG_E2E=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run)
-TSAN_LONG_E2E=(bootstrap throttle_shared run detours)
-# those that run with the static file, with it on an old kernel, and with the oldest libraries
-STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
-OLD_KERNEL_E2E=(mount security run run_machines)
-OLD_LIBRARIES_E2E=(writing values files mount run run_machines)
+ASAN_E2E+=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run)
+TSAN_E2E+=(bootstrap throttle_shared run detours)
+
+# shellcheck source=tests/lib/packaging_stages.bash
+. "${BASH_SOURCE[0]%/*}/packaging_stages.bash"
 
 # scaled SHORT LONG: the one for this run.
 scaled() {
@@ -56,10 +57,17 @@ in_memory() {
     TMPDIR=$MEMORY "$@"
 }
 
-# can_mount LABEL: fails, and counts a skipped test, where tests cannot mount.
+# can_mount LABEL COUNT: if this user cannot mount, it fails and counts so many skipped tests.
 can_mount() {
-    [ -c /dev/fuse ] && [ "$(id -u)" = 0 ] && return 0
-    skipped "$1" "needs root and /dev/fuse"
+    [ -n "$MOUNT_FAULTS" ] || return 0
+    skipped "$1" "cannot mount here" "$2"
+    return 1
+}
+# is_root LABEL COUNT: the same for tests that also need root.
+is_root() {
+    can_mount "$@" || return
+    [ "$EUID" != 0 ] || return 0
+    skipped "$1" "needs root" "$2"
     return 1
 }
 
@@ -83,14 +91,17 @@ stage_tidy() {
     bats_files tidy tests/tidy/*.bats
     tap tidy lint_passed tidy
 }
+stage_lint() {
+    bats_files lint tests/lint/*.bats
+    tap lint lint_passed lint
+}
 stage_style() {
-    bats_files style tests/style/*.bats
+    SPEED=$DEFAULT_SPEED in_memory bats_files style tests/style/*.bats
     check file-length short_files
     check shell-syntax shell_syntax
     check manual mandoc -T lint controller/program/man/kafkafs.1 controller/program/man/kafkafs.5
     check kafka-issues issues_are_tested
     check rooms tests/lib/rooms
-    tap lint lint_passed lint
 }
 # no file over 600 lines: one idea a file
 short_files() {
@@ -140,8 +151,8 @@ build_ahead() {
     local name kinds=()
     for name in "${STAGES[@]}"; do
         case $name in
-        asan | tsan | fuzz) kinds+=("$name") ;;
-        package) [ "$LONG" = 0 ] || kinds+=(clang) ;;
+        asan | tsan | fuzz | clang) kinds+=("$name") ;;
+        extended) kinds+=(asan) ;;
         esac
     done
     [ ${#kinds[@]} != 0 ] || return 0
@@ -154,23 +165,30 @@ built() {
 }
 stage_build() {
     # without a program to test there is nothing more to say
-    built plain || { summary; exit 1; }
+    tests/lib/build plain </dev/null || { count 0 1 0; summary; exit 1; }
+    count 1 0 0
     check rooms-linked tests/lib/rooms build
-    ! selected style || start_lint lint
+    ! selected lint || start_lint lint
     ! selected tidy || start_lint tidy --tidy
     build_ahead
-    ! selected package || start_package
+    ! selected package arm64 extended || start_packaging
 }
 
 # ---- unit tests ------------------------------------------------------------------------------------------------------
 
 stage_unit() {
-    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) FLIPS=$(scaled 100 300) in_memory unit_tests build
+    local options=()
+    [ "$DEFAULT_SPEED" != fast ] || options=(--no-suite slow)
+    plain_unit_tests "${options[@]}"
+}
+# plain_unit_tests [MESON_TEST_OPTION...]
+plain_unit_tests() {
+    OPERATIONS=$(scaled 10000 100000) SEQUENCES=$(scaled 20 60) FLIPS=$(scaled 100 300) in_memory unit_tests build "$@"
 }
 # unit_tests DIR [MESON_TEST_OPTION...]: Every function of a test program counts.
 unit_tests() {
     local dir=$1 log status=0
-    log=$LOGS/unit-$(basename "$dir")
+    log=$LOGS/unit-${STAGE-}
     shift
     rm -f "$dir/meson-logs/testlog.json"
     CMOCKA_MESSAGE_OUTPUT=tap meson test -C "$dir" --no-rebuild --num-processes "$JOBS" --timeout-multiplier 5 --print-errorlogs \
@@ -194,11 +212,34 @@ stage_simulation() {
 
 # ---- end to end ------------------------------------------------------------------------------------------------------
 
-# bats_files LABEL FILE...: runs the files, JOBS at a time.
+# bats_files LABEL FILE...: runs the files, JOBS at a time. SPEED=slow runs only the tests with the tag `slow`, and
+# SPEED=fast only the others.
 bats_files() {
     local files
-    mapfile -t files < <(slowest_first "${@:2}")
+    mapfile -t files < <(files_of_speed "${@:2}")
+    mapfile -t files < <(slowest_first "${files[@]}")
     taps "$1" bats_file "${files[@]}"
+}
+# files_of_speed FILE...: those that have a test to run. A run without tests counts as a failure.
+files_of_speed() {
+    case ${SPEED-} in
+    fast) grep -Lx '# bats file_tags=slow' "$@" ;;
+    slow) grep -lxE '# bats (file|test)_tags=slow' "$@" ;;
+    *) printf '%s\n' "$@" ;;
+    esac
+}
+# The option of bats for SPEED, one word a line.
+speed_filter() {
+    case ${SPEED-} in
+    fast) printf '%s\n' --filter-tags '!slow' ;;
+    slow) printf '%s\n' --filter-tags slow ;;
+    esac
+}
+# count_tests FILE...
+count_tests() {
+    local filter
+    mapfile -t filter < <(speed_filter)
+    bats --count "${filter[@]}" "$@"
 }
 slowest_first() {
     local name file
@@ -209,19 +250,30 @@ slowest_first() {
 }
 bats_file() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
-    local seconds=300
-    BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) ${BATS_WRAPPER:+"$BATS_WRAPPER"} bats --tap --timing "$1"
+    local seconds=300 filter
+    mapfile -t filter < <(speed_filter)
+    SPEED= BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) ${BATS_WRAPPER:+"$BATS_WRAPPER"} \
+        bats --tap --timing "${filter[@]}" "$1"
 }
 # e2e LABEL KAFKAFS FILE...: the same for files that mount with this program.
 e2e() {
-    can_mount "e2e-$1" || return
+    # Counting takes seconds, so it is done only for tests that cannot run.
+    [ -z "$MOUNT_FAULTS" ] || can_mount "e2e-$1" "$(count_tests "${@:3}")" || return
     KAFKAFS=$2 bats_files "e2e-$1" "${@:3}"
 }
 stage_e2e() {
-    local files=("${FILES[@]}")
-    [ ${#files[@]} != 0 ] || files=("$ROOT"/tests/e2e/*.bats)
-    # The tests wait for timers for two thirds of their time. Files that are named may start JVMs.
-    JOBS=$((${#FILES[@]} ? JOBS : JOBS * 2)) in_memory e2e plain "$ROOT/build/kafkafs" "${files[@]}"
+    # Files that are named may start JVMs. The others often wait for timers, so more of them run at once.
+    if [ ${#FILES[@]} != 0 ]; then
+        in_memory e2e plain "$ROOT/build/kafkafs" "${FILES[@]}"
+    else
+        SPEED=$DEFAULT_SPEED JOBS=$((JOBS * 2)) in_memory e2e plain "$ROOT/build/kafkafs" "$ROOT"/tests/e2e/*.bats
+    fi
+}
+stage_slow() {
+    plain_unit_tests --suite slow
+    SPEED=slow JOBS=$((JOBS * 2)) in_memory e2e slow "$ROOT/build/kafkafs" "$ROOT"/tests/e2e/*.bats
+    SPEED=slow JOBS=$((JOBS * 2)) in_memory e2e slow-compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
+    SPEED=slow in_memory bats_files slow-style tests/style/*.bats
 }
 
 # e2e_of LABEL KAFKAFS NAME...: the same with files named without directory and ending. These programs need more CPU
@@ -242,12 +294,14 @@ stage_lag() {
 
 # ---- the real ones ---------------------------------------------------------------------------------------------------
 
-# live_suites STAGE: the suites of tests/live that belong to this stage.
+# live_suites STAGE [SUITE...]: the named suites of tests/live, and those that belong to this stage.
 # They mostly wait for Kafka, so two run at once.
 live_suites() {
     local suites
-    can_mount "$1" || return
     mapfile -t suites < <(tests/live/run --list --stage "$1" build/kafkafs)
+    suites=("${@:2}" "${suites[@]}")
+    # Only a running cluster tells which tests apply to it.
+    can_mount "$1, whole suites" ${#suites[@]} || return
     JOBS=$((JOBS < 2 ? JOBS : 2)) in_memory taps "$1" live_suite "${suites[@]}"
 }
 live_suite() {
@@ -270,96 +324,38 @@ stage_java() {
 # ---- sanitizers ------------------------------------------------------------------------------------------------------
 
 stage_asan() {
-    local options=()
     built asan || return
-    [ "$LONG" = 1 ] || options=(--no-suite slow)
+    asan_unit_tests --no-suite slow_asan
+    e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+}
+# asan_unit_tests MESON_TEST_OPTION...
+asan_unit_tests() {
     # the option is on by default only in newer compilers
     ASAN_OPTIONS=detect_stack_use_after_return=1 OPERATIONS=$(scaled 5000 100000) SEQUENCES=$(scaled 5 60) \
-        FLIPS=$(scaled 50 300) unit_tests build-asan "${options[@]}"
-    [ "$LONG" = 0 ] || check simulation-asan build-asan/tests/simulation/sim --twice --seeds 2000
-    [ "$LONG" = 0 ] || ASAN_E2E+=("${ASAN_LONG_E2E[@]}")
-    e2e_of asan "$ROOT/build-asan/kafkafs" "${ASAN_E2E[@]}"
+        FLIPS=$(scaled 50 300) unit_tests build-asan "$@"
 }
 stage_tsan() {
     built tsan || return
     # GLib's slices pass memory between threads under locks that the sanitizer cannot see
     G_SLICE=always-malloc in_memory unit_tests build-tsan --suite threads
-    [ "$LONG" = 0 ] || TSAN_E2E+=("${TSAN_LONG_E2E[@]}")
     G_SLICE=always-malloc in_memory e2e_of tsan "$ROOT/build-tsan/kafkafs" "${TSAN_E2E[@]}"
 }
 
 # ---- the example and the README --------------------------------------------------------------------------------------
 
 stage_example() {
-    local round
-    for round in 1 2; do
-        check "example-$round" mnt-example/run
-    done
+    can_mount example 1 || return
     check readme-session tests/lib/readme-session
-}
-
-# ---- the Debian package, the static file and the oldest libraries ----------------------------------------------------
-
-# start_package: runs the package test and the other builds in the background, one after the other, with the CPU time
-# that earlier stages leave.
-start_package() {
-    mkdir "$SCRATCH/static"
-    # optimized programs are slow to compile; --long builds them, and the fresh stage the package
-    # shellcheck disable=SC2016
-    DEB_BUILD_OPTIONS="$(scaled "noopt noautodbgsym" "")" DEB_CFLAGS_APPEND=$(scaled -g0 "") timeout "$((HANG_SECONDS * 3))" nice -n 19 sh -c '
-        tests/package/run >"$1/package.out" 2>&1 && : >"$0/package-passed"
-        OUTPUT=$0/static controller/program/package/static >"$1/static.out" 2>&1 && : >"$0/static-passed"
-        [ "$LONG" = 1 ] && tests/package/old-libraries >"$1/old-libraries.out" 2>&1 && : >"$0/old-libraries-passed"' "$SCRATCH" "$LOGS" </dev/null &
-    PACKAGE_PID=$!
-    disown
-}
-# package_passed NAME
-package_passed() {
-    tail -s 0.1 --pid="$PACKAGE_PID" -f /dev/null
-    cat "$LOGS/$1.out"
-    [ -e "$SCRATCH/$1-passed" ]
-}
-stage_package() {
-    can_mount package || return
-    check package package_passed package
-    if check static package_passed static; then
-        static_tests "$(tail -n 1 "$LOGS/static.out")"
-    fi
-    if [ "$LONG" = 1 ] && check old-libraries package_passed old-libraries; then
-        e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
-    fi
-    if [ "$LONG" = 1 ] && built clang; then
-        KAFKAFS=$ROOT/build-clang/kafkafs check example-clang mnt-example/run
-    fi
-    [ "$LONG" = 0 ] || e2e cross "$ROOT/build/kafkafs" "$ROOT/tests/package/cross.bats"
-}
-# static_tests FILE
-static_tests() {
-    local suite
-    e2e_of static "$1" "${STATIC_E2E[@]}"
-    e2e static "$1" "$ROOT/tests/package/static.bats"
-    BATS_WRAPPER=$ROOT/build/tests/fixture/old_kernel e2e_of old-kernel "$1" "${OLD_KERNEL_E2E[@]}"
-    for suite in empty-root $(scaled "" logins); do
-        tap "static-$suite" tests/live/run --suite "$suite" --logs "$LOGS/suites/static" "$1"
-    done
-}
-stage_fresh() {
-    local release
-    can_mount fresh || return
-    for release in ${RELEASES:-bookworm trixie}; do
-        HANG_SECONDS=$((HANG_SECONDS * 4)) tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
-        sed -nE "/^== (skipped|total)/,/^[0-9]+ passed/s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
-    done
 }
 
 # ---- recordings, earlier releases, benchmarks ------------------------------------------------------------------------
 
 stage_golden() {
-    can_mount golden || return
+    can_mount golden "$(tests/golden/replay --list build/kafkafs | wc -l)" || return
     in_memory tap golden tests/golden/replay build/kafkafs
 }
 stage_compat() {
-    JOBS=$((JOBS * 2)) in_memory e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
+    SPEED=$DEFAULT_SPEED JOBS=$((JOBS * 2)) in_memory e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
 }
 stage_bench() {
     # no time is judged, so the JVMs need not optimize
@@ -418,6 +414,20 @@ fuzz() {
     "$1" -seed="$SEED" -max_total_time="$3" -timeout=10 -rss_limit_mb=2048 -print_final_stats=1 -artifact_prefix="$LOGS/" "$found" "$2"
 }
 
+# ---- what does not fit in CI ------------------------------------------------------------------------------------------
+
+stage_extended() {
+    local -x EXTENDED=1
+    live_suites extended kafka-4.4 kafka-3.9 zk kafka-2.8 state-combined state-dedicated
+    campaigns extended-faults kafka kafka_soak
+    e2e extended-bench "$ROOT/build/kafkafs" "$ROOT/tests/bench/smoke.bats"
+    if built asan; then
+        asan_unit_tests --suite slow_asan
+        check simulation-asan build-asan/tests/simulation/sim --twice --seeds "$(scaled 200 2000)"
+    fi
+    old_system_tests
+}
+
 # ---- what the tests left behind --------------------------------------------------------------------------------------
 
 stage_leftovers() {
@@ -440,11 +450,6 @@ processes_end() {
 }
 # processes with arguments below SCRATCH
 no_processes_left() {
-    local process left=
-    for process in /proc/[0-9]*; do
-        if [[ $(tr '\0' ' ' <"$process/cmdline" 2>/dev/null) == *"$SCRATCH"* ]]; then
-            left+="${process#/proc/}: $(tr '\0' ' ' <"$process/cmdline")"$'\n'
-        fi
-    done 2>/dev/null
-    [ -z "$left" ] || { echo "$left"; return 1; }
+    pgrep -af "${SCRATCH##*/}"
+    [ $? = 1 ]
 }

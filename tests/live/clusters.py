@@ -8,13 +8,13 @@ kafka     a kafka:// mount
 kraft     a kafka:// mount of a cluster in KRaft mode
 kafka4    the same with Kafka 4
 broker9   replicas can be assigned to broker 9, which does not run
-primary   zk, clone or kafka4; with --long, any. For stories that older Kafka versions would only repeat
+primary   zk, clone or kafka4; in the extended stage, any. For stories that older Kafka versions would only repeat
 """
 import re
 
 from mounted import Mounted
 from servers import Kraft, ZooKeeperMode
-from story import PATIENCE, equal, eventually, scaled
+from story import EXTENDED, PATIENCE, equal, eventually
 
 LISTENERS = 'PLAINTEXT', 'SASL_PLAINTEXT'
 SETTINGS = '''\
@@ -111,7 +111,7 @@ class Bootstrap(Real):
         """Kafka 2 runs in ZooKeeper mode, later versions in KRaft mode. Brokers create unknown topics on request."""
         major = int(version.split('.')[0])
         traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3,
-                  'primary': scaled(major > 3, True)}
+                  'primary': major > 3 or EXTENDED}
         self.traits = {trait for trait, present in traits.items() if present}
         mode = Kraft if major > 2 else ZooKeeperMode
         self.servers = mode(self.dir, version, f'{SETTINGS}{mode.AUTHORIZER}{settings}', LISTENERS)

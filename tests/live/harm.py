@@ -1,6 +1,6 @@
 """A question names the whole harm. Each test is an accident that a question once let through, and Kafka's clients judge it.
 
-With --long, a real Kafka Streams application and Tiered Storage take part.
+The second suite has a real Kafka Streams application and Tiered Storage.
 """
 import contextlib
 from pathlib import Path
@@ -10,7 +10,7 @@ import manual
 from clusters import LISTENERS, SETTINGS, Real
 from manual_recipes import login
 from servers import Kraft
-from story import equal, eventually, find, scaled, write_moves, write_plan
+from story import equal, eventually, find, write_moves, write_plan
 from suite import suite
 
 WITH_EXTRAS = '4.4.0+extras'
@@ -199,8 +199,10 @@ def harm(run):
                  a_plan_that_names_a_stopped_cordoned_broker_starts_no_move,
                  a_broker_that_dies_during_the_question_makes_the_plan_stale, a_minimum_that_stops_producers_warns,
                  a_move_that_only_keeps_a_fenced_broker_ends, a_broker_whose_topic_is_hidden_stays_registered)
-    if scaled(False, True):
-        c.close()
-        c = run.cluster(Site, judge, 'harm-extras')
-        c.start(WITH_EXTRAS, (1,), f'{TIERED_STORAGE}default.replication.factor=1\nrsm.config.dir={c.dir}/remote\n')
-        run_in_order(run, c, the_recipe_for_unused_topics_spares_kafka_streams, a_deletion_names_the_data_in_tiered_storage)
+
+
+@suite('streams')
+def streams_and_tiered_storage(run):
+    c = run.cluster(Site, run.judge('4.4.0'), 'harm-extras')
+    c.start(WITH_EXTRAS, (1,), f'{TIERED_STORAGE}default.replication.factor=1\nrsm.config.dir={c.dir}/remote\n')
+    run_in_order(run, c, the_recipe_for_unused_topics_spares_kafka_streams, a_deletion_names_the_data_in_tiered_storage)

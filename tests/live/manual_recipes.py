@@ -8,7 +8,7 @@ import jvm
 from clusters import LISTENERS, SETTINGS, Real
 from manual_tasks import examples
 from servers import Kraft, ZooKeeperMode
-from story import equal, eventually, find, scaled
+from story import equal, eventually, find
 from suite import suite
 
 ORDERS = '1,2,3/2,3,1/3,1,2/1,3,2'
@@ -204,12 +204,21 @@ def onboarding(c):
                                  '--from-beginning', '--max-messages', '1'))
 
 
+RECIPES = reading, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding
+
+
+def run_on(run, mode, version, *tests):
+    c = run.cluster(Site, run.judge(version), f'recipes-{version}')
+    c.start(mode, version)
+    for test in tests:
+        run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
+
+
 @suite('recipes')
 def recipes(run):
-    for mode, version in scaled([(Kraft, '4.4.0')], [(Kraft, '4.4.0'), (ZooKeeperMode, '3.9.1')]):
-        c = run.cluster(Site, run.judge(version), f'recipes-{version}')
-        c.start(mode, version)
-        tests = reading, unused_topics, what_recipes_get_wrong, rewind, rolling_restart, rebalance, removal, onboarding
-        for test in (readme, *tests) if mode is Kraft else tests:
-            run.test(f'{c.name}: {test.__name__.replace("_", " ")}', test, c)
-        c.close()
+    run_on(run, Kraft, '4.4.0', readme, *RECIPES)
+
+
+@suite('recipes-zk', stage='extended')
+def recipes_on_zookeeper(run):
+    run_on(run, ZooKeeperMode, '3.9.1', *RECIPES)

@@ -1,8 +1,7 @@
 """Reassignments. A move to broker 9, which does not run, stays in progress."""
 import json
-import os
 
-from story import PLAN, equal, eventually, find, story, story_on, write_plan
+from story import EXTENDED, PLAN, equal, eventually, find, story, story_on, write_plan
 
 ORDER = -2
 
@@ -238,7 +237,7 @@ def plans_work_after_a_raw_plan_with_log_dirs(c):
 def check_reports_a_plan_that_the_controller_cannot_parse(c):
     with c.mounted_with('raw'):
         c.sh(write_plan('cloned', [2], log_dirs=['any']))
-        if os.environ.get('LONG') == '1':  # settled gives up on an ignored plan after 10 seconds
+        if EXTENDED:  # settled gives up on an ignored plan after 10 seconds
             c.settle()
     find(f'^error .*/{PLAN}: .*log_dirs', c.read('.state/check'))
     cancel(c, 'cloned')

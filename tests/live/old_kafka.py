@@ -1,10 +1,8 @@
-"""Kafka releases that lack today's requests, as users of zk:// still run them. These suites need --long."""
+"""Kafka releases that lack today's requests, as users of zk:// still run them."""
 from clusters import SETTINGS, Real
 from servers import ZooKeeperMode
-from story import PLAN, equal, eventually, find, scaled, write_json, write_plan
+from story import PLAN, equal, eventually, find, write_json, write_plan
 from suite import suite
-
-STAGE = scaled('long', 'clusters')
 
 
 class Old(Real):
@@ -106,11 +104,11 @@ def run_on(run, version, *more_tests):
         run.test(f'{cluster.name}: {test.__name__.replace("_", " ")}', test, cluster)
 
 
-@suite('kafka-2.2', STAGE)
+@suite('kafka-2.2')
 def kafka_2_2(run):
     run_on(run, '2.2.2', a_key_that_the_broker_ignores_gets_a_warning)
 
 
-@suite('kafka-2.4', STAGE)
+@suite('kafka-2.4')
 def kafka_2_4(run):
     run_on(run, '2.4.1')

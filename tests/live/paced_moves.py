@@ -5,7 +5,7 @@ import subprocess
 import time
 
 from slow_moves import has_arrived, has_no_lists, has_rates, slow_topics
-from story import PATIENCE, PLAN, equal, find, scaled, story, write_moves
+from story import EXTENDED, PATIENCE, PLAN, equal, find, story, write_moves
 from throttles import THROTTLE
 
 NEEDS = 'primary', 'real'
@@ -112,8 +112,8 @@ def a_plan_goes_on_when_its_destination_returns(c):
         is_finished(c, 'resumed', '2/2/2/2/2')
 
 
-# A restart takes long.
 STORIES = [a_plan_stays_within_the_limit_and_settled_waits_for_all_of_it, rm_drops_the_waiting_moves,
            a_waiting_move_whose_assignment_has_changed_is_skipped,
-           an_unmount_drops_the_waiting_moves_and_the_same_plan_continues,
-           *scaled([], [a_plan_goes_on_when_its_destination_returns])]
+           an_unmount_drops_the_waiting_moves_and_the_same_plan_continues]
+if EXTENDED:  # A restart takes long.
+    STORIES.append(a_plan_goes_on_when_its_destination_returns)

@@ -14,7 +14,7 @@ from kafka_users import mount_as
 from servers import Kraft, ZooKeeperMode
 from state_cluster import Trio
 from state_truth import compare, has, table
-from story import PATIENCE, equal, eventually, find, scaled
+from story import EXTENDED, PATIENCE, equal, eventually, find
 from suite import suite
 
 HEADER, *ROWS = (line.split() for line in Path(__file__).with_suffix('.txt').read_text().splitlines()
@@ -81,7 +81,7 @@ def verdict(path, size, text, true, logged):
 
 def mismatches(m, column, truth):
     expected = {row[0]: row[HEADER.index(column)] for row in ROWS}
-    expected = {path: 'warns' if word == 'waits' else word for path, word in expected.items() if word != 'waits' or scaled(False, True)}
+    expected = {path: 'warns' if word == 'waits' else word for path, word in expected.items() if word != 'waits' or EXTENDED}
     reads = {}
     new = m.logged('errors', lambda: reads.update((path, observe(f'{m.root}/.state/{path}')) for path in expected))
     found = {}

@@ -8,6 +8,8 @@ from typing import Callable
 
 PATIENCE = float(os.environ.get('PATIENCE', '30'))  # seconds; only a failing test waits this long
 PLAN = 'admin/reassign_partitions'
+# The extended stage of tests/run, and --long, add the stories that are too slow for CI.
+EXTENDED = '1' in (os.environ.get('EXTENDED'), os.environ.get('LONG'))
 
 
 @dataclass
@@ -26,7 +28,7 @@ def story_on(*needs):
 
 
 def scaled(short, long):
-    """The second with tests/run --long."""
+    """A count or a duration: the second with tests/run --long. To leave a test out of CI, use EXTENDED."""
     return long if os.environ.get('LONG') == '1' else short
 
 

@@ -1,7 +1,7 @@
 """The suites that run the stories."""
 import paths
 from clusters import Bootstrap, Clone, Zk
-from story import eventually, scaled
+from story import EXTENDED, eventually
 from suite import all_stories, suite
 
 # KRaft 3 lists no fenced brokers, changes a running move in another way, and has other config keys than Kafka 4.
@@ -54,9 +54,9 @@ def kafka_4(run):
 
 @suite('kafka-3.9')
 def kafka_3(run):
-    through_bootstrap_servers(run, '3.9.1', '3.9.1', scaled(DIFFER_ON_KRAFT_3, None))
+    through_bootstrap_servers(run, '3.9.1', '3.9.1', None if EXTENDED else DIFFER_ON_KRAFT_3)
 
 
 @suite('kafka-2.8')
 def kafka_2(run):
-    through_bootstrap_servers(run, '2.8.2', '3.9.1', scaled(DIFFER_ON_KAFKA_2, None))
+    through_bootstrap_servers(run, '2.8.2', '3.9.1', None if EXTENDED else DIFFER_ON_KAFKA_2)

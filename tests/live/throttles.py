@@ -1,6 +1,6 @@
 """.state/admin/throttle. Its moves go from broker 1 to broker 2."""
 from kafka_users import mount_as
-from story import PLAN, equal, eventually, find, scaled, story_on, write_plan
+from story import EXTENDED, PLAN, equal, eventually, find, story_on, write_plan
 
 NEEDS = 'primary',
 THROTTLE = '.state/admin/throttle'
@@ -105,7 +105,7 @@ def a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns(c):
     c.given('delete interrupted')
 
 
-# A restart takes long, and tests/e2e/throttle.bats has the last story too.
 STORIES = [a_throttled_move_is_slower_and_leaves_the_configs_as_they_were, a_cancel_and_a_deletion_remove_the_throttle,
-           a_user_who_may_move_but_not_throttle_starts_no_move,
-           *scaled([], [a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns])]
+           a_user_who_may_move_but_not_throttle_starts_no_move]
+if EXTENDED:  # A restart takes long, and tests/e2e/throttle.bats has this story too.
+    STORIES.append(a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns)

@@ -1,15 +1,12 @@
-# Builds the static file for the other architecture, and runs it under qemu-user.
+# Runs CROSS_FILE, the static file for the other architecture, under qemu-user.
 load ../lib/mount
 load ../lib/proxy
-load ../lib/packages
 
 setup_file() {
-    local cpu=aarch64 file
-    [ "$(uname -m)" != aarch64 ] || cpu=x86_64
-    install_packages emulator
-    file=$(OUTPUT=$BATS_FILE_TMPDIR "$BATS_TEST_DIRNAME/../../controller/program/package/static" $cpu)
+    local file=${CROSS_FILE:?run this with: tests/run arm64}
+    local cpu=${file##*-}
     export KAFKAFS=$BATS_FILE_TMPDIR/kafkafs
-    printf '#!/bin/sh\nexec qemu-%s "%s" "$@"\n' $cpu "$file" >"$KAFKAFS"
+    printf '#!/bin/sh\nexec qemu-%s "%s" "$@"\n' "$cpu" "$file" >"$KAFKAFS"
     chmod +x "$KAFKAFS"
 }
 

@@ -10,13 +10,13 @@ ci() {
     bash "$BATS_TEST_TMPDIR/.ci/run"
 }
 
-@test "each stage is in one list, and only fresh and lag are left to be run by hand" {
+@test "each stage is in one list, and only extended, fresh and lag are left to be run by hand" {
     diff <(compgen -A function stage_ | sort) \
-        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" fresh lag | sort)
+        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" extended fresh lag | sort)
 }
 
 @test "the default run names each stage that it leaves out" {
-    diff <(sed -nE 's/^   (.*[a-z])  .*/\1/p' <<<"$ALL_ADDS" | tr -s ', ' '\n' | sort) <(printf '%s\n' "${REMAINING_STAGES[@]}" | sort)
+    diff <(sed -nE 's/^   (.*[a-z0-9])  .*/\1/p' <<<"$ALL_ADDS" | tr -s ', ' '\n' | sort) <(printf '%s\n' "${REMAINING_STAGES[@]}" | sort)
 }
 
 @test ".ci/run runs both parts, and fails if either fails" {
@@ -67,9 +67,38 @@ unit_summary() {
     # shellcheck disable=SC2016 # the script expands it
     install <(printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n') tests/style/lint
     # shellcheck disable=SC2016 # the inner shell expands it
-    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(style tidy)
+    LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint tidy)
         stage_build; tap lint lint_passed lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
     [ "$(grep ^FAILED <<<"$output")" = 'FAILED in ./tidy.tap (exit 1)' ]
+}
+
+# names_at SPEED: the tests of ./*.bats that run.
+names_at() {
+    mkdir "$1"
+    # shellcheck disable=SC2016 # the inner shell expands it
+    SPEED=$1 LOGS=$1 JOBS=1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files x ./*.bats; summary' "$BATS_TEST_DIRNAME/../lib" >&2 &&
+        awk '/^ok/ { print $3 }' "$1"/*.tap | xargs
+}
+
+@test "each test runs either with the fast ones or with the slow ones" {
+    cd "$BATS_TEST_TMPDIR"
+    printf '%s\n@test %s {\ntrue\n}\n' '' a >1.bats
+    printf '%s\n@test %s {\ntrue\n}\n' '# bats test_tags=slow' b '' c >2.bats
+    printf '%s\n@test %s {\ntrue\n}\n' '# bats file_tags=slow' d '' e >3.bats
+    [ "$(names_at fast)" = 'a c' ]
+    [ "$(names_at slow)" = 'b d e' ]
+    [ "$(names_at any)" = 'a b c d e' ]
+}
+
+# Prints each tag that bats would read differently from files_of_speed, so that tests would run in neither stage.
+odd_tags() {
+    awk 'FNR == 1 { has_test = 0 } /^@test/ { has_test = 1 }
+        /^ *# *bats +(file|test)_tags/ && (!/^# bats (file|test)_tags=slow$/ || /file/ && has_test) { print FILENAME ":" FNR }' "$@"
+}
+
+@test "each tag has the form that the slow stage looks for" {
+    diff /dev/null <(odd_tags "$BATS_TEST_DIRNAME"/../*/*.bats)
+    [ "$(printf '%s\n' '# bats test_tags=slow,other' '@test a {' '# bats file_tags=slow' | odd_tags - | xargs)" = '-:1 -:3' ]
 }
 
 @test "the slowest files start first, and no file is lost or doubled" {

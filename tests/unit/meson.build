@@ -119,7 +119,8 @@ threaded = ['client', 'controller_thread', 'engine', 'fetch', 'log', 'log_dirs',
     'table', 'tree', 'write', 'intake', 'journal', 'queue', 'settle', 'store', 'worker', 'zookeeper', 'lookups',
     'shared_readings']
 threaded_programs = []
-# These start first, so that no core is idle at the end. Under asan, only the parsers among them run without --long.
+# These start first, so that no core is idle at the end. Except for the controller's, they run in the slow stage. Under asan,
+# all but the parsers run in the extended stage.
 slow = ['store/file', 'core/faults', 'check/check', 'mover/simulation', 'admin/plans', 'saved/saved']
 # Optimizing a test's own code doubles the time to compile it, and its run is hardly shorter. Without it,
 # GCC does not know the range of a number, and warns of truncations that cannot happen.
@@ -139,6 +140,9 @@ foreach room, tests : rooms
             threaded_programs += program
         endif
         if room / name in slow and room not in ['check', 'saved']
+            suites += 'slow_asan'
+        endif
+        if room / name in slow and room != 'core'
             suites += 'slow'
         endif
         test(name, program, args: recorded.get(room / name, []), suite: suites, timeout: 300,

@@ -1,6 +1,6 @@
 # Controls for tests/style/lint: planted mistakes. Those for clang-tidy are in tests/tidy, and for javac in tests/java.
 bats_require_minimum_version 1.5.0
-load scratch_repository
+load ../style/scratch_repository
 
 @test "correct new files pass, and each linter sees them" {
     c_function 'return a;' >new.c

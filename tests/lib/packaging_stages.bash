@@ -1,0 +1,88 @@
+# shellcheck shell=bash
+# The stages of tests/run that build kafkafs for other systems: the Debian package, the static file, another compiler,
+# another architecture and the oldest libraries. Sourced by stages.bash.
+
+# The end-to-end tests that run with the static file, with it on an old kernel, and with the oldest libraries.
+STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
+OLD_KERNEL_E2E=(mount security run run_machines)
+OLD_LIBRARIES_E2E=(writing values files mount run run_machines)
+if [ "$(uname -m)" = aarch64 ]; then OTHER_ARCH=amd64; else OTHER_ARCH=arm64; fi
+
+# packaging_step NAME COMMAND...: runs it with the CPU time that the tests leave, and keeps the result for packaging_passed.
+packaging_step() {
+    timeout "$((HANG_SECONDS * 3))" nice -n 19 "${@:2}" >"$LOGS/$1.out" 2>&1 && : >"$SCRATCH/$1-passed"
+}
+# Runs the package test and the builds of the selected stages in the background, one after the other.
+start_packaging() {
+    mkdir "$SCRATCH/static"
+    (
+        # Optimized programs are slow to compile. --long builds them, and the fresh stage builds such a package.
+        [ "$LONG" = 1 ] || export DEB_BUILD_OPTIONS='noopt noautodbgsym' DEB_CFLAGS_APPEND=-g0
+        if selected package && [ "$EUID" = 0 ] && [ -z "$MOUNT_FAULTS" ]; then
+            packaging_step package tests/package/run
+        fi
+        export OUTPUT=$SCRATCH/static
+        ! selected package extended || packaging_step static controller/program/package/static
+        ! selected arm64 || packaging_step cross controller/program/package/static "$OTHER_ARCH"
+        ! selected extended || packaging_step old-libraries tests/package/old-libraries
+    ) </dev/null >/dev/null 2>&1 &
+    PACKAGING_PID=$!
+    disown
+}
+# packaging_passed NAME
+packaging_passed() {
+    tail -s 0.1 --pid="$PACKAGING_PID" -f /dev/null
+    cat "$LOGS/$1.out"
+    [ -e "$SCRATCH/$1-passed" ]
+}
+
+# static_suite FILE SUITE
+static_suite() {
+    is_root "static-$2, whole suite" 1 || return
+    tap "static-$2" tests/live/run --suite "$2" --logs "$LOGS/suites/static" "$1"
+}
+
+stage_package() {
+    local file
+    ! is_root package 1 || check package packaging_passed package
+    check static packaging_passed static || return
+    file=$(tail -n 1 "$LOGS/static.out")
+    e2e_of static "$file" "${STATIC_E2E[@]}"
+    e2e static "$file" "$ROOT/tests/package/static.bats"
+    # For an ordinary user, the seccomp filter would turn off the setuid bit of fusermount3.
+    if is_root "old-kernel, whole files" ${#OLD_KERNEL_E2E[@]}; then
+        BATS_WRAPPER=$ROOT/build/tests/fixture/old_kernel e2e_of old-kernel "$file" "${OLD_KERNEL_E2E[@]}"
+    fi
+    static_suite "$file" empty-root
+}
+
+stage_clang() {
+    built clang && can_mount example-clang 1 || return
+    KAFKAFS=$ROOT/build-clang/kafkafs check example-clang mnt-example/run --more
+}
+
+stage_arm64() {
+    check cross packaging_passed cross || return
+    CROSS_FILE=$(tail -n 1 "$LOGS/cross.out") e2e cross "$ROOT/build/kafkafs" "$ROOT/tests/package/cross.bats"
+}
+
+# A part of the extended stage: Debian 11's libraries and its fusermount, and every login with the static file.
+old_system_tests() {
+    local file
+    if check old-libraries packaging_passed old-libraries; then
+        e2e_of old-libraries "$ROOT/build-old/kafkafs" "${OLD_LIBRARIES_E2E[@]}"
+    fi
+    check static packaging_passed static || return
+    file=$(tail -n 1 "$LOGS/static.out")
+    e2e extended-static "$file" "$ROOT/tests/package/static.bats"
+    static_suite "$file" logins
+}
+
+stage_fresh() {
+    local release
+    for release in ${RELEASES:-bookworm trixie}; do
+        is_root "fresh-$release" 1 || continue
+        HANG_SECONDS=$((HANG_SECONDS * 4)) tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
+        sed -nE "/^== (skipped|total)/,/^[0-9]+ passed/s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
+    done
+}

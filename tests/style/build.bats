@@ -1,0 +1,108 @@
+# The build that mnt-example/run and tests/run share.
+# bats file_tags=slow
+load tiny_project
+
+compilations() {
+    grep -c 'kafkafs\.p/.*\.o' build/.ninja_log
+}
+
+@test "after either command, the other compiles no file of the program again" {
+    mnt-example/run
+    tests/run build
+    [ -x build/test_txn ]
+    [ "$(compilations)" = 1 ]
+    rm -r build
+    tests/run build
+    mnt-example/run
+    [ "$(compilations)" = 1 ]
+    # Control: a change is compiled, and counted.
+    sed -i 's/it runs/it has changed/' fs/tree/txn.c
+    run -0 mnt-example/run
+    [[ $output == *'it has changed'* ]]
+    [ "$(compilations)" = 2 ]
+}
+
+@test "a warning fails CI, and neither command of a user, before or after that" {
+    echo 'static int unused;' >>fs/tree/txn.c
+    run -0 tests/run build
+    [[ $output == *-Wunused-variable* ]]
+    run -1 .ci/run build
+    [[ $output == *-Werror*unused-variable* ]]
+    run -0 mnt-example/run
+    [[ $output == *'it runs'* ]]
+}
+
+@test "the example needs no test library, and tests/run turns the tests on whatever meson was told" {
+    PKG_CONFIG_LIBDIR=$PWD CMAKE=false mnt-example/run
+    PKG_CONFIG_LIBDIR=$PWD CMAKE=false run -1 tests/run build
+    [[ $output == *cmocka* ]]
+    PKG_CONFIG_LIBDIR=$PWD CMAKE=false mnt-example/run
+    tests/run build
+    meson configure build -Dtests=false
+    rm build/test_txn
+    tests/run build
+    [ -x build/test_txn ]
+    run -1 grep -E '^(build|run) .*cmocka' "$ROOT/tests/lib/packages"
+}
+
+@test "the example shows a compiler's error, and needs no build if KAFKAFS names a program" {
+    echo '#error planted' >>fs/tree/txn.c
+    run -1 mnt-example/run
+    [[ $output == *'#error planted'* ]]
+    KAFKAFS='uname' run -0 mnt-example/run
+    [ "${lines[1]}" = Linux ]
+    KAFKAFS=./missing run -2 mnt-example/run
+}
+
+# interrupt TEXT COMMAND...: runs the command on a terminal, and presses Ctrl-C when the text is there and something has
+# begun to read the FIFO ./stall. It returns the command's status, and fails if that reader stays.
+interrupt() {
+    timeout 200 python3 - "$@" <<'END'
+import contextlib, os, pty, select, signal, sys, termios
+pid, terminal = pty.fork()
+if pid == 0:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    termios.tcsetwinsize(0, (24, 200))
+    os.execve(sys.argv[2], sys.argv[2:], {**os.environ, 'TERM': 'xterm'})
+seen = b''
+while sys.argv[1].encode() not in seen:
+    seen += os.read(terminal, 1000)
+reader_ends = select.poll()
+reader_ends.register(os.open('stall', os.O_WRONLY), select.POLLERR)
+os.write(terminal, b'\x03')
+with contextlib.suppress(OSError):
+    while os.read(terminal, 1000):
+        pass
+status = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+assert reader_ends.poll(30000), 'the interrupted work goes on'
+sys.exit(status)
+END
+}
+
+@test "both commands show the build's progress, Ctrl-C ends them, and the next run goes on" {
+    mkfifo stall
+    echo '#include "stall"' >>fs/tree/txn.c
+    run -130 interrupt '] Compiling C object' mnt-example/run
+    run -130 interrupt '] Compiling C object' tests/run build
+    sed -i '$d' fs/tree/txn.c
+    run -0 mnt-example/run
+    [[ $output == *'[1/2] Compiling C object'*'it runs'* ]]
+}
+
+@test "Ctrl-C during meson's setup leaves a directory that the next run can use" {
+    mkfifo stall
+    echo "run_command('cat', 'stall', check: true)" >>meson.build
+    run -130 interrupt Configuring mnt-example/run
+    sed -i '$d' meson.build
+    run -0 mnt-example/run
+    [[ $output == *'it runs'* ]]
+}
+
+@test "Ctrl-C also ends the tests that are running" {
+    mkfifo stall
+    script tests/lib/build true
+    printf '%s\n' '@test waits {' 'cat stall' '}' >tests/waits.bats
+    mkdir -p build/promtool/usr/bin
+    script build/promtool/usr/bin/promtool true
+    run -130 interrupt '== e2e' tests/run waits.bats
+}
