@@ -418,7 +418,7 @@ fuzz() {
 
 stage_extended() {
     local -x EXTENDED=1
-    live_suites extended kafka-4.4 kafka-3.9 zk kafka-2.8 state-combined state-dedicated
+    live_suites extended kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated
     campaigns extended-faults kafka kafka_soak
     e2e extended-bench "$ROOT/build/kafkafs" "$ROOT/tests/bench/smoke.bats"
     if built asan; then

@@ -7,6 +7,7 @@ znodes    zk or clone
 kafka     a kafka:// mount
 kraft     a kafka:// mount of a cluster in KRaft mode
 kafka4    the same with Kafka 4
+recent    any but Kafka 2
 broker9   replicas can be assigned to broker 9, which does not run
 primary   zk, clone or kafka4; in the extended stage, any. For stories that older Kafka versions would only repeat
 """
@@ -111,7 +112,7 @@ class Bootstrap(Real):
         """Kafka 2 runs in ZooKeeper mode, later versions in KRaft mode. Brokers create unknown topics on request."""
         major = int(version.split('.')[0])
         traits = {'real': True, 'kafka': True, 'kraft': major > 2, 'broker9': major > 2, 'kafka4': major > 3,
-                  'primary': major > 3 or EXTENDED}
+                  'recent': major > 2, 'primary': major > 3 or EXTENDED}
         self.traits = {trait for trait, present in traits.items() if present}
         mode = Kraft if major > 2 else ZooKeeperMode
         self.servers = mode(self.dir, version, f'{SETTINGS}{mode.AUTHORIZER}{settings}', LISTENERS)
@@ -135,7 +136,7 @@ class Bootstrap(Real):
 
 
 class Zk(Real):
-    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9', 'primary'}
+    kind, traits = 'zk', {'real', 'zk', 'znodes', 'broker9', 'recent', 'primary'}
 
     def start(self, settings=''):
         settings = f'{SETTINGS}{ZooKeeperMode.AUTHORIZER}auto.create.topics.enable=false\n{settings}'
@@ -170,7 +171,7 @@ class Zk(Real):
 
 
 class Clone(Mounted):
-    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9', 'primary'}
+    kind, options, traits = 'clone', 'guard', {'clone', 'znodes', 'broker9', 'recent', 'primary'}
     ready_file = '.state/controller/epoch'  # waits for the hosted brokers
 
     def start(self, real):

@@ -24,7 +24,8 @@ def balance_bytes_evens_out_the_disks_and_loses_no_message(c):
     assert most > 2 * least, (least, most)
     moved = [entry for entry in planned(c, 'balance_bytes') if entry['topic'] == 'heavy']
     equal([(entry['partition'] < 2, entry['replicas']) for entry in moved], [(True, [2])])
-    equal(c.logged('errors', lambda: apply(c, 'balance_bytes')).count('may fill a disk'), 0)
+    # Kafka 2 does not report the free space.
+    equal('may fill a disk' in c.logged('errors', lambda: apply(c, 'balance_bytes')), 'recent' not in c.traits)
 
     def is_even():
         least, most = loads(c)

@@ -125,6 +125,8 @@ def a_clone_stops_what_its_cluster_stops_and_counts_no_fewer_lost_messages(c):
             with clone.second_mount('client', f'kafka://{bootstrap}', 'confirm') as client:
                 equal('\n'.join(violations(writes, expected, client, report)), '')
             equal('\n'.join(violations([*writes, last], expected, clone, report)), '')
+        if 'recent' not in c.traits:  # Kafka 2 does not report the last write, which the control needs.
+            return
         # As a control, this clone takes each last write for the time of all messages.
         with clone_of(c, 'control', '--with-offsets', prepare='rm -r brokers/topics/*/staged/cloned') as (clone, report):
             assert any('retention.ms' in text for text in violations(writes, expected, clone, report))

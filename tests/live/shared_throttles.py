@@ -1,8 +1,8 @@
 """A broker's rate is shared by the throttled moves of several mounts."""
 import contextlib
 
-from slow_moves import colleague, has_no_lists, has_rates, is_throttled, set_rates, slow_topics
-from story import PLAN, Story, eventually, find, story, write_plan
+from slow_moves import PROMPT_CONFIGS, colleague, has_no_lists, has_rates, is_throttled, set_rates, slow_topics
+from story import PLAN, Story, eventually, find, story, story_on, write_plan
 from throttles import THROTTLE
 
 NEEDS = 'primary', 'real'
@@ -46,7 +46,8 @@ def ending_in_turn(second_rate, order, standing):
                 mount.unmount()
             has_rates(c, standing)
     return Story(f'{__name__}: of two moves with {"one rate" if second_rate == 1000 else "two rates"} the {order} ends early, '
-                 f'and the other keeps its throttle; then {"the standing" if standing else "no"} rate is left', run)
+                 f'and the other keeps its throttle; then {"the standing" if standing else "no"} rate is left', run,
+                 (PROMPT_CONFIGS,) if second_rate == 1000 else ())
 
 
 def unmounting(order):
@@ -61,7 +62,7 @@ def unmounting(order):
     return Story(f'{__name__}: the {order} mount ends, and the other removes the rate after its move', run)
 
 
-@story
+@story_on(PROMPT_CONFIGS)
 def settled_does_not_wait_for_the_move_of_another_mount(c):
     with two_moves(c, 'awaited', 1000, 1000) as ((_, mine), (_, theirs)):
         end(c, c, mine)

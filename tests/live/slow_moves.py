@@ -8,6 +8,9 @@ from throttles import FOLLOWER, LEADER
 MESSAGES = 40  # At a few kilobytes a second, a copy of them takes minutes.
 BROKERS = 'brokers/1', 'brokers/2'
 NO_LISTS = 'retention.ms=-1'
+# After many config changes, Kafka 2.8 applies the next one so late that a copy of these few messages can be over first.
+# A story needs this trait if it starts a move without waiting for a new rate to reach the brokers.
+PROMPT_CONFIGS = 'recent'
 
 
 @contextlib.contextmanager

@@ -1,7 +1,7 @@
 """A plan that is written again takes over its running moves, and the removal of their throttle."""
 import jvm
-from slow_moves import NO_LISTS, has_arrived, has_no_lists, has_rates, is_throttled, set_rates, slow_topics
-from story import PLAN, equal, find, story, write_plan
+from slow_moves import NO_LISTS, PROMPT_CONFIGS, has_arrived, has_no_lists, has_rates, is_throttled, set_rates, slow_topics
+from story import PLAN, equal, find, story, story_on, write_plan
 from throttles import FOLLOWER, LEADER, THROTTLE
 
 NEEDS = 'primary', 'real'
@@ -77,7 +77,7 @@ def a_list_with_a_star_stays(c):
         c.shows('config topics/starred', f'{stars} {NO_LISTS}')
 
 
-@story
+@story_on(PROMPT_CONFIGS)
 def a_move_that_the_tool_of_kafka_has_throttled_is_taken_over(c):
     with slow_topics(c, 'by_tool'):
         c.sh(f'''{write_plan("by_tool", [2]).removesuffix(PLAN)} "$W/plan"
