@@ -228,6 +228,7 @@ try_all_repairs() {
     umount "$M"
 }
 
+# bats test_tags=slow
 @test "a gap that is not filled is refused" {
     local rule
     rm "$C"/*.properties

@@ -243,6 +243,7 @@ assert moved["Results"][0]["Partitions"][0]["ErrorCode"] == 31, "clients change 
 }
 
 # the one of Debian 12, or a newer one
+# bats test_tags=slow
 @test "kafka-python creates, changes, lists and deletes" {
     for python in python3 /usr/bin/python3; do "$python" -c 'import kafka' 2>/dev/null && break; done || skip "no kafka-python here"
     start_kafkafs

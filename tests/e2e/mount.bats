@@ -135,6 +135,7 @@ load ../lib/mount
     umount "$W/second"
 }
 
+# bats test_tags=slow
 @test "the guardian: one process, gone with the daemon however that ends, and the daemon does without it" {
     guardian() { pgrep -P "$DAEMON" -x kafkafs-guard; }
     g=$(guardian)

@@ -41,6 +41,7 @@ accepts_what_changes_nothing() {
     M=$H accepts_what_changes_nothing
 }
 
+# bats test_tags=slow
 @test "kafka:// accepts log_dirs that change nothing" {
     start_proxy
     start_kafkafs -o write,refresh=0

@@ -88,6 +88,7 @@ append() {
     [[ $output == *"ignore: line 2 matches no finding"* ]]
 }
 
+# bats test_tags=slow
 @test "lines and JSON with a byte order mark and CRLF are stored clean, in pieces of any size" {
     start_kafkafs
     topic t '{"0":[1,2]}'

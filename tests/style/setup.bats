@@ -1,5 +1,6 @@
 # The set-up of mnt-example/run and tests/run on machines that lack something. No test here reaches the real apt-get or sudo.
 # shellcheck disable=SC2016 # The scripts expand their variables.
+# bats file_tags=slow
 load tiny_project
 load ../lib/machine
 
