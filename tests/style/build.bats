@@ -54,6 +54,14 @@ compilations() {
     KAFKAFS=./missing run -2 mnt-example/run
 }
 
+@test "the example builds in a directory with any name, and with the user's CFLAGS" {
+    mkdir "Zoë's, too"
+    mv fs tests mnt-example meson* "Zoë's, too"
+    sed -i 's/"it runs"/TEXT/' ./*/fs/tree/txn.c
+    CFLAGS=-DTEXT=__func__ run -0 "Zoë's, too/mnt-example/run"
+    [[ $output == *$'\nmain\n'* ]]
+}
+
 # interrupt TEXT COMMAND...: runs the command on a terminal, and presses Ctrl-C when the text is there and something has
 # begun to read the FIFO ./stall. It returns the command's status, and fails if that reader stays.
 interrupt() {

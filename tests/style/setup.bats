@@ -6,7 +6,8 @@ load ../lib/machine
 
 # machine UID PROGRAM...: this user runs the commands, and the programs are missing. dpkg lists only the package "listed".
 machine() {
-    hide
+    cp -rs /usr/bin/. bin
+    PATH=$PWD/bin
     script bin/id "echo $1"
     script bin/dpkg-query 'echo " listed=installed "'
     script bin/apt-get 'echo "[apt-get $*]" >&2'

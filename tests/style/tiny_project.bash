@@ -39,10 +39,3 @@ script() {
     printf '#!/bin/sh\n%s\n' "$2" >"$1"
     chmod +x "$1"
 }
-
-# hide PROGRAM...: PATH is then only ./bin, which has all other programs of /usr/bin.
-hide() {
-    cp -rs /usr/bin/. bin
-    (cd bin && rm -f "$@")
-    PATH=$PWD/bin
-}
