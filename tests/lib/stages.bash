@@ -358,9 +358,10 @@ stage_compat() {
     SPEED=$DEFAULT_SPEED JOBS=$((JOBS * 2)) in_memory e2e compat "$ROOT/build/kafkafs" "$ROOT"/tests/compat/*.bats
 }
 stage_bench() {
+    is_root bench "$(count_tests tests/bench/*.bats)" || return
     # no time is judged, so the JVMs need not optimize
     JVM_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote' \
-        e2e bench "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
+        e2e "$STAGE" "$ROOT/build/kafkafs" "$ROOT"/tests/bench/*.bats
 }
 
 # ---- faults and fuzzing ----------------------------------------------------------------------------------------------
@@ -420,7 +421,7 @@ stage_extended() {
     local -x EXTENDED=1
     live_suites extended kafka-4.4 kafka-2.8 kafka-3.9 zk state-combined state-dedicated
     campaigns extended-faults kafka kafka_soak
-    e2e extended-bench "$ROOT/build/kafkafs" "$ROOT/tests/bench/smoke.bats"
+    stage_bench
     if built asan; then
         asan_unit_tests --suite slow_asan
         check simulation-asan build-asan/tests/simulation/sim --twice --seeds "$(scaled 200 2000)"

@@ -1,6 +1,6 @@
 """A confirmation does no more than its line showed, and the record says who gave it."""
 from held import confirm, confirming, delete, held_ids, hold
-from story import equal, find, story, story_on, write_acls, write_plan
+from story import equal, find, needs_root, story, story_on, write_acls, write_plan
 
 NEEDS = 'primary',
 
@@ -78,6 +78,7 @@ def a_recreated_topic_voids_each_held_write(c):
 def the_record_names_the_writer_and_the_confirmer(c):
     def as_user(user, group, command):
         return f"setpriv --reuid={user} --regid={group} --clear-groups bash -c '{command}'"
+    needs_root('act as another user')
     c.full_topic('witnessed')
     with confirming(c, 'allow_other', 'gid=4000', 'umask=002'):
         events = c.read('.state/events')

@@ -5,7 +5,7 @@ import jvm
 import zookeeper
 from mounted import Mounted
 from ports import reserve_ports
-from story import PATIENCE, equal, eventually, find
+from story import PATIENCE, equal, eventually, find, needs_root
 from suite import suite
 
 STALE = 'read-only mode, so its data may be stale'
@@ -70,6 +70,7 @@ def read_only_mode_without_sessions(run):
 
 def several_addresses(run):
     """The name is in a copy of /etc/hosts, which only this command sees."""
+    needs_root('create a mount namespace')
     port, other = reserve_ports(2)
     Ensemble(run, 'alone', [port, other]).start(0)
     Ensemble(run, 'serving', [port], ['clientPortAddress=127.0.0.2']).start(0)

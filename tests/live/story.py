@@ -27,6 +27,15 @@ def story_on(*needs):
     return lambda function: story(function, *needs)
 
 
+class Skipped(Exception):
+    """The test cannot run here, for the reason in the message."""
+
+
+def needs_root(purpose):
+    if os.geteuid() != 0:
+        raise Skipped(f'needs root to {purpose}')
+
+
 def scaled(short, long):
     """A count or a duration: the second with tests/run --long. To leave a test out of CI, use EXTENDED."""
     return long if os.environ.get('LONG') == '1' else short

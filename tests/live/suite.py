@@ -16,7 +16,7 @@ from typing import Callable
 
 import jvm
 from judge import Judge
-from story import Story
+from story import Skipped, Story
 
 # Story modules run in the order of their ORDER (default: 0). From this value on, they may wreck the cluster.
 OUTAGES = 100
@@ -58,9 +58,11 @@ class Report:
         self.count, self.failed, self.lock = 0, False, threading.Lock()
 
     def test(self, name, function, *args):
-        started, details = time.monotonic(), []
+        started, details, skip = time.monotonic(), [], ''
         try:
             function(*args)
+        except Skipped as reason:
+            skip = f' # skip {reason}'
         except Exception as error:
             frames = traceback.extract_tb(error.__traceback__)[1:]
             details = [' > '.join(f'{Path(frame.filename).name}:{frame.lineno}' for frame in frames),
@@ -68,7 +70,7 @@ class Report:
         with self.lock:
             self.count += 1
             self.failed |= bool(details)
-            print(f'{"not ok" if details else "ok"} {self.count} {name} in {(time.monotonic() - started) * 1000:.0f}ms',
+            print(f'{"not ok" if details else "ok"} {self.count} {name} in {(time.monotonic() - started) * 1000:.0f}ms{skip}',
                   *details, sep='\n# ', flush=True)
         return not details
 

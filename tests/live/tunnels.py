@@ -12,7 +12,8 @@ from story import equal, eventually, find
 @contextlib.contextmanager
 def ssh(site, *forwarding):
     """The sshd serves this one connection on its standard input, so it opens no port."""
-    os.makedirs('/run/sshd', exist_ok=True)
+    if os.geteuid() == 0:  # Only root's sshd needs it.
+        os.makedirs('/run/sshd', exist_ok=True)
     site.sh('for key in host user; do [ -e $key.ssh ] || ssh-keygen -q -t ed25519 -N "" -f $key.ssh; done; : >sshd.log')
     (site.dir / 'sshd_config').write_text(f'HostKey {site.dir}/host.ssh\nAuthorizedKeysFile {site.dir}/user.ssh.pub\n'
                                           'StrictModes no\nUsePAM no\nPermitRootLogin yes\nLogLevel DEBUG1\n')

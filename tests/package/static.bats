@@ -43,6 +43,7 @@ use_modules() {
 }
 
 @test "it loads no shared library, whatever the machine's settings ask for" {
+    needs_mount_namespace
     use_modules "$KAFKAFS"
     is "$(opened_libraries)" ""
     grep /brokers/ids/1 dump
@@ -54,6 +55,7 @@ use_modules() {
 }
 
 @test "control: the same commands make the normal build load each kind of module" {
+    needs_mount_namespace
     local library
     use_modules "$BATS_TEST_DIRNAME/../../build/kafkafs"
     for library in libnss_compat.so.2 ISO8859-2.so legacy.so libplain.so; do
@@ -62,6 +64,7 @@ use_modules() {
 }
 
 @test "it hosts a cluster in a root that has only /proc, /dev and a container's /etc/mtab" {
+    needs_mount_namespace
     mkdir -p "$W"/root/{proc,dev,mnt,etc}
     ln -s /proc/mounts "$W/root/etc/mtab"
     cp "$KAFKAFS" "$W/root/kafkafs"
@@ -87,6 +90,7 @@ as_user_with() {
 }
 
 @test "a user mounts with FUSE 2's fusermount, also over a dead mount" {
+    needs_mount_namespace
     local old=$BATS_TEST_DIRNAME/../../build-old/bullseye/bin/fusermount
     [ -e /etc/mtab ] || skip "without /etc/mtab, fusermount unmounts nothing for an ordinary user"
     [ "${EXTENDED-}" = 1 ] || skip "only the extended stage fetches Debian 11's fusermount"
@@ -119,6 +123,7 @@ as_user_with() {
 }
 
 @test "a user without sudo can look up the libraries" {
+    needs_mount_namespace
     mkdir "$W/home"
     cp "$BATS_TEST_DIRNAME"/../lib/{packages,debs}.bash "$W/home"
     chown nobody "$W/home"
