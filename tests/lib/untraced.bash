@@ -19,7 +19,3 @@ if [ "${BATS_TRACE_LEVEL:-0}" = 0 ]; then
         exit 1
     }
 fi
-# The original starts `date`, twice for each test.
-get_mills_since_epoch() {
-    echo $((${EPOCHREALTIME//[!0-9]/} / 1000))
-}
