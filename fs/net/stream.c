@@ -284,6 +284,17 @@ char *stream_own_subject(const struct stream *s)
     return s->ssl ? tls_own_subject(s->ssl) : NULL;
 }
 
+const SSL *stream_ssl(const struct stream *s)
+{
+    return s->ssl;
+}
+
+void stream_shutdown(struct stream *s)
+{
+    if (s->ssl && SSL_shutdown(s->ssl) < 0)
+        ERR_clear_error();
+}
+
 static int result_of(ssize_t n)
 {
     return n > 0 ? 1 : n < 0 && (errno == EAGAIN || errno == EINTR) ? 0 : n < 0 ? -errno : -ECONNRESET;

@@ -32,6 +32,8 @@ int stream_fd(const struct stream *s);
 short stream_events(const struct stream *s, bool writes);
 /* As tls_own_subject(); NULL without TLS. */
 char *stream_own_subject(const struct stream *s);
+/* Returns NULL until a TLS handshake has begun. It is still there after the handshake has failed. */
+const SSL *stream_ssl(const struct stream *s);
 
 /* Goes on connecting. 1: it is open, 0: not yet, -errno: it cannot be, with one line, or without if the other side has
  * closed the connection or speaks no TLS (-ECONNRESET). */
@@ -41,3 +43,5 @@ int stream_connect(struct stream *s, char **ret_why);
 int stream_read(struct stream *s, GByteArray *in, char **ret_why);
 /* Sends from the front of `out` what can be sent now. 0 or -errno, likewise. */
 int stream_write(struct stream *s, GByteArray *out, char **ret_why);
+/* Tells the server of an open TLS connection that nothing more will be sent. Reading still works. */
+void stream_shutdown(struct stream *s);

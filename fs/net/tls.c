@@ -8,6 +8,7 @@
 #include <string.h>
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
+#include "fs/net/certificate.h"
 #include "fs/net/host_name.h"
 #include "fs/net/identities.h"
 #include "fs/net/settings.h"
@@ -404,13 +405,20 @@ SSL *tls_begin(const struct tls *t, const char *host, int fd)
 
 char *tls_own_subject(const SSL *ssl)
 {
-    const X509 *cert = SSL_get_certificate(ssl);
-    BIO *out = cert ? BIO_new(BIO_s_mem()) : NULL;
-    char *text = NULL;
-    if (out && X509_NAME_print_ex(out, X509_get_subject_name(cert), 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB) > 0) {
-        long len = BIO_get_mem_data(out, &text);
-        text = g_strndup(text, (gsize)len);
+    return certificate_subject(SSL_get_certificate(ssl));
+}
+
+GArray *tls_server_chain(const SSL *ssl)
+{
+    const STACK_OF(X509) *verified = SSL_get0_verified_chain(ssl);
+    long result = SSL_get_verify_result(ssl);
+    bool accepted = result == X509_V_OK || SSL_get_verify_mode(ssl) == SSL_VERIFY_NONE;
+    if (!verified || (!accepted && result != X509_V_ERR_CERT_HAS_EXPIRED))
+        return NULL;
+    GArray *chain = g_array_new(FALSE, FALSE, sizeof(struct certificate));
+    for (int i = 0; i < sk_X509_num(verified); i++) {
+        struct certificate c = certificate_read(sk_X509_value(verified, i));
+        g_array_append_val(chain, c);
     }
-    BIO_free(out);
-    return text;
+    return chain;
 }

@@ -24,3 +24,6 @@ SSL *tls_begin(const struct tls *t, const char *host, int fd);
 char *tls_why(SSL *ssl, int rc);
 /* The subject of the certificate that the client has sent, to be freed; NULL: it has sent none. */
 char *tls_own_subject(const SSL *ssl);
+/* Returns the server's certificate and the CAs that it was verified with (struct certificate), to be freed. Returns
+ * NULL if the handshake did not get that far, or has refused them for another reason than their expiry. */
+GArray *tls_server_chain(const SSL *ssl);

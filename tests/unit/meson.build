@@ -39,7 +39,7 @@ rooms = {
     'base': [base_dep, ['config_providers', 'descriptors', 'encoding', 'errno_name', 'journal', 'line_reader', 'log',
         'process_watch', 'queue', 'settle', 'units', 'worker']],
     'tree': [memory_tree, ['cover', 'file_name', 'mirror', 'path', 'plan', 'txn']],
-    'net': [net_dep, ['detour', 'host_name', 'jaas', 'jks', 'scram', 'socks', 'tls']],
+    'net': [net_dep, ['certificate', 'detour', 'host_name', 'jaas', 'jks', 'scram', 'socks', 'tls']],
     'client': [mock_broker, ['addresses', 'client', 'timeouts', 'token']],
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
