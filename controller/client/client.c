@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
+#include "controller/client/handshakes.h"
 #include "controller/client/peer.h"
 #include "fs/base/clock.h"
 
@@ -49,8 +50,12 @@ static bool take_asked(struct client *c)
     c->asked = (GQueue)G_QUEUE_INIT;
     bool goes_on = !c->stopping;
     pthread_mutex_unlock(&c->lock);
-    for (struct client_question *q; (q = g_queue_pop_head(&asked));)
-        peer_ask(find_peer(c, q), q);
+    for (struct client_question *q; (q = g_queue_pop_head(&asked));) {
+        if (q->request)
+            peer_ask(find_peer(c, q), q);
+        else
+            handshakes_ask(&c->context, q, peer_is_open(find_peer(c, q)));
+    }
     return goes_on;
 }
 
@@ -58,9 +63,9 @@ static void wait_for_news(struct client *c, GArray *fds)
 {
     GHashTableIter it;
     gpointer peer;
-    int wait_ms = -1;
     g_array_set_size(fds, 0);
     g_array_append_val(fds, ((struct pollfd){.fd = c->wake, .events = POLLIN}));
+    int wait_ms = handshakes_poll(&c->context, fds);
     g_hash_table_iter_init(&it, c->peers);
     while (g_hash_table_iter_next(&it, NULL, &peer)) {
         struct pollfd fd;
@@ -86,9 +91,11 @@ static void *run(void *arg)
         g_hash_table_iter_init(&it, c->peers);
         while (g_hash_table_iter_next(&it, NULL, &peer))
             peer_work(peer);
+        handshakes_work(&c->context);
         wait_for_news(c, fds);
     }
     g_hash_table_remove_all(c->peers);
+    g_hash_table_remove_all(c->context.handshakes);
     return NULL;
 }
 
@@ -142,6 +149,11 @@ bool client_become_patient(struct client *c)
 const char *client_protocol(const struct client *c)
 {
     return c->context.security.protocol;
+}
+
+bool client_uses_tls(const struct client *c)
+{
+    return c->context.security.tls != NULL;
 }
 
 const struct broker_endpoint *client_endpoint(

@@ -16,6 +16,7 @@
  *   early.c     reads that do not wait for the end of the greeting
  *   greeting.c  versions, login and cluster id of a new connection
  *   node_check.c  whether it leads to the right broker
+ *   handshakes.c  the certificates that a new connection sees
  *   auto_creation.c  keeps a server from creating the topics that a read names
  *   token.c     runs the command that gets a token, and keeps the token
  *   oauth.c     curl as that command, for a token endpoint
@@ -62,7 +63,7 @@ struct client_question {
     const char *cluster; /* its id: what another cluster answers there is no answer. NULL: any */
     bool names_node;     /* only the broker with the id `node` may answer */
     int32_t node;
-    const struct wire_message *request;
+    const struct wire_message *request; /* NULL: the body and the response are those of handshakes.h */
     const void *body;
     int min_version;      /* where older ones mean something else */
     int max_version;      /* is preferred to later ones; 0: none */
@@ -119,6 +120,7 @@ void client_free(struct client *c); /* accepts NULL */
 
 /* PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. */
 const char *client_protocol(const struct client *c);
+bool client_uses_tls(const struct client *c);
 /* Who has logged in, to be freed. NULL: nobody yet, or only the broker knows. Any thread. */
 char *client_user(struct client *c);
 /* Has the server been seen to create the topics that a read names (auto_creation.h)? Then a topic that ACLs hide looks

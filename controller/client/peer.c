@@ -3,13 +3,12 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/client/auto_creation.h"
+#include "controller/client/handshakes.h"
 #include "controller/client/node_check.h"
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
 #include "fs/base/clock.h"
 
-/* How often to check on the token command, or on a stream without a descriptor. */
-#define CHECK_MS 20
 /* Kafka itself closes a connection after ten minutes. */
 #define IDLE_MS 30000
 /* How long after the last question a silent broker is still tried. */
@@ -224,6 +223,8 @@ static void continue_connecting(struct peer *p)
     int rc = stream_connect(p->stream, &why);
     if (rc == 0 && stream_stage(p->stream) != before)
         p->heard_ms = monotonic_ms();
+    if (rc != 0)
+        handshakes_note(p->context, p->host, p->port, p->stream);
     if (rc == 1) {
         p->connection = ++p->context->connections;
         greeting_begin(&p->greeting);
@@ -375,6 +376,11 @@ int peer_poll(const struct peer *p, struct pollfd *ret)
         due = earlier(due, l->data);
     due -= monotonic_ms();
     return (int)CLAMP(due, 0, INT_MAX);
+}
+
+bool peer_is_open(const struct peer *p)
+{
+    return p->phase == PHASE_OPEN;
 }
 
 void peer_ask(struct peer *p, struct client_question *q)

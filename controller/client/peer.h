@@ -14,6 +14,7 @@ struct peer *peer_new(struct peer_context *context, const char *host, int32_t po
 /* What has not been answered gets ESHUTDOWN. */
 void peer_free(struct peer *p);
 void peer_ask(struct peer *p, struct client_question *q);
+bool peer_is_open(const struct peer *p);
 /* What to poll for, and for how long at most (ms; -1: for ever). */
 int peer_poll(const struct peer *p, struct pollfd *ret);
 /* Does what can be done now. */

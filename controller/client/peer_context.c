@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/client/handshakes.h"
 #include "fs/net/settings.h"
 
 /* Kafka's admin client also takes an empty value for none. */
@@ -21,6 +22,7 @@ int peer_context_read(struct peer_context *c, const struct client_config *config
     g_mutex_init(&c->lock);
     c->reported = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->greeted = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    c->handshakes = handshakes_new();
     c->detour = config->detour;
     int rc = file && !settings ? settings_read(file, &settings, ret_why) : 0;
     timeouts_read(&c->timeouts, file, settings);
@@ -30,6 +32,7 @@ int peer_context_read(struct peer_context *c, const struct client_config *config
 
 void peer_context_clear(struct peer_context *c)
 {
+    g_clear_pointer(&c->handshakes, g_hash_table_unref);
     security_clear(&c->security);
     g_mutex_clear(&c->lock);
     g_clear_pointer(&c->reported, g_hash_table_unref);

@@ -12,6 +12,7 @@ struct peer_context {
     char *client_id;                  /* for the header of each request */
     const struct detour *detour;      /* may be NULL */
     GHashTable *greeted;              /* the set of the addresses, HOST:PORT, at which a greeting has succeeded */
+    GHashTable *handshakes;           /* handshakes.h */
     atomic_bool timed_out;            /* a broker has been waited for in vain */
     atomic_bool refused;              /* a login has been */
     atomic_bool creates_named_topics; /* auto_creation.h */

@@ -1,9 +1,12 @@
 #pragma once
-/* What peer.c, peer_end.c and peer_receive.c share. */
+/* What peer.c, peer_end.c, peer_receive.c and handshakes.c share. */
 #include "controller/client/early.h"
 #include "controller/client/greeting.h"
 #include "controller/client/peer.h"
 #include "controller/wire/header.h"
+
+/* How often to check on the token command, or on a stream without a descriptor. */
+#define CHECK_MS 20
 
 enum phase { PHASE_CLOSED, PHASE_TOKEN, PHASE_CONNECTING, PHASE_GREETING, PHASE_OPEN };
 

@@ -2,16 +2,24 @@
 
 #include <string.h>
 #include "controller/client/address.h"
+#include "controller/client/handshakes.h"
 #include "controller/kafka/lookup.h"
 
 Request *request_new(const struct wire_message *message, int min_version)
 {
     Request *r = g_new0(Request, 1);
     r->memory = arena_new();
-    r->body = wire_new(r->memory, message);
+    r->body = message ? wire_new(r->memory, message) : NULL;
     r->question = (struct client_question){
             .request = message, .body = r->body, .min_version = min_version, .memory = r->memory};
     sem_init(&r->answered, 0, 0);
+    return r;
+}
+
+Request *request_new_handshake(const struct handshake_request *body)
+{
+    Request *r = request_new(NULL, 0);
+    r->question.body = r->body = memcpy(arena_alloc(r->memory, sizeof *body), body, sizeof *body);
     return r;
 }
 

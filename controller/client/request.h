@@ -13,6 +13,8 @@
 #include "controller/wire/messages.h"
 #include "fs/tree/mirror.h"
 
+struct handshake_request;
+
 typedef struct kafka_request Request;
 struct kafka_request {
     struct client_question question; /* first; the caller may set `channel`, `timeout_ms` and `writes` */
@@ -37,6 +39,8 @@ struct kafka_request {
 
 /* The body has the message's defaults. */
 Request *request_new(const struct wire_message *message, int min_version);
+/* Asks for certificates (handshakes.h), and sends no Kafka message. Wait for it with request_wait() only. */
+Request *request_new_handshake(const struct handshake_request *body);
 /* Waits for a response that is still due. Accepts NULL. */
 void request_free(Request *r);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Request, request_free)

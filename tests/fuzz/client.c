@@ -41,6 +41,15 @@ char *stream_own_subject(const struct stream *s)
     return NULL;
 }
 
+const SSL *stream_ssl(const struct stream *s)
+{
+    return NULL;
+}
+
+void stream_shutdown(struct stream *s)
+{
+}
+
 int stream_fd(const struct stream *s)
 {
     return -1;
