@@ -172,6 +172,27 @@ static void append_unread_caches(const struct check *c, GString *out)
         g_string_append(out, "cached topics that this user may not describe, ");
 }
 
+/* Topics with the same reason are named together, because ACLs can hide thousands. */
+static void append_unproven(const struct check *c, GString *out)
+{
+    enum { SHOWN = 5 };
+    g_autoptr(GPtrArray) topics = text_sorted_keys(c->unproven);
+    g_autoptr(GHashTable) reasons = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint first = 0; first < topics->len; first++) {
+        char *why = g_hash_table_lookup(c->unproven, topics->pdata[first]);
+        if (!g_hash_table_add(reasons, why))
+            continue;
+        guint n = 0;
+        g_string_append(out, "possible leftovers of ");
+        for (guint i = first; i < topics->len; i++)
+            if (g_str_equal(g_hash_table_lookup(c->unproven, topics->pdata[i]), why) && n++ < SHOWN)
+                g_string_append_printf(out, "%s%s", n > 1 ? "," : "", (char *)topics->pdata[i]);
+        if (n > SHOWN)
+            g_string_append_printf(out, " and %u more", n - SHOWN);
+        g_string_append_printf(out, " (%s), ", why);
+    }
+}
+
 static char *say_what_is_not_shown(const struct check *c, const struct check_source *source)
 {
     GString *out = g_string_new(source->incomplete ? "the part of the source that could not be read, " : NULL);
@@ -180,6 +201,7 @@ static char *say_what_is_not_shown(const struct check *c, const struct check_sou
     append_unread_brokers(c, out);
     append_each(out, "leftovers in log dir ", c->unmatched_log_dirs, " (it lacks this cluster's id)");
     append_each(out, "", c->survey->unseen, "");
+    append_unproven(c, out);
     append_unread_caches(c, out);
     if (g_hash_table_size(c->live) == 0)
         g_string_append(out, "which brokers are down (none is registered), ");
@@ -204,6 +226,8 @@ struct check_report *check_run(const struct check_source *source)
     g_autoptr(Survey) no_survey = survey_new();
     g_autoptr(GHashTable) local = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) unmatched_log_dirs = g_ptr_array_new();
+    g_autoptr(GHashTable) unproven = g_hash_table_new(g_str_hash, g_str_equal);
+    c.unproven = unproven;
     c.survey = source->survey ? source->survey : no_survey;
     c.local = local;
     c.unmatched_log_dirs = unmatched_log_dirs;
@@ -237,6 +261,7 @@ struct check_report *check_run(const struct check_source *source)
     struct check_report *r = g_new0(struct check_report, 1);
     r->findings = c.findings;
     r->unassigned = c.unassigned;
+    r->unproven = text_sorted_keys(unproven);
     r->incomplete = source->incomplete || (source->unread && source->unread->len > 0);
     r->looked_at = say_what_was_looked_at(&c);
     r->not_checked = say_what_is_not_shown(&c, source);
@@ -256,6 +281,7 @@ void check_report_free(struct check_report *r)
     if (!r)
         return;
     g_ptr_array_unref(r->findings);
+    g_ptr_array_unref(r->unproven);
     g_free(r->looked_at);
     g_free(r->not_checked);
     g_free(r);

@@ -19,6 +19,7 @@ struct topic_reading {
 
 /* A topic in the tree, and in the survey's other reading if there is one. */
 struct topic_readings {
+    const char *name;
     struct topic_reading of[2];
     size_t n;
 };
@@ -52,6 +53,7 @@ static const struct topic_readings *find_readings(const struct check *c, GHashTa
     void *other = NULL;
     bool exists = mirror_get(c->tree, path, &data, NULL) == ZOK;
     t = g_new0(struct topic_readings, 1);
+    t->name = topic;
     t->of[t->n++] = read_topic(c, exists, data);
     if (c->survey->assignments) {
         exists = g_hash_table_lookup_extended(c->survey->assignments, topic, NULL, &other);
@@ -67,13 +69,35 @@ static bool is_absence_known(const struct check *c)
     return !c->incomplete && !c->survey->is_unconfirmed;
 }
 
+/* Returns why a topic that admin requests did not list may exist all the same, or NULL. */
+static const char *find_doubt(const struct survey *s, const char *topic, bool may_be_cached)
+{
+    const struct named_topic *t = g_hash_table_lookup(s->named, topic);
+    if (!t)
+        return s->is_of_copy ? "a copy of kafka:// lacks the topics that ACLs hide" : "changed during the check";
+    if (t->doubt)
+        return t->doubt;
+    if (t->is_described && !(may_be_cached && t->is_unknown))
+        return "known to a broker";
+    return t->is_unknown ? NULL : "no response";
+}
+
+/* For a topic that a reading lacks. If this returns false, the topic is listed under "not checked". */
+static bool confirm_deleted(struct check *c, const char *topic, bool may_be_cached)
+{
+    const char *doubt = c->dialect.admin_api ? find_doubt(c->survey, topic, may_be_cached) : NULL;
+    if (doubt)
+        g_hash_table_insert(c->unproven, (char *)topic, (char *)doubt);
+    return !doubt;
+}
+
 /* Gives the facts that say how far the finding can be trusted, and which repair fits. */
 static bool give_source(struct look *l)
 {
     struct check *c = l->check;
     bool is_copy = c->survey->is_of_copy || lookup_is_migrating(c->tree);
     c->unassigned++;
-    phrase(l, "hidden", c->dialect.admin_api ? ". The topic may be hidden from this user, or still being deleted" : "");
+    phrase(l, "pending", c->dialect.admin_api ? ". Its deletion may still be in progress" : "");
     return phrase(l, "newer", is_copy ? ". The topic may be newer than this copy of the metadata" : "");
 }
 
@@ -143,6 +167,9 @@ static bool is_no_replica(struct look *l)
         if (!origin)
             return false;
     }
+    for (size_t i = 0; i < h->topic->n; i++)
+        if (!h->topic->of[i].exists && !confirm_deleted(l->check, h->topic->name, /* may_be_cached= */ false))
+            return false;
     return phrase(l, "origin", origin) && give_source(l);
 }
 
@@ -151,7 +178,7 @@ static bool is_no_replica(struct look *l)
     "# it may hold the only copy of its messages. Remove it only if they are not needed\n"                             \
     "du -sh {dir}\n"                                                                                                   \
     "# rm -r {dir}\n"
-#define LEFTOVER "{dir} on broker {broker} is not a current replica; it is left over from {origin}{hidden}{newer}"
+#define LEFTOVER "{dir} on broker {broker} is not a current replica; it is left over from {origin}{pending}{newer}"
 #define ONLY_COPY "# brokers keep a leftover for ever. It may hold the only copy of its messages\n"
 
 static const struct rule logs[] = {
@@ -219,13 +246,14 @@ static bool is_only_cached(struct look *l)
     for (size_t i = 0; i < t->n; i++)
         if (t->of[i].exists)
             return false;
-    return is_absence_known(l->check) && give_source(l);
+    return is_absence_known(l->check) && confirm_deleted(l->check, t->name, /* may_be_cached= */ true) &&
+           give_source(l);
 }
 
 static const struct rule caches[] = {
         {"topic-cache-leftover", CHECK_NOTE, COST_NOTHING, is_only_cached,
                 "the topic does not exist, but the metadata cache of {brokers} still has it; clients are told "
-                "that it exists, and cannot create it{hidden}{newer}",
+                "that it exists, and cannot create it{pending}{newer}",
                 .cures = {"# {hosted}a new controller replaces the caches of hosted brokers\nrm controller\n",
                         "# restart {brokers}, one at a time, each when its safe_to_stop in .state/brokers says "
                         "yes\n"},

@@ -76,6 +76,7 @@ struct check {
     GHashTable *local;             /* broker ids (a set) whose log dirs were looked for on this machine */
     GPtrArray *unmatched_log_dirs; /* char*: those with logs that do not have the cluster's id */
     unsigned unassigned;           /* as in struct check_report */
+    GHashTable *unproven;          /* topic -> why it is not shown to be deleted; both are borrowed */
     GPtrArray *findings;
     GHashTable *live;      /* broker id -> struct broker_registration, of those that have a session */
     GHashTable *hosts;     /* broker ids (a set) that hold a replica */

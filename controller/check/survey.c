@@ -70,6 +70,7 @@ struct survey *survey_new(void)
     struct survey *s = g_new0(struct survey, 1);
     s->brokers = g_ptr_array_new_with_free_func(free_broker);
     s->unseen = g_ptr_array_new_with_free_func(g_free);
+    s->named = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     return s;
 }
 
@@ -78,6 +79,7 @@ void survey_free(struct survey *s)
     g_ptr_array_unref(s->brokers);
     g_ptr_array_unref(s->unseen);
     g_clear_pointer(&s->assignments, g_hash_table_unref);
+    g_hash_table_unref(s->named);
     g_free(s);
 }
 
@@ -87,6 +89,16 @@ struct surveyed_broker *survey_add_broker(struct survey *s, int32_t id)
     *b = (struct surveyed_broker){id, check_log_dirs_new(), g_ptr_array_new_with_free_func(g_free)};
     g_ptr_array_add(s->brokers, b);
     return b;
+}
+
+struct named_topic *survey_name_topic(struct survey *s, const char *topic)
+{
+    struct named_topic *t = g_hash_table_lookup(s->named, topic);
+    if (!t) {
+        t = g_new0(struct named_topic, 1);
+        g_hash_table_insert(s->named, g_strdup(topic), t);
+    }
+    return t;
 }
 
 void survey_add_unseen(struct survey *s, const char *fmt, ...)

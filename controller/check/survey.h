@@ -6,6 +6,9 @@
  * People delete what a finding names, and a topic can be created or moved while the brokers are read. So the caller
  * also reads the assignments twice, before and after the brokers. One reading is the tree that is checked, and the
  * other is `assignments`. A log is a leftover only if neither names it.
+ *
+ * A tree from admin requests also lacks the topics that ACLs hide, while brokers report the logs of all topics. There,
+ * a topic counts as deleted only if the brokers say so when they are asked for it by name.
  */
 #include "controller/check/check.h"
 
@@ -15,10 +18,18 @@ struct surveyed_broker {
     GPtrArray *cached_topics; /* char*; empty if they were not read */
 };
 
+/* What the brokers said when they were asked for a topic by name. */
+struct named_topic {
+    bool is_unknown;   /* a broker says that it does not exist */
+    bool is_described; /* a broker has it */
+    const char *doubt; /* why the responses prove nothing, or NULL; the string is never freed */
+};
+
 struct survey {
     GPtrArray *brokers;      /* struct surveyed_broker */
     GPtrArray *unseen;       /* char*: what could not be read, with the reason, for "not checked" */
     GHashTable *assignments; /* from survey_assignments(); NULL if the tree cannot have changed */
+    GHashTable *named;       /* a topic's name -> struct named_topic */
     bool is_unconfirmed;     /* the other reading has failed, so nothing counts as a leftover */
     bool is_hosted;          /* the brokers are those of a cluster directory */
     bool has_asked;          /* running brokers were asked for what is not on this machine */
@@ -31,6 +42,8 @@ void survey_free(struct survey *s);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Survey, survey_free)
 /* The result belongs to the survey. */
 struct surveyed_broker *survey_add_broker(struct survey *s, int32_t id);
+/* Returns the topic's entry in `named`, and adds it if necessary. */
+struct named_topic *survey_name_topic(struct survey *s, const char *topic);
 void survey_add_unseen(struct survey *s, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Returns each topic's name with its znode's data (struct bytes, or NULL). Returns NULL if the topics are unknown. */
 GHashTable *survey_assignments(struct mirror *tree);

@@ -6,6 +6,8 @@
 #include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 
+enum { BROKERS_AT_ONCE = 8 };
+
 struct asking {
     struct client *client;
     struct mirror *tree;
@@ -14,10 +16,15 @@ struct asking {
     GHashTable *failures; /* "WHAT (WHY" -> the ids of the brokers, as text */
 };
 
+static const char *why_unanswered(const Request *r)
+{
+    return r->err == EOPNOTSUPP ? "not offered" : "no response";
+}
+
 /* Brokers with the same failure are named together, so that the report stays short on a large cluster. */
 static void note_failure(const struct asking *a, const Request *r, const char *what, int code)
 {
-    const char *why = r->response ? kafka_error_name(code) : r->err == EOPNOTSUPP ? "not offered" : "no response";
+    const char *why = r->response ? kafka_error_name(code) : why_unanswered(r);
     char *key = g_strdup_printf("%s (%s", what, why);
     const char *others = g_hash_table_lookup(a->failures, key);
     g_hash_table_replace(
@@ -127,7 +134,6 @@ static void ask_some(const struct asking *a, const int32_t *ids, guint n)
 
 void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *local, struct survey *survey)
 {
-    enum { BROKERS_AT_ONCE = 8 };
     g_autoptr(GArray) ids = lookup_brokers(tree);
     g_autoptr(GHashTable) failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     const struct asking a = {client, tree, local, survey, failures};
@@ -139,4 +145,87 @@ void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *loc
         const char *kind = kinds->pdata[i], *brokers = g_hash_table_lookup(failures, kind);
         survey_add_unseen(survey, "%s: broker%s %s)", kind, strchr(brokers, ',') ? "s" : "", brokers);
     }
+}
+
+/* ---- topics by name ---- */
+
+static void note_result(struct named_topic *t, int code)
+{
+    if (code == KERR_UNKNOWN_TOPIC_OR_PARTITION)
+        t->is_unknown = true;
+    else if (code == KERR_NONE || code == KERR_LEADER_NOT_AVAILABLE)
+        t->is_described = true;
+    else if (code == KERR_TOPIC_AUTHORIZATION_FAILED) /* Kafka says this whether or not the topic exists. */
+        t->doubt = "this user lacks the Describe permission";
+    else
+        t->doubt = kafka_error_name(code);
+}
+
+/* A broker that has reported logs must respond, because it may be the first to know of a new topic. In ZooKeeper mode,
+ * a broker that has just started lists no brokers, and calls every topic unknown. */
+static void read_named(struct survey *survey, const struct surveyed_broker *broker, Request *r)
+{
+    const struct MetadataRequest *request = r->body;
+    const struct MetadataResponse *response = request_wait(r);
+    g_autoptr(GHashTable) results = g_hash_table_new(g_str_hash, g_str_equal);
+    if (response && response->Brokers.n > 0)
+        WIRE_FOREACH (told, response->Topics)
+            if (told->Name)
+                g_hash_table_insert(results, (char *)told->Name, told);
+    WIRE_FOREACH (wanted, request->Topics) {
+        const struct MetadataResponseTopic *told = g_hash_table_lookup(results, wanted->Name);
+        struct named_topic *t = survey_name_topic(survey, wanted->Name);
+        if (told)
+            note_result(t, told->ErrorCode);
+        else if (broker->log_dirs->len > 0 && !t->doubt)
+            t->doubt = why_unanswered(r);
+    }
+}
+
+static void ask_each_broker(const struct asking *a, const GPtrArray *topics)
+{
+    const GPtrArray *brokers = a->survey->brokers;
+    for (guint first = 0; topics->len > 0 && first < brokers->len; first += BROKERS_AT_ONCE) {
+        g_autoptr(GPtrArray) requests = request_list_new();
+        for (guint b = first; b < MIN(brokers->len, first + BROKERS_AT_ONCE); b++) {
+            Request *r = metadata_request();
+            for (guint i = 0; i < topics->len; i++)
+                metadata_add_topic(r, a->tree, topics->pdata[i]);
+            request_send_to(r, a->client, a->tree, ((const struct surveyed_broker *)brokers->pdata[b])->id);
+            g_ptr_array_add(requests, r);
+        }
+        for (guint i = 0; i < requests->len; i++)
+            read_named(a->survey, brokers->pdata[first + i], requests->pdata[i]);
+    }
+}
+
+/* Returns why no topic may be named, or NULL. The probe reveals a server that would create the deleted topics again
+ * (client/auto_creation.h). */
+static const char *why_not_named(const struct asking *a)
+{
+    const char *why = "no response";
+    for (guint b = 0; b < a->survey->brokers->len; b++) {
+        const struct surveyed_broker *broker = a->survey->brokers->pdata[b];
+        g_autoptr(Request) r = access_probe_request(a->tree);
+        request_send_to(r, a->client, a->tree, broker->id);
+        if (request_wait(r))
+            return client_names_no_topics(a->client) ? "this server creates the topics that a request names" : NULL;
+        why = why_unanswered(r);
+    }
+    return why;
+}
+
+void ask_by_name(struct client *client, struct mirror *tree, const GPtrArray *topics, struct survey *survey)
+{
+    const struct asking a = {.client = client, .tree = tree, .survey = survey};
+    const char *why = topics->len > 0 ? why_not_named(&a) : NULL;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    for (guint i = 0; i < topics->len; i++) {
+        struct named_topic *t = survey_name_topic(survey, topics->pdata[i]);
+        /* A service that hides an internal topic may call it unknown, and Kafka before 2.8 would create it. */
+        t->doubt = lookup_is_internal(topics->pdata[i]) ? "a service can hide internal topics" : why;
+        if (!t->doubt)
+            g_ptr_array_add(names, topics->pdata[i]);
+    }
+    ask_each_broker(&a, names);
 }

@@ -7,3 +7,5 @@ struct client;
 /* Asks each broker that is registered in `tree`, and blocks. A broker is not asked for its logs if `local` (struct
  * check_broker) has read its log dirs from this machine. What a broker does not tell goes into `survey->unseen`. */
 void ask_survey(struct client *client, struct mirror *tree, const GPtrArray *local, struct survey *survey);
+/* Asks the surveyed brokers for `topics` (char*) by name, and blocks. Each topic gets an entry in `survey->named`. */
+void ask_by_name(struct client *client, struct mirror *tree, const GPtrArray *topics, struct survey *survey);

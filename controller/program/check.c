@@ -27,6 +27,7 @@
 struct findings {
     struct source source;
     struct survey *survey;
+    struct client *client; /* NULL if no brokers run elsewhere */
     struct mirror *tree;
     struct dialect dialect;
     GPtrArray *brokers; /* struct check_broker */
@@ -104,13 +105,11 @@ static int read_brokers(struct findings *f, const struct options *o, const char 
 /* The settings, logs and caches of those that run elsewhere. What is known from a file is not asked for. */
 static int ask_brokers(struct findings *f, char **ret_why)
 {
-    struct client *client = NULL;
-    int rc = source_client_new(&f->source, &client, ret_why);
-    if (!client)
+    int rc = source_client_new(&f->source, &f->client, ret_why);
+    if (!f->client)
         return rc;
-    g_autoptr(GArray) settings = remote_settings_ask(client, f->tree);
-    ask_survey(client, f->tree, f->brokers, f->survey);
-    client_free(client);
+    g_autoptr(GArray) settings = remote_settings_ask(f->client, f->tree);
+    ask_survey(f->client, f->tree, f->brokers, f->survey);
     for (guint i = 0; i < settings->len; i++) {
         struct remote_settings *r = &g_array_index(settings, struct remote_settings, i);
         if (r->config && !find_broker(f->brokers, r->broker))
@@ -203,7 +202,9 @@ static int report_source(const struct findings *f, const struct options *o, bool
             .survey = f->survey,
             .incomplete = incomplete || f->faults->len > 0};
     struct check_report *report = check_run(&source);
-    if (report->unassigned > 0 && reread_assignments(f)) {
+    if ((report->unassigned > 0 || report->unproven->len > 0) && reread_assignments(f)) {
+        if (f->client && !f->survey->is_unconfirmed)
+            ask_by_name(f->client, f->tree, report->unproven, f->survey);
         check_report_free(report);
         report = check_run(&source);
     }
@@ -235,6 +236,7 @@ int check_source(const struct options *o, char **ret_why)
     for (guint i = 0; rc >= 0 && i < f.unread->len; i++)
         log_error("%s", (char *)f.unread->pdata[i]);
     incomplete |= f.unread->len > 0;
+    client_free(f.client);
     source_clear(&f.source);
     survey_free(f.survey);
     mirror_free(f.tree);

@@ -60,7 +60,7 @@ unmounted() {
     is "$(dirs_of log-dir-stray <<<"$report")" 1/old-0.0123456789abcdef0123456789abcdef-stray
     grep '^note topic-cache-leftover /brokers/topics/t: .* brokers 1,2,3 ' <<<"$report"
     grep '^note topic-config-orphan /config/topics/t: .* keeps the config' <<<"$report"
-    run -1 grep -E '^ *rm -r|may be (newer|hidden)' <<<"$report"
+    run -1 grep -E '^ *rm -r|may (be newer|still be)' <<<"$report"
     before=$(<.state/errors)
     repair <<<"$report"
     gone t
@@ -128,14 +128,63 @@ unmounted() {
     [[ $output == *'kept-7 on broker 2 '* ]]
 }
 
-@test "on kafka://, the brokers report the logs, and the note says that the topic may be hidden" {
+@test "on kafka://, the brokers report the logs, and the note says that the deletion may be in progress" {
     remove_by_hand t
     rm controller
     settle
     run -0 "$KAFKAFS" --check "kafka://$(<.state/bootstrap)"
-    is "$(grep 'may be hidden from this user, or still being deleted' <<<"$output" | dirs_of log-dir-leftover)" \
+    is "$(grep 'deletion may still be in progress' <<<"$output" | dirs_of log-dir-leftover)" \
         '1/t-0 2/t-0 2/t-1 3/t-1'
     is "$(grep -c 'left out /controller_epoch' <<<"$output")" 1
+}
+
+through_proxy() {
+    cd / || return # The proxy would keep the mount busy.
+    H=$M start_proxy
+}
+# unproven REASON ARGUMENT...: --check has no finding about t, and says why.
+unproven() {
+    run -0 "$KAFKAFS" --check "${@:2}"
+    [[ $output == *"not checked: "*"possible leftovers of t ($1"* && $output != *-leftover* && $output != *'rm -r'* ]]
+}
+
+@test "the logs of a topic that ACLs hide are no leftovers, also with -b" {
+    properties=$C/server-2.properties
+    through_proxy
+    echo t 29 >"$P/hide.Metadata"
+    unproven 'this user lacks the Describe permission' "$C"
+    unproven 'this user lacks the Describe permission' -b "$properties" "$C"
+    echo t 3 >"$P/hide.Metadata"
+    run -0 "$KAFKAFS" --check -b "$properties" "$C"
+    is "$(dirs_of log-dir-leftover <<<"$output")" '1/t-0 2/t-0 2/t-1 3/t-1'
+    [[ $output != *'possible leftovers'* ]]
+}
+
+@test "a dump of kafka:// does not show that a topic is deleted" {
+    properties=$C/server-2.properties
+    through_proxy
+    echo t 29 >"$P/hide.Metadata"
+    "$KAFKAFS" --dump "$C" >"$W/dump"
+    unproven 'a copy of kafka://' -b "$properties" "$W/dump"
+}
+
+# bats test_tags=slow
+@test "one broker that has the topic, or does not say that it is gone, keeps its logs from being leftovers" {
+    through_proxy
+    for case in '0:known to a broker' '5:known to a broker' 7:REQUEST_TIMED_OUT {missing,starting,hangup}':no response'; do
+        echo "t ${case%:*} $(field "$M/brokers/ids/2" .port)" >"$P/hide.Metadata"
+        unproven "${case#*:}" "$C"
+    done
+}
+
+@test "--check does not name a deleted topic to a server that would create it" {
+    remove_by_hand t
+    rm controller
+    settle
+    through_proxy
+    touch "$P/create.Metadata"
+    unproven 'this server creates' "$C"
+    run -1 grep -x t "$P/named"
 }
 
 # in_ensemble BROKER...: an ensemble has the cluster's id, and these brokers, but no topic.

@@ -6,6 +6,9 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
 
     cross.Port         holds the port of a broker, to which all new connections lead
     empty.Metadata     holds the port of a broker that lists no topics
+    hide.Metadata      holds a topic, which is not listed, and HOW. A request that names it gets: a number, that error code;
+                       `missing`, no result for it; `starting`, error 3 and no brokers; `hangup`, no response. If a port
+                       follows, only that broker does so, and the others give error 3
     only.ApiVersions   lists the requests that are offered
     max.ApiVersions    a JSON object with the highest version that is offered of some requests
     error.REQUEST      holds an error code, which replaces all codes in the response
@@ -83,6 +86,17 @@ def spoil(response, how, *topics):
     return None if named and how == 'hangup' else response
 
 
+def hide(response, is_named, port, topic, how, only=None):
+    """None closes the connection."""
+    how = how if only in (None, str(port)) else '3'
+    response['Topics'] = [told for told in response['Topics'] if told['Name'] != topic]
+    if is_named and how != 'missing':
+        response['Topics'].append({'Name': topic, 'ErrorCode': int(how) if how.isdigit() else 3})
+    if is_named and how == 'starting':
+        response['Brokers'] = []
+    return None if is_named and how == 'hangup' else response
+
+
 def own_port(key, value):
     return listen(value) if key == 'Port' else value
 
@@ -127,11 +141,15 @@ def distort(name, request, response):
     return response
 
 
-def create_named_topics(broker, version, request):
+def named_topics(version, request):
     message = wire.MESSAGES['MetadataRequest']
     client_id_length = max(struct.unpack_from('>h', request, 8)[0], 0)
     topics = wire.decode(message, version, bytes(4) + request[10 + client_id_length:])[1]['Topics']
-    for name in (topic['Name'] for topic in topics or ()):
+    return [topic['Name'] for topic in topics or ()]
+
+
+def create_named_topics(broker, version, request):
+    for name in named_topics(version, request):
         with open(DIR / 'named', 'a', encoding='utf-8') as log:
             print(name, file=log)
         broker.ask('CreateTopics', 7, Topics=[{'Name': name, 'NumPartitions': 1, 'ReplicationFactor': 1}])
@@ -171,6 +189,8 @@ def answer(broker, port, seen, request):
         response = distort(name, request, wire.decode_response(key, version, original)[1])
     if int(fault('empty', name) or 0) == port:
         response['Topics'] = []
+    if (words := (fault('hide', name) or '').split()) and not hide(response, words[0] in named_topics(version, request), port, *words):
+        return None
     if (words := fault('spoil', name)) and not spoil(response, *words.split()):
         return None
     return None if fault('hangup', name) else correlation + encode(name, version, response)

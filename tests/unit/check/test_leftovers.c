@@ -14,6 +14,7 @@
 #define OTHER_ID "b1Xy7gWSTxKJ1mR0yv0q9Q"
 #define ROOTS "/\n/brokers\n/brokers/topics\n"
 #define KRAFT "/kraft\n"
+#define ADMIN_API "/cluster\n/cluster/origin\n"
 #define TOPIC(partitions)                                                                                              \
     "/brokers/topics/t data={\"version\":3,\"topic_id\":\"" ID "\",\"partitions\":" partitions "}\n"
 #define STATE(data)                                                                                                    \
@@ -135,6 +136,40 @@ static void test_a_migrating_tree_may_be_old(void **state)
     assert_non_null(strstr(text, "a deleted topic. The topic may be newer"));
 }
 
+static void test_admin_requests_must_show_that_the_topic_is_gone(void **state)
+{
+    static const struct {
+        struct named_topic named;
+        bool has_log, has_cache;
+    } cases[] = {
+            {{.is_unknown = true}, true, true},
+            {{.is_unknown = true, .is_described = true}, false, true},
+            {{.is_unknown = true, .doubt = "refused"}, false, false},
+            {{.is_described = true}, false, false},
+            {{0}, false, false},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autoptr(Survey) survey = survey_of(NULL, ID);
+        *survey_name_topic(survey, "t") = cases[i].named;
+        g_autofree char *text = report(ADMIN_API, survey, false);
+        assert_int_equal(strstr(text, "log-dir-leftover") != NULL, cases[i].has_log);
+        assert_int_equal(strstr(text, "topic-cache-leftover") != NULL, cases[i].has_cache);
+        assert_int_equal(strstr(text, "possible leftovers of t (") == NULL, cases[i].has_log);
+    }
+}
+
+static void test_unproven_topics_are_grouped_by_reason(void **state)
+{
+    g_autoptr(Survey) survey = survey_new();
+    struct check_log_dir *dir = check_log_dirs_add(survey_add_broker(survey, 1)->log_dirs, "/d");
+    for (char topic[] = "a"; *topic <= 'h'; ++*topic) {
+        check_log_dir_add(dir, topic, topic, 0, NULL, false);
+        survey_name_topic(survey, topic)->doubt = *topic == 'b' ? "silent" : "refused";
+    }
+    g_autofree char *text = report(ADMIN_API, survey, false);
+    assert_non_null(strstr(text, "leftovers of a,c,d,e,f and 2 more (refused), possible leftovers of b (silent), "));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -143,6 +178,8 @@ int main(void)
             cmocka_unit_test(test_an_unknown_tree_has_no_leftovers),
             cmocka_unit_test(test_the_removal_is_a_quoted_comment),
             cmocka_unit_test(test_a_migrating_tree_may_be_old),
+            cmocka_unit_test(test_admin_requests_must_show_that_the_topic_is_gone),
+            cmocka_unit_test(test_unproven_topics_are_grouped_by_reason),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
