@@ -263,6 +263,17 @@ static void probe_holders(const struct admin *a, const struct topic_assignment *
     }
 }
 
+static const char *describe_return(const struct admin *a)
+{
+    const struct dialect now = dialect_of(a->write->query->tree);
+    if (!admin_facts(a).kraft)
+        return "the deletion finishes when the broker returns";
+    if (dialect_keeps_strays(&now))
+        return "it will keep their data in -stray directories, which you must remove";
+    return "before Kafka 3.7, it deletes their data when it returns; a later version keeps the data in -stray "
+           "directories, which you must remove";
+}
+
 /* Returns a warning (char *) for each broker that holds a replica and has not answered its probe. */
 static GPtrArray *find_dead_holders(
         const struct admin *a, const char *name, const struct topic_assignment *t, GHashTable *probes)
@@ -273,11 +284,8 @@ static GPtrArray *find_dead_holders(
     g_hash_table_iter_init(&it, probes);
     while (g_hash_table_iter_next(&it, &id, &probe))
         if (!request_await_response(probe) && ((Request *)probe)->err == ETIMEDOUT && holds(t, GPOINTER_TO_INT(id)))
-            g_ptr_array_add(warnings,
-                    g_strdup_printf("broker %d holds replicas of %s and is down: %s", GPOINTER_TO_INT(id), name,
-                            admin_facts(a).kraft
-                                    ? "it will keep their data in -stray directories, which you must remove"
-                                    : "the deletion finishes when the broker returns"));
+            g_ptr_array_add(warnings, g_strdup_printf("broker %d holds replicas of %s and is down: %s",
+                                              GPOINTER_TO_INT(id), name, describe_return(a)));
     return warnings;
 }
 

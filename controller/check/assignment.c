@@ -266,7 +266,7 @@ static bool map_is_no_object(struct look *l)
 static const struct rule forms[] = {
         {"topic-good-emptied", CHECK_ERROR, COST_DATA, is_emptied,
                 "the replica assignment is missing, although {count} partitions exist; they have no leader after the "
-                "next broker restart, and a migration renames their log directories to -stray",
+                "next broker restart, and a migration deletes their log directories or renames them to -stray",
                 .cures = {FIND_ID "# this assignment lists only the in-sync replicas. Add the other brokers that have "
                                   "logs of the topic\n"
                                   "echo {known} > {file}\n"}},

@@ -2,7 +2,8 @@
  *
  * In ZooKeeper mode, brokers are not told when a topic's znodes are removed by hand, and a broker that is down misses
  * the end of a move. They keep those logs for ever. On KRaft, a deletion does not wait for a dead broker: when that
- * broker returns, it renames what it should not have to `-stray` and keeps the messages. */
+ * broker returns, it renames what it should not have to `-stray` and keeps the messages. Before Kafka 3.7, it
+ * deletes them. */
 #include <string.h>
 #include "controller/check/survey.h"
 #include "controller/check/topic.h"
@@ -106,6 +107,8 @@ static void begin_look(struct look *l, struct check *c, const char *path, const 
     look_init(l, c, path, thing);
     if (c->survey->is_hosted)
         phrase(l, "hosted", "");
+    if (dialect_keeps_strays(&c->dialect))
+        phrase(l, "strays", "");
 }
 
 /* ---- logs ---- */
@@ -190,7 +193,10 @@ static const struct rule logs[] = {
                                   "disappears. Then, on its machine: rm -r {dir}\n"},
                 .admin_api = true,
                 .kraft = {CHECK_NOTE, LEFTOVER,
-                        {"# leave it to the broker, which renames leftovers to -stray when it starts\n"}}},
+                        {"# {strays}leave it to the broker, which renames leftovers to -stray when it starts\n",
+                                "# if its messages are needed, copy it before the broker next starts\n"
+                                "# a broker before Kafka 3.7 then deletes it, and a later one renames it to "
+                                "-stray\n"}}},
 };
 
 static void check_log_dir(struct check *c, int32_t broker, const struct check_log_dir *dir, GHashTable *topics)

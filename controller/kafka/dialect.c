@@ -2,7 +2,7 @@
 
 #include "controller/kafka/json.h"
 
-enum { IBP_4_0_IV0 = 22 }; /* MetadataVersion.featureLevel() */
+enum { IBP_3_7_IV0 = 15, IBP_4_0_IV0 = 22 }; /* MetadataVersion.featureLevel() */
 
 static cJSON *read_json(struct mirror *tree, const char *path)
 {
@@ -65,6 +65,11 @@ bool dialect_hides(const struct dialect *d, const char *value)
 bool dialect_is_kafka4(const struct dialect *d)
 {
     return d->metadata_version >= IBP_4_0_IV0;
+}
+
+bool dialect_keeps_strays(const struct dialect *d)
+{
+    return d->metadata_version >= IBP_3_7_IV0;
 }
 
 struct bytes *dialect_encode(const struct dialect *d)

@@ -26,5 +26,8 @@ bool dialect_has_znodes(const struct dialect *d);
 /* Does this config value stand for one that the broker did not reveal? */
 bool dialect_hides(const struct dialect *d, const char *value);
 bool dialect_is_kafka4(const struct dialect *d);
+/* Returns whether every KRaft broker renames its leftover logs to `-stray` when it starts. Before Kafka 3.7, a broker
+ * deletes them. False allows both, because a broker can be newer than the metadata version. */
+bool dialect_keeps_strays(const struct dialect *d);
 /* The data of DIALECT_CLONE. */
 struct bytes *dialect_encode(const struct dialect *d);

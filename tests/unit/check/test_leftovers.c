@@ -170,6 +170,20 @@ static void test_unproven_topics_are_grouped_by_reason(void **state)
     assert_non_null(strstr(text, "leftovers of a,c,d,e,f and 2 more (refused), possible leftovers of b (silent), "));
 }
 
+/* Level 14 is the last of Kafka 3.6, and 0 stands for an unknown one. */
+static void test_only_kafka_3_7_is_sure_to_keep_a_leftover(void **state)
+{
+    static const int levels[] = {0, 14, 15};
+    g_autoptr(Survey) survey = survey_of(NULL, ID);
+    for (size_t i = 0; i < G_N_ELEMENTS(levels); i++) {
+        g_autofree char *nodes = g_strdup_printf(
+                KRAFT "/feature data={\"features\":{\"metadata.version\":{\"max_version_level\":%d}}}\n", levels[i]);
+        g_autofree char *text = report(nodes, survey, false);
+        assert_int_equal(strstr(text, "leave it to the broker") != NULL, levels[i] == 15);
+        assert_int_equal(strstr(text, "before Kafka 3.7 then deletes it") != NULL, levels[i] < 15);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -180,6 +194,7 @@ int main(void)
             cmocka_unit_test(test_a_migrating_tree_may_be_old),
             cmocka_unit_test(test_admin_requests_must_show_that_the_topic_is_gone),
             cmocka_unit_test(test_unproven_topics_are_grouped_by_reason),
+            cmocka_unit_test(test_only_kafka_3_7_is_sure_to_keep_a_leftover),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

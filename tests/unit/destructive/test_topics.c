@@ -94,6 +94,26 @@ static void test_a_topic_with_an_offline_partition_is_held(void **state)
     assert_held(fs_mkdir(MARKERS "/unused"), "an unknown number of messages");
 }
 
+static void delete_without_broker_2(int metadata_version)
+{
+    fake.metadata_version = metadata_version;
+    fake_mount(MOUNT_WRITE);
+    fake_stop_broker(2);
+    assert_sends(fs_mkdir(MARKERS "/orders"), DELETE_ORDERS);
+}
+
+static void test_a_stopped_broker_of_kafka_3_6_deletes_the_data(void **state)
+{
+    delete_without_broker_2(14);
+    assert_contains(fs_errors(), "is down: before Kafka 3.7, it deletes their data");
+}
+
+static void test_a_stopped_broker_of_kafka_3_7_keeps_the_data(void **state)
+{
+    delete_without_broker_2(15);
+    assert_contains(fs_errors(), "is down: it will keep their data in -stray");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -106,6 +126,8 @@ int main(void)
             FAKE_TEST(test_an_empty_topic_with_unknown_groups_is_held),
             FAKE_TEST(test_an_under_replicated_topic_is_empty_only_if_its_log_is),
             FAKE_TEST(test_a_topic_with_an_offline_partition_is_held),
+            FAKE_TEST(test_a_stopped_broker_of_kafka_3_6_deletes_the_data),
+            FAKE_TEST(test_a_stopped_broker_of_kafka_3_7_keeps_the_data),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
