@@ -9,6 +9,7 @@
 #include "controller/check/topic.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
+#include "fs/tree/file_name.h"
 #include "fs/tree/path.h"
 
 /* ---- what the tree says ---- */
@@ -261,6 +262,11 @@ static const struct rule caches[] = {
                 "the topic does not exist, but the metadata cache of {brokers} still has it; clients are told "
                 "that it exists, and cannot create it{pending}{newer}",
                 .cures = {"# {hosted}a new controller replaces the caches of hosted brokers\nrm controller\n",
+                        "# {admin_api}only ZooKeeper shows whether the topic exists. Check zk://, and use the repair "
+                        "there\n",
+                        "# clients that still use the topic lose it in a restart, so safe_to_stop counts it while it "
+                        "has a config\n"
+                        "# if the topic is not needed: rm -f {config}\n"
                         "# restart {brokers}, one at a time, each when its safe_to_stop in .state/brokers says "
                         "yes\n"},
                 .admin_api = true},
@@ -291,10 +297,13 @@ static void check_caches(struct check *c, GHashTable *topics)
     while (g_hash_table_iter_next(&it, &topic, &ids)) {
         const char *list = ((GString *)ids)->str;
         g_autofree char *brokers = g_strconcat(strchr(list, ',') ? "brokers " : "broker ", list, NULL);
-        g_autofree char *path = path_join("/brokers/topics", topic);
+        g_autofree char *path = path_join("/brokers/topics", topic), *file = name_encode_path(topic);
         struct look l;
         begin_look(&l, c, path, find_readings(c, topics, topic));
         phrase(&l, "brokers", brokers);
+        fact(&l, "config", "config/topics/%s", file);
+        if (c->dialect.admin_api)
+            phrase(&l, "admin_api", "");
         LOOK_AT(&l, caches);
         look_clear(&l);
     }

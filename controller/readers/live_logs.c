@@ -1,6 +1,8 @@
 /* The log dirs of live brokers, from one DescribeLogDirs request to each. */
 #include <string.h>
 #include "controller/readers/live.h"
+#include "controller/readers/reread.h"
+#include "fs/tree/path.h"
 
 typedef struct DescribeLogDirsResponse_DescribeLogDirsResult dir_result;
 
@@ -126,6 +128,34 @@ static void drop_deleted_topics(struct query *q, struct inventory *v)
         live_drop_unknown_topics(q, v, &names);
 }
 
+static bool is_absent(struct mirror *tree, const char *parent, const char *name)
+{
+    g_autofree char *path = path_join(parent, name);
+    return !mirror_exists(tree, path) && mirror_exists(tree, parent) && tree_unreadable(tree, parent, "", NULL) == 0;
+}
+
+/* A topic whose znode alone is gone may have lost it by accident, and still serves its clients. */
+static bool is_removed(const struct query *q, const struct topic_info *t)
+{
+    return is_absent(q->tree, "/brokers/topics", t->name) && is_absent(q->tree, "/config/topics", t->name);
+}
+
+/* Brokers list a topic whose znodes were removed by hand until they restart, so it must not prevent that restart. A new
+ * topic looks the same while the tree lags behind ZooKeeper, or ZooKeeper behind the controller of a migration. */
+static void drop_removed_topics(struct query *q, struct inventory *v)
+{
+    bool has_removed = false;
+    WIRE_FOREACH (t, v->topics)
+        has_removed |= is_removed(q, t);
+    if (!has_removed || !query_health(q).up || query_catch_up(q) != 0 || lookup_is_migrating(q->tree))
+        return;
+    int32_t kept = 0;
+    WIRE_FOREACH (t, v->topics)
+        if (!is_removed(q, t))
+            v->topics.items[kept++] = *t;
+    v->topics.n = kept;
+}
+
 GPtrArray *live_logs_send(struct query *q, struct inventory *v)
 {
     GPtrArray *requests = g_ptr_array_new();
@@ -139,6 +169,8 @@ void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *reque
 {
     for (guint k = 0; k < requests->len; k++)
         read_broker(q, v, &v->brokers.items[k], requests->pdata[k]);
+    if (v->whole && q->facts.in_zookeeper)
+        drop_removed_topics(q, v);
     if (v->whole && !q->facts.kraft)
         drop_deleted_topics(q, v);
 }

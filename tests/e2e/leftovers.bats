@@ -144,10 +144,12 @@ through_proxy() {
 }
 # unproven REASON ARGUMENT...: --check has no finding about t, and says why.
 unproven() {
-    run -0 "$KAFKAFS" --check "${@:2}"
-    [[ $output == *"not checked: "*"possible leftovers of t ($1"* && $output != *-leftover* && $output != *'rm -r'* ]]
+    "$KAFKAFS" --check "${@:2}" >"$W/report"
+    grep "^not checked: .*possible leftovers of t ($1" "$W/report"
+    run -1 grep -e -leftover -e 'rm -r' "$W/report"
 }
 
+# bats test_tags=slow
 @test "the logs of a topic that ACLs hide are no leftovers, also with -b" {
     properties=$C/server-2.properties
     through_proxy
@@ -204,6 +206,19 @@ in_ensemble() {
     is "$(dirs_of log-dir-leftover <<<"$output")" '1/kept-0 1/t-0 2/kept-0 2/t-0 2/t-1'
     [[ $output == *'topic-cache-leftover /brokers/topics/t: '*' brokers 1,2 '*'# restart brokers 1,2'* ]]
     [[ $output == *'not checked: '*'logs (no response: broker 3), metadata caches (no response: broker 3)'* ]]
+}
+
+@test "on zk://, the repair of a cached topic makes safe_to_stop say yes" {
+    topic alone '{"0":[3]}'
+    settle
+    in_ensemble 1 2 3
+    for name in kept t; do zk create "/brokers/topics/$name" "$(<"$M/brokers/topics/$name/.data")"; done
+    zk create /config/topics/alone '{"version":1,"config":{}}'
+    run -0 "$KAFKAFS" --check --fail-on= "zk://$Z"
+    [[ $output == *'not needed: rm -f config/topics/alone'*'# restart brokers 1,2,3'* ]]
+    is "$("$KAFKAFS" --cat "zk://$Z" .state/brokers/3/safe_to_stop)" 'no: alone-0 would have no leader'
+    zk delete /config/topics/alone
+    is "$("$KAFKAFS" --cat "zk://$Z" .state/brokers/3/safe_to_stop)" yes
 }
 
 # check_while COMMAND...: the command runs after --check has read the ensemble, and before it has read the log dirs.

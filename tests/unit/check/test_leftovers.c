@@ -154,6 +154,7 @@ static void test_admin_requests_must_show_that_the_topic_is_gone(void **state)
         g_autofree char *text = report(ADMIN_API, survey, false);
         assert_int_equal(strstr(text, "log-dir-leftover") != NULL, cases[i].has_log);
         assert_int_equal(strstr(text, "topic-cache-leftover") != NULL, cases[i].has_cache);
+        assert_null(strstr(text, "safe_to_stop")); /* On kafka://, it counts the cached topic. */
         assert_int_equal(strstr(text, "possible leftovers of t (") == NULL, cases[i].has_log);
     }
 }
