@@ -34,7 +34,7 @@ def topics_that_come_meanwhile_are_no_leftovers(c):
         finally:
             done.set()
             creator.join()
-    find('meanwhile0', c.ask('topics'))
+    eventually(lambda: find('meanwhile0', c.ask('topics')))
     for report in reports:
         assert '-leftover' not in report and ', logs (' not in report, report
 
