@@ -28,6 +28,7 @@ struct named_topic {
 struct survey {
     GPtrArray *brokers;      /* struct surveyed_broker */
     GPtrArray *unseen;       /* char*: what could not be read, with the reason, for "not checked" */
+    const char *failure;     /* the entry of `unseen` for a hosted log dir that should have been readable, or NULL */
     GHashTable *assignments; /* from survey_assignments(); NULL if the tree cannot have changed */
     GHashTable *named;       /* a topic's name -> struct named_topic */
     bool is_unconfirmed;     /* the other reading has failed, so nothing counts as a leftover */

@@ -50,6 +50,8 @@ void config_manager_topic_removed(struct config_manager *m, const char *topic);
 GPtrArray *config_manager_entities(struct config_manager *m, const char *kind);
 char *config_manager_effective(struct config_manager *m, const char *kind, const char *entity);
 char *config_manager_source(struct config_manager *m, const char *kind, const char *entity);
+/* Returns the value that this broker has applied for a topic, or NULL for an unknown key. The caller frees it. */
+char *config_manager_topic_value(struct config_manager *m, const char *topic, const char *key);
 /* Returns true if this broker has a replica of the topic, and uses other overrides for it than the tree has. It then
  * lacks a notification. Invalid values in the tree are left out of the comparison. */
 bool config_manager_topic_is_behind(struct config_manager *m, const char *topic);

@@ -179,6 +179,12 @@ void config_manager_topic_created(struct config_manager *m, const char *topic)
     put_state(m, topic, mzxid, read_overrides(m, path, /* lenient= */ true), /* hosted= */ true);
 }
 
+char *config_manager_topic_value(struct config_manager *m, const char *topic, const char *key)
+{
+    const struct topic_state *s = topic_state_find(m, topic);
+    return topic_config_value(m->broker, s ? s->overrides : NULL, key);
+}
+
 bool config_manager_topic_is_behind(struct config_manager *m, const char *topic)
 {
     const struct topic_state *s = topic_state_find(m, topic);

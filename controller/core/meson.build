@@ -4,7 +4,7 @@ libcore = static_library('kafka_core', files(
     'controller_election.c', 'deleted_offsets.c', 'deletion.c', 'deletion_client.c', 'deletion_queue.c', 'deletion_reason.c',
     'deletion_request.c', 'events.c', 'failover.c', 'fenced.c', 'isr_change.c', 'isr_cleanup.c', 'leader_election.c',
     'leader_epoch.c', 'lists.c', 'log_dir_event.c', 'metrics.c', 'observer.c', 'offline_replicas.c',
-    'partition_creation.c', 'partition_election.c', 'partition_lists.c', 'partition_messages.c', 'partition_state.c',
+    'partition_creation.c', 'partition_election.c', 'partition_views.c', 'partition_messages.c', 'partition_state.c',
     'preferred_election.c', 'producer_ids.c', 'reassignment.c', 'reassignment_node.c', 'reassignment_request.c',
     'reassignment_steps.c', 'reassignment_update.c', 'replica_state.c', 'request_batch.c', 'retry.c',
     'state_answers.c', 'state_node.c', 'topic_change.c', 'topic_node.c', 'watch.c'),

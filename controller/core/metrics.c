@@ -3,6 +3,8 @@
  * asks. */
 #include "controller/core/state_answers.h"
 #include "controller/core/state_machines.h"
+#include "controller/kafka/lookup.h"
+#include "controller/kafka/partition_faults.h"
 
 /* A gauge that depends on an unreadable node is left out: 0 would look healthy. */
 #define UNKNOWN UINT64_MAX
@@ -19,7 +21,10 @@ static void count_partition(const struct controller *c, const struct partition *
         return;
     }
     n->offline_partitions += p->status == PARTITION_OFFLINE;
-    n->under_replicated += p->has_leadership && partition_count_in_sync(c, p, live) < p->replicas->n - p->adding->n;
+    g_autoptr(BrokerIds) in_sync = partition_in_sync(c, p, live);
+    const struct replica_counts counts = {
+            .in_sync = (int32_t)in_sync->n, .replication_factor = (int32_t)(p->replicas->n - p->adding->n)};
+    n->under_replicated += p->has_leadership && (faults_of(counts) & FAULT_UNDER_REPLICATED);
 }
 
 static void count_deletion(const struct topic *t, struct counts *n)

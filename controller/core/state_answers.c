@@ -102,7 +102,7 @@ static int append_view(struct controller *c, const struct view_request *r, const
         g_string_append_printf(out, "%s\n", text);
         break;
     default:
-        return partition_list_append(c, r, out);
+        return partitions_visit(c, r);
     }
     return 0;
 }

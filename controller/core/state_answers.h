@@ -2,9 +2,9 @@
 /* What `.state` shows of a controller: state_answers.c finds the place, these write the longer texts. */
 #include "controller/core/core.h"
 
-/* ---- partition_lists.c ---- */
-/* The partitions on the list, "topic-0" a line. 0, or the errno of a node that the list depends on. */
-int partition_list_append(struct controller *c, const struct view_request *r, GString *out);
+/* ---- partition_views.c ---- */
+/* Serves VIEW_EACH_PARTITION. Returns 0, or the errno of a node that the states depend on. */
+int partitions_visit(struct controller *c, const struct view_request *r);
 /* 0, or the errno of a node without which the states of partitions, or their moves, are not all known. */
 int partitions_read_error(struct controller *c);
 int moves_read_error(struct controller *c);
@@ -12,8 +12,8 @@ int moves_read_error(struct controller *c);
 /* ---- metrics.c ---- */
 /* Prometheus text. `partial`: as in struct view_request. */
 void metrics_append(struct controller *c, const struct view_request *r, GString *out);
-/* `live`: only replicas on registered brokers count. */
-uint32_t partition_count_in_sync(const struct controller *c, const struct partition *p, bool live);
+/* Returns a new reference to the ISR. With `live`, only replicas on registered brokers count. */
+struct broker_ids *partition_in_sync(const struct controller *c, const struct partition *p, bool live);
 /* Returns the set of the partitions that a controller older than Kafka 2.4 is moving. Only /admin/reassign_partitions
  * shows those. The set is empty for our own controller. */
 GHashTable *find_unrecorded_moves(struct controller *c);

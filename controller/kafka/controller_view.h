@@ -20,12 +20,20 @@ enum controller_view {
     VIEW_REMOVING,
     VIEW_REPLICAS,
     VIEW_REPLICA,
-    /* lists of partitions */
-    VIEW_AT_MIN_ISR,
-    VIEW_REASSIGNING,
-    VIEW_UNAVAILABLE,
-    VIEW_UNDER_MIN_ISR,
-    VIEW_UNDER_REPLICATED,
+    /* It has no text, and calls `visit` for each partition of the topic, or of all topics. */
+    VIEW_EACH_PARTITION,
+};
+
+/* All pointers are valid only during the visit. */
+struct partition_view {
+    const char *topic;
+    int32_t partition;
+    int32_t leader; /* -1 if it has none, or if that broker is not registered */
+    const struct broker_ids *replicas, *adding, *in_sync;
+    bool is_new;      /* it has never had a leader */
+    bool is_deleting; /* its topic is queued for deletion */
+    bool is_moving;
+    bool has_unrecorded_move; /* a controller older than Kafka 2.4 is moving it, which the assignment does not show */
 };
 
 struct view_request {
@@ -36,5 +44,8 @@ struct view_request {
     bool live;                 /* the tree is that of a cluster that runs elsewhere */
     bool partial;              /* and may lack topics or recent changes */
     bool hides_isr;            /* its cluster lists every replica as in sync */
-    GHashTable *properties;    /* char* -> char*: what is known of its brokers' properties files; may be NULL */
+    bool needs_moves;          /* VIEW_EACH_PARTITION fails if the moves are unknown */
+    /* It runs on the controller's thread. The partitions of a topic follow one another. */
+    void (*visit)(void *arg, const struct partition_view *p);
+    void *arg;
 };

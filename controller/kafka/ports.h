@@ -117,4 +117,5 @@ struct source_port {
     bool incomplete; /* a part of it could not be read */
     bool live;       /* it is a running cluster, not a file that may outlast one */
     bool polled;     /* its tree is built from the brokers' responses */
+    bool is_cluster_dir;
 };

@@ -239,8 +239,10 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
     }
     if (config->waits)
         p->actions.admin.deletions = awaited_deletions_new(&p->actions.admin, config->settle);
-    p->state = state_new(&(struct state_config){
-            .admin = &p->actions.admin, .controller = config->controller, .writable = !config->read_only});
+    p->state = state_new(&(struct state_config){.admin = &p->actions.admin,
+            .controller = config->controller,
+            .health = config->health,
+            .writable = !config->read_only});
     if (config->confirm != CONFIRM_NONE && !config->read_only)
         install_confirm(p, config->confirm);
     uint64_t seed;

@@ -13,6 +13,7 @@
  *   copied.c       what a copy of a tree means for nodes that the cluster keeps by itself
  */
 #include "controller/admin/executor.h"
+#include "controller/state/health_options.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 
@@ -31,8 +32,9 @@ struct kafka_policy_config {
     bool checks_writes;        /* as in struct admin */
     bool guard;                /* accidents are refused; only with `checks_writes` */
     enum confirm_mode confirm; /* only with `checks_writes` */
-    bool waits;                /* --wait */
-    bool notify;               /* -o notify: notifications.h */
+    struct health_options health;
+    bool waits;  /* --wait */
+    bool notify; /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */
 struct policy *kafka_policy_new(const struct kafka_policy_config *config);

@@ -9,11 +9,13 @@
 #include <unistd.h>
 #include "controller/client/client.h"
 #include "controller/core/change_words.h"
+#include "controller/health/ignore.h"
 #include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
+#include "fs/base/input.h"
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
 #include "fs/base/terminal.h"
@@ -117,6 +119,28 @@ static void open_notices(struct app *a)
     journal_echo_to(a->errors, show_error, a);
 }
 
+/* Released versions accepted --ignore with any command, and never read the file. So a bad one only gets a warning
+ * there. */
+static int open_ignore_file(struct app *a, char **ret_why)
+{
+    const struct options *o = a->options;
+    g_autofree char *text = NULL, *why = NULL, *of_line = NULL;
+    int rc = input_read_text(o->ignore, MAX_IGNORE_FILE, &text, &why);
+    g_autoptr(GArray) patterns = rc == 0 ? ignore_parse(text, &of_line) : NULL;
+    if (of_line)
+        why = g_strdup_printf("%s: %s", o->ignore, of_line);
+    if (!patterns && (o->command == COMMAND_STATUS || o->ignore_option))
+        return explain(-EINVAL, ret_why, "%s", why);
+    if (why)
+        daemon_warn(why);
+    bool is_descriptor = g_str_has_prefix(o->ignore, "/dev/fd/") || strcmp(o->ignore, "/dev/stdin") == 0;
+    if (rc < 0 || (!is_descriptor && g_file_test(o->ignore, G_FILE_TEST_IS_REGULAR)))
+        a->health.ignore_file = a->ignored = g_canonicalize_filename(o->ignore, NULL);
+    else
+        a->health.ignore_text = a->ignored = g_steal_pointer(&text);
+    return 0;
+}
+
 static int open_cluster(struct app *a, char **why)
 {
     const struct options *o = a->options;
@@ -143,6 +167,7 @@ static int open_cluster(struct app *a, char **why)
             .client = a->client,
             .notify = o->notify,
             .waits = o->wait,
+            .health = a->health,
             .read_only = !a->source.can.writable,
             .covered = tell_kernel,
             .ctx = a,
@@ -207,7 +232,10 @@ int app_open(struct app *a, char **why)
     a->mirror = mirror_new(kafka_always_directory, NULL);
     const struct store_config config = {
             .now_ms = now_ms, .feed = feed, .failed = store_failed, .state = store_state, .ctx = a};
-    int rc = source_client_new(&a->source, &a->client, why);
+    a->health.max_lag_ms = a->options->max_lag_ms >= 0 ? a->options->max_lag_ms : DEFAULT_MAX_LAG_MS;
+    int rc = a->options->ignore ? open_ignore_file(a, why) : 0;
+    if (rc == 0)
+        rc = source_client_new(&a->source, &a->client, why);
     if (a->client)
         client_report_to(a->client, a->errors);
     const struct source_mount mount = {a->mirror, a->settle, a->events, a->errors, a->client};
@@ -240,6 +268,7 @@ void app_close(struct app *a)
     journal_free(a->errors);
     notices_free(a->notices);
     g_free(a->label);
+    g_free(a->ignored);
     settle_free(a->settle);
     g_free(a->mountpoint);
 }

@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include "controller/program/options.h"
 #include "controller/source/source.h"
+#include "controller/state/health_options.h"
 
 struct app {
     /* Set by the caller, before app_open(). */
@@ -26,6 +27,8 @@ struct app {
     struct journal *events, *errors;
     struct notices *notices; /* NULL with -o quiet */
     char *label;
+    struct health_options health;
+    char *ignored; /* the path or the text in `health` */
     struct mirror *mirror;
     struct client *client; /* NULL: no broker runs elsewhere */
     struct cluster *cluster;

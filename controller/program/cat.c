@@ -25,17 +25,11 @@ static bool concerns(const char *subject, const char *path)
     return path_is_under(path, top) || path_child_of(top, path);
 }
 
-/* The status needs the configs only for the throttles, and says itself what it could not read. */
-static bool is_explained_in_status(const struct cat *c, const char *subject)
-{
-    return path_is_under(subject, "/config") && c->paths->len == 1 && strcmp(c->paths->pdata[0], "/.state/status") == 0;
-}
-
 /* That this user or cluster cannot show some other part of the tree is no news to whoever has not asked for it. */
 static bool echo(struct app *a, int err, const char *subject, const char *line)
 {
     const struct cat *c = a->ctx;
-    bool is_wanted = err != EACCES && err != EOPNOTSUPP && !is_explained_in_status(c, subject);
+    bool is_wanted = err != EACCES && err != EOPNOTSUPP;
     for (guint i = 0; !is_wanted && i < c->paths->len; i++)
         is_wanted = concerns(subject, c->paths->pdata[i]);
     if (is_wanted)

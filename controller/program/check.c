@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "controller/check/report.h"
+#include "controller/health/ignore.h"
 #include "controller/namespace/paths.h"
 #include "controller/program/cluster.h"
 #include "controller/engine/cluster_files.h"
@@ -20,8 +21,6 @@
 #include "controller/program/asked.h"
 #include "controller/program/log_dirs.h"
 #include "controller/program/find_source.h"
-
-#define MAX_IGNORE_FILE ((size_t)64 << 20)
 
 /* What is known of the source. */
 struct findings {
@@ -228,6 +227,8 @@ int check_source(const struct options *o, char **ret_why)
             .unread = g_ptr_array_new_with_free_func(g_free),
     };
     int rc = o->ignore ? input_read_text(o->ignore, MAX_IGNORE_FILE, &f.accepted, ret_why) : 0;
+    if (f.accepted)
+        ignore_blank_lines(f.accepted);
     if (rc == 0)
         rc = read_source(&f, o, ret_why);
     bool incomplete = rc == -EUCLEAN;

@@ -3,6 +3,7 @@
  * list of broker files. app.c wires it between store and mount. */
 #include "controller/admin/confirm/review.h"
 #include "controller/kafka/ports.h"
+#include "controller/state/health_options.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
 #include "fs/base/settle.h"
@@ -31,6 +32,7 @@ struct cluster_config {
     /* How its brokers are asked, which run elsewhere (controller/client/client.h); stopped before cluster_free(). NULL:
      * those that there are run here. */
     struct client *client;
+    struct health_options health;
     bool waits;     /* --wait */
     bool notify;    /* a changed configuration is in force at once */
     bool read_only; /* nothing will be changed */

@@ -4,7 +4,8 @@
 
 int find_source(const struct options *o, struct source *ret, char **ret_why)
 {
-    bool mounts = o->command == COMMAND_MOUNT || o->command == COMMAND_RUN || o->command == COMMAND_CAT;
+    bool mounts = o->command == COMMAND_MOUNT || o->command == COMMAND_RUN || o->command == COMMAND_CAT ||
+                  o->command == COMMAND_STATUS;
     const struct source_options options = {
             .source = o->source,
             .use = mounts                       ? SOURCE_MOUNT

@@ -12,6 +12,7 @@
 #include "controller/program/options.h"
 #include "controller/program/run.h"
 #include "controller/program/run_report.h"
+#include "controller/program/status.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/fuse/mountpoint.h"
@@ -109,7 +110,10 @@ int main(int argc, char **argv)
     int status = 1;
     if (daemon_take_descriptors() < 0)
         return 1;
-    if (options_parse(argc, argv, &o, &why) < 0) {
+    int parsed = options_parse(argc, argv, &o, &why);
+    if (o.command == COMMAND_STATUS) {
+        status = parsed < 0 ? fail_status(why) : print_status(&o);
+    } else if (parsed < 0) {
         daemon_fail(why);
         status = o.command == COMMAND_CHECK ? 2 : o.command == COMMAND_RUN ? RUN_FAILED : 1;
     } else if (o.command == COMMAND_HELP) {

@@ -26,6 +26,7 @@ enum {
     OPT_LOAD,
     OPT_CLONE,
     OPT_CAT,
+    OPT_STATUS,
     OPT_RUN,
     OPT_FAIL_ON,
     OPT_IGNORE,
@@ -59,6 +60,7 @@ static const struct option long_options[] = {
         {"load", no_argument, NULL, OPT_LOAD},
         {"clone", no_argument, NULL, OPT_CLONE},
         {"cat", no_argument, NULL, OPT_CAT},
+        {"status", no_argument, NULL, OPT_STATUS},
         {"run", no_argument, NULL, OPT_RUN},
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
         {"interactive", no_argument, NULL, 'i'},
@@ -112,13 +114,23 @@ static bool has_prefix_of(const char *const *list, const char *option)
     return false;
 }
 
-static bool set_expiry(struct options *o, const char *value)
+static bool set_seconds(int64_t *option_ms, const char *value)
 {
     int64_t seconds;
     bool ok = parse_number(value, 0, MAX_EXPIRY_S, &seconds);
     if (ok)
-        o->config_change_expiry_ms = seconds * 1000;
+        *option_ms = seconds * 1000;
     return ok;
+}
+
+static bool set_expiry(struct options *o, const char *value)
+{
+    return set_seconds(&o->config_change_expiry_ms, value);
+}
+
+static bool set_max_lag(struct options *o, const char *value)
+{
+    return set_seconds(&o->max_lag_ms, value);
 }
 
 static bool set_refresh(struct options *o, const char *value)
@@ -136,6 +148,13 @@ static bool set_text(char **option, const char *value)
 {
     g_free(*option);
     *option = g_strdup(value);
+    return *value;
+}
+
+static bool set_ignore(struct options *o, const char *value)
+{
+    set_text(&o->ignore_option, value);
+    o->ignore = o->ignore_option;
     return *value;
 }
 
@@ -256,6 +275,8 @@ static const struct {
 } values[] = {
         {"config_change_expiry=", set_expiry, "a number of seconds"},
         {"confirm=", set_confirm, "confirm or confirm=all"},
+        {"ignore=", set_ignore, "a file"},
+        {"max_lag=", set_max_lag, "a number of seconds"},
         {"listen=", set_listen, "an IP address"},
         {"listener=", set_listener, "the name of a listener"},
         {"refresh=", set_refresh, "a number of seconds up to 86400"},
@@ -394,6 +415,7 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_LOAD:
     case OPT_CLONE:
     case OPT_CAT:
+    case OPT_STATUS:
     case OPT_RUN:
         return set_command(o, COMMAND_CHECK + (enum command)(c - OPT_CHECK), word, ret_why);
     case OPT_FAIL_ON:
@@ -431,13 +453,6 @@ static int take_operands(struct options *o, int n, char **arguments, int after_d
         return explain(-EINVAL, ret_why, "one argument too many: %s. Put -- before the command", arguments[1]);
     o->source = arguments[0];
     o->operands = arguments + 1;
-    if (o->command == COMMAND_CAT) { /* It changes nothing, and has no log but stderr. */
-        o->read_only = true;
-        o->write = false;
-        o->confirm = CONFIRM_NONE;
-        o->log = LOG_NONE;
-        o->quiet = true;
-    }
     return 0;
 }
 
@@ -451,6 +466,9 @@ static int take_arguments(struct options *o, int n, char **arguments, char **ret
                 "SOURCE or MOUNTPOINT is missing beside %s, as in `kafkafs ~/cluster /mnt/kafka` "
                 "(see kafkafs -h)",
                 arguments[0]);
+    if (n == 0 && o->command == COMMAND_STATUS)
+        return explain(
+                -EINVAL, ret_why, "usage: kafkafs --status SOURCE, such as `kafkafs --status kafka://broker:9092`");
     if (n < wanted) {
         *ret_why = g_strdup(
                 o->command == COMMAND_MOUNT
@@ -492,10 +510,21 @@ static int complete_interactive(struct options *o, char **ret_why)
     return 0;
 }
 
+/* Such a command changes nothing, and has no log but stderr. */
+static void only_read(struct options *o)
+{
+    o->read_only = true;
+    o->write = false;
+    o->confirm = CONFIRM_NONE;
+    o->log = LOG_NONE;
+    o->quiet = true;
+}
+
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
 {
     *ret = (struct options){.config_change_expiry_ms = DEFAULT_EXPIRY_S * 1000,
             .refresh_ms = -1,
+            .max_lag_ms = -1,
             .uid = geteuid(),
             .gid = getegid(),
             .umask = 022,
@@ -521,6 +550,8 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
     }
     if (rc < 0 && ret->command == COMMAND_MOUNT && asks_to_run((const char *const *)typed))
         ret->command = COMMAND_RUN; /* Its exit status must not look like the command's. */
+    if (rc < 0 && ret->command != COMMAND_RUN && g_strv_contains((const char *const *)typed, "--status"))
+        ret->command = COMMAND_STATUS; /* Its exit status must not look like a verdict. */
     if (rc == 0 && ret->interactive && ret->command == COMMAND_RUN)
         rc = complete_interactive(ret, ret_why);
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
@@ -529,6 +560,8 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
     if (rc == 0 && ret->with_offsets && ret->command != COMMAND_CLONE && !only_prints)
         return explain(-EINVAL, ret_why, "--with-offsets applies only to --clone");
     ret->write |= ret->confirm != CONFIRM_NONE;
+    if (ret->command == COMMAND_CAT || ret->command == COMMAND_STATUS)
+        only_read(ret);
     if (rc == 0 && (ret->command == COMMAND_CAT || ret->command == COMMAND_RUN))
         return take_operands(ret, argc - optind, argv + optind, count_after_dashes(typed + unparsed), ret_why);
     return rc == 0 ? take_arguments(ret, argc - optind, argv + optind, ret_why) : rc;
@@ -547,6 +580,7 @@ void options_clear(struct options *o)
         g_ptr_array_unref(o->fuse_options);
     if (o->detour_words)
         g_ptr_array_unref(o->detour_words);
+    g_free(o->ignore_option);
     g_free(o->listen);
     g_free(o->listener);
     g_free(o->cluster_id);

@@ -16,6 +16,7 @@ enum command {
     COMMAND_LOAD,
     COMMAND_CLONE,
     COMMAND_CAT,
+    COMMAND_STATUS,
     COMMAND_RUN
 };
 
@@ -58,9 +59,11 @@ struct options {
     GPtrArray *broker_files; /* char*, -b */
     bool full_help;          /* --help=all */
     bool with_offsets;       /* --clone */
+    int64_t max_lag_ms;      /* -1 if it is not given */
+    const char *ignore;      /* the file of --ignore or -o ignore, or NULL */
+    char *ignore_option;     /* the value of -o ignore, or NULL */
     /* --check */
-    unsigned fail_on;   /* levels that make the status 1: bits 1 << enum check_level */
-    const char *ignore; /* of argv: the file with accepted findings; NULL */
+    unsigned fail_on; /* levels that make the status 1: bits 1 << enum check_level */
     bool json;
     GPtrArray *fuse_options; /* char*, -o, without ours and without what only mount(8) means */
 };

@@ -46,7 +46,7 @@ expiring_certificates find_expiring_certificates(struct query *q, const struct i
         const struct handshake_response *seen = request_wait(requests->pdata[k]);
         if (!seen || (seen->unconfirmed && !b->responds))
             continue;
-        if (*seen->server.name)
+        if (*seen->server.name || seen->unconfirmed)
             *wire_add(q->memory, found) = describe(q, b->id, &seen->server, seen->unconfirmed);
         if (*seen->own.name && (!own || seen->own.not_after_ms < own->not_after_ms))
             own = &seen->own;

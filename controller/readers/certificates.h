@@ -4,7 +4,7 @@
 
 struct expiring_certificate {
     int32_t broker;          /* -1 for the client's own */
-    const char *name;        /* its subject, such as "CN=broker" */
+    const char *name;        /* its subject, such as "CN=broker"; empty if only `unconfirmed` is to be reported */
     int64_t not_after_ms;    /* may be in the past */
     const char *unconfirmed; /* why no new handshake could confirm it, or NULL */
 };

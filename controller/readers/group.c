@@ -82,7 +82,7 @@ struct group_partition *group_partitions_add(
         struct arena *memory, group_partitions *list, const char *topic, int32_t partition)
 {
     struct group_partition *p = wire_add(memory, *list);
-    *p = (struct group_partition){topic, partition, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, NULL};
+    *p = (struct group_partition){topic, partition, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, .metadata = NULL};
     return p;
 }
 
@@ -165,6 +165,9 @@ void group_merge_assignments(struct arena *memory, struct group *g)
             g->offsets.items[kept - 1] = *p;
     }
     g->offsets.n = kept;
+    WIRE_FOREACH (m, g->members)
+        WIRE_FOREACH (p, m->assigned)
+            group_find_offset(g, p->topic, p->partition)->is_assigned = true;
 }
 
 struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition)
@@ -215,6 +218,12 @@ bool group_partition_lag(const struct group_partition *p, int64_t *ret)
     bool known = p->committed >= 0 && p->end >= 0;
     *ret = p->lag < 0 && known ? p->end - p->committed : p->lag;
     return known || p->lag >= 0;
+}
+
+bool group_partition_lags(const struct group_partition *p)
+{
+    int64_t lag;
+    return p->committed >= 0 && p->end > p->committed && group_partition_lag(p, &lag) && lag > 1;
 }
 
 bool group_looks_caught_up(const struct group *g)

@@ -15,6 +15,10 @@ struct group_partition {
     int64_t committed, start, end; /* negative if unknown */
     int64_t lag;                   /* reported only for a share group */
     const char *metadata;          /* the metadata of the commit; may be NULL */
+    bool is_assigned;              /* a member has it; set by group_merge_assignments() */
+    /* These two are set together with `end`. */
+    const struct partition_info *log; /* NULL if the partition was not described */
+    bool is_deleted;                  /* the partition is gone, or its topic is being deleted */
 };
 typedef WIRE_ARRAY(struct group_partition) group_partitions;
 
@@ -83,6 +87,9 @@ struct group_member *group_find_member(const group_members *members, const char 
 /* Returns whether a share group has processed all messages of the partition. Its start offset can be behind the end
  * even then. */
 bool group_partition_is_processed(const struct group_partition *p);
+/* Returns whether more than one offset is known to follow the commit. A single one can be a transaction's marker, which
+ * many consumers never commit. */
+bool group_partition_lags(const struct group_partition *p);
 /* Returns false if the lag is unknown. The lag is negative if the committed offset is beyond the end. */
 bool group_partition_lag(const struct group_partition *p, int64_t *ret);
 

@@ -211,8 +211,11 @@ static void set_ends(const struct query *q, const struct inventory *v, struct gr
         const struct partition_info *p = topic_partition_info(t, offset->partition);
         if (!t || (t->unknown.err != 0 && !is_deleted(q, t)))
             g->ends_known = false;
+        else
+            offset->is_deleted = !p || (p->end < 0 && lookup_topic_is_marked(q->tree, t->name));
         if (!p)
             continue;
+        offset->log = p;
         offset->start = p->start;
         offset->end = p->end;
         if (p->end < 0 || (offset->committed < 0 && p->start < 0))
@@ -229,10 +232,24 @@ static bool lacks_partition(const struct inventory *v, const group_list *groups)
     return false;
 }
 
+static void copy_topic(struct query *q, const struct topic_info *t, struct inventory *v)
+{
+    struct topic_info *copy = wire_add(q->memory, v->topics);
+    *copy = (struct topic_info){.name = t->name, .unknown = t->unknown, .gone = t->gone};
+    WIRE_FOREACH (p, t->partitions)
+        *wire_add(q->memory, copy->partitions) = *p;
+}
+
 /* Only the tree can tell a deleted partition from one that a lagging broker has omitted. So if a partition is missing,
  * a tree that has only some topics is completed first. */
-static bool read_topics_of(struct query *q, const group_list *groups, const topic_names *names, struct inventory *v)
+static bool read_topics_of(struct query *q, const group_list *groups, const topic_names *names,
+        const struct inventory *known, struct inventory *v)
 {
+    if (known && !lacks_partition(known, groups)) {
+        WIRE_FOREACH (name, *names)
+            copy_topic(q, inventory_topic(known, *name), v);
+        return true;
+    }
     if (!q->reader->topics(q, v, names))
         return false;
     if (lacks_partition(v, groups) && query_complete_topics(q))
@@ -241,8 +258,8 @@ static bool read_topics_of(struct query *q, const group_list *groups, const topi
 }
 
 /* Sets the end offsets of the groups' partitions. A partition that no longer exists gets none, which is not a
- * failure. */
-static void read_ends(struct query *q, const group_list *groups)
+ * failure. `known` is as for read_visible_groups(). */
+static void read_ends(struct query *q, const group_list *groups, const struct inventory *known)
 {
     struct inventory v = {0};
     topic_names names = {0};
@@ -251,7 +268,7 @@ static void read_ends(struct query *q, const group_list *groups)
     g_autoptr(GPtrArray) topics = text_sorted_keys(partitions);
     for (guint k = 0; k < topics->len; k++)
         *wire_add(q->memory, names) = topics->pdata[k];
-    if (names.n > 0 && read_topics_of(q, groups, &names, &v)) {
+    if (names.n > 0 && read_topics_of(q, groups, &names, known, &v)) {
         WIRE_FOREACH (t, v.topics)
             narrow(q, t, g_hash_table_lookup(partitions, t->name));
         q->reader->offsets(q, &v, which);
@@ -272,7 +289,7 @@ struct group *read_group_with_ends(struct query *q, const char *name)
 {
     struct group *g = read_group(q, name, true);
     if (g)
-        read_ends(q, &(group_list){.items = g, .n = 1});
+        read_ends(q, &(group_list){.items = g, .n = 1}, NULL);
     if (!g || !shows_no_partition(g))
         return g;
     check_topics_known(q, g);
@@ -354,9 +371,28 @@ bool survey_groups(struct query *q, group_list *ret, bool with_ends)
     if (!with_ends)
         return true;
     struct failure earlier = query_take_failure(q);
-    read_ends(q, ret);
+    read_ends(q, ret, NULL);
     check_empty_groups(q, ret);
     if (earlier.err != 0)
         q->failure = earlier;
     return true;
+}
+
+struct failure read_visible_groups(struct query *q, const struct inventory *known, group_list *ret)
+{
+    struct failure of_list, of_groups;
+    for (bool is_last = false;; is_last = true) {
+        q->reader->list_groups(q, NULL, ret);
+        of_list = query_take_failure(q);
+        if (of_list.err == ETIMEDOUT) /* A coordinator that has not responded would cost another timeout. */
+            *ret = (group_list){0};
+        describe_listed(q, ret, /* offsets= */ true);
+        of_groups = query_take_failure(q);
+        if (is_last || of_groups.err != EBUSY)
+            break;
+    }
+    read_ends(q, ret, known);
+    if (of_groups.err != 0)
+        q->failure = of_groups;
+    return of_list;
 }

@@ -13,6 +13,10 @@ bool read_all_groups(struct query *q, group_list *ret);
  * a failed query: the failure is then about the groups whose `state` is NULL or, with `with_ends`, whose `ends_known`
  * is false. */
 bool survey_groups(struct query *q, group_list *ret, bool with_ends);
+/* Works as survey_groups() with ends, but goes on with the groups of an incomplete list, and returns why it is
+ * incomplete. It does not look for hidden topics. `known` may have the leaders of a live cluster's partitions, which
+ * saves a request, or is NULL. */
+struct failure read_visible_groups(struct query *q, const struct inventory *known, group_list *ret);
 /* Returns the total lag of a group whose end offsets are known. It fails the query if the total would mislead, for
  * example if it is 0 although a partition with messages has no committed offset. */
 int64_t group_lag(struct query *q, const struct group *g);

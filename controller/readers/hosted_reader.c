@@ -7,9 +7,9 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include "controller/broker/broker.h"
-#include "controller/config/config_edit.h"
 #include "controller/kafka/staged.h"
 #include "controller/readers/hosted_groups.h"
+#include "controller/readers/min_isr.h"
 #include "fs/tree/path.h"
 
 /* ---- topics ---- */
@@ -227,17 +227,21 @@ static void read_staged_offsets(struct query *q, const char *topic, struct parti
         return;
     }
     p->start = staged.start;
-    p->end = staged.end;
+    p->end = p->stable = staged.end;
     p->last_write_ms = staged.last_write_ms;
     if (p->time_ms == 0)
         return;
     p->at_time = staged_offset_at(&staged, p->time_ms);
+    p->found_ms = p->at_time < p->end ? staged.last_write_ms : UNKNOWN;
     p->is_guess = staged_offset_is_guess(&staged, p->time_ms);
 }
 
 static void hosted_offsets(struct query *q, struct inventory *v, unsigned which)
 {
-    if (v->brokers.n == 0)
+    bool may_have_adopted = false;
+    FOREACH_PARTITION (t, p, v)
+        may_have_adopted |= p->end == UNKNOWN;
+    if (may_have_adopted && v->brokers.n == 0)
         hosted_logs(q, v);
     FOREACH_PARTITION (t, p, v) {
         if (p->leader < 0)
@@ -245,47 +249,9 @@ static void hosted_offsets(struct query *q, struct inventory *v, unsigned which)
         else if (p->adopted)
             query_fail(q, ENODATA, "%s-%d may hold adopted messages, which hosted brokers do not read", t->name, p->id);
         else if (t->uncounted)
-            p->start = p->end = 0;
+            p->start = p->end = p->stable = 0;
         else
             read_staged_offsets(q, t->name, p);
-    }
-}
-
-/* ---- min.insync.replicas ---- */
-
-#define MIN_ISR "min.insync.replicas"
-
-static int32_t parse_min_isr(GHashTable *config)
-{
-    const char *text = g_hash_table_lookup(config, MIN_ISR);
-    gint64 value;
-    g_autofree char *trimmed = text ? g_strstrip(g_strdup(text)) : NULL;
-    return trimmed && g_ascii_string_to_signed(trimmed, 10, 1, INT32_MAX, &value, NULL) ? (int32_t)value : UNKNOWN;
-}
-
-/* Any broker can become the leader, so this returns the highest default of all brokers. */
-static int32_t default_min_isr(struct query *q, const struct inventory *v)
-{
-    const struct brokers_port *brokers = q->readers->config.brokers;
-    int32_t strictest = 1;
-    WIRE_FOREACH (b, v->brokers) {
-        g_autoptr(GHashTable) effective = config_pairs(NULL), in_file = config_pairs(NULL);
-        if (brokers->describe(brokers->ctx, b->id, (const char *[]){MIN_ISR, NULL}, effective, in_file, NULL) == 0)
-            strictest = MAX(strictest, parse_min_isr(effective));
-    }
-    return strictest;
-}
-
-static void hosted_min_isr(struct query *q, struct inventory *v, int32_t broker)
-{
-    int32_t inherited = default_min_isr(q, v);
-    WIRE_FOREACH (t, v->topics) {
-        g_autofree char *path = path_join("/config/topics", t->name);
-        g_autoptr(Bytes) data = lookup_data(q->tree, path);
-        g_autoptr(GHashTable) config = config_pairs(data);
-        int32_t own = parse_min_isr(config);
-        WIRE_FOREACH (p, t->partitions)
-            p->min_isr = own != UNKNOWN ? own : inherited;
     }
 }
 

@@ -15,6 +15,8 @@ struct partition_info *add_partition(struct query *q, struct topic_info *t, int3
             .start = UNKNOWN,
             .end = UNKNOWN,
             .log_end = UNKNOWN,
+            .stable = UNKNOWN,
+            .found_ms = UNKNOWN,
             .last_write_ms = UNKNOWN,
             .at_time = UNKNOWN};
     return p;
@@ -23,7 +25,7 @@ struct partition_info *add_partition(struct query *q, struct topic_info *t, int3
 struct replica_info *add_replica(struct query *q, struct partition_info *p, int32_t broker)
 {
     struct replica_info *r = wire_add(q->memory, p->replicas);
-    *r = (struct replica_info){.broker = broker, .bytes = UNKNOWN};
+    *r = (struct replica_info){.broker = broker, .bytes = UNKNOWN, .min_isr = UNKNOWN};
     return r;
 }
 
@@ -128,6 +130,64 @@ struct replica_info *partition_replica(const struct partition_info *p, int32_t b
             if (r->broker == broker)
                 return r;
     return NULL;
+}
+
+bool partition_is_on_the_move(const struct partition_info *p)
+{
+    WIRE_FOREACH (r, p->replicas)
+        if (r->adding)
+            return true;
+    return p->moving;
+}
+
+bool topic_is_on_the_move(const struct topic_info *t)
+{
+    WIRE_FOREACH (p, t->partitions)
+        if (partition_is_on_the_move(p))
+            return true;
+    return false;
+}
+
+bool topic_lacks_min_isr(const struct topic_info *t)
+{
+    WIRE_FOREACH (p, t->partitions)
+        if (p->min_isr == UNKNOWN && !p->is_undescribed)
+            return true;
+    return false;
+}
+
+unsigned partition_faults(const struct topic_info *t, const struct partition_info *p)
+{
+    if (t->is_deleting || t->unknown.err != 0 || p->is_undescribed)
+        return 0;
+    struct replica_counts n = {.has_leader = p->leader >= 0, .min_isr = p->min_isr};
+    WIRE_FOREACH (r, p->replicas) {
+        /* In an unrecorded move, a replica that has failed looks like a new one. */
+        bool is_extra = p->has_unrecorded_move ? r->waits : r->adding;
+        n.in_sync += r->in_sync;
+        n.replication_factor += !is_extra;
+    }
+    return faults_of(n);
+}
+
+bool replica_remains(const struct inventory *v, const struct replica_info *r, int32_t without)
+{
+    const struct broker_info *b = inventory_broker(v, r->broker);
+    return r->broker != without && r->in_sync && b && b->responds && r->bytes != UNKNOWN;
+}
+
+struct replica_counts partition_without(const struct inventory *v, const struct partition_info *p, int32_t broker)
+{
+    struct replica_counts n = {.min_isr = UNKNOWN};
+    WIRE_FOREACH (r, p->replicas) {
+        n.replication_factor += !r->adding;
+        if (replica_remains(v, r, broker)) {
+            n.has_leader = true;
+            n.in_sync++;
+            n.min_isr = MAX(n.min_isr, r->min_isr);
+        }
+    }
+    return n;
 }
 
 struct topic_info *read_topic(struct query *q, const char *name, struct inventory *v)

@@ -6,6 +6,7 @@
  * brokers and one for hosted brokers, so the code of each `.state` file works for both. A stage goes on after a
  * failure, and leaves the values that it could not read UNKNOWN.
  */
+#include "controller/kafka/partition_faults.h"
 #include "controller/readers/group.h"
 #include "controller/readers/query.h"
 
@@ -13,8 +14,9 @@ struct replica_info {
     int32_t broker;
     bool in_sync, adding;
     bool waits;           /* it is `adding`, but its reassignment has not begun */
-    int64_t bytes;        /* the size of its log */
     bool invalid;         /* `bytes` is unknown because its staged size cannot be parsed */
+    int64_t bytes;        /* the size of its log */
+    int32_t min_isr;      /* the value that its broker has applied */
     int32_t dir;          /* the index of its log dir in its broker's `disks` */
     int64_t future_bytes; /* the size of its future log while it moves to another log dir, or 0 */
 };
@@ -24,20 +26,27 @@ struct partition_info {
     WIRE_ARRAY(struct replica_info) replicas;
     WIRE_ARRAY(int32_t) isr; /* in Kafka's order; only from live brokers */
     bool moving;
-    bool adopted; /* it may hold messages that hosted brokers do not read; set by `logs` */
-    int32_t min_isr;
+    bool has_unrecorded_move; /* see struct partition_view */
+    bool is_new;              /* it has never had a leader; only from a controller's view */
+    bool is_undescribed;      /* only the list of moves has it, so its state is unknown */
+    bool adopted;             /* it may hold messages that hosted brokers do not read; set by `logs` */
+    int32_t min_isr;          /* the value that its leader has applied */
     int64_t start, end, last_write_ms;
-    int64_t log_end; /* the leader's log end offset; `end` is the high watermark */
-    bool stalled;    /* `end` may be stuck while producers with acks=1 go on writing */
-    int64_t time_ms; /* the time to look up with OFFSET_AT_TIME, or 0 */
-    int64_t at_time; /* the first offset that is not older than `time_ms`, or `end` if there is none */
-    bool is_guess;   /* a clone has estimated `at_time`; its original may have any offset from `start` to `end` */
+    int64_t log_end;  /* the leader's log end offset; `end` is the high watermark */
+    int64_t stable;   /* the last stable offset, at which the oldest open transaction begins */
+    bool stalled;     /* `end` may be stuck while producers with acks=1 go on writing */
+    int64_t time_ms;  /* the time to look up with OFFSET_AT_TIME, or 0 */
+    int64_t at_time;  /* the first offset that is not older than `time_ms`, or `end` if there is none */
+    int64_t found_ms; /* the timestamp of the message at `at_time`, if there is one */
+    bool is_guess;    /* a clone has estimated `at_time`; its original may have any offset from `start` to `end` */
 };
 
 struct topic_info {
     const char *name;
     struct failure unknown; /* why the topic could not be described; partitions and replicas may then be missing */
     bool gone;              /* the broker does not know the topic */
+    bool is_deleting;       /* it is queued for deletion; only from a controller's view */
+    bool throttled;         /* its config has throttled replicas; see min_isr.h */
     bool uncounted;         /* hosted, without staged offsets: they read 0, but the topic counts as having messages */
     WIRE_ARRAY(struct partition_info) partitions;
 };
@@ -53,6 +62,7 @@ struct disk_info {
 struct broker_info {
     int32_t id;
     bool responds;
+    const char *silence;    /* the address and the error of a live broker that does not respond */
     struct failure no_logs; /* why the broker has not reported its log dirs */
     bool has_logs;          /* it has reported at least one log */
     WIRE_ARRAY(struct disk_info) disks;
@@ -68,8 +78,8 @@ struct inventory {
 };
 
 typedef WIRE_ARRAY(const char *) topic_names;
-/* The flags for `offsets`. The last two need OFFSET_END as well. */
-enum { OFFSET_START = 1, OFFSET_END = 2, OFFSET_LAST_WRITE = 4, OFFSET_AT_TIME = 8 };
+/* The flags for `offsets`. The last two need the end, from this call or an earlier one. */
+enum { OFFSET_START = 1, OFFSET_END = 2, OFFSET_STABLE = 4, OFFSET_LAST_WRITE = 8, OFFSET_AT_TIME = 16 };
 
 struct cluster_reader {
     /* Initializes `v` with the leaders and replicas of the named topics, or of all if `names` is NULL. If nothing could
@@ -79,9 +89,9 @@ struct cluster_reader {
      * Metadata hides but that have logs. It stores failures in each broker's `no_logs`, not in the query. */
     void (*logs)(struct query *q, struct inventory *v);
     void (*offsets)(struct query *q, struct inventory *v, unsigned which);
-    /* Sets `min_isr` of the partitions that have a replica on `broker`, or of all if `broker` is -1. Call it after
-     * `logs`. It need not read a value again that is already known. */
-    void (*min_isr)(struct query *q, struct inventory *v, int32_t broker);
+    /* If `without` is -1, this sets `min_isr` of all partitions. Otherwise it sets that of the replicas that would
+     * remain of this broker's partitions. Call it after `logs`. It need not read a value that is already known. */
+    void (*min_isr)(struct query *q, struct inventory *v, int32_t without);
 
     /* Sets `groups`. If some may be missing, it fails the query, and `groups` has those that were found. It stops
      * retrying once it has found the group with the file name `wanted`, which may be NULL. */
@@ -115,6 +125,20 @@ struct topic_info *inventory_topic(const struct inventory *v, const char *name);
 struct broker_info *inventory_broker(const struct inventory *v, int32_t id);
 struct partition_info *topic_partition_info(const struct topic_info *t, int32_t id);
 struct replica_info *partition_replica(const struct partition_info *p, int32_t broker);
+
+/* Returns whether the partition is being moved, or waits for a move. */
+bool partition_is_on_the_move(const struct partition_info *p);
+bool topic_is_on_the_move(const struct topic_info *t);
+bool topic_lacks_min_isr(const struct topic_info *t);
+/* Returns the partition's faults (enum partition_fault). As in Kafka's tools, a topic that is being deleted has none.
+ * Neither has one whose state is unknown, which the caller must report. */
+unsigned partition_faults(const struct topic_info *t, const struct partition_info *p);
+/* Returns whether the replica could lead without the broker `without`. It counts only if its own broker has just shown
+ * that it has the log, so call this and the next function after `logs`. */
+bool replica_remains(const struct inventory *v, const struct replica_info *r, int32_t without);
+/* Returns what would be left of the partition without this broker. Any remaining replica can become the leader, so the
+ * minimum is the highest of theirs. */
+struct replica_counts partition_without(const struct inventory *v, const struct partition_info *p, int32_t broker);
 
 /* Initializes `v` with one topic from the `topics` stage, and returns that topic. If it cannot, it fails the query and
  * returns NULL. */

@@ -4,7 +4,7 @@
 
 /* ---- live_topics.c ---- */
 bool live_topics(struct query *q, struct inventory *v, const topic_names *names);
-/* Asks a second broker for all topics, because a broker's metadata cache can lag. For each partition it keeps the state
+/* Asks a second broker for the topics, because a broker's metadata cache can lag. For each partition it keeps the state
  * with the higher leader epoch or, if the epochs are equal, with the smaller ISR. */
 void live_second_opinion(struct query *q, struct inventory *v);
 /* Adds the named topics as `broker` describes them, except those that it says do not exist. */
@@ -19,8 +19,11 @@ GPtrArray *live_logs_send(struct query *q, struct inventory *v);
 void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *requests);
 
 /* ---- live_partitions.c ---- */
+/* `requests` maps each broker to one request. The first function creates that at its first use. The second sends them
+ * all, and adds them to `sent`. */
+Request *live_request_for(GHashTable *requests, int32_t broker, const struct wire_message *message, int min_version);
+void live_send_all(struct query *q, GHashTable *requests, bool large, GPtrArray *sent);
 void live_offsets(struct query *q, struct inventory *v, unsigned which);
-void live_min_isr(struct query *q, struct inventory *v, int32_t broker);
 /* Sets `stalled` for each partition whose high watermark is, or may be, stuck. It works on a hosted cluster too. Call
  * it after `offsets`. It does not fail the query. */
 void live_find_stalled(struct query *q, struct inventory *v);

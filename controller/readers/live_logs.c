@@ -84,6 +84,7 @@ static void read_broker(struct query *q, struct inventory *v, struct broker_info
     struct failure earlier = query_take_failure(q);
     const struct DescribeLogDirsResponse *response = query_response(q, r);
     b->responds = response || r->err == EOPNOTSUPP;
+    b->silence = b->responds ? NULL : r->why;
     bool names_topic = !v->whole && v->topics.n > 0;
     if (response && query_check(q, r, log_dirs_error(response), names_topic ? "topic" : "its",
                             names_topic ? v->topics.items->name : "log dirs")) {

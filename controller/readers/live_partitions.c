@@ -1,10 +1,9 @@
-/* What the leaders and the controller of a live cluster know of partitions: offsets, min.insync.replicas, moves. */
+/* What the leaders and the controller of a live cluster know of partitions: their offsets and moves. */
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/live.h"
 
-/* Returns the broker's request from `requests`, and creates it at the first use. */
-static Request *request_for(GHashTable *requests, int32_t broker, const struct wire_message *message, int min_version)
+Request *live_request_for(GHashTable *requests, int32_t broker, const struct wire_message *message, int min_version)
 {
     Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
     if (!r) {
@@ -14,7 +13,7 @@ static Request *request_for(GHashTable *requests, int32_t broker, const struct w
     return r;
 }
 
-static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArray *sent)
+void live_send_all(struct query *q, GHashTable *requests, bool large, GPtrArray *sent)
 {
     g_autoptr(GArray) ids = ids_sorted_keys(requests);
     for (guint k = 0; k < ids->len; k++) {
@@ -27,15 +26,19 @@ static void send_all(struct query *q, GHashTable *requests, bool large, GPtrArra
 
 /* ---- offsets ---- */
 
-/* Timestamps for ListOffsets. Two are not Kafka's: AT_TIME stands for each partition's `time_ms`, and LOG_END is sent
+/* Timestamps for ListOffsets. Three are not Kafka's. AT_TIME stands for each partition's `time_ms`.
+ * LAST_STABLE is sent as LATEST with READ_COMMITTED. LOG_END is sent
  * as LATEST with DEBUGGING_REPLICA_ID, which gives the log end offset instead of the high watermark. */
 enum {
     LOG_END = -100,
+    LAST_STABLE = -101,
     AT_TIME = 0,
     LATEST = -1,
     EARLIEST = -2,
     MAX_TIMESTAMP = -3,
     MAX_TIMESTAMP_VERSION = 7,
+    READ_COMMITTED = 1,
+    READ_COMMITTED_VERSION = 2,
     CONSUMER_REPLICA_ID = -1,
     DEBUGGING_REPLICA_ID = -2,
 };
@@ -54,7 +57,10 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
             continue;
         }
         int version = timestamp == MAX_TIMESTAMP ? MAX_TIMESTAMP_VERSION : 1;
-        struct ListOffsetsRequest *body = request_for(requests, p->leader, &ListOffsetsRequest_message, version)->body;
+        if (timestamp == LAST_STABLE)
+            version = READ_COMMITTED_VERSION;
+        struct ListOffsetsRequest *body =
+                live_request_for(requests, p->leader, &ListOffsetsRequest_message, version)->body;
         body->ReplicaId = CONSUMER_REPLICA_ID;
         if (body->Topics.n == 0 || body->Topics.items[body->Topics.n - 1].Name != t->name)
             wire_add(q->memory, body->Topics)->Name = t->name;
@@ -65,9 +71,14 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
         if (timestamp == LOG_END) {
             body->ReplicaId = DEBUGGING_REPLICA_ID;
             wanted->Timestamp = LATEST;
+        } else if (timestamp == LAST_STABLE) {
+            body->IsolationLevel = READ_COMMITTED;
+            wanted->Timestamp = LATEST;
         }
     }
-    send_all(q, requests, v->whole, sent);
+    /* A search by time reads from the disk, so it can take long in many topics. */
+    bool is_large = v->whole || (timestamp == AT_TIME && v->topics.n > 1);
+    live_send_all(q, requests, is_large, sent);
 }
 
 static int64_t *field_of(struct partition_info *p, int64_t timestamp)
@@ -76,6 +87,8 @@ static int64_t *field_of(struct partition_info *p, int64_t timestamp)
         return &p->at_time;
     if (timestamp == LOG_END)
         return &p->log_end;
+    if (timestamp == LAST_STABLE)
+        return &p->stable;
     return timestamp == LATEST ? &p->end : timestamp == EARLIEST ? &p->start : &p->last_write_ms;
 }
 
@@ -118,14 +131,19 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
     int64_t timestamp = request->Topics.items->Partitions.items->Timestamp;
     if (request->ReplicaId == DEBUGGING_REPLICA_ID)
         timestamp = LOG_END;
+    else if (request->IsolationLevel == READ_COMMITTED)
+        timestamp = LAST_STABLE;
     if (!response)
         return;
     WIRE_FOREACH (t, response->Topics) {
         const struct topic_info *topic = inventory_topic(v, t->Name);
         WIRE_FOREACH (told, t->Partitions) {
             struct partition_info *p = topic_partition_info(topic, told->PartitionIndex);
-            if (p && query_check(q, r, told->ErrorCode, "topic", t->Name))
-                *field_of(p, timestamp) = value_of(p, timestamp, told);
+            if (!p || !query_check(q, r, told->ErrorCode, "topic", t->Name))
+                continue;
+            *field_of(p, timestamp) = value_of(p, timestamp, told);
+            if (timestamp > 0)
+                p->found_ms = told->Timestamp;
         }
     }
     if (timestamp > 0)
@@ -149,6 +167,8 @@ static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which
         send_offset_requests(q, v, LATEST, sent);
     if (which & OFFSET_AT_TIME) /* after the end, which is the result if every message is older */
         send_offset_requests(q, v, AT_TIME, sent);
+    if (which & OFFSET_STABLE) /* last, so that only a transaction can keep it below the others */
+        send_offset_requests(q, v, LAST_STABLE, sent);
     guint read = 0;
     while (read < sent->len)
         read_offsets(q, v, sent->pdata[read++]);
@@ -159,8 +179,8 @@ static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which
 }
 
 /* Updates the leaders in place, because the caller may have removed partitions from the inventory. Clears the
- * offsets. */
-static void update_leaders(struct query *q, const struct inventory *v)
+ * offsets that will be read again. */
+static void update_leaders(struct query *q, const struct inventory *v, unsigned which)
 {
     struct inventory now = {0};
     topic_names names = {0};
@@ -172,7 +192,9 @@ static void update_leaders(struct query *q, const struct inventory *v)
         const struct partition_info *told = topic_partition_info(inventory_topic(&now, t->name), p->id);
         if (told)
             p->leader = told->leader;
-        p->start = p->end = p->at_time = p->last_write_ms = UNKNOWN;
+        p->start = p->stable = p->at_time = p->last_write_ms = UNKNOWN;
+        if (which & OFFSET_END)
+            p->end = UNKNOWN;
     }
 }
 
@@ -184,61 +206,8 @@ void live_offsets(struct query *q, struct inventory *v, unsigned which)
         return;
     query_take_failure(q);
     query_pause(0);
-    update_leaders(q, v);
+    update_leaders(q, v, which);
     ask_for_offsets(q, v, which);
-}
-
-/* ---- min.insync.replicas ---- */
-
-#define MIN_ISR "min.insync.replicas"
-
-/* Prefers the leader, because the leader enforces min.insync.replicas, and takes the default from its own properties
- * file. */
-static int32_t broker_to_ask(const struct inventory *v, const struct partition_info *p)
-{
-    const struct broker_info *leader = inventory_broker(v, p->leader);
-    return leader && leader->responds ? p->leader : v->metadata_broker;
-}
-
-static void read_min_isr(struct query *q, const struct inventory *v, Request *r)
-{
-    const struct DescribeConfigsResponse *response = query_response(q, r);
-    for (int32_t k = 0; response && k < response->Results.n; k++) {
-        const struct DescribeConfigsResponse_DescribeConfigsResult *result = &response->Results.items[k];
-        const struct topic_info *t = inventory_topic(v, result->ResourceName);
-        if (result->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED)
-            query_fail(q, EACCES, "this user needs the DescribeConfigs permission on topic %s", result->ResourceName);
-        if (!t || !query_check(q, r, result->ErrorCode, "topic", t->name))
-            continue;
-        gint64 value = UNKNOWN;
-        WIRE_FOREACH (e, result->Configs)
-            if (e->Value && strcmp(e->Name, MIN_ISR) == 0)
-                g_ascii_string_to_signed(e->Value, 10, 0, INT32_MAX, &value, NULL);
-        WIRE_FOREACH (p, t->partitions)
-            if (broker_to_ask(v, p) == r->broker)
-                p->min_isr = value > 0 ? (int32_t)value : UNKNOWN;
-    }
-}
-
-void live_min_isr(struct query *q, struct inventory *v, int32_t broker)
-{
-    static const char *const keys[] = {MIN_ISR, NULL};
-    g_autoptr(GHashTable) requests = g_hash_table_new(NULL, NULL);
-    g_autoptr(GPtrArray) sent = g_ptr_array_new();
-    FOREACH_PARTITION (t, p, v) {
-        if (t->unknown.err != 0 || p->min_isr != UNKNOWN || (broker >= 0 && !partition_replica(p, broker)))
-            continue;
-        Request *r = request_for(requests, broker_to_ask(v, p), &DescribeConfigsRequest_message, 0);
-        const struct DescribeConfigsRequest *body = r->body;
-        if (body->Resources.n == 0 || strcmp(body->Resources.items[body->Resources.n - 1].ResourceName, t->name) != 0)
-            describe_configs_add(r, RESOURCE_TOPIC, t->name, keys);
-    }
-    send_all(q, requests, true, sent);
-    for (guint k = 0; k < sent->len; k++)
-        read_min_isr(q, v, sent->pdata[k]);
-    FOREACH_PARTITION (t, p, v)
-        if (p->min_isr == UNKNOWN && (broker < 0 || partition_replica(p, broker)))
-            query_fail(q, EOPNOTSUPP, "the cluster does not tell " MIN_ISR " of topic %s", t->name);
 }
 
 /* ---- high watermarks that are stuck ---- */
@@ -291,7 +260,10 @@ static void add_moves(struct query *q, struct inventory *v,
     struct topic_info *t = inventory_topic(v, moves->Name);
     WIRE_FOREACH (move, moves->Partitions) {
         struct partition_info *p = topic_partition_info(t, move->PartitionIndex);
-        p = p ? p : add_partition(q, t, move->PartitionIndex);
+        if (!p) {
+            p = add_partition(q, t, move->PartitionIndex);
+            p->is_undescribed = true;
+        }
         p->moving = true;
         WIRE_FOREACH (id, move->AddingReplicas)
             (partition_replica(p, *id) ?: add_replica(q, p, *id))->adding = true;

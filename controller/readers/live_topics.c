@@ -138,7 +138,10 @@ static void merge_response(struct query *q, struct inventory *v, const Request *
 void live_second_opinion(struct query *q, struct inventory *v)
 {
     struct failure earlier = query_take_failure(q);
-    Request *r = request_topics(q, NULL);
+    topic_names names = {0};
+    WIRE_FOREACH (t, v->topics)
+        *wire_add(q->memory, names) = t->name;
+    Request *r = request_topics(q, v->whole ? NULL : &names);
     const struct MetadataResponse *m = query_ask_any(q, r, v->metadata_broker);
     q->failure = earlier; /* there may be no second broker */
     if (m)

@@ -67,6 +67,11 @@ void source_clear(struct source *s)
     *s = (struct source){0};
 }
 
+bool source_is_cluster_dir(const struct source *s)
+{
+    return s->kind->can.hosts_brokers;
+}
+
 /* ---- mounted ---- */
 
 /* A tree without one clear cluster is mounted as it is, with a line in `.state/errors`. */
@@ -137,7 +142,8 @@ struct source_port source_port(struct source *s, const char *label)
             .health = health,
             .incomplete = atomic_load(&s->incomplete),
             .live = s->can.live,
-            .polled = s->can.polled};
+            .polled = s->can.polled,
+            .is_cluster_dir = source_is_cluster_dir(s)};
 }
 
 /* ---- offline ---- */

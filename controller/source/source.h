@@ -69,6 +69,8 @@ struct source {
 int source_find(const struct source_options *o, struct source *ret, char **ret_why);
 /* The members of the source_mount must still exist. */
 void source_clear(struct source *s);
+/* This is also true if the directory is only read, and so hosts no brokers. */
+bool source_is_cluster_dir(const struct source *s);
 
 /* A client for its brokers. `*ret` stays NULL if they do not run elsewhere. */
 int source_client_new(const struct source *s, struct client **ret, char **ret_why);

@@ -1,7 +1,9 @@
-/* `status`: the results of health.h on one screen. */
+/* `status`: the verdict, the problems and the brokers on one screen. */
 #include <string.h>
-#include "controller/state/for_people.h"
-#include "controller/state/health.h"
+#include "controller/state/move_totals.h"
+#include "controller/state/problems.h"
+#include "fs/base/text.h"
+#include "fs/base/units.h"
 
 /* `watch` takes two of a terminal's 24 lines for its title. */
 enum { SCREEN_LINES = 22 };
@@ -9,6 +11,16 @@ enum { FILE_COLUMN = 46, BAR_WIDTH = 20, MAX_REASON_LINES = 4, MAX_LABEL = 30 };
 /* The table is left out if it would have fewer lines, with its header and the empty line above it. */
 enum { MIN_TABLE_LINES = 4 };
 #define INDENT "           "
+#define ALL_PROBLEMS ".state/views/problems"
+
+struct screen {
+    GString *out;
+    struct arena *memory;
+    struct health health;
+    const char *label;
+    const char *moves;     /* their progress, or NULL if there are none */
+    unsigned reason_lines; /* how many lines a detail or a reason may take */
+};
 
 static unsigned count_lines(const GString *text)
 {
@@ -30,64 +42,172 @@ static const char *kind_of_cluster(const struct cluster_facts *facts)
 }
 
 /* Of a long path, the end is what tells clusters apart. */
-static void append_title(GString *out, struct query *q, const struct health *h)
+static void append_title(const struct screen *screen)
 {
-    const char *label = q->readers->config.source.label ? q->readers->config.source.label : "cluster";
+    const struct snapshot *s = &screen->health.snapshot;
+    const char *label = screen->label ? screen->label : "cluster";
     if (g_path_is_absolute(label) && strlen(label) > MAX_LABEL)
         label = strrchr(label, '/') + 1;
+    int64_t partitions = 0;
+    WIRE_FOREACH (t, s->topics.topics)
+        partitions += t->partitions.n;
     const char *size = "size unknown";
-    if (h->topics != UNKNOWN)
-        size = query_format(q, "%s, %s, %s", counted(q, h->brokers.n, "broker"), counted(q, h->topics, "topic"),
-                counted(q, h->partitions, "partition"));
-    append_wrapped(out, "", query_format(q, "%s: %s%s", label, kind_of_cluster(&q->facts), size), 2, 2);
+    if (s->has_topics)
+        size = arena_format(s->memory, "%s%s, %s, %s", kind_of_cluster(&s->facts),
+                arena_counted(s->memory, s->brokers.n, "broker"), arena_counted(s->memory, s->topics.topics.n, "topic"),
+                arena_counted(s->memory, partitions, "partition"));
+    append_wrapped(screen->out, "", arena_format(s->memory, "%s: %s", label, size), 2, 2);
+}
+
+/* Returns how long a text can be on a line that also has the label and the file. */
+static size_t room_beside(const char *label, const char *file)
+{
+    g_autofree char *word = text_shell_word(file);
+    g_autoptr(GString) rest = g_string_new(label);
+    append_ascii(g_string_append(rest, "  "), word);
+    return SCREEN_COLUMNS - MIN(rest->len, SCREEN_COLUMNS);
 }
 
 /* The file goes below the text if both do not fit a line. Only a name that is longer than a line is cut. */
-static void append_with_file(GString *out, struct query *q, const char *label, const char *text, const char *file)
+static void append_with_file(const struct screen *screen, const char *label, const char *text, const char *file)
 {
-    size_t used = strlen(label) + strlen(text), start = MAX(used + 2, FILE_COLUMN);
-    if (start + strlen(file) > SCREEN_COLUMNS)
-        start = used + 2;
-    if (start + strlen(file) <= SCREEN_COLUMNS) {
-        append_wrapped(out, label, query_format(q, "%s%*s%s", text, (int)(start - used), "", file), 0, 1);
+    g_autofree char *word = text_shell_word(file);
+    size_t room = room_beside(label, file), width = MIN(room, FILE_COLUMN - strlen(label) - strlen("  "));
+    if (strlen(text) <= room) {
+        append_wrapped(screen->out, label, arena_format(screen->memory, "%-*s  %s", (int)width, text, word), 0, 1);
         return;
     }
-    append_wrapped(out, label, text, 0, 1);
-    append_wrapped(out, "    ", file, 0, 1);
+    append_wrapped(screen->out, label, text, 0, 1);
+    append_wrapped(screen->out, "    ", word, 0, 1);
 }
 
-static void append_verdict(GString *out, struct query *q, const struct health *h, unsigned reason_lines)
-{
-    if (h->problems.n == 0 && h->unchecked.n == 0)
-        g_string_append(out, "\nHealthy: no problems found.\n");
-    if (h->problems.n > 0)
-        g_string_append(out, "\nPROBLEMS\n");
-    WIRE_FOREACH (p, h->problems)
-        append_with_file(out, q, "  ", p->text, p->file);
-    if (h->unchecked.n > 0)
-        g_string_append(out, "\nUNKNOWN\n");
-    WIRE_FOREACH (u, h->unchecked)
-        append_wrapped(out, "  ", query_format(q, "%s: %s", u->subject, u->why), 4, reason_lines);
-}
+/* ---- the problems ---- */
 
-static void append_activity(GString *out, struct query *q, const struct health *h)
+/* Takes the first problems off `rest`, as long as they have the same level and rule. */
+static problem_list take_rule(problem_list *rest)
 {
-    if (h->moves.unfinished > 0 || h->throttle || h->deletions > 0 || h->pending_configs > 0)
-        g_string_append_c(out, '\n');
-    if (h->moves.unfinished > 0) {
-        const char *throttle = h->throttle_known ? "no throttle" : "throttle " UNKNOWN_WORD;
-        if (h->throttle)
-            throttle = query_format(q, "throttle %s", h->throttle);
-        append_wrapped(out, "MOVES      ", move_totals_text(q, &h->moves, BAR_WIDTH), strlen(INDENT), 2);
-        append_with_file(out, q, INDENT, throttle, ".state/views/moves");
-    } else if (h->throttle) {
-        append_with_file(out, q, "THROTTLE   ", h->throttle, h->throttle_file);
+    problem_list taken = {.items = rest->items};
+    for (; rest->n > 0 && rest->items->level == taken.items->level && rest->items->rule == taken.items->rule;
+            rest->n--) {
+        rest->items++;
+        taken.n++;
     }
-    if (h->deletions > 0)
-        append_with_file(out, q, "DELETING   ", counted(q, h->deletions, "topic"), h->deletion_file);
-    if (h->pending_configs > 0)
-        append_with_file(out, q, "PENDING    ",
-                query_format(q, "the config of %s", counted(q, h->pending_configs, "topic")), h->pending_file);
+    return taken;
+}
+
+/* Returns the problems with these levels. They follow one another, because the list is sorted. */
+static problem_list with_levels(problem_list all, enum problem_level first, enum problem_level last)
+{
+    problem_list found = {0};
+    WIRE_FOREACH (p, all)
+        if (p->level >= first && p->level <= last && found.n++ == 0)
+            found.items = p;
+    return found;
+}
+
+/* A rule gets a headline, and below it the common cause of its problems, or else the detail of the worst one. */
+static void append_rule(const struct screen *screen, problem_list problems)
+{
+    const struct problem *worst = problems.items;
+    const char *file = worst->rule->file, *detail = worst->detail;
+    bool names_subjects;
+    const char *headline = problems_headline(screen->memory, problems, room_beside("  ", file), &names_subjects);
+    if (problems.n == 1 && worst->file && g_str_is_ascii(worst->file) &&
+            strlen(headline) <= room_beside("  ", worst->file))
+        file = worst->file;
+    append_with_file(screen, "  ", headline, file);
+
+    const char *cause = problems_cause(screen->memory, problems);
+    if (cause)
+        detail = cause;
+    else if (detail && worst->rule->counts && problems.n > 1)
+        detail = arena_format(screen->memory, "for example, %s", detail);
+    else if (detail && worst->rule->noun && !worst->rule->counts && (problems.n > 1 || !names_subjects))
+        detail = arena_format(screen->memory, "%s: %s", worst->subject, detail);
+    /* Most clusters have some groups that are behind by design, which must not push the rest off the screen. */
+    unsigned lines = worst->rule->needs == ABOUT_GROUPS ? 1 : screen->reason_lines;
+    if (detail && screen->reason_lines > 0)
+        append_wrapped(screen->out, "    ", detail, 4, lines);
+}
+
+static void append_section(const struct screen *screen, const char *title, problem_list problems)
+{
+    if (problems.n > 0)
+        g_string_append_printf(screen->out, "\n%s\n", title);
+    while (problems.n > 0)
+        append_rule(screen, take_rule(&problems));
+}
+
+/* One fault, such as a missing permission, leaves several rules unchecked. They share a line. */
+static void append_unknown(const struct screen *screen, problem_list problems)
+{
+    g_autoptr(GHashTable) shown = g_hash_table_new(g_str_hash, g_str_equal);
+    if (problems.n > 0)
+        g_string_append(screen->out, "\nUNKNOWN\n");
+    while (problems.n > 0) {
+        const problem_list own = take_rule(&problems);
+        const struct problem *first = own.items;
+        if (!g_hash_table_add(shown, (char *)first->detail))
+            continue;
+        int64_t others = own.n - 1;
+        for (problem_list rest = problems; rest.n > 0;) {
+            const problem_list next = take_rule(&rest);
+            others += strcmp(next.items->detail, first->detail) == 0 ? next.n : 0;
+        }
+        g_autoptr(GString) text = g_string_new(first->rule->name);
+        if (first->subject)
+            g_string_append_printf(text, " of %s", first->subject);
+        if (others > 0)
+            g_string_append_printf(text, " and %s", arena_counted(screen->memory, others, "more check"));
+        g_string_append_printf(text, ": %s", first->detail);
+        append_wrapped(screen->out, "  ", text->str, 4, MAX(screen->reason_lines, 1));
+    }
+}
+
+static void append_problems(const struct screen *screen)
+{
+    const problem_list all = screen->health.problems;
+    int32_t ignored = with_levels(all, PROBLEM_IGNORED, PROBLEM_IGNORED).n;
+    if (ignored > 0)
+        append_with_file(screen, "",
+                arena_format(screen->memory, "%s ignored", arena_counted(screen->memory, ignored, "problem")),
+                ALL_PROBLEMS);
+    if (screen->health.ignore_failure)
+        append_wrapped(screen->out, "", screen->health.ignore_failure, 2, MAX_REASON_LINES);
+    append_section(screen, "PROBLEMS", with_levels(all, PROBLEM_CRITICAL, PROBLEM_WARNING));
+    append_unknown(screen, with_levels(all, PROBLEM_UNKNOWN, PROBLEM_UNKNOWN));
+    append_section(screen, "NOTES", with_levels(all, PROBLEM_NOTE, PROBLEM_NOTE));
+}
+
+/* ---- moves and deletions ---- */
+
+static const char *describe_rates(struct arena *memory, const struct throttle_rates *rates)
+{
+    if (!rates->file || rates->lowest == UNKNOWN)
+        return UNKNOWN_WORD;
+    g_autofree char *lowest = units_rounded_size(rates->lowest), *highest = units_rounded_size(rates->highest);
+    if (rates->lowest == rates->highest)
+        return arena_format(memory, "%s/s", highest);
+    return arena_format(memory, "%s/s to %s/s", lowest, highest);
+}
+
+static void append_activity(const struct screen *screen)
+{
+    const struct snapshot *s = &screen->health.snapshot;
+    const char *rates = describe_rates(s->memory, &s->rates);
+    if (screen->moves || s->rates.file || s->deletions.n > 0)
+        g_string_append_c(screen->out, '\n');
+    if (screen->moves) {
+        bool is_unthrottled = !s->rates.file && !s->rates.unread;
+        append_wrapped(screen->out, "MOVES      ", screen->moves, strlen(INDENT), 2);
+        append_with_file(screen, INDENT, is_unthrottled ? "no throttle" : arena_format(s->memory, "throttle %s", rates),
+                ".state/views/moves");
+    } else if (s->rates.file) {
+        append_with_file(screen, "THROTTLE   ", rates, s->rates.file);
+    }
+    if (s->deletions.n > 0)
+        append_with_file(
+                screen, "DELETING   ", arena_counted(s->memory, s->deletions.n, "topic"), "admin/delete_topics");
 }
 
 /* ---- the table of brokers ---- */
@@ -95,7 +215,7 @@ static void append_activity(GString *out, struct query *q, const struct health *
 static int urgency(const struct broker_health *b)
 {
     enum { ABOVE_ANY_DISK = 101 };
-    return b->is_down || b->is_silent || b->has_offline_dir ? ABOVE_ANY_DISK : b->disk_percent;
+    return b->is_down || b->failure || b->offline_dir ? ABOVE_ANY_DISK : b->disk_percent;
 }
 
 static int compare_urgency(const void *a, const void *b)
@@ -104,37 +224,40 @@ static int compare_urgency(const void *a, const void *b)
     return order != 0 ? order : id_compare(a, b);
 }
 
-static void add_broker(Sheet *sheet, struct query *q, const struct broker_health *b)
+static void add_broker(Sheet *sheet, struct arena *memory, const struct broker_health *b)
 {
     const char *disk = UNKNOWN_WORD;
-    if (b->disk_bytes != UNKNOWN)
-        disk = query_format(q, "%d %% of %s", b->disk_percent, rounded_size(q, b->disk_bytes));
+    if (b->disk_bytes != UNKNOWN) {
+        g_autofree char *size = units_rounded_size(b->disk_bytes);
+        disk = arena_format(memory, "%d %% of %s", b->disk_percent, size);
+    }
     sheet_id(sheet, b->id);
     sheet_text(sheet, b->state);
     sheet_count(sheet, b->leaders);
     sheet_count(sheet, b->replicas);
-    sheet_text(sheet, b->has_offline_dir ? "a log dir is offline" : disk);
+    sheet_text(sheet, b->offline_dir ? "a log dir is offline" : disk);
 }
 
 /* If not all brokers fit, it keeps those that are down, and then those with the fullest disks. */
-static void append_brokers(GString *out, struct query *q, struct health *h, int lines)
+static void append_brokers(struct screen *screen, int lines, const char *file)
 {
-    if (h->brokers.n == 0 || lines < MIN(MIN_TABLE_LINES, h->brokers.n + 2))
+    struct snapshot *s = &screen->health.snapshot;
+    if (s->brokers.n == 0 || lines < MIN(MIN_TABLE_LINES, s->brokers.n + 2))
         return;
-    int32_t all = h->brokers.n;
+    int32_t all = s->brokers.n;
     if (all > lines - 2) {
-        WIRE_SORT(h->brokers, compare_urgency);
-        h->brokers.n = lines - 3;
-        WIRE_SORT(h->brokers, id_compare);
+        WIRE_SORT(s->brokers, compare_urgency);
+        s->brokers.n = lines - 3;
+        WIRE_SORT(s->brokers, id_compare);
     }
     g_autoptr(Sheet) sheet = sheet_new("BROKER,STATE,>LEADERS,>REPLICAS,DISK");
-    WIRE_FOREACH (b, h->brokers)
-        add_broker(sheet, q, b);
-    g_string_append_c(out, '\n');
-    sheet_append(sheet, out);
-    if (h->brokers.n < all)
-        append_with_file(out, q, "", query_format(q, "and %s", counted(q, all - h->brokers.n, "more broker")),
-                q->reader ? ".state/views/disks" : "brokers/ids");
+    WIRE_FOREACH (b, s->brokers)
+        add_broker(sheet, s->memory, b);
+    g_string_append_c(screen->out, '\n');
+    sheet_append(sheet, screen->out);
+    if (s->brokers.n < all)
+        append_with_file(screen, "",
+                arena_format(s->memory, "and %s", arena_counted(s->memory, all - s->brokers.n, "more broker")), file);
 }
 
 /* ---- the screen ---- */
@@ -149,26 +272,52 @@ static void cut_to_screen(GString *text)
         return;
     while (count_lines(text) >= SCREEN_LINES)
         g_string_truncate(text, (gsize)((char *)memrchr(text->str, '\n', text->len - 1) + 1 - text->str));
-    g_string_append(text, "  (the rest does not fit the screen)\n");
+    g_string_append(text, "  (the rest is in " ALL_PROBLEMS ")\n");
+}
+
+/* The reasons are shortened until everything fits. They are dropped only if even the empty lines are too many. */
+static void append_screen(struct screen *screen)
+{
+    enum { FOOTER_LINES = 2 };
+    const struct snapshot *s = &screen->health.snapshot;
+    bool has_brokers = s->facts.hosted_brokers || s->facts.remote_brokers;
+    int left;
+    for (screen->reason_lines = MAX_REASON_LINES;; screen->reason_lines--) {
+        g_string_printf(screen->out, "%s\n", verdict_line(s->memory, screen->health.problems));
+        append_title(screen);
+        append_problems(screen);
+        append_activity(screen);
+        left = SCREEN_LINES - (int)count_lines(screen->out);
+        if (left < 0 && screen->reason_lines == 1)
+            left += (int)g_string_replace(screen->out, "\n\n", "\n", 0);
+        if (left >= 0 || screen->reason_lines == 0)
+            break;
+    }
+    append_brokers(screen, left - FOOTER_LINES, has_brokers ? ".state/views/disks" : "brokers/ids");
+    if (left >= FOOTER_LINES && has_brokers && s->has_topics)
+        g_string_append(screen->out, "\nConsumer lag: .state/views/groups    Topics: .state/views/topics\n");
+    cut_to_screen(screen->out);
 }
 
 void read_cluster_status(struct state_file *f)
 {
-    enum { FOOTER_LINES = 2 };
     struct query *q = f->query;
-    struct health h;
-    if (!begin_file_for_people(f))
-        return;
-    check_health(f, &h);
-    int left = 0;
-    for (unsigned reason_lines = MAX_REASON_LINES; reason_lines > 0 && left < FOOTER_LINES; reason_lines--) {
-        append_title(g_string_truncate(f->text, 0), q, &h);
-        append_verdict(f->text, q, &h, reason_lines);
-        append_activity(f->text, q, &h);
-        left = SCREEN_LINES - (int)count_lines(f->text);
+    struct screen screen = {.out = f->text, .memory = q->memory, .label = q->readers->config.source.label};
+    screen.health = judge_snapshot(read_snapshot(f), &f->state->config.health);
+    if (screen.health.snapshot.moves_known) {
+        const struct move_totals moves = total_moves(f, &screen.health.snapshot.topics);
+        screen.moves = moves.unfinished > 0 ? move_totals_text(q, &moves, BAR_WIDTH) : NULL;
     }
-    append_brokers(f->text, q, &h, left - FOOTER_LINES);
-    if (left >= FOOTER_LINES && q->reader)
-        g_string_append(f->text, "\nConsumer lag: .state/views/groups    Topics: .state/views/topics\n");
-    cut_to_screen(f->text);
+    append_screen(&screen);
+    if (f->question->in_outage)
+        g_string_append(f->text, "\n.state/last has the last known tree.\n");
+}
+
+void append_unreachable_screen(GString *out, const char *label, const char *why, const struct health_options *options)
+{
+    struct snapshot s = {.memory = arena_new()};
+    snapshot_set_unreachable(&s, why);
+    append_screen(
+            &(struct screen){.out = out, .memory = s.memory, .label = label, .health = judge_snapshot(s, options)});
+    arena_free(s.memory);
 }

@@ -1,6 +1,7 @@
 /* The files that show what the controller knows, or what a new one would find in the tree. */
 #include <errno.h>
 #include <string.h>
+#include "controller/readers/inventory.h"
 #include "controller/state/files.h"
 #include "fs/tree/path.h"
 
@@ -16,6 +17,41 @@ bool show_view(struct state_file *f, struct view_request request, GString *out)
     if (err != 0)
         query_fail(f->query, err, "it depends on a node that cannot be read");
     return err == 0;
+}
+
+struct visit {
+    struct query *query;
+    struct inventory *inventory;
+};
+
+static void add_visited(void *visit, const struct partition_view *seen)
+{
+    struct query *q = ((struct visit *)visit)->query;
+    struct inventory *v = ((struct visit *)visit)->inventory;
+    if (v->topics.n == 0 || strcmp(v->topics.items[v->topics.n - 1].name, seen->topic) != 0)
+        *wire_add(q->memory, v->topics) =
+                (struct topic_info){.name = query_format(q, "%s", seen->topic), .is_deleting = seen->is_deleting};
+    struct partition_info *p = add_partition(q, &v->topics.items[v->topics.n - 1], seen->partition);
+    p->leader = seen->leader;
+    p->is_new = seen->is_new;
+    p->moving = seen->is_moving;
+    p->has_unrecorded_move = seen->has_unrecorded_move;
+    for (uint32_t k = 0; k < seen->replicas->n; k++) {
+        struct replica_info *r = add_replica(q, p, seen->replicas->id[k]);
+        r->in_sync = broker_ids_contain(seen->in_sync, r->broker);
+        r->adding = broker_ids_contain(seen->adding, r->broker);
+    }
+}
+
+bool read_controller_partitions(struct state_file *f, struct inventory *v, bool needs_moves)
+{
+    struct visit visit = {f->query, v};
+    const struct view_request request = {
+            .view = VIEW_EACH_PARTITION, .needs_moves = needs_moves, .visit = add_visited, .arg = &visit};
+    *v = (struct inventory){.whole = !f->topic};
+    bool is_known = show_view(f, request, NULL);
+    inventory_sort(v);
+    return is_known;
 }
 
 /* On kafka://, the node that the cluster may not report. The view would take its placeholder for 0 or for no move. */

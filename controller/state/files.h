@@ -6,6 +6,8 @@ file_function read_source, read_undo, read_check, read_metrics; /* mount_files.c
 file_function read_held, read_confirm;                          /* held.c */
 file_function read_view, read_replica_states;                   /* controller_files.c */
 file_function find_topic, list_topics, find_partition, list_partitions;
+/* The variant of a list is an enum partition_fault, or this. */
+enum { LIST_REASSIGNING = 0 };
 file_function read_partition_list;   /* partition_lists.c */
 file_function read_partitions_table; /* partitions_table.c */
 file_function read_drain_plans;      /* plans.c */
@@ -35,6 +37,8 @@ file_function read_metadata;                        /* broker_metadata.c */
 file_function read_config, sweep_configs;           /* broker_configs.c */
 file_function read_tree_configs;                    /* broker_quotas.c */
 
+file_function read_problems_table; /* problems.c */
+file_function read_marked_groups;  /* group_tables.c: `tables/groups` with the findings of each group */
 file_function read_cluster_status; /* cluster_status.c */
 file_function read_topic_status;   /* topic_status.c */
 file_function read_group_status;   /* group_status.c */
@@ -43,16 +47,20 @@ file_function read_awaited_work;   /* waiting.c */
 
 struct inventory;
 struct partition_info;
+struct survey;
 struct topic_info;
+/* mount_files.c: returns the report of `.state/check`. The survey may be NULL. */
+struct check_report *check_with_survey(const struct state_file *f, const struct survey *survey);
 /* deleted_replicas.c: appends a table with the state and the directory of each replica of a hosted topic. */
 void append_deleted_replicas(struct state_file *f, const struct topic_info *t);
 /* log_tables.c: all topics with their logs, and a warning if some may be missing. False after failing the query. */
 bool read_logs_of_all(struct state_file *f, struct inventory *v);
 /* partition_lists.c: must the states of partitions come from the brokers, because the tree may be behind them? */
 bool partitions_need_brokers(struct state_file *f);
-/* Returns whether the partition belongs in this list of `partitions`. */
-bool partition_is_listed(enum controller_view list, const struct partition_info *p);
 /* Then it reads them, after `topics`, and fails the query unless they are complete and current. */
 void confirm_partitions(struct state_file *f, struct inventory *v);
 /* controller_files.c: appends a view of the controller for the query's path. False: the query has failed. */
 bool show_view(struct state_file *f, struct view_request request, GString *out);
+/* Initializes `v` with the partitions of the path's topic, or of all topics, as the controller has them. If their
+ * states depend on a node that cannot be read, it fails the query and returns false. */
+bool read_controller_partitions(struct state_file *f, struct inventory *v, bool needs_moves);

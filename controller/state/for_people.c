@@ -1,5 +1,6 @@
 #include "controller/state/for_people.h"
 
+#include "controller/health/problems.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"
 
@@ -70,8 +71,7 @@ const char *read_other_file(struct state_file *f, file_function *read, int varia
 
 const char *counted(struct query *q, int64_t n, const char *noun)
 {
-    g_autofree char *number = units_count(n);
-    return query_format(q, "%s %s%s", number, noun, n == 1 ? "" : "s");
+    return arena_counted(q->memory, n, noun);
 }
 
 const char *rounded_size(struct query *q, int64_t bytes)

@@ -1,8 +1,9 @@
 /* `groups/G/status`. */
 #include <errno.h>
 #include <string.h>
+#include "controller/health/ignore.h"
 #include "controller/readers/groups.h"
-#include "controller/state/for_people.h"
+#include "controller/state/problems.h"
 #include "fs/base/units.h"
 
 enum { UUID_LENGTH = 36, SHOWN_OF_UUID = 8 };
@@ -118,12 +119,28 @@ static void append_title(struct state_file *f, const struct group *g, int64_t la
         g_string_append(f->text, "A partition without a committed offset does not count towards the lag.\n");
 }
 
+static void append_problems(struct state_file *f, const struct health *h)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    if (h->problems.n > 0)
+        g_string_append_c(f->text, '\n');
+    WIRE_FOREACH (p, h->problems) {
+        append_problem(f, p);
+        g_autofree char *line = ignore_line(p->rule->name, problem_subject(f->query->memory, p));
+        if (p->level == PROBLEM_WARNING && p->rule->subject == SUBJECT_GROUP)
+            g_string_append_printf(lines, "%s\n", line);
+    }
+    if (lines->len > 0)
+        g_string_append_printf(f->text, "If that is expected, add this to the file of --ignore:\n%s", lines->str);
+}
+
 void read_group_status(struct state_file *f)
 {
     struct query *q = f->query;
     if (!begin_file_for_people(f))
         return;
-    const struct group *g = read_group_with_ends(q, f->group);
+    struct snapshot snapshot = new_snapshot(f);
+    struct group *g = read_group_with_ends(q, f->group);
     if (!g && q->failure.err == ENOENT)
         return;
     if (!g) {
@@ -132,9 +149,13 @@ void read_group_status(struct state_file *f)
         return;
     }
     WIRE_SORT(g->members, compare_members);
+    const char *failure = q->failure.why;
     int64_t lag = q->failure.err == 0 ? group_lag(q, g) : UNKNOWN;
     append_title(f, g, q->failure.err == 0 ? lag : UNKNOWN);
     append_doubts(f, "the lag");
+    snapshot_add_groups(q, &snapshot, (group_list){.items = g, .n = 1}, failure);
+    const struct health h = judge_snapshot(snapshot, &f->state->config.health);
+    append_problems(f, &h);
     /* A coordinator that is behind would show an old lag of 0. */
     bool lags_are_current = g->view != VIEW_MAY_BE_STALE || !group_looks_caught_up(g);
     if (g->members.n > 0)

@@ -1,6 +1,6 @@
 /* `tables/groups` and `tables/offsets`. They fail if a group may be missing, and else have a row for each. */
 #include "controller/readers/groups.h"
-#include "controller/state/files.h"
+#include "controller/state/problems.h"
 
 /* The name of its directory is percent-encoded already, but for spaces. */
 static void append_name(GString *out, const struct group *g)
@@ -31,6 +31,15 @@ static int64_t known_lag(struct query *q, const struct group *g, struct failure 
     return has_failed(q, first) ? UNKNOWN : lag;
 }
 
+static void append_group(struct state_file *f, const struct group *g, const char *after, struct failure *first)
+{
+    bool known = has_known_members(f->query, g, first);
+    append_name(f->text, g);
+    append_field(f->text, known ? g->state : "", " ");
+    append_number(f->text, known ? g->members.n : UNKNOWN, " ");
+    append_number(f->text, known_lag(f->query, g, first), after);
+}
+
 void read_groups_table(struct state_file *f)
 {
     struct query *q = f->query;
@@ -38,13 +47,58 @@ void read_groups_table(struct state_file *f)
     if (!survey_groups(q, &groups, /* with_ends= */ true))
         return;
     struct failure first = query_take_failure(q);
-    WIRE_FOREACH (g, groups) {
-        bool known = has_known_members(q, g, &first);
-        append_name(f->text, g);
-        append_field(f->text, known ? g->state : "", " ");
-        append_number(f->text, known ? g->members.n : UNKNOWN, " ");
-        append_number(f->text, known_lag(q, g, &first), "\n");
+    WIRE_FOREACH (g, groups)
+        append_group(f, g, "\n", &first);
+    query_fail_with(q, first);
+    query_tolerate(q, "fields");
+}
+
+/* A group has the place and the level of its worst problem, and the rules of all problems of that level. */
+struct mark {
+    const struct group *group;
+    int32_t place;
+    enum problem_level level;
+    const char *text;
+};
+
+static int compare_marks(const void *a, const void *b)
+{
+    return id_compare(&((const struct mark *)a)->place, &((const struct mark *)b)->place);
+}
+
+static void add_to_mark(struct query *q, struct mark *m, const struct problem *p, int32_t place)
+{
+    if (!m->text) {
+        m->place = place;
+        m->level = p->level;
+        m->text = query_format(q, "%s: %s", problem_level_names[p->level], p->rule->name);
+    } else if (p->level == m->level) {
+        m->text = query_format(q, "%s, %s", m->text, p->rule->name);
     }
+}
+
+void read_marked_groups(struct state_file *f)
+{
+    struct query *q = f->query;
+    struct snapshot snapshot = new_snapshot(f);
+    group_list groups;
+    if (!survey_groups(q, &groups, /* with_ends= */ true))
+        return;
+    struct failure first = query_take_failure(q);
+    snapshot_add_groups(q, &snapshot, groups, first.why);
+    const struct health h = judge_snapshot(snapshot, &f->state->config.health);
+    g_autoptr(GHashTable) by_name = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_ARRAY(struct mark) marks = {0};
+    WIRE_FOREACH (g, groups)
+        *wire_add(q->memory, marks) = (struct mark){.group = g, .place = h.problems.n + (int32_t)(g - groups.items)};
+    WIRE_FOREACH (m, marks)
+        g_hash_table_insert(by_name, (char *)m->group->name, m);
+    WIRE_FOREACH (p, h.problems)
+        if (p->rule->subject == SUBJECT_GROUP)
+            add_to_mark(q, g_hash_table_lookup(by_name, p->subject), p, (int32_t)(p - h.problems.items));
+    WIRE_SORT(marks, compare_marks);
+    WIRE_FOREACH (m, marks)
+        append_group(f, m->group, query_format(q, " %s\n", m->text ? m->text : ""), &first);
     query_fail_with(q, first);
     query_tolerate(q, "fields");
 }

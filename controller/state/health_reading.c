@@ -1,147 +1,221 @@
-/* Reads what `.state/status` needs, with the readers of the tables and of the partition lists. */
+#include "controller/state/health_reading.h"
+
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/reassign/mover/mover.h"
+#include "controller/readers/groups.h"
 #include "controller/readers/live.h"
-#include "controller/state/for_people.h"
-#include "controller/state/health.h"
+#include "controller/readers/message_ages.h"
+#include "controller/readers/reread.h"
+#include "fs/base/clock.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
 
-/* One fault, such as a missing controller, leaves several things unknown. They share a line. */
-bool note_unchecked(struct query *q, struct health *h, const char *subject)
+#define DELETE_TOPICS "/admin/delete_topics"
+#define INELIGIBLE "ineligible: "
+
+/* ---- deletions ---- */
+
+static void add_deletion(struct health_reading *r, const char *topic)
 {
-    const char *why = take_doubt(q);
-    if (!why)
-        return false;
-    WIRE_FOREACH (u, h->unchecked)
-        if (strstr(u->subject, subject))
-            return true;
-    WIRE_FOREACH (u, h->unchecked) {
-        if (strcmp(u->why, why) == 0) {
-            u->subject = query_format(q, "%s, %s", u->subject, subject);
-            return true;
+    struct query *q = r->query;
+    struct state_file of_topic = *r->file;
+    g_autoptr(GString) state = g_string_new(NULL);
+    g_autofree char *marker = path_join(DELETE_TOPICS, topic);
+    struct zstat stat;
+    if (mirror_get(q->tree, marker, NULL, &stat) != ZOK) /* It has just ended. */
+        return;
+    of_topic.topic = topic;
+    show_view(&of_topic, (struct view_request){.view = VIEW_DELETION}, state);
+    if (q->failure.err == ENOENT)
+        query_take_failure(q);
+    struct topic_deletion *d = wire_add(q->memory, r->snapshot->deletions);
+    *d = (struct topic_deletion){.topic = query_format(q, "%s", topic), .marked_ms = stat.ctime};
+    if (g_str_has_prefix(state->str, INELIGIBLE))
+        d->ineligible = query_format(q, "%s", g_strchomp(state->str) + strlen(INELIGIBLE));
+}
+
+static void read_deletions(struct health_reading *r)
+{
+    struct query *q = r->query;
+    if (q->facts.polled) { /* KRaft has no deletions that wait, and otherwise they wait only for such replicas. */
+        WIRE_FOREACH (b, r->snapshot->brokers)
+            if (!q->facts.kraft && !r->file->topic && (b->is_down || b->offline_dir))
+                query_fail(q, EOPNOTSUPP, "kafka:// does not show the deletions that wait for a broker");
+        take_gap(r, ABOUT_DELETIONS, NULL);
+        return;
+    }
+    int err = tree_unreadable(q->tree, DELETE_TOPICS, "deletions", NULL);
+    if (err != 0)
+        query_fail(q, err, DELETE_TOPICS " cannot be read: %s", g_strerror(err));
+    g_autoptr(GPtrArray) topics = mirror_children(q->tree, DELETE_TOPICS);
+    if (topics)
+        g_ptr_array_sort(topics, text_compare);
+    for (guint i = 0; topics && i < topics->len; i++)
+        if (!r->file->topic || strcmp(r->file->topic, topics->pdata[i]) == 0)
+            add_deletion(r, topics->pdata[i]);
+    take_gap(r, ABOUT_DELETIONS, NULL);
+}
+
+/* ---- groups ---- */
+
+void snapshot_add_groups(struct query *q, struct snapshot *s, group_list groups, const char *failure)
+{
+    g_autofree char *bootstrap = lookup_bootstrap_option(q->tree);
+    read_message_ages(q, &groups, MAX(s->now_ms - s->max_lag_ms, 1));
+    const char *of_ages = take_doubt(q);
+    s->groups = groups;
+    s->groups_failure = failure ? failure : of_ages;
+    s->bootstrap_option = query_format(q, "%s", bootstrap);
+    s->now_ms = wall_time_ms(); /* A message that was written during the reading is not from the future. */
+}
+
+/* Until such a broker has left the ISR, the coordinators wait for it too, and asking them would cost more timeouts. */
+static const struct broker_health *find_silent_offsets_replica(const struct snapshot *s)
+{
+    const struct topic_info *t = inventory_topic(&s->topics, OFFSETS_TOPIC);
+    if (!t || !s->facts.remote_brokers)
+        return NULL;
+    WIRE_FOREACH (p, t->partitions) {
+        WIRE_FOREACH (replica, p->replicas) {
+            const struct broker_health *b = snapshot_broker(s, replica->broker);
+            if (replica->in_sync && b && b->failure)
+                return b;
         }
     }
-    *wire_add(q->memory, h->unchecked) = (struct unchecked){subject, why};
-    return true;
+    return NULL;
 }
 
-/* ---- from the brokers ---- */
-
-static int64_t count_listed(const struct inventory *v, enum controller_view list)
+/* The tree has all topics, but the brokers leave out the offsets in those that this user may not describe. */
+static const char *find_hidden_by_brokers(struct health_reading *r)
 {
-    int64_t n = 0;
-    FOREACH_PARTITION (t, p, v)
-        n += t->unknown.err == 0 && partition_is_listed(list, p);
-    return n;
+    struct query *q = r->query;
+    struct inventory named = {0};
+    topic_names names = {0};
+    if (!mirror_exists(q->tree, "/kafka-acl")) {
+        if (live_hides_topics(q))
+            query_fail(q, EACCES, "this user needs the Describe permission on all topics");
+        return take_doubt(q);
+    }
+    WIRE_FOREACH (t, r->snapshot->topics.topics)
+        if (!lookup_is_internal(t->name))
+            *wire_add(q->memory, names) = t->name;
+    live_topics(q, &named, &names);
+    WIRE_FOREACH (t, named.topics)
+        if (t->unknown.err == EACCES)
+            query_fail_with(q, t->unknown);
+    return take_doubt(q);
 }
 
-/* Everything that needs only the list of brokers is sent at once. So this takes three round trips, and one more if a
- * broker has not reported any log. */
-static void read_from_brokers(struct query *q, struct health *h, struct health_reading *r)
+static void read_groups(struct health_reading *r)
 {
-    struct inventory *v = &r->topics;
-    r->from_brokers = true;
-    r->has_topics = r->leaders_known = live_topics(q, v, NULL);
-    if (!r->has_topics) {
-        note_unchecked(q, h, "brokers, partitions, disks, moves");
+    struct query *q = r->query;
+    struct snapshot *s = r->snapshot;
+    const struct broker_health *silent = find_silent_offsets_replica(s);
+    if (silent) {
+        snapshot_add_gap(s, ABOUT_GROUPS, NULL,
+                query_format(q, "broker %d does not respond, and has replicas of " OFFSETS_TOPIC, silent->id));
         return;
     }
-    g_autoptr(GPtrArray) logs = live_logs_send(q, v);
-    Request *moves = live_moves_send(q, v);
-    Request *quorum = q->facts.kraft ? quorum_send(q, v->metadata_broker) : NULL;
-    live_second_opinion(q, v);
-    live_logs_read(q, v, logs);
-    live_check_complete(q, v);
-    WIRE_FOREACH (t, v->topics)
-        check_described(q, t);
-    note_unchecked(q, h, "some partitions");
-
-    bool tells_isr = check_tells_isr(q);
-    note_unchecked(q, h, "in-sync replicas");
-    if (tells_isr)
-        live_min_isr(q, v, -1);
-    note_unchecked(q, h, "min.insync.replicas");
-    /* The list of moves can add partitions whose leader is unknown, so these two are counted before it. */
-    r->unavailable = count_listed(v, VIEW_UNAVAILABLE);
-    r->under_min_isr = tells_isr ? count_listed(v, VIEW_UNDER_MIN_ISR) : 0;
-
-    r->moves_known = live_moves_read(q, v, moves);
-    note_unchecked(q, h, "moves");
-    r->under_replicated = tells_isr ? count_listed(v, VIEW_UNDER_REPLICATED) : 0;
-    r->quorum = quorum ? quorum_read(q, quorum) : NULL;
-    r->quorum_is_silent = q->failure.err == ETIMEDOUT;
-    note_unchecked(q, h, "quorum");
-    r->logs = *v;
+    group_list groups;
+    const struct failure of_list = read_visible_groups(q, r->from_brokers ? &s->topics : NULL, &groups);
+    const char *of_groups = take_doubt(q);
+    query_fail_with(q, of_list);
+    take_gap(r, ABOUT_GROUPS, NULL);
+    snapshot_add_groups(q, s, groups, of_groups);
+    if (groups.n == 0 || !q->facts.remote_brokers)
+        return;
+    const char *hidden = r->from_brokers ? r->hidden_topics : find_hidden_by_brokers(r);
+    if (hidden)
+        snapshot_add_gap(s, ABOUT_GROUPS, NULL, query_format(q, "Kafka hides the offsets of some topics: %s", hidden));
 }
 
-/* ---- from the tree ---- */
-
-/* Returns UNKNOWN if the list cannot be read. */
-static int64_t count_lines(struct state_file *f, struct health *h, enum controller_view list, const char *subject)
+/* One topic's problems depend on the groups only if it has a transaction that is open and old. */
+static bool has_old_transaction(struct health_reading *r)
 {
-    const char *text = read_other_file(f, read_partition_list, (int)list);
-    int64_t n = 0;
-    note_unchecked(f->query, h, subject);
-    for (const char *c = text; c && *c; c++)
-        n += *c == '\n';
-    return text ? n : UNKNOWN;
+    struct query *q = r->query;
+    struct inventory *v = &r->snapshot->topics;
+    bool found = false;
+    if (!q->facts.remote_brokers)
+        return false;
+    FOREACH_PARTITION (t, p, v)
+        p->time_ms = MAX(r->snapshot->now_ms - r->snapshot->max_lag_ms, 1);
+    live_offsets(q, v, OFFSET_END | OFFSET_AT_TIME | OFFSET_STABLE);
+    take_gap(r, ABOUT_GROUPS, NULL);
+    FOREACH_PARTITION (t, p, v)
+        found |= p->stable >= 0 && p->stable < p->at_time;
+    return found;
 }
 
-static bool has_move(const struct topic_info *t)
+/* ---- the whole ---- */
+
+struct snapshot new_snapshot(struct state_file *f)
 {
-    WIRE_FOREACH (p, t->partitions)
-        if (partition_is_on_the_move(p))
-            return true;
-    return false;
+    query_keep_warnings(f->query);
+    return (struct snapshot){.memory = f->query->memory,
+            .facts = f->query->facts,
+            .now_ms = wall_time_ms(),
+            .max_lag_ms = f->state->config.health.max_lag_ms};
 }
 
-/* Measuring every log would take far longer than all the rest, so only those of the topics that move are read. */
-static void read_disks(struct query *q, struct health_reading *r)
+static const char *status_of_source(struct query *q)
 {
-    r->logs = (struct inventory){.all_disks = true};
-    WIRE_FOREACH (t, r->topics.topics)
-        if (has_move(t))
-            *wire_add(q->memory, r->logs.topics) = *t;
-    q->reader->logs(q, &r->logs);
+    const struct source_port *source = &q->readers->config.source;
+    g_autofree char *status = source->status(source->ctx);
+    return query_format(q, "%s", status);
 }
 
-static void read_from_tree(struct state_file *f, struct health *h, struct health_reading *r, const GArray *unbegun)
+/* This mount sets a throttle before its moves begin, and removes it after they have ended. */
+static void discount_own_throttles(struct snapshot *s, GHashTable *own, bool is_complete)
+{
+    WIRE_FOREACH (t, s->topics.topics) {
+        if (!t->throttled || topic_is_on_the_move(t))
+            continue;
+        bool is_own = g_hash_table_contains(own, t->name);
+        if (!is_own && !is_complete)
+            snapshot_add_gap(s, ABOUT_THROTTLES, t->name, "this mount is just starting moves; try again");
+        t->throttled = !is_own && is_complete;
+    }
+}
+
+static void read_cluster(struct health_reading *r)
+{
+    struct query *q = r->query;
+    struct snapshot *s = r->snapshot;
+    struct mover *mover = r->file->state->config.admin->mover;
+    g_autoptr(GHashTable) own_throttles = text_set_new();
+    mover_add_throttled_topics(mover, own_throttles);
+    read_topics_for_health(r);
+    if (!s->has_topics)
+        return;
+    if (!r->from_brokers && !query_health(q).up)
+        snapshot_set_unreachable(s, status_of_source(q));
+    read_brokers_for_health(r);
+    read_deletions(r);
+    read_throttles_for_health(r);
+    if (q->reader && (!r->file->topic || has_old_transaction(r)))
+        read_groups(r);
+    if (q->facts.hosted_brokers)
+        read_hosted_for_health(r);
+    if (q->facts.remote_brokers && !r->file->topic)
+        s->certificates = find_expiring_certificates(q, &r->logs, s->now_ms);
+    discount_own_throttles(s, own_throttles, mover_add_throttled_topics(mover, own_throttles));
+}
+
+struct snapshot read_snapshot(struct state_file *f)
 {
     struct query *q = f->query;
-    r->has_topics = tree_topics(q, &r->topics, NULL);
-    add_brokers(q, &r->topics);
-    WIRE_FOREACH (t, r->topics.topics)
-        query_fail_with(q, t->unknown);
-    note_unchecked(q, h, "some partitions");
-    r->unavailable = count_lines(f, h, VIEW_UNAVAILABLE, "leaders");
-    r->leaders_known = r->unavailable != UNKNOWN;
-    r->under_replicated = count_lines(f, h, VIEW_UNDER_REPLICATED, "in-sync replicas");
-    r->under_min_isr = count_lines(f, h, VIEW_UNDER_MIN_ISR, "min.insync.replicas");
-    int64_t moving = count_lines(f, h, VIEW_REASSIGNING, "moves");
-    if (moving > 0)
-        read_moves_from_tree(q, &r->topics);
-    r->moves_known = !note_unchecked(q, h, "moves") && moving != UNKNOWN;
-    add_unbegun_moves(q, &r->topics, unbegun);
-    if (!q->reader) {
-        query_fail(q, ENODATA, "this is a saved tree, and no running cluster");
-        note_unchecked(q, h, "the present state");
-        return;
+    struct snapshot s = new_snapshot(f);
+    struct health_reading r = {.file = f, .query = q, .snapshot = &s};
+    if (f->question->in_outage) {
+        snapshot_set_unreachable(&s, status_of_source(q));
+    } else if (!q->reader && q->readers->config.source.is_cluster_dir) {
+        snapshot_set_unreachable(&s, "the cluster directory is not mounted, or only with -o ro, so it runs no brokers");
+    } else {
+        if (!q->reader)
+            snapshot_add_gap(&s, ABOUT_CLUSTER, NULL, "this is a saved tree, so the present state is unknown");
+        read_cluster(&r);
     }
-    read_disks(q, r);
-    r->quorum = q->facts.remote_brokers && q->facts.kraft ? quorum_describe(q) : NULL;
-    note_unchecked(q, h, "quorum");
-}
-
-/* The waiting moves are read first, or one could begin unseen between the two readings. */
-void read_health(struct state_file *f, struct health *h, struct health_reading *ret)
-{
-    g_autoptr(GArray) unbegun = mover_unbegun(f->state->config.admin->mover);
-    *ret = (struct health_reading){0};
-    if (!partitions_need_brokers(f)) {
-        read_from_tree(f, h, ret, unbegun);
-        return;
-    }
-    read_from_brokers(f->query, h, ret);
-    if (ret->has_topics)
-        add_unbegun_moves(f->query, &ret->topics, unbegun);
+    g_clear_pointer(&r.rate_requests, g_ptr_array_unref);
+    return s;
 }

@@ -40,6 +40,12 @@ static void add_broker(void *survey, const struct hosted_view *b)
 
 /* ---- their disks ---- */
 
+static void add_failure(struct survey *s, const char *what, const char *why)
+{
+    survey_add_unseen(s, "%s (%s)", what, why);
+    s->failure = s->unseen->pdata[s->unseen->len - 1];
+}
+
 /* Returns 0 or an errno. Only the names are read, because opening every replica would take long on a large cluster. */
 static int list_log_dir(struct disk_scan *scan, struct check_log_dir *dir)
 {
@@ -73,8 +79,9 @@ static void *list_log_dirs(void *disk_scan)
         for (guint i = 0; i < broker->log_dirs->len; i++) {
             struct check_log_dir *dir = broker->log_dirs->pdata[i];
             int err = list_log_dir(scan, dir);
+            g_autofree char *what = g_strconcat("log dir ", dir->path, NULL);
             if (err != 0)
-                survey_add_unseen(scan->survey, "log dir %s (%s)", dir->path, g_strerror(err));
+                add_failure(scan->survey, what, g_strerror(err));
         }
     }
     return NULL;
@@ -123,7 +130,7 @@ static struct survey *new_survey(void)
 static struct survey *failed_survey(const char *why)
 {
     struct survey *s = new_survey();
-    survey_add_unseen(s, "log dirs and metadata caches of the brokers (%s)", why);
+    add_failure(s, "log dirs and metadata caches of the brokers", why);
     return s;
 }
 

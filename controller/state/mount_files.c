@@ -18,7 +18,7 @@ void read_undo(struct state_file *f)
 }
 
 /* A topic that is made or deleted meanwhile can look wrong for a moment, so a tree that changes is looked at again. */
-static struct check_report *run_check(const struct state_file *f)
+struct check_report *check_with_survey(const struct state_file *f, const struct survey *survey)
 {
     enum { TRIES = 3 };
     const struct state_config *config = &f->state->config;
@@ -27,9 +27,6 @@ static struct check_report *run_check(const struct state_file *f)
         g_ptr_array_add(unread, (char *)"any Kafka cluster (there is no /brokers)");
     if (!query_health(f->query).up)
         g_ptr_array_add(unread, (char *)"the present state of the cluster (see .state/source)");
-    g_autoptr(Survey) survey = NULL;
-    if (f->query->facts.hosted_brokers)
-        survey = hosted_survey(f->query->tree, f->query->readers->config.brokers, &f->state->stuck_scan);
     for (int i = 1;; i++) {
         int64_t zxid = mirror_zxid(f->query->tree);
         struct check_report *report = check_run(&(struct check_source){.at_start = config->admin->dialect,
@@ -51,7 +48,10 @@ void read_check(struct state_file *f)
     pthread_mutex_lock(&s->checking);
     if (!s->report || s->report_began_us <= asked_us) {
         s->report_began_us = g_get_monotonic_time();
-        struct check_report *report = run_check(f);
+        g_autoptr(Survey) survey = NULL;
+        if (f->query->facts.hosted_brokers)
+            survey = hosted_survey(f->query->tree, f->query->readers->config.brokers, &f->state->stuck_scan);
+        struct check_report *report = check_with_survey(f, survey);
         g_free(s->report);
         s->report = report_text(report, /* colour= */ false);
         check_report_free(report);

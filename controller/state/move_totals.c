@@ -4,14 +4,6 @@
 #include "controller/state/for_people.h"
 #include "fs/base/units.h"
 
-bool partition_is_on_the_move(const struct partition_info *p)
-{
-    WIRE_FOREACH (r, p->replicas)
-        if (r->adding)
-            return true;
-    return p->moving;
-}
-
 /* Returns the bytes that the move copies in all, or UNKNOWN. A new replica that has no log yet has copied nothing. */
 static int64_t add_move(struct move_totals *m, const struct partition_info *p)
 {

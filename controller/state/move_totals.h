@@ -10,7 +10,6 @@ struct move_totals {
     bool sizes_known;
 };
 
-bool partition_is_on_the_move(const struct partition_info *p);
 /* The inventory must have all moves, and the logs of their topics. */
 struct move_totals total_moves(struct state_file *f, const struct inventory *v);
 /* Returns a text such as "[####------] 12 of 40 partitions, 3.1 GB of 9.8 GB". */

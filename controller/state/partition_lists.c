@@ -1,80 +1,63 @@
 /* `partitions/LIST`. People restart the next broker when one is empty, so it is empty only if that is known now. */
 #include <errno.h>
 #include <string.h>
-#include "controller/config/config_edit.h"
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/readers/live.h"
-#include "controller/readers/settings.h"
+#include "controller/readers/min_isr.h"
 #include "controller/state/files.h"
 
 static bool depends_on_isr(const struct state_file *f)
 {
-    return f->variant != VIEW_REASSIGNING && f->variant != VIEW_UNAVAILABLE;
+    return f->variant != LIST_REASSIGNING && f->variant != FAULT_UNAVAILABLE;
 }
 
 static bool depends_on_min_isr(const struct state_file *f)
 {
-    return f->variant == VIEW_AT_MIN_ISR || f->variant == VIEW_UNDER_MIN_ISR;
+    return f->variant == FAULT_AT_MIN_ISR || f->variant == FAULT_UNDER_MIN_ISR;
+}
+
+static bool is_listed(int list, const struct topic_info *t, const struct partition_info *p)
+{
+    if (list == LIST_REASSIGNING)
+        return p->moving || p->has_unrecorded_move;
+    return partition_faults(t, p) & (unsigned)list;
+}
+
+static bool lacks_replicas(const struct inventory *v)
+{
+    FOREACH_PARTITION (t, p, v)
+        if (is_listed(FAULT_UNDER_REPLICATED, t, p))
+            return true;
+    return false;
+}
+
+static void append_list(struct state_file *f, const struct inventory *v)
+{
+    FOREACH_PARTITION (t, p, v)
+        if (is_listed(f->variant, t, p))
+            g_string_append_printf(f->text, "%s-%d\n", t->name, p->id);
 }
 
 /* ---- from the tree, where that follows every change ---- */
 
-/* No tree has the default that a live broker's properties file sets. Returns why it is unknown, or NULL. */
-static const char *read_default_min_isr(struct state_file *f, GHashTable *in_file)
-{
-    g_autoptr(GHashTable) effective = config_pairs(NULL);
-    g_autofree char *why = NULL;
-    if (query_ask_any(f->query, metadata_request(), -1))
-        settings_describe(
-                f->query, f->query->responder, (const char *[]){"min.insync.replicas", NULL}, effective, in_file, &why);
-    struct failure failure = query_take_failure(f->query);
-    return why ? query_format(f->query, "%s", why) : failure.why;
-}
-
-static bool lacks_replicas(struct state_file *f)
-{
-    g_autoptr(GString) list = g_string_new(NULL);
-    return show_view(f, (struct view_request){.view = VIEW_UNDER_REPLICATED}, list) && list->len > 0;
-}
-
 static void read_from_tree(struct state_file *f)
 {
-    g_autoptr(GHashTable) in_file = config_pairs(NULL);
+    struct inventory v;
     const char *unknown = NULL;
-    if (f->query->facts.remote_brokers && depends_on_min_isr(f))
-        unknown = read_default_min_isr(f, in_file);
-    const struct view_request request = {.view = (enum controller_view)f->variant, .properties = in_file};
-    if (show_view(f, request, f->text))
-        query_require_current(f->query, /* reassuring= */ f->text->len == 0);
-    if (unknown && f->text->len == 0 && lacks_replicas(f))
+    if (!read_controller_partitions(f, &v, /* needs_moves= */ f->variant == LIST_REASSIGNING))
+        return;
+    if (depends_on_min_isr(f) && f->query->facts.hosted_brokers)
+        hosted_min_isr(f->query, &v, -1);
+    else if (depends_on_min_isr(f))
+        unknown = tree_min_isr(f->query, &v);
+    append_list(f, &v);
+    query_require_current(f->query, /* reassuring= */ f->text->len == 0);
+    if (unknown && f->text->len == 0 && lacks_replicas(&v))
         query_fail(f->query, ETIMEDOUT,
                 "some partitions are under-replicated, and the default min.insync.replicas is unknown: %s", unknown);
-    else if (unknown)
-        query_log(f->query, 0, "this assumes that no properties file sets min.insync.replicas: %s", unknown);
 }
 
 /* ---- from the brokers, where the tree is as old as the last poll ---- */
-
-bool partition_is_listed(enum controller_view list, const struct partition_info *p)
-{
-    int32_t in_sync = 0, wanted = 0;
-    WIRE_FOREACH (r, p->replicas) {
-        in_sync += r->in_sync;
-        wanted += !r->adding;
-    }
-    switch (list) {
-    case VIEW_AT_MIN_ISR:
-        return in_sync == p->min_isr;
-    case VIEW_UNDER_MIN_ISR:
-        return p->leader < 0 || in_sync < p->min_isr;
-    case VIEW_UNAVAILABLE:
-        return p->leader < 0;
-    case VIEW_REASSIGNING:
-        return p->moving;
-    default:
-        return in_sync < wanted;
-    }
-}
 
 /* A broker that does not respond, although a partition with a leader counts on it. NULL: none. */
 static const struct broker_info *find_silent(const struct inventory *v)
@@ -87,14 +70,6 @@ static const struct broker_info *find_silent(const struct inventory *v)
         }
     }
     return NULL;
-}
-
-static bool has_any(const struct state_file *f, const struct inventory *v)
-{
-    FOREACH_PARTITION (t, p, v)
-        if (partition_is_listed((enum controller_view)f->variant, p))
-            return true;
-    return false;
 }
 
 /* Without a controller, the death of a broker is never recorded. */
@@ -149,7 +124,7 @@ static struct inventory *read_inventory(struct state_file *f)
     query_fail_with(f->query, s->of_topics);
     if (!s->has_topics)
         return NULL;
-    if (f->variant == VIEW_REASSIGNING) {
+    if (f->variant == LIST_REASSIGNING) {
         live_moves(f->query, &s->inventory);
     } else if (s->is_confirmed) {
         query_fail_with(f->query, s->of_confirming);
@@ -171,11 +146,9 @@ static void read_from_brokers(struct state_file *f)
             check_described(f->query, t);
     if (f->query->failure.err == 0 && depends_on_min_isr(f))
         live_min_isr(f->query, v, -1);
-    if (f->query->failure.err == 0 && f->variant == VIEW_UNDER_REPLICATED && has_any(f, v))
+    if (f->query->failure.err == 0 && f->variant == FAULT_UNDER_REPLICATED && lacks_replicas(v))
         find_added_replicas(f, v);
-    FOREACH_PARTITION (t, p, v)
-        if (partition_is_listed((enum controller_view)f->variant, p))
-            g_string_append_printf(f->text, "%s-%d\n", t->name, p->id);
+    append_list(f, v);
 }
 
 bool partitions_need_brokers(struct state_file *f)
@@ -221,7 +194,7 @@ static void add_unbegun(GString *list, const GArray *unbegun)
 /* The waiting moves are read first, or one could begin unseen between the two readings. */
 void read_partition_list(struct state_file *f)
 {
-    g_autoptr(GArray) unbegun = mover_unbegun(f->variant == VIEW_REASSIGNING ? f->state->config.admin->mover : NULL);
+    g_autoptr(GArray) unbegun = mover_unbegun(f->variant == LIST_REASSIGNING ? f->state->config.admin->mover : NULL);
     if (depends_on_isr(f) && !check_tells_isr(f->query))
         return;
     if (partitions_need_brokers(f))

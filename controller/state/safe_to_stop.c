@@ -5,17 +5,6 @@
 #include "controller/state/files.h"
 #include "fs/base/text.h"
 
-/* The replicas that would be left in sync. One counts only if its broker has just shown that it has the log. */
-static int32_t count_others(const struct state_file *f, const struct inventory *v, const struct partition_info *p)
-{
-    int32_t n = 0;
-    WIRE_FOREACH (r, p->replicas) {
-        const struct broker_info *b = inventory_broker(v, r->broker);
-        n += r->broker != f->broker && r->in_sync && b && b->responds && r->bytes != UNKNOWN;
-    }
-    return n;
-}
-
 /* Returns whether the partition's replicas are being deleted with their topic, or already were. The replica states
  * cannot tell, because a new controller resets them. A marker that was loaded from a dump can claim a deletion that has
  * not started here, so the partition must also have lost its leader. Live brokers do not list such a partition. */
@@ -32,15 +21,15 @@ static const char *find_harm(struct state_file *f, const struct inventory *v)
     FOREACH_PARTITION (t, p, v) {
         if (t->unknown.err != 0 || !partition_replica(p, f->broker) || is_being_deleted(f->query, t, p))
             continue;
-        int32_t others = count_others(f, v, p);
-        if (others > 0 && others >= p->min_isr)
+        const struct replica_counts left = partition_without(v, p, f->broker);
+        if (!(faults_of(left) & FAULT_UNDER_MIN_ISR))
             continue;
         n++;
-        if (others == 0 && !leaderless)
+        if (!left.has_leader && !leaderless)
             leaderless = query_format(f->query, "%s-%d would have no leader", t->name, p->id);
-        else if (others > 0 && !below)
+        else if (left.has_leader && !below)
             below = query_format(f->query, "%s-%d would have %d in-sync replica%s, and min.insync.replicas is %d",
-                    t->name, p->id, others, others == 1 ? "" : "s", p->min_isr);
+                    t->name, p->id, left.in_sync, left.in_sync == 1 ? "" : "s", left.min_isr);
     }
     if (n == 0)
         return NULL;

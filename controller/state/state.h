@@ -6,6 +6,7 @@
  *   file.h   what such a function works with: its path, its text, and a query to the readers
  */
 #include "controller/admin/admin.h"
+#include "controller/state/health_options.h"
 #include "fs/tree/state_question.h"
 
 struct state;
@@ -13,6 +14,7 @@ struct state;
 struct state_config {
     const struct admin *admin; /* borrowed: its readers, and what it keeps of changes */
     struct controller_port controller;
+    struct health_options health;
     bool writable;
 };
 

@@ -1,5 +1,6 @@
 #include "controller/state/table.h"
 
+#include "controller/kafka/partition_faults.h"
 #include "controller/state/files.h"
 
 static void read_readme(struct state_file *f)
@@ -15,7 +16,7 @@ static void read_readme(struct state_file *f)
 /* The lists that read the reassignments come last. That can add a partition that Metadata has not described to the
  * shared inventory, and the other lists must not see it. */
 static const int partition_lists[] = {
-        VIEW_UNAVAILABLE, VIEW_UNDER_MIN_ISR, VIEW_AT_MIN_ISR, VIEW_UNDER_REPLICATED, VIEW_REASSIGNING, -1};
+        FAULT_UNAVAILABLE, FAULT_UNDER_MIN_ISR, FAULT_AT_MIN_ISR, FAULT_UNDER_REPLICATED, LIST_REASSIGNING, -1};
 
 #define WITH_CONFIGS (SCOPE_TOPICS | SCOPE_TOPIC_CONFIGS | SCOPE_BROKER_CONFIGS)
 #define PARTITION_LIST(name, view, summary, parts)                                                                     \
@@ -32,7 +33,7 @@ static const int partition_lists[] = {
 const struct state_row state_rows[] = {
     {"README", "this list", .read = read_readme, .scope = SCOPE_OFFSETS_TOPIC},
     {"status", "the cluster on one screen, problems first", .read = read_cluster_status, .reads_all = true,
-        .is_unsized = true, .scope = WITH_CONFIGS},
+        .is_unsized = true, .scope = SCOPE_TOPICS},
     {"settled", "read it to wait until earlier changes have taken effect", .read = read_awaited_work,
         .is_served_by_fs = true},
     {"errors", "reasons for failed operations, and warnings; newest last", .read = NULL},
@@ -59,6 +60,8 @@ const struct state_row state_rows[] = {
     {"admin/max_moves", "how many replicas this mount's plans copy to one broker at a time, or none",
         .read = read_max_moves, .has_operation = true, .needs = NEEDS_BROKERS},
 
+    {"tables/problems", "LEVEL RULE SUBJECT TEXT; empty only if all is well", .read = read_problems_table,
+        .reads_all = true, .scope = SCOPE_TOPICS},
     {"tables/topics", "TOPIC BYTES MESSAGES LAST_WRITE GROUPS", .read = read_topics_table, .reads_all = true,
         .needs = NEEDS_BROKERS, .scope = SCOPE_TOPICS},
     {"tables/partitions", "TOPIC PARTITION LEADER REPLICAS ISR", .read = read_partitions_table, .reads_all = true,
@@ -78,6 +81,7 @@ const struct state_row state_rows[] = {
     {"tables/acls", "FILE PERMISSION OPERATION HOST PRINCIPAL", .read = read_acls_table, .scope = SCOPE_ACLS},
 
     {"views/topics", "for people: tables/topics with a header and units; each table has a view", VIEW_OF_BROKERS},
+    {"views/problems", .read = read_table_view, .reads_all = true, .scope = SCOPE_TOPICS},
     {"views/partitions", .read = read_table_view, .reads_all = true, .scope = SCOPE_TOPICS},
     {"views/replicas", VIEW_OF_BROKERS},
     {"views/disks", VIEW_OF_BROKERS},
@@ -94,12 +98,12 @@ const struct state_row state_rows[] = {
     {"controller/queue", "the hosted controller's events", .read = read_view, .variant = VIEW_QUEUE,
         .scope = SCOPE_TOPICS},
 
-    PARTITION_LIST("unavailable", VIEW_UNAVAILABLE, "the partitions without a leader", SCOPE_TOPICS),
-    PARTITION_LIST("under_replicated", VIEW_UNDER_REPLICATED, "those with a replica that is out of sync", SCOPE_TOPICS),
-    PARTITION_LIST("under_min_isr", VIEW_UNDER_MIN_ISR, "those with fewer in sync than min.insync.replicas",
+    PARTITION_LIST("unavailable", FAULT_UNAVAILABLE, "the partitions without a leader", SCOPE_TOPICS),
+    PARTITION_LIST("under_replicated", FAULT_UNDER_REPLICATED, "those with a replica that is out of sync", SCOPE_TOPICS),
+    PARTITION_LIST("under_min_isr", FAULT_UNDER_MIN_ISR, "those with fewer in sync than min.insync.replicas",
         WITH_CONFIGS),
-    PARTITION_LIST("at_min_isr", VIEW_AT_MIN_ISR, "those with exactly that many", WITH_CONFIGS),
-    PARTITION_LIST("reassigning", VIEW_REASSIGNING, "those that are being moved", SCOPE_TOPICS),
+    PARTITION_LIST("at_min_isr", FAULT_AT_MIN_ISR, "those with exactly that many", WITH_CONFIGS),
+    PARTITION_LIST("reassigning", LIST_REASSIGNING, "those that are being moved", SCOPE_TOPICS),
     {"plans/drain", "a reassignment plan that moves all replicas off broker B, or off B,B,...", .read = read_drain_plans,
         .reads_all = true, .below = "B", .scope = WITH_CONFIGS},
     {"plans/balance", "one that evens out replicas and preferred leaders", .read = read_balance_plan,

@@ -6,8 +6,7 @@
 #include "controller/config/manager.h"
 #include "controller/config/notifications.h"
 #include "controller/readers/reread.h"
-#include "controller/state/for_people.h"
-#include "controller/state/move_totals.h"
+#include "controller/state/problems.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/base/units.h"
@@ -49,6 +48,14 @@ static void append_title(struct state_file *f, const struct topic_info *t)
         title = query_format(q, "%s, replication factor %d to %d", title, fewest, most);
     append_wrapped(f->text, "", title, 2, 0);
     g_string_append_c(f->text, '\n');
+}
+
+static void append_problems(struct state_file *f)
+{
+    const struct health h = judge_snapshot(read_snapshot(f), &f->state->config.health);
+    WIRE_FOREACH (p, h.problems)
+        if (p->rule->subject == SUBJECT_TOPIC && (!p->subject || strcmp(p->subject, f->topic) == 0))
+            append_problem(f, p);
 }
 
 static void append_size(struct state_file *f, struct inventory *v, const struct topic_info *t)
@@ -192,16 +199,17 @@ static const char *list_replicas(
     return list->len > 0 ? query_format(q, "%s", list->str) : "none";
 }
 
-static const char *note_of(const struct query *q, const struct partition_info *p)
+static const char *note_of(const struct query *q, const struct topic_info *t, const struct partition_info *p)
 {
     if (p->leader < 0)
         return "no leader";
-    if (!q->facts.service.hides_isr && partition_is_listed(VIEW_UNDER_REPLICATED, p))
+    if (!q->facts.service.hides_isr && (partition_faults(t, p) & FAULT_UNDER_REPLICATED))
         return "under-replicated";
     return partition_is_on_the_move(p) ? "moving" : "";
 }
 
-static void add_partition_row(struct state_file *f, Sheet *sheet, const struct partition_info *p, bool from_tree)
+static void add_partition_row(
+        struct state_file *f, Sheet *sheet, const struct topic_info *t, const struct partition_info *p, bool from_tree)
 {
     struct query *q = f->query;
     g_autofree char *state = g_strdup_printf("/brokers/topics/%s/partitions/%d/state", f->topic, p->id);
@@ -219,14 +227,14 @@ static void add_partition_row(struct state_file *f, Sheet *sheet, const struct p
     sheet_count(sheet, p->start);
     sheet_count(sheet, p->end);
     sheet_size(sheet, leader ? leader->bytes : UNKNOWN);
-    sheet_text(sheet, err != 0 ? "" : note_of(q, p));
+    sheet_text(sheet, err != 0 ? "" : note_of(q, t, p));
 }
 
 static void append_partitions(struct state_file *f, const struct topic_info *t, bool from_tree)
 {
     g_autoptr(Sheet) sheet = sheet_new(">PARTITION,>LEADER,REPLICAS,ISR,>START,>END,>SIZE,");
     WIRE_FOREACH (p, t->partitions)
-        add_partition_row(f, sheet, p, from_tree);
+        add_partition_row(f, sheet, t, p, from_tree);
     if (from_tree)
         query_require_current(f->query, /* reassuring= */ false);
     append_doubts(f, "leaders or in-sync replicas");
@@ -268,6 +276,8 @@ void read_topic_status(struct state_file *f)
         g_string_append_c(f->text, '\n');
         append_if_unknown(f, "PARTITIONS");
     }
+    if (t && q->reader)
+        append_problems(f);
     if (is_marked) {
         const char *state = read_other_file(f, read_deletion, 0);
         if (state)

@@ -9,7 +9,8 @@
 enum column_type {
     COLUMN_END,
     COLUMN_TEXT,
-    COLUMN_LEADER, /* -1 means none */
+    COLUMN_VERBATIM, /* `-` is a value, and does not mean unknown */
+    COLUMN_LEADER,   /* -1 means none */
     COLUMN_COUNT,
     COLUMN_SIZE,
     COLUMN_TIME,
@@ -28,7 +29,10 @@ static const struct view {
     const char *why_unknown; /* for a `-` that the table does not explain with a warning; may be NULL */
     /* The columns, as bits, in which the table has `-` without a warning for a value that does not exist. */
     unsigned optional;
+    file_function *read; /* gives the rows instead of the table's function; may be NULL */
 } views[] = {
+        {"problems", "LEVEL,RULE,SUBJECT,TEXT", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_VERBATIM, COLUMN_TEXT},
+                .if_empty = "There are no problems."},
         {"topics", "TOPIC,>SIZE,>MESSAGES,LAST WRITE,>GROUPS",
                 {COLUMN_TEXT, COLUMN_SIZE, COLUMN_COUNT, COLUMN_TIME, COLUMN_COUNT}, .if_empty = "There are no topics.",
                 .details = ".state/topics/TOPIC/status", .optional = 1 << 3},
@@ -45,8 +49,9 @@ static const struct view {
                 {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_SIZE, COLUMN_SIZE, COLUMN_PROGRESS},
                 .if_empty = "No replica is being copied.",
                 .details = ".state/admin/throttle sets the speed of this mount's moves"},
-        {"groups", "GROUP,STATE,>MEMBERS,>LAG", {COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT},
-                .if_empty = "There are no groups.", .details = ".state/groups/GROUP/status"},
+        {"groups", "GROUP,STATE,>MEMBERS,>LAG,PROBLEM",
+                {COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_TEXT}, .if_empty = "There are no groups.",
+                .details = ".state/groups/GROUP/status", .read = read_marked_groups},
         {"offsets", "GROUP,TOPIC,>PARTITION,>COMMITTED,>END,>LAG",
                 {COLUMN_TEXT, COLUMN_TEXT, COLUMN_TEXT, COLUMN_COUNT, COLUMN_COUNT, COLUMN_COUNT},
                 .if_empty = "No group has an offset.",
@@ -87,7 +92,7 @@ static void add_computed(struct rendering *r, enum column_type type)
 static void add_field(struct rendering *r, unsigned column, const char *field)
 {
     enum column_type type = r->view->types[column];
-    bool is_missing = strcmp(field, "-") == 0;
+    bool is_missing = type != COLUMN_VERBATIM && strcmp(field, "-") == 0;
     int64_t number = is_missing ? UNKNOWN : g_ascii_strtoll(field, NULL, 10);
     if (type == COLUMN_SIZE) {
         r->last_sizes[0] = r->last_sizes[1];
@@ -149,7 +154,7 @@ void read_table_view(struct state_file *f)
     if (!begin_file_for_people(f))
         return;
     const struct view *view = find_view(f->file);
-    const char *table = read_other_file(f, find_table(f->file)->read, 0);
+    const char *table = read_other_file(f, view->read ? view->read : find_table(f->file)->read, 0);
     bool has_doubt = !table || q->warnings->len > 0;
     g_autoptr(Sheet) sheet = sheet_new(view->headers);
     g_autofree char *lines = g_strdup(table);

@@ -20,12 +20,13 @@ struct settle_waiter {
 };
 
 struct settle {
-    pthread_mutex_t mutex; /* protects all below; a leaf: no callback under it */
-    gen_t oldest;          /* generation of counts[first] */
-    GArray *counts;        /* struct count: one a generation from `oldest` to the current one */
-    guint first;           /* elements before it are gone; compacted now and then */
-    GPtrArray *waiters;    /* not yet called */
-    sem_t *progress;       /* may be NULL */
+    pthread_mutex_t mutex;   /* protects all below; a leaf: no callback under it */
+    gen_t oldest;            /* generation of counts[first] */
+    GArray *counts;          /* struct count: one a generation from `oldest` to the current one */
+    guint first;             /* elements before it are gone; compacted now and then */
+    GPtrArray *waiters;      /* not yet called */
+    pthread_cond_t released; /* a generation has lost its last foreground work */
+    sem_t *progress;         /* may be NULL */
 };
 
 static struct count *count_of(struct settle *s, gen_t gen)
@@ -83,6 +84,11 @@ static void call_due(GArray *due)
 struct settle *settle_new(void)
 {
     struct settle *s = g_new0(struct settle, 1);
+    pthread_condattr_t monotonic;
+    pthread_condattr_init(&monotonic);
+    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
+    pthread_cond_init(&s->released, &monotonic);
+    pthread_condattr_destroy(&monotonic);
     pthread_mutex_init(&s->mutex, NULL);
     s->counts = g_array_new(FALSE, TRUE, sizeof(struct count));
     s->waiters = g_ptr_array_new();
@@ -97,6 +103,7 @@ void settle_free(struct settle *s)
         return;
     g_array_unref(s->counts);
     g_ptr_array_unref(s->waiters);
+    pthread_cond_destroy(&s->released);
     pthread_mutex_destroy(&s->mutex);
     g_free(s);
 }
@@ -118,6 +125,7 @@ static void release_foreground(struct settle *s, gen_t gen)
     if (--count->foreground > 0)
         return;
     count->is_overdue = false;
+    pthread_cond_broadcast(&s->released);
     if (s->progress && gen != current(s)) /* Nobody waits for the current generation. */
         sem_post(s->progress);
 }
@@ -217,6 +225,29 @@ bool settle_change_is_done(struct settle *s, gen_t own, gen_t bound)
     }
     pthread_mutex_unlock(&s->mutex);
     return is_done;
+}
+
+/* The caller holds the mutex. */
+static bool has_foreground(struct settle *s, gen_t bound)
+{
+    for (gen_t gen = s->oldest; gen < bound; gen++)
+        if (count_of(s, gen)->foreground > 0)
+            return true;
+    return false;
+}
+
+bool settle_await_foreground(struct settle *s, int seconds)
+{
+    struct timespec deadline;
+    clock_gettime(CLOCK_MONOTONIC, &deadline);
+    deadline.tv_sec += seconds;
+    gen_t bound = settle_begin(s);
+    int err = 0;
+    pthread_mutex_lock(&s->mutex);
+    while (err == 0 && has_foreground(s, bound))
+        err = pthread_cond_timedwait(&s->released, &s->mutex, &deadline);
+    pthread_mutex_unlock(&s->mutex);
+    return err == 0;
 }
 
 void settle_post_progress_to(struct settle *s, sem_t *progress)

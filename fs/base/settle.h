@@ -53,3 +53,6 @@ void settle_post_progress_to(struct settle *s, sem_t *progress);
 void settle_mark_overdue(struct settle *s);
 /* `gen` need not be held. */
 bool settle_is_overdue(struct settle *s, gen_t gen);
+/* Blocks until the work that has begun is done, except for background work, such as the caller's own read of `.state`.
+ * Returns false after a timeout. */
+bool settle_await_foreground(struct settle *s, int seconds);

@@ -14,11 +14,11 @@ static bool needs_no_store(const char *path)
     return strcmp(path, STATE_ROOT) == 0 || path_is_under(path, STATE_ROOT "/held");
 }
 
-/* The files for people say in their text that the store is out of reach. */
+/* The files for people and the table of problems say in their text that the store is out of reach. */
 static bool explains_outage(const char *path)
 {
     return strcmp(path, STATE_ROOT "/status") == 0 || path_matches(path, STATE_ROOT "/*/*/status") ||
-           path_is_under(path, STATE_ROOT "/views");
+           path_is_under(path, STATE_ROOT "/views") || strcmp(path, STATE_ROOT "/tables/problems") == 0;
 }
 
 bool outage_admits(struct mount *m, const char *path)

@@ -127,9 +127,10 @@ count() { grep -c "$2" "$P/$1.log"; }
 }
 
 # bats test_tags=slow
-@test "a mount notices that a good certificate was replaced by an expiring one" {
+@test "a mount notices that a good certificate was replaced by an expiring or untrusted one" {
     mount_it
     is "$(of_mount)" ""
     serve 3 expiring
-    until_says "warning 3 expiring" of_mount
+    serve 1 child
+    until_says $'warning 3 expiring\nunknown 1 *' of_mount
 }

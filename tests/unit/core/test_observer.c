@@ -10,10 +10,10 @@ static gint compare_words(gconstpointer a, gconstpointer b)
 }
 
 /* Everything at and below a path of `.state`, a line a file. */
-static void append_views(struct controller *c, const char *path, GString *out)
+static void append_views(struct world *w, struct controller *c, const char *path, GString *out)
 {
     static const char *const directories[] = {"topics", "replicas"};
-    g_autofree char *answer = ask_controller(c, path), *name = g_path_get_basename(path);
+    g_autofree char *answer = ask_controller(w, c, path), *name = g_path_get_basename(path);
     bool directory = g_ascii_isdigit(*name) && !strstr(path, "replicas/");
     for (size_t i = 0; i < G_N_ELEMENTS(directories); i++) {
         directory = directory || strcmp(name, directories[i]) == 0;
@@ -27,14 +27,14 @@ static void append_views(struct controller *c, const char *path, GString *out)
     qsort(names, g_strv_length(names), sizeof(*names), compare_words);
     for (int i = 0; names[i]; i++) {
         g_autofree char *child = g_strconcat(path, "/", names[i], NULL);
-        append_views(c, child, out);
+        append_views(w, c, child, out);
     }
 }
 
-static char *views(struct controller *c)
+static char *views(struct world *w, struct controller *c)
 {
     GString *out = g_string_new(NULL);
-    append_views(c, TOPICS, out);
+    append_views(w, c, TOPICS, out);
     return g_string_free(out, FALSE);
 }
 
@@ -42,8 +42,8 @@ static char *views(struct controller *c)
 static void expect_followed(struct world *w)
 {
     struct observer *fresh = world_observer(w);
-    g_autofree char *now = views(observer_look(fresh, VIEW_TOPICS)),
-                    *followed = views(observer_look(w->observer, VIEW_TOPICS));
+    g_autofree char *now = views(w, observer_look(fresh, VIEW_TOPICS)),
+                    *followed = views(w, observer_look(w->observer, VIEW_TOPICS));
     assert_string_equal(followed, now);
     observer_free(fresh);
 }
@@ -52,7 +52,7 @@ static void expect_followed(struct world *w)
 static void expect_same(struct world *w)
 {
     expect_followed(w);
-    g_autofree char *known = views(world_active(w)), *observed = views(observer_look(w->observer, VIEW_TOPICS));
+    g_autofree char *known = views(w, world_active(w)), *observed = views(w, observer_look(w->observer, VIEW_TOPICS));
     assert_string_equal(observed, known);
 }
 
@@ -65,7 +65,7 @@ static void says_what_the_controller_says(void **state)
     expect_same(w);
     world_kill(w, 3);
     expect_same(w);
-    g_autofree char *offline = ask_controller(observer_look(w->observer, VIEW_TOPICS), "/.state/topics/a/1/state");
+    g_autofree char *offline = ask_controller(w, observer_look(w->observer, VIEW_TOPICS), "/.state/topics/a/1/state");
     assert_string_equal(offline, "OfflinePartition\n");
     world_set(w, "/brokers/topics/a", "{\"version\":1,\"partitions\":{\"0\":[1,2],\"1\":[3],\"2\":[2,1]}}");
     expect_same(w);
@@ -80,7 +80,7 @@ static void says_what_the_controller_says(void **state)
 
 static void expect_observed(struct world *w, const char *path, const char *want)
 {
-    g_autofree char *got = ask_controller(observer_look(w->observer, VIEW_TOPICS), path);
+    g_autofree char *got = ask_controller(w, observer_look(w->observer, VIEW_TOPICS), path);
     assert_string_equal(got, want);
 }
 
@@ -126,7 +126,7 @@ static void expect_lists(struct world *w, const char *want)
         g_autoptr(GString) got = g_string_new(NULL);
         for (size_t k = 0; who[i] && k < G_N_ELEMENTS(lists); k++) {
             g_autofree char *path = g_strconcat("/.state/partitions/", lists[k], NULL);
-            g_autofree char *text = ask_controller(who[i], path);
+            g_autofree char *text = ask_controller(w, who[i], path);
             g_strdelimit(g_strchomp(text), "\n", ' ');
             g_string_append_printf(got, "%s%s", k ? "; " : "", text);
         }

@@ -127,7 +127,7 @@ char *world_state(struct world *w, const char *topic, int partition);
 char *world_dirs(struct world *w);
 /* All of .state that the controller serves for a path, or "ENOENT". */
 char *world_ask(struct world *w, const char *path);
-char *ask_controller(struct controller *c, const char *path);
+char *ask_controller(struct world *w, struct controller *c, const char *path);
 /* A new one, which has seen no change yet. */
 struct observer *world_observer(struct world *w);
 /* The tree as lines "path data", sorted, without what differs from run to run. */

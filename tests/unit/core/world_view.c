@@ -144,27 +144,26 @@ static int show(void *controller, const struct view_request *request, GString *o
     return controller_show(controller, request, out);
 }
 
-static char *ask(struct controller *c, enum state_query query, const char *path)
+static char *ask(struct world *w, struct controller *c, enum state_query query, const char *path)
 {
-    const struct admin admin = {.mirror = mirror_new(NULL, NULL), .errors = journal_new(1 << 12)};
+    const struct admin admin = {.mirror = w->tree.mirror, .errors = journal_new(1 << 12)};
     char *text = state_ask_text(&(struct state_config){.admin = &admin, .controller = {.ctx = c, .show = show}},
             (struct state_question){.query = query, .path = path});
-    mirror_free(admin.mirror);
     journal_free(admin.errors);
     return text;
 }
 
-char *ask_controller(struct controller *c, const char *path)
+char *ask_controller(struct world *w, struct controller *c, const char *path)
 {
-    g_autofree char *kind = ask(c, STATE_LOOKUP, path);
+    g_autofree char *kind = ask(w, c, STATE_LOOKUP, path);
     bool directory = strcmp(kind, "directory") == 0, file = strcmp(kind, "file") == 0;
-    return directory || file ? ask(c, directory ? STATE_LIST : STATE_READ, path) : g_steal_pointer(&kind);
+    return directory || file ? ask(w, c, directory ? STATE_LIST : STATE_READ, path) : g_steal_pointer(&kind);
 }
 
 char *world_ask(struct world *w, const char *path)
 {
     struct controller *active = world_active(w);
-    return ask_controller(active ? active : observer_look(w->observer, VIEW_TOPICS), path);
+    return ask_controller(w, active ? active : observer_look(w->observer, VIEW_TOPICS), path);
 }
 
 static void append_tree(struct world *w, const char *path, GString *out)

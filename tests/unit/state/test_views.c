@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include "controller/client/request.h"
+#include "controller/kafka/lookup.h"
 #include "controller/state/state_core.h"
 #include "tests/fixture/memory_tree.h"
 #include "tests/fixture/state_text.h"
@@ -87,8 +88,10 @@ static int show(void *ctx, const struct view_request *request, GString *out)
 {
     if (request->view == VIEW_DELETION)
         g_string_append(out, "queued\n");
-    if (request->view == VIEW_UNDER_REPLICATED && !mirror_exists(tree.mirror, "/brokers/ids/2"))
-        g_string_append(out, "t-0\n");
+    g_autoptr(BrokerIds) both = broker_ids_new((int32_t[]){1, 2}, 2), none = broker_ids_new(NULL, 0);
+    g_autoptr(BrokerIds) in_sync = broker_ids_new(both->id, mirror_exists(tree.mirror, "/brokers/ids/2") ? 2 : 1);
+    if (request->view == VIEW_EACH_PARTITION)
+        request->visit(request->arg, &(struct partition_view){"t", .leader = 1, both, none, .in_sync = in_sync});
     return 0;
 }
 

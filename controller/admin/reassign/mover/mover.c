@@ -243,6 +243,7 @@ struct mover *mover_new(const struct mover_config *config)
     pthread_condattr_t monotonic;
     m->config = *config;
     m->failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    m->moved_topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     m->batch = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     pthread_mutex_init(&m->lock, NULL);
     pthread_condattr_init(&monotonic);
@@ -263,6 +264,7 @@ void mover_free(struct mover *m)
     bytes_unref(m->cover);
     g_hash_table_unref(m->failures);
     g_hash_table_unref(m->batch);
+    g_hash_table_unref(m->moved_topics);
     pthread_cond_destroy(&m->changed);
     pthread_mutex_destroy(&m->lock);
     g_free(m);

@@ -58,6 +58,10 @@ bool mover_owns(struct mover *m, const char *topic, int32_t partition, const str
  * the moves that it has dropped. */
 GArray *mover_unbegun(struct mover *m);
 
+/* Adds the topics of the current moves to a set that owns its names, if this mount will remove their throttle by
+ * itself. Returns false during a write, which sets a throttle before it records its moves. */
+bool mover_add_throttled_topics(struct mover *m, GHashTable *topics);
+
 /* ---- any thread ---- */
 
 struct ended_moves {

@@ -27,7 +27,8 @@ struct mover {
     uint64_t skips_reported; /* How many skipped moves `.state/settled` has already reported. */
     /* What admin/reassign_partitions shows instead of the znode (see mirror_cover()), or NULL. */
     struct bytes *cover;
-    GHashTable *batch; /* Maps the TOPIC-PARTITION of the moves that progress.c remembers to their bytes. */
+    GHashTable *batch;        /* Maps the TOPIC-PARTITION of the moves that progress.c remembers to their bytes. */
+    GHashTable *moved_topics; /* The set of the topics that this mount has moved since it was last inactive. */
     pthread_t thread;
     bool has_thread, is_stopping;
 };

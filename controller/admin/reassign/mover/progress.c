@@ -20,6 +20,8 @@ static void remember(struct mover *m, const char *name, int64_t bytes)
 
 void mover_forget_ended_batch(struct mover *m)
 {
+    if (!m->is_active)
+        g_hash_table_remove_all(m->moved_topics);
     if (g_hash_table_size(m->batch) == 0)
         return;
     g_autoptr(GArray) moves = own_moves(m);
@@ -33,6 +35,7 @@ void mover_add_to_batch(struct mover *m, const GArray *moves)
         const struct reassignment_entry *e = &g_array_index(moves, struct reassignment_entry, i);
         g_autofree char *name = partition_name(e->topic, e->partition);
         remember(m, name, UNKNOWN);
+        g_hash_table_add(m->moved_topics, g_strdup(e->topic));
     }
 }
 
@@ -68,4 +71,19 @@ struct ended_moves mover_count_ended(struct mover *m, GHashTable *unfinished)
         remember(m, name, *(int64_t *)bytes);
     pthread_mutex_unlock(&m->lock);
     return ended;
+}
+
+bool mover_add_throttled_topics(struct mover *m, GHashTable *topics)
+{
+    if (!m)
+        return true;
+    pthread_mutex_lock(&m->lock);
+    bool has_rate = m->state.limits.rate.bytes > 0;
+    bool is_writing = has_rate && m->semaphore == SEMAPHORE_WRITE;
+    bool cleans_up = has_rate && m->is_active && !m->state.cleanup.has_failed;
+    g_autoptr(GList) names = cleans_up ? g_hash_table_get_keys(m->moved_topics) : NULL;
+    for (const GList *name = names; name; name = name->next)
+        g_hash_table_add(topics, g_strdup(name->data));
+    pthread_mutex_unlock(&m->lock);
+    return !is_writing;
 }

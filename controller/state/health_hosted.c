@@ -1,0 +1,138 @@
+/* Reads what only a hosted cluster has for a snapshot: pending configs, the replicas' directories, `.state/check`. */
+#include <errno.h>
+#include "controller/config/manager.h"
+#include "controller/state/health_reading.h"
+#include "controller/state/hosted_survey.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+enum { SETTLE_SECONDS = 3 };
+
+/* ---- configs ---- */
+
+static void note_topics_behind(void *topics, const struct hosted_view *b)
+{
+    if (b->now.configs)
+        config_manager_find_topics_behind(b->now.configs, topics);
+}
+
+static void read_pending_configs(struct health_reading *r)
+{
+    struct query *q = r->query;
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    g_autoptr(GHashTable) behind = text_set_new();
+    brokers->inspect(brokers->ctx, -1, note_topics_behind, behind);
+    WIRE_FOREACH (t, r->snapshot->topics.topics)
+        if (g_hash_table_contains(behind, t->name) && !lookup_deletion_has_started(q->tree, t->name))
+            *wire_add(q->memory, r->snapshot->pending_configs) = t->name;
+}
+
+/* ---- directories ---- */
+
+/* A replica in an offline log dir is a problem of its own, and one that a move removes is deleted before the assignment
+ * changes. */
+static bool needs_directory(const struct snapshot *s, const struct partition_info *p, const struct replica_info *r)
+{
+    const struct broker_health *b = snapshot_broker(s, r->broker);
+    bool may_be_removed = p->moving && !r->in_sync && !r->adding;
+    return b && b->is_hosted && !b->is_down && !b->offline_dir && !p->is_new && !r->waits && !may_be_removed;
+}
+
+static bool has_changed(struct mirror *tree, const char *topic, int64_t since_zxid)
+{
+    struct zstat stat;
+    g_autofree char *path = path_join("/brokers/topics", topic);
+    return mirror_get(tree, path, NULL, &stat) != ZOK || stat.mzxid > since_zxid || lookup_topic_is_marked(tree, topic);
+}
+
+/* The assignments in `v` must be those of `zxid`, or newer. */
+static void find_missing(struct health_reading *r, const struct inventory *v, const struct survey *survey, int64_t zxid)
+{
+    struct snapshot *s = r->snapshot;
+    g_autoptr(GHashTable) found = g_hash_table_new(NULL, NULL), surveyed = g_hash_table_new(NULL, NULL);
+    for (guint b = 0; b < survey->brokers->len; b++) {
+        const struct surveyed_broker *broker = survey->brokers->pdata[b];
+        g_hash_table_add(surveyed, GINT_TO_POINTER(broker->id));
+        for (guint d = 0; d < broker->log_dirs->len; d++) {
+            const GArray *logs = ((const struct check_log_dir *)broker->log_dirs->pdata[d])->logs;
+            for (guint i = 0; logs && i < logs->len; i++) {
+                const struct check_log *log = &g_array_index(logs, struct check_log, i);
+                const struct partition_info *p = topic_partition_info(inventory_topic(v, log->topic), log->partition);
+                if (p && !log->stray)
+                    g_hash_table_add(found, partition_replica(p, broker->id));
+            }
+        }
+    }
+    FOREACH_PARTITION (t, p, v) {
+        WIRE_FOREACH (replica, p->replicas) {
+            bool is_absent = !g_hash_table_contains(found, replica) &&
+                             g_hash_table_contains(surveyed, GINT_TO_POINTER(replica->broker));
+            if (is_absent && needs_directory(s, p, replica) && !has_changed(r->query->tree, t->name, zxid))
+                *wire_add(s->memory, s->missing) = (struct missing_replica){t->name, p->id, replica->broker};
+        }
+    }
+}
+
+/* ---- `.state/check` ---- */
+
+static void count_faults(struct health_reading *r, const struct survey *survey)
+{
+    static const char *const leftovers[] = {
+            "log-dir-leftover", "log-dir-stray", "topic-cache-leftover", "topic-config-orphan", NULL};
+    struct check_report *report = check_with_survey(r->file, survey);
+    for (guint i = 0; i < report->findings->len; i++) {
+        const struct finding *f = report->findings->pdata[i];
+        if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule))
+            continue;
+        if (r->snapshot->metadata_faults++ == 0)
+            r->snapshot->first_metadata_fault = query_format(r->query, "%s at %s", f->rule, f->path);
+    }
+    check_report_free(report);
+}
+
+/* ---- the whole ---- */
+
+static void read_disks_and_check(struct health_reading *r, const struct inventory *v, int64_t zxid)
+{
+    struct state *state = r->file->state;
+    pthread_mutex_lock(&state->checking);
+    g_autoptr(Survey) survey = hosted_survey(r->query->tree, r->query->readers->config.brokers, &state->stuck_scan);
+    if (survey->failure)
+        snapshot_add_gap(
+                r->snapshot, ABOUT_HOSTED_LOGS, NULL, query_format(r->query, "cannot read the %s", survey->failure));
+    else
+        find_missing(r, v, survey, zxid);
+    if (v->whole)
+        count_faults(r, survey);
+    pthread_mutex_unlock(&state->checking);
+}
+
+static bool has_unmeasured_replica(const struct snapshot *s)
+{
+    FOREACH_PARTITION (t, p, &s->topics)
+        WIRE_FOREACH (replica, p->replicas)
+            if (replica->bytes == UNKNOWN && !t->is_deleting && needs_directory(s, p, replica))
+                return true;
+    return false;
+}
+
+/* A topic that is being created lacks its directories for a moment. So a finding counts only if it is still there when
+ * the brokers have done their work. */
+void read_hosted_for_health(struct health_reading *r)
+{
+    struct snapshot *s = r->snapshot;
+    struct inventory now;
+    read_pending_configs(r);
+    if (s->topics.whole || has_unmeasured_replica(s))
+        read_disks_and_check(r, &s->topics, INT64_MAX);
+    if (s->missing.n == 0 && s->metadata_faults == 0)
+        return;
+    s->missing.n = 0;
+    s->metadata_faults = 0;
+    int64_t zxid = mirror_zxid(r->query->tree);
+    if (!settle_await_foreground(r->query->readers->config.settle, SETTLE_SECONDS))
+        query_fail(r->query, EBUSY, "the brokers are still busy; read .state/settled, and try again");
+    else if (read_controller_partitions(r->file, &now, /* needs_moves= */ false))
+        read_disks_and_check(r, &now, zxid);
+    take_gap(r, ABOUT_HOSTED_LOGS, NULL);
+}
