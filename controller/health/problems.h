@@ -74,8 +74,9 @@ const char *problem_subject(struct arena *memory, const struct problem *p);
 /* Returns the field TEXT, without the command. */
 const char *problem_text(struct arena *memory, const struct problem *p);
 
-/* These take problems of one rule and level. The headline names their subjects if it then has at most `room` bytes, and
- * sets `*ret_names` accordingly. The cause names the brokers that they have in common, or is NULL. */
+/* These take problems of one rule and level. The headline names their subjects if it then fits `room` columns of plain
+ * ASCII, or if `room` is SIZE_MAX. It sets `*ret_names` accordingly. The cause names the brokers that they have in
+ * common, or is NULL. */
 const char *problems_headline(struct arena *memory, problem_list problems, size_t room, bool *ret_names);
 const char *problems_cause(struct arena *memory, problem_list problems);
 /* Keeps in `common` only what `other` has too. */

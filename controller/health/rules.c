@@ -51,7 +51,7 @@ const struct health_rule health_rules[] = {
         "group", "has stopped", "have stopped", .file = ".state/views/groups"},
 
     {"config-pending", PROBLEM_NOTE, SUBJECT_TOPIC, judge_config_pending, 0,
-        "topic", "has a pending config", "have pending configs", .file = ALL_PROBLEMS},
+        "topic", "has a PENDING config", "have PENDING configs", .file = ALL_PROBLEMS},
     {"deletion-paused", PROBLEM_NOTE, SUBJECT_TOPIC, judge_deletion_paused, 0,
         "topic deletion", "is paused", "are paused", ALL_PROBLEMS, .counts = true},
     {"offsets-topic-one-replica", PROBLEM_NOTE, SUBJECT_TOPIC, judge_offsets_topic_one_replica, 0,

@@ -36,7 +36,7 @@ const char *problems_headline(struct arena *memory, problem_list problems, size_
         WIRE_FOREACH (p, problems)
             g_string_append_printf(text, "%s%s", p == problems.items ? "" : ", ", p->subject);
         g_string_append_printf(text, " %s", predicate);
-        *ret_names = text->len <= room;
+        *ret_names = text->len <= room && (room == SIZE_MAX || g_str_is_ascii(text->str));
         if (*ret_names)
             return arena_text(memory, text->str, text->len);
     }

@@ -102,19 +102,25 @@ static void note_logs(void *log_scan, const struct hosted_view *b)
                 note_log(s, &log);
 }
 
+enum { NO_DIRECTORY = UNKNOWN - 1 };
+
 /* Returns the size of a log as Kafka counts it: the segments, without indexes and checkpoints. */
 static int64_t measure_log(const char *dir, const struct log_location *log)
 {
     g_autofree char *path = g_strdup_printf("%s/%s-%d", dir, log->topic, log->partition);
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0)
-        return UNKNOWN;
+        return errno == ENOENT ? NO_DIRECTORY : UNKNOWN;
     DIR *entries = fdopendir(fd);
     int64_t bytes = entries ? 0 : UNKNOWN;
-    for (const struct dirent *e; bytes != UNKNOWN && (e = readdir(entries));) {
+    for (const struct dirent *e; bytes >= 0 && (e = readdir(entries));) {
         struct stat st;
-        if (g_str_has_suffix(e->d_name, ".log"))
-            bytes = fstatat(fd, e->d_name, &st, 0) == 0 ? bytes + st.st_size : UNKNOWN;
+        if (!g_str_has_suffix(e->d_name, ".log"))
+            continue;
+        if (fstatat(fd, e->d_name, &st, 0) == 0)
+            bytes += st.st_size;
+        else
+            bytes = access(path, F_OK) != 0 && errno == ENOENT ? NO_DIRECTORY : UNKNOWN;
     }
     if (entries)
         closedir(entries);
@@ -160,6 +166,8 @@ static void read_log(const struct staged_reading *staged, const struct inventory
     struct partition_info *p = topic_partition_info(inventory_topic(v, log->topic), log->partition);
     struct replica_info *r = partition_replica(p, b->id);
     int64_t measured = d->offline ? UNKNOWN : measure_log(d->path, log), bytes = measured;
+    if (measured == NO_DIRECTORY) /* It takes no space on the disk, and the replica's size stays unknown. */
+        return;
     if (measured == 0)
         bytes = staged_replica_bytes(staged, log->topic, log->partition, b->id);
     d->bytes = bytes == UNKNOWN || d->bytes == UNKNOWN ? UNKNOWN : add_saturating(d->bytes, bytes);

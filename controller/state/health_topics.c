@@ -148,6 +148,10 @@ static void read_from_brokers(struct health_reading *r)
     const struct failure of_configs = query_take_failure(q);
 
     s->moves_known = live_moves_read(q, v, moves);
+    if (!v->whole) { /* The list has added the other topics that move. */
+        v->topics.items = inventory_topic(v, r->file->topic);
+        v->topics.n = 1;
+    }
     bool controller_is_silent = q->failure.err == ETIMEDOUT;
     const char *of_moves = take_gap(r, ABOUT_MOVES, NULL);
     if (controller_is_silent)
