@@ -98,9 +98,11 @@ unmounted() {
     tracer=$!
     until_says '*attached*' cat "$W/strace"
     reports=$(cat .state/check .state/check)
+    problems=$(cat .state/tables/problems)
     scans=$(grep -lx scan "/proc/$DAEMON"/task/*/comm | wc -l)
     kill -9 $tracer
     is "$(grep -c '^not checked: .*(a disk does not respond)' <<<"$reports") $scans" '2 1'
+    grep '^unknown replica-missing - .*a disk does not respond' <<<"$problems"
     until_says '*log-dir-leftover*' cat .state/check
 }
 

@@ -93,6 +93,28 @@ kafkafs_lag_unknown 3'
     is "$(export_lag missing)" 'kafkafs_lag_unknown 1'
 }
 
+@test "monitoring.md: cron mails only problems, and Prometheus gets each row" {
+    export_problems() {
+        examples guide/monitoring.md "kafka://broker:9092=$1" "/etc/=$PWD/" "/var/lib/prometheus/node-exporter=$PWD" &&
+            grep -v '^#' kafka_problems.prom
+    }
+    cron() {
+        sed -n "s|/etc/|$PWD/|; s|kafka://broker:9092|$LIVE|; s|^\\*/5 [* ]*||p" "$DOCS/guide/monitoring.md" | PATH=${KAFKAFS%/*}:$PATH sh 2>&1
+    }
+    stop_group() { mkdir "$M/.state/groups/$1" && echo 'orders 0 0' >>"$M/.state/groups/$1/offsets"; }
+    start_live_cluster
+    echo '* - 8000000 10000000' >"$M/.state/tables/disks"
+    echo 'orders 0 0 100 2020-01-01T00:00:00Z' >"$M/.state/topics/orders/offsets"
+    stop_group nightly-report
+    is "$(export_problems "$LIVE")" 'kafkafs_problem{level="ignored",rule="group-stopped",subject="nightly-report"} 1'
+    is "$(cron)" ''
+    stop_group 'a "b'
+    export_problems "$LIVE" | grep -Fx 'kafkafs_problem{level="warning",rule="group-stopped",subject="a%20\"b"} 1'
+    [[ $(cron) == WARNING:* ]]
+    stop_kafkafs
+    is "$(export_problems "$LIVE")" 'kafkafs_problem{level="critical",rule="cluster-unreachable",subject="-"} 1'
+}
+
 @test "writing.md: a typo is declined, and one answer covers a loop" {
     start_live_cluster
     topic payments '{"0":[1]}'

@@ -21,15 +21,16 @@ populate() {
 }
 # disk BROKER FREE: of 1 GB.
 disk() { echo "$1 - $2 1000000000 $D/$1" >"$H/.state/tables/disks"; }
+# The lag of the group is within max_lag in these two.
 hosted() {
-    start_kafkafs -o notify
+    start_kafkafs -o notify,max_lag=86400
     populate
 }
 bootstrap() {
     start_hosted -o notify
     populate
     start_proxy
-    start_kafkafs -o refresh=0
+    start_kafkafs -o refresh=0,max_lag=86400
     cd "$M" || return
 }
 other() { (cd "$H" && eval "$1" && cat .state/settled >/dev/null); }
@@ -84,8 +85,8 @@ is_healthy() {
     settle
     has_problems 'broker 3 is down .state/brokers/3/state' '1 partition has no leader .state/partitions/unavailable' \
         "$(wc -l <.state/partitions/under_min_isr) partitions are under min.insync" '2 partitions are under-replicated' \
-        'broker 2 has a disk 93 % full .state/views/disks' '1 topic deletion is stuck .state/topics/doomed/status' \
-        '^3 stopped 0 4 unknown$'
+        'broker 2 is running out of disk space .state/views/disks' '93 % full' '1 topic deletion is stuck .state/topics/doomed/status' \
+        '^CRITICAL' 'all lack broker 3'
     start_broker 3
     disk 2 110000000
     is_healthy
@@ -95,7 +96,6 @@ is_healthy() {
     start_kafkafs --name=production
     populate
     "$BATS_TEST_DIRNAME/../lib/manual.py" 'guide/reading.md#Topics, groups and lag' tests/e2e/status.bats
-    disk 2 70000000
     kill_broker 3
     "$BATS_TEST_DIRNAME/../lib/manual.py" 'guide/reading.md#Start with the status' tests/e2e/status.bats
 }
@@ -148,7 +148,7 @@ is_healthy() {
     echo follower.replication.throttled.rate=1000000 >>config/brokers/2
     shows status '^Healthy' '^THROTTLE 1 MB/s config/brokers/2$'
     echo 'follower.replication.throttled.replicas=*' >>config/topics/orders
-    has_problems '1 topic is throttled without a move config/topics/orders'
+    has_problems 'topic orders is throttled without a move config/topics/orders'
 }
 
 @test "with many brokers and long names, it keeps to one screen and shows the brokers that are down" {
@@ -168,7 +168,7 @@ is_healthy() {
 @test "on kafka://, a check that cannot be made is unknown, and the cluster is then not healthy" {
     bootstrap
     is_healthy
-    for fault in DescribeLogDirs:disks ListPartitionReassignments:moves DescribeConfigs:min.insync.replicas; do
+    for fault in DescribeLogDirs:log-dir ListPartitionReassignments:move DescribeConfigs:min-isr ListGroups:group; do
         echo 31 >"$P/error.${fault%:*}"
         has_problems '^UNKNOWN$' "^ .*${fault#*:}.*: ."
         rm "$P/error.${fault%:*}"
@@ -176,13 +176,13 @@ is_healthy() {
     is_healthy
 }
 
-@test "on kafka://, it reads the log dirs once and asks for no offsets, and ls -l asks for nothing" {
+@test "on kafka://, it reads the log dirs once, and ls -l asks for nothing" {
     bootstrap
     : >"$P/requests"
     ls -l .state
     is "$(<"$P/requests")" ''
     cat .state/status
-    is "$(grep -c LogDirs "$P/requests") $(grep -c 'Offset\|Group' "$P/requests")" '3 0'
+    is "$(grep -c LogDirs "$P/requests")" 3
 }
 
 # bats test_tags=slow
@@ -212,7 +212,9 @@ is_healthy() {
     has_problems 'ZooKeeper, 1 broker, 1 topic' 'broker 1 is down' 'no controller'
     zk away
     until_says '*timed out*' cat .state/tables/acls
-    for file in status topics/t/status views/acls; do
+    has_problems 'the cluster is unreachable .state/source' '^ disconnected' '^.state/last'
+    head -n 1 .state/tables/problems | grep '^critical cluster-unreachable - .*disconnected'
+    for file in topics/t/status views/acls; do
         shows $file '^The cluster is unreachable, so its state is unknown' '.state/source disconnected'
     done
 }
@@ -221,7 +223,7 @@ is_healthy() {
     hosted
     "$KAFKAFS" --dump "kafka://$(cat .state/bootstrap)" >"$W/dump"
     run -0 "$KAFKAFS" --cat "$W/dump" .state/{status,topics/orders/status,views/partitions}
-    [[ $output != *Healthy* && $output == *'the present state: '*'sizes, offsets and groups: '*'ISR'* ]]
+    [[ $output != *Healthy* && $output == *'a saved tree'*'sizes, offsets and groups: '*'ISR'* ]]
 }
 
 # ---- a topic and a group ---------------------------------------------------------------------------------------------
@@ -268,7 +270,7 @@ topic_and_group() {
     is_applied '^OVERRIDES none$'
     echo retention.ms=60000 >>config/topics/t
     shows topics/t/status '^OVERRIDES retention.ms=60000' '^PENDING brokers 1, 2 still use earlier'
-    shows status '^PENDING the config of 1 topic .state/topics/t/status$'
+    shows status 'topic t has a PENDING config .state/topics/t/status$'
     # A broker reads all configs when it starts.
     kill_broker 2
     shows topics/t/status '^PENDING broker 1 still uses earlier'

@@ -1,0 +1,213 @@
+# The verdict for monitors: .state/tables/problems, --status and --ignore. tests/unit/health has each rule's limits.
+# shellcheck disable=SC2154 # `run` sets stderr.
+load ../lib/mount
+
+setup() {
+    new_cluster
+    export KAFKAFS
+}
+
+# hosted OPTION...: a healthy cluster with 500 messages that are an hour old. LIVE is its address.
+hosted() {
+    start_kafkafs --wait "$@"
+    cd "$M" || return
+    topic t '{"0":[1,2,3]}'
+    echo '* - 8000000 10000000' >.state/tables/disks
+    echo "t 0 0 500 $(date -ud '1 hour ago' +%FT%TZ)" >.state/topics/t/offsets
+    LIVE=kafka://$(<.state/bootstrap)
+}
+# group NAME COMMIT
+group() { mkdir ".state/groups/$1" && echo "t 0 $2" >>".state/groups/$1/offsets"; }
+# rows ROW...: the table has exactly these rows, without their texts.
+rows() { is "$(cut -d ' ' -f 1-3 .state/tables/problems || echo failed)" "$(printf '%s\n' "$@")"; }
+notify() { echo "{\"version\":2,\"entity_path\":\"$1\"}" >config/changes/config_change_; }
+
+# random_cluster SEED ROUNDS [FILE]
+random_cluster() {
+    "$KAFKAFS" --wait -o notify --brokers=4 --run "$W/random-$1" -- "$BATS_TEST_DIRNAME/../lib/health_model.py" . "$@"
+}
+
+# bats test_tags=slow
+@test "on random clusters, the table, the screens, the lists, the metrics and safe_to_stop agree" {
+    for seed in ${SEEDS:-1 2 3}; do random_cluster "$seed" 8; done
+    run -1 random_cluster control 10 partitions/under_min_isr
+    [[ $output == *'under_min_isr disagrees'* ]]
+}
+
+# ---- --status --------------------------------------------------------------------------------------------------------
+
+@test "--status exits with the worst level, and judges brokers and consumers separately" {
+    hosted -o notify
+    run -0 --separate-stderr "$KAFKAFS" --status "$LIVE"
+    is "${output%%:*}$stderr" Healthy
+    [ ! -s .state/tables/problems ]
+    group late 100
+    [ -s .state/tables/problems ]
+    run -1 "$KAFKAFS" --status "$LIVE"
+    is "${lines[0]}" 'WARNING: brokers are OK; consumers have warnings.'
+    run -0 "$KAFKAFS" --status -o max_lag=3700 "$LIVE"
+    echo "t 0 0 500 $(date -ud tomorrow +%FT%TZ)" >.state/topics/t/offsets
+    rows 'unknown group-stopped late'
+    run -3 "$KAFKAFS" --status "$LIVE"
+    kill_broker 3
+    run -1 "$KAFKAFS" --status "$LIVE"
+    rmdir .state/groups/late
+    echo min.insync.replicas=3 >>config/topics/t
+    run -2 "$KAFKAFS" --status "$LIVE"
+    is "${lines[0]}" 'CRITICAL: brokers have critical problems; consumers are OK.'
+}
+
+@test "--status gives 3 for the caller's mistakes, wherever they stand" {
+    hosted
+    echo group-stopped >"$W/bad"
+    for words in --status "--typo --status $LIVE" "--status $LIVE extra" "--check --status $LIVE" "--status $W/none" \
+        "--status --run $LIVE" "--status kafka://host:port" "--status --ignore=$W/"{none,bad}" $LIVE" \
+        "--status -o max_lag="{5m,-1,}" $LIVE" "--status --command-config=$W/none $LIVE"; do
+        # shellcheck disable=SC2086
+        run -3 --separate-stderr "$KAFKAFS" $words
+        is "$output" "UNKNOWN: ${stderr#kafkafs: }"
+    done
+    # shellcheck disable=SC2016
+    run -3 sh -c '"$KAFKAFS" --status "$1" >/dev/full' - "$LIVE"
+}
+
+@test "--status of a cluster directory asks its mount, or says that there is none" {
+    hosted
+    run -0 "$KAFKAFS" --status "$C"
+    run -3 "$KAFKAFS" --status -o max_lag=5 "$C"
+    kill_broker 3
+    run -1 "$KAFKAFS" --status "$C"
+    cd /
+    stop_kafkafs
+    run -2 "$KAFKAFS" --status "$C"
+    [[ $output == *'is not mounted'* && $output != *down* ]]
+    run -2 "$KAFKAFS" --status "$LIVE"
+    [[ $output == CRITICAL:*refused* ]]
+    run -3 "$KAFKAFS" --status --ignore=<(echo 'cluster-unreachable -') "$LIVE"
+}
+
+@test "a silent broker's row has its address and the error" {
+    unused=$(reserve_ports 1)
+    hosted
+    port=$(field brokers/ids/3 .port)
+    run -0 "$KAFKAFS" --connect-to=":$port:127.0.0.1:$unused" --cat "$LIVE" .state/tables/problems
+    grep "^critical broker-unreachable 3 .*127.0.0.1:$port.*refused" <<<"$output"
+}
+
+# ---- --ignore --------------------------------------------------------------------------------------------------------
+
+@test "the line that a group's status prints ignores that group alone, without a new mount" {
+    cd "$W"
+    : >ignored
+    hosted -o ignore=ignored
+    for name in 'a*' '[a]b' 'Zoë #1' 'x%2Fy\z' '#1' ab; do group "$name" 100; done
+    for name in 'a*' '[a]b' 'Zoë #1' 'x%2Fy\z' '#1'; do grep ^group-stopped ".state/groups/$name/status" >>"$W/ignored"; done
+    is "$(grep -v ^ignored .state/tables/problems | cut -d ' ' -f 3)" ab
+    sed -n 2p .state/views/groups | grep '^ab .* warning: group-stopped$'
+    grep '^IGNORED  *group-stopped' '.state/groups/a*/status'
+    echo 'group-* ?b' >>"$W/ignored"
+    [[ $(<.state/status) == Healthy*'6 problems ignored'* ]]
+    echo 'group-stopped two words' >>"$W/ignored"
+    is "$(grep -c ^warning .state/tables/problems)" 6
+    reason "nothing is ignored: $W/ignored: line 7"
+    rm "$W/ignored"
+    [[ $(<.state/status) == WARNING*'nothing is ignored'* ]]
+}
+
+@test "one file serves --status and --check, and each still finds a typo" {
+    hosted
+    group late 100
+    echo retention.ms=1000 >>config/topics/gone
+    printf '%s\r\n' 'group-* late # a batch job' 'topic-config-orphan /config/topics/gone' >"$W/both"
+    run -0 --separate-stderr "$KAFKAFS" --status --ignore="$W/both" "$LIVE"
+    is "$stderr" ''
+    echo 'group-stoped late' >"$W/typo"
+    run -1 --separate-stderr "$KAFKAFS" --status --ignore="$W/typo" "$LIVE"
+    [[ $stderr == *'line 1: there is no rule group-stoped' ]]
+    cd /
+    stop_kafkafs
+    run --separate-stderr "$KAFKAFS" --check --ignore="$W/both" "$C"
+    [[ $output == *'1 accepted'* && $stderr == '' ]]
+    run -2 "$KAFKAFS" --check --ignore="$W/typo" "$C"
+    run -0 "$KAFKAFS" --ignore="$W/none" --cat "$C" brokers/topics
+    run -1 "$KAFKAFS" -o ignore="$W/none" "$C" "$M"
+}
+
+@test "the screen gives a group rule two lines, with any number of groups and any names" {
+    hosted
+    group "$(printf 'é%.0s' {1..15})" 1
+    is "$(sed -n '/^PROBLEMS/,/^$/p' .state/status | grep -c '^ ')" 2
+    grep ' .state/views/groups$' .state/status
+    for name in "$(printf 'x%.0s' {1..240})" g{1..30}; do group "$name" 0; done
+    is "$(sed -n '/^PROBLEMS/,/^$/p' .state/status | grep -c '^ ')" 2
+    grep '32 groups have stopped' .state/status
+}
+
+# ---- a hosted cluster ------------------------------------------------------------------------------------------------
+
+@test "damage by hand is reported until it is repaired" {
+    hosted
+    rm -r "$D"/[12]/t-0
+    rows 'warning replica-missing t'
+    grep 'replica-missing: 2 replicas' .state/topics/t/status
+    for b in 1 2; do kill_broker $b && start_broker $b; done
+    rows
+    topic u '{"0":[1]}'
+    rm -r brokers/topics/u
+    rows 'warning metadata -'
+    rm -rf "$D/1/u-0" config/topics/u controller
+    rows
+    echo retention.ms=1000 >>config/topics/u
+    rows 'warning metadata -'
+}
+
+@test "a full second disk is named" {
+    mkdir "$D/second"
+    broker_file 2 "log.dirs=$D/2,$D/second" >"$C/server-2.properties"
+    hosted
+    echo "2 - 101 1000 $D/second" >.state/tables/disks
+    rows
+    echo "2 - 100 1000 $D/second" >.state/tables/disks
+    grep -x "warning disk-full 2 .*90 % full: $D/second" .state/tables/problems
+    run -1 "$KAFKAFS" --status "$LIVE"
+}
+
+@test "a minimum counts once it is applied, and notes leave the cluster healthy" {
+    hosted
+    echo min.insync.replicas=4 >>config/topics/t
+    rows 'note config-pending t'
+    is "$(cat .state/partitions/under_min_isr .state/brokers/1/safe_to_stop)" yes
+    notify topics/t
+    rows 'note partition-under-min-isr t'
+    is "$(<.state/partitions/under_min_isr)" t-0
+    grep ^no: .state/brokers/1/safe_to_stop
+    group late 100
+    topic __consumer_offsets '{"0":[1]}'
+    echo paused >.state/brokers/2/deletion
+    delete_topic t
+    rows 'note deletion-paused t' 'note offsets-topic-one-replica __consumer_offsets'
+    grep ^Healthy .state/status
+    kill_broker 2
+    grep '^warning deletion-stuck t .*broker 2' .state/tables/problems
+}
+
+# bats test_tags=slow
+@test "topics that are created, moved and deleted during the readings raise no alarm" {
+    hosted
+    for i in {1..60}; do
+        echo '{"partitions":20,"replication_factor":2}' >"brokers/topics/n$((i % 2))"
+        echo "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[$((i % 3 + 1))]}]}" >admin/reassign_partitions
+        delete_topic "n$((i % 2))"
+    done 3>&- &
+    writer=$!
+    while kill -0 $writer 2>/dev/null; do cat .state/tables/problems && echo read; done >"$W/seen"
+    wait $writer
+    is "$(grep -v '^unknown .*still busy' "$W/seen" | sort -u)" read
+}
+
+@test "health.md describes exactly the rules, with their levels" {
+    cd "$BATS_TEST_DIRNAME/../.."
+    # shellcheck disable=SC2016 # Markdown
+    diff <(sed -nE 's/^\| `([a-z-]+)` \| (critical|warning|note) .*/\1 \2/p' docs/reference/health.md) \
+        <(sed -nE 's/^ *\{"([a-z-]+)", PROBLEM_([A-Z]+).*/\1 \L\2/p' controller/health/rules.c)
+}
