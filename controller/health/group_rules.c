@@ -84,6 +84,14 @@ static const char *why_unknown(struct judging *j, const struct group_partition *
     return arena_format(j->memory, "%s-%d: %s", p->topic, p->partition, why);
 }
 
+/* Returns NULL if the group's present members and commits are known. */
+static const char *why_unread(struct judging *j, const struct group *g)
+{
+    if (!g->state)
+        return failure_of(j->snapshot);
+    return g->view == VIEW_MAY_BE_STALE ? arena_format(j->memory, STALE_COORDINATOR, g->coordinator) : NULL;
+}
+
 struct tally {
     const struct group_partition *worst; /* NULL if no partition has such messages */
     int64_t in_worst, in_all, partitions;
@@ -94,9 +102,9 @@ static struct tally count_in_group(struct judging *j, const struct group *g, mes
 {
     struct tally tally = {0};
     const char *unknown = NULL;
-    if (!g->state || g->view == VIEW_MAY_BE_STALE) {
-        add_unchecked(j, g->name,
-                g->state ? arena_format(j->memory, STALE_COORDINATOR, g->coordinator) : failure_of(j->snapshot));
+    const char *unread = why_unread(j, g);
+    if (unread) {
+        add_unchecked(j, g->name, unread);
         return tally;
     }
     WIRE_FOREACH (p, g->offsets) {
@@ -201,20 +209,46 @@ static void add_transaction(struct judging *j, const char *topic, const struct p
             j->snapshot->bootstrap_option, word, log->id);
 }
 
+/* This counts the old messages from the first one of an open transaction on, if the group is behind. */
+static int64_t count_blocked(const struct snapshot *s, const struct group_partition *p)
+{
+    int64_t old = count_old(s, p);
+    if (old == 0)
+        return 0;
+    if (!p->log || p->log->stable < 0)
+        return UNKNOWN;
+    if (old == UNKNOWN)
+        return p->log->stable < p->end ? UNKNOWN : 0;
+    return MAX(p->log->at_time - p->log->stable, 0);
+}
+
+/* A group that could not be read may use any topic. Its own rows do not suffice, because they may be ignored. */
+static void check_all_groups_read(struct judging *j)
+{
+    WIRE_FOREACH (p, j->problems)
+        if (p->rule == j->rule && !p->subject)
+            return;
+    WIRE_FOREACH (g, j->snapshot->groups) {
+        const char *unread = why_unread(j, g);
+        if (unread) {
+            add_unchecked(j, NULL, unread);
+            return;
+        }
+    }
+}
+
 void judge_transaction_open(struct judging *j)
 {
     g_autoptr(GHashTable) blocked = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) unchecked = g_hash_table_new(g_str_hash, g_str_equal);
+    check_all_groups_read(j);
     WIRE_FOREACH (g, j->snapshot->groups) {
         WIRE_FOREACH (p, g->offsets) {
-            if (!is_judged(g, p) || count_old(j->snapshot, p) <= 0)
-                continue;
-            if (p->log->stable < 0) {
-                if (g_hash_table_add(unchecked, (char *)p->topic))
-                    add_unchecked(j, p->topic, why_unknown(j, p));
-            } else if (p->log->stable < p->log->at_time && g_hash_table_add(blocked, (char *)p->topic)) {
+            int64_t n = is_judged(g, p) ? count_blocked(j->snapshot, p) : 0;
+            if (n == UNKNOWN && g_hash_table_add(unchecked, (char *)p->topic))
+                add_unchecked(j, p->topic, why_unknown(j, p));
+            else if (n > 0 && g_hash_table_add(blocked, (char *)p->topic))
                 add_transaction(j, p->topic, p->log);
-            }
         }
     }
 }
