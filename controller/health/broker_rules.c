@@ -16,6 +16,22 @@ void judge_cluster_unreachable(struct judging *j)
         add_problem(j, NULL, j->snapshot->unreachable);
 }
 
+/* A leader that has lost its majority may still respond, but it can commit nothing. No voter has fetched yet from one
+ * that has just been elected, so at least one must have begun and stopped. */
+static bool has_lost_majority(const struct DescribeQuorumResponse_PartitionData *quorum)
+{
+    int64_t now_ms = quorum_find_voter(quorum, quorum->LeaderId)->LastFetchTimestamp;
+    int32_t present = 0;
+    bool one_has_stopped = false;
+    WIRE_FOREACH (voter, quorum->CurrentVoters) {
+        if (quorum_voter_is_absent(voter, now_ms))
+            one_has_stopped |= voter->LastFetchTimestamp >= 0;
+        else
+            present++;
+    }
+    return one_has_stopped && present <= quorum->CurrentVoters.n / 2;
+}
+
 void judge_no_controller(struct judging *j)
 {
     const struct snapshot *s = j->snapshot;
@@ -23,6 +39,8 @@ void judge_no_controller(struct judging *j)
         add_problem(j, NULL, s->no_controller)->file = s->facts.kraft ? ".state/source" : NULL;
     else if (s->quorum && !quorum_find_voter(s->quorum, s->quorum->LeaderId))
         add_problem(j, NULL, "the quorum has no leader")->file = ".state/views/quorum";
+    else if (s->quorum && has_lost_majority(s->quorum))
+        add_problem(j, NULL, "the quorum has lost its majority")->file = ".state/views/quorum";
 }
 
 void judge_broker_unreachable(struct judging *j)
