@@ -1,6 +1,7 @@
 /* Text as people save it: the decoder, and what reads its result: config providers, ignore files, written values. */
 #include <stdio.h>
 #include "controller/check/report.h"
+#include "controller/health/ignore.h"
 #include "controller/namespace/written_text.h"
 #include "fs/base/input.h"
 #include "tests/fixture/provider_host.h"
@@ -32,6 +33,30 @@ static void ignore_file(const char *text)
     mirror_free(tree);
 }
 
+static void health_patterns(const char *text)
+{
+    g_autofree char *why = NULL, *why_blanked = NULL, *blanked = g_strdup(text);
+    g_autoptr(GArray) patterns = ignore_parse(text, &why);
+    FUZZ_CHECK(patterns || why);
+    if (patterns)
+        ignore_matches(patterns, "group-stopped", "batch");
+    ignore_blank_lines(blanked);
+    g_autoptr(GArray) left = ignore_parse(blanked, &why_blanked);
+    FUZZ_CHECK(g_strcmp0(why, why_blanked) == 0 && (!left || left->len == 0));
+}
+
+/* The table encodes spaces and slashes, so a subject has none. */
+static void health_subject(const char *text)
+{
+    g_autofree char *subject = g_strndup(text, strcspn(text, " /")), *longer = g_strconcat(subject, "x", NULL);
+    if (!*subject)
+        return;
+    g_autofree char *line = ignore_line("group-stopped", subject), *why = NULL;
+    g_autoptr(GArray) patterns = ignore_parse(line, &why);
+    FUZZ_CHECK(patterns && ignore_matches(patterns, "group-stopped", subject));
+    FUZZ_CHECK(!ignore_matches(patterns, "group-stopped", longer));
+}
+
 static void written(const uint8_t *input, size_t size)
 {
     struct bytes *value = bytes_new(input, size), *clean = written_text_clean(value);
@@ -54,6 +79,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     if (rc == 0) {
         providers(text);
         ignore_file(text);
+        health_patterns(text);
+        health_subject(text);
     }
     return 0;
 }
