@@ -1,0 +1,98 @@
+/* The lines of --ignore, and what they do to the verdict. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "controller/health/ignore.h"
+#include "controller/health/problems.h"
+
+static bool ignores(const char *text, const char *subject)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(GArray) patterns = ignore_parse(text, &why);
+    assert_null(why);
+    return ignore_matches(patterns, "group-stopped", subject);
+}
+
+static void test_both_fields_of_one_line_must_match(void **state)
+{
+    assert_true(ignores("# a comment\n\n \tgroup-stopped\tbatch # nightly\r\n", "batch"));
+    assert_true(ignores("group-* b?t[a-c]*\r\n", "batch"));
+    assert_true(ignores("* caf%C3%A9", "café"));
+    assert_true(ignores("* café", "café"));
+    assert_false(ignores("", "batch"));
+    assert_false(ignores("#* *", "batch"));
+    assert_false(ignores("* /*", "batch"));
+    assert_false(ignores("group-stopped bat", "batch"));
+    assert_false(ignores("group-stopped other\ngroup-behind batch", "batch"));
+}
+
+static void test_a_malformed_line_rejects_the_file(void **state)
+{
+    static const char *const texts[] = {"* *\ngroup-stopped\nbatch", "* *\ngroup-stopped two words"};
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        g_autofree char *why = NULL;
+        assert_null(ignore_parse(texts[i], &why));
+        assert_true(g_str_has_prefix(why, "line 2: "));
+    }
+}
+
+static void test_an_unknown_rule_only_warns(void **state)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(GArray) patterns = ignore_parse("later x\ndisk-full 1\n", &why);
+    assert_string_equal(why, "line 1: there is no rule later");
+    assert_true(ignore_matches(patterns, "disk-full", "1"));
+}
+
+static void test_a_suggested_line_ignores_only_its_subject(void **state)
+{
+    static const char *const subjects[] = {"*", "?", "[a]", "\\a", "#a", "é", "a%20b"};
+    for (size_t i = 0; i < G_N_ELEMENTS(subjects); i++) {
+        g_autofree char *line = ignore_line("group-stopped", subjects[i]);
+        assert_true(g_str_is_ascii(line));
+        assert_true(ignores(line, subjects[i]));
+        assert_false(ignores(line, "a"));
+    }
+}
+
+static void test_blanking_keeps_the_lines_of_check(void **state)
+{
+    char text[] = "* 1\nrule /a b\ntypo x\n* -";
+    ignore_blank_lines(text);
+    assert_string_equal(text, "   \nrule /a b\ntypo x\n   ");
+}
+
+static enum verdict verdict_with(const char *text)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(GArray) patterns = ignore_parse(text, &why);
+    struct snapshot s = {.memory = arena_new(), .no_controller = "none is elected"};
+    *wire_add(s.memory, s.brokers) = (struct broker_health){.id = 1, .is_down = true};
+    snapshot_add_gap(&s, ABOUT_DISK_SPACE, NULL, "it is not reported");
+    enum verdict verdict = verdict_of_screen(verdict_line(s.memory, find_problems(&s, patterns)));
+    arena_free(s.memory);
+    return verdict;
+}
+
+static void test_the_worst_row_that_is_not_ignored_decides(void **state)
+{
+    assert_int_equal(verdict_with("* 1"), VERDICT_CRITICAL);
+    assert_int_equal(verdict_with("no-controller -"), VERDICT_WARNING);
+    assert_int_equal(verdict_with("no-controller -\n* 1"), VERDICT_UNKNOWN);
+    assert_int_equal(verdict_with("* -\n* 1"), VERDICT_HEALTHY);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+            cmocka_unit_test(test_both_fields_of_one_line_must_match),
+            cmocka_unit_test(test_a_malformed_line_rejects_the_file),
+            cmocka_unit_test(test_an_unknown_rule_only_warns),
+            cmocka_unit_test(test_a_suggested_line_ignores_only_its_subject),
+            cmocka_unit_test(test_blanking_keeps_the_lines_of_check),
+            cmocka_unit_test(test_the_worst_row_that_is_not_ignored_decides),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
