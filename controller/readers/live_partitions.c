@@ -254,7 +254,8 @@ static void add_moves(struct query *q, struct inventory *v,
         const struct ListPartitionReassignmentsResponse_OngoingTopicReassignment *moves)
 {
     if (!inventory_topic(v, moves->Name)) { /* this list is not subject to the topics' ACLs */
-        wire_add(q->memory, v->topics)->name = moves->Name;
+        /* If topics have been dropped, the new item still holds one of the others. */
+        *wire_add(q->memory, v->topics) = (struct topic_info){.name = moves->Name};
         inventory_sort(v);
     }
     struct topic_info *t = inventory_topic(v, moves->Name);

@@ -36,6 +36,19 @@ static bool has_commit_before_start(const struct group *g)
     return false;
 }
 
+/* Other groups share the partition, so this group gets a copy. */
+static void forget_starts(struct query *q, const struct group *g)
+{
+    WIRE_FOREACH (offset, g->offsets) {
+        if (!is_before_start(offset))
+            continue;
+        struct partition_info *copy = arena_alloc(q->memory, sizeof *copy);
+        *copy = *offset->log;
+        copy->start = UNKNOWN;
+        offset->log = copy;
+    }
+}
+
 /* Kafka Streams deletes messages as soon as it has committed them. So only a commit that was read after the start shows
  * that messages were lost. */
 static void read_commits_again(struct query *q, const group_list *groups)
@@ -54,6 +67,8 @@ static void read_commits_again(struct query *q, const group_list *groups)
             if (offset && is_before_start(offset))
                 offset->committed = CLAMP(now->committed, offset->committed, offset->end);
         }
+        if (q->failure.err != 0 && !g->offsets_fetched)
+            forget_starts(q, groups_find(groups, g->id));
     }
 }
 
@@ -68,5 +83,6 @@ void read_message_ages(struct query *q, const group_list *groups, int64_t time_m
             if (group_partition_lags(offset))
                 offset->log = topic_partition_info(inventory_topic(&v, offset->topic), offset->partition);
     read_commits_again(q, groups);
-    q->failure = earlier.err != 0 ? earlier : own;
+    if (earlier.err != 0 || own.err != 0)
+        q->failure = earlier.err != 0 ? earlier : own;
 }

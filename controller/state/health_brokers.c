@@ -107,6 +107,17 @@ static void count_replicas(struct health_reading *r)
             b->leaders = UNKNOWN;
 }
 
+/* Without the leader's version, the minimum that it enforces is unknown. */
+static void doubt_minimums(struct snapshot *s, int32_t leader, const char *why)
+{
+    FOREACH_PARTITION (t, p, &s->topics) {
+        if (p->leader == leader && partition_faults(t, p) == FAULT_UNDER_MIN_ISR) {
+            p->min_isr = UNKNOWN;
+            snapshot_add_gap(s, ABOUT_MIN_ISR, t->name, why);
+        }
+    }
+}
+
 /* Kafka caps min.insync.replicas since 3.7, the release that also brought version 9 of OffsetFetch. Only the leaders
  * for which it matters are asked. */
 static void read_caps(struct health_reading *r)
@@ -121,7 +132,9 @@ static void read_caps(struct health_reading *r)
     }
     for (guint k = 0; k < requests->len; k++) {
         Request *request = requests->pdata[k];
-        const struct ApiVersionsResponse *versions = request_wait(request);
+        const struct ApiVersionsResponse *versions = query_response(r->query, request);
+        if (!versions)
+            doubt_minimums(r->snapshot, request->broker, take_doubt(r->query));
         snapshot_broker(r->snapshot, request->broker)->caps_min_isr =
                 api_versions_offer(versions, &OffsetFetchRequest_message, OFFSET_FETCH_OF_3_7);
     }

@@ -12,9 +12,11 @@ static void read_quorum(struct health_reading *r, Request *request)
     r->snapshot->quorum = quorum_read(q, request);
     bool is_silent = q->failure.err == ETIMEDOUT;
     const char *why = take_gap(r, ABOUT_QUORUM, NULL);
+    if (r->from_brokers && r->snapshot->moves_known) /* Only a controller lists the moves. */
+        return;
     if (is_silent)
         r->snapshot->no_controller = query_format(q, "the controller quorum does not respond: %s", why);
-    else if (!r->from_brokers || !r->snapshot->moves_known) /* Only a controller lists the moves. */
+    else
         snapshot_add_gap(r->snapshot, ABOUT_CONTROLLER, NULL, why);
 }
 
@@ -48,16 +50,19 @@ static bool update_topic(struct topic_info *t, const struct topic_info *now)
         bool is_newer = told && told->leader_epoch > p->leader_epoch;
         /* A move that only adds replicas can end without a new leader epoch. */
         bool has_caught_up = told && told->leader_epoch == p->leader_epoch && told->isr.n > p->isr.n;
-        if (has_fault(t, p) && (is_newer || has_caught_up) && !has_fault(now, told))
+        bool has_begun_move =
+                told && told->leader_epoch == p->leader_epoch && told->moving && !p->moving && !told->is_undescribed;
+        if (has_fault(t, p) && (is_newer || has_caught_up || has_begun_move) && !has_fault(now, told))
             *p = *told;
         is_faulty |= has_fault(t, p);
     }
     return !now->gone || is_faulty;
 }
 
-/* The responses are from slightly different times. A move that ends between two of them looks like a replica that is
- * out of sync, and a topic that is being created or deleted looks unknown. So such topics are described again. */
-static void confirm_topics(struct query *q, struct inventory *v, bool configs_were_busy)
+/* The responses are from slightly different times. A move that begins or ends between two of them looks like a
+ * replica that is out of sync, and a topic that is being created or deleted looks unknown. So such topics are described
+ * again. */
+static void confirm_topics(struct query *q, struct inventory *v, bool configs_were_busy, bool moves_known)
 {
     struct inventory now;
     topic_names names = {0};
@@ -75,7 +80,10 @@ static void confirm_topics(struct query *q, struct inventory *v, bool configs_we
     query_take_failure(q);
     if (!is_described)
         return;
+    Request *moves = moves_known ? live_moves_send(q, &now) : NULL;
     live_second_opinion(q, &now);
+    if (moves && !live_moves_read(q, &now, moves))
+        query_take_failure(q);
     int32_t kept = 0;
     WIRE_FOREACH (t, v->topics) {
         const struct topic_info *told = inventory_topic(&now, t->name);
@@ -161,7 +169,7 @@ static void read_from_brokers(struct health_reading *r)
     if (s->quorum)
         s->no_controller = NULL;
 
-    confirm_topics(q, v, of_configs.err == EBUSY);
+    confirm_topics(q, v, of_configs.err == EBUSY, s->moves_known);
     note_undescribed(r);
     if (of_configs.err == EACCES) { /* Brokers log each refusal, so the request is not repeated. */
         query_fail_with(q, of_configs);

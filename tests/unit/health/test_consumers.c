@@ -1,4 +1,5 @@
 /* The rules about consumers. */
+#include <errno.h>
 #include "controller/state/health_options.h"
 #include "tests/unit/health/problems.h"
 
@@ -139,6 +140,21 @@ static void test_a_second_reading_of_the_commit_refutes_an_overrun(void **state)
     assert_int_equal(fake_partition("t", 0)->start, 50);
 }
 
+static void lose_commits_after_purge(struct fake_call *c)
+{
+    if (c->request == &OffsetFetchRequest_message && fake_partition("t", 0)->start > 0)
+        c->err = ETIMEDOUT;
+}
+
+static void test_an_overrun_is_unknown_without_the_second_reading(void **state)
+{
+    fake_partition("t", 0)->recent = 100;
+    fake_commit("g", "t", 0, 10);
+    fake.before = commit_and_purge;
+    fake.after = lose_commits_after_purge;
+    assert_problems("unknown group-overrun g, unknown group-stopped g", g_strerror(ETIMEDOUT));
+}
+
 /* ---- transactions ---- */
 
 static void test_a_transaction_counts_once_it_blocks_an_old_message(void **state)
@@ -170,6 +186,7 @@ int main(void)
             FAKE_TEST(test_hidden_groups_are_unknown),
             FAKE_TEST(test_an_overrun_counts_the_deleted_messages),
             FAKE_TEST(test_a_second_reading_of_the_commit_refutes_an_overrun),
+            FAKE_TEST(test_an_overrun_is_unknown_without_the_second_reading),
             FAKE_TEST(test_a_transaction_counts_once_it_blocks_an_old_message),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -33,7 +33,7 @@ static const struct failing_request requests[] = {
         {&DescribeConfigsRequest_message, TOPIC_CONFIGS, {"Results"}, ON_TOPIC, "partition-under-min-isr", NULL},
         {&DescribeConfigsRequest_message, BROKER_CONFIGS, {"Results"}, ON_CLUSTER, "throttle-unused", NULL},
         {&ListPartitionReassignmentsRequest_message, ANY, {0}, ON_CLUSTER, "move-stuck", NULL},
-        {&DescribeQuorumRequest_message, ANY, {"Topics", "Partitions"}, ON_CLUSTER, "voter-absent", "no-controller"},
+        {&DescribeQuorumRequest_message, ANY, {"Topics", "Partitions"}, ON_CLUSTER, "voter-absent", NULL},
         {&ListGroupsRequest_message, ANY, {0}, ON_CLUSTER, "group-stopped", NULL},
         {&DescribeGroupsRequest_message, ANY, {"Groups"}, ON_GROUP, "group-behind", NULL},
         {&OffsetFetchRequest_message, ANY, {"Groups"}, ON_GROUP, "group-stopped", NULL},

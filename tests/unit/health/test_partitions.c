@@ -86,6 +86,21 @@ static void test_a_leader_caps_the_minimum_since_kafka_3_7(void **state)
     assert_problems("critical partition-under-min-isr u", "");
 }
 
+static void lose_versions(struct fake_call *c)
+{
+    if (c->request == &ApiVersionsRequest_message && c->broker == 4)
+        c->err = ETIMEDOUT;
+}
+
+static void test_the_cap_is_unknown_without_the_version_of_the_leader(void **state)
+{
+    fake_add_topic("u", 1, "4", 0);
+    fake_set_config("topics/u", MIN_ISR, "2");
+    fake.before = lose_versions;
+    assert_contains(fs_read(PROBLEMS), "unknown partition-under-min-isr u ");
+    assert_contains(fs_read(STATUS), "UNKNOWN:");
+}
+
 /* ---- hidden topics ---- */
 
 static void test_a_hidden_topic_is_found_by_its_logs(void **state)
@@ -158,6 +173,22 @@ static void test_a_topic_is_deleted_between_two_responses(void **state)
     assert_null(fake_topic("t"));
 }
 
+/* In ZooKeeper mode, the start of a move raises the leader epoch. */
+static void begin_move_after_list(struct fake_call *c)
+{
+    struct fake_partition *p = fake_partition("t", 0);
+    if (c->request == &ListPartitionReassignmentsRequest_message && !*p->adding) {
+        fake_move(p, "124");
+        p->elections++;
+    }
+}
+
+static void test_a_move_begins_between_two_responses(void **state)
+{
+    fake.after = begin_move_after_list;
+    assert_healthy();
+}
+
 /* ---- moves and throttles ---- */
 
 static void test_a_move_is_stuck_if_its_target_is_down(void **state)
@@ -207,10 +238,12 @@ int main(void)
             FAKE_TEST(test_the_lists_use_the_minimum_of_the_leader),
             FAKE_TEST(test_safe_to_stop_uses_the_highest_remaining_minimum),
             FAKE_TEST(test_a_leader_caps_the_minimum_since_kafka_3_7),
+            FAKE_TEST(test_the_cap_is_unknown_without_the_version_of_the_leader),
             FAKE_TEST(test_a_hidden_topic_is_found_by_its_logs),
             FAKE_TEST(test_a_broker_that_is_down_may_have_hidden_topics),
             FAKE_TEST(test_a_move_ends_between_two_responses),
             FAKE_TEST(test_a_topic_is_deleted_between_two_responses),
+            FAKE_TEST(test_a_move_begins_between_two_responses),
             FAKE_TEST(test_a_move_is_stuck_if_its_target_is_down),
             FAKE_TEST(test_an_unused_throttle_has_a_list_and_a_rate_but_no_move),
             FAKE_TEST(test_a_throttle_that_this_mount_will_remove_is_no_problem),
