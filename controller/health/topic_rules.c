@@ -195,8 +195,7 @@ void judge_deletion_paused(struct judging *j)
     WIRE_FOREACH (d, j->snapshot->deletions) {
         const struct broker_health *b = find_paused(j->snapshot, d->topic);
         if (b && !d->ineligible)
-            add_with_status(
-                    j, d->topic, arena_format(j->memory, "%s waits for .state/brokers/%d/deletion", d->topic, b->id));
+            add_with_status(j, d->topic, arena_format(j->memory, "%s, on broker %d", d->topic, b->id));
     }
 }
 

@@ -55,7 +55,7 @@ start_live_cluster() {
     cd "$M"
     echo 'orders * * 1000000' >.state/tables/replicas
     echo '2 - 10 10000000' >.state/tables/disks
-    grep 'broker 2 has a disk' .state/status
+    grep 'broker 2 is running out of disk space' .state/status
     echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[2]}]}' >admin/reassign_partitions
     grep 'exceed the free space of broker 2' .state/errors
     is "$(assigned orders 0)" 2
