@@ -205,6 +205,9 @@ static void check_log_dir(struct check *c, int32_t broker, const struct check_lo
     for (guint i = 0; dir->logs && i < dir->logs->len; i++) {
         const struct check_log *log = &g_array_index(dir->logs, struct check_log, i);
         const struct held_log held = {log, broker, find_readings(c, topics, log->topic)};
+        /* Nearly all logs are current replicas, and giving their facts would take longer than judging them. */
+        if (!log->stray && !find_origin(c, &held, &held.topic->of[0]))
+            continue;
         g_autofree char *path = path_join("/brokers/topics", log->topic);
         struct look l;
         begin_look(&l, c, path, &held);
