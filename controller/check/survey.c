@@ -127,3 +127,22 @@ GHashTable *survey_assignments(struct mirror *tree)
     }
     return assignments;
 }
+
+/* The text is unambiguous, because each list has its length, and no name has a slash. */
+char *survey_holdings(const struct survey *s)
+{
+    GString *out = g_string_new(NULL);
+    for (guint b = 0; b < s->brokers->len; b++) {
+        const struct surveyed_broker *broker = s->brokers->pdata[b];
+        g_string_append_printf(out, "%d %u %u/", broker->id, broker->cached_topics->len, broker->log_dirs->len);
+        for (guint i = 0; i < broker->cached_topics->len; i++)
+            g_string_append_c(g_string_append(out, broker->cached_topics->pdata[i]), '/');
+        for (guint d = 0; d < broker->log_dirs->len; d++) {
+            const GArray *logs = ((const struct check_log_dir *)broker->log_dirs->pdata[d])->logs;
+            g_string_append_printf(out, "%u/", logs->len);
+            for (guint i = 0; i < logs->len; i++)
+                g_string_append_c(g_string_append(out, g_array_index(logs, struct check_log, i).name), '/');
+        }
+    }
+    return g_string_free(out, FALSE);
+}

@@ -48,6 +48,8 @@ struct named_topic *survey_name_topic(struct survey *s, const char *topic);
 void survey_add_unseen(struct survey *s, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Returns each topic's name with its znode's data (struct bytes, or NULL). Returns NULL if the topics are unknown. */
 GHashTable *survey_assignments(struct mirror *tree);
+/* Returns a text that differs if the brokers hold other logs or cached topics. It leaves out the topics' ids. */
+char *survey_holdings(const struct survey *s);
 
 /* Returns an array that owns its struct check_log_dir. */
 GPtrArray *check_log_dirs_new(void);

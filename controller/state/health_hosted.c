@@ -10,10 +10,20 @@ enum { SETTLE_SECONDS = 3 };
 
 /* ---- configs ---- */
 
-static void note_topics_behind(void *topics, const struct hosted_view *b)
+struct topics_behind {
+    const char *only; /* NULL for all topics */
+    GHashTable *found;
+};
+
+static void note_topics_behind(void *topics_behind, const struct hosted_view *b)
 {
-    if (b->now.configs)
-        config_manager_find_topics_behind(b->now.configs, topics);
+    const struct topics_behind *topics = topics_behind;
+    if (!b->now.configs)
+        return;
+    if (!topics->only)
+        config_manager_find_topics_behind(b->now.configs, topics->found);
+    else if (config_manager_topic_is_behind(b->now.configs, topics->only))
+        g_hash_table_add(topics->found, g_strdup(topics->only));
 }
 
 static void read_pending_configs(struct health_reading *r)
@@ -21,7 +31,7 @@ static void read_pending_configs(struct health_reading *r)
     struct query *q = r->query;
     const struct brokers_port *brokers = q->readers->config.brokers;
     g_autoptr(GHashTable) behind = text_set_new();
-    brokers->inspect(brokers->ctx, -1, note_topics_behind, behind);
+    brokers->inspect(brokers->ctx, -1, note_topics_behind, &(struct topics_behind){r->file->topic, behind});
     WIRE_FOREACH (t, r->snapshot->topics.topics)
         if (g_hash_table_contains(behind, t->name) && !lookup_deletion_has_started(q->tree, t->name))
             *wire_add(q->memory, r->snapshot->pending_configs) = t->name;
@@ -75,19 +85,37 @@ static void find_missing(struct health_reading *r, const struct inventory *v, co
 
 /* ---- `.state/check` ---- */
 
-static void count_faults(struct health_reading *r, const struct survey *survey)
+static void count_faults(const struct state_file *file, const struct survey *survey, struct counted_faults *counted)
 {
     static const char *const leftovers[] = {
             "log-dir-leftover", "log-dir-stray", "topic-cache-leftover", "topic-config-orphan", NULL};
-    struct check_report *report = check_with_survey(r->file, survey);
+    struct check_report *report = check_with_survey(file, survey);
+    counted->count = 0;
+    g_clear_pointer(&counted->first, g_free);
     for (guint i = 0; i < report->findings->len; i++) {
         const struct finding *f = report->findings->pdata[i];
         if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule))
             continue;
-        if (r->snapshot->metadata_faults++ == 0)
-            r->snapshot->first_metadata_fault = query_format(r->query, "%s at %s", f->rule, f->path);
+        if (counted->count++ == 0)
+            counted->first = g_strdup_printf("%s at %s", f->rule, f->path);
     }
     check_report_free(report);
+}
+
+/* The check is pure and slow, so its result is reused while the tree and what the brokers hold are the same. `zxid` is
+ * from before the survey, so a change of the tree during the survey or the check prevents that too. */
+static void read_faults(struct health_reading *r, const struct survey *survey, int64_t zxid)
+{
+    struct counted_faults *counted = &r->file->state->counted;
+    char *holdings = survey->failure ? NULL : survey_holdings(survey);
+    if (!holdings || counted->zxid != mirror_zxid(r->query->tree) || g_strcmp0(holdings, counted->holdings) != 0)
+        count_faults(r->file, survey, counted);
+    g_free(counted->holdings);
+    counted->holdings = holdings;
+    counted->zxid = zxid;
+    r->snapshot->metadata_faults = counted->count;
+    if (counted->first)
+        r->snapshot->first_metadata_fault = query_format(r->query, "%s", counted->first);
 }
 
 /* ---- the whole ---- */
@@ -96,6 +124,7 @@ static void read_disks_and_check(struct health_reading *r, const struct inventor
 {
     struct state *state = r->file->state;
     pthread_mutex_lock(&state->checking);
+    int64_t survey_zxid = mirror_zxid(r->query->tree);
     g_autoptr(Survey) survey = hosted_survey(r->query->tree, r->query->readers->config.brokers, &state->stuck_scan);
     if (survey->failure)
         snapshot_add_gap(
@@ -103,7 +132,7 @@ static void read_disks_and_check(struct health_reading *r, const struct inventor
     else
         find_missing(r, v, survey, zxid);
     if (v->whole)
-        count_faults(r, survey);
+        read_faults(r, survey, survey_zxid);
     pthread_mutex_unlock(&state->checking);
 }
 

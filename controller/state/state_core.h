@@ -13,6 +13,14 @@ struct state_thread {
     atomic_uint questions; /* that it has still to answer */
 };
 
+/* What the status last took from a check, and what that check has read. */
+struct counted_faults {
+    int64_t zxid;
+    char *holdings; /* from survey_holdings(); NULL if the result must not be reused */
+    int64_t count;
+    char *first; /* NULL if there is no fault */
+};
+
 struct state {
     struct state_config config;
     atomic_bool ready;
@@ -22,8 +30,9 @@ struct state {
     pthread_mutex_t lock; /* protects `faults` */
     GHashTable *faults;   /* "BROKER/FILE" -> why the broker could not be queried when it was last tried */
 
-    pthread_mutex_t checking; /* held during a check; protects the next three */
+    pthread_mutex_t checking; /* held during a check; protects the next four */
     struct disk_scan *stuck_scan;
     char *report;
     int64_t report_began_us;
+    struct counted_faults counted;
 };
