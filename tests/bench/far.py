@@ -8,8 +8,9 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+import health
 import mounts
-from bootstrap import KAFKA, Bare, create_groups, create_topics, mounted, produce, servers, topic_names
+from bootstrap import KAFKA, PARTITIONS, Bare, create_groups, create_topics, mounted, produce, servers, topic_names
 
 
 class Distance:
@@ -101,7 +102,7 @@ def tasks(names: list[str], groups: list[str]) -> Iterator[tuple[str, int | None
     yield 'create a topic', 5, """echo '{"partitions":1,"replication_factor":1}' > brokers/topics/new"""
     yield 'settled', 6, 'cat .state/settled'
     yield 'the first status', None, 'cat .state/status'
-    yield 'status', 5, 'cat .state/status'
+    yield 'status', 8, health.STATUS
     yield 'tables/partitions', None, 'cat .state/tables/partitions'
     yield 'tables/groups', 7, 'cat .state/tables/groups'
     yield f'the lag of {len(groups)} groups by a glob', 40, 'grep . .state/groups/*/lag'
@@ -126,8 +127,10 @@ def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
         names, groups = topic_names(tools, 500), [f'g{i:04d}' for i in range(2000 // tools.SCALE)]
         create_topics(bares[0], names, bares)
         create_groups(bares[0], names, groups, bares)
-        for bare in bares:  # each takes those that it leads
+        for bare in bares * 2:  # each takes those that it leads
             produce(bare, names)
+        with mounted(kafka.port(1, 'PLAINTEXT')) as (root, _):
+            health.check_lag(root, len(groups), PARTITIONS)
         distance.round_trip, port, roots = 0.04, kafka.far_bootstrap_port(), []
         trips = distance.count(lambda: roots.append(stack.enter_context(mounted(port, '-o', 'confirm,refresh=0'))[0]))
         found['mount'] = trips, 9
@@ -138,6 +141,11 @@ def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
                 found[f'confirm=all: {name}'] = distance.count(lambda: mounts.sh('bash', '-c', f'exec 2>/dev/null; {command}', cwd=root)), None
         for name, path in ('a config', f'config/topics/{names[1]}'), ("a group's lag", f'.state/groups/{groups[1]}/lag'):
             found[f'--cat of {name}'] = distance.count(lambda: mounts.sh(mounts.kafkafs, '--cat', f'kafka://127.0.0.1:{port}', path)), None
+        if brokers > 1:
+            # The exit status is the verdict, which also depends on how full this machine's disk is.
+            status = ['sh', '-c', f'"$0" --status kafka://127.0.0.1:{port} | {health.FIND_VERDICT}', mounts.kafkafs]
+            tools.row('three brokers: --status', [distance.count(lambda: mounts.sh(*status))], 'round trips')
+            health.real(tools, kafka, len(groups))
     return found
 
 
