@@ -351,6 +351,8 @@ void state_free(struct state *s)
     listed_free(s->listed);
     disk_scan_abandon(s->stuck_scan);
     g_free(s->report);
+    g_free(s->counted.holdings);
+    g_free(s->counted.first);
     pthread_mutex_destroy(&s->lock);
     pthread_mutex_destroy(&s->checking);
     g_free(s);

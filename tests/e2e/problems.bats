@@ -161,6 +161,17 @@ random_cluster() {
     rows 'warning metadata -'
 }
 
+@test "the kept result of the check does not hide a change on a disk" {
+    hosted
+    rows
+    mkdir "$D/1/t-1"
+    rows 'warning metadata -'
+    mv "$D/1/t-1" "$D/1/u-1"
+    grep 'log-dir-leftover at /brokers/topics/u$' .state/tables/problems
+    rmdir "$D/1/u-1"
+    rows
+}
+
 @test "a full second disk is named" {
     mkdir "$D/second"
     broker_file 2 "log.dirs=$D/2,$D/second" >"$C/server-2.properties"
