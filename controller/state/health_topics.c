@@ -5,11 +5,31 @@
 #include "controller/readers/min_isr.h"
 #include "controller/state/health_reading.h"
 
-/* A broker holds the request while the quorum has no leader. */
-static void read_quorum(struct health_reading *r, Request *request)
+/* A leader that has just been elected has no time of a fetch for the voters that have yet to hear of it. */
+static bool awaits_first_fetch(const struct DescribeQuorumResponse_PartitionData *quorum, const struct inventory *logs)
 {
+    const struct DescribeQuorumResponse_ReplicaState *leader =
+            quorum ? quorum_find_voter(quorum, quorum->LeaderId) : NULL;
+    if (!leader || leader->LastFetchTimestamp < 0)
+        return false;
+    WIRE_FOREACH (voter, quorum->CurrentVoters) {
+        const struct broker_info *b = inventory_broker(logs, voter->ReplicaId);
+        if (voter->LastFetchTimestamp < 0 && (!b || b->responds))
+            return true;
+    }
+    return false;
+}
+
+/* A broker holds the request while the quorum has no leader. `logs` tells which brokers respond. */
+static void read_quorum(struct health_reading *r, Request *request, const struct inventory *logs)
+{
+    enum { MAX_PAUSES = 2 };
     struct query *q = r->query;
     r->snapshot->quorum = quorum_read(q, request);
+    for (int pauses = 0; pauses < MAX_PAUSES && awaits_first_fetch(r->snapshot->quorum, logs); pauses++) {
+        query_pause(pauses);
+        r->snapshot->quorum = quorum_read(q, quorum_send(q, request->broker));
+    }
     bool is_silent = q->failure.err == ETIMEDOUT;
     const char *why = take_gap(r, ABOUT_QUORUM, NULL);
     if (r->from_brokers && r->snapshot->moves_known) /* Only a controller lists the moves. */
@@ -165,7 +185,7 @@ static void read_from_brokers(struct health_reading *r)
     if (controller_is_silent)
         s->no_controller = query_format(q, "it does not respond: %s", of_moves);
     if (quorum)
-        read_quorum(r, quorum);
+        read_quorum(r, quorum, v);
     if (s->quorum)
         s->no_controller = NULL;
 
@@ -272,7 +292,7 @@ static void read_from_tree(struct health_reading *r, const GArray *unbegun)
     if (q->reader)
         read_disks(r);
     if (v->whole && q->facts.remote_brokers && q->facts.kraft && query_ask_any(q, metadata_request(), -1))
-        read_quorum(r, quorum_send(q, q->responder));
+        read_quorum(r, quorum_send(q, q->responder), &r->logs);
     take_gap(r, ABOUT_QUORUM | ABOUT_CONTROLLER, NULL);
 }
 
