@@ -6,6 +6,7 @@
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
 #include "controller/readers/message_ages.h"
+#include "controller/readers/min_isr.h"
 #include "controller/readers/reread.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
@@ -165,9 +166,50 @@ static const char *status_of_source(struct query *q)
     return query_format(q, "%s", status);
 }
 
+static topic_names find_idle_throttles(const struct snapshot *s, GHashTable *own)
+{
+    topic_names names = {0};
+    WIRE_FOREACH (t, s->topics.topics)
+        if (t->throttled && !topic_is_on_the_move(t) && !g_hash_table_contains(own, t->name))
+            *wire_add(s->memory, names) = t->name;
+    return names;
+}
+
+/* Every client sets its throttle a moment before its moves begin, and removes it after they have ended. So a throttle
+ * counts as unused only if it stays so for a while. The report of an outage does not wait for that. */
+static void confirm_idle_throttles(struct health_reading *r, GHashTable *own)
+{
+    enum { MAX_PAUSES = 4 };
+    struct query *q = r->query;
+    struct snapshot *s = r->snapshot;
+    if (!r->from_brokers || !s->rates.file || s->rates.unread || !s->moves_known)
+        return;
+    for (int pauses = 0; pauses < MAX_PAUSES; pauses++) {
+        struct inventory now;
+        mover_add_throttled_topics(r->file->state->config.admin->mover, own);
+        const topic_names names = find_idle_throttles(s, own);
+        if (names.n == 0)
+            return;
+        query_pause(pauses);
+        if (live_topics(q, &now, &names)) {
+            g_autoptr(GPtrArray) configs = live_topic_configs_send(q, &now);
+            live_moves(q, &now);
+            live_topic_configs_read(q, &now, configs);
+        }
+        if (query_take_failure(q).err != 0)
+            return;
+        WIRE_FOREACH (name, names) {
+            const struct topic_info *t = inventory_topic(&now, *name);
+            inventory_topic(&s->topics, *name)->throttled = t->throttled && !topic_is_on_the_move(t);
+        }
+    }
+}
+
 /* This mount sets a throttle before its moves begin, and removes it after they have ended. */
 static void discount_own_throttles(struct snapshot *s, GHashTable *own, bool is_complete)
 {
+    if (!s->rates.file && !s->rates.unread) /* A list without a rate throttles nothing, whoever has set it. */
+        return;
     WIRE_FOREACH (t, s->topics.topics) {
         if (!t->throttled || topic_is_on_the_move(t))
             continue;
@@ -199,6 +241,7 @@ static void read_cluster(struct health_reading *r)
         read_hosted_for_health(r);
     if (q->facts.remote_brokers && !r->file->topic)
         s->certificates = find_expiring_certificates(q, &r->logs, s->now_ms);
+    confirm_idle_throttles(r, own_throttles);
     discount_own_throttles(s, own_throttles, mover_add_throttled_topics(mover, own_throttles));
 }
 
