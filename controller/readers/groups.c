@@ -392,6 +392,11 @@ struct failure read_visible_groups(struct query *q, const struct inventory *know
             break;
     }
     read_ends(q, ret, known);
+    if (q->failure.err == EBUSY) { /* A new leader tells no offsets until its followers have fetched from it. */
+        query_take_failure(q);
+        query_pause(2);
+        read_ends(q, ret, NULL);
+    }
     if (of_groups.err != 0)
         q->failure = of_groups;
     return of_list;

@@ -161,12 +161,15 @@ static void read_offsets(struct query *q, const struct inventory *v, Request *r)
 static void ask_for_offsets(struct query *q, struct inventory *v, unsigned which)
 {
     g_autoptr(GPtrArray) sent = g_ptr_array_new();
-    if (which & OFFSET_START) /* first, so that the start is never beyond the end */
+    if ((which & OFFSET_START) && (which & OFFSET_END)) /* first, so that the start is never beyond the end */
         send_offset_requests(q, v, EARLIEST, sent);
     if (which & OFFSET_END)
         send_offset_requests(q, v, LATEST, sent);
     if (which & OFFSET_AT_TIME) /* after the end, which is the result if every message is older */
         send_offset_requests(q, v, AT_TIME, sent);
+    /* The search skips the messages that were just deleted, so an earlier start would make them look old. */
+    if ((which & OFFSET_START) && !(which & OFFSET_END))
+        send_offset_requests(q, v, EARLIEST, sent);
     if (which & OFFSET_STABLE) /* last, so that only a transaction can keep it below the others */
         send_offset_requests(q, v, LAST_STABLE, sent);
     guint read = 0;
