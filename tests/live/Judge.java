@@ -45,6 +45,7 @@ public final class Judge {
     private String bootstrap;
     private Map<String, String> clientSettings;
     private Admin admin;
+    private KafkaProducer<String, String> transaction;
     private final Map<String, Member> members = new HashMap<>();
     private final Map<String, Object> shareConsumers = new HashMap<>();
     private final Map<String, Integer> received = new HashMap<>(); // by the member of each share group
@@ -105,6 +106,8 @@ public final class Judge {
             case "produce" -> produce(name, Integer.parseInt(words.pop()), Integer.parseInt(words.pop()),
                     words.isEmpty() ? MESSAGE_AGE : Duration.ofDays(Long.parseLong(words.pop())));
             case "produce-once" -> produceOnce(name);
+            case "begin-transaction" -> beginTransaction(name);
+            case "abort-transaction" -> abortTransaction();
             case "count" -> count(name, settings());
             case "count-as" -> count(name, settingsOf(words.pop(), words.pop(), words.pop()));
             case "commit" -> commit(decode(name), words.pop(), Long.parseLong(words.pop()), decode(words.poll()));
@@ -367,6 +370,21 @@ public final class Judge {
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(topic, "key", "value")).get();
         }
+        return null;
+    }
+
+    /** Writes one old message, and leaves its transaction open. */
+    private Void beginTransaction(String topic) throws Exception {
+        transaction = new KafkaProducer<>(settings("transactional.id=judge"), new StringSerializer(), new StringSerializer());
+        transaction.initTransactions();
+        transaction.beginTransaction();
+        transaction.send(new ProducerRecord<>(topic, 0, System.currentTimeMillis() - MESSAGE_AGE.toMillis(), "key", "value")).get();
+        return null;
+    }
+
+    private Void abortTransaction() {
+        transaction.abortTransaction();
+        transaction.close();
         return null;
     }
 

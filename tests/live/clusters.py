@@ -23,6 +23,9 @@ sasl.enabled.mechanisms=SCRAM-SHA-256
 listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
 super.users=User:ANONYMOUS
 auto.leader.rebalance.enable=false
+transaction.state.log.num.partitions=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
 # old messages expire, and replicas catch up, at once
 log.initial.task.delay.ms=0
 log.retention.check.interval.ms=50

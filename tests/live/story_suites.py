@@ -5,9 +5,10 @@ from story import EXTENDED, eventually
 from suite import all_stories, suite
 
 # KRaft 3 lists no fenced brokers, changes a running move in another way, and has other config keys than Kafka 4.
-DIFFER_ON_KRAFT_3 = 'configs', 'moves', 'outages', 'plans'
+DIFFER_ON_KRAFT_3 = 'configs', 'moves', 'outages', 'plans', 'problems'
 # Kafka 2.8 has no controller that brokers forward to, and lacks some requests and config keys.
-DIFFER_ON_KAFKA_2 = 'access', 'configs', 'confirm_counts', 'kafka_outages', 'kafka_reads', 'kafka_writes', 'moves', 'topics', 'waits'
+DIFFER_ON_KAFKA_2 = ('access', 'configs', 'confirm_counts', 'kafka_outages', 'kafka_reads', 'kafka_writes', 'moves', 'problems',
+                     'topics', 'waits')
 
 
 def metadata(cluster):
