@@ -21,6 +21,7 @@ HEADER, *ROWS = (line.split() for line in Path(__file__).with_suffix('.txt').rea
                  if line and not line.startswith('#'))
 # They change by themselves, or their stat does not read them.
 UNSIZED = 'settled', 'errors', 'events', 'source', 'metrics', 'last', 'tables/quorum', 'tables/disks', 'status'
+DELAYED = {'waits': 'warns', 'slow': 'says'}
 
 # ---- the table ----
 
@@ -60,7 +61,8 @@ def verdict(path, size, text, true, logged):
             return 'a failure that stat takes for an empty file'
         explained = text.errno in (getattr(errno, name) for name in re.findall(r'^\S+ (E[A-Z]+) ', logged, re.M))
         return 'fails' if explained else 'a failure without a reason'
-    is_for_people = path.endswith('status') or path.startswith('views/')  # an age such as `9 seconds ago` changes the size
+    # These have words, and an age such as `9 seconds ago` changes the size.
+    is_for_people = path.endswith(('status', 'problems')) or path.startswith('views/')
     if size != len(text.encode()) and path not in UNSIZED and not is_for_people and not path.endswith('/'):
         return f'a wrong size, {size}'
     if path.endswith('safe_to_stop') and re.fullmatch('no: .+\n', text):
@@ -81,7 +83,7 @@ def verdict(path, size, text, true, logged):
 
 def mismatches(m, column, truth):
     expected = {row[0]: row[HEADER.index(column)] for row in ROWS}
-    expected = {path: 'warns' if word == 'waits' else word for path, word in expected.items() if word != 'waits' or EXTENDED}
+    expected = {path: DELAYED.get(word, word) for path, word in expected.items() if word not in DELAYED or EXTENDED}
     reads = {}
     new = m.logged('errors', lambda: reads.update((path, observe(f'{m.root}/.state/{path}')) for path in expected))
     found = {}
@@ -115,7 +117,7 @@ def cat(m, path):
 
 def cat_agrees(m, column, truth):
     """Each file is read by a process of its own, which gets only the part of the tree that this file needs."""
-    expected = {row[0]: row[HEADER.index(column)] for row in ROWS if row[HEADER.index(column)] != 'waits'}
+    expected = {row[0]: DELAYED.get(word, word) for row in ROWS if (word := row[HEADER.index(column)]) != 'waits'}
     if column == 'lost':  # A mount remembers the moves, which only a controller can list.
         expected |= {f'topics/moving/0/{name}': 'fails' for name in ('adding', 'removing')}
     with ThreadPoolExecutor(16) as pool:
@@ -233,6 +235,41 @@ def the_next_broker_waits_for_the_restarted_one(m):
 def min_isr_of_the_properties_counts(m):
     find(r'^no: .*pair-0 would have 1 in-sync replica, and min.insync.replicas is 2', m.sh('cat .state/brokers/2/safe_to_stop'))
 
+
+@contextlib.contextmanager
+def minimum_only_on(c, broker):
+    """The other brokers override the min.insync.replicas=2 of server.properties."""
+    def override(value):
+        c.given(*(f'set-config brokers/{other} min.insync.replicas={value}' for other in c.brokers if other != broker))
+        c.catch_up()
+    override(1)
+    try:
+        yield
+    finally:
+        override('')
+
+
+def the_next_leaders_minimum_counts(c):
+    c.topic('uneven', '3,2')
+    with minimum_only_on(c, 3):
+        becomes_safe(c)
+    with minimum_only_on(c, 2):
+        is_unsafe(c, 'uneven-0 would have 1 in-sync replica, and min.insync.replicas is 2')
+    c.given('delete uneven')
+    c.shows('topics uneven', 'none')
+
+
+def the_leaders_minimum_counts(c, zk):
+    """Broker 2 leads `pair`, and has its only replica that is in sync."""
+    for broker, refuses in (2, True), (3, False):
+        with minimum_only_on(c, broker):
+            c.shows('produce-once pair', 'error NotEnoughReplicasException' if refuses else 'none')
+            for m in zk, c:
+                m.settle()
+                equal('pair-0' in m.read('.state/partitions/under_min_isr'), refuses)
+                equal('critical partition-under-min-isr pair ' in m.read('.state/tables/problems'), refuses)
+
+
 def a_lost_quorum_gives_no_all_clear(c):
     """A leader that has lost its followers still responds for a moment."""
     logged = c.logged('errors', lambda: c.attempt('cat .state/partitions/under_replicated'))
@@ -341,10 +378,12 @@ def zookeeper_mode(run):
     check(c.truth(), zk=zk)
     for name, m in ('zk', zk), ('kafka', c):
         test(f'safe_to_stop on {name}://: min.insync.replicas is only in server.properties', min_isr_of_the_properties_counts, m)
+    test('safe_to_stop on kafka://: only the next leader has a minimum', the_next_leaders_minimum_counts, c)
     c.stop_broker_1()
     follow(c, c, zk)
     check(c.truth(), zk_mode=c, zk_stop=zk)
     test('every file of .state with --cat: zk_mode', cat_agrees, c, 'zk_mode', c.truth())
+    test('under_min_isr: only the leader has a minimum', the_leaders_minimum_counts, c, zk)
     c.restart_broker_1()
     test('safe_to_stop on zk://: a broker has just come back', the_next_broker_waits_for_the_restarted_one, zk)
     c.await_broker_1()
