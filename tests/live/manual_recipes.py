@@ -68,7 +68,8 @@ class Site(Real):
 
 
 def readme(c):
-    """The example shows a KRaft cluster whose broker 3 is down."""
+    """The example shows a KRaft cluster whose broker 3 is down, and whose consumers keep up."""
+    c.given('commit billing orders:0 100')
     c.servers.stop(3)
     try:
         c.connect(c.brokers)
@@ -78,6 +79,7 @@ def readme(c):
         c.servers.start(3)
         c.connect(c.brokers)
     eventually(lambda: equal(c.sh('cat .state/settled >/dev/null; cat .state/partitions/under_replicated').strip(), ''))
+    c.given('commit billing orders:0 60')
     c.catch_up()
     c.shows('config topics/orders', 'none')
     c.shows('count orders:0', '100')
