@@ -32,7 +32,7 @@ static struct common_brokers find_suspects(struct judging *j, const struct parti
         if (!broker_is_down && (r->in_sync || r->adding))
             continue;
         *wire_add(j->memory, found.lacking) = r->broker;
-        if (!broker_is_down)
+        if (!broker_is_down && !snapshot_broker(j->snapshot, r->broker)->offline_dir)
             found.leader = p->leader;
     }
     WIRE_SORT(found.lacking, id_compare);
@@ -83,7 +83,11 @@ static bool is_under_replicated(const struct snapshot *s, const struct topic_inf
 
 void judge_partition_under_replicated(struct judging *j)
 {
-    add_for_each_topic(j, is_under_replicated);
+    WIRE_FOREACH (t, j->snapshot->topics.topics) {
+        struct problem *problem = add_partitions(j, t, is_under_replicated);
+        if (problem && !j->snapshot->moves_known)
+            problem->detail = arena_format(j->memory, "%s, unless a move is adding replicas", problem->detail);
+    }
 }
 
 static bool is_under_min_isr(const struct snapshot *s, const struct topic_info *t, const struct partition_info *p)

@@ -63,7 +63,7 @@ static bool has_fault(const struct topic_info *t, const struct partition_info *p
 static bool update_topic(struct topic_info *t, const struct topic_info *now)
 {
     bool is_faulty = false;
-    if (t->unknown.err != 0 && now->unknown.err == 0)
+    if (t->unknown.err == EBUSY && now->unknown.err == 0)
         *t = *now;
     WIRE_FOREACH (p, t->partitions) {
         const struct partition_info *told = now->unknown.err == 0 ? topic_partition_info(now, p->id) : NULL;
