@@ -5,6 +5,7 @@
 #include <string.h>
 #include "controller/admin/reread.h"
 #include "controller/admin/usage.h"
+#include "controller/readers/empty_searches.h"
 #include "controller/readers/live.h"
 
 const char *target_name(struct query *q, const struct target *t)
@@ -123,6 +124,7 @@ static void read_ends(struct query *q, struct inventory *v, const target_list *t
         topic->partitions.n = kept;
     }
     q->reader->offsets(q, v, OFFSET_START | OFFSET_END | OFFSET_AT_TIME);
+    correct_empty_searches(q, v);
 }
 
 static int64_t number_of(const struct position *position, const struct partition_info *p)

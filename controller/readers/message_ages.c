@@ -1,6 +1,7 @@
 #include "controller/readers/message_ages.h"
 
 #include <errno.h>
+#include "controller/readers/empty_searches.h"
 
 /* Returns an inventory with a copy of each partition in which a group lags. */
 static struct inventory find_lagging(struct query *q, const group_list *groups, int64_t time_ms)
@@ -23,54 +24,6 @@ static struct inventory find_lagging(struct query *q, const group_list *groups, 
     }
     inventory_sort(&v);
     return v;
-}
-
-/* ---- searches that Kafka ends too early ---- */
-
-static bool found_nothing_after_deletion(const struct partition_info *p)
-{
-    return p->start > 0 && p->at_time > p->start && p->found_ms < 0;
-}
-
-static bool has_unfound_message(const struct partition_info *p)
-{
-    return found_nothing_after_deletion(p) && p->last_write_ms >= p->time_ms;
-}
-
-static struct inventory select_partitions(
-        struct query *q, const struct inventory *v, bool (*test)(const struct partition_info *))
-{
-    struct inventory selected = {0};
-    WIRE_FOREACH (t, v->topics) {
-        struct topic_info copy = {.name = t->name};
-        WIRE_FOREACH (p, t->partitions)
-            if (test(p))
-                *wire_add(q->memory, copy.partitions) = *p;
-        if (copy.partitions.n > 0)
-            *wire_add(q->memory, selected.topics) = copy;
-    }
-    return selected;
-}
-
-/* Kafka searches only the first segment that has a recent message. If DeleteRecords has put the start beyond it, the
- * search finds nothing until that segment is removed, as if every message were old. The newest timestamp shows this,
- * since Kafka 3.0. A second search rules out that the newest message has only just arrived. */
-static void correct_empty_searches(struct query *q, const struct inventory *v)
-{
-    struct inventory empty = select_partitions(q, v, found_nothing_after_deletion);
-    q->reader->offsets(q, &empty, OFFSET_LAST_WRITE);
-    struct inventory doubtful = select_partitions(q, &empty, has_unfound_message);
-    FOREACH_PARTITION (t, p, &doubtful)
-        p->at_time = UNKNOWN;
-    q->reader->offsets(q, &doubtful, OFFSET_START | OFFSET_STABLE | OFFSET_AT_TIME);
-    query_take_failure(q);
-    FOREACH_PARTITION (t, p, &doubtful) {
-        if (found_nothing_after_deletion(p)) {
-            p->at_time = p->start;
-            p->found_ms = p->last_write_ms;
-        }
-        *topic_partition_info(inventory_topic(v, t->name), p->id) = *p;
-    }
 }
 
 /* ---- commits before the start ---- */
@@ -138,8 +91,8 @@ void read_message_ages(struct query *q, const group_list *groups, int64_t time_m
         q->reader->offsets(q, &v, which);
     }
     struct failure own = query_take_failure(q);
-    if (q->facts.remote_brokers)
-        correct_empty_searches(q, &v);
+    correct_empty_searches(q, &v);
+    query_take_failure(q);
     WIRE_FOREACH (g, *groups)
         WIRE_FOREACH (offset, g->offsets)
             if (group_partition_lags(offset))

@@ -52,6 +52,25 @@ static void test_a_time_keeps_later_messages(void **state)
     assert_sends(trim_before_message(100, 45), "DeleteRecords [orders [0 100]]\n");
 }
 
+/* Kafka responds like this while a segment before the start still has a later message. */
+static void find_nothing_by_time(struct fake_call *call)
+{
+    const struct ListOffsetsRequest *request = call->body;
+    struct ListOffsetsResponse *response = call->response;
+    if (call->request == &ListOffsetsRequest_message && request->Topics.items->Partitions.items->Timestamp > 0)
+        WIRE_FOREACH (p, response->Topics.items->Partitions)
+            p->Offset = p->Timestamp = -1;
+}
+
+static void test_an_empty_search_deletes_no_later_message(void **state)
+{
+    fake_partition("orders", 0)->start = 50;
+    fake_mount(MOUNT_WRITE);
+    fake.after = find_nothing_by_time;
+    assert_sends(trim_before_message(40, 1), "");
+    assert_sends(trim_before_message(100, 45), "DeleteRecords [orders [0 100]]\n");
+}
+
 static void test_one_bad_line_stops_all_lines(void **state)
 {
     fake_set_config("topics/audit", "cleanup.policy", "compact");
@@ -198,6 +217,7 @@ int main(void)
             FAKE_TEST(test_each_leader_gets_its_own_partitions),
             FAKE_TEST(test_the_end_is_sent_as_a_number),
             FAKE_TEST(test_a_time_keeps_later_messages),
+            FAKE_TEST(test_an_empty_search_deletes_no_later_message),
             FAKE_TEST(test_one_bad_line_stops_all_lines),
             FAKE_TEST(test_a_position_up_to_the_start_sends_nothing),
             FAKE_TEST(test_the_slowest_group_sets_the_limit),
