@@ -71,6 +71,7 @@ segment() { echo "$M/.state/brokers/$1/logs/$2/00000000000000000000.log"; }
 @test "safe_to_stop follows a rolling restart" {
     topic t '{"0":[1,2,3]}'
     echo min.insync.replicas=2 >>"$M/config/topics/t"
+    echo '{"version":2,"entity_path":"topics/t"}' >"$M/config/changes/config_change_"
     settle
     is "$(cat "$M"/.state/brokers/*/safe_to_stop | xargs)" 'yes yes yes'
     stop_broker 1

@@ -74,6 +74,8 @@ def a_deleted_segment_makes_no_message_old(c):
         c.topic(topic, '1', 'segment.bytes=1048576')
         c.produce(topic, 300, 10000, days)
         c.given(f'commit {topic} {topic} 250', f'trim {topic} 250')
+    c.sh('echo purged-new 0 "$(date -ud yesterday +%FT%TZ)" | tee .state/groups/purged-new/offsets > .state/admin/delete_records')
+    equal(c.ask('count purged-new'), '50')
     equal(c.sh("grep purged .state/tables/problems | cut -d' ' -f1-3"), 'warning group-stopped purged-old')
 
 
