@@ -170,7 +170,9 @@ void live_logs_read(struct query *q, struct inventory *v, const GPtrArray *reque
 {
     for (guint k = 0; k < requests->len; k++)
         read_broker(q, v, &v->brokers.items[k], requests->pdata[k]);
-    if (v->whole && q->facts.in_zookeeper)
+    /* The tree of --clone was read once, so it also lacks the topics that are newer. */
+    bool follows_zookeeper = q->facts.in_zookeeper && q->readers->config.source.health;
+    if (v->whole && follows_zookeeper)
         drop_removed_topics(q, v);
     if (v->whole && !q->facts.kraft)
         drop_deleted_topics(q, v);

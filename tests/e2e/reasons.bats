@@ -240,7 +240,7 @@ END
     open_terminal
     enter '"$KAFKAFS" --name="prod EU" -i $LIVE'
     sees $'kafkafs: prod EU (cluster *) is writable*.state/status*\ninner 0>'
-    finish 'echo "in ${PWD##*/}"; head -n 1 .state/status'
+    finish 'echo "in ${PWD##*/}"; sed -n 2p .state/status'
     sees $'\nin prod-EU\nprod EU: 3 brokers*'
     enter 'echo flush.ms=1 >>config/topics/orders'
     sees 'Apply to prod EU[?] [[]y/N*]'
