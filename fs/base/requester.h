@@ -15,9 +15,10 @@ struct requester {
     bool exists; /* false for work that nobody has requested, such as the controller's */
     pid_t pid;   /* as FUSE names it; 0 if it is unknown */
     uid_t uid;
-    bool knows_tty; /* `tty` has been looked up */
-    tty_id tty;     /* its stderr */
-    bool has_left;  /* it does not wait for this work, as after the last close of a file */
+    bool knows_tty;  /* `tty` has been looked up */
+    tty_id tty;      /* its stderr */
+    bool is_closing; /* it waits for a FLUSH, which can come from execve(2) (fs/fuse/proc_files.h) */
+    bool has_left;   /* it does not wait for this work, as after the last close of a file */
 };
 
 /* Returns the requester of this thread, which the caller may change. */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/programs.h"
+#include "fs/fuse/writer.h"
 
 void aftermath_clear(struct aftermath *a)
 {
@@ -54,7 +55,7 @@ static const char *target_of(const struct edit *e)
 void aftermath_held(const struct edit *e)
 {
     struct bytes *shown = NULL;
-    if (process_is_vim(e->pid) && mirror_get(e->mount->mirror, target_of(e), &shown, NULL) == ZOK && shown)
+    if (writer_is_vim(e) && mirror_get(e->mount->mirror, target_of(e), &shown, NULL) == ZOK && shown)
         note(e->mount, &e->mount->held, e->pid, target_of(e), shown);
     bytes_unref(shown);
 }

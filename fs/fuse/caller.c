@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include "fs/base/process_watch.h"
+#include "fs/fuse/proc_files.h"
 #include "fs/fuse/programs.h"
 
 /* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep. */
@@ -19,21 +20,6 @@
 #ifndef PIDFD_THREAD
 #define PIDFD_THREAD O_EXCL /* Linux 6.9 */
 #endif
-
-/* To be freed; NULL: it cannot be read. */
-static char *read_proc(pid_t pid, const char *file, size_t *ret_len)
-{
-    g_autofree char *path = g_strdup_printf("/proc/%d/%s", pid, file);
-    char *text = NULL;
-    return pid > 0 && g_file_get_contents(path, &text, ret_len, NULL) ? text : NULL;
-}
-
-/* The number after `key` in a status or fdinfo file; 0: there is none. */
-static pid_t pid_after(const char *text, const char *key)
-{
-    const char *line = text ? strstr(text, key) : NULL;
-    return line ? (pid_t)MAX(strtol(line + strlen(key), NULL, 10), 0) : 0;
-}
 
 /* After `unshare -pf` without `--mount-proc`, /proc belongs to an outer PID namespace. NSpid then has several ids. */
 static void *proc_is_outer(void *unused)
@@ -58,7 +44,7 @@ static pid_t proc_pid(pid_t pid)
     g_autofree char *info = NULL;
     g_file_get_contents(path, &info, NULL, NULL);
     close(fd);
-    return pid_after(info, "\nPid:");
+    return proc_id_after(info, "\nPid:");
 }
 
 pid_t process_proc_id(pid_t pid)
@@ -169,14 +155,14 @@ static uint64_t pending_signals(const char *status)
 
 bool caller_is_only_notified(fuse_req_t req)
 {
-    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    g_autofree char *status = proc_read(caller_pid(req), "status", NULL);
     uint64_t pending = pending_signals(status);
     return pending != 0 && (pending & ~NEWS_SIGNALS) == 0;
 }
 
 bool caller_has_signal(fuse_req_t req)
 {
-    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
+    g_autofree char *status = proc_read(caller_pid(req), "status", NULL);
     uint64_t harmless = NEWS_SIGNALS | signals_after(status, "\nSigBlk:");
     return !status || (pending_signals(status) & ~harmless) != 0;
 }
@@ -187,7 +173,7 @@ bool process_is_told_to_end(pid_t pid, bool otherwise)
             SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU);
     const uint64_t requests_to_end =
             SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT) | SIGNAL_BIT(SIGTERM);
-    g_autofree char *status = read_proc(proc_pid(pid), "status", NULL);
+    g_autofree char *status = proc_read(proc_pid(pid), "status", NULL);
     if (!status)
         return otherwise;
     uint64_t handled = signals_after(status, "\nSigCgt:") | signals_after(status, "\nSigBlk:");
@@ -206,7 +192,7 @@ enum {
 
 static GStrv stat_fields(pid_t pid)
 {
-    g_autofree char *text = read_proc(pid, "stat", NULL);
+    g_autofree char *text = proc_read(pid, "stat", NULL);
     const char *name_end = text ? strrchr(text, ')') : NULL; /* the name may hold anything */
     if (!name_end || name_end[1] == '\0')
         return NULL;
@@ -224,10 +210,7 @@ bool process_is_in_foreground(pid_t pid, pid_t session)
 
 bool caller_is_killed(fuse_req_t req)
 {
-    /* A close can also come from execve(), and newer kernels then block a read of `stat` until this request has ended.
-     * A process that exits has given up its memory before it closes its files. */
-    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
-    if (status && strstr(status, "\nVmSize:"))
+    if (proc_phase(caller_pid(req)) != PHASE_EXIT)
         return false;
     g_auto(GStrv) fields = stat_fields(caller_pid(req));
     if (!fields)
@@ -273,9 +256,16 @@ bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
     return false;
 }
 
-bool process_can_write(pid_t pid, const char *file)
+bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *file)
 {
-    g_autoptr(GPtrArray) files = open_files(proc_pid(pid), S_IWUSR);
+    bool is_closing = caller_process_id(req) == process;
+    enum process_phase phase = proc_phase(is_closing ? caller_pid(req) : process);
+    if (phase == PHASE_UNKNOWN || phase == PHASE_EXIT)
+        return false;
+    /* Its descriptors can be read only while it waits in a close of its own, outside execve(2). */
+    if (!is_closing || phase == PHASE_EXEC)
+        return true;
+    g_autoptr(GPtrArray) files = open_files(caller_pid(req), S_IWUSR);
     g_autofree char *invalidated = g_strconcat(file, " (deleted)", NULL);
     return g_ptr_array_find_with_equal_func(files, file, g_str_equal, NULL) ||
            g_ptr_array_find_with_equal_func(files, invalidated, g_str_equal, NULL);
@@ -287,15 +277,20 @@ static struct process process_of(pid_t pid)
     return fields ? (struct process){pid, g_ascii_strtoull(fields[STAT_STARTED], NULL, 10)} : (struct process){0};
 }
 
+pid_t caller_process_id(fuse_req_t req)
+{
+    g_autofree char *status = proc_read(caller_pid(req), "status", NULL);
+    return proc_id_after(status, "\nTgid:");
+}
+
 struct process caller_process(fuse_req_t req)
 {
-    g_autofree char *status = read_proc(caller_pid(req), "status", NULL);
-    return process_of(pid_after(status, "\nTgid:"));
+    return process_of(caller_process_id(req));
 }
 
 bool process_has_ended(struct process process)
 {
-    return !process_equal(process, process_of(process.pid));
+    return proc_phase(process.pid) == PHASE_UNKNOWN;
 }
 
 bool process_is_vim(pid_t pid)
@@ -307,7 +302,7 @@ bool process_is_vim(pid_t pid)
 
 char *caller_program(fuse_req_t req)
 {
-    char *name = read_proc(caller_pid(req), "comm", NULL);
+    char *name = proc_read(caller_pid(req), "comm", NULL);
     return name ? g_strchomp(name) : NULL;
 }
 
@@ -321,7 +316,7 @@ GHashTable *caller_argument_names(fuse_req_t req)
 {
     GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     size_t len = 0;
-    g_autofree char *text = read_proc(caller_pid(req), "cmdline", &len);
+    g_autofree char *text = proc_read(caller_pid(req), "cmdline", &len);
     for (size_t at = 0; text && at < len; at += strlen(text + at) + 1)
         g_hash_table_add(names, g_path_get_basename(text + at));
     return names;

@@ -3,6 +3,9 @@
  * What the kernel does not say of the process behind a request, but /proc does. The process sleeps in the system call
  * that wants the answer. Where /proc says nothing (a caller outside the daemon's PID namespace, no permission) nothing
  * is known.
+ *
+ * A FLUSH can come from execve(2), where most of these functions would hang the mount (proc_files.h). It may use only
+ * those about signals, caller_is(), caller_process_id() and process_may_write_after_close(). The handle has the rest.
  */
 #include "fs/fuse/fusefs.h"
 
@@ -32,15 +35,18 @@ bool caller_is_killed(fuse_req_t req);
 bool caller_is(fuse_req_t req, pid_t thread);
 /* Has it a file open whose path ends with `suffix`, other than `except`? */
 bool caller_has_open(fuse_req_t req, const char *suffix, const char *except);
-/* Has the process this file open for writing? During a FLUSH, the descriptor being closed no longer counts. */
-bool process_can_write(pid_t pid, const char *file);
+/* For a FLUSH of `file`: returns whether the process, from caller_process_id(), may still have it open for writing. */
+bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *file);
 
 /* Does it run vim or one of its forks, under whatever name? */
 bool process_is_vim(pid_t pid);
 
 /* Returns the id that /proc has for a thread of the daemon's PID namespace, or 0 if that is unknown. */
 pid_t process_proc_id(pid_t pid);
+/* Returns the id that /proc has for the calling process, which all its threads share, or 0. */
+pid_t caller_process_id(fuse_req_t req);
 struct process caller_process(fuse_req_t req);
+/* This stays false if its id has been used again. */
 bool process_has_ended(struct process process);
 /* Its command name and its working directory. To be freed; NULL: unknown. */
 char *caller_program(fuse_req_t req);

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/base/clock.h"
-#include "fs/base/terminal.h"
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
 #include "fs/fuse/consumed.h"
@@ -13,6 +12,7 @@
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/waits.h"
+#include "fs/fuse/writer.h"
 #include "fs/tree/path.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */
@@ -155,9 +155,12 @@ static int look(struct edit *e)
     return err;
 }
 
-bool edit_can_ask(const struct mount *m, pid_t pid)
+/* The terminal checks the foreground again when it asks, so a close can use what was true at the last write. */
+static bool can_ask(const struct edit *e)
 {
-    return m->config.terminal && process_is_in_foreground(pid, terminal_session(m->config.terminal));
+    if (e->call == CALL_LAST_CLOSE || e->has_left_foreground)
+        return false;
+    return e->requester.is_closing ? e->handle->can_ask : writer_can_be_asked(e->mount, e->pid);
 }
 
 static void complete_request(struct edit *e)
@@ -175,7 +178,7 @@ static void complete_request(struct edit *e)
     r->selection = h ? h->selection : SELECTION_NONE;
     r->follows_lines = h && h->applied_lines;
     r->appends = h && (h->flags & O_APPEND);
-    r->can_ask = e->call != CALL_LAST_CLOSE && !e->has_left_foreground && edit_can_ask(m, e->pid);
+    r->can_ask = can_ask(e);
     r->agreed = e->agreed;
     r->interrupted = r->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req));
     r->by_owner = r->user == 0 || r->user == m->config.uid;

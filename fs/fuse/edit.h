@@ -108,8 +108,6 @@ void edits_plan(void *unused, GPtrArray *edits);
 /* For struct prompts_config. */
 void edit_go_on(struct edit *e);
 void edit_decline(struct edit *e, const char *why);
-/* request.can_ask for this caller. */
-bool edit_can_ask(const struct mount *m, pid_t pid);
 /* May the plan for this path, which may be NULL, wait for a server? */
 bool edit_plan_blocks(const struct mount *m, const char *path);
 

@@ -157,7 +157,8 @@ bool editor_rename(
 
 void editor_note_read(const struct handle *h)
 {
-    if (h->opener > 0 && process_is_vim(h->opener))
+    bool opener_is_waiting = h->opener > 0 && h->opener == requester_current()->pid;
+    if (opener_is_waiting && process_is_vim(h->opener))
         h->inode->read_by_vim = h->opener;
 }
 

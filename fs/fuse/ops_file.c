@@ -4,13 +4,13 @@
 #include <string.h>
 #include "fs/fuse/copy.h"
 #include "fs/fuse/editor.h"
-#include "fs/fuse/notices.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
+#include "fs/fuse/writer.h"
 
 /* ---- open ---- */
 
@@ -351,7 +351,7 @@ void op_write(fuse_req_t req, fuse_ino_t ino, const char *data, size_t len, off_
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
     if (h)
-        h->writer = notices_requester(mount_of(req)->config.notices);
+        writer_note_write(req, h);
     if (!h || (h->flags & O_ACCMODE) == O_RDONLY)
         fuse_reply_err(req, EBADF);
     else if (h->inode->type == INODE_VIRTUAL)
@@ -376,6 +376,7 @@ static void work_for_writer(const struct handle *h, bool has_left)
         return;
     *requester_current() = h->writer;
     requester_current()->has_left = has_left;
+    requester_current()->is_closing = !has_left;
 }
 
 void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)

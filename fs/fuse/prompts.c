@@ -7,6 +7,7 @@
 #include "fs/fuse/caller.h"
 #include "fs/fuse/notices.h"
 #include "fs/fuse/notify.h"
+#include "fs/fuse/writer.h"
 #include "fs/tree/path.h"
 
 /* The answer `a` lasts until no repetition has come for this long. */
@@ -149,7 +150,7 @@ static enum terminal_answer get_answer(struct prompts *p, struct waiting *w)
 {
     struct terminal *terminal = p->config.mount->config.terminal;
     /* vim has printed the name of the file, without a newline. */
-    g_autofree char *text = g_strconcat(process_is_vim(w->edit->pid) ? "\n" : "", w->prompt->text, NULL);
+    g_autofree char *text = g_strconcat(writer_is_vim(w->edit) ? "\n" : "", w->prompt->text, NULL);
     const struct terminal_question q = {.text = text,
             .group = getpgid(w->edit->pid),
             .offers_all = w->prompt->series != NULL,

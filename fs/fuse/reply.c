@@ -2,7 +2,7 @@
 #include "fs/fuse/fusefs.h"
 
 #include <errno.h>
-#include "fs/fuse/notices.h"
+#include "fs/fuse/writer.h"
 
 double longest_name_of(const struct mount *m, const struct inode *i)
 {
@@ -32,10 +32,10 @@ void reply_inode(fuse_req_t req, struct inode *i, double entry_timeout)
         inode_forget(m->inodes, i->ino, 1);
 }
 
-static void finish_open(struct mount *m, struct handle *h, struct fuse_file_info *fi)
+static void finish_open(fuse_req_t req, struct handle *h, struct fuse_file_info *fi)
 {
     if ((h->flags & O_ACCMODE) != O_RDONLY)
-        h->writer = notices_requester(m->config.notices);
+        writer_note_open(req, h);
     fi->flags = h->flags;
     fi->fh = h->fh;
     fi->direct_io = 1;
@@ -50,7 +50,7 @@ void reply_created(fuse_req_t req, struct inode *i, double entry_timeout, struct
     struct mount *m = mount_of(req);
     struct fuse_entry_param e;
     struct fuse_file_info fi = {0};
-    finish_open(m, h, &fi);
+    finish_open(req, h, &fi);
     int err = fill_entry(m, i, entry_timeout, &e);
     if (err != 0 ? fuse_reply_err(req, err), true : fuse_reply_create(req, &e, &fi) != 0) {
         handle_close(m->handles, h);
@@ -62,7 +62,7 @@ void reply_opened(fuse_req_t req, struct handle *h)
 {
     struct mount *m = mount_of(req);
     struct fuse_file_info fi = {0};
-    finish_open(m, h, &fi);
+    finish_open(req, h, &fi);
     if (fuse_reply_open(req, &fi) != 0)
         handle_close(m->handles, h);
 }

@@ -8,6 +8,7 @@
 #include <sys/sysmacros.h>
 #include <termios.h>
 #include <unistd.h>
+#include "fs/fuse/proc_files.h"
 #include "fs/fuse/programs.h"
 
 /* The major number of /dev/tty, /dev/console and /dev/ptmx. Opening them does not give the caller's terminal. */
@@ -20,28 +21,16 @@ struct job {
     dev_t terminal;
 };
 
-/* To be freed; NULL if it cannot be read. */
-static char *read_proc(pid_t pid, const char *file)
-{
-    g_autofree char *path = g_strdup_printf("/proc/%d/%s", pid, file);
-    char *text = NULL;
-    return pid > 0 && g_file_get_contents(path, &text, NULL, NULL) ? text : NULL;
-}
-
 /* Returns the id after `key` in the process's status, or 0. */
 static pid_t read_status_id(pid_t pid, const char *key)
 {
-    g_autofree char *status = read_proc(pid, "status");
-    const char *line = status ? strstr(status, key) : NULL;
-    return line ? (pid_t)g_ascii_strtoll(line + strlen(key), NULL, 10) : 0;
+    g_autofree char *status = proc_read(pid, "status", NULL);
+    return proc_id_after(status, key);
 }
 
-/* tcgetpgrp() works only within the terminal's session, so the foreground group comes from `stat`. On newer kernels,
- * reading that file waits while the process is in execve(), where it may itself wait for this mount to close a file. So
- * it is read only for a session's leader, and for a process that waits for another request. */
-static bool read_job(pid_t pid, struct job *ret)
+/* tcgetpgrp() works only within the terminal's session, so the foreground group comes from `stat`. */
+static bool parse_job(const char *text, struct job *ret)
 {
-    g_autofree char *text = read_proc(pid, "stat");
     const char *name_end = text ? strrchr(text, ')') : NULL; /* The name can contain anything. */
     unsigned terminal;
     if (!name_end)
@@ -52,9 +41,15 @@ static bool read_job(pid_t pid, struct job *ret)
     return true;
 }
 
+static bool read_job(pid_t pid, struct job *ret)
+{
+    g_autofree char *text = proc_try_read_stat(pid);
+    return parse_job(text, ret);
+}
+
 bool tty_process_is_shell(pid_t pid)
 {
-    g_autofree char *name = read_proc(pid, "comm");
+    g_autofree char *name = proc_read(pid, "comm", NULL);
     return name && program_is(g_strchomp(name), PROGRAM_SHELL);
 }
 
@@ -67,7 +62,7 @@ bool tty_process_is_in_foreground(pid_t pid)
 /* The commands of a script are in the process group of its shell. Those that are typed at a prompt are not. */
 static bool has_child_in_group(pid_t leader)
 {
-    g_autofree char *file = g_strdup_printf("task/%d/children", leader), *text = read_proc(leader, file);
+    g_autofree char *file = g_strdup_printf("task/%d/children", leader), *text = proc_read(leader, file, NULL);
     if (!text)
         return false;
     g_auto(GStrv) children = g_strsplit(text, " ", -1);
@@ -104,10 +99,12 @@ static bool has_terminal_name(const char *link)
                              g_str_has_prefix(target, "/dev/hvc"));
 }
 
+/* `member` must be waiting for the daemon, and not for a FLUSH. */
 static void find_session(struct tty *t, pid_t member)
 {
+    g_autofree char *text = proc_read(member, "stat", NULL);
     struct job job;
-    if (read_job(member, &job) && job.terminal == t->device)
+    if (parse_job(text, &job) && job.terminal == t->device)
         t->session = job.session;
 }
 
@@ -116,8 +113,10 @@ void tty_search_session(struct tty *t)
     g_autoptr(GDir) processes = t->session == 0 ? g_dir_open("/proc", 0, NULL) : NULL;
     for (const char *name; processes && t->session == 0 && (name = g_dir_read_name(processes));) {
         pid_t pid = (pid_t)g_ascii_strtoll(name, NULL, 10);
-        if (pid > 0 && read_status_id(pid, "\nNSsid:") == pid)
-            find_session(t, pid);
+        struct job job;
+        bool is_leader = pid > 0 && read_status_id(pid, "\nNSsid:") == pid;
+        if (is_leader && read_job(pid, &job) && job.terminal == t->device)
+            t->session = job.session;
     }
 }
 

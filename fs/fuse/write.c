@@ -82,6 +82,7 @@ void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, 
         return;
     }
     look_for_source(req, h);
+    h->awaits_last_close = false;
     if (h->failed != 0 || h->state == WRITE_SPOILED)
         fuse_reply_err(req, h->failed != 0 ? h->failed : EINVAL);
     else if (is_taken_at_close(m, h))
@@ -122,14 +123,31 @@ void write_truncate(fuse_req_t req, struct handle *h, size_t len)
 
 /* In `{ printf retention.ms=86400; echo $(...); } >> FILE` the subshell closes the file in the middle of a line. Half a
  * value, applied for a moment, can expire messages. */
-static bool line_may_continue(struct mount *m, struct handle *h)
+static bool line_may_continue(fuse_req_t req, struct handle *h)
 {
+    struct mount *m = mount_of(req);
     size_t len = staging_len(h->staging);
     if (!m->policy->guard || len == 0 || staging_data(h->staging)[len - 1] == '\n')
         return false;
     g_autofree char *path = inode_path(m->inodes, h->inode);
     g_autofree char *file = g_strconcat(m->config.mountpoint, path, inode_is_data(h->inode) ? "/" NAME_DATA : "", NULL);
-    return process_can_write(h->opener, file);
+    return process_may_write_after_close(req, h->process, file);
+}
+
+/* Returns an errno, and does not answer, if the last line is invalid. The close of a duplicate looks like any other, so
+ * the rest of that line may still come. */
+static int apply_at_close(fuse_req_t req, struct handle *h, enum answer answer)
+{
+    g_autofree char *why = NULL;
+    bool has_lines = h->appending || h->inode->format == FORMAT_CONFIG;
+    int err = has_lines ? lines_check_last(mount_of(req), h, &why) : 0;
+    if (err != 0)
+        return err;
+    if (h->appending)
+        lines_append_last(req, h, answer);
+    else
+        value_commit(req, h, answer, 0);
+    return 0;
 }
 
 /* A close: nothing to JSON, which is applied by its own end; the end to lines and numbers. */
@@ -147,12 +165,13 @@ void write_flush(fuse_req_t req, struct handle *h)
     } else if (caller_is_killed(req)) {
         h->state = WRITE_ABANDONED;
         fuse_reply_err(req, 0);
-    } else if (line_may_continue(mount_of(req), h)) {
+    } else if (line_may_continue(req, h)) {
+        h->awaits_last_close = true;
         fuse_reply_err(req, 0);
-    } else if (h->appending || h->inode->format == FORMAT_CONFIG) {
-        lines_flush(req, h);
     } else {
-        value_commit(req, h, ANSWER_FLUSH, 0);
+        int err = apply_at_close(req, h, ANSWER_FLUSH);
+        if (err != 0)
+            fuse_reply_err(req, err);
     }
 }
 
@@ -196,6 +215,8 @@ void write_release(fuse_req_t req, struct handle *h)
         release_at_close(req, h);
     else if (h->state == WRITE_NONE)
         empty_release(req, h);
+    else if (h->state == WRITE_BEGUN && h->awaits_last_close && apply_at_close(req, h, ANSWER_NONE) == 0)
+        edit_wait(m, h); /* The kernel does not wait for a RELEASE, but later requests must see the value. */
     else if ((h->state == WRITE_BEGUN || h->state == WRITE_ABANDONED) && h->staging)
         say_dropped(m, h);
 }

@@ -10,7 +10,7 @@
  * and under `-o raw`: staged by handle, applied at each close after a write. What has become of it: write_state.h.
  * All on the FUSE thread; each answers the request. The handle is open for writing, its inode a znode's or staged.
  */
-#include "fs/fuse/fusefs.h"
+#include "fs/fuse/write_value.h"
 
 void write_data(fuse_req_t req, struct handle *h, const char *data, size_t len, off_t off);
 void write_truncate(fuse_req_t req, struct handle *h, size_t len);
@@ -43,7 +43,8 @@ void truncate_checked(fuse_req_t req, struct handle *h, size_t len);
 
 /* ---- write_lines.c ---- */
 void lines_append(fuse_req_t req, struct handle *h, const char *data, size_t len);
-void lines_flush(fuse_req_t req, struct handle *h);
+/* For a close: applies the last line, which has no newline. */
+void lines_append_last(fuse_req_t req, struct handle *h, enum answer answer);
 /* Checks what has come since the last call: finished lines, and the beginning of another. 0, or an errno with a reason
  * to be freed. */
 int lines_check(struct mount *m, struct handle *h, char **ret_why);

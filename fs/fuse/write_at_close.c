@@ -35,7 +35,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
             .raw = m->raw,
             .context = h->copy ? CONTEXT_COPY : CONTEXT_TREE,
             .dry_run = true,
-            .can_ask = edit_can_ask(m, fuse_req_ctx(req)->pid),
+            .can_ask = h->can_ask,
     };
     struct plan plan = {0};
     m->policy->plan(m->policy->ctx, &request, &plan);
@@ -115,8 +115,8 @@ void flush_at_close(fuse_req_t req, struct handle *h)
     }
 }
 
-/* Requests that come later must see the value, and the kernel does not wait for this one: the only place where the FUSE
- * thread waits, for one commit. An action may take longer: it is not waited for. */
+/* Requests that come later must see the value, and the kernel does not wait for this one, so the FUSE
+ * thread waits for one commit. An action may take longer: it is not waited for. */
 void release_at_close(fuse_req_t req, struct handle *h)
 {
     struct mount *m = mount_of(req);

@@ -103,7 +103,7 @@ static bool take_line(struct edit *e)
     struct append *a = e->arg;
     struct handle *h = e->handle;
     size_t line = finished_line(h, a->start, e->mount->policy->holds_writes);
-    if (line == 0 && a->answer == ANSWER_FLUSH)
+    if (line == 0 && a->answer != ANSWER_WRITE)
         line = staging_len(h->staging);
     if (line == 0)
         return false;
@@ -118,7 +118,7 @@ static bool next_line(struct edit *e, int err)
     if (err != 0)
         return false;
     value_made(e);
-    if (a->answer == ANSWER_FLUSH)
+    if (a->answer != ANSWER_WRITE)
         return false;
     a->start += e->value->len;
     a->taken += e->value->len - a->before;
@@ -130,7 +130,7 @@ static void appended(struct edit *e, int err)
 {
     if (err != 0)
         refused(e, err);
-    else if (e->call == CALL_CLOSE)
+    else if (e->call != CALL_OTHER)
         answer_append(e, 0, WRITE_TAKEN); /* it stays: what comes next may be the rest of this line */
     else
         begin_last(e);
@@ -141,7 +141,7 @@ static void begin(fuse_req_t req, struct handle *h, struct append append)
     struct edit *e = value_edit(req, h, REQ_APPEND, appended);
     e->next = next_line;
     e->arg = g_memdup2(&append, sizeof append);
-    e->call = append.answer == ANSWER_FLUSH ? CALL_CLOSE : CALL_OTHER;
+    e->call = value_call(append.answer);
     if (take_line(e))
         edit_submit(e);
     else
@@ -171,16 +171,7 @@ void lines_append(fuse_req_t req, struct handle *h, const char *data, size_t len
     }
 }
 
-/* The close of a duplicate looks like any other. So a last line that is none is not the end of it: the close fails, for
- * those who look, but the rest of the line may come. */
-void lines_flush(fuse_req_t req, struct handle *h)
+void lines_append_last(fuse_req_t req, struct handle *h, enum answer answer)
 {
-    g_autofree char *why = NULL;
-    int err = lines_check_last(mount_of(req), h, &why);
-    if (err != 0)
-        fuse_reply_err(req, err);
-    else if (h->appending)
-        begin(req, h, (struct append){.answer = ANSWER_FLUSH});
-    else
-        value_commit(req, h, ANSWER_FLUSH, 0);
+    begin(req, h, (struct append){.answer = answer});
 }

@@ -67,6 +67,13 @@ void value_improve_reason(struct mount *m, const struct handle *h, char **why)
 
 /* ---- applying ---- */
 
+enum edit_call value_call(enum answer answer)
+{
+    if (answer == ANSWER_FLUSH)
+        return CALL_CLOSE;
+    return answer == ANSWER_NONE ? CALL_LAST_CLOSE : CALL_OTHER;
+}
+
 struct edit *value_edit(
         fuse_req_t req, struct handle *h, enum request_type type, void (*finish)(struct edit *e, int err))
 {
@@ -148,10 +155,7 @@ void value_commit(fuse_req_t req, struct handle *h, enum answer answer, size_t c
     struct edit *e = staged_edit(req, h, staging_len(h->staging), committed);
     e->count = count;
     e->arg = GINT_TO_POINTER(answer);
-    if (answer == ANSWER_FLUSH)
-        e->call = CALL_CLOSE;
-    else if (answer == ANSWER_NONE)
-        e->call = CALL_LAST_CLOSE;
+    e->call = value_call(answer);
     edit_submit(e);
 }
 

@@ -7,6 +7,7 @@
 
 /* What the request wants to hear that applies a value. */
 enum answer { ANSWER_WRITE, ANSWER_FLUSH, ANSWER_ATTR, ANSWER_NONE };
+enum edit_call value_call(enum answer answer);
 
 /* Makes sure that there is something to write into: the node's value as it is shown, or nothing if the file is new or
  * has been truncated. 0 or -errno. */

@@ -1,0 +1,34 @@
+#include "fs/fuse/writer.h"
+
+#include "fs/base/terminal.h"
+#include "fs/fuse/caller.h"
+#include "fs/fuse/notices.h"
+
+bool writer_can_be_asked(const struct mount *m, pid_t pid)
+{
+    return m->config.terminal && process_is_in_foreground(pid, terminal_session(m->config.terminal));
+}
+
+bool writer_is_vim(const struct edit *e)
+{
+    if (e->requester.is_closing || e->call == CALL_LAST_CLOSE)
+        return e->handle && e->handle->is_of_vim;
+    return process_is_vim(e->pid);
+}
+
+void writer_note_write(fuse_req_t req, struct handle *h)
+{
+    h->writer = notices_requester(mount_of(req)->config.notices);
+    h->can_ask = writer_can_be_asked(mount_of(req), fuse_req_ctx(req)->pid);
+}
+
+/* Each read of /proc costs about as much as a request, so a plain znode gets only those that it needs. */
+void writer_note_open(fuse_req_t req, struct handle *h)
+{
+    bool has_format = h->inode->format != FORMAT_OPAQUE;
+    writer_note_write(req, h);
+    if (has_format)
+        h->process = caller_process_id(req);
+    if (has_format || mount_of(req)->policy->holds_writes)
+        h->is_of_vim = process_is_vim(fuse_req_ctx(req)->pid);
+}
