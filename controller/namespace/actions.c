@@ -15,6 +15,7 @@
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/plain_edit.h"
 #include "controller/namespace/polled_rules.h"
+#include "controller/namespace/restored.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
@@ -360,6 +361,14 @@ static void plan_for_source(const struct actions *a, const struct request *reque
     plain_edit_review(&a->admin, request->raw, ret);
 }
 
+static void plan_restoration(const struct actions *a, const struct request *r, struct plan *ret)
+{
+    if (restored_refuse_overwrite(&a->admin, r, ret))
+        return;
+    plan_for_source(a, r, ret);
+    restored_keep_invalid(&a->admin, r, ret);
+}
+
 static void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     static const struct state_operations none;
@@ -388,6 +397,8 @@ void actions_plan_reviewed(
     bare_topics_begin_write(a->admin.bare_topics, request);
     if (request->context == CONTEXT_STATE)
         plan_state_write(a, request, ret);
+    else if (request->context == CONTEXT_RESTORATION)
+        plan_restoration(a, request, ret);
     else
         plan_for_source(a, request, ret);
     record_close(request, ret);

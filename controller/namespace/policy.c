@@ -58,6 +58,8 @@ static struct path_traits describe(void *ctx, const char *path)
         flags |= PATH_SEQUENTIAL;
     if (!(flags & PATH_NOT_KAFKAS) || (a->guard && path_depth(path) == 1))
         flags |= PATH_MANAGED;
+    if (flags & PATH_ENTITY)
+        flags |= PATH_RESTORED;
     if (!a->checks_writes)
         flags &= ~PATH_ENTITY;
     else if (row->area != AREA_NONE)

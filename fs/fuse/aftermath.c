@@ -20,49 +20,38 @@ static void note(struct mount *m, struct aftermath *a, pid_t pid, const char *pa
     pthread_mutex_unlock(&m->lock);
 }
 
-/* `written` may have a final newline. */
-static bool is_value(const struct bytes *written, const struct bytes *value)
-{
-    return !value || (written && written->len - value->len <= 1 && memcmp(written->data, value->data, value->len) == 0);
-}
-
-static bool take(struct mount *m, struct aftermath *a, pid_t pid, const char *path, const struct bytes *written)
+static bool take(struct mount *m, struct aftermath *a, pid_t pid, const char *path, const struct edit *write)
 {
     pthread_mutex_lock(&m->lock);
-    bool same = a->path && a->pid == pid && strcmp(a->path, path) == 0 && is_value(written, a->value);
+    bool same = a->path && a->pid == pid && strcmp(a->path, path) == 0 && (!write || edit_writes(write, a->value));
     if (same)
         aftermath_clear(a);
     pthread_mutex_unlock(&m->lock);
     return same;
 }
 
-void aftermath_stale(const struct edit *e, struct bytes *shown)
+void aftermath_stale(const struct edit *e)
 {
-    if (shown)
-        note(e->mount, &e->mount->stale, e->handle->opener, e->path, shown);
+    if (e->shown)
+        note(e->mount, &e->mount->stale, e->handle->opener, e->path, e->shown);
 }
 
 bool aftermath_restores_stale(const struct edit *e)
 {
-    return take(e->mount, &e->mount->stale, e->handle->opener, e->path, e->value);
-}
-
-static const char *target_of(const struct edit *e)
-{
-    return e->new_path ? e->new_path : e->path;
+    return take(e->mount, &e->mount->stale, e->handle->opener, e->path, e);
 }
 
 void aftermath_held(const struct edit *e)
 {
     struct bytes *shown = NULL;
-    if (writer_is_vim(e) && mirror_get(e->mount->mirror, target_of(e), &shown, NULL) == ZOK && shown)
-        note(e->mount, &e->mount->held, e->pid, target_of(e), shown);
+    if (writer_is_vim(e) && mirror_get(e->mount->mirror, edit_target(e), &shown, NULL) == ZOK && shown)
+        note(e->mount, &e->mount->held, e->pid, edit_target(e), shown);
     bytes_unref(shown);
 }
 
 bool aftermath_restores_held(const struct edit *e)
 {
-    return !e->request.dry_run && take(e->mount, &e->mount->held, e->pid, target_of(e), e->value);
+    return !e->request.dry_run && take(e->mount, &e->mount->held, e->pid, edit_target(e), e);
 }
 
 void aftermath_marker_made(const struct edit *e)

@@ -2,8 +2,8 @@
 /* What a program does by itself right after a change, and its user does not see. Any thread. */
 #include "fs/fuse/edit.h"
 
-/* A write was refused because `shown` (borrowed) was stale. */
-void aftermath_stale(const struct edit *e, struct bytes *shown);
+/* A write was refused because e->shown was stale. */
+void aftermath_stale(const struct edit *e);
 /* After a failed write, vim opens the file again and restores its backup, which holds the stale value. True, once, if
  * this is that write. */
 bool aftermath_restores_stale(const struct edit *e);

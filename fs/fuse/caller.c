@@ -256,8 +256,10 @@ bool caller_has_open(fuse_req_t req, const char *suffix, const char *except)
     return false;
 }
 
-bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *file)
+bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *file, bool otherwise)
 {
+    if (process == 0)
+        return otherwise;
     bool is_closing = caller_process_id(req) == process;
     enum process_phase phase = proc_phase(is_closing ? caller_pid(req) : process);
     if (phase == PHASE_UNKNOWN || phase == PHASE_EXIT)
@@ -265,6 +267,9 @@ bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *fi
     /* Its descriptors can be read only while it waits in a close of its own, outside execve(2). */
     if (!is_closing || phase == PHASE_EXEC)
         return true;
+    g_autofree char *descriptors = g_strdup_printf("/proc/%d/fd", caller_pid(req));
+    if (access(descriptors, R_OK) != 0)
+        return otherwise;
     g_autoptr(GPtrArray) files = open_files(caller_pid(req), S_IWUSR);
     g_autofree char *invalidated = g_strconcat(file, " (deleted)", NULL);
     return g_ptr_array_find_with_equal_func(files, file, g_str_equal, NULL) ||

@@ -35,8 +35,9 @@ bool caller_is_killed(fuse_req_t req);
 bool caller_is(fuse_req_t req, pid_t thread);
 /* Has it a file open whose path ends with `suffix`, other than `except`? */
 bool caller_has_open(fuse_req_t req, const char *suffix, const char *except);
-/* For a FLUSH of `file`: returns whether the process, from caller_process_id(), may still have it open for writing. */
-bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *file);
+/* For a FLUSH of `file`: returns whether the process, from caller_process_id(), may still have it open for writing.
+ * `otherwise` is the result if /proc does not tell. */
+bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *file, bool otherwise);
 
 /* Does it run vim or one of its forks, under whatever name? */
 bool process_is_vim(pid_t pid);

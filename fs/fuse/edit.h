@@ -6,20 +6,24 @@
  * edit.c carries that out. `finish` then gets the outcome, replies, and frees the edit. An edit has no thread of its
  * own: whichever thread wakes it runs it until it waits again, so `finish` can run on any of them.
  */
+#include <string.h>
 #include "fs/fuse/fusefs.h"
 
 /*
  * NEW -> READY -> [AWAITS_PLANNER] -> PLANNING -> [AWAITS_STORE or AWAITS_COMMAND] -> DECIDED -> [AWAITS_WORK] -> DONE
  *
+ * A failure passes through FAILED before DECIDED, and from there through AWAITS_RESTORATION for each removed file.
+ *
  * These are all the places where an edit waits. advance() in edit.c makes every transition.
  *
- *   state            woken by             on the thread   and becomes
- *   AWAITS_PLANNER   edits_plan()         planner         PLANNING
- *   AWAITS_STORE     committed()          store           DECIDED, or READY if the tree has changed since the plan
- *   AWAITS_COMMAND   command_answered()   any             DECIDED
- *   AWAITS_ANSWER    edit_go_on()         ask             READY
- *                    edit_decline()       ask             DECIDED
- *   AWAITS_WORK      work_ended()         wait, or any    DONE
+ *   state               woken by             on the thread   and becomes
+ *   AWAITS_PLANNER      edits_plan()         planner         PLANNING
+ *   AWAITS_STORE        committed()          store           DECIDED, or READY if the tree has changed since the plan
+ *   AWAITS_COMMAND      command_answered()   any             DECIDED
+ *   AWAITS_ANSWER       edit_go_on()         ask             READY
+ *                       edit_decline()       ask             DECIDED
+ *   AWAITS_RESTORATION  restored()           any             FAILED
+ *   AWAITS_WORK         work_ended()         wait, or any    DONE
  */
 enum edit_state {
     EDIT_NEW,
@@ -28,9 +32,11 @@ enum edit_state {
     EDIT_PLANNING,
     EDIT_AWAITS_STORE,
     EDIT_AWAITS_COMMAND,
-    EDIT_AWAITS_ANSWER, /* A person is asked at the terminal (prompts.h). */
-    EDIT_DECIDED,       /* It has its outcome, or becomes READY for its next step or request. */
-    EDIT_AWAITS_WORK,   /* With --wait, the cluster acts on the change (waits.h). */
+    EDIT_AWAITS_ANSWER,      /* A person is asked at the terminal (prompts.h). */
+    EDIT_FAILED,             /* Its reason has not been logged yet. */
+    EDIT_AWAITS_RESTORATION, /* A file that its process has removed gets its old value back (restoration.h). */
+    EDIT_DECIDED,            /* It has its outcome, or becomes READY for its next step or request. */
+    EDIT_AWAITS_WORK,        /* With --wait, the cluster acts on the change (waits.h). */
     EDIT_DONE,
 };
 
@@ -40,7 +46,7 @@ enum edit_call {
     CALL_NAME_CHANGE, /* After a success, the kernel itself makes, removes or renames the name in its cache. */
     CALL_CREATE,      /* The edit has a handle, but the kernel has locked the directory too. */
     CALL_CLOSE,       /* A shell ignores its error. */
-    CALL_LAST_CLOSE,  /* It has returned already, so nobody can be asked. */
+    CALL_LAST_CLOSE,  /* It has returned already, or there is none, so nobody can be asked. */
 };
 
 /* What to do if the node is missing. With the last two, each plan sets `type` to REQ_SET or REQ_CREATE. */
@@ -51,6 +57,14 @@ enum edit_extent {
     EXTENT_WHOLE,      /* `value` is the new value. */
     EXTENT_AT_OFFSET,  /* `value` is written at `offset`, or at the end if that is -1. */
     EXTENT_TRUNCATION, /* The value ends at `offset`. */
+};
+
+/* The progress of restoration.h for one failed edit. */
+struct restoration {
+    GPtrArray *paths; /* replacement_paths(); NULL until they are needed */
+    guint next;
+    bool has_restored_target, has_timed_out;
+    unsigned others, failed;
 };
 
 struct edit {
@@ -66,7 +80,9 @@ struct edit {
     enum edit_creation creation;
     enum edit_extent extent;
     int64_t offset;
-    struct znode *node; /* If `path` names another znode by now, the edit fails with ESTALE. May be NULL. */
+    struct znode *node;  /* If `path` names another znode by now, the edit fails with ESTALE. May be NULL. */
+    bool is_restorable;  /* It removes a file with PATH_RESTORED. */
+    bool may_be_skipped; /* If a guard refuses that, it succeeds with a warning, and the file stays. */
 
     /* ---- what happens after the outcome ---- */
     /* May be NULL. Returns true if it has filled in another request, which is then planned in place of finishing. */
@@ -82,20 +98,40 @@ struct edit {
     struct prompt *agreed;
     bool has_left_foreground;
 
+    /* ---- set by replacement.c and restoration.c ---- */
+    pid_t process;             /* caller_process_id() */
+    struct replacer *replacer; /* may be NULL */
+    bool is_replacement;       /* If it fails, the removals of its process are undone. */
+    struct restoration restoration;
+
     /* ---- set by edit.c ---- */
     enum edit_state state;
-    struct plan plan; /* the latest */
-    int err;          /* the outcome, in EDIT_DECIDED */
-    bool has_changed; /* one of its steps has succeeded, even if a later one has failed */
-    unsigned rounds;  /* how often this step has been planned */
-    pid_t pid;        /* `req` does not last, if it is a last close */
+    struct plan plan;     /* the latest */
+    int err;              /* the outcome, in EDIT_DECIDED */
+    char *reason;         /* of a failure */
+    bool is_reason_known; /* the user needs no line on the terminal */
+    bool has_changed;     /* one of its steps has succeeded, even if a later one has failed */
+    unsigned rounds;      /* how often this step has been planned */
+    pid_t pid;            /* `req` does not last, if it is a last close */
     struct requester requester;
     uint64_t change; /* from notices_begin_change() */
     gen_t gen;
     struct bytes *patched; /* the new value, unless the extent is EXTENT_WHOLE */
+    struct bytes *shown;   /* the value in the tree before the latest plan; may be NULL */
     struct zstat seen;     /* of the node that the latest plan was made from */
     uint64_t errors_end;   /* the end of `.state/errors` when the command began */
 };
+
+static inline const char *edit_target(const struct edit *e)
+{
+    return e->new_path ? e->new_path : e->path;
+}
+
+/* Returns whether the edit writes this value, which may be NULL, with or without a final newline. */
+static inline bool edit_writes(const struct edit *e, const struct bytes *value)
+{
+    return value && e->value && e->value->len - value->len <= 1 && memcmp(e->value->data, value->data, value->len) == 0;
+}
 
 /* Holds the present generation until it is freed, as background work: an edit that waits for a silent broker must not
  * delay another one. `path` is copied. */
@@ -103,6 +139,8 @@ struct edit *edit_new(
         fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err));
 void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
+/* Submits an edit that is refused without a plan. */
+void edit_submit_refusal(struct edit *e, int err, const char *why);
 /* The planner's work, for worker_new(). */
 void edits_plan(void *unused, GPtrArray *edits);
 /* For struct prompts_config. */

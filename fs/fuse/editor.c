@@ -8,6 +8,7 @@
 #include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
+#include "fs/fuse/replacement.h"
 #include "fs/tree/path.h"
 
 /* ---- names ---- */
@@ -67,6 +68,25 @@ bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags)
         return false;
     g_autofree char *original = g_strndup(entry->path, (size_t)(suffix - entry->path)), *program = caller_program(req);
     return (strcmp(suffix, ".new") == 0 || program_is(program, PROGRAM_PATCH)) && mirror_exists(m->mirror, original);
+}
+
+bool editor_is_vim_backup(fuse_req_t req, const struct entry *entry)
+{
+    struct mount *m = mount_of(req);
+    if (m->raw || !g_str_has_suffix(entry->path, "~") || !policy_path_is(m->policy, entry->path, PATH_MANAGED))
+        return false;
+    g_autoptr(GHashTable) arguments = caller_argument_names(req);
+    bool is_being_edited = g_hash_table_contains(arguments, path_name(entry->path));
+    return !is_being_edited && process_is_vim(fuse_req_ctx(req)->pid);
+}
+
+bool editor_is_git_output(fuse_req_t req, const struct entry *entry, int flags)
+{
+    const char *suffix = strrchr(path_name(entry->path), '~');
+    if (!suffix || !(flags & O_EXCL) || !suffix_is_git_output(suffix))
+        return false;
+    g_autofree char *original = g_strndup(entry->path, (size_t)(suffix - entry->path));
+    return replacement_outcome_for_caller(req, original) != REMOVAL_NONE;
 }
 
 void editor_refuse(fuse_req_t req, const struct entry *entry)

@@ -19,6 +19,10 @@ enum editor_file editor_file(struct mount *m, const struct entry *entry, int fla
 /* Is it `F.new` or the output of patch(1), beside a file F, where the cluster can hold no such file?
  * See also policy.holds_writes. */
 bool editor_saves_beside(fuse_req_t req, const struct entry *entry, int flags);
+/* Is it a backup, NAME~, of vim or a fork? neovim opens it like any other file, so editor_file() cannot tell. */
+bool editor_is_vim_backup(fuse_req_t req, const struct entry *entry);
+/* Is it the file that git writes beside one that it has tried to remove? */
+bool editor_is_git_output(fuse_req_t req, const struct entry *entry, int flags);
 void editor_refuse(fuse_req_t req, const struct entry *entry);
 /* Logs that the file is private, unless vim creates it: vim removes its files. */
 void editor_warn(struct mount *m, const struct entry *entry, int flags);

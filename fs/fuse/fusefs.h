@@ -21,6 +21,7 @@ struct pending_list;
 struct progress;
 struct prompts;
 struct refresher;
+struct replacements;
 struct stamps;
 struct waits;
 
@@ -69,6 +70,7 @@ struct mount {
     struct handle_table *handles;
     struct staging_budget budget, temps_budget;
     struct copies *copies;
+    struct replacements *replacements;
     GHashTable *bans; /* removal.h */
     struct notifier *notifier;
     /* A second notifier, for unlisted.c. Its invalidations can block behind a request to a silent broker, and must not

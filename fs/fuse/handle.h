@@ -48,10 +48,11 @@ struct handle {
     pid_t written_by;         /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */
     struct requester writer;  /* who has written last, or else opened it for writing */
+    char *restored;           /* restoration_summary(), for the reasons of repeated writes too; may be NULL */
     bool awaits_last_close;   /* a close has left the last line unapplied, because more of it could come */
 
     /* ---- learned early, because a close cannot ask /proc (writer.h) ---- */
-    pid_t process; /* caller_process_id() of the opener; 0 unless it has opened a value with a format for writing */
+    pid_t process; /* caller_process_id() of the opener; 0 for a reader, and for a plain znode */
     bool is_of_vim;
     atomic_bool can_ask; /* writer_can_be_asked() of `writer` */
 };

@@ -23,6 +23,7 @@
 #include "fs/fuse/prompts.h"
 #include "fs/fuse/refresher.h"
 #include "fs/fuse/removal.h"
+#include "fs/fuse/replacement.h"
 #include "fs/fuse/stamps.h"
 #include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
@@ -129,6 +130,7 @@ static void mount_free(struct mount *m)
     g_hash_table_unref(m->bans);
     g_hash_table_unref(m->temporaries);
     g_hash_table_unref(m->consumed);
+    replacements_free(m->replacements);
     handle_table_free(m->handles);
     inode_table_free(m->inodes);
     pending_list_free(m->pending);
@@ -185,6 +187,7 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
     m->consumed = consumed_table_new();
+    m->replacements = replacements_new();
     m->notifier = notifier_new(m);
     m->unlisted_notifier = notifier_new(m);
     int rc = config->terminal ? prompts_new(&(struct prompts_config){m, edit_go_on, edit_decline}, &m->prompts) : 0;

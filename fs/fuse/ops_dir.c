@@ -1,11 +1,13 @@
 /* Operations on directories: lookup, forget, readdir. */
 #include <errno.h>
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/caller.h"
 #include "fs/fuse/consumed.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/refusal.h"
+#include "fs/fuse/replacement.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
@@ -36,10 +38,20 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
 }
 
 /* For a moment, the kernel lets a new file inherit the lifetime of its name's absence. A second writer would then open
- * the first one's file, and overwrite that znode instead of making the next. */
-static bool is_sequential_prefix(const struct mount *m, const char *path)
+ * the first one's file, and overwrite that znode instead of making the next. A restored file must be
+ * visible as soon as the failed write returns. */
+static bool may_cache_absence(struct mount *m, const char *path)
 {
-    return policy_path_is(m->policy, path, PATH_SEQUENTIAL);
+    return !policy_path_is(m->policy, path, PATH_SEQUENTIAL) && !replacement_is_pending(m, path);
+}
+
+/* The kernel refuses an exclusive creation by itself if it finds the name. */
+static bool is_hidden_from_creator(fuse_req_t req, const struct entry *entry)
+{
+    if (copy_hides(req, entry))
+        return true;
+    bool is_identified = fuse_req_ctx(req)->pid != 0;
+    return is_identified && replacement_is_expected(req, entry) && caller_purpose(req) != PURPOSE_USE;
 }
 
 static void reply_found(fuse_req_t req, const struct entry *entry, struct inode *i)
@@ -64,7 +76,7 @@ static void lookup_node(fuse_req_t req, const struct entry *entry)
     if (i)
         reply_found(req, entry, i);
     else
-        reply_no_entry(req, !is_sequential_prefix(mount_of(req), entry->path));
+        reply_no_entry(req, may_cache_absence(mount_of(req), entry->path));
     inode_unref(i);
 }
 
@@ -103,7 +115,7 @@ void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
     } else if (entry.type == ENTRY_TEMP) {
         inode_lookup_again(m->inodes, entry.temp);
         reply_inode(req, entry.temp, 0);
-    } else if (entry.exists && copy_hides(req, &entry)) {
+    } else if (entry.exists && is_hidden_from_creator(req, &entry)) {
         reply_no_entry(req, false);
     } else {
         lookup_node(req, &entry);

@@ -7,6 +7,7 @@
 #include "fs/fuse/notify.h"
 #include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
+#include "fs/fuse/replacement.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
@@ -242,7 +243,7 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
     if (flags & O_EXCL) {
         bool replaces = copy_has_replaced(req, entry);
         entry->copy = copy_makes(req, entry) || (replaces && entry->type == ENTRY_NODE);
-        if (entry->copy || replaces) /* what it creates is empty */
+        if (entry->copy || replaces || replacement_is_expected(req, entry)) /* what it creates is empty */
             flags = (flags & ~O_EXCL) | O_TRUNC;
     }
     if (entry->exists && (flags & O_EXCL)) {
@@ -258,8 +259,11 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
         open_temp(req, entry->temp, flags, true);
     } else if (entry->exists) {
         open_existing(req, entry, flags);
-    } else if (entry->type == ENTRY_NODE && opens_like_mkstemp(mode, flags)) {
+    } else if (entry->type == ENTRY_NODE &&
+               (opens_like_mkstemp(mode, flags) || editor_is_git_output(req, entry, flags))) {
         create_temp(req, parent, name, mode, flags, /* backup= */ false);
+    } else if (entry->type == ENTRY_NODE && editor_is_vim_backup(req, entry)) {
+        create_temp(req, parent, name, mode, flags, /* backup= */ true);
     } else {
         create_new(req, parent, name, mode, flags, entry);
     }

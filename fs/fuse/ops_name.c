@@ -3,11 +3,14 @@
 #include <stdio.h>
 #include <string.h>
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/caller.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/editor.h"
+#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
+#include "fs/fuse/replacement.h"
 #include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
 
@@ -110,6 +113,30 @@ void op_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t parent, const char *name
 
 /* ---- removing ---- */
 
+static enum git_command git_command_of_caller(fuse_req_t req)
+{
+    g_autofree char *program = caller_program(req);
+    g_autoptr(GHashTable) arguments = program_is(program, PROGRAM_GIT) ? caller_argument_names(req) : NULL;
+    return arguments ? git_command_of(arguments) : GIT_NONE;
+}
+
+static void remove_file(fuse_req_t req, const struct entry *entry)
+{
+    /* neovim takes a file that it could not write for a broken one, and removes it. */
+    if (replacement_has_failed_twice(req, entry->path)) {
+        refuse(req, EPERM, entry->path,
+                "this program could not save the file, and may not remove it: the file is unchanged, so read it again");
+        return;
+    }
+    /* Without its `.data` a node has null data. */
+    struct edit *e = edit_new(req, entry->type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry->path, edit_reply_err);
+    e->request.recursion = removal_recursion(req, entry);
+    e->call = CALL_NAME_CHANGE;
+    e->is_restorable = policy_path_is(e->mount->policy, entry->path, PATH_RESTORED);
+    e->may_be_skipped = e->is_restorable && git_command_of_caller(req) == GIT_CHECKOUT;
+    edit_submit(e);
+}
+
 void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
     struct entry entry;
@@ -127,13 +154,19 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
     } else if (copy_replaces(req, &entry)) {
         fuse_reply_err(req, 0);
     } else if (!removal_refused(req, &entry)) {
-        /* Without its `.data` a node has null data. */
-        struct edit *e = edit_new(req, entry.type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry.path, edit_reply_err);
-        e->request.recursion = removal_recursion(req, &entry);
-        e->call = CALL_NAME_CHANGE;
-        edit_submit(e);
+        remove_file(req, &entry);
     }
     entry_clear(&entry);
+}
+
+/* After git has deleted a file, it tries to remove the directory too. That is no recursive removal of the mount. */
+static bool is_tidying_by_git(fuse_req_t req, const char *path)
+{
+    const struct policy *policy = mount_of(req)->policy;
+    if (!policy->guard || !policy_path_is(policy, path, PATH_PERMANENT) || g_strv_contains(policy->sentinels, path))
+        return false;
+    enum git_command command = git_command_of_caller(req);
+    return command == GIT_PATCH || command == GIT_CHECKOUT;
 }
 
 void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -147,6 +180,8 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
         refuse_plainly(req, ENOENT, entry.path);
     } else if (!entry.directory) {
         refuse_plainly(req, ENOTDIR, entry.path);
+    } else if (is_tidying_by_git(req, entry.path)) {
+        fuse_reply_err(req, EPERM); /* It is not logged, because git goes on and succeeds. */
     } else if (!removal_refused(req, &entry)) {
         struct edit *e = edit_new(req, REQ_RMDIR, entry.path, edit_reply_err);
         e->request.recursion = removal_recursion(req, &entry);

@@ -16,6 +16,9 @@ static const char *const *const program_names[] = {
         /* patch writes its result beside the file, and then renames it. The cluster must not get that file
          * (editor.c). */
         [PROGRAM_PATCH] = PATTERNS("patch"),
+        /* `git apply` removes all changed files before it writes any, and stops at its first failure, even in a new
+         * file (replacement.c). See also enum git_command. */
+        [PROGRAM_GIT] = PATTERNS("git"),
         /* A copied delete marker must start no deletion. A marker is shown without the owner's write bit, and a copy
          * keeps that mode. But unless root runs them, tar and `cp -a` add the bit while they work, and
          * `rsync --inplace` always does. Only their names then give them away (copy.c). They also return to
@@ -51,6 +54,14 @@ static bool matches_any(const char *name, const char *const *patterns)
 bool program_is(const char *name, enum program_kind kind)
 {
     return name && matches_any(name, program_names[kind]);
+}
+
+enum git_command git_command_of(GHashTable *arguments)
+{
+    if (g_hash_table_contains(arguments, "rm") || g_hash_table_contains(arguments, "clean"))
+        return GIT_REMOVAL;
+    bool applies = g_hash_table_contains(arguments, "apply") || g_hash_table_contains(arguments, "am");
+    return applies && !g_hash_table_contains(arguments, "stash") ? GIT_PATCH : GIT_CHECKOUT;
 }
 
 /* ---- flags and modes ---- */
@@ -109,6 +120,12 @@ const char *name_backup_suffix(const char *name)
     static const char *const suffixes[] = {"~", ".bak", ".backup", ".orig", ".rej", ".save", ".swp", ".tmp", NULL};
     const char *suffix = strrchr(name, g_str_has_suffix(name, "~") ? '~' : '.');
     return suffix && suffix != name && g_strv_contains(suffixes, suffix) ? suffix : NULL;
+}
+
+/* If `git apply` cannot remove FILE, it writes FILE~PID and renames that. */
+bool suffix_is_git_output(const char *suffix)
+{
+    return g_regex_match_simple("^~[0-9]+$", suffix, 0, 0);
 }
 
 /* GNU patch names its result FILE.oXXXXXX. */

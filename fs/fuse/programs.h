@@ -4,12 +4,14 @@
  * their own files. programs.c gives the reason for each fact. Other files act on the facts, and compare no program's
  * name themselves. Pure.
  */
+#include <glib.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
 enum program_kind {
     PROGRAM_VIM,
     PROGRAM_PATCH,
+    PROGRAM_GIT,
     PROGRAM_COPIER,
     PROGRAM_RSYNC,
     PROGRAM_RM,
@@ -20,6 +22,17 @@ enum program_kind {
 };
 /* A program can be of several kinds. `name` is NULL if it is unknown, and then it is of none. */
 bool program_is(const char *name, enum program_kind kind);
+
+enum git_command {
+    GIT_NONE,
+    GIT_REMOVAL, /* rm and clean, whose exit status tells whether a removal has worked */
+    GIT_PATCH,   /* apply and am, which write FILE~PID if they cannot remove FILE, and rename that */
+    /* The others cannot update a file unless they have removed it. If they meant to delete it, they only warn of a
+     * failure. So a refused removal may seem to succeed, without giving them a false exit status. */
+    GIT_CHECKOUT,
+};
+/* `arguments` is the set of the arguments of git. */
+enum git_command git_command_of(GHashTable *arguments);
 
 /* ---- the flags and the mode of a new file ---- */
 bool opens_like_vim(int flags);
@@ -37,3 +50,4 @@ bool name_is_staging_file(const char *name);
 /* Returns the suffix, inside `name`, that makes it look like the backup of another file, or NULL. */
 const char *name_backup_suffix(const char *name);
 bool suffix_is_patch_output(const char *suffix);
+bool suffix_is_git_output(const char *suffix);

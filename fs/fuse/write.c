@@ -7,6 +7,7 @@
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refusal.h"
+#include "fs/fuse/replacement.h"
 #include "fs/fuse/write_value.h"
 
 bool must_be_staged(struct mount *m, const char *path)
@@ -62,7 +63,7 @@ static bool refused_at_once(fuse_req_t req, struct handle *h)
     if (err == 0)
         return false;
     h->state = write_state_after(h->state, WRITE_REFUSED);
-    refuse(req, err, path, "%s", why);
+    value_refuse(req, h, ANSWER_WRITE, err, why);
     return true;
 }
 
@@ -102,7 +103,7 @@ static void refuse_truncation(fuse_req_t req, struct handle *h)
 {
     if (h->state == WRITE_NONE)
         h->state = WRITE_REFUSED;
-    refuse_size(req, h->inode, EFBIG);
+    value_refuse(req, h, ANSWER_WRITE, EFBIG, TOO_LARGE);
 }
 
 void write_truncate(fuse_req_t req, struct handle *h, size_t len)
@@ -121,6 +122,14 @@ void write_truncate(fuse_req_t req, struct handle *h, size_t len)
         truncate_checked(req, h, len);
 }
 
+static bool opener_may_write_more(fuse_req_t req, const struct handle *h, bool otherwise)
+{
+    struct mount *m = mount_of(req);
+    g_autofree char *path = inode_path(m->inodes, h->inode);
+    g_autofree char *file = g_strconcat(m->config.mountpoint, path, inode_is_data(h->inode) ? "/" NAME_DATA : "", NULL);
+    return process_may_write_after_close(req, h->process, file, otherwise);
+}
+
 /* In `{ printf retention.ms=86400; echo $(...); } >> FILE` the subshell closes the file in the middle of a line. Half a
  * value, applied for a moment, can expire messages. */
 static bool line_may_continue(fuse_req_t req, struct handle *h)
@@ -129,9 +138,7 @@ static bool line_may_continue(fuse_req_t req, struct handle *h)
     size_t len = staging_len(h->staging);
     if (!m->policy->guard || len == 0 || staging_data(h->staging)[len - 1] == '\n')
         return false;
-    g_autofree char *path = inode_path(m->inodes, h->inode);
-    g_autofree char *file = g_strconcat(m->config.mountpoint, path, inode_is_data(h->inode) ? "/" NAME_DATA : "", NULL);
-    return process_may_write_after_close(req, h->process, file);
+    return opener_may_write_more(req, h, /* otherwise= */ false);
 }
 
 /* Returns an errno, and does not answer, if the last line is invalid. The close of a duplicate looks like any other, so
@@ -150,6 +157,51 @@ static int apply_at_close(fuse_req_t req, struct handle *h, enum answer answer)
     return 0;
 }
 
+static char *why_incomplete(struct mount *m, struct handle *h)
+{
+    if (h->state == WRITE_NONE)
+        return g_strdup("the new file is empty, and an empty value changes nothing");
+    char *why = NULL;
+    bool abandoned = h->state == WRITE_ABANDONED;
+    bool lines = h->appending || (!m->raw && h->inode->format == FORMAT_CONFIG && !value_is_json(h));
+    if (lines && !abandoned)
+        lines_check_last(m, h, &why);
+    if (why)
+        return why;
+    if (staging_uncut(h->staging))
+        return g_strdup(
+                "the write was discarded: the end of the longer old value remained after the new document; truncate "
+                "the file when you write it");
+    return g_strdup_printf("an incomplete value was discarded (%zu bytes%s)", staging_len(h->staging),
+            abandoned ? ", the writer was killed" : "");
+}
+
+static void refuse_incomplete(fuse_req_t req, struct handle *h, enum answer answer)
+{
+    g_autofree char *why = why_incomplete(mount_of(req), h);
+    h->state = WRITE_REFUSED;
+    value_refuse(req, h, answer, EINVAL, why);
+}
+
+static bool replaces_removed_file(struct mount *m, const struct handle *h)
+{
+    g_autofree char *path = inode_path(m->inodes, h->inode);
+    return replacement_outcome(m, h->process, path) == REMOVAL_DONE;
+}
+
+/* A program that has removed the old file must learn at its close that the new one is no value: mv would otherwise
+ * remove its source too. */
+static bool ends_failed_replacement(fuse_req_t req, struct handle *h)
+{
+    struct mount *m = mount_of(req);
+    g_autofree char *why = NULL;
+    bool is_undecided = h->state == WRITE_NONE || h->state == WRITE_BEGUN;
+    if (!is_undecided || (h->flags & O_APPEND) || !replaces_removed_file(m, h))
+        return false;
+    bool has_value = h->state == WRITE_BEGUN && !value_is_json(h) && lines_check_last(m, h, &why) == 0;
+    return !has_value && !opener_may_write_more(req, h, /* otherwise= */ true);
+}
+
 /* A close: nothing to JSON, which is applied by its own end; the end to lines and numbers. */
 void write_flush(fuse_req_t req, struct handle *h)
 {
@@ -157,6 +209,8 @@ void write_flush(fuse_req_t req, struct handle *h)
         fuse_reply_err(req, 0);
     } else if (is_taken_at_close(mount_of(req), h)) {
         flush_at_close(req, h);
+    } else if (ends_failed_replacement(req, h)) {
+        refuse_incomplete(req, h, ANSWER_FLUSH);
     } else if (h->state != WRITE_BEGUN) {
         fuse_reply_err(req, 0);
     } else if (value_is_json(h) && !h->appending) {
@@ -183,27 +237,9 @@ void write_sync(fuse_req_t req, struct handle *h)
         fuse_reply_err(req, is_busy(h) ? 0 : h->failed);
         return;
     }
-    g_autofree char *path = inode_path(m->inodes, h->inode);
-    refuse(req, EINVAL, path, "the JSON is incomplete after %zu bytes, so nothing is saved", staging_len(h->staging));
-}
-
-static void say_dropped(struct mount *m, struct handle *h)
-{
-    g_autofree char *path = inode_path(m->inodes, h->inode), *why = NULL;
-    bool abandoned = h->state == WRITE_ABANDONED;
-    m->failed_at_close = true;
-    bool lines = h->appending || (!m->raw && h->inode->format == FORMAT_CONFIG && !value_is_json(h));
-    if (lines && !abandoned)
-        lines_check_last(m, h, &why);
-    if (why)
-        journal_error(m->errors, EINVAL, path, "%s", why);
-    else if (staging_uncut(h->staging))
-        journal_error(m->errors, EINVAL, path,
-                "the write was discarded: the end of the longer old value remained after the new document; truncate "
-                "the file when you write it");
-    else
-        journal_error(m->errors, EINVAL, path, "an incomplete value was discarded (%zu bytes%s)",
-                staging_len(h->staging), abandoned ? ", the writer was killed" : "");
+    g_autofree char *why =
+            g_strdup_printf("the JSON is incomplete after %zu bytes, so nothing is saved", staging_len(h->staging));
+    value_refuse(req, h, ANSWER_WRITE, EINVAL, why);
 }
 
 void write_release(fuse_req_t req, struct handle *h)
@@ -213,10 +249,12 @@ void write_release(fuse_req_t req, struct handle *h)
         return;
     if (h->state == WRITE_NONE && is_taken_at_close(m, h))
         release_at_close(req, h);
+    else if (h->state == WRITE_NONE && replaces_removed_file(m, h))
+        refuse_incomplete(req, h, ANSWER_NONE);
     else if (h->state == WRITE_NONE)
         empty_release(req, h);
     else if (h->state == WRITE_BEGUN && h->awaits_last_close && apply_at_close(req, h, ANSWER_NONE) == 0)
         edit_wait(m, h); /* The kernel does not wait for a RELEASE, but later requests must see the value. */
     else if ((h->state == WRITE_BEGUN || h->state == WRITE_ABANDONED) && h->staging)
-        say_dropped(m, h);
+        refuse_incomplete(req, h, ANSWER_NONE);
 }

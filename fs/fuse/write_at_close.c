@@ -1,6 +1,5 @@
 #include <fcntl.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 
@@ -40,10 +39,10 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
     struct plan plan = {0};
     m->policy->plan(m->policy->ctx, &request, &plan);
     bool refused = plan.type == PLAN_REFUSE;
-    if (refused && plan.reason)
-        refuse(req, plan.err, path, "%s", plan.reason);
-    else if (refused)
-        refuse_plainly(req, plan.err, path);
+    if (refused) {
+        h->state = write_state_after(h->state, WRITE_REFUSED); /* nor is an empty value what was meant */
+        value_refuse(req, h, ANSWER_WRITE, plan.err, plan.reason);
+    }
     plan_clear(&plan);
     bytes_unref(value);
     return refused;
@@ -52,10 +51,8 @@ static bool refused_at_once(fuse_req_t req, struct handle *h, const char *data, 
 void write_at_close(fuse_req_t req, struct handle *h, const char *data, size_t len, off_t off)
 {
     struct mount *m = mount_of(req);
-    if (h->state != WRITE_BEGUN && refused_at_once(req, h, data, len)) {
-        h->state = write_state_after(h->state, WRITE_REFUSED); /* nor is an empty value what was meant */
+    if (h->state != WRITE_BEGUN && refused_at_once(req, h, data, len))
         return;
-    }
     int rc = value_stage(m, h);
     if (rc == 0)
         rc = staging_write(h->staging, h->flags & O_APPEND ? staging_len(h->staging) : (size_t)off, data, len);

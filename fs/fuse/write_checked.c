@@ -2,7 +2,6 @@
  * applied by the write that completes it. */
 #include <errno.h>
 #include <fcntl.h>
-#include "fs/fuse/refusal.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
 
@@ -18,14 +17,11 @@ static enum verdict check(struct mount *m, struct handle *h, char **ret_why)
 
 static void refuse_value(fuse_req_t req, struct handle *h, const char *why)
 {
-    g_autofree char *path = inode_path(mount_of(req)->inodes, h->inode);
     staging_undo(h->staging);
     value_refused(mount_of(req), h);
     bool appends = h->flags & O_APPEND && !h->fresh && staging_len(h->staging) > 0;
-    if (appends)
-        refuse(req, EINVAL, path, "%s (to replace the value, use > instead of >>)", why);
-    else
-        refuse(req, EINVAL, path, "%s", why);
+    g_autofree char *reason = g_strconcat(why, appends ? " (to replace the value, use > instead of >>)" : "", NULL);
+    value_refuse(req, h, ANSWER_WRITE, EINVAL, reason);
 }
 
 static bool all_space(const char *data, size_t len)

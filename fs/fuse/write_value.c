@@ -1,5 +1,6 @@
 #include "fs/fuse/write_value.h"
 
+#include <errno.h>
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/temporary.h"
 
@@ -49,10 +50,23 @@ void value_refused(struct mount *m, struct handle *h)
     h->state = write_state_after(h->state, lines || is_taken_at_close(m, h) ? WRITE_SPOILED : WRITE_REFUSED);
 }
 
+static void refused(struct edit *e, int err)
+{
+    value_answer(e, GPOINTER_TO_INT(e->arg), err);
+}
+
+void value_refuse(fuse_req_t req, struct handle *h, enum answer answer, int err, const char *why)
+{
+    struct edit *e = value_edit(req, h, REQ_SET, refused);
+    e->arg = GINT_TO_POINTER(answer);
+    e->call = value_call(answer);
+    edit_submit_refusal(e, err, why);
+}
+
 void value_refuse_size(fuse_req_t req, struct handle *h, int rc)
 {
     value_refused(mount_of(req), h);
-    refuse_size(req, h->inode, -rc);
+    value_refuse(req, h, ANSWER_WRITE, -rc, rc == -EFBIG ? TOO_LARGE : NULL);
 }
 
 void value_improve_reason(struct mount *m, const struct handle *h, char **why)
@@ -95,6 +109,7 @@ void value_made(struct edit *e)
     pthread_mutex_lock(&h->lock);
     h->value = bytes_unref(h->value);
     pthread_mutex_unlock(&h->lock);
+    g_clear_pointer(&h->restored, g_free);
     temporary_written(m, e->result_path, e->type != REQ_SET && !inode_has_node(m->inodes, h->inode));
     if (h->inode->type != INODE_STAGED)
         return;

@@ -25,10 +25,10 @@ void writer_note_write(fuse_req_t req, struct handle *h)
 /* Each read of /proc costs about as much as a request, so a plain znode gets only those that it needs. */
 void writer_note_open(fuse_req_t req, struct handle *h)
 {
-    bool has_format = h->inode->format != FORMAT_OPAQUE;
+    bool is_plain = h->inode->format == FORMAT_OPAQUE && !mount_of(req)->raw;
     writer_note_write(req, h);
-    if (has_format)
+    if (!is_plain)
         h->process = caller_process_id(req);
-    if (has_format || mount_of(req)->policy->holds_writes)
+    if (!is_plain || mount_of(req)->policy->holds_writes)
         h->is_of_vim = process_is_vim(fuse_req_ctx(req)->pid);
 }

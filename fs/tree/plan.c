@@ -89,6 +89,7 @@ void plan_clear(struct plan *plan)
     g_free(plan->reason);
     completions_run(&plan->completions, TXN_NOT_COMMITTED);
     txn_free(plan->txn);
+    bytes_unref(plan->fresh_value);
     if (plan->prompt)
         plan->prompt->free(plan->prompt);
     *plan = (struct plan){0};

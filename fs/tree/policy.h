@@ -46,16 +46,17 @@ enum path_flag {
     /* The cluster's work never removes it, except together with a directory above it. So the kernel may cache the name
      * with --wait too. */
     PATH_STABLE = 1 << 13,
+    PATH_RESTORED = 1 << 14, /* Its removal is undone if it began a replacement that fails (fs/fuse/replacement.h). */
 
     /* ---- in `.state` ---- */
     /* Writes to this file, or changes of this directory and its entries, are requests to plan(), which may block. */
-    PATH_PLANNED = 1 << 14,
+    PATH_PLANNED = 1 << 15,
     /* It takes only finished lines (REQ_APPEND, those of one write together) and JSON objects (REQ_SET). Any other file
      * takes REQ_SET, at a final newline or at the close. */
-    PATH_TAKES_LINES = 1 << 15,
-    PATH_TAKES_NUMBER = 1 << 16, /* Its one line is a number, which needs no newline and is taken at the close. */
+    PATH_TAKES_LINES = 1 << 16,
+    PATH_TAKES_NUMBER = 1 << 17, /* Its one line is a number, which needs no newline and is taken at the close. */
 
-    PATH_POLICY_FLAG = 1 << 17, /* This bit and the higher ones are the policy's own. */
+    PATH_POLICY_FLAG = 1 << 18, /* This bit and the higher ones are the policy's own. */
 };
 
 /* All that fs/ knows about a path in this mount. */
@@ -86,6 +87,9 @@ enum request_context {
     CONTEXT_STATE, /* Its path is in `.state`, and is not a znode of that name. */
     CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/copy.h). */
     CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/temporary.h). */
+    /* It gives a removed file its old value back, unless the file has been written since. Without a value, it discards
+     * the file's held removal (fs/fuse/restoration.h). */
+    CONTEXT_RESTORATION,
 };
 
 /* A file of `.state` can take only its own lines from a text that is meant for several files. */
@@ -116,6 +120,7 @@ struct request {
     bool follows_lines;          /* REQ_APPEND in `.state`: earlier lines of this open file have been applied */
     bool appends;                /* the file was opened with O_APPEND */
     bool can_ask;                /* its caller waits in the foreground of a terminal, so the plan may be PLAN_ASK */
+    bool is_provisional;         /* after REFUSAL_HELD it is planned again, so the policy must not keep it */
     const struct prompt *agreed; /* of its last plan, if the answer was yes */
     bool interrupted;            /* after the first step: its caller has been told to end */
     mode_t mode;                 /* REQ_MKDIR: as asked for, before the umask */
@@ -167,6 +172,7 @@ struct plan {
     void (*command)(void *ctx, const char *path, gen_t gen, void (*answer)(void *arg, int err), void *arg);
     void *command_ctx;
     struct prompt *prompt;          /* PLAN_ASK; owned by the plan */
+    struct bytes *fresh_value;      /* the old value, if the policy has read it again; owned by the plan */
     bool keeps_all_warnings;        /* plan_warn() leaves none out, however many there are */
     struct completion *completions; /* plan_on_end(); owned by the plan */
     struct record *record;          /* the policy's own: what it keeps of the change, until a completion frees it */

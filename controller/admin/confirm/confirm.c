@@ -135,6 +135,8 @@ static void plan_new(const struct admin *a, const struct request_planner *planne
     bool passed = plan_reviewed(planner, request, &review, ret);
     if (!passed && request->can_ask)
         ask(a, request, &review, stale, ret);
+    else if (!passed && request->is_provisional)
+        *ret = (struct plan){.type = PLAN_REFUSE, .err = EPERM, .refusal = REFUSAL_HELD};
     else if (!passed)
         hold(a, request, &review, ret);
     else if (!request->dry_run)
@@ -320,6 +322,25 @@ static void plan_confirmation(
     ret->more = due->len > 1;
 }
 
+/* A restoration is never held. It discards a held removal, which is only half of what its program meant to do. */
+static void plan_restoration(
+        const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
+{
+    if (request->value) {
+        planner->plan(planner->ctx, request, NULL, ret);
+        return;
+    }
+    g_autoptr(GPtrArray) all = held_writes_list(a->held);
+    for (guint i = 0; i < all->len; i++) {
+        const struct held_write *w = all->pdata[i];
+        bool removes_file = !w->request.value && strcmp(path_of(&w->request), request->path) == 0;
+        if (removes_file && held_writes_remove(a->held, w->id))
+            journal_error(a->errors, 0, request->path,
+                    "the held removal %s was discarded, because its program has failed to write a new file", w->id);
+    }
+    ret->type = PLAN_NOTHING;
+}
+
 void confirm_plan(
         const struct admin *a, const struct request_planner *planner, const struct request *request, struct plan *ret)
 {
@@ -333,6 +354,8 @@ void confirm_plan(
             ret->type = PLAN_NOTHING;
         else
             plan_refuse_with(ret, ENOENT, NULL);
+    } else if (request->context == CONTEXT_RESTORATION) {
+        plan_restoration(a, planner, request, ret);
     } else if (request->context == CONTEXT_TEMPORARY || (request->dry_run && request->can_ask)) {
         /* The removal of a temporary file is never held, because the file must not stay on the cluster. A dry run asks
          * no question, because the user is asked later, about the whole value. */

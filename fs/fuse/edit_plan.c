@@ -1,0 +1,243 @@
+#include "fs/fuse/edit_plan.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include "fs/fuse/aftermath.h"
+#include "fs/fuse/caller.h"
+#include "fs/fuse/refusal.h"
+#include "fs/fuse/replacement.h"
+#include "fs/fuse/restoration.h"
+#include "fs/fuse/writer.h"
+#include "fs/tree/path.h"
+
+/* ---- deciding ---- */
+
+const char *edit_subject(const struct edit *e)
+{
+    bool blames_source = e->plan.type == PLAN_REFUSE && e->plan.of_source && e->plan.reason;
+    return e->new_path && !blames_source ? e->new_path : e->path;
+}
+
+void edit_log_warnings(const struct edit *e)
+{
+    if (!e->plan.reason || e->request.context == CONTEXT_RESTORATION)
+        return;
+    g_auto(GStrv) lines = g_strsplit(e->plan.reason, "\n", -1);
+    for (char **line = lines; *line; line++)
+        journal_error(e->mount->errors, 0, edit_subject(e), "%s", *line);
+}
+
+/* The cluster can make a directory before a copy gets to it, which is no failure of the copy. */
+static bool is_harmless(const struct edit *e, int err)
+{
+    return err == 0 || (err == EEXIST && e->type == REQ_MKDIR && e->request.context == CONTEXT_COPY);
+}
+
+enum edit_state edit_decide_quietly(struct edit *e, int err)
+{
+    e->err = is_harmless(e, err) ? 0 : err;
+    return EDIT_DECIDED;
+}
+
+enum edit_state edit_decide(struct edit *e, int err, const char *why)
+{
+    if (!why && is_harmless(e, err))
+        return edit_decide_quietly(e, err);
+    g_free(e->reason);
+    e->reason = g_strdup(why ? why : refusal_words(err));
+    e->err = err;
+    return EDIT_FAILED;
+}
+
+/* Many reasons end with a command to copy, so what was restored comes first. */
+void edit_log_failure(struct edit *e)
+{
+    g_autofree char *summary = restoration_summary(e);
+    if (summary && e->handle) {
+        g_free(e->handle->restored);
+        e->handle->restored = g_strdup(summary);
+    }
+    const char *prefix = e->handle ? e->handle->restored : summary;
+    if (e->is_reason_known && !prefix)
+        journal_error_quietly(e->mount->errors, e->err, edit_subject(e), e->reason);
+    else
+        journal_error(e->mount->errors, e->err, edit_subject(e), "%s%s", prefix ? prefix : "", e->reason);
+}
+
+/* ---- planning: what does the request mean for the tree as it is now? ---- */
+
+/* Makes `patched` from the node's data. 0 or an errno. */
+static int make_patched(struct edit *e, const struct bytes *data)
+{
+    size_t old = data ? data->len : 0, add = e->value ? e->value->len : 0, len;
+    uint64_t offset = e->offset < 0 ? old : (uint64_t)e->offset;
+    if (offset > ZNODE_MAX_DATA || add > ZNODE_MAX_DATA - offset)
+        return EFBIG;
+    len = e->extent == EXTENT_TRUNCATION ? offset : MAX(old, offset + add);
+    g_autofree char *text = g_malloc0(len + 1);
+    if (data)
+        memcpy(text, data->data, MIN(old, len));
+    if (e->value)
+        memcpy(text + offset, e->value->data, add);
+    bytes_unref(e->patched);
+    e->patched = bytes_new(text, len);
+    return 0;
+}
+
+bool edit_depends_on_node(const struct edit *e)
+{
+    return e->creation != CREATION_AS_TYPE_SAYS || e->extent != EXTENT_WHOLE || e->node;
+}
+
+/* Looks at the node, where the request depends on it. 0 or an errno. */
+static int look(struct edit *e)
+{
+    if (!edit_depends_on_node(e))
+        return 0;
+    struct mirror *mirror = e->mount->mirror;
+    struct bytes *data = NULL;
+    mirror_rdlock(mirror);
+    struct znode *n = mirror_find_shown(mirror, e->path);
+    g_autofree char *parent = n ? NULL : path_parent(e->path);
+    bool parent_exists = n || mirror_find(mirror, parent) || e->request.context == CONTEXT_RESTORATION;
+    if (n) {
+        data = bytes_ref(znode_data(n));
+        e->seen = *znode_stat(n);
+    }
+    mirror_unlock(mirror);
+    int err = 0;
+    if (e->node && n != e->node)
+        err = ESTALE;
+    else if (!n && (!parent_exists || e->creation == CREATION_AS_TYPE_SAYS))
+        err = ENOENT;
+    else if (n && e->creation == CREATION_EXCLUSIVE)
+        err = EEXIST;
+    else if (e->creation != CREATION_AS_TYPE_SAYS)
+        e->type = n ? REQ_SET : REQ_CREATE;
+    if (err == 0 && e->extent != EXTENT_WHOLE)
+        err = make_patched(e, data);
+    bytes_unref(data);
+    return err;
+}
+
+/* The terminal checks the foreground again when it asks, so a close can use what was true at the last write. */
+static bool can_ask(const struct edit *e)
+{
+    if (e->call == CALL_LAST_CLOSE || e->has_left_foreground)
+        return false;
+    return e->requester.is_closing ? e->handle->can_ask : writer_can_be_asked(e->mount, e->pid);
+}
+
+static void complete_request(struct edit *e)
+{
+    const struct mount *m = e->mount;
+    const struct handle *h = e->handle;
+    struct request *r = &e->request;
+    bool is_patched = e->extent != EXTENT_WHOLE;
+    r->type = e->type;
+    r->path = e->path;
+    r->new_path = e->new_path;
+    r->value = is_patched ? e->patched : e->value;
+    r->seen = (is_patched || e->node) && e->type == REQ_SET ? &e->seen : NULL;
+    r->raw = m->raw;
+    r->selection = h ? h->selection : SELECTION_NONE;
+    r->follows_lines = h && h->applied_lines;
+    r->appends = h && (h->flags & O_APPEND);
+    r->can_ask = can_ask(e);
+    r->is_provisional = e->is_replacement && replacement_outcome(e->mount, e->process, edit_target(e)) == REMOVAL_DONE;
+    r->agreed = e->agreed;
+    r->interrupted = r->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req));
+    r->by_owner = r->user == 0 || r->user == m->config.uid;
+}
+
+void edit_read_shown(struct edit *e)
+{
+    e->shown = bytes_unref(e->shown);
+    if (e->handle || e->is_restorable)
+        mirror_get(e->mount->mirror, e->path, &e->shown, NULL);
+}
+
+static void ask_policy(struct edit *e)
+{
+    struct mount *m = e->mount;
+    struct plan *plan = &e->plan;
+    bool may_be_stale = e->handle && store_is_polled(m->config.store);
+    if (may_be_stale && aftermath_restores_stale(e)) {
+        plan_refuse(
+                plan, EBUSY, "another client has changed this file, so its old value was not restored: read it again");
+        plan->refusal = REFUSAL_FINAL;
+        return;
+    }
+    if (aftermath_restores_held(e)) {
+        plan->type = PLAN_NOTHING;
+        return;
+    }
+    edit_read_shown(e);
+    complete_request(e);
+    m->policy->plan(m->policy->ctx, &e->request, plan);
+    if (may_be_stale && plan->type == PLAN_REFUSE && plan->refusal != REFUSAL_PLAIN && plan->err == EBUSY)
+        aftermath_stale(e);
+    if (plan->type == PLAN_REFUSE && plan->refusal == REFUSAL_HELD)
+        aftermath_held(e);
+    if (e->handle && plan->selection > e->handle->selection)
+        e->handle->selection = plan->selection;
+}
+
+/* A delete marker goes when its deletion is done. A write that comes after that must not ask for another one. */
+static bool writes_to_gone_marker(const struct edit *e, int err)
+{
+    bool is_gone = err == ESTALE || (err == 0 && e->type == REQ_CREATE);
+    return is_gone && e->extent != EXTENT_WHOLE && policy_path_is(e->mount->policy, e->path, PATH_MARKER);
+}
+
+bool edit_gets_second_plan(const struct edit *e)
+{
+    const struct plan *plan = &e->plan;
+    bool is_invalid = plan->refusal == REFUSAL_PLAIN && plan->err == EINVAL;
+    return e->request.is_provisional && plan->type == PLAN_REFUSE && (is_invalid || plan->refusal == REFUSAL_HELD);
+}
+
+static enum edit_state after_refusal(struct edit *e)
+{
+    const struct plan *plan = &e->plan;
+    if (e->may_be_skipped && plan->err == EPERM && plan->reason) {
+        journal_error(
+                e->mount->errors, 0, e->path, "git may overwrite this file, but it was not removed: %s", plan->reason);
+        return edit_decide(e, 0, NULL);
+    }
+    if (plan->refusal != REFUSAL_PLAIN && e->handle && !edit_gets_second_plan(e))
+        e->handle->failed = plan->err;
+    return edit_decide(e, plan->err, plan->reason);
+}
+
+enum edit_state edit_make_plan(struct edit *e)
+{
+    struct plan *plan = &e->plan;
+    e->rounds++;
+    int err = look(e);
+    if (writes_to_gone_marker(e, err))
+        return edit_decide(e, 0, NULL);
+    if (err != 0)
+        return edit_decide(e, err, err == EFBIG ? TOO_LARGE : NULL);
+    ask_policy(e);
+    if (plan->type == PLAN_REFUSE)
+        return after_refusal(e);
+    if (e->type == REQ_APPEND && e->restoration.has_restored_target)
+        plan_warn(plan, "the old value of this removed file was restored, because the line was refused without it");
+    if (e->request.dry_run)
+        return edit_decide(e, 0, NULL);
+    if (plan->type == PLAN_TXN) /* Its warnings wait for the commit. */
+        return EDIT_AWAITS_STORE;
+    edit_log_warnings(e);
+    if (plan->type == PLAN_NOTHING)
+        return edit_decide(e, 0, NULL);
+    completions_run(&plan->completions, TXN_NOT_COMMITTED);
+    return plan->type == PLAN_COMMAND ? EDIT_AWAITS_COMMAND : EDIT_AWAITS_ANSWER;
+}
+
+bool edit_plan_blocks(const struct mount *m, const char *path)
+{
+    unsigned flags = path ? policy_describe(m->policy, path).flags : 0;
+    return (flags & (PATH_BLOCKS | PATH_PLANNED)) ||
+           ((flags & PATH_BLOCKS_IF_EXISTS) && mirror_exists(m->mirror, path));
+}
