@@ -286,3 +286,14 @@ in_pieces() {
     start_kafkafs -o noguard
     commits 3 in_pieces bash '>>'
 }
+
+@test "a line without a newline is applied when its writer outlasts the opener's close" {
+    start guard
+    python3 -S - "$F" <<'END'
+import subprocess, sys
+with open(sys.argv[1], 'a') as file:
+    writer = subprocess.Popen('cat', stdin=subprocess.PIPE, stdout=file)
+writer.communicate(b'flush.ms=77')
+assert '"77"' in open(sys.argv[1]).read()
+END
+}

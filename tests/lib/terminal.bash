@@ -2,7 +2,8 @@
 # A real terminal: tmux, with a bash that has job control. Load it last, because it defines teardown.
 
 terminal() { tmux -S "$W/tmux" -f /dev/null "$@" 3>&- 4>&-; }
-teardown() {
+teardown() { end_terminal_test; }
+end_terminal_test() {
     local pid
     [ -n "${BATS_TEST_COMPLETED-}" ] || screen
     close_terminal
