@@ -43,7 +43,7 @@ struct admin {
     struct undo_script *undo;            /* NULL without `checks_writes` */
     struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */
     struct bare_topics *bare_topics;     /* bare_topics.h; NULL only in tests */
-    struct last_reads *last_reads;       /* last_reads.h; NULL unless the tree is polled and writable */
+    struct last_reads *last_reads;       /* last_reads.h; NULL without `checks_writes` */
     struct awaited_deletions *deletions; /* awaited_deletions.h; NULL without --wait */
     /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
      * cluster, and on a hosted one with -o guard or -o confirm. */
@@ -128,7 +128,7 @@ void admin_alter_acls(const struct admin *a, const struct alter_acls *op, struct
 /* Refuses the plan and returns true if `acls` (struct acl) would add an entry to a resource that cannot exist. */
 bool admin_refuse_acl_resource(
         const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan);
-/* Returns the kafka-acls.sh command that removes all ACLs of a resource. The caller frees it. */
+/* Returns the shell command that removes all ACLs of a resource. The caller frees it. */
 char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r);
 
 /* ---- groups and records; `group` is the name of the group's directory ---- */

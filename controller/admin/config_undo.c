@@ -221,10 +221,37 @@ static bool undo_as_document(const struct entity_update *u, const GPtrArray *cha
     return true;
 }
 
+/* Another spelling of a value is no change. It still needs a step if an older step looks for the old spelling. */
+static GPtrArray *keys_to_restore(const struct admin *a, const struct entity_update *u)
+{
+    GPtrArray *keys = config_changed_keys(u->before, u->after);
+    g_autofree char *file = file_of(u);
+    for (guint i = keys->len; i-- > 0;) {
+        const char *key = keys->pdata[i];
+        const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
+        if (!config_entity_same_value(&u->entity, key, old, value))
+            continue;
+        g_autoptr(GString) condition = g_string_new(NULL);
+        require_pair(condition, file, key, old);
+        if (!undo_script_mentions(a->undo, condition->str))
+            g_ptr_array_remove_index(keys, i);
+    }
+    return keys;
+}
+
+/* Returns whether the write creates, removes or repairs a znode. */
+static bool changes_znode(const struct entity_update *u)
+{
+    return !u->described && (!u->node.exists || u->op->scope == SCOPE_NODE || !config_is_well_formed(u->node.now));
+}
+
 void config_undo(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
-    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    g_autoptr(GPtrArray) keys = keys_to_restore(a, u);
+    if (keys->len == 0 && !changes_znode(u))
+        return;
+    plan->record->has_effect = true;
     g_autoptr(GHashTable) restored = config_pairs(u->value);
     bool throttles = false, only_adds_throttle = mirror_exists(a->mirror, REASSIGN_PARTITIONS);
     for (guint i = 0; i < keys->len; i++) {

@@ -1,19 +1,50 @@
 #pragma once
 /*
- * What each config and quota file of a polled tree held when it was last read through the mount. An editor or `sed -i`
- * writes that back, and so reverts what other clients have changed since. Any thread may call these functions.
+ * What each config, quota and ACL file showed before other clients changed it: at its last read through the mount, and
+ * in the last REVERT_MINUTES. Whoever writes an older copy of the file back reverts those changes.
+ *
+ * A file is a table of pairs (char* -> char*). A change of the tree is another client's unless the mount has announced
+ * it. Any thread may call these functions, and `l` may be NULL.
  */
-#include "controller/admin/configs.h"
+#include "controller/admin/admin.h"
+
+enum { REVERT_MINUTES = 15, MAX_OLD_VALUES = 64 /* of one key */ };
 
 struct last_reads;
 
-struct last_reads *last_reads_new(void);
-/* Accepts NULL. */
+/* Call it before the tree's feed starts. */
+struct last_reads *last_reads_new(struct mirror *m, int64_t (*now_ms)(void));
 void last_reads_free(struct last_reads *l);
+void last_reads_feed(struct last_reads *l, const struct commit *commit);
 void last_reads_forget(struct last_reads *l, const char *path);
+/* A program has read this data. */
 void last_reads_note(struct last_reads *l, const char *path, struct bytes *data);
+/* Returns the pairs for these entries (struct acl). Each key is an acl_line(), and its value is empty. */
+GHashTable *last_reads_acl_pairs(const GArray *acls);
 
-/* Warns of each key that a replacement of the file takes back to the value that was last read. */
-void last_reads_warn_of_reverts(const struct admin *a, const struct entity_update *u, struct plan *plan);
-/* After the write has been sent: its keys (char*) do not count as another client's changes. */
-void last_reads_note_write(const struct admin *a, const struct entity_update *u, const GPtrArray *keys);
+struct file_write {
+    const char *path;
+    GHashTable *before, *after;
+    bool removes_file;
+};
+
+/* ---- the mount's own changes ---- */
+
+/* Announces that the key may get this value, or may be removed if it is NULL. */
+void last_reads_expect(struct last_reads *l, const char *path, const char *key, const char *value);
+/* An operation calls this before it executes. It ignores the writes of the hosted brokers' clients. */
+void last_reads_begin_write(const struct admin *a, const struct file_write *w, struct plan *plan);
+/* An operation that has sent requests calls this after it has waited for the tree to show them. */
+void last_reads_end_requests(const struct admin *a, const char *path, const struct plan *plan);
+
+/* ---- reverts ---- */
+
+struct revert {
+    char *key;
+    char *value;    /* what the other client has set; NULL if it has removed the key */
+    bool is_unread; /* the write restores the value of the last read */
+};
+/* Returns the changes (struct revert) that this replacement of the whole file takes back, sorted by key. */
+GArray *last_reads_find_reverts(struct last_reads *l, const struct file_write *w);
+/* Warns that another client has `verb` `what`. `command` restores that change, and may be NULL. */
+void revert_warn(const struct revert *r, const char *what, const char *verb, const char *command, struct plan *plan);

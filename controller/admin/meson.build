@@ -2,7 +2,7 @@
 admin_deps = [moves_dep, plans_dep, readers_dep, client_dep, config_dep, kafka_dep]
 libadmin = static_library('kafka_admin', files(
     'acl_advice.c', 'acl_numbers.c', 'acl_review.c', 'assign.c', 'awaited_deletions.c', 'bare_topics.c', 'config_requests.c',
-    'config_review.c', 'config_undo.c', 'config_words.c', 'effective.c', 'group_change.c', 'hosted_rules.c',
+    'config_review.c', 'config_undo.c', 'config_warnings.c', 'config_words.c', 'effective.c', 'group_change.c', 'hosted_rules.c',
     'inherited_config.c', 'last_reads.c', 'line_fields.c', 'live_brokers.c', 'min_isr.c', 'missing_topic.c', 'old_kafka.c',
     'op_add_partitions.c', 'op_alter_acls.c', 'op_alter_config.c', 'op_create_topic.c', 'op_create_topics.c',
     'op_delete_group.c', 'op_delete_records.c', 'op_delete_topics.c', 'op_elect_leaders.c', 'op_set_offsets.c',

@@ -4,7 +4,9 @@
 #include "controller/admin/acl_advice.h"
 #include "controller/admin/acl_numbers.h"
 #include "controller/admin/acl_review.h"
+#include "controller/admin/last_reads.h"
 #include "controller/admin/undo.h"
+#include "controller/admin/undo_script.h"
 #include "controller/admin/writer.h"
 #include "controller/config/node_name.h"
 #include "controller/kafka/znode_edits.h"
@@ -12,6 +14,7 @@
 #include "fs/tree/file_name.h"
 
 #define LAST_ENTRY "the last entry was removed, which opens the resource if allow.everyone.if.no.acl.found is set"
+#define REMOVE "--remove --force"
 
 struct acl_update {
     const struct alter_acls *op;
@@ -44,6 +47,12 @@ static bool has_extra(const GArray *some, const GArray *others, int8_t permissio
     return false;
 }
 
+static bool keeps_entries(const struct acl_update *u)
+{
+    return u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
+           !has_extra(u->after, u->before, ACL_DENY);
+}
+
 /* Returns a phrase that says how the dropped entries could let more clients in, or NULL if they cannot. */
 static const char *how_dropping_widens(const GArray *from, const GArray *to)
 {
@@ -69,11 +78,6 @@ static char *tool_command(struct mirror *m, const char *action, const struct acl
             r->pattern == PATTERN_PREFIXED ? " --resource-pattern-type=prefixed" : "");
 }
 
-char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
-{
-    return tool_command(m, "--remove --force", r);
-}
-
 static void append_commands(GString *out, const char *command, const GArray *some, const GArray *except)
 {
     g_autoptr(GArray) acls = acls_decode(NULL);
@@ -90,7 +94,7 @@ static void append_commands(GString *out, const char *command, const GArray *som
 /* Additions come first, so that the resource is never without entries in between. */
 static char *tool_commands(struct mirror *m, const struct acl_resource *r, const GArray *from, const GArray *to)
 {
-    g_autofree char *add = tool_command(m, "--add", r), *remove = admin_acl_removal_command(m, r);
+    g_autofree char *add = tool_command(m, "--add", r), *remove = tool_command(m, REMOVE, r);
     GString *out = g_string_new(NULL);
     append_commands(out, add, to, from);
     append_commands(out, remove, from, to);
@@ -98,6 +102,11 @@ static char *tool_commands(struct mirror *m, const struct acl_resource *r, const
 }
 
 /* ---- appended lines ---- */
+
+static bool is_plain_line(const char *entry)
+{
+    return g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0);
+}
 
 /* Returns false if one of the entries cannot be written as a line. */
 static bool append_lines(GString *out, const char *sign, const GArray *some, const GArray *except)
@@ -107,8 +116,7 @@ static bool append_lines(GString *out, const char *sign, const GArray *some, con
         if (acls_contain(except, acl))
             continue;
         g_autofree char *entry = acl_line(acl), *line = g_strconcat(sign, entry, NULL), *word = text_shell_word(line);
-        if (!*acl->host || strchr(acl->host, ' ') ||
-                !g_regex_match_simple("^\\w+ \\w+ [!-~]+ \\w+:[ -\"$-~]*(?<! )\\z", entry, G_REGEX_RAW, 0))
+        if (!*acl->host || strchr(acl->host, ' ') || !is_plain_line(entry))
             return false;
         g_string_append_printf(out, " %s", word);
     }
@@ -123,6 +131,23 @@ static char *line_command(const char *path, const GArray *from, const GArray *to
     g_autofree char *file = name_encode_path(path + 1), *word = text_shell_word(file);
     bool possible = append_lines(lines, "", to, from) && append_lines(lines, "-", from, to);
     return possible ? g_strdup_printf("printf '%%s\\n'%s >> %s", lines->str, word) : NULL;
+}
+
+/* Returns the command that appends the change as lines, with Kafka's own commands in a comment. If lines cannot make
+ * the change, it returns only Kafka's. */
+static char *prefer_lines(const char *path, const struct bytes *stored, const GArray *to, const char *tool)
+{
+    g_autoptr(GArray) from = acls_decode(stored);
+    g_autofree char *lines = from->len > 0 && acls_are_all(from, stored) ? line_command(path, from, to) : NULL;
+    return lines ? g_strdup_printf("%s # or: %s", lines, tool) : g_strdup(tool);
+}
+
+char *admin_acl_removal_command(struct mirror *m, const struct acl_resource *r)
+{
+    g_autofree char *path = acl_path(r), *tool = tool_command(m, REMOVE, r);
+    g_autoptr(Bytes) stored = path ? lookup_data(m, path) : NULL;
+    g_autoptr(GArray) none = acls_decode(NULL);
+    return prefer_lines(path, stored, none, tool);
 }
 
 /* Checks a write that names each change. Removing an entry that does not exist is an error, because a typo would
@@ -147,8 +172,7 @@ static void check_named(const struct acl_update *u, struct plan *plan)
     }
     if (u->before->len > 0 && u->after->len == 0)
         plan_warn(plan, LAST_ENTRY);
-    if (u->before->len == u->after->len && !has_extra(u->after, u->before, ACL_ALLOW) &&
-            !has_extra(u->after, u->before, ACL_DENY))
+    if (keeps_entries(u))
         plan->type = PLAN_NOTHING;
 }
 
@@ -191,7 +215,49 @@ static bool changes_names(const struct acl_update *u)
     return false;
 }
 
+/* ---- other clients' changes ---- */
+
+static bool removes_file(const struct acl_update *u)
+{
+    return u->op->replace && !u->op->add;
+}
+
+static void announce(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
+    last_reads_begin_write(a, &(struct file_write){u->path, before, after, removes_file(u)}, plan);
+}
+
+static void warn_of_reverts(const struct admin *a, const struct acl_update *u, struct plan *plan)
+{
+    if (!u->op->replace || u->has_numbers) /* Under a number, the mount's own entry looks like another client's. */
+        return;
+    g_autoptr(GHashTable) before = last_reads_acl_pairs(u->listed), after = last_reads_acl_pairs(u->after);
+    const struct file_write write = {u->path, before, after, removes_file(u)};
+    g_autoptr(GArray) reverts = last_reads_find_reverts(a->last_reads, &write);
+    g_autofree char *name = name_encode_path(u->path + 1), *file = text_shell_word(name);
+    for (guint i = 0; i < reverts->len; i++) {
+        const struct revert *r = &g_array_index(reverts, struct revert, i);
+        g_autofree char *line = g_strconcat(r->value ? "" : "-", r->key, NULL), *word = text_shell_word(line);
+        g_autofree char *command = g_strdup_printf("printf '%%s\\n' %s >> %s", word, file);
+        g_autofree char *what = g_strdup_printf("the entry \"%s\"", text_clip(r->key));
+        revert_warn(r, what, r->value ? "added" : "removed", is_plain_line(r->key) ? command : NULL, plan);
+    }
+}
+
 /* ---- the operation ---- */
+
+/* Another order of the entries is no change. It still needs a step if an older step looks for the old order. */
+static bool needs_record(const struct admin *a, const struct acl_update *u)
+{
+    if (!keeps_entries(u) || u->after->len == 0 || !acls_are_all(u->listed, u->node.now))
+        return true;
+    g_autoptr(Bytes) old = acls_encode(&a->dialect, u->before), now = acls_encode(&a->dialect, u->after);
+    g_autofree char *file = name_encode_path(u->path + 1);
+    g_autoptr(GString) condition = g_string_new(NULL);
+    undo_require(condition, "has", file, old->data);
+    return !bytes_equal(old, now) && undo_script_mentions(a->undo, condition->str);
+}
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
@@ -200,6 +266,8 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_nothing(plan, "it was a temporary file");
         return;
     }
+    if (!needs_record(a, u))
+        return;
     const char *widens = how_dropping_widens(u->after, u->before);
     if (changes_names(u)) {
         g_autofree char *commands = line_command(u->path, u->after, u->before);
@@ -272,6 +340,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         return;
     acl_warn_of_unmatched(
             &(struct acl_resource){u->resource->type, u->resource->pattern, u->name}, u->before, u->after, plan);
+    warn_of_reverts(a, u, plan);
     if (!u->op->expected && !review_is_preview(a->write->review)) /* a preview already lists them */
         acl_warn_of_dropped(u->before, u->after, plan);
     for (guint i = 0; i < u->after->len; i++) {
@@ -289,7 +358,8 @@ static void guard(const struct admin *a, void *state, struct plan *plan)
     const char *widens = u->op->temporary ? NULL : how_dropping_widens(u->before, u->after);
     if (widens) {
         g_autofree char *commands = tool_commands(a->mirror, u->resource, u->before, u->after);
-        plan_refuse(plan, EPERM, "this would %s. Mount with -o noguard, or use: %s", widens, commands);
+        g_autofree char *advice = prefer_lines(u->path, u->node.now, u->after, commands);
+        plan_refuse(plan, EPERM, "this would %s. If you mean that: %s", widens, advice);
     } else if (!bytes_equal(u->node.shown, u->node.now)) {
         plan_refuse(plan, EBUSY, "another client has changed these ACLs since the last poll: read the file again");
     }
@@ -314,6 +384,7 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
     const struct zstat *seen = u->node.exists ? &u->node.seen : NULL;
     const char *prefix;
     struct bytes *notification = acl_notification(u->resource, &prefix);
+    announce(a, u, plan);
     znode_create_parents(a->mirror, u->path, plan);
     if (u->after->len > 0)
         plan->result_op = znode_put(plan->txn, u->path, acls_encode(&a->dialect, u->after), seen);
@@ -431,10 +502,12 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     struct acl_update *u = state;
+    announce(a, u, plan);
     create_acls(a, u, plan);
     if (plan->type != PLAN_REFUSE)
         delete_acls(a, u, plan);
     admin_await_shown(a, u->path, shows_acls, u, plan);
+    last_reads_end_requests(a, u->path, plan);
     if (plan->type == PLAN_REFUSE) { /* undo starts from the part that was applied */
         g_autoptr(Bytes) now = lookup_data(a->mirror, u->path);
         g_array_unref(u->after);

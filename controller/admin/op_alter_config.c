@@ -1,5 +1,6 @@
 /* Altering an entity below /config: a topic's or broker's configuration, quotas, SCRAM credentials. */
 #include "controller/admin/config_requests.h"
+#include "controller/admin/config_warnings.h"
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/inherited_config.h"
@@ -14,6 +15,7 @@
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/nearest.h"
 #include "controller/config/node_name.h"
+#include "controller/config/saved_secret.h"
 #include "controller/kafka/znode_edits.h"
 #include "controller/readers/unclean.h"
 #include "fs/base/explain.h"
@@ -143,6 +145,18 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         merge(a, u, plan);
 }
 
+static void warn_of_effects(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    warn_of_stopped_clients(a, u, plan);
+    config_warn_of_throttles(a, u, plan);
+    config_warn_of_reverts(a, u, plan);
+}
+
+static void announce(const struct admin *a, const struct entity_update *u, struct plan *plan)
+{
+    last_reads_begin_write(a, &(struct file_write){u->path, u->before, u->after, u->op->scope == SCOPE_NODE}, plan);
+}
+
 /* ---- guards ---- */
 
 static int guard_keys(const struct admin *a, struct entity_update *u, struct plan *plan, char **ret_why)
@@ -214,13 +228,14 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
 /* ---- as a znode ---- */
 
 /* Brokers ignore a password that they have not encrypted, and it stops a migration to KRaft. */
-static int refuse_password(const struct admin *a, const struct config_entity *e, const char *key, char **ret_why)
+static int refuse_password(const struct admin *a, const struct entity_update *u, const char *key, char **ret_why)
 {
+    bool is_copy = saved_secret_is_placeholder(&u->entity, key, g_hash_table_lookup(u->after, key));
     g_autofree char *bootstrap = lookup_bootstrap_option(a->mirror), *word = text_shell_word(key);
     return explain(EPERM, ret_why,
-            "brokers keep passwords encrypted. Use: kafka-configs.sh %s --alter --broker %s --add-config "
+            "%sbrokers keep passwords encrypted. Use: kafka-configs.sh %s --alter --broker %s --add-config "
             "%s=\"${PASSWORD:?}\"",
-            bootstrap, e->name, word);
+            is_copy ? "hidden passwords cannot be copied, and " : "", bootstrap, u->entity.name, word);
 }
 
 static int ask_brokers(const struct admin *a, const struct entity_update *u, struct plan *plan, char **ret_why)
@@ -233,7 +248,7 @@ static int ask_brokers(const struct admin *a, const struct entity_update *u, str
         const char *old = g_hash_table_lookup(u->before, key), *value = g_hash_table_lookup(u->after, key);
         const struct config_def *def = config_entity_def(e, key);
         if (def && def->type == TYPE_PASSWORD && value && !dynamic_broker_password_encoded(value))
-            return refuse_password(a, e, key, ret_why);
+            return refuse_password(a, u, key, ret_why);
         if (def && (def->rule == RULE_SCRAM || (def->type == TYPE_PASSWORD && value)))
             g_ptr_array_remove_index(keys, i); /* requests do not take the stored form of a secret */
         else if (!old || config_entity_parse_value(e, key, old, NULL, NULL) == 0)
@@ -285,13 +300,27 @@ static void warn_of_missing_topic(const struct admin *a, const struct entity_upd
         missing_topic_warn(a, u->entity.name, "configuration", plan);
 }
 
+/* A znode takes any text for a plugin's key. */
+static void warn_of_placeholders(const struct entity_update *u, struct plan *plan)
+{
+    g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i];
+        if (!saved_secret_is_placeholder(&u->entity, key, g_hash_table_lookup(u->after, key)))
+            continue;
+        g_autofree char *advice = saved_secret_advice(&u->entity, key);
+        plan_warn(plan, "%s", advice);
+    }
+}
+
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     config_check_for_znodes(a, state, plan);
     if (plan->type != PLAN_TXN)
         return;
-    warn_of_stopped_clients(a, u, plan);
+    warn_of_effects(a, u, plan);
+    warn_of_placeholders(u, plan);
     bool removes_nothing = u->op->scope == SCOPE_KEYS && !sets_keys(u->op->edits) &&
                            g_hash_table_size(u->before) == g_hash_table_size(u->after);
     if (u->op->validate_only || removes_nothing)
@@ -316,6 +345,7 @@ void config_put_znode(const struct admin *a, void *state, struct plan *plan)
     const struct entity_update *u = state;
     bool conditional = a->checks_writes || u->op->scope == SCOPE_KEYS || u->op->seen;
     plan->plan_again = conditional;
+    announce(a, u, plan);
     inherited_config_note_write(a, u);
     if (!u->node.exists) {
         znode_create_parents(a->mirror, u->path, plan);
@@ -354,14 +384,10 @@ static void check_key(const struct admin *a, const struct entity_update *u, cons
 {
     const char *value = g_hash_table_lookup(u->after, key);
     if (g_strcmp0(value, HIDDEN_VALUE) == 0) {
-        plan_refuse(plan, EINVAL, "%s: " HIDDEN_VALUE " is a placeholder for a secret; write the real value",
-                text_clip(key));
+        plan_refuse_with(plan, EINVAL, saved_secret_advice(&u->entity, key));
     } else if (value && scram_mechanism(u, key) && !config_credential(u->op, key)) {
-        g_autofree char *file = mirror_offer_path(a->mirror, u->path + 1), *word = text_shell_word(file);
-        plan_refuse(plan, EPERM,
-                "a SCRAM credential must be derived from its password. Use: echo \"%s=[password=${PASSWORD:?}]\" >> "
-                "%s%s",
-                key, word, u->node.exists ? "/.data" : "");
+        g_autofree char *advice = saved_secret_advice(&u->entity, key);
+        plan_refuse(plan, EPERM, "a SCRAM credential must be derived from its password, so %s", advice);
     } else if (value && u->entity.kind == ENTITY_BROKER && !config_entity_def(&u->entity, key)) {
         bool is_new = g_strcmp0(value, g_hash_table_lookup(u->before, key)) != 0;
         /* A preview already has the warning of warn_of_unknown_keys(). */
@@ -421,8 +447,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
         check_key(a, u, keys->pdata[i], plan);
     if (plan->type == PLAN_TXN) {
         min_isr_check_offline(a, u, plan);
-        warn_of_stopped_clients(a, u, plan);
-        last_reads_warn_of_reverts(a, u, plan);
+        warn_of_effects(a, u, plan);
     }
     if (u->op->validate_only && plan->type == PLAN_TXN)
         rehearse(a, u, plan);
@@ -491,14 +516,14 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
+    announce(a, u, plan);
     send_settings(a, u, /* apply= */ true, plan);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         if (scram_mechanism(u, keys->pdata[i]))
             send_credential(a, u, keys->pdata[i], plan);
     g_autoptr(GHashTable) unshown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     admin_await_shown(a, u->path, shows_update, &(struct awaited_update){a, u, plan, unshown}, plan);
-    if (plan->record->applied)
-        last_reads_note_write(a, u, keys);
+    last_reads_end_requests(a, u->path, plan);
     /* mv, install and tar remove a file and then create it with O_EXCL, so the file must disappear from the tree. The
      * next poll brings it back empty. */
     if (!u->value && u->entity.kind == ENTITY_TOPIC)

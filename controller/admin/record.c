@@ -78,7 +78,7 @@ static void write_out(struct record *r, enum txn_fate fate)
 static void end(void *record, enum txn_fate fate)
 {
     struct record *r = record;
-    if (r->command)
+    if (r->command && (r->has_effect || r->alters_cluster))
         write_out(r, fate);
     record_forget_undo(r);
     g_ptr_array_unref(r->changes);
@@ -131,6 +131,8 @@ void record_close(const struct request *request, struct plan *plan)
     if (!r)
         return;
     r->user = request->user;
+    /* A removal has an effect even with nothing to undo. For example, it cancels moves that have not begun. */
+    r->has_effect |= request->type == REQ_UNLINK;
     if (r->sent || !waits)
         add_change(r,
                 request->type == REQ_UNLINK || request->type == REQ_RMDIR ? OP_DELETE

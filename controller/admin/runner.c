@@ -3,6 +3,7 @@
 #include <errno.h>
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
+#include "controller/kafka/lookup.h"
 #include "controller/readers/reread.h"
 
 /* Returns false if the operation has ended early. */
@@ -41,6 +42,19 @@ static void review(const struct admin *a, const struct operation *type, const st
         plan_refuse_with(plan, EPERM, NULL);
 }
 
+/* Returns whether the transaction only gives nodes the data that they have. */
+static bool only_rewrites(struct mirror *m, const struct txn *txn)
+{
+    for (size_t i = 0; i < txn->n_ops; i++) {
+        const struct op *op = &txn->ops[i];
+        g_autoptr(Bytes) old = lookup_data(m, op->path);
+        bool rewrites = op->type == OP_SET && bytes_error(old) == 0 && bytes_equal(old, op->data);
+        if (!rewrites && op->type != OP_CHECK)
+            return false;
+    }
+    return txn->n_ops > 0;
+}
+
 static void run(const struct admin *a, const struct operation *type, void *op, struct plan *plan)
 {
     bool by_requests = admin_facts(a).polled || (type->in_brokers && admin_facts(a).remote_brokers);
@@ -66,8 +80,11 @@ static void run(const struct admin *a, const struct operation *type, void *op, s
     struct record *record = record_begin(a, plan);
     g_autofree char *warnings = g_strdup(plan->reason);
     type->undo(a, op, plan);
-    if (run_step(way->execute, a, op, plan))
+    if (run_step(way->execute, a, op, plan)) {
+        if (!by_requests && !way->acts_at_once && only_rewrites(a->mirror, plan->txn))
+            record_forget_undo(record);
         return;
+    }
     if (record->applied || record->in_doubt)
         plan->refusal = REFUSAL_FINAL;
     if (record->contradicted || (record->applied && !record->in_doubt)) {

@@ -139,7 +139,7 @@ void undo_add(struct plan *plan, const char *command, const char *lines)
 {
     struct record *r = plan->record;
     g_autofree char *script = r->steps, *logged = r->command;
-    r->alters_cluster = true;
+    r->alters_cluster = r->has_effect = true;
     r->steps = g_strconcat(script ? script : "", lines, NULL);
     /* The log gets either commands or a reason, never both, so that the commands can be pasted into a shell. */
     if (!logged || g_str_has_prefix(logged, NOTHING))
@@ -199,7 +199,8 @@ void undo_comment(struct plan *plan, const char *command, const char *fmt, ...)
 void undo_nothing(struct plan *plan, const char *why)
 {
     g_autofree char *nothing = g_strconcat(NOTHING, why, NULL), *line = undo_comment_line(why);
-    bool alters_cluster = plan->record->alters_cluster;
+    bool alters_cluster = plan->record->alters_cluster, has_effect = plan->record->has_effect;
     undo_add(plan, nothing, line);
     plan->record->alters_cluster = alters_cluster;
+    plan->record->has_effect = has_effect;
 }

@@ -27,7 +27,7 @@ void undo_limit(struct plan *plan, const char *name, const char *before, const c
 /* For a change that the script must not or cannot undo. The script gets only a comment with the reason and `command`,
  * which is NULL if the change cannot be undone. */
 void undo_comment(struct plan *plan, const char *command, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-/* The change had no effect, so there is nothing to undo. */
+/* There is nothing to undo. The write is recorded only if it has some other effect (record.h). */
 void undo_nothing(struct plan *plan, const char *why);
 /* Adds a command for the log and lines for the script, as they are. */
 void undo_add(struct plan *plan, const char *command, const char *lines);

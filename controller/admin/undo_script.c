@@ -198,6 +198,16 @@ bool undo_script_has_commands(struct undo_script *s)
     return found;
 }
 
+bool undo_script_mentions(struct undo_script *s, const char *text)
+{
+    bool found = false;
+    pthread_mutex_lock(&s->lock);
+    for (const GList *l = s->changes.head; l && !found; l = l->next)
+        found = strstr(((struct steps *)l->data)->text, text) != NULL;
+    pthread_mutex_unlock(&s->lock);
+    return found;
+}
+
 void undo_script_note_change(struct undo_script *s, enum cluster_change change)
 {
     pthread_mutex_lock(&s->lock);

@@ -46,6 +46,8 @@ bool undo_script_find_step(
 void undo_script_forget_config(struct undo_script *s, const char *path);
 /* Returns whether the script has a step that is more than a comment. */
 bool undo_script_has_commands(struct undo_script *s);
+/* Returns whether some step contains this text. */
+bool undo_script_mentions(struct undo_script *s, const char *text);
 /* The combined effect of all recorded writes on the cluster. */
 enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANGED };
 void undo_script_note_change(struct undo_script *s, enum cluster_change change);

@@ -6,6 +6,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/config/requirements.h"
 #include "controller/config/node_name.h"
+#include "controller/config/saved_secret.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
@@ -137,6 +138,10 @@ int config_check_pair(
 {
     if (g_strcmp0(g_hash_table_lookup(before, key), value) == 0)
         return 0;
+    if (saved_secret_is_placeholder(e, key, value) && config_entity_parse_value(e, key, value, NULL, NULL) != 0) {
+        g_autofree char *advice = saved_secret_advice(e, key);
+        return explain(EINVAL, ret_why, "%s", advice);
+    }
     return *key ? -config_entity_parse_value(e, key, value, NULL, ret_why) : explain(EINVAL, ret_why, "a key is empty");
 }
 
@@ -168,6 +173,14 @@ static cJSON *config_object(cJSON *doc)
         if (!cJSON_IsString(item))
             return NULL;
     return cJSON_IsObject(config) ? config : NULL;
+}
+
+bool config_is_well_formed(const struct bytes *stored)
+{
+    if (!stored || stored->len == 0)
+        return true;
+    g_autoptr(cJSON) doc = json_parse(stored->data, stored->len, NULL);
+    return cJSON_GetObjectItemCaseSensitive(doc, "version") && config_object(doc);
 }
 
 static struct bytes *patch(const struct bytes *stored, GHashTable *after, const GArray *edits)

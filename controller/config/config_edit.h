@@ -43,6 +43,8 @@ const struct credential *config_credential(const struct alter_config *op, const 
 /* The pairs (char* -> char*) of a node's data, which may be NULL. A value that is not a string is read as its JSON
  * text, so that the guard also protects a document that needs repair. */
 GHashTable *config_pairs(const struct bytes *stored);
+/* Returns whether the data is null, empty, or a version 1 document with string values. */
+bool config_is_well_formed(const struct bytes *stored);
 /* The sorted keys whose values differ. */
 GPtrArray *config_changed_keys(GHashTable *before, GHashTable *after);
 

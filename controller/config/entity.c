@@ -211,6 +211,18 @@ char *config_entity_stored_value(const struct config_entity *e, const char *key,
     return g_strdup(value);
 }
 
+bool config_entity_same_value(const struct config_entity *e, const char *key, const char *a, const char *b)
+{
+    const struct config_def *def = config_entity_def(e, key);
+    g_autofree char *parsed_a = NULL, *parsed_b = NULL;
+    if (g_strcmp0(a, b) == 0)
+        return true;
+    if (!a || !b || !def || config_def_is_secret(def))
+        return false;
+    return config_entity_parse_value(e, key, a, &parsed_a, NULL) == 0 &&
+           config_entity_parse_value(e, key, b, &parsed_b, NULL) == 0 && g_strcmp0(parsed_a, parsed_b) == 0;
+}
+
 bool config_entity_may_begin(const struct config_entity *e, const char *key, const char *value)
 {
     const struct config_table *table = config_entity_table(&e->dialect, e->kind);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/admin/config_warnings.h"
 #include "controller/admin/executor.h"
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
@@ -218,7 +219,17 @@ bool plan_entity_removal(const struct admin *a, const struct request *r, struct 
 
 bool plan_config_removal(const struct actions *a, const struct request *r, struct plan *ret)
 {
-    return a->admin.checks_writes && plan_entity_removal(&a->admin, r, ret);
+    if (a->admin.checks_writes)
+        return plan_entity_removal(&a->admin, r, ret);
+    /* Without checks, this is a plain removal. The update only shows which keys go. */
+    const struct alter_config op = {.path = r->path, .scope = SCOPE_NODE};
+    __attribute__((cleanup(entity_update_clear))) struct entity_update u = {.op = &op};
+    __attribute__((cleanup(plan_clear))) struct plan trial = {0};
+    config_prepare(&a->admin, &u, &trial);
+    plan_default(a->admin.mirror, r, ret);
+    if (u.after && ret->type == PLAN_TXN)
+        config_warn_of_throttles(&a->admin, &u, ret);
+    return true;
 }
 
 /* Users stay in ZooKeeper, unless their name is a mistake. */

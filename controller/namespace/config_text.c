@@ -5,6 +5,7 @@
 #include "controller/config/config_edit.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
+#include "controller/config/saved_secret.h"
 #include "controller/namespace/config_forms.h"
 #include "controller/namespace/password_text.h"
 #include "controller/namespace/values.h"
@@ -95,6 +96,11 @@ static int check_meaning(const struct target *t, const char *key, const char *va
 /* May shorten `value`. */
 static int check_set(struct target *t, const char *key, char *value, char **ret_why)
 {
+    if (saved_secret_is_placeholder(&t->entity, key, value) &&
+            g_strcmp0(g_hash_table_lookup(old_pairs(t), key), value) != 0) {
+        g_autofree char *advice = saved_secret_advice(&t->entity, key);
+        return explain(EINVAL, ret_why, "%s", advice);
+    }
     if (t->entity.kind == ENTITY_USER && credential_mechanism(key) != 0 && *value == '[') {
         int err = -config_entity_check_key(&t->entity, key, ret_why);
         return err != 0 ? err : password_parse(value, NULL, NULL, ret_why);

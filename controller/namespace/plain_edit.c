@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "controller/kafka/lookup.h"
+#include "controller/admin/last_reads.h"
 #include "controller/admin/record.h"
 #include "controller/admin/runner.h"
 #include "controller/admin/undo.h"
@@ -168,8 +169,11 @@ static void bind_versions(const struct admin *a, void *raw, struct plan *plan)
     }
 }
 
-static void leave_as_it_is(const struct admin *a, void *raw, struct plan *plan)
+/* The transaction is complete. If it removes a user's keys, that must not count as another client's change. */
+static void forget_old_values(const struct admin *a, void *raw, struct plan *plan)
 {
+    for (size_t i = 0; i < plan->txn->n_ops; i++)
+        last_reads_forget(a->last_reads, plan->txn->ops[i].path);
 }
 
 static void check_for_requests(const struct admin *a, void *raw, struct plan *plan)
@@ -187,7 +191,7 @@ void plain_edit_review(const struct admin *a, bool raw, struct plan *plan)
 {
     static const struct operation type = {.prepare = bind_versions,
             .review = review,
-            .znodes = {.validate = check_for_znodes, .execute = leave_as_it_is},
+            .znodes = {.validate = check_for_znodes, .execute = forget_old_values},
             .requests = {.validate = check_for_requests, .execute = keep_in_mount},
             .undo = undo};
     if (a->checks_writes && plan->type == PLAN_TXN && !plan->reviewed)

@@ -235,9 +235,10 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         p->table.backed_dirs.tree = "/brokers/topics";
         p->table.backed_dirs.state = "/.state/topics";
     }
-    if (readers_facts(config->readers).polled && !config->read_only) {
-        p->actions.admin.last_reads = last_reads_new();
-        p->table.data_was_read = data_was_read;
+    if (config->checks_writes && !config->read_only) {
+        p->actions.admin.last_reads = last_reads_new(config->mirror, boot_time_ms);
+        if (readers_facts(config->readers).polled)
+            p->table.data_was_read = data_was_read;
     }
     if (config->waits)
         p->actions.admin.deletions = awaited_deletions_new(&p->actions.admin, config->settle);
@@ -285,7 +286,7 @@ static void forget_deleted_topics(const struct admin *a, const struct commit *co
         g_autofree char *config = topic ? path_join("/config/topics", topic) : NULL;
         if (config && a->undo)
             undo_script_forget_config(a->undo, config);
-        if (config && a->last_reads)
+        if (config)
             last_reads_forget(a->last_reads, config);
     }
 }
@@ -294,6 +295,7 @@ void kafka_policy_feed(struct policy *table, const struct commit *commit)
 {
     struct kafka_policy *p = (struct kafka_policy *)table;
     topic_index_feed(p->actions.admin.topics, commit);
+    last_reads_feed(p->actions.admin.last_reads, commit);
     forget_deleted_topics(&p->actions.admin, commit);
     mover_feed(p->actions.admin.mover, commit);
 }

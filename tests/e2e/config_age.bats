@@ -163,10 +163,8 @@ END
     is "$(logged 'reverts flush.ms') $(jq -c .config "$H/config/topics/orders")" '1 {"segment.ms":"900002"}'
 }
 
-@test "no warning for a change that was read, for the mount's own, or for an appended line" {
+@test "no warning for the mount's own change, or for an appended line" {
     mounted write,refresh=0
-    other 'echo flush.ms=7 >>config/topics/orders'
-    settle
     cat config/topics/orders
     echo flush.messages=5 >>config/topics/orders
     echo segment.ms=900000 >config/topics/orders

@@ -66,7 +66,7 @@ rooms = {
     'moves': [moves_dep, ['move_queue', 'throttle', 'throttle_sharing']],
     'server': [[memory_cluster, kraft_dep], ['requests']],
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plan_rules', 'plans', 'positions',
-        'review', 'runner']],
+        'last_reads', 'review', 'runner']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'paths', 'placement', 'schema', 'topic_actions']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'harm', 'moves', 'records', 'retries', 'safe_to_stop',
         'space', 'topics']],
