@@ -100,7 +100,11 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 
 static void undo(const struct admin *a, void *state, struct plan *plan)
 {
-    undo_comment(plan, NULL, "partitions cannot be removed");
+    const struct add_partitions *op = state;
+    guint present = topic_count_partitions(a->mirror, op->topic);
+    bool writes_back = plan->type == PLAN_TXN && present > 0 && count_after(op) <= present;
+    if (!writes_back)
+        undo_comment(plan, NULL, "partitions cannot be removed");
 }
 
 static void put_znode(const struct admin *a, void *state, struct plan *plan)

@@ -39,11 +39,6 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_change(a->write->review, "elects the preferred leaders of %s", list);
 }
 
-static void undo(const struct admin *a, void *state, struct plan *plan)
-{
-    undo_comment(plan, NULL, "an election cannot be reverted");
-}
-
 /* Partitions that the znode already lists are kept. */
 static void put_znode(const struct admin *a, void *state, struct plan *plan)
 {
@@ -79,6 +74,14 @@ static bool shows_leaders(struct mirror *tree, const void *arg)
     return true;
 }
 
+static void undo(const struct admin *a, void *state, struct plan *plan)
+{
+    if (!plan->record->applied && shows_leaders(a->mirror, state))
+        undo_nothing(plan, "an election cannot be reverted");
+    else
+        undo_comment(plan, NULL, "an election cannot be reverted");
+}
+
 static void send_request(const struct admin *a, void *state, struct plan *plan)
 {
     const GArray *partitions = state;
@@ -100,6 +103,7 @@ static void send_request(const struct admin *a, void *state, struct plan *plan)
         g_ptr_array_add(names, partition_name(e->topic, e->partition));
     }
     writer_send(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
+    plan->record->alters_cluster |= plan->record->applied || plan->record->in_doubt;
     admin_await_shown(a, "/brokers/topics", shows_leaders, partitions, plan);
 }
 

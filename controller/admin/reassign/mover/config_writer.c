@@ -2,6 +2,7 @@
 #include <string.h>
 #include "controller/config/notifications.h"
 #include "controller/kafka/znode_edits.h"
+#include "controller/admin/last_reads.h"
 #include "controller/admin/reassign/mover/mover_core.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
@@ -178,6 +179,8 @@ static int add_change(struct config_writer *w, const char *path, GPtrArray *chan
     err = check_edits(c, ret_why);
     if (err == 0 && txn)
         err = put_znode(w, c, &node, txn, ret_why);
+    for (const struct throttle_edit *e = c->edits; err == 0 && e < c->edits + c->n; e++)
+        last_reads_expect(w->mover->config.admin->last_reads, path, e->key, e->after);
     if (err == 0)
         g_ptr_array_add(changes, c);
     else
