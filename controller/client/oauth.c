@@ -10,6 +10,7 @@
 
 /* All options are read from stdin, which other users cannot see. -q must come first to keep ~/.curlrc out. */
 #define CURL "exec curl -q --config -"
+#define UNSUPPORTED_PROXY "Unsupported proxy"
 #define MAX_QUOTED 300 /* bytes of what curl or the endpoint says */
 
 /* So many bytes of a secret count as the secret, because an endpoint may change or cut the rest. */
@@ -17,9 +18,18 @@
 
 enum {
     CURL_BAD_PROXY = 5,
+    CURL_UNKNOWN_HOST = 6,
+    CURL_CANNOT_CONNECT = 7,
+    CURL_HTTP2_FAILED = 16,
+    CURL_PARTIAL_RESPONSE = 18,
+    CURL_TIMED_OUT = 28,
+    CURL_TLS_HANDSHAKE_FAILED = 35,
     CURL_EMPTY_RESPONSE = 52,
+    CURL_CANNOT_SEND = 55,
     CURL_CONNECTION_LOST = 56,
     CURL_BAD_CERTIFICATE = 60,
+    CURL_HTTP2_STREAM_FAILED = 92,
+    CURL_PROXY_HANDSHAKE_FAILED = 97,
     SHELL_NOT_FOUND = 127,
 };
 
@@ -161,7 +171,7 @@ static bool may_quote_proxy_password(int status, const char *said)
     const char *variable = proxy_variable();
     if (!variable)
         return false;
-    return strstr(said, "Unsupported proxy") || (status == CURL_BAD_PROXY && strchr(g_getenv(variable), '@'));
+    return strstr(said, UNSUPPORTED_PROXY) || (status == CURL_BAD_PROXY && strchr(g_getenv(variable), '@'));
 }
 
 static char *curl_failure(const struct oauth_settings *s, int status, const char *said)
@@ -223,10 +233,32 @@ static bool is_transient(int code)
     return code == 408 || code == 429 || (code / 100 == 5 && code != 501 && code != 505);
 }
 
+/* An endpoint that restarts can cause each of these. In a container network, even its name goes for that time. */
+static bool is_network_failure(int status, const char *said)
+{
+    switch (status) {
+    case CURL_CANNOT_CONNECT:
+        return !strstr(said, UNSUPPORTED_PROXY);
+    case CURL_UNKNOWN_HOST:
+    case CURL_HTTP2_FAILED:
+    case CURL_PARTIAL_RESPONSE:
+    case CURL_TIMED_OUT:
+    case CURL_TLS_HANDSHAKE_FAILED:
+    case CURL_EMPTY_RESPONSE:
+    case CURL_CANNOT_SEND:
+    case CURL_CONNECTION_LOST:
+    case CURL_HTTP2_STREAM_FAILED:
+    case CURL_PROXY_HANDSHAKE_FAILED:
+        return true;
+    default:
+        return false;
+    }
+}
+
 static char *read_response(void *settings, int status, const GString *out, const char *err, struct token *ret)
 {
     const char *last_line = memrchr(out->str, '\n', out->len);
-    ret->may_retry = status == CURL_EMPTY_RESPONSE || status == CURL_CONNECTION_LOST;
+    ret->may_retry = is_network_failure(status, err);
     if (status != 0 || !last_line)
         return curl_failure(settings, status, err);
     int code = (int)strtol(last_line, NULL, 10);

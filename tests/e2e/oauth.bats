@@ -218,6 +218,23 @@ END
     fails 'returned HTTP 503'
 }
 
+@test "curl's network failures are retried, and its other failures are not" {
+    local code
+    mkdir bin
+    # shellcheck disable=SC2016 # The script expands it.
+    printf '#!/bin/sh\n[ -e code ] || exec "%s" "$@"\nread -r code <code; rm code; exit "$code"\n' "$(command -v curl)" >bin/curl
+    chmod +x bin/curl
+    for code in 6 7 18 35 56; do
+        echo "$code" | tee code
+        PATH=$W/bin:$PATH logs_in
+        [ ! -e code ]
+    done
+    for code in 3 60 77; do
+        echo "$code" >code
+        PATH=$W/bin:$PATH fails "curl ended with exit status $code"
+    done
+}
+
 @test ".state/source names the token's subject, or else the client" {
     source_line() { "$KAFKAFS" --command-config=client "$@" --cat "$C" .state/source; }
     local token
@@ -236,7 +253,7 @@ END
     KAFKAFS=./without-curl fails "the token endpoint $URL cannot be reached without curl: install it, or add --token-command=CMD"
     local closed
     closed=https://127.0.0.1:$(reserve_ports 1)/token
-    URL=$closed librdkafka_file
+    URL=$closed librdkafka_file sasl.login.retry.backoff.max.ms=300
     fails "the token endpoint $closed failed: curl: (7) *onnect*"
 }
 
