@@ -69,7 +69,7 @@ rooms = {
         'last_reads', 'review', 'runner']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'paths', 'placement', 'schema', 'topic_actions']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'harm', 'moves', 'records', 'retries', 'safe_to_stop',
-        'space', 'topics']],
+        'space', 'topics', 'undo']],
     'mover': [fake_cluster, ['brokers', 'limits', 'pacing', 'simulation', 'throttling']],
     'evidence': [fake_cluster, ['group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'shared_readings',
         'short_responses', 'stale_coordinators']],

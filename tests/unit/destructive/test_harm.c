@@ -58,6 +58,35 @@ static void a_cancel_can_delete_the_only_reachable_copy_too(void **state)
     assert_ok(fs_unlink(REASSIGN_PARTITIONS));
 }
 
+/* Broker 1 has finished its copy, and the only old replica is on broker 3. */
+static void assert_new_target_needs_broker_3(const char *running_target, const char *plan)
+{
+    fake_add_topic("t", 1, "3", 100);
+    fake_move(fake_partition("t", 0), running_target);
+    fake_partition("t", 0)->isr = "31";
+    fake_mount(MOUNT_CONFIRM);
+    fake.nodes[3] = NODE_SILENT;
+    assert_held(apply("t", plan), ONLY_COPY);
+    fake.nodes[3] = NODE_RUNNING;
+    assert_ok(apply("t", plan));
+}
+
+static void a_new_target_that_drops_the_only_reachable_copy_is_held(void **state)
+{
+    assert_new_target_needs_broker_3("12", "0:24");
+}
+
+/* These two targets keep broker 1, but the cancel that KRaft needs first deletes its copy. */
+static void so_is_one_that_keeps_a_replica_which_was_to_be_removed(void **state)
+{
+    assert_new_target_needs_broker_3("12", "0:123");
+}
+
+static void so_is_one_that_drops_only_an_unfinished_copy(void **state)
+{
+    assert_new_target_needs_broker_3("312", "0:31");
+}
+
 static void a_fenced_broker_is_called_so_and_only_a_copy_waits_for_it(void **state)
 {
     fake_stop_broker(3);
@@ -329,6 +358,9 @@ int main(void)
             MOVES_TEST(without_evidence_the_preview_says_what_it_covers),
             MOVES_TEST(a_list_of_groups_fails_beyond_the_limit_of_its_proof),
             MOVES_TEST(a_correction_with_an_unknown_outcome_keeps_the_earlier_step),
+            MOVES_TEST(a_new_target_that_drops_the_only_reachable_copy_is_held),
+            MOVES_TEST(so_is_one_that_keeps_a_replica_which_was_to_be_removed),
+            MOVES_TEST(so_is_one_that_drops_only_an_unfinished_copy),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -44,7 +44,8 @@ struct kernel {
     bool hold_commands;
     pthread_mutex_t server; /* a plan that blocks waits for it */
     atomic_uint blocking_plans;
-    GString *calls; /* one entry for each plan that blocks and each record that is kept */
+    atomic_uint stalls; /* such plans on the thread that serves all requests */
+    GString *calls;     /* one entry for each plan that blocks and each record that is kept */
 };
 
 struct answer {

@@ -88,6 +88,8 @@ static void plan_remote(struct kernel *k, const struct request *r, struct plan *
 {
     const char *value = r->value ? r->value->data : "";
     k->blocking_plans++;
+    if (pthread_equal(pthread_self(), k->loop))
+        k->stalls++;
     pthread_mutex_lock(&k->server);
     g_string_append_printf(
             k->calls, "[%s%s %s]", r->dry_run ? "dry " : "", r->type == REQ_SET ? "set" : "create", value);
@@ -132,7 +134,7 @@ static void plan(void *ctx, const struct request *request, struct plan *ret)
     struct bytes *stripped = NULL;
     const char *path = r.path ? r.path : r.new_path;
     *ret = (struct plan){0};
-    if (plan_blocks(k, path)) {
+    if (plan_blocks(k, path) || (r.new_path && plan_blocks(k, r.new_path))) {
         plan_remote(k, request, ret);
         return;
     }

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include "tests/fixture/plain_store.h"
 #include "tests/unit/fuse/kernel_fixture.h"
 
 /* ---- no format ---- */
@@ -429,6 +430,55 @@ static void test_failed_commit_is_not_remembered(void **state)
     assert_calls("[create ]");
 }
 
+/* `sed -i` renames a private file, so only the new name shows that the plan may wait for a server. */
+static void test_rename_that_may_block_does_not_stall_the_mount(void **state)
+{
+    struct fuse_entry_out e;
+    uint64_t fh;
+    other_create(k, "/remote.cfg", "a=1\n");
+    assert_int_equal(k_create(k, 1, "sedAb12Cd", O_RDWR | O_EXCL, 0600, &e, &fh), 0);
+    assert_int_equal(k_write(k, e.nodeid, fh, "a=2\n", 0), 4);
+    k_release(k, e.nodeid, fh);
+    assert_int_equal(k_rename(k, 1, "sedAb12Cd", 1, "remote.cfg", 0), 0);
+    assert_stored(k, "/remote.cfg", "a=2\n");
+    assert_int_equal(k_rename(k, 1, "remote.cfg", 1, "local.cfg", 0), 0);
+    assert_int_equal(k_rename(k, 1, "local.cfg", 1, "remote.cfg", 0), 0);
+    assert_true(k->blocking_plans >= 3);
+    assert_int_equal(k->stalls, 0);
+}
+
+/* ---- an unknown outcome ---- */
+
+/* Repeats a failed write on the open file, as Python does at close. Either way it must be stored once. */
+static void repeat_failed_write(const char *path, int flags, const char *text, int rc, bool in_doubt)
+{
+    uint64_t ino = k_walk(k, path), fh;
+    int32_t version = stored_version(k, path);
+    assert_int_equal(k_open(k, ino, O_WRONLY | flags, &fh), 0);
+    plain_store_fail_next(k->store, rc, in_doubt);
+    assert_int_equal(k_write(k, ino, fh, text, 0), -zerr_errno(rc));
+    assert_int_equal(k_write(k, ino, fh, text, 0), in_doubt ? -zerr_errno(rc) : (ssize_t)strlen(text));
+    k_flush(k, ino, fh);
+    k_release(k, ino, fh);
+    kernel_settle(k);
+    assert_int_equal(stored_version(k, path), version + 1);
+}
+
+static void test_write_with_an_unknown_outcome_cannot_be_repeated(void **state)
+{
+    static const int failures[] = {ZOPERATIONTIMEOUT, ZCONNECTIONLOSS};
+    other_create(k, "/f", "");
+    other_create(k, "/f.json", "{}");
+    other_create(k, "/f.cfg", "");
+    for (size_t i = 0; i < G_N_ELEMENTS(failures); i++) {
+        repeat_failed_write("/f", O_APPEND, "text", failures[i], /* in_doubt= */ true);
+        assert_last_error(k, "the outcome is unknown");
+        repeat_failed_write("/f.json", O_TRUNC, "{\"a\":1}", failures[i], /* in_doubt= */ true);
+        repeat_failed_write("/f.cfg", O_APPEND, "a=1\n", failures[i], /* in_doubt= */ true);
+        repeat_failed_write("/f", O_APPEND, "text", failures[i], /* in_doubt= */ false);
+    }
+}
+
 /* ---- plans on two threads ---- */
 
 static void (*plain_plan)(void *ctx, const struct request *request, struct plan *ret);
@@ -496,6 +546,8 @@ int main(void)
             TEST(test_blocked_plan_stops_no_other_request),
             TEST(test_failed_commit_is_not_remembered),
             TEST(test_both_threads_plan_at_once),
+            TEST(test_rename_that_may_block_does_not_stall_the_mount),
+            TEST(test_write_with_an_unknown_outcome_cannot_be_repeated),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
