@@ -30,6 +30,9 @@ struct gap {
     const char *why;
 };
 
+/* This is Kafka's default rate. A rate of 0 is the tightest throttle. */
+#define NO_THROTTLE INT64_MAX
+
 struct broker_health {
     int32_t id;
     const char *state;
@@ -37,6 +40,7 @@ struct broker_health {
     const char *failure; /* why it does not respond although it is listed, or why a hosted one has failed; or NULL */
     const char *offline_dir; /* the first one, or NULL */
     int64_t leaders, replicas;
+    int64_t rates[2]; /* its replication rates as a leader and as a follower */
     /* These describe its fullest disk. */
     const char *disk_path;
     int64_t disk_bytes;
@@ -55,11 +59,35 @@ struct missing_replica {
     int32_t partition, broker;
 };
 
+struct rate_range {
+    bool has_any;
+    int64_t lowest, highest; /* `lowest` is UNKNOWN if any of the rates is */
+};
+
+static inline void rate_range_add(struct rate_range *range, int64_t rate)
+{
+    range->lowest = range->has_any ? MIN(range->lowest, rate) : rate;
+    range->highest = MAX(range->highest, rate);
+    range->has_any = true;
+}
+
 /* The replication rates that are set on brokers. */
 struct throttle_rates {
-    const char *file;        /* a config that sets one, or NULL if none is known to */
-    int64_t lowest, highest; /* UNKNOWN if the brokers hide the value */
-    const char *unread;      /* why another broker may have one, or NULL */
+    const char *file; /* a config that sets one, or NULL if none is known to */
+    struct rate_range range;
+    const char *unread; /* why another broker may have one, or NULL */
+};
+
+struct counted_moves {
+    int64_t n;
+    const char *first; /* TOPIC-PARTITION */
+};
+
+/* What limits the running moves that copy a replica. It is all zero if no broker can have a rate. */
+struct move_throttles {
+    int64_t moves;
+    struct rate_range range;
+    struct counted_moves unthrottled, unthrottled_on_leader, unthrottled_on_follower; /* a move is in at most one */
 };
 
 struct snapshot {
@@ -78,6 +106,7 @@ struct snapshot {
     struct inventory topics;
     WIRE_ARRAY(struct topic_deletion) deletions;
     struct throttle_rates rates;
+    struct move_throttles move_throttles;
 
     group_list groups;            /* with the ages of their messages (readers/message_ages.h) */
     const char *groups_failure;   /* the reason for whatever is unknown in them */

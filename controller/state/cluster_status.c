@@ -181,9 +181,9 @@ static void append_problems(const struct screen *screen)
 
 /* ---- moves and deletions ---- */
 
-static const char *describe_rates(struct arena *memory, const struct throttle_rates *rates)
+static const char *describe_rates(struct arena *memory, const struct rate_range *rates)
 {
-    if (!rates->file || rates->lowest == UNKNOWN)
+    if (!rates->has_any || rates->lowest == UNKNOWN)
         return UNKNOWN_WORD;
     g_autofree char *lowest = units_rounded_size(rates->lowest), *highest = units_rounded_size(rates->highest);
     if (rates->lowest == rates->highest)
@@ -191,19 +191,41 @@ static const char *describe_rates(struct arena *memory, const struct throttle_ra
     return arena_format(memory, "%s/s to %s/s", lowest, highest);
 }
 
+/* While no move copies anything, the brokers' rates are all that there is to say. */
+static const char *describe_throttle(const struct snapshot *s)
+{
+    const struct move_throttles *t = &s->move_throttles;
+    bool has_no_rate = !s->rates.file && !s->rates.unread;
+    if (has_no_rate || (t->moves > 0 && t->unthrottled.n == t->moves))
+        return "no throttle";
+    const struct rate_range *rates = t->moves > 0 ? &t->range : &s->rates.range;
+    return arena_format(s->memory, "throttle %s", describe_rates(s->memory, rates));
+}
+
+/* The name comes last, because a long one is cut. */
+static void append_unthrottled(const struct screen *screen, const char *label, struct counted_moves moves)
+{
+    if (moves.n == 0)
+        return;
+    g_autoptr(GString) text = g_string_new(label);
+    if (moves.n > 1)
+        g_string_append_printf(text, "%s, such as ", arena_counted(screen->memory, moves.n, "move"));
+    append_wrapped(screen->out, INDENT, g_string_append(text, moves.first)->str, 0, 1);
+}
+
 static void append_activity(const struct screen *screen)
 {
     const struct snapshot *s = &screen->health.snapshot;
-    const char *rates = describe_rates(s->memory, &s->rates);
     if (screen->moves || s->rates.file || s->deletions.n > 0)
         g_string_append_c(screen->out, '\n');
     if (screen->moves) {
-        bool is_unthrottled = !s->rates.file && !s->rates.unread;
         append_wrapped(screen->out, "MOVES      ", screen->moves, strlen(INDENT), 2);
-        append_with_file(screen, INDENT, is_unthrottled ? "no throttle" : arena_format(s->memory, "throttle %s", rates),
-                ".state/views/moves");
+        append_with_file(screen, INDENT, describe_throttle(s), ".state/views/moves");
+        append_unthrottled(screen, "unthrottled: ", s->move_throttles.unthrottled);
+        append_unthrottled(screen, "unthrottled on the leader: ", s->move_throttles.unthrottled_on_leader);
+        append_unthrottled(screen, "unthrottled on a new replica: ", s->move_throttles.unthrottled_on_follower);
     } else if (s->rates.file) {
-        append_with_file(screen, "THROTTLE   ", rates, s->rates.file);
+        append_with_file(screen, "THROTTLE   ", describe_rates(s->memory, &s->rates.range), s->rates.file);
     }
     if (s->deletions.n > 0)
         append_with_file(

@@ -39,5 +39,7 @@ void read_brokers_for_health(struct health_reading *r);
 /* health_throttles.c */
 void send_rate_requests(struct health_reading *r);
 void read_throttles_for_health(struct health_reading *r);
+/* health_moves.c: needs the brokers' rates. */
+void read_move_throttles(struct health_reading *r);
 /* health_hosted.c: reads the pending configs, the replicas' directories and `.state/check`. */
 void read_hosted_for_health(struct health_reading *r);

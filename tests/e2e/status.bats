@@ -114,6 +114,23 @@ is_healthy() {
     has_problems 'brokers 1, 2, 3 are down' 'no controller'
 }
 
+@test "a move is unthrottled after its topic has lost the lists of throttled replicas" {
+    hosted
+    topic t '{"0":[1]}'
+    settle
+    echo paused >.state/brokers/2/replication
+    echo 50M >.state/admin/throttle
+    echo '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}' >admin/reassign_partitions
+    settle
+    echo follower.replication.throttled.rate=0 >>config/brokers/2
+    shows status 'throttle 0 bytes/s to 50 MB/s'
+    [[ $TEXT != *unthrottled* ]]
+    echo follower.replication.throttled.replicas= >>config/topics/t
+    shows status 'throttle 50 MB/s' 'unthrottled on a new replica: t-0$'
+    echo leader.replication.throttled.replicas= >>config/topics/t
+    shows status 'no throttle' 'unthrottled: t-0$'
+}
+
 @test "moves have a progress bar that remembers those which have ended" {
     hosted
     topic t '{"0":[1],"1":[1],"2":[1],"3":[1]}'

@@ -105,7 +105,35 @@ def a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns(c):
     c.given('delete interrupted')
 
 
+@story_on('real')
+def the_status_tells_what_limits_a_move(c):
+    def status_has(pattern):
+        eventually(lambda: find(pattern, c.read('.state/status')))
+
+    heavy(c, 'loosened')
+    c.produce('loosened', 1500, 10000)
+    heavy(c, 'overtaking')
+    try:
+        c.sh(f'echo 1K > {THROTTLE}; {write_plan("loosened", [2])}')
+        status_has('throttle 1 kB/s')
+        assert 'unthrottled' not in c.read('.state/status')
+        c.shows(f'set-config brokers/2 {FOLLOWER}.rate=0', 'none')  # given() would wait for the move.
+        c.shows(f'set-config topics/loosened {LEADER}.replicas=', 'none')
+        status_has(r'throttle 0 bytes/s  .*\n +unthrottled on the leader: loosened-0')
+        c.shows('move overtaking 2', 'none')
+        c.shows('replicas overtaking', '2')
+        copied = sizes(c, 'loosened')
+        assert copied.get(2, 0) < copied[1] / 2, copied
+        c.shows(f'set-config topics/loosened {FOLLOWER}.replicas=', 'none')
+        c.shows('replicas loosened', '2')
+    finally:
+        c.sh(f'echo none > {THROTTLE}')
+        c.given(f'set-config brokers/2 {FOLLOWER}.rate=', 'delete loosened', 'delete overtaking')
+
+
 STORIES = [a_throttled_move_is_slower_and_leaves_the_configs_as_they_were, a_cancel_and_a_deletion_remove_the_throttle,
            a_user_who_may_move_but_not_throttle_starts_no_move]
-if EXTENDED:  # A restart takes long, and tests/e2e/throttle.bats has this story too.
+if EXTENDED:
+    STORIES.append(the_status_tells_what_limits_a_move)
+    # A restart takes long, and tests/e2e/throttle.bats has this story too.
     STORIES.append(a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns)

@@ -423,6 +423,120 @@ static void a_copy_that_gains_in_bursts_or_stands_still_gets_no_warning(void **s
     assert_lacks(fs_errors(), "backlog");
 }
 
+/* ---- what the status says ---- */
+
+#define STATUS "/.state/status"
+
+static void assert_throttle(const char *rate, const char *unthrottled)
+{
+    const char *status = fs_read(STATUS);
+    assert_contains(status, fake_format("  %s  ", rate));
+    assert_contains(status, unthrottled);
+    assert_int_equal(count_of(status, "unthrottled"), *unthrottled ? 1 : 0);
+}
+
+static void a_move_whose_lists_were_dropped_is_unthrottled(void **state)
+{
+    begin("0:2");
+    assert_throttle("throttle 1 kB/s", "");
+    set_list("t", THROTTLE_LEADER, NULL);
+    assert_throttle("throttle 1 kB/s", "unthrottled on the leader: t-0\n");
+    set_list("t", THROTTLE_FOLLOWER, NULL);
+    assert_throttle("no throttle", "unthrottled: t-0\n");
+    set_list("t", THROTTLE_LEADER, "*");
+    assert_throttle("throttle 1 kB/s", "unthrottled on a new replica: t-0\n");
+    assert_ok(set_throttle("1K"));
+    assert_throttle("throttle 1 kB/s", "");
+}
+
+static void a_throttle_counts_only_for_its_own_replicas_and_brokers(void **state)
+{
+    begin("0:2");
+    set_rates(4, "5");
+    fake_move(fake_partition("t", 1), "2");
+    fake_move(fake_partition("u", 0), "2");
+    assert_throttle("throttle 1 kB/s", "unthrottled: 2 moves, such as t-1\n");
+    set_rate(1, THROTTLE_LEADER, NULL);
+    set_rate(2, THROTTLE_FOLLOWER, "9223372036854775807");
+    assert_throttle("no throttle", "unthrottled: 3 moves, such as t-0\n");
+}
+
+static void a_move_that_waits_is_not_called_unthrottled(void **state)
+{
+    fake_mount(MOUNT_WRITE);
+    assert_ok(set_throttle("1K"));
+    assert_ok(set_max_moves("1"));
+    assert_ok(apply("t", "0:4 1:4"));
+    assert_throttle("throttle 1 kB/s", "");
+    fake_stop_broker(4);
+    assert_throttle("throttle 1 kB/s", "");
+}
+
+static void a_rate_of_0_is_a_throttle(void **state)
+{
+    move_throttled("u", 0, "3", "0", /* with_star= */ false);
+    set_rates(2, "0");
+    fake_mount(MOUNT_WRITE);
+    assert_throttle("throttle 0 bytes/s", "");
+    assert_ok(set_throttle("1K"));
+    assert_ok(apply("t", "0:2"));
+    assert_contains(fs_errors(), "replaces the rate 0 (bytes a second) with 1K");
+    assert_throttle("throttle 0 bytes/s to 1 kB/s", "");
+    finish("t", 0);
+    fake_run_for(MINUTE);
+    assert_string_equal(rate_of(2, THROTTLE_FOLLOWER), "0");
+}
+
+static void hide_rates_of_broker_2(struct fake_call *call)
+{
+    if (call->request != &DescribeConfigsRequest_message || call->broker != 2)
+        return;
+    WIRE_FOREACH (result, ((struct DescribeConfigsResponse *)call->response)->Results) {
+        WIRE_FOREACH (e, result->Configs) {
+            if (!g_strv_contains(throttle_rate_keys, e->Name))
+                continue;
+            e->Value = NULL;
+            WIRE_FOREACH (synonym, e->Synonyms)
+                synonym->Value = NULL;
+        }
+    }
+}
+
+static void a_hidden_rate_is_unknown(void **state)
+{
+    move_throttled("t", 0, "2", "1000", /* with_star= */ false);
+    fake.after = hide_rates_of_broker_2;
+    fake_mount(MOUNT_WRITE);
+    assert_throttle("throttle unknown", "");
+    assert_ok(apply("t", "0:2"));
+    assert_contains(fs_errors(), "the rate of broker 2 is unknown");
+    finish("t", 0);
+    fake_run_for(MINUTE);
+    assert_string_equal(throttles(), "2=1000");
+}
+
+static void lose_lists(struct fake_call *call)
+{
+    const struct DescribeConfigsRequest *body = call->body;
+    if (call->request != &DescribeConfigsRequest_message || body->Resources.items->ConfigurationKeys.n <= 0)
+        return;
+    if (g_strv_contains(throttle_list_keys, body->Resources.items->ConfigurationKeys.items[0]))
+        call->err = ETIMEDOUT;
+}
+
+static void a_config_that_cannot_be_read_leaves_the_throttle_unknown(void **state)
+{
+    begin("0:2");
+    fake.refusal = (struct fake_refusal){&DescribeConfigsRequest_message, "t", KERR_TOPIC_AUTHORIZATION_FAILED, 1};
+    assert_throttle("throttle unknown", "");
+    fake.refusal = (struct fake_refusal){&DescribeConfigsRequest_message, "2", KERR_CLUSTER_AUTHORIZATION_FAILED, 9};
+    assert_throttle("throttle unknown", "");
+    fake.refusal.times = 0;
+    assert_throttle("throttle 1 kB/s", "");
+    fake.before = lose_lists;
+    assert_throttle("throttle unknown", "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -449,6 +563,12 @@ int main(void)
             MOVES_TEST(a_backlog_that_grows_for_a_minute_gets_one_warning_for_each_rate),
             MOVES_TEST(a_warning_names_all_growing_backlogs_in_order),
             MOVES_TEST(a_copy_that_gains_in_bursts_or_stands_still_gets_no_warning),
+            MOVES_TEST(a_move_whose_lists_were_dropped_is_unthrottled),
+            MOVES_TEST(a_throttle_counts_only_for_its_own_replicas_and_brokers),
+            MOVES_TEST(a_move_that_waits_is_not_called_unthrottled),
+            MOVES_TEST(a_rate_of_0_is_a_throttle),
+            MOVES_TEST(a_hidden_rate_is_unknown),
+            MOVES_TEST(a_config_that_cannot_be_read_leaves_the_throttle_unknown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,8 @@
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 
+#define UNKNOWN_RATE "(unknown)"
+
 /* A polled tree is slow to update the configs of topics, so they are requested from the cluster. */
 GHashTable *mover_read_lists(struct query *q, const GArray *moves)
 {
@@ -32,7 +34,7 @@ static GHashTable *read_rates(struct query *q, GHashTable *brokers)
         g_autoptr(Bytes) data = lookup_data(q->tree, path);
         g_autoptr(GHashTable) config = config_pairs(data);
         if (is_stale || tree_unreadable(q->tree, path, "configuration", NULL) != 0) {
-            add_broker(by_rate, "(unknown)", id);
+            add_broker(by_rate, UNKNOWN_RATE, id);
             continue;
         }
         const char *leader = g_hash_table_lookup(config, throttle_rate_keys[THROTTLE_LEADER]);
@@ -58,6 +60,12 @@ void mover_warn_of_takeover(const struct admin *a, const struct takeover *t, str
     for (guint i = 0; i < rates->len; i++) {
         const GPtrArray *brokers = g_hash_table_lookup(by_rate, rates->pdata[i]);
         g_autofree char *list = moves_list(brokers);
+        if (g_str_equal(rates->pdata[i], HIDDEN_VALUE)) {
+            plan_warn(plan,
+                    "the rate of broker%s %s is unknown, because Kafka hides it, so this mount cannot remove it",
+                    brokers->len > 1 ? "s" : "", list);
+            continue;
+        }
         plan_warn(plan,
                 "this mount takes over the throttle of the plan. When no throttled move needs it, it removes the rate "
                 "%s from broker%s %s",
@@ -76,9 +84,11 @@ static char *rate_words(const char *value)
     static const char *const suffixes[] = {"", "K", "M", "G"};
     gint64 number;
     size_t power = 0;
-    if (!g_ascii_string_to_signed(value, 10, 1, INT64_MAX, &number, NULL))
+    if (g_str_equal(value, HIDDEN_VALUE))
+        return g_strdup(UNKNOWN_RATE);
+    if (!g_ascii_string_to_signed(value, 10, 0, INT64_MAX, &number, NULL))
         return g_strdup(text_clip(value));
-    for (; number % 1000 == 0 && power + 1 < G_N_ELEMENTS(suffixes); power++)
+    for (; number > 0 && number % 1000 == 0 && power + 1 < G_N_ELEMENTS(suffixes); power++)
         number /= 1000;
     if (power == 0)
         return g_strconcat(value, " (bytes a second)", NULL);
