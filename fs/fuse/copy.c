@@ -195,14 +195,26 @@ static bool is_copied_mode(fuse_req_t req, mode_t mode)
     if (!mode_may_be_copied(mode))
         return false;
     g_autofree char *program = caller_program(req);
-    return !program || program_is(program, PROGRAM_COPIER);
+    if (!program)
+        return true;
+    /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies. It is no PROGRAM_COPIER,
+     * because the shell would then never see its marker go (consumed.h). */
+    return program_is(program, PROGRAM_COPIER) || g_str_has_prefix(program, "busybox");
+}
+
+/* Python sets the mode of a copy afterwards. But while it copies a file, it has the original open. */
+static bool has_original_open(fuse_req_t req, const char *path)
+{
+    g_autofree char *itself = g_strconcat(mount_of(req)->config.mountpoint, path, NULL);
+    return caller_has_open(req, tail(path), itself);
 }
 
 bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode)
 {
     const struct policy *policy = mount_of(req)->policy;
-    if (!policy->guard || entry->node || !policy_path_is(policy, entry->path, PATH_MARKER) ||
-            !is_copied_mode(req, mode))
+    if (!policy->guard || entry->node || !policy_path_is(policy, entry->path, PATH_MARKER))
+        return false;
+    if (!is_copied_mode(req, mode) && !(S_ISREG(mode) && has_original_open(req, entry->path)))
         return false;
     g_autofree char *quoted = g_shell_quote(entry->path + 1);
     refuse(req, EPERM, entry->path, "a copied delete marker starts no deletion; to start one: mkdir %s", quoted);

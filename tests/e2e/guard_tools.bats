@@ -163,6 +163,34 @@ old_backup() {
     gone file
 }
 
+# bats test_tags=slow
+@test "busybox and Python copy no marker, but can make one" {
+    start guard
+    cd "$W" || return
+    mkdir -p {dir,file}/admin/delete_topics
+    mkdir -m 555 dir/admin/delete_topics/t
+    install -m 444 /dev/null file/admin/delete_topics/t
+    ln -s "$(command -v busybox)" cp
+    for kind in dir file; do
+        tar cf saved.tar -C $kind admin/delete_topics/t
+        stopped "copied delete marker" busybox cp -r $kind/admin "$M"
+        stopped "copied delete marker" busybox cp -a $kind/admin "$M"
+        stopped "copied delete marker" ./cp -r $kind/admin "$M"
+        stopped "copied delete marker" busybox tar xf saved.tar -C "$M"
+    done
+    stopped "copied delete marker" python3 -c "import shutil; shutil.copytree('file', '$M', dirs_exist_ok=True)"
+
+    for name in u v w; do topic $name '{"0":[1]}'; done
+    stop_kafkafs
+    start_kafkafs -o guard --wait
+    cd "$M/admin/delete_topics" || return
+    busybox mkdir t
+    busybox touch u
+    busybox ash -c ': >v; [ ! -e v ]'
+    python3 -c 'open("w", "w").close()'
+    is "$(ls "$M/brokers/topics")" ''
+}
+
 @test "control: without the guard a restored copy deletes topics" {
     needs_root 'act as another user'
     old_backup noguard
