@@ -1,11 +1,15 @@
-/* Chooses the replicas of new partitions. */
+/* Chooses the replicas of new partitions, or checks the user's choice. */
 #include <errno.h>
+#include "controller/admin/topics.h"
 #include "controller/admin/write.h"
+#include "controller/client/messages.h"
+#include "controller/kafka/json.h"
 #include "controller/kafka/lookup.h"
 #include "controller/plans/placement.h"
 #include "controller/plans/usable_brokers.h"
 #include "controller/readers/settings.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 
 /* More partitions do not fit in a znode, because each takes at least 8 bytes: `"0":[1],` */
 #define MAX_PARTITIONS 125000
@@ -57,4 +61,60 @@ enum kafka_error admin_assign_replicas(
     }
     placement_free(p);
     return KERR_NONE;
+}
+
+/* ---- partitions without a running broker ---- */
+
+static const struct partition_assignment *find_leaderless(const struct topic_assignment *t, const GArray *brokers)
+{
+    for (guint i = 0; i < t->partitions->len; i++) {
+        const struct partition_assignment *p = &g_array_index(t->partitions, struct partition_assignment, i);
+        bool has_broker = false;
+        for (guint k = 0; k < brokers->len && !has_broker; k++)
+            has_broker = broker_ids_contain(p->replicas, g_array_index(brokers, int32_t, k));
+        if (!has_broker)
+            return p;
+    }
+    return NULL;
+}
+
+/* The write has just read the brokers, but in ZooKeeper mode the broker that listed them may lag behind. */
+static void add_brokers_of_controller(const struct admin *a, GArray *brokers)
+{
+    enum { TIMEOUT_MS = 2000 };
+    int32_t controller = lookup_controller(a->mirror);
+    if (admin_facts(a).kraft || controller < 0)
+        return;
+    g_autoptr(Request) r = metadata_request();
+    query_send_now(a->write->query, controller, r, TIMEOUT_MS);
+    const struct MetadataResponse *m = request_await_response(r);
+    if (!m)
+        return;
+    g_autoptr(BrokerIds) known = broker_ids_new((const int32_t *)brokers->data, brokers->len);
+    WIRE_FOREACH (b, m->Brokers)
+        if (!broker_ids_contain(known, b->NodeId))
+            g_array_append_val(brokers, b->NodeId);
+}
+
+char *topic_why_leaderless(const struct admin *a, const struct create_topic *op)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    g_autoptr(GArray) brokers = lookup_brokers(a->mirror);
+    if (!topic_assignment_decode(op->assignment, &t, NULL) || !find_leaderless(t, brokers))
+        return NULL;
+    add_brokers_of_controller(a, brokers);
+    const struct partition_assignment *p = find_leaderless(t, brokers);
+    if (!p)
+        return NULL;
+    g_autoptr(BrokerIds) running = broker_ids_new((const int32_t *)brokers->data, brokers->len);
+    g_autoptr(BrokerIds) target = broker_ids_without(p->replicas, p->removing);
+    g_autoptr(GString) wanted = g_string_new(NULL), present = g_string_new(NULL);
+    json_append_ids(wanted, p->replicas);
+    json_append_ids(present, running);
+    g_autofree char *word = text_shell_word(op->name);
+    return g_strdup_printf("partition %d would have no leader, because none of its brokers %s is registered and "
+                           "running. Start one, or assign the running brokers %s, or let the cluster choose: "
+                           "echo '{\"partitions\":%u,\"replication_factor\":%u}' > brokers/topics/%s%s",
+            p->partition, wanted->str, present->str, t->partitions->len, target->n, word,
+            lookup_topic_exists(a->mirror, op->name) ? "/.data" : "");
 }

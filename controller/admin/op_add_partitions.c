@@ -75,6 +75,20 @@ static void review_keys(const struct admin *a, const char *topic)
     review_bind(r, "whether the topic is compacted and has messages", "%s", topic);
 }
 
+/* The first partitions make a directory a topic, which is how `cp -r` creates one. */
+static void review_creation(const struct admin *a, const struct add_partitions *op, guint count)
+{
+    g_autoptr(TopicAssignment) t = NULL;
+    int64_t factor = 0;
+    if (topic_assignment_decode(op->assignment, &t, NULL))
+        factor = g_array_index(t->partitions, struct partition_assignment, 0).replicas->n;
+    g_autoptr(GString) text = topic_creation_words(op->topic, count, factor);
+    g_autofree char *term = g_strconcat("the replication factor of ", op->topic, NULL);
+    review_bind(a->write->review, term, "%" G_GINT64_FORMAT, factor);
+    review_change(a->write->review, "%s", text->str);
+    inherited_config_review(a, op->topic);
+}
+
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct add_partitions *op = state;
@@ -88,13 +102,14 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         return;
     g_autofree char *series = review_partition_series(op->topic);
     review_series(a->write->review, series, NULL);
-    review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
+    if (present == 0 && lookup_topic_is_bare(a->mirror, op->topic))
+        review_creation(a, op, count);
+    else
+        review_change(a->write->review, "partitions of %s %u -> %u", op->topic, present, count);
     if (present > 0 && lookup_is_internal(op->topic)) /* prepare() has warned of the consequences */
         review_loss(a->write->review, KEYS_MOVE "; " FOR_GOOD);
     else if (present > 0)
         review_keys(a, op->topic);
-    else if (lookup_topic_is_bare(a->mirror, op->topic))
-        inherited_config_review(a, op->topic);
     review_internal_topic(a->write->review, op->topic);
 }
 

@@ -59,6 +59,8 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     struct creation *c = state;
     const char *topic = c->op->name;
     g_autofree char *other = topic_index_colliding(a->topics, topic);
+    if (other && admin_facts(a).polled && lookup_topic_is_bare(a->mirror, other)) /* The cluster does not have it. */
+        g_clear_pointer(&other, g_free);
     if (c->op->partitions > 0)
         bare_topics_forget(a->bare_topics, topic);
     char *why_not_free = topic_why_name_is_not_free(a, topic);
@@ -98,6 +100,15 @@ static char *series_of(const struct topic_assignment *t, guint partitions, int64
     return g_string_free(g_string_append(series, pairs ? pairs->data : ""), FALSE);
 }
 
+GString *topic_creation_words(const char *topic, guint partitions, int64_t factor)
+{
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "creates topic %s with %u partition%s", topic, partitions, partitions == 1 ? "" : "s");
+    if (factor > 0)
+        g_string_append_printf(text, ", replication factor %" G_GINT64_FORMAT, factor);
+    return text;
+}
+
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct creation *c = state;
@@ -109,12 +120,9 @@ static void review(const struct admin *a, void *state, struct plan *plan)
                              : op->replication_factor;
     g_autofree char *path = path_join("/brokers/topics", op->name);
     g_autoptr(GPtrArray) keys = c->config.after ? text_sorted_keys(c->config.after) : g_ptr_array_new();
-    g_autoptr(GString) text = g_string_new(NULL);
     if (partitions == 0 && plan->carried_out) /* nothing is sent: the directory exists only in the mount */
         return;
-    g_string_printf(text, "creates topic %s with %u partition%s", op->name, partitions, partitions == 1 ? "" : "s");
-    if (factor > 0)
-        g_string_append_printf(text, ", replication factor %" G_GINT64_FORMAT, factor);
+    g_autoptr(GString) text = topic_creation_words(op->name, partitions, factor);
     for (guint i = 0; i < keys->len; i++) {
         g_autofree char *key = text_without_secret(keys->pdata[i]);
         g_autofree char *value =
@@ -309,7 +317,7 @@ int32_t topic_default_factor(const struct admin *a, struct plan *plan)
     return replication_factor(a, &(struct create_topic){0}, plan);
 }
 
-void topic_send_creation(
+static void send_creation(
         const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -350,6 +358,21 @@ void topic_send_creation(
             writer_result(a, r, result, NULL, plan);
     }
     topic_await_partitions(a, op->name, partitions, plan);
+}
+
+/* In ZooKeeper mode, Kafka stores a partition without a running broker, and lets the request time out. Clients then
+ * cannot see that partition, and a deletion waits for its brokers. KRaft refuses it by itself. */
+void topic_send_creation(
+        const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan)
+{
+    g_autofree char *why = lookup_topic_is_taken(a->mirror, op->name) ? NULL : topic_why_leaderless(a, op);
+    if (why && !admin_facts(a).kraft) {
+        plan_refuse(plan, EINVAL, "%s", why);
+        return;
+    }
+    send_creation(a, op, config, apply, plan);
+    if (why && plan->type == PLAN_REFUSE && plan->err == EINVAL)
+        plan_refuse(plan, EINVAL, "%s; %s", plan->reason, why);
 }
 
 static void send_request(const struct admin *a, void *state, struct plan *plan)

@@ -1,5 +1,5 @@
 #pragma once
-/* The functions that creating topics and adding partitions share. op_create_topic.c implements them. */
+/* The functions that creating topics and adding partitions share. op_create_topic.c implements most. */
 #include "controller/admin/configs.h"
 #include "controller/admin/writer.h"
 
@@ -22,10 +22,15 @@ char *topic_why_name_is_not_free(const struct admin *a, const char *topic);
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan);
 /* Warns of unregistered brokers among the replicas of the new partitions, which begin at index `from`. */
 void topic_warn_of_unregistered(const struct admin *a, const struct bytes *assignment, guint from, struct plan *plan);
+/* Returns the preview of a new topic, without its config. A `factor` of 0 is left out. */
+GString *topic_creation_words(const char *topic, guint partitions, int64_t factor);
 /* Returns the znode data that a real controller needs for `assignment`, which may be NULL. */
 struct bytes *topic_value_for_controller(const struct admin *a, struct bytes *assignment);
 guint topic_count_partitions(struct mirror *m, const char *topic);
 void topic_await_partitions(const struct admin *a, const char *topic, guint partitions, struct plan *plan);
+/* If a partition of the assignment has no running broker, returns the reason and the remedy, to be freed. Otherwise it
+ * returns NULL. Only for a polled cluster (assign.c). */
+char *topic_why_leaderless(const struct admin *a, const struct create_topic *op);
 /* Sends CreateTopics. `config` (char* -> char*) may be NULL. Without `apply` the cluster only validates it. */
 void topic_send_creation(
         const struct admin *a, const struct create_topic *op, GHashTable *config, bool apply, struct plan *plan);
