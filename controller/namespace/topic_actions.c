@@ -7,6 +7,7 @@
 #include "controller/kafka/lookup.h"
 #include "controller/admin/runner.h"
 #include "controller/namespace/config_text.h"
+#include "controller/namespace/topic_saved_move.h"
 #include "controller/namespace/values.h"
 #include "controller/plans/usable_brokers.h"
 #include "fs/base/explain.h"
@@ -122,6 +123,19 @@ static void plan_next_value(
         plan_moves(a, moves, ret);
 }
 
+static void plan_assignment(
+        const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
+{
+    const char *topic = path_name(r->path);
+    bool has_saved_move = saved_move_warn(&a->admin, topic, stored, ret);
+    if (r->type == REQ_CREATE)
+        plan_first_value(a, r, doc, stored, ret);
+    else
+        plan_next_value(a, r, doc, stored, ret);
+    if (has_saved_move)
+        saved_move_explain_refusal(&a->admin, topic, ret);
+}
+
 bool plan_topic_value(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
@@ -136,10 +150,8 @@ bool plan_topic_value(
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
     else if (topic_has_counts(doc))
         plan_counts(a, r, doc, ret);
-    else if (r->type == REQ_CREATE)
-        plan_first_value(a, r, doc, stored, ret);
     else
-        plan_next_value(a, r, doc, stored, ret);
+        plan_assignment(a, r, doc, stored, ret);
     return true;
 }
 

@@ -134,6 +134,35 @@ def a_copy_of_a_topic_has_the_same_replicas(c):
     c.shows('replicas duplicate', '2,1')
 
 
+def copy_saved_topic(c, topic, **fields):
+    """Saves a topic's directory, and returns the command that copies it into the mount."""
+    c.sh(f'mkdir -p "$W/{topic}"; ' + write_json({'version': 2, **fields}, f'"$W/{topic}/.data"'))
+    return f'cp -r "$W/{topic}" brokers/topics'
+
+
+@story_on('kafka')
+def a_topic_on_unknown_brokers_is_refused_with_a_command_that_works(c):
+    c.refused(write_json({'version': 1, 'partitions': {'0': [1], '1': [9]}}, 'brokers/topics/placed_abroad'),
+              'EINVAL', 'partition 1 would have no leader')
+    reason = c.warning('! ' + copy_saved_topic(c, 'placed_abroad', partitions={'0': [11, 12]}))
+    c.sh(printed_command(find('EINVAL.*11,12.*', reason)))
+    c.shows('isr placed_abroad', '1,2')
+
+
+@story
+def a_topic_saved_during_a_move_gives_a_warning_whose_command_works(c):
+    warning = c.warning(copy_saved_topic(c, 'midway', partitions={'0': [2, 1]}, adding_replicas={'0': [2]},
+                                         removing_replicas={'0': [1]}))
+    c.shows('replicas midway', '2,1')
+    c.sh(printed_command(warning))
+    c.shows('replicas midway', '2')
+    c.settle()
+    warning = c.warning('cp "$W/midway/.data" brokers/topics/midway_file')
+    c.shows('replicas midway_file', '2,1')
+    c.sh(find('extra replicas: (.*)', warning))
+    c.shows('replicas midway_file', '2')
+
+
 @story_on('zk')
 def staged_znodes_in_a_real_zookeeper_have_no_effect_and_go_with_the_topic(c):
     staged = 'brokers/topics/restored/staged'
