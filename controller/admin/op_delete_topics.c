@@ -13,7 +13,7 @@ enum { PROBE_MS = 4000 };
 struct deletion {
     const char *name;
     struct topic_assignment *topic; /* NULL if the topic does not exist */
-    enum { DUE, FAILED, DELETED } state;
+    enum { DUE, FAILED, DELETED, ONLY_DIRECTORY } state;
 };
 
 struct deletions {
@@ -91,6 +91,13 @@ static void tell_loss(const struct admin *a, const struct topic_usage *t)
     review_bind_groups(a->write->review, t);
 }
 
+/* A znode without any value does not count, because it may be a topic whose files were removed. */
+static bool has_empty_assignment(struct mirror *m, const char *topic)
+{
+    g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
+    return t && lookup_topic_is_bare(m, topic);
+}
+
 static void review(const struct admin *a, void *state, struct plan *plan)
 {
     const struct deletions *d = state;
@@ -107,7 +114,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
         review_claim(a->write->review, marker, NULL);
         review_bind(a->write->review, marker + 1, "marked");
         review_bind_topic(a, name);
-        if (topic_may_have_messages(a, name))
+        if (topic_may_have_messages(a, name) && !has_empty_assignment(a->mirror, name))
             usage_add(&u, name);
         else if (!plan->carried_out) /* check_for_znodes() warns of a topic that does not exist */
             review_change(a->write->review, "marks %s for deletion%s", name,
@@ -184,6 +191,7 @@ static void resolve(const struct admin *a, struct deletion *d, struct plan *plan
     } else if (lookup_topic_exists(a->mirror, d->name)) { /* the topic exists only in the mount */
         g_autofree char *path = path_join("/brokers/topics", d->name);
         txn_delete(plan->txn, path, -1);
+        d->state = ONLY_DIRECTORY;
     } else {
         outcome_failed(a, plan, ENOENT, "topic %s does not exist, or this user may not describe it", d->name);
     }
@@ -361,6 +369,17 @@ static void await_ends(const struct admin *a, const GPtrArray *all, GHashTable *
     }
 }
 
+static void report_directories(const GPtrArray *all, struct plan *plan)
+{
+    for (guint i = 0; i < all->len; i++) {
+        const struct deletion *d = all->pdata[i];
+        if (d->state == ONLY_DIRECTORY)
+            plan_warn(plan, "the cluster shows no topic %s, so only its directory in this mount was removed", d->name);
+    }
+    if (!plan->record->sent)
+        record_forget_undo(plan->record);
+}
+
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const GPtrArray *all = ((struct deletions *)state)->all;
@@ -381,6 +400,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         if (d->state == DELETED || (d->topic && g_hash_table_contains(plan->record->unknown, d->name)))
             report_dead_holders(a, d, probes);
     }
+    if (plan->type == PLAN_TXN)
+        report_directories(all, plan);
     plan->result_op = SIZE_MAX;
     admin_await_shown(a, path, shows_deletions, all, plan);
     if (a->deletions && !admin_facts(a).kraft)

@@ -31,10 +31,10 @@ static void read_hosted_topic(struct query *q, struct inventory *v, const char *
     g_autofree char *path = path_join("/brokers/topics", name);
     g_autoptr(Bytes) data = lookup_data(q->tree, path);
     g_autoptr(TopicAssignment) a = topic_assignment_read(q->tree, name, NULL);
-    if (!data && v->whole) /* a topic's directory that has no assignment yet */
+    bool is_bare = (!a || a->partitions->len == 0) && lookup_topic_is_bare(q->tree, name);
+    if (v->whole && (!data || is_bare)) /* a directory that is no topic yet */
         return;
     struct topic_info *t = wire_add(q->memory, v->topics);
-    bool is_bare = !a && lookup_topic_is_bare(q->tree, name);
     *t = (struct topic_info){.name = query_format(q, "%s", name), .gone = !data && !is_bare};
     t->uncounted = !staged_has(q->tree, STAGED_OFFSETS, name);
     if (!a && !is_bare)

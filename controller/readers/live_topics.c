@@ -47,6 +47,8 @@ static void set_partition(struct query *q, struct partition_info *p, const struc
 static void set_topic(struct query *q, struct topic_info *t, const Request *r, const struct MetadataResponseTopic *told)
 {
     struct failure earlier = query_take_failure(q);
+    if (told->ErrorCode == KERR_UNKNOWN_TOPIC_OR_PARTITION && lookup_topic_is_bare(q->tree, told->Name))
+        query_fail(q, EBUSY, "brokers/topics/%s is not a topic yet, because it has no partition", told->Name);
     query_check(q, r, told->ErrorCode, "topic", told->Name);
     if (told->Partitions.n <= 0) /* the topic would look empty */
         query_fail(q, EBUSY, "broker %d knows no partition of topic %s; try again", r->broker, told->Name);

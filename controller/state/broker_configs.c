@@ -28,6 +28,7 @@ static void list_entities(struct state_file *f)
             g_ptr_array_add(f->content.names, g_strdup(kinds[k].name));
     } else if (strcmp(f->names[0], "topics") == 0) {
         state_directory(&f->content, mirror_children(f->query->tree, "/brokers/topics"), STATE_FILE);
+        unlist_bare_topics(f);
     } else {
         state_directory(&f->content, NULL, STATE_FILE);
         g_ptr_array_add(f->content.names, g_strdup_printf("%d", f->broker));

@@ -99,6 +99,8 @@ void find_topic(struct state_file *f)
 void list_topics(struct state_file *f)
 {
     list(f, VIEW_TOPICS, STATE_DIRECTORY);
+    if (f->query->facts.remote_brokers) /* A hosted cluster can answer for a topic without partitions. */
+        unlist_bare_topics(f);
 }
 
 void find_partition(struct state_file *f)

@@ -1,6 +1,7 @@
 #include "controller/state/file.h"
 
 #include "controller/client/results.h"
+#include "controller/kafka/lookup.h"
 
 void state_file_init(struct state_file *f, struct state *s, const struct state_question *question, struct query *q)
 {
@@ -24,6 +25,22 @@ void keep_swept(struct state_file *f, const char *thing)
 {
     series_keep(&f->step, f->query, thing, f->text->str);
     g_string_truncate(f->text, 0);
+}
+
+static bool is_only_directory(struct mirror *tree, const char *name)
+{
+    g_autofree char *state = g_strdup_printf("/brokers/topics/%s/partitions/0/state", name);
+    if (mirror_exists(tree, state)) /* This saves decoding the assignment of nearly every topic. */
+        return false;
+    return lookup_topic_is_bare(tree, name) && !lookup_topic_is_marked(tree, name);
+}
+
+void unlist_bare_topics(struct state_file *f)
+{
+    GPtrArray *names = f->content.names;
+    for (guint i = names ? names->len : 0; i-- > 0;)
+        if (is_only_directory(f->query->tree, names->pdata[i]))
+            g_ptr_array_remove_index(names, i);
 }
 
 /* A broker has a file for each partition, so the same trouble is told once for each kind of file. */

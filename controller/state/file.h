@@ -43,3 +43,6 @@ void keep_swept(struct state_file *f, const char *thing);
 const void *await_own_broker(struct state_file *f, Request *r);
 /* False after failing the query, if that broker returned an error. */
 bool check_own_broker(struct state_file *f, int code);
+
+/* Removes the directories that are no topics from a listing of topics, because their files would fail a glob. */
+void unlist_bare_topics(struct state_file *f);

@@ -244,6 +244,7 @@ static void list_topics_to_resize(struct state_file *f)
         query_fail(f->query, EACCES, "cannot list the topics");
     else
         state_directory(&f->content, mirror_children(f->query->tree, "/brokers/topics"), STATE_DIRECTORY);
+    unlist_bare_topics(f);
 }
 
 static bool find_topic_to_resize(struct query *q, const char *topic)

@@ -147,6 +147,47 @@ takes_a_count() {
     held '* for t' "echo log.retention.ms=4 >> 'config/brokers/<default>'"
 }
 
+# ---- it is no topic --------------------------------------------------------------------------------------------------
+
+@test "on kafka://, .state does not list a directory as a topic, and its name collides with none" {
+    mount_with
+    on_kafka write
+    mkdir brokers/topics/a.b
+    put_line brokers/topics/a_b '{"partitions":1}'
+    cat .state/settled
+    for directory in topics plans/replicas brokers/1/config/topics; do
+        is "$(ls ".state/$directory")" a_b
+    done
+    refused "$EBUSY" cat .state/topics/a.b/size
+    grep 'EBUSY .*a.b is not a topic yet' .state/errors
+    run ! put_line brokers/topics/a.b/.data '{"partitions":1}'
+}
+
+@test "on kafka://, deleting a directory is not reported as a deletion" {
+    mount_with
+    topic t '{"0":[1]}'
+    settle
+    on_kafka write
+    mkdir brokers/topics/{bare,other} admin/delete_topics/bare
+    grep 'WARN .*no topic bare, so only its directory' .state/errors
+    run -1 grep delete_topics .state/events .state/undo
+    refused "$ENOENT" put_line admin/delete_topics/.data '{"version":1,"topics":["missing","other"]}'
+    run -1 grep 'no topic other' .state/errors
+    put_line admin/delete_topics/.data '{"version":1,"topics":["other","t"]}'
+    grep -F 'delete_topics (t)' .state/undo
+    is "$(ls brokers/topics)" ''
+}
+
+@test "with guards, a directory has no row in tables/topics, and no messages to lose" {
+    mount_with -o confirm
+    topic t '{"0":[1]}'
+    mkdir brokers/topics/bare
+    settle
+    is "$(cut -d ' ' -f 1 .state/tables/topics)" t
+    mkdir admin/delete_topics/bare
+    held '*deletes t with*' 'mkdir admin/delete_topics/t'
+}
+
 # ---- the config of an earlier topic ----------------------------------------------------------------------------------
 
 # left_over TOPIC LINE...: another mount has written this config.
