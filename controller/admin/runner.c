@@ -160,8 +160,9 @@ void admin_merge_plans(struct plan *plan, struct plan *more)
             undo_add(plan, record->command, record->steps);
         if (record)
             g_hash_table_foreach(record->done, name_in, plan);
-        if (more->reason)
-            plan_warn(plan, "%s", more->reason);
+        g_auto(GStrv) warnings = g_strsplit(more->reason ? more->reason : "", "\n", -1);
+        for (char **line = warnings; *line; line++)
+            plan_warn(plan, "%s", *line);
     }
     plan_clear(more);
 }

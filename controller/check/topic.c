@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/config/java_text.h"
 #include "controller/config/value.h"
+#include "controller/kafka/lookup.h"
 #include "fs/tree/path.h"
 
 #define TOPICS "/brokers/topics"
@@ -167,7 +168,8 @@ static void add_hosts(struct check *c, const struct topic *t)
         c->reassigning = c->reassigning || p->adding->n > 0 || p->removing->n > 0;
     }
     c->partitions += t->assignment->partitions->len;
-    c->topics++;
+    if (t->assignment->partitions->len > 0 || !lookup_topic_is_bare(c->tree, t->name))
+        c->topics++;
 }
 
 static void check_topic(struct check *c, const char *name, GHashTable *ids)

@@ -1,7 +1,7 @@
 #include "controller/core/change_words.h"
 #include <string.h>
 #include "controller/core/context.h"
-#include "controller/kafka/znodes.h"
+#include "controller/kafka/lookup.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -10,6 +10,7 @@ struct telling {
     const struct change *change;
     const struct bytes *old;
     GString *out;
+    struct mirror *before;
 };
 
 /* "1 -> 2", or the new one alone if there was none, or the same. */
@@ -97,13 +98,18 @@ static bool is_reassigning(const struct bytes *data)
 static void tell_topic(const struct telling *t)
 {
     const char *topic = path_name(t->change->path);
+    bool was_bare = lookup_topic_is_bare(t->before, topic);
     if (t->change->type == NODE_DELETED) {
-        g_string_append_printf(t->out, "%s: the topic is gone", topic);
+        if (!was_bare)
+            g_string_append_printf(t->out, "%s: the topic is gone", topic);
         return;
     }
     int now = count_partitions(t->change->data), old = count_partitions(t->old);
     bool moves = is_reassigning(t->change->data), moved = is_reassigning(t->old);
-    if (t->change->type == NODE_CREATED)
+    bool is_new = t->change->type == NODE_CREATED || was_bare;
+    if (is_new && (!t->change->data || now == 0)) /* A directory becomes a topic with its first partition. */
+        return;
+    if (is_new)
         g_string_append_printf(t->out, "%s: a new topic, partitions: %d", topic, MAX(now, 0));
     else if (now >= 0 && now != old)
         g_string_append_printf(t->out, "%s: partitions: %d -> %d", topic, MAX(old, 0), now);
@@ -278,7 +284,7 @@ static void tell(struct mirror *before, const struct change *change, GString *ou
             continue;
         struct bytes *old = NULL;
         mirror_get(before, change->path, &old, NULL);
-        tellers[i].tell(&(struct telling){change, old, out});
+        tellers[i].tell(&(struct telling){change, old, out, before});
         bytes_unref(old);
         return;
     }

@@ -1,6 +1,7 @@
 /* `.state/metrics`: Kafka's metrics under the names that its Prometheus exporters give them, lower case and without
  * marks: kafka.controller:type=KafkaController,name=OfflinePartitionsCount and so on. Gauges are counted when somebody
  * asks. */
+#include "controller/core/nodes.h"
 #include "controller/core/state_answers.h"
 #include "controller/core/state_machines.h"
 #include "controller/kafka/lookup.h"
@@ -35,12 +36,26 @@ static void count_deletion(const struct topic *t, struct counts *n)
     n->replicas_ineligible += t->n_replicas[REPLICA_DELETION_INELIGIBLE];
 }
 
+/* A directory without partitions is no topic. One that cannot be read may have some. */
+static uint64_t count_topics(struct controller *c)
+{
+    GHashTableIter it;
+    gpointer value;
+    uint64_t n = 0;
+    g_hash_table_iter_init(&it, c->ctx.topics);
+    while (g_hash_table_iter_next(&it, NULL, &value)) {
+        const struct topic *t = value;
+        g_autofree char *path = t->partitions->len == 0 ? topic_path(t->ref->name) : NULL;
+        n += t->partitions->len > 0 || node_is_denied(c, path);
+    }
+    return n;
+}
+
 static void count_all(const struct controller *c, bool live, struct counts *n, GHashTable *balances)
 {
     GHashTableIter it;
     gpointer value;
     n->active = c->active;
-    n->topics = g_hash_table_size(c->ctx.topics);
     n->partitions = c->ctx.n_partitions;
     struct partition_iter partitions = partition_iter(&c->ctx);
     for (const struct partition *p; (p = partition_iter_next(&partitions));) {
@@ -138,7 +153,7 @@ static void append_summary(GString *out, const struct controller *c, const char 
 void metrics_append(struct controller *c, const struct view_request *r, GString *out)
 {
     g_autoptr(GHashTable) balances = leader_balances(c);
-    struct counts n = {0};
+    struct counts n = {.topics = count_topics(c)};
     count_all(c, r->live, &n, balances);
     g_autoptr(GHashTable) unrecorded = find_unrecorded_moves(c);
     n.reassigning += g_hash_table_size(unrecorded);

@@ -178,6 +178,19 @@ takes_a_count() {
     is "$(ls brokers/topics)" ''
 }
 
+@test "metrics, the check and events take a directory for a topic only once it has a partition" {
+    mount_with
+    on_kafka write
+    mkdir -p brokers/topics/{bare,whole/partitions/0}
+    cat .state/settled
+    grep 'globaltopiccount 1$' .state/metrics
+    grep ' 1 topic,' .state/check
+    mkdir admin/delete_topics/{bare,whole}
+    run -1 grep bare .state/events
+    grep 'whole: a new topic, partitions: 1' .state/events
+    grep 'whole: the topic is gone' .state/events
+}
+
 @test "with guards, a directory has no row in tables/topics, and no messages to lose" {
     mount_with -o confirm
     topic t '{"0":[1]}'
