@@ -195,11 +195,7 @@ static bool is_copied_mode(fuse_req_t req, mode_t mode)
     if (!mode_may_be_copied(mode))
         return false;
     g_autofree char *program = caller_program(req);
-    if (!program)
-        return true;
-    /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies. It is no PROGRAM_COPIER,
-     * because the shell would then never see its marker go (consumed.h). */
-    return program_is(program, PROGRAM_COPIER) || g_str_has_prefix(program, "busybox");
+    return !program || program_is(program, PROGRAM_COPIER) || program_is(program, PROGRAM_BUSYBOX);
 }
 
 /* Python sets the mode of a copy afterwards. But while it copies a file, it has the original open. */

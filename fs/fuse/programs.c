@@ -24,6 +24,9 @@ static const char *const *const program_names[] = {
          * `rsync --inplace` always does. Only their names then give them away (copy.c). They also return to
          * each directory that they have made, which fails if it was a marker (consumed.c). */
         [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync"),
+        /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies (copy.c). It is no
+         * PROGRAM_COPIER, because the shell would then never see its marker go. */
+        [PROGRAM_BUSYBOX] = PATTERNS("busybox*"),
         /* A recursive removal normally meets a permanent node first, which stops it. `rsync --delete` sorts the names,
          * so it does not. It runs in its destination, and is recognized by that (removal.c). */
         [PROGRAM_RSYNC] = PATTERNS("rsync"),
