@@ -70,7 +70,9 @@ static void write_out(struct record *r, enum txn_fate fate)
             fate == TXN_COMMITTED && !r->in_doubt ? g_steal_pointer(&r->config_write) : NULL);
     if (r->first_step)
         undo_script_add(r->undo, UNDO_OTHER, r->first_step, NULL);
-    if (r->alters_cluster)
+    if (r->alters_cluster && r->is_restoration && fate == TXN_COMMITTED)
+        undo_script_note_restoration(r->undo);
+    else if (r->alters_cluster)
         undo_script_note_change(
                 r->undo, fate == TXN_COMMITTED || r->applied ? CLUSTER_CHANGED : CLUSTER_MAY_HAVE_CHANGED);
 }
@@ -131,6 +133,7 @@ void record_close(const struct request *request, struct plan *plan)
     if (!r)
         return;
     r->user = request->user;
+    r->is_restoration = request->context == CONTEXT_RESTORATION;
     /* A removal has an effect even with nothing to undo. For example, it cancels moves that have not begun. */
     r->has_effect |= request->type == REQ_UNLINK;
     if (r->sent || !waits)

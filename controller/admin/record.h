@@ -18,6 +18,7 @@ struct record {
     bool contradicted;          /* the change is there, but another client may have made it */
     bool alters_cluster;        /* false if no value changes, or only a setting of the mount */
     bool has_effect;            /* something changes, if only in the mount; it or `alters_cluster` makes a record */
+    bool is_restoration;        /* CONTEXT_RESTORATION */
     enum undo_kind kind;
     char *command, *steps;             /* the two forms of undo (undo.h); if NULL, the change is not recorded */
     struct config_write *config_write; /* for a write of a config; otherwise NULL */

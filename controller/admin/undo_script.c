@@ -20,7 +20,8 @@ struct undo_script {
     GHashTable *configs; /* the path of a config -> the struct steps of its latest write */
     const struct steps *latest_config;
     size_t bytes, max_bytes, dropped;
-    enum cluster_change change;
+    uint64_t n_changes; /* that are certain, and have not been restored */
+    bool may_have_changed;
 };
 
 static struct steps *steps_new(enum undo_kind kind, const char *text, struct config_write *write)
@@ -211,14 +212,25 @@ bool undo_script_mentions(struct undo_script *s, const char *text)
 void undo_script_note_change(struct undo_script *s, enum cluster_change change)
 {
     pthread_mutex_lock(&s->lock);
-    s->change = MAX(s->change, change);
+    s->n_changes += change == CLUSTER_CHANGED;
+    s->may_have_changed |= change == CLUSTER_MAY_HAVE_CHANGED;
+    pthread_mutex_unlock(&s->lock);
+}
+
+void undo_script_note_restoration(struct undo_script *s)
+{
+    pthread_mutex_lock(&s->lock);
+    if (s->n_changes > 0)
+        s->n_changes--;
     pthread_mutex_unlock(&s->lock);
 }
 
 enum cluster_change undo_script_change(struct undo_script *s)
 {
     pthread_mutex_lock(&s->lock);
-    enum cluster_change change = s->change;
+    enum cluster_change change = s->may_have_changed ? CLUSTER_MAY_HAVE_CHANGED : CLUSTER_UNCHANGED;
+    if (s->n_changes > 0)
+        change = CLUSTER_CHANGED;
     pthread_mutex_unlock(&s->lock);
     return change;
 }

@@ -51,6 +51,8 @@ bool undo_script_mentions(struct undo_script *s, const char *text);
 /* The combined effect of all recorded writes on the cluster. */
 enum cluster_change { CLUSTER_UNCHANGED, CLUSTER_MAY_HAVE_CHANGED, CLUSTER_CHANGED };
 void undo_script_note_change(struct undo_script *s, enum cluster_change change);
+/* A removed file has its old value again, so its removal no longer counts. */
+void undo_script_note_restoration(struct undo_script *s);
 enum cluster_change undo_script_change(struct undo_script *s);
 /* The script runs `last_step`, which may be NULL, if all its other steps have succeeded. */
 struct bytes *undo_script_text(struct undo_script *s, struct mirror *m, const char *last_step);

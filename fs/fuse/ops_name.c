@@ -123,7 +123,7 @@ static enum git_command git_command_of_caller(fuse_req_t req)
 static void remove_file(fuse_req_t req, const struct entry *entry)
 {
     /* neovim takes a file that it could not write for a broken one, and removes it. */
-    if (replacement_has_failed_twice(req, entry->path)) {
+    if (replacement_bars_removal(req, entry->path)) {
         refuse(req, EPERM, entry->path,
                 "this program could not save the file, and may not remove it: the file is unchanged, so read it again");
         return;

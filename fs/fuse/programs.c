@@ -81,6 +81,12 @@ bool opens_like_mkstemp(mode_t mode, int flags)
     return (flags & O_ACCMODE) == O_RDWR && (flags & O_EXCL) && (mode & 0777) == 0600;
 }
 
+/* libuv, in neovim and Node.js, empties the target of a copy only after the open, and removes it if a write fails. */
+bool opens_like_libuv_copy(int flags)
+{
+    return (flags & O_ACCMODE) == O_WRONLY && !(flags & (O_TRUNC | O_APPEND));
+}
+
 /* touch writes nothing. A shell's redirection and a copy may write a value, and each uses one of these flags. */
 bool opens_like_touch(int flags)
 {

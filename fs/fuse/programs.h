@@ -38,6 +38,8 @@ enum git_command git_command_of(GHashTable *arguments);
 /* ---- the flags and the mode of a new file ---- */
 bool opens_like_vim(int flags);
 bool opens_like_mkstemp(mode_t mode, int flags);
+/* For an existing file that the program has emptied. */
+bool opens_like_libuv_copy(int flags);
 bool opens_like_touch(int flags);
 /* Can this be the mode of a copied file? */
 bool mode_may_be_copied(mode_t mode);

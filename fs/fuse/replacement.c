@@ -15,7 +15,7 @@ struct refused_save {
     struct bytes *old_value;
     uint64_t fh;
     int64_t at_ms;
-    bool is_write_back; /* It was the attempt to write the old value back after an earlier one. */
+    bool bars_removal;
 };
 
 /* A process that has removed a file, or has had a write refused. Callers that cannot be identified share the id 0. */
@@ -186,14 +186,14 @@ static bool has_replacers(struct mount *m)
     return g_hash_table_size(all->replacers) > 0;
 }
 
-bool replacement_has_failed_twice(fuse_req_t req, const char *path)
+bool replacement_bars_removal(fuse_req_t req, const char *path)
 {
     if (!has_replacers(mount_of(req)))
         return false;
     pid_t process = caller_process_id(req);
     LOCKED *all = lock(mount_of(req));
     const struct replacer *r = g_hash_table_lookup(all->replacers, &process);
-    return r && was_just_refused(all, r, path) && r->save.is_write_back;
+    return r && was_just_refused(all, r, path) && r->save.bars_removal;
 }
 
 GPtrArray *replacement_paths(struct mount *m, pid_t process)
@@ -285,7 +285,6 @@ static void note_removal(struct replacements *all, const struct edit *e)
     g_hash_table_replace(all->removals, g_strdup(e->path), g_memdup2(&removal, sizeof removal));
 }
 
-/* vim's backup can be older than what the mount showed at the first refusal, so its value is not compared. */
 static void note_refusal(struct replacements *all, const struct edit *e)
 {
     struct replacer *r = add_replacer(all, e->process);
@@ -294,9 +293,11 @@ static void note_refusal(struct replacements *all, const struct edit *e)
         g_free(save->path);
         bytes_unref(save->old_value);
         *save = (struct refused_save){.path = g_strdup(e->path), .old_value = bytes_ref(e->shown), .fh = e->handle->fh};
-    } else if (save->fh != e->handle->fh && (e->handle->is_of_vim || edit_writes(e, save->old_value))) {
-        save->is_write_back = true;
+    } else if (save->fh != e->handle->fh && edit_writes(e, save->old_value)) {
+        save->bars_removal = true;
     }
+    if (e->handle->fresh && !e->handle->created && opens_like_libuv_copy(e->handle->flags))
+        save->bars_removal = true;
     save->at_ms = clock_of(all, r);
 }
 

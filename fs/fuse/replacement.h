@@ -37,8 +37,9 @@ enum removal_outcome replacement_outcome_for_caller(fuse_req_t req, const char *
 bool replacement_is_expected(fuse_req_t req, const struct entry *entry);
 /* Returns whether the file can come back, whoever has removed it. */
 bool replacement_is_pending(struct mount *m, const char *path);
-/* Returns whether the caller has failed to save this file, and then to write its old value back. */
-bool replacement_has_failed_twice(fuse_req_t req, const char *path);
+/* Returns whether the caller has failed to save this file, in a way after which programs remove a file by themselves:
+ * it could not write the old value back either, or it copies like libuv. */
+bool replacement_bars_removal(fuse_req_t req, const char *path);
 
 /* ---- for restoration.c ---- */
 

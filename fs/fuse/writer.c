@@ -29,6 +29,6 @@ void writer_note_open(fuse_req_t req, struct handle *h)
     writer_note_write(req, h);
     if (!is_plain)
         h->process = caller_process_id(req);
-    if (!is_plain || mount_of(req)->policy->holds_writes)
+    if (mount_of(req)->policy->holds_writes)
         h->is_of_vim = process_is_vim(fuse_req_ctx(req)->pid);
 }

@@ -236,6 +236,15 @@ assert save(T, BAD) == "EINVAL"'
     has $T "$NEW"
 }
 
+@test "--run reports no change after a restoration, unless there was another" {
+    live write
+    export XDG_STATE_HOME=$W/state
+    run -1 "$KAFKAFS" -o write --run "$C" -- "$REPLACE" mv $T "$BAD"
+    [[ $output == *restored* && $output != *'was changed'* ]]
+    run -1 "$KAFKAFS" -o write --run "$C" -- sh -c "rm $A; \"\$@\"" sh "$REPLACE" mv $T "$BAD"
+    [[ $output == *restored*'the cluster was changed. To undo'* ]]
+}
+
 @test "a poll between the removal and an exclusive creation does no harm" {
     live write
     one_process '
@@ -320,7 +329,17 @@ assert save(T, "{]") == "EINVAL"'
     done
 }
 
-@test "only a refused attempt to write the old value back stops a removal" {
+@test "a refused copy in the manner of libuv cannot remove its target" {
+    hosted noguard
+    refused PermissionError one_process '
+file = os.open(T, os.O_WRONLY | os.O_CREAT)
+os.ftruncate(file, 0)
+assert save(file, BAD) == "EINVAL"
+os.remove(T)'
+    has $T "$OLD"
+}
+
+@test "a refused attempt to write the old value back stops a removal, but two bad values do not" {
     live write
     given $T "$RISKY"
     others_write $T "$NEW"
