@@ -262,7 +262,9 @@ bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *fi
         return otherwise;
     bool is_closing = caller_process_id(req) == process;
     enum process_phase phase = proc_phase(is_closing ? caller_pid(req) : process);
-    if (phase == PHASE_UNKNOWN || phase == PHASE_EXIT)
+    if (phase == PHASE_UNKNOWN)
+        return otherwise;
+    if (phase == PHASE_EXIT)
         return false;
     /* Its descriptors can be read only while it waits in a close of its own, outside execve(2). */
     if (!is_closing || phase == PHASE_EXEC)
@@ -284,6 +286,10 @@ static struct process process_of(pid_t pid)
 
 pid_t caller_process_id(fuse_req_t req)
 {
+    /* Signal 0 sends nothing. The call succeeds only for a main thread, and is far quicker than /proc. */
+    pid_t thread = fuse_req_ctx(req)->pid;
+    if (syscall(SYS_tgkill, thread, thread, 0) == 0)
+        return proc_pid(thread);
     g_autofree char *status = proc_read(caller_pid(req), "status", NULL);
     return proc_id_after(status, "\nTgid:");
 }

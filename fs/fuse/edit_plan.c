@@ -125,7 +125,9 @@ static bool can_ask(const struct edit *e)
 {
     if (e->call == CALL_LAST_CLOSE || e->has_left_foreground)
         return false;
-    return e->requester.is_closing ? e->handle->can_ask : writer_can_be_asked(e->mount, e->pid);
+    if (e->requester.is_closing)
+        return e->handle && e->handle->can_ask;
+    return writer_can_be_asked(e->mount, e->pid);
 }
 
 static void complete_request(struct edit *e)

@@ -125,7 +125,8 @@ static void remove_file(fuse_req_t req, const struct entry *entry)
     /* neovim takes a file that it could not write for a broken one, and removes it. */
     if (replacement_bars_removal(req, entry->path)) {
         refuse(req, EPERM, entry->path,
-                "this program could not save the file, and may not remove it: the file is unchanged, so read it again");
+                "this program could not save the file, and may not remove it: read the file again, or remove it with "
+                "rm");
         return;
     }
     /* Without its `.data` a node has null data. */

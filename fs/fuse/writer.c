@@ -22,7 +22,7 @@ void writer_note_write(fuse_req_t req, struct handle *h)
     h->can_ask = writer_can_be_asked(mount_of(req), fuse_req_ctx(req)->pid);
 }
 
-/* Each read of /proc costs about as much as a request, so a plain znode gets only those that it needs. */
+/* Each read of /proc costs about as much as a request, so only those are made that can be needed. */
 void writer_note_open(fuse_req_t req, struct handle *h)
 {
     bool is_plain = h->inode->format == FORMAT_OPAQUE && !mount_of(req)->raw;
