@@ -5,11 +5,10 @@ load ../lib/proxy
 load ../lib/held
 
 REPLACE=$BATS_TEST_DIRNAME/../lib/replace
-A=config/topics/a T=config/topics/t Z=config/topics/z
-OLD='{"version":1,"config":{"flush.ms":"1"}}' NEW='{"version":1,"config":{"flush.ms":"2"}}'
-BAD='{"version":1,"config":{"flush.ms":"soon"}}' RISKY='{"version":1,"config":{"retention.ms":"7"}}'
+export A=config/topics/a T=config/topics/t Z=config/topics/z
+export OLD='{"version":1,"config":{"flush.ms":"1"}}' NEW='{"version":1,"config":{"flush.ms":"2"}}'
+export BAD='{"version":1,"config":{"flush.ms":"soon"}}' RISKY='{"version":1,"config":{"retention.ms":"7"}}'
 PROTECTED='{"version":1,"config":{"flush.ms":"1","retention.ms":"-1"}}'
-export A T Z OLD NEW BAD
 
 setup() {
     new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
@@ -98,7 +97,7 @@ table() {
         fi
         given $T "$OLD"
     done
-    is "$(ls -A "$H/config/topics" | xargs)" 'a t z'
+    is "$(ls -A "$H/config/topics")" $'a\nt\nz'
 }
 whole_table() {
     read -ra tools < <("$REPLACE")
@@ -211,7 +210,7 @@ assert [open(file).read().strip() for file in (Z, T, A)] == [OLD, OLD, NEW]'
 @test "a removal is final after five seconds" {
     hosted noguard
     one_process 'os.remove(A); time.sleep(3); os.remove(Z); time.sleep(2.1); os.remove(T); save(T, BAD)'
-    is "$(ls config/topics | xargs)" 't z'
+    is "$(ls config/topics)" $'t\nz'
 }
 
 @test "what another client has written since the removal stays" {
@@ -292,7 +291,7 @@ assert save(T, "{]") == "EINVAL"'
     hosted guard
     given $A "$PROTECTED"
     for first in $A config/clients/new; do
-        patch_of $first "$BAD" $T "$NEW" $Z ''
+        patch_of "$first" "$BAD" $T "$NEW" $Z ''
         run ! git apply "$W/patch"
         reason '2 other files that the program had removed were restored'
         is "$(cat $A $T $Z)" "$(printf '%s\n' "$PROTECTED" "$OLD" "$OLD")"
