@@ -27,7 +27,8 @@ APPENDERS = {
     'vim': VIM + """ -c 'try | execute "w >> {}" | q | finally | cq | endtry' "$W/new" """,
     'python': PYTHON + ' "{}" a < "$W/new"',
 }
-LINES = '(; afterwards [^;]*)?(; covers 1 line)?'
+# A row is prepared by another client, so a replacement can revert that client's change.
+LINES = '(; afterwards [^;]*)?(; would warn: this reverts [^;]*)?(; covers 1 line)?'
 
 
 def shows(row, response):
