@@ -102,6 +102,10 @@ where_it_hangs() {
     for task in /proc/"$DAEMON"/task/*; do
         echo "$(cat "$task/comm"): $(cat "$task/wchan")"
     done
+    # A copy of the mount in another mount namespace keeps the daemon running after the unmount.
+    { grep -lsF " $M " /proc/[0-9]*/mountinfo || true; } | while read -r task; do
+        echo "still mounted for ${task%/*}: $(cat "${task%/*}/comm")"
+    done
 }
 
 # kill_kafkafs: kill -9; the mount stays, dead.
