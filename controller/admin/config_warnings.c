@@ -82,6 +82,9 @@ static void warn_of_zero_rates(const struct entity_update *u, struct plan *plan)
                        strcmp(key, "replica.alter.log.dirs.io.max.bytes.per.second") == 0;
         if (!is_rate || !config_entity_same_value(&u->entity, key, g_hash_table_lookup(u->after, key), "0"))
             continue;
+        bool was_zero = config_entity_same_value(&u->entity, key, g_hash_table_lookup(u->before, key), "0");
+        if (was_zero && u->op->scope != SCOPE_KEYS) /* A file can be written back unchanged without a warning. */
+            continue;
         g_autofree char *command = config_command(u, key, NULL);
         plan_warn(plan, "%s=0 is the tightest throttle, so throttled moves almost stop. To remove the limit: %s", key,
                 command);

@@ -325,3 +325,10 @@ writer.communicate(b'flush.ms=77')
 assert '"77"' in open(sys.argv[1]).read()
 END
 }
+
+@test "a file with a rate of 0 is written back without another warning" {
+    start guard
+    echo leader.replication.throttled.rate=0 >>"$M/config/brokers/1"
+    sed -i '' "$M/config/brokers/1"
+    is "$(grep -c 'tightest throttle' "$M/.state/errors")" 1
+}
