@@ -1,10 +1,13 @@
 /* Reads what only a hosted cluster has for a snapshot: pending configs, the replicas' directories, `.state/check`. */
 #include <errno.h>
+#include <string.h>
 #include "controller/config/manager.h"
 #include "controller/state/health_reading.h"
 #include "controller/state/hosted_survey.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
+
+#define STILL_BUSY "the brokers are still busy; read .state/settled, and try again"
 
 enum { SETTLE_SECONDS = 3 };
 
@@ -85,6 +88,18 @@ static void find_missing(struct health_reading *r, const struct inventory *v, co
 
 /* ---- `.state/check` ---- */
 
+/* A znode that is absent may have gone with the last change of its parent's children. */
+static int64_t last_change(struct mirror *tree, const char *path)
+{
+    struct zstat stat = {0};
+    g_autofree char *existing = g_strdup(path);
+    while (mirror_get(tree, existing, NULL, &stat) != ZOK && path_depth(existing) > 0) {
+        g_autofree char *child = existing;
+        existing = path_parent(child);
+    }
+    return strcmp(existing, path) == 0 ? stat.mzxid : stat.pzxid;
+}
+
 static void count_faults(const struct state_file *file, const struct survey *survey, struct counted_faults *counted)
 {
     static const char *const leftovers[] = {
@@ -96,8 +111,10 @@ static void count_faults(const struct state_file *file, const struct survey *sur
         const struct finding *f = report->findings->pdata[i];
         if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule))
             continue;
-        if (counted->count++ == 0)
-            counted->first = g_strdup_printf("%s at %s", f->rule, f->path);
+        if (counted->count++ > 0)
+            continue;
+        counted->first = g_strdup_printf("%s at %s", f->rule, f->path);
+        counted->first_zxid = last_change(file->query->tree, f->path);
     }
     check_report_free(report);
 }
@@ -120,6 +137,13 @@ static void read_faults(struct health_reading *r, const struct survey *survey, i
 
 /* ---- the whole ---- */
 
+static void postpone_faults(struct health_reading *r)
+{
+    r->snapshot->metadata_faults = 0;
+    query_fail(r->query, EBUSY, STILL_BUSY);
+}
+
+/* The controller and the brokers have done their work up to `zxid`. A fault in a newer znode may be about to go. */
 static void read_disks_and_check(struct health_reading *r, const struct inventory *v, int64_t zxid)
 {
     struct state *state = r->file->state;
@@ -133,6 +157,8 @@ static void read_disks_and_check(struct health_reading *r, const struct inventor
         find_missing(r, v, survey, zxid);
     if (v->whole)
         read_faults(r, survey, survey_zxid);
+    if (r->snapshot->metadata_faults > 0 && state->counted.first_zxid > zxid)
+        postpone_faults(r);
     pthread_mutex_unlock(&state->checking);
 }
 
@@ -156,12 +182,16 @@ void read_hosted_for_health(struct health_reading *r)
         read_disks_and_check(r, &s->topics, INT64_MAX);
     if (s->missing.n == 0 && s->metadata_faults == 0)
         return;
+    const char *suspected = s->metadata_faults > 0 ? s->first_metadata_fault : "";
     s->missing.n = 0;
     s->metadata_faults = 0;
     int64_t zxid = mirror_zxid(r->query->tree);
     if (!settle_await_foreground(r->query->readers->config.settle, SETTLE_SECONDS))
-        query_fail(r->query, EBUSY, "the brokers are still busy; read .state/settled, and try again");
+        query_fail(r->query, EBUSY, STILL_BUSY);
     else if (read_controller_partitions(r->file, &now, /* needs_moves= */ false))
         read_disks_and_check(r, &now, zxid);
+    bool is_other = s->metadata_faults > 0 && strcmp(suspected, s->first_metadata_fault) != 0;
+    if (is_other && mirror_zxid(r->query->tree) != zxid)
+        postpone_faults(r);
     take_gap(r, ABOUT_HOSTED_LOGS, NULL);
 }

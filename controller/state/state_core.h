@@ -18,7 +18,8 @@ struct counted_faults {
     int64_t zxid;
     char *holdings; /* from survey_holdings(); NULL if the result must not be reused */
     int64_t count;
-    char *first; /* NULL if there is no fault */
+    char *first;        /* NULL if there is no fault */
+    int64_t first_zxid; /* when the znode of that fault last changed */
 };
 
 struct state {

@@ -216,6 +216,23 @@ random_cluster() {
     is "$(grep -v '^unknown .*still busy' "$W/seen" | sort -u)" read
 }
 
+# bats test_tags=slow
+@test "a topic that the controller has yet to give an id is no fault, and a leftover beside it still is" {
+    hosted
+    readings() {
+        for i in $(seq "$2" -1 1); do echo '{"partitions":1}' >"brokers/topics/$1$i"; done 3>&- &
+        while kill -0 $! 2>/dev/null; do cat .state/tables/problems && echo read; done >"$W/seen"
+        wait $!
+    }
+    readings a 400
+    is "$(grep -v '^unknown .*still busy' "$W/seen" | sort -u)" read
+    echo flush.ms=1 >config/topics/orphan
+    readings b 100
+    is "$(grep -cE '^(warning|unknown) metadata ' "$W/seen")" "$(grep -cx read "$W/seen")"
+    settle
+    grep '^warning metadata .*orphan' .state/tables/problems
+}
+
 @test "health.md describes exactly the rules, with their levels" {
     cd "$BATS_TEST_DIRNAME/../.."
     # shellcheck disable=SC2016 # Markdown
