@@ -244,6 +244,7 @@ EOF
     is "$("$KAFKAFS" --run -o write "$W/notes" -- true 2>&1 | grep -c "$warning")" 1
     mounted -o ro "$W/notes" 2>"$W/stderr"
     unmounted "$W/notes"
+    flock "$W/notes/metadata/lock" true # A dump shares the lock with a read-only daemon, so it has not waited for its end.
     mounted -b "$C/server-1.properties" "$W/notes" 2>>"$W/stderr"
     unmounted "$W/notes"
     is "$(cat "$W/stderr")" ''

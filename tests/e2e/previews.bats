@@ -17,6 +17,7 @@ setup() {
     mkdir -p kafka-acl/{Topic,Group} $G
     at_once 'Allow Read * User:a' 'Allow Write * User:b' >>$F
     echo 'Allow Read * User:a' >>kafka-acl/Topic/u
+    settle
     at_once 't 0 50' 't 1 60' >>$G/offsets
     settle
 }
