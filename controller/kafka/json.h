@@ -21,6 +21,17 @@ bool json_decimal(const char *text, size_t len, int64_t min, int64_t max, int64_
  * none. */
 char *json_unknown_members(const cJSON *object, const char *const *known);
 
+/* ---- telling the user where a fault is ---- */
+struct json_key {
+    char *name;
+    int depth; /* 1 in the outermost object */
+    size_t offset;
+};
+/* Returns the keys (struct json_key) of all objects in the order of the text, up to its first fault. */
+GArray *json_list_keys(const char *text, size_t len);
+/* Returns "line L, column C". The caller frees it. */
+char *json_position(const char *text, size_t offset);
+
 /* ---- writing ---- */
 /* A JSON string as Jackson writes it: quotes, backslash and control characters are escaped, the rest is UTF-8. */
 void json_append_string(GString *out, const char *text);

@@ -25,16 +25,16 @@ struct parser {
     GArray *keys;      /* struct key: those of the objects that are open, the innermost last */
     bool lenient, nul; /* `nul`: U+0000 is allowed */
     char *why;
+    size_t fault_offset;
+    GArray *listed; /* for json_list_keys(); otherwise NULL */
 };
 
 static bool parse_value(struct parser *ps, int depth, cJSON **ret);
 
-/* Remembers the first fault with its line and column (in characters, from 1). */
-static bool fault(struct parser *ps, const char *at, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-static bool fault(struct parser *ps, const char *at, const char *fmt, ...)
+char *json_position(const char *text, size_t offset)
 {
     size_t line = 1, column = 1;
-    for (const char *c = ps->text; c < at; c++) {
+    for (const char *c = text; c < text + offset; c++) {
         if (*c == '\n') {
             line++;
             column = 1;
@@ -42,11 +42,20 @@ static bool fault(struct parser *ps, const char *at, const char *fmt, ...)
             column++;
         }
     }
+    return g_strdup_printf("line %zu, column %zu", line, column);
+}
+
+/* Remembers the first fault with its line and column (in characters, from 1). */
+static bool fault(struct parser *ps, const char *at, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+static bool fault(struct parser *ps, const char *at, const char *fmt, ...)
+{
+    ps->fault_offset = (size_t)(at - ps->text);
+    g_autofree char *position = json_position(ps->text, ps->fault_offset);
     va_list args;
     va_start(args, fmt);
     g_autofree char *what = g_strdup_vprintf(fmt, args);
     va_end(args);
-    ps->why = g_strdup_printf("line %zu, column %zu: %s", line, column, what);
+    ps->why = g_strdup_printf("%s: %s", position, what);
     return false;
 }
 
@@ -275,6 +284,8 @@ static bool parse_member(struct parser *ps, int depth, cJSON *object)
     struct key key = {.at = ps->p};
     if (!parse_string(ps, &name))
         return false;
+    if (ps->listed)
+        g_array_append_vals(ps->listed, &(struct json_key){g_strdup(name), depth, (size_t)(key.at - ps->text)}, 1);
     skip_space(ps);
     if (ps->p == ps->end || *ps->p != ':') {
         cJSON_free(name);
@@ -424,6 +435,28 @@ cJSON *json_parse_as_kafka(const char *text, size_t len)
     static const char mark[] = "\xef\xbb\xbf"; /* of UTF-8, at the beginning; Windows' editors leave it there */
     size_t skipped = len >= 3 && memcmp(text, mark, 3) == 0 ? 3 : 0;
     return parse(text + skipped, len - skipped, /* lenient= */ true, /* nul= */ true, NULL);
+}
+
+static void clear_key(void *key)
+{
+    g_free(((struct json_key *)key)->name);
+}
+
+GArray *json_list_keys(const char *text, size_t len)
+{
+    g_autoptr(GArray) open_keys = g_array_new(FALSE, FALSE, sizeof(struct key));
+    GArray *keys = g_array_new(FALSE, FALSE, sizeof(struct json_key));
+    struct parser ps = {.text = text, .p = text, .keys = open_keys, .fault_offset = len, .listed = keys};
+    cJSON *value;
+    g_array_set_clear_func(keys, clear_key);
+    g_utf8_validate_len(text, len, &ps.end);
+    if (parse_value(&ps, 0, &value))
+        cJSON_Delete(value);
+    g_free(ps.why);
+    /* A duplicate is found only at the end of its object. */
+    while (keys->len > 0 && g_array_index(keys, struct json_key, keys->len - 1).offset > ps.fault_offset)
+        g_array_remove_index(keys, keys->len - 1);
+    return keys;
 }
 
 bool json_integer(const cJSON *item, int64_t min, int64_t max, int64_t *ret)
