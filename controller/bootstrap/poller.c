@@ -299,12 +299,32 @@ static void note_stall(struct poller *p, const char *why)
         fail_job(job, why);
 }
 
+/* The slices bound the memory of the responses. */
+static struct reading read_configs(struct poller *p, const GPtrArray *topics)
+{
+    struct reading r = {0};
+    for (guint next = 0; r.err == 0 && next < topics->len;) {
+        g_autoptr(GPtrArray) batch = g_ptr_array_new_with_free_func(part_free);
+        while (batch->len < SWEEP_BATCH && next < topics->len) {
+            struct part *slice = part_new(PART_TOPIC_CONFIGS);
+            slice->topics = g_ptr_array_new();
+            while (slice->topics->len < SWEEP_SLICE && next < topics->len)
+                g_ptr_array_add(slice->topics, topics->pdata[next++]);
+            g_ptr_array_add(batch, slice);
+        }
+        r = poller_read_parts(p, (const struct part *const *)batch->pdata, batch->len, /* current= */ true);
+    }
+    return r;
+}
+
 static struct reading read_for_job(struct poller *p, const struct job *job)
 {
     if (job->is_open)
         return opens_read(p, job);
     if (strcmp(job->path, "/") == 0)
         return read_everything(p);
+    if (job->topics && strcmp(job->path, PART_TOPIC_CONFIGS) == 0)
+        return read_configs(p, job->topics);
     return read_part(p, &(struct part){(char *)job->path, job->topics}, true);
 }
 

@@ -70,7 +70,7 @@ static int32_t addressee(const struct route *route, const struct MetadataRespons
     return find_controller(route);
 }
 
-static const void *call_once(Request *r, const struct route *route, const struct MetadataResponse *listed)
+static void send_once(Request *r, const struct route *route, const struct MetadataResponse *listed)
 {
     int64_t left_ms = route->deadline_ms - monotonic_ms();
     int32_t broker = addressee(route, listed);
@@ -88,7 +88,6 @@ static const void *call_once(Request *r, const struct route *route, const struct
         r->question.timeout_ms = (int)MAX(left_ms, 1);
         request_send_to_known(r, route->client, route->tree, listed, broker);
     }
-    return request_await_response(r);
 }
 
 /* The tree may not have the new controller yet, and some servers look like KRaft but forward nothing. Java's client
@@ -98,7 +97,8 @@ static Request *ask_for_controller(const struct route *route, int32_t refuser, c
     Request *r = metadata_request();
     struct route same = *route;
     same.broker = refuser;
-    call_once(r, &same, listed);
+    send_once(r, &same, listed);
+    request_await_response(r);
     return r;
 }
 
@@ -111,12 +111,17 @@ void route_prepare(const struct route *route)
     request_send_to(r, route->client, route->tree, addressee(route, NULL));
 }
 
-const void *request_call(Request *r, const struct route *route)
+void request_begin_call(Request *r, const struct route *route)
+{
+    send_once(r, route, NULL);
+}
+
+const void *request_end_call(Request *r, const struct route *route)
 {
     g_autoptr(GPtrArray) lookups = request_list_new();
     const struct MetadataResponse *listed = NULL;
     int64_t elected_ms = monotonic_ms() + ELECTION_MS;
-    while (call_once(r, route, listed)) {
+    while (request_await_response(r)) {
         int code = why_not_yet(r);
         if (code == KERR_NOT_CONTROLLER && monotonic_ms() < elected_ms && pause_for(PAUSE_MS, route->deadline_ms)) {
             Request *lookup = ask_for_controller(route, r->broker, listed);
@@ -127,6 +132,13 @@ const void *request_call(Request *r, const struct route *route)
         } else if (code != KERR_THROTTLING_QUOTA_EXCEEDED || !request_outwait_throttle(r, route->deadline_ms)) {
             break;
         }
+        send_once(r, route, listed);
     }
     return r->response;
+}
+
+const void *request_call(Request *r, const struct route *route)
+{
+    request_begin_call(r, route);
+    return request_end_call(r, route);
 }

@@ -21,5 +21,8 @@ void route_prepare(const struct route *route);
 /* Sends the request and waits. It is sent again only while every result says that nothing was done yet. NULL as for
  * request_await_response(); `question.sent` then tells whether the broker may have got it. */
 const void *request_call(Request *r, const struct route *route);
+/* Its two halves, so that several requests can be under way. The first does not wait. */
+void request_begin_call(Request *r, const struct route *route);
+const void *request_end_call(Request *r, const struct route *route);
 /* Waits for the throttle time of the response. False at once if no time would be left to send a request after it. */
 bool request_outwait_throttle(const Request *r, int64_t deadline_ms);

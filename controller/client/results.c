@@ -81,7 +81,8 @@ static bool get_result(const struct wire_struct *type, const void *item, struct 
     bool found = wire_get(type, item, "ErrorCode", WIRE_INT16, &code);
     ret->code = code;
     wire_get(type, item, "ErrorMessage", WIRE_STRING, (void *)&ret->message);
-    if (!wire_get(type, item, "Name", WIRE_STRING, (void *)&ret->topic))
+    if (!wire_get(type, item, "Name", WIRE_STRING, (void *)&ret->topic) &&
+            !wire_get(type, item, "ResourceName", WIRE_STRING, (void *)&ret->topic))
         wire_get(type, item, "Topic", WIRE_STRING, (void *)&ret->topic);
     if (!wire_get(type, item, "PartitionIndex", WIRE_INT32, &ret->partition))
         wire_get(type, item, "PartitionId", WIRE_INT32, &ret->partition);

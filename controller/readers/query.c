@@ -23,6 +23,8 @@ void query_forget_facts(struct query *q)
 {
     g_clear_pointer(&q->reread, g_hash_table_unref);
     g_clear_pointer(&q->settings, g_hash_table_unref);
+    g_clear_pointer(&q->quorum, request_free);
+    g_clear_pointer(&q->trial_topic, request_free);
 }
 
 void query_clear(struct query *q)

@@ -41,8 +41,9 @@ struct query {
     const struct MetadataResponse *metadata; /* the topics' latest Metadata; it may list brokers that the tree lacks */
 
     /* These caches spare the query repeated requests. The tables are NULL until their first use. */
-    GHashTable *reread;   /* the path of a part of the tree -> struct failure (reread.c) */
-    GHashTable *settings; /* broker -> Request (settings.c) */
+    GHashTable *reread;            /* the path of a part of the tree -> struct failure (reread.c) */
+    GHashTable *settings;          /* broker -> Request (settings.c) */
+    Request *quorum, *trial_topic; /* unclean.c */
     struct permissions permissions;
 };
 

@@ -23,14 +23,19 @@ static int64_t deadline_of(const struct query *q)
     return q->deadline_ms != 0 ? q->deadline_ms : monotonic_ms() + OPERATION_MS;
 }
 
+static GHashTable *results_of(struct query *q)
+{
+    if (!q->reread)
+        q->reread = g_hash_table_new(g_str_hash, g_str_equal);
+    return q->reread;
+}
+
 int query_reread(struct query *q, const char *path, char **ret_why)
 {
     struct poller *poller = q->readers->config.poller;
     if (!poller)
         return 0;
-    if (!q->reread)
-        q->reread = g_hash_table_new(g_str_hash, g_str_equal);
-    struct failure *result = g_hash_table_lookup(q->reread, path);
+    struct failure *result = g_hash_table_lookup(results_of(q), path);
     if (!result) {
         g_autofree char *why = NULL;
         result = arena_alloc(q->memory, sizeof *result);
@@ -43,8 +48,19 @@ int query_reread(struct query *q, const char *path, char **ret_why)
 
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why)
 {
-    return take_reading(
+    int err = take_reading(
             q, poller_read_some(q->readers->config.poller, PART_TOPIC_CONFIGS, topics, deadline_of(q)), ret_why);
+    /* query_reread() of a config also reads its topic, so it has been done only if all topics were read too. */
+    struct failure *of_topics = g_hash_table_lookup(results_of(q), PART_TOPICS);
+    for (guint i = 0; err == 0 && of_topics && i < topics->len; i++)
+        g_hash_table_replace(
+                q->reread, (char *)query_format(q, PART_TOPIC_CONFIGS "/%s", (char *)topics->pdata[i]), of_topics);
+    return err;
+}
+
+bool query_is_outdated(const struct query *q, const char *path)
+{
+    return store_is_outdated(poller_store(q->readers->config.poller), path);
 }
 
 bool query_complete_topics(struct query *q)

@@ -12,8 +12,12 @@ static bool has_quorum(struct query *q)
     return q->facts.polled && q->facts.kraft;
 }
 
-static const void *ask_controller(struct query *q, Request *r)
+/* The query keeps the request in `*kept`, because one write can need the response for thousands of topics. */
+static const void *ask_controller(struct query *q, Request **kept, Request *(*new_request)(void))
 {
+    if (*kept)
+        return (*kept)->response;
+    Request *r = *kept = new_request();
     r->question.channel = CHANNEL_FORWARDED;
     r->question.fixed_timeout = true;
     query_send_now(q, q->readers->polled_broker, r, 2 * CLIENT_SILENCE_MS);
@@ -25,9 +29,8 @@ static GArray *find_candidates(struct query *q, int32_t *ret_active)
 {
     if (!has_quorum(q))
         return lookup_brokers(q->tree);
-    g_autoptr(Request) r = describe_quorum_request();
     g_autoptr(GArray) voters = g_array_new(FALSE, FALSE, sizeof(int32_t));
-    const struct DescribeQuorumResponse *response = ask_controller(q, r);
+    const struct DescribeQuorumResponse *response = ask_controller(q, &q->quorum, describe_quorum_request);
     if (!response || response->Topics.n != 1)
         return NULL;
     WIRE_FOREACH (quorum, response->Topics.items->Partitions) {
@@ -54,8 +57,7 @@ GArray *unclean_deciding_brokers(struct query *q)
  * because the user may not create topics. */
 static bool read_active_controller(struct query *q, struct unclean_default *ret)
 {
-    g_autoptr(Request) r = trial_topic_request();
-    const struct CreateTopicsResponse *response = ask_controller(q, r);
+    const struct CreateTopicsResponse *response = ask_controller(q, &q->trial_topic, trial_topic_request);
     if (!response || response->Topics.n != 1)
         return false;
     WIRE_FOREACH (entry, response->Topics.items->Configs) {

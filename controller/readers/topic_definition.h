@@ -1,0 +1,17 @@
+#pragma once
+/* Reads from the tree what defines a topic on any cluster: its partition count, its replication factor and its
+ * overrides. The functions return 0, or an errno with a reason that does not name the topic. */
+#include "controller/kafka/lookup.h"
+
+struct topic_counts {
+    int32_t partitions;
+    int32_t replication_factor; /* that of partition 0, after its move; 0 if the cluster does not tell */
+};
+
+/* Fails if the tree does not show which topics exist, or which are being deleted. */
+int topic_definition_check_list(struct mirror *m, char **ret_why);
+/* `targets` is from reassignment_targets(). Returns ENOENT, without a reason, if the topic is absent or bare. */
+int topic_definition_counts(
+        struct mirror *m, const char *topic, GHashTable *targets, struct topic_counts *ret, char **ret_why);
+/* Gets the overrides (char* -> char*) of an existing topic, unless `ret` is NULL. The caller frees them. */
+int topic_definition_config(struct mirror *m, const char *topic, GHashTable **ret, char **ret_why);
