@@ -67,6 +67,7 @@ struct state_operations {
     /* `text` has the finished lines of one write(2), or a JSON object. It has no NUL, byte
      * order mark or CR. */
     void (*lines)(const struct admin *a, const char *text, struct plan *ret);
+    char *(*why_malformed)(const char *text, size_t len); /* as in struct path_traits */
 };
 
 struct path_row {

@@ -68,7 +68,7 @@ static struct path_traits describe(void *ctx, const char *path)
         flags &= ~PATH_NEEDS_NAME_IN_USE;
     if (p->read_only || (row->is_offered && !row->is_offered(a)))
         flags &= ~(PATH_BLOCKS | PATH_BLOCKS_IF_EXISTS | PATH_PLANNED | PATH_TAKES_LINES);
-    return (struct path_traits){flags, row->format, row->finished_batch};
+    return (struct path_traits){flags, row->format, row->finished_batch, row->state.why_malformed};
 }
 
 /* A topic may be called orders.bak. Its config, ACLs and delete marker have the same name. */

@@ -44,6 +44,7 @@ struct handle {
     bool refused_line;        /* with `appending`: a write has failed */
     size_t checked;           /* lines: those before this offset are good */
     GHashTable *checked_keys; /* the keys of those lines; may be NULL */
+    bool was_emptied;         /* `.state`: ftruncate() has set the size to 0 */
     bool applied_lines;       /* `.state`: a write of lines has changed something */
     pid_t written_by;         /* `.state`: the thread that wrote what is staged */
     pid_t flushed_by;         /* taken at a close: who closed the untouched handle last */

@@ -102,6 +102,8 @@ static void set_size(fuse_req_t req, struct inode *i, off_t size, struct fuse_fi
 {
     struct mount *m = mount_of(req);
     struct handle *h = fi ? handle_get(m->handles, fi->fh) : NULL;
+    if (i->type == INODE_VIRTUAL && h && size == 0)
+        h->was_emptied = true;
     if (i->type == INODE_VIRTUAL && i->virtual_file->kind == VIRTUAL_WRITABLE)
         reply_attr(req, i); /* each line is a value of its own */
     else if (i->type == INODE_VIRTUAL)

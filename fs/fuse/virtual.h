@@ -31,6 +31,8 @@ void virtual_readlink(fuse_req_t req, struct inode *i);
 
 /* ---- virtual_lines.c: PATH_TAKES_LINES ---- */
 bool virtual_takes_lines(const struct mount *m, const struct handle *h);
+/* Returns whether a file that holds a document has been truncated, and not written since. */
+bool virtual_lacks_document(const struct mount *m, const struct handle *h);
 void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, size_t len);
 void virtual_lines_flush(fuse_req_t req, struct handle *h);
 /* The last close. It answers nothing. */

@@ -4,11 +4,13 @@
  * the handle takes nothing more.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include "fs/fuse/caller.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write_value.h"
 
 #define MAX_TEXT_MIB 4U
+#define MAX_DOCUMENT_MIB 32U
 /* Programs write full buffers of a multiple of this size, and one can end at the end of a line. */
 #define BLOCK_BYTES 512
 
@@ -17,10 +19,28 @@ bool virtual_takes_lines(const struct mount *m, const struct handle *h)
     return policy_path_is(m->policy, h->inode->virtual_file->path, PATH_TAKES_LINES);
 }
 
+static bool holds_document(const struct mount *m, const struct handle *h)
+{
+    return policy_describe(m->policy, h->inode->virtual_file->path).why_malformed != NULL;
+}
+
+/* Returns NULL if the policy has nothing to say about the staged text. */
+static char *why_malformed(const struct mount *m, const struct handle *h)
+{
+    const struct path_traits traits = policy_describe(m->policy, h->inode->virtual_file->path);
+    return traits.why_malformed ? traits.why_malformed(staging_data(h->staging), staging_len(h->staging)) : NULL;
+}
+
+bool virtual_lacks_document(const struct mount *m, const struct handle *h)
+{
+    return !h->staging && ((h->flags & O_TRUNC) || h->was_emptied) && holds_document(m, h);
+}
+
 static int fail(struct mount *m, struct handle *h, int err, const char *why)
 {
     journal_error(m->errors, err, h->inode->virtual_file->path, "%s", why);
-    staging_truncate(h->staging, 0);
+    if (h->staging)
+        staging_truncate(h->staging, 0);
     h->failed = err;
     return err;
 }
@@ -80,18 +100,20 @@ void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, siz
         fuse_reply_write(req, len);
         return;
     }
+    unsigned max_mib = holds_document(m, h) ? MAX_DOCUMENT_MIB : MAX_TEXT_MIB;
     if (!h->staging)
-        h->staging = staging_new(&m->budget, MAX_TEXT_MIB << 20);
+        h->staging = staging_new(&m->budget, max_mib << 20);
     h->written_by = fuse_req_ctx(req)->pid;
     int rc = staging_write(h->staging, staging_len(h->staging), data, len);
-    g_autofree char *why = rc == -EFBIG ? g_strdup_printf("a line or document may have at most %u MiB", MAX_TEXT_MIB)
+    g_autofree char *why = rc == -EFBIG ? g_strdup_printf("a line or document may have at most %u MiB", max_mib)
                            : rc < 0     ? g_strdup("too much data is being written to the mount at once")
                                         : NULL;
     bool is_json = rc == 0 && staging_begins_object(h->staging);
     enum verdict verdict = is_json ? staging_check_json(h->staging, &why) : VERDICT_EMPTY;
     size_t finished = is_json || rc < 0 ? 0 : finished_lines(h->staging, len);
+    g_autofree char *better = verdict == VERDICT_IMPOSSIBLE ? why_malformed(m, h) : NULL;
     if (rc < 0 || verdict == VERDICT_IMPOSSIBLE)
-        fuse_reply_err(req, fail(m, h, rc < 0 ? -rc : EINVAL, why));
+        fuse_reply_err(req, fail(m, h, rc < 0 ? -rc : EINVAL, better ? better : why));
     else if (verdict == VERDICT_COMPLETE)
         plan_staged(req, h, REQ_SET, staging_len(h->staging), len);
     else if (finished > 0)
@@ -109,8 +131,11 @@ static int fail_at_close(struct mount *m, struct handle *h, const char *why)
 static int refuse_rest(struct mount *m, struct handle *h)
 {
     g_autofree char *why = NULL;
-    if (staging_begins_object(h->staging))
-        return fail_at_close(m, h, "the JSON document is incomplete, so it was not applied");
+    g_autofree char *fault = staging_len(h->staging) > 0 ? why_malformed(m, h) : NULL;
+    if (fault || staging_begins_object(h->staging)) {
+        why = g_strjoin(": ", "the JSON document is incomplete, so it was not applied", fault, NULL);
+        return fail_at_close(m, h, why);
+    }
     if (staging_check_json(h->staging, &why) != VERDICT_EMPTY) /* more than white space */
         return fail_at_close(m, h, "the last line has no newline and may be cut, so it was not applied");
     if (h->selection == SELECTION_EMPTY && h->failed == 0)
@@ -139,6 +164,10 @@ void virtual_lines_flush(fuse_req_t req, struct handle *h)
 
 void virtual_lines_release(struct mount *m, struct handle *h)
 {
-    if (!atomic_load_explicit(&h->busy, memory_order_acquire) && h->staging && virtual_takes_lines(m, h))
+    if (atomic_load_explicit(&h->busy, memory_order_acquire) || !virtual_takes_lines(m, h))
+        return;
+    if (virtual_lacks_document(m, h))
+        fail_at_close(m, h, "the document is empty, so nothing was compared or applied");
+    else if (h->staging)
         refuse_rest(m, h);
 }

@@ -67,6 +67,15 @@ void plan_on_end(struct plan *plan, completion_function *function, void *arg)
     *last = g_memdup2(&(struct completion){function, arg, NULL}, sizeof **last);
 }
 
+void plan_take_completions(struct plan *plan, struct plan *from)
+{
+    struct completion **last = &from->completions;
+    while (*last)
+        last = &(*last)->next;
+    *last = plan->completions;
+    plan->completions = g_steal_pointer(&from->completions);
+}
+
 bool plan_has_completion(const struct plan *plan, completion_function *function)
 {
     const struct completion *c = plan->completions;

@@ -66,6 +66,9 @@ struct path_traits {
     /* If set, appended text is always taken in batches (policy.needs_batches). It returns the length of the finished
      * part. */
     size_t (*finished_batch)(const char *text, size_t len);
+    /* If set, this file with PATH_TAKES_LINES holds a document, which can be large and must not be left empty. It
+     * returns what is wrong with the syntax of a text, to be freed, or NULL if it finds nothing. */
+    char *(*why_malformed)(const char *text, size_t len);
 };
 
 enum request_type {
@@ -278,6 +281,8 @@ void plan_warn(struct plan *ret, const char *fmt, ...) __attribute__((format(pri
 struct txn *plan_txn(struct plan *ret, bool plan_again);
 void plan_on_end(struct plan *plan, completion_function *function, void *arg);
 bool plan_has_completion(const struct plan *plan, completion_function *function);
+/* Moves the completions of `from` in front of those of `plan`. */
+void plan_take_completions(struct plan *plan, struct plan *from);
 /* Calls them in the order in which they were added, and empties the list. */
 void completions_run(struct completion **list, enum txn_fate fate);
 /* Frees what the plan still owns. Its completions get TXN_NOT_COMMITTED. */
