@@ -81,6 +81,11 @@ void admin_create_topic(const struct admin *a, const struct create_topic *op, st
 /* Each topic must have a partition count instead of an assignment. No topic is created unless all are valid. */
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret);
 
+/* Creates the missing topics, adds partitions and replaces overrides. A count or factor of 0 is left alone, and so is a
+ * config with SCOPE_KEYS. The configs must not have the throttled-replicas keys, which stay as they are. Nothing is
+ * changed unless all is valid. */
+void admin_apply_topics(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *ret);
+
 struct add_partitions {
     const char *topic;
     struct bytes *assignment; /* the whole new TopicZNode value; existing partitions are unchanged */
@@ -101,6 +106,9 @@ void admin_delete_topics(const struct admin *a, const struct delete_topics *op, 
 void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitions, struct plan *ret);
 
 /* ---- assign.c ---- */
+
+/* More partitions do not fit in a znode, because each takes at least 8 bytes: `"0":[1],` */
+#define MAX_TOPIC_PARTITIONS 125000
 
 /* Reads default.replication.factor. Returns 0, or an errno with a reason. EAGAIN means that no broker has responded
  * yet. */
@@ -166,6 +174,9 @@ void admin_reassign(const struct admin *a, const GArray *entries, struct plan *r
 /* Like admin_reassign(), for a client of the hosted brokers or for an assignment that is copied into the mount. All
  * moves go into the transaction at once, regardless of max_moves. */
 void admin_reassign_at_once(const struct admin *a, const GArray *entries, struct plan *ret);
+
+/* Returns the targets of the cluster's moves and of those that wait in this mount, as reassignment_targets() does. */
+GHashTable *admin_move_targets(const struct admin *a);
 
 struct space;
 /* Returns whether all log dirs of the broker are cordoned. `space` has what the brokers have told, and may be NULL. */

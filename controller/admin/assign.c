@@ -11,9 +11,6 @@
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
 
-/* More partitions do not fit in a znode, because each takes at least 8 bytes: `"0":[1],` */
-#define MAX_PARTITIONS 125000
-
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why)
 {
     static const char key[] = "default.replication.factor";
@@ -37,8 +34,9 @@ enum kafka_error admin_assign_replicas(
     g_autoptr(GArray) brokers = usable_brokers(a->mirror, factor);
     if (n <= 0)
         return explain(KERR_INVALID_PARTITIONS, ret_why, "Number of partitions must be larger than 0.");
-    if (n > MAX_PARTITIONS)
-        return explain(KERR_INVALID_PARTITIONS, ret_why, "A topic has at most %d partitions here.", MAX_PARTITIONS);
+    if (n > MAX_TOPIC_PARTITIONS)
+        return explain(
+                KERR_INVALID_PARTITIONS, ret_why, "A topic has at most %d partitions here.", MAX_TOPIC_PARTITIONS);
     if (factor <= 0)
         return explain(KERR_INVALID_REPLICATION_FACTOR, ret_why, "Replication factor must be larger than 0.");
     if ((guint)factor > brokers->len)

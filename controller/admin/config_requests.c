@@ -4,16 +4,16 @@
 #include "controller/config/config_edit.h"
 #include "controller/config/node_name.h"
 
-static void fill_alter_configs(void *request, struct arena *memory, const struct proposal *p)
+void proposal_add_configs(Request *r, const struct proposal *p)
 {
-    struct IncrementalAlterConfigsRequest *body = request;
-    struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(memory, body->Resources);
+    struct IncrementalAlterConfigsRequest *body = r->body;
+    struct IncrementalAlterConfigsRequest_AlterConfigsResource *resource = wire_add(r->memory, body->Resources);
     body->ValidateOnly = !p->apply;
     resource->ResourceType = p->entity->kind == ENTITY_TOPIC ? RESOURCE_TOPIC : RESOURCE_BROKER;
     resource->ResourceName = strcmp(p->entity->name, ENTITY_DEFAULT) == 0 ? "" : p->entity->name;
     for (guint i = 0; i < p->changed->len; i++) {
-        struct IncrementalAlterConfigsRequest_AlterableConfig *c = wire_add(memory, resource->Configs);
-        c->Name = p->changed->pdata[i];
+        struct IncrementalAlterConfigsRequest_AlterableConfig *c = wire_add(r->memory, resource->Configs);
+        c->Name = request_text(r, p->changed->pdata[i]);
         c->Value = g_hash_table_lookup(p->config, c->Name);
         c->ConfigOperation = c->Value ? CONFIG_SET : CONFIG_DELETE;
     }
@@ -55,7 +55,10 @@ Request *proposal_request(const struct proposal *p)
 {
     bool is_quota = !config_cluster_judges(p->entity);
     Request *r = request_new(is_quota ? &AlterClientQuotasRequest_message : &IncrementalAlterConfigsRequest_message, 0);
-    (is_quota ? fill_alter_quotas : fill_alter_configs)(r->body, r->memory, p);
+    if (is_quota)
+        fill_alter_quotas(r->body, r->memory, p);
+    else
+        proposal_add_configs(r, p);
     return r;
 }
 

@@ -13,6 +13,8 @@ struct proposal {
 
 /* Returns an IncrementalAlterConfigs or AlterClientQuotas request, which borrows the keys and values. */
 Request *proposal_request(const struct proposal *p);
+/* Adds a topic or broker to an IncrementalAlterConfigs request, which borrows the values. */
+void proposal_add_configs(Request *r, const struct proposal *p);
 /* Returns an AlterUserScramCredentials request for one mechanism of a user. The request borrows `c`. If `c` is NULL,
  * the request deletes the credential. */
 Request *credential_request(const struct config_entity *user, int8_t mechanism, const struct credential *c);

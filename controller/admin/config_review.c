@@ -132,7 +132,7 @@ static void add_harmed_by_broker(struct judgement *j, const bool *concerned)
             add_if_harmed(j, topics->pdata[i], concerned);
 }
 
-/* Fills in the usage and the harms. */
+/* Fills in the harms, and the topics whose usage must be read. */
 static void find_harmed(struct judgement *j)
 {
     const struct config_entity *e = &j->update->entity;
@@ -149,7 +149,6 @@ static void find_harmed(struct judgement *j)
     for (guint i = 0; j->admin->write->review->mode == CONFIRM_ALL && i < j->harms->len; i++)
         if (g_array_index(j->harms, struct harm, i).expires)
             j->usage.detail = USAGE_GROUPS;
-    usage_read(j->admin->write->query, &j->usage);
 }
 
 /* ---- the text ---- */
@@ -367,16 +366,39 @@ static void tell_keys(const struct judgement *j)
     }
 }
 
-static void judge(const struct admin *a, const struct entity_update *u, GHashTable *after)
+static struct judgement begin_judgement(const struct admin *a, const struct entity_update *u, GHashTable *after)
 {
-    g_autoptr(GPtrArray) changed = config_changed_keys(u->before, after);
-    g_autoptr(Effective) effective = effective_new(a, &u->entity, after);
-    g_autoptr(GArray) harms = g_array_new(FALSE, FALSE, sizeof(struct harm));
-    struct judgement j = {
-            .admin = a, .update = u, .after = after, .changed = changed, .effective = effective, .harms = harms};
+    struct judgement j = {.admin = a,
+            .update = u,
+            .after = after,
+            .changed = config_changed_keys(u->before, after),
+            .effective = effective_new(a, &u->entity, after),
+            .harms = g_array_new(FALSE, FALSE, sizeof(struct harm))};
     usage_init(&j.usage, USAGE_READERS);
     j.usage.ahead_ms = HELD_MINUTES * INT64_C(60000);
     find_harmed(&j);
+    return j;
+}
+
+static void end_judgement(struct judgement *j)
+{
+    usage_clear(&j->usage);
+    g_array_unref(j->harms);
+    effective_free(j->effective);
+    g_ptr_array_unref(j->changed);
+}
+
+void config_expect_review(const struct admin *a, const struct entity_update *u)
+{
+    struct judgement j = begin_judgement(a, u, u->after);
+    usage_expect(a, &j.usage);
+    end_judgement(&j);
+}
+
+static void judge(const struct admin *a, const struct entity_update *u, GHashTable *after)
+{
+    struct judgement j = begin_judgement(a, u, after);
+    usage_read_for_review(a, &j.usage);
     if (u->entity.kind == ENTITY_TOPIC) {
         tell_shifts(&j);
         tell_keys(&j);
@@ -391,7 +413,7 @@ static void judge(const struct admin *a, const struct entity_update *u, GHashTab
         review_doubt(a->write->review, j.usage.hidden);
         review_bind(a->write->review, "whether all topics are known", "no");
     }
-    usage_clear(&j.usage);
+    end_judgement(&j);
 }
 
 /* ---- the step ---- */
@@ -493,6 +515,7 @@ void config_review(const struct admin *a, void *state, struct plan *plan)
     if (u->entity.kind == ENTITY_TOPIC)
         review_internal_topic(a->write->review, u->entity.name);
     a->write->review->always_asks |= has_wide_effect(&u->entity);
-    if (op->scope == SCOPE_KEYS ? op->edits->len > 1 : op->scope != SCOPE_NODE)
+    bool may_be_cut = op->scope == SCOPE_KEYS ? op->edits->len > 1 : op->scope != SCOPE_NODE;
+    if (may_be_cut && !u->is_part)
         tell_result(u, a->write->review);
 }

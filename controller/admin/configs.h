@@ -14,16 +14,25 @@ struct entity_update {
     /* `before` comes from a broker's response. So its values are valid, and a user's directory disappears with its last
      * key. */
     bool described;
+    bool is_accepted; /* live brokers have validated `after` already */
+    bool is_part;     /* it comes from a document of many topics, and not from a write to its own file */
 };
 void entity_update_clear(struct entity_update *u);
 
 /* The steps of op_alter_config.c that also run for the config of a new topic. Their state is a struct entity_update
  * with `op` set. */
 operation_step config_prepare, config_guard, config_check_for_znodes, config_put_znode;
+extern const struct operation config_alteration;
+/* These two are for a caller that sends the request itself. The first calls last_reads_begin_write(). The second
+ * returns whether the tree shows the write, except for the keys that it adds to `unshown` (unshown_keys.h). */
+operation_step config_announce;
+bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan);
 
 /* ---- config_review.c ---- */
 
 operation_step config_review;
+/* Calls usage_expect() for what that step will read. */
+void config_expect_review(const struct admin *a, const struct entity_update *u);
 
 /* ---- config_undo.c ---- */
 

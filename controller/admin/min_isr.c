@@ -32,11 +32,11 @@ static bool keeps_eligible_leaders(struct mirror *m)
 static GPtrArray *find_offline(struct mirror *m, const struct config_entity *e, bool recoverable)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GPtrArray) topics = mirror_children(m, "/brokers/topics");
+    g_autoptr(GPtrArray) topics = e->kind == ENTITY_TOPIC ? g_ptr_array_new() : mirror_children(m, "/brokers/topics");
+    if (e->kind == ENTITY_TOPIC)
+        g_ptr_array_add(topics, e->name);
     for (guint i = 0; topics && i < topics->len; i++) {
         const char *topic = topics->pdata[i];
-        if (e->kind == ENTITY_TOPIC && strcmp(e->name, topic) != 0)
-            continue;
         g_autoptr(TopicAssignment) t = topic_assignment_read(m, topic, NULL);
         for (guint k = 0; t && k < t->partitions->len; k++) {
             int32_t p = g_array_index(t->partitions, struct partition_assignment, k).partition;

@@ -49,28 +49,49 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
 }
 
+enum compaction { NOT_COMPACTED, MAY_BE_COMPACTED, COMPACTED };
+
+/* Initializes `u`, and adds the topic to it if the review needs its usage. */
+static enum compaction want_usage(const struct admin *a, const char *topic, struct usage *u)
+{
+    const struct review *r = a->write->review;
+    g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
+    g_autoptr(Effective) e = effective_new(a, NULL, NULL);
+    bool is_compacted = query_reread(a->write->query, path, &unread) != 0 || effective_has_policy(e, topic, "compact");
+    usage_init(u, is_compacted ? USAGE_READERS : USAGE_MESSAGES);
+    if (is_compacted || (review_is_preview(r) && r->mode == CONFIRM_ALL))
+        usage_add(u, topic);
+    if (!is_compacted)
+        return NOT_COMPACTED;
+    return unread || effective_unknown(e) ? MAY_BE_COMPACTED : COMPACTED;
+}
+
+void partitions_expect_review(const struct admin *a, const char *topic)
+{
+    __attribute__((cleanup(usage_clear))) struct usage u;
+    want_usage(a, topic, &u);
+    usage_expect(a, &u);
+}
+
 /* Only a compacted topic loses something: the old value of a key stays in its old partition forever. */
 static void review_keys(const struct admin *a, const char *topic)
 {
     struct review *r = a->write->review;
-    g_autofree char *path = path_join("/config/topics", topic), *unread = NULL;
-    g_autoptr(Effective) e = effective_new(a, NULL, NULL);
-    bool is_compacted = query_reread(a->write->query, path, &unread) != 0 || effective_has_policy(e, topic, "compact");
-    if (!is_compacted && !(review_is_preview(r) && r->mode == CONFIRM_ALL))
-        return;
     __attribute__((cleanup(usage_clear))) struct usage u;
-    usage_init(&u, is_compacted ? USAGE_READERS : USAGE_MESSAGES);
-    const struct topic_usage *t = usage_add(&u, topic);
-    usage_read(a->write->query, &u);
+    enum compaction compaction = want_usage(a, topic, &u);
+    if (u.topics->len == 0)
+        return;
+    usage_read_for_review(a, &u);
+    const struct topic_usage *t = &g_array_index(u.topics, struct topic_usage, 0);
     if (t->empty)
         return;
-    if (!is_compacted) {
+    if (compaction == NOT_COMPACTED) {
         review_result(r, KEYS_MOVE "; " FOR_GOOD);
         return;
     }
     g_autofree char *messages = usage_messages(t->uncounted, t->messages, t->at_least), *readers = usage_users(t);
     review_loss(r, KEYS_MOVE ", and the topic %s compacted and has %s; " FOR_GOOD "; %s",
-            unread || effective_unknown(e) ? "may be" : "is", messages, readers);
+            compaction == MAY_BE_COMPACTED ? "may be" : "is", messages, readers);
     usage_explain(&u, r);
     review_bind(r, "whether the topic is compacted and has messages", "%s", topic);
 }
@@ -130,6 +151,27 @@ static void put_znode(const struct admin *a, void *state, struct plan *plan)
             a->checks_writes ? topic_value_for_controller(a, op->assignment) : bytes_ref(op->assignment), op->seen);
 }
 
+Request *partitions_request(const struct admin *a, bool apply)
+{
+    Request *r = request_new(&CreatePartitionsRequest_message, 0);
+    struct CreatePartitionsRequest *body = r->body;
+    body->TimeoutMs = writer_timeout_ms(a);
+    body->ValidateOnly = !apply;
+    r->error_if_repeated = apply ? KERR_INVALID_PARTITIONS : KERR_NONE;
+    return r;
+}
+
+struct CreatePartitionsRequest_CreatePartitionsTopic *partitions_add_to_request(
+        Request *r, const char *topic, int32_t count)
+{
+    struct CreatePartitionsRequest *body = r->body;
+    struct CreatePartitionsRequest_CreatePartitionsTopic *added = wire_add(r->memory, body->Topics);
+    added->Name = topic;
+    added->Count = count;
+    added->Assignments.n = -1;
+    return added;
+}
+
 static void request_partitions(const struct admin *a, const struct add_partitions *op, bool apply, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = NULL;
@@ -142,14 +184,11 @@ static void request_partitions(const struct admin *a, const struct add_partition
     guint count = topic_assignment_decode(op->assignment, &t, NULL) ? t->partitions->len : (guint)op->count;
     if (count <= present)
         return;
-    g_autoptr(Request) r = request_new(&CreatePartitionsRequest_message, 0);
-    struct CreatePartitionsRequest *body = r->body;
-    struct CreatePartitionsRequest_CreatePartitionsTopic *topic = wire_add(r->memory, body->Topics);
-    body->TimeoutMs = writer_timeout_ms(a);
-    body->ValidateOnly = !apply;
-    topic->Name = op->topic;
-    topic->Count = (int32_t)count;
-    topic->Assignments.n = t ? 0 : -1;
+    g_autoptr(Request) r = partitions_request(a, apply);
+    struct CreatePartitionsRequest_CreatePartitionsTopic *topic =
+            partitions_add_to_request(r, op->topic, (int32_t)count);
+    if (t)
+        topic->Assignments.n = 0;
     for (guint i = present; t && i < count; i++) {
         struct broker_ids *replicas = g_array_index(t->partitions, struct partition_assignment, i).replicas;
         *wire_add(r->memory, topic->Assignments) = (struct CreatePartitionsRequest_CreatePartitionsAssignment){
@@ -159,7 +198,6 @@ static void request_partitions(const struct admin *a, const struct add_partition
         writer_validate(a, TO_CONTROLLER, r, plan);
         return;
     }
-    r->error_if_repeated = KERR_INVALID_PARTITIONS;
     writer_send(a, TO_CONTROLLER, r, 1, NULL, plan);
     topic_await_partitions(a, op->topic, count, plan);
 }
@@ -174,12 +212,13 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
     request_partitions(a, state, /* apply= */ false, plan);
 }
 
+const struct operation topic_growth = {.prepare = prepare,
+        .review = review,
+        .znodes.execute = put_znode,
+        .requests = {.execute = send_request, .rehearse = rehearse},
+        .undo = undo};
+
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret)
 {
-    static const struct operation type = {.prepare = prepare,
-            .review = review,
-            .znodes.execute = put_znode,
-            .requests = {.execute = send_request, .rehearse = rehearse},
-            .undo = undo};
-    admin_run(a, &type, (void *)op, ret);
+    admin_run(a, &topic_growth, (void *)op, ret);
 }

@@ -152,8 +152,9 @@ static void warn_of_effects(const struct admin *a, const struct entity_update *u
     config_warn_of_reverts(a, u, plan);
 }
 
-static void announce(const struct admin *a, const struct entity_update *u, struct plan *plan)
+void config_announce(const struct admin *a, void *state, struct plan *plan)
 {
+    const struct entity_update *u = state;
     last_reads_begin_write(a, &(struct file_write){u->path, u->before, u->after, u->op->scope == SCOPE_NODE}, plan);
 }
 
@@ -219,7 +220,7 @@ void config_guard(const struct admin *a, void *state, struct plan *plan)
     int err = u->op->temporary ? 0 : guard_keys(a, u, plan, &why);
     if (err != 0)
         plan_refuse_with(plan, err, why);
-    else if (u->op->document && u->node.shown != u->node.now)
+    else if ((u->op->document || u->is_part) && u->node.shown != u->node.now)
         refuse_stale_value(u, plan);
     if (plan->type == PLAN_TXN && !u->op->validate_only)
         warn_of_unread_controllers(a, u, plan);
@@ -286,7 +287,7 @@ void config_check_for_znodes(const struct admin *a, void *state, struct plan *pl
     int err = config_check(&u->entity, u->before, u->after, &why);
     if (err == 0)
         err = encode(a, u, &why);
-    if (err == 0 && a->checks_writes)
+    if (err == 0 && a->checks_writes && !u->is_accepted)
         err = ask_brokers(a, u, plan, &why);
     if (err == 0)
         err = hosted_rules_check(a, u, u->op->broker, &why);
@@ -345,7 +346,7 @@ void config_put_znode(const struct admin *a, void *state, struct plan *plan)
     const struct entity_update *u = state;
     bool conditional = a->checks_writes || u->op->scope == SCOPE_KEYS || u->op->seen;
     plan->plan_again = conditional;
-    announce(a, u, plan);
+    config_announce(a, state, plan);
     inherited_config_note_write(a, u);
     if (!u->node.exists) {
         znode_create_parents(a->mirror, u->path, plan);
@@ -485,20 +486,18 @@ struct awaited_update {
     GHashTable *unshown; /* the keys that are no longer waited for */
 };
 
-/* Returns whether the tree shows the write. A broker may print a value in another form, so any new value counts. A
+/* A broker may print a value in another form, so any new value counts. A
  * replaced secret looks the same as the old one, so it is not waited for. */
-static bool shows_update(struct mirror *m, const void *arg)
+bool config_is_shown(const struct admin *a, const struct entity_update *u, GHashTable *unshown, struct plan *plan)
 {
-    const struct awaited_update *awaited = arg;
-    const struct entity_update *u = awaited->update;
-    find_unshown_keys(awaited->admin, u, awaited->unshown, awaited->plan);
-    g_autoptr(Bytes) data = lookup_data(m, u->path);
+    find_unshown_keys(a, u, unshown, plan);
+    g_autoptr(Bytes) data = lookup_data(a->mirror, u->path);
     g_autoptr(GHashTable) now = config_pairs(data);
     g_autoptr(GPtrArray) keys = config_changed_keys(u->before, u->after);
     for (guint i = 0; i < keys->len; i++) {
         const char *key = keys->pdata[i], *old = g_hash_table_lookup(u->before, key);
         const char *value = g_hash_table_lookup(u->after, key);
-        if (g_hash_table_contains(awaited->unshown, key))
+        if (g_hash_table_contains(unshown, key))
             continue;
         /* Brokers describe only the last field of a credential, which is the iteration count. */
         bool replaces_secret =
@@ -512,11 +511,17 @@ static bool shows_update(struct mirror *m, const void *arg)
     return true;
 }
 
+static bool shows_update(struct mirror *m, const void *arg)
+{
+    const struct awaited_update *awaited = arg;
+    return config_is_shown(awaited->admin, awaited->update, awaited->unshown, awaited->plan);
+}
+
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
 {
     const struct entity_update *u = state;
     g_autoptr(GPtrArray) keys = keys_to_send(u);
-    announce(a, u, plan);
+    config_announce(a, state, plan);
     send_settings(a, u, /* apply= */ true, plan);
     for (guint i = 0; i < keys->len && plan->type == PLAN_TXN; i++)
         if (scram_mechanism(u, keys->pdata[i]))
@@ -530,18 +535,19 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         txn_delete(plan->txn, u->path, -1);
 }
 
+const struct operation config_alteration = {.prepare = prepare,
+        .guard = config_guard,
+        .review = config_review,
+        .znodes = {.validate = check_for_znodes, .execute = config_put_znode, .foresee = foresee_for_znodes},
+        .requests = {.validate = check_for_requests,
+                .execute = send_requests,
+                .rehearse = rehearse,
+                .foresee = foresee_for_requests},
+        .undo = config_undo};
+
 void admin_alter_config(const struct admin *a, const struct alter_config *op, struct plan *ret)
 {
-    static const struct operation type = {.prepare = prepare,
-            .guard = config_guard,
-            .review = config_review,
-            .znodes = {.validate = check_for_znodes, .execute = config_put_znode, .foresee = foresee_for_znodes},
-            .requests = {.validate = check_for_requests,
-                    .execute = send_requests,
-                    .rehearse = rehearse,
-                    .foresee = foresee_for_requests},
-            .undo = config_undo};
     struct entity_update u = {.op = op};
-    admin_run(a, &type, &u, ret);
+    admin_run(a, &config_alteration, &u, ret);
     entity_update_clear(&u);
 }

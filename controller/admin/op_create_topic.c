@@ -153,7 +153,7 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 /* ---- as znodes ---- */
 
 /* Topics have ids since inter-broker protocol 2.8. */
-static bool uses_topic_ids(const struct admin *a)
+static bool finds_topic_ids(const struct admin *a)
 {
     g_autoptr(GPtrArray) topics = mirror_children(a->mirror, "/brokers/topics");
     for (guint i = 0; topics && i < topics->len; i++) {
@@ -169,6 +169,14 @@ static bool uses_topic_ids(const struct admin *a)
     int version, status; /* version 2 is written since Kafka 3.3 */
     return (!topics || topics->len == 0) && feature_decode(feature, &version, &status, NULL) && version >= 2 &&
            status == 1;
+}
+
+static bool uses_topic_ids(const struct admin *a)
+{
+    if (!a->write->knows_topic_ids)
+        a->write->uses_topic_ids = finds_topic_ids(a);
+    a->write->knows_topic_ids = true;
+    return a->write->uses_topic_ids;
 }
 
 /* The data is never null, because the next controller would fail on that. It includes the topic id. Otherwise the

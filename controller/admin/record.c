@@ -12,6 +12,19 @@ enum {
     MAX_COMMAND = 60000, /* the journal cuts longer lines */
 };
 
+struct part_steps {
+    char *steps;
+    struct config_write *config_write;
+};
+
+static void part_steps_free(void *item)
+{
+    struct part_steps *part = item;
+    g_free(part->steps);
+    config_write_free(part->config_write);
+    g_free(part);
+}
+
 /* Adds the items as lines of the form BEFORE ITEM, ITEM AFTER. */
 static void add_lines(GPtrArray *lines, const char *before, const GPtrArray *items, const char *after)
 {
@@ -66,8 +79,13 @@ static void write_out(struct record *r, enum txn_fate fate)
     if (lines->len == 0)
         return;
     /* If the outcome is unknown, the step of the previous write may still be needed. */
+    bool is_certain = fate == TXN_COMMITTED && !r->in_doubt;
+    for (guint i = r->parts ? r->parts->len : 0; i-- > 0;) { /* The script has the newest steps first. */
+        struct part_steps *part = r->parts->pdata[i];
+        undo_script_add(r->undo, UNDO_OTHER, part->steps, is_certain ? g_steal_pointer(&part->config_write) : NULL);
+    }
     undo_script_add(r->undo, r->kind, g_string_append(script, r->steps)->str,
-            fate == TXN_COMMITTED && !r->in_doubt ? g_steal_pointer(&r->config_write) : NULL);
+            is_certain ? g_steal_pointer(&r->config_write) : NULL);
     if (r->first_step)
         undo_script_add(r->undo, UNDO_OTHER, r->first_step, NULL);
     if (r->alters_cluster && r->is_restoration && fate == TXN_COMMITTED)
@@ -110,8 +128,23 @@ void record_name(struct plan *plan, const char *name)
         g_hash_table_add(plan->record->done, g_strdup(name));
 }
 
+void record_add_part(struct plan *plan, const char *topic, struct record *part)
+{
+    struct record *r = plan->record;
+    if (!part->command)
+        return;
+    if (!r->command || strlen(r->command) <= MAX_COMMAND)
+        undo_add(plan, part->command, "");
+    if (!r->parts)
+        r->parts = g_ptr_array_new_with_free_func(part_steps_free);
+    const struct part_steps steps = {
+            g_strdup_printf("# topic %s\n%s", topic, part->steps), g_steal_pointer(&part->config_write)};
+    g_ptr_array_add(r->parts, g_memdup2(&steps, sizeof steps));
+}
+
 void record_forget_undo(struct record *r)
 {
+    g_clear_pointer(&r->parts, g_ptr_array_unref);
     g_clear_pointer(&r->command, g_free);
     g_clear_pointer(&r->steps, g_free);
     g_clear_pointer(&r->first_step, g_free);

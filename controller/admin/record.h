@@ -22,6 +22,7 @@ struct record {
     enum undo_kind kind;
     char *command, *steps;             /* the two forms of undo (undo.h); if NULL, the change is not recorded */
     struct config_write *config_write; /* for a write of a config; otherwise NULL */
+    GPtrArray *parts;                  /* the steps from record_add_part(); may be NULL */
     char *first_step; /* a step that precedes those of all older changes, wherever `kind` puts `steps` */
 };
 
@@ -29,6 +30,9 @@ struct record *record_begin(const struct admin *a, struct plan *plan);
 /* Adds a topic or partition to `done`, for one that the written path does not name. It does nothing if `name` is NULL
  * or the plan has no record. */
 void record_name(struct plan *plan, const char *name);
+/* Takes the undo steps of one of the write's many operations. They stay apart in the script, so that a later write of
+ * the same config can take them over. */
+void record_add_part(struct plan *plan, const char *topic, struct record *part);
 void record_forget_undo(struct record *r);
 /* Call this when the plan for `request` is complete. It writes the record now, or when the transaction has ended if the
  * outcome depends on that. */

@@ -38,7 +38,7 @@ bool tree_node_reread(const struct admin *a, const char *path, struct tree_node 
 
 /* This polls, because Kafka does not announce that a broker has applied a change. If `topics` is not NULL, only those
  * topics are read. */
-static void await_shown(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
+void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
         struct plan *plan)
 {
     struct poller *poller = a->readers->config.poller;
@@ -69,10 +69,5 @@ static void await_shown(const struct admin *a, const char *path, GPtrArray *topi
 
 void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan)
 {
-    await_shown(a, path, NULL, shows, arg, plan);
-}
-
-void admin_await_new_topics(const struct admin *a, GPtrArray *topics, tree_shows *shows, struct plan *plan)
-{
-    await_shown(a, PART_TOPICS, topics, shows, topics, plan);
+    admin_await_topics(a, path, NULL, shows, arg, plan);
 }

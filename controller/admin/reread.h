@@ -13,5 +13,7 @@ typedef bool tree_shows(struct mirror *m, const void *arg);
 /* Call this after sending an operation's requests. It reads `path` until `shows` finds the change in the tree. After a
  * timeout it adds a warning. */
 void admin_await_shown(const struct admin *a, const char *path, tree_shows *shows, const void *arg, struct plan *plan);
-/* Like admin_await_shown(), but reads only `topics`. The array must own its names, and is passed to `shows`. */
-void admin_await_new_topics(const struct admin *a, GPtrArray *topics, tree_shows *shows, struct plan *plan);
+/* Like admin_await_shown(), but reads only `topics` in /brokers/topics or /config/topics. The array must own its
+ * names. */
+void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topics, tree_shows *shows, const void *arg,
+        struct plan *plan);

@@ -102,6 +102,15 @@ static void check_topic(const struct minimum_check *c, const char *topic)
     }
 }
 
+static Request *ping_once(struct write_context *w, int32_t broker)
+{
+    if (!w->pings)
+        w->pings = g_hash_table_new(NULL, NULL);
+    if (!g_hash_table_contains(w->pings, GINT_TO_POINTER(broker)))
+        g_hash_table_insert(w->pings, GINT_TO_POINTER(broker), broker_ping(w->query, broker));
+    return g_hash_table_lookup(w->pings, GINT_TO_POINTER(broker));
+}
+
 /* A dead broker stays in the ISR until its session ends. If no broker responds, the fault is more likely on this
  * host. */
 static void find_silent(const struct minimum_check *c, const GPtrArray *topics)
@@ -110,9 +119,12 @@ static void find_silent(const struct minimum_check *c, const GPtrArray *topics)
     g_autoptr(GHashTable) brokers = g_hash_table_new(NULL, NULL);
     for (guint i = 0; i < topics->len; i++)
         fallback_add_hosts(hosts, c->admin->mirror, topics->pdata[i]);
-    for (guint i = 0; i < hosts->len; i++)
-        g_hash_table_add(brokers, GINT_TO_POINTER(g_array_index(hosts, int32_t, i)));
-    g_autoptr(GPtrArray) pings = brokers_ping(c->admin->write->query, brokers);
+    g_autoptr(GPtrArray) pings = g_ptr_array_new();
+    for (guint i = 0; c->admin->write->query->facts.remote_brokers && i < hosts->len; i++) {
+        int32_t id = g_array_index(hosts, int32_t, i);
+        if (g_hash_table_add(brokers, GINT_TO_POINTER(id)))
+            g_ptr_array_add(pings, ping_once(c->admin->write, id));
+    }
     brokers_find_silent(pings, c->silent);
     if (g_hash_table_size(c->silent) == pings->len)
         g_hash_table_remove_all(c->silent);

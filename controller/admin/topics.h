@@ -18,6 +18,9 @@ void creation_clear(struct creation *c);
 const char *topic_deletion_advice(const struct admin *a);
 /* If a topic of this name is being deleted, returns the reason that a creation gets, to be freed. Otherwise NULL. */
 char *topic_why_name_is_not_free(const struct admin *a, const char *topic);
+/* Refuses the plan if the name collides with that of an earlier call. `metric_names` starts as a text_set_new(), and
+ * borrows the name (op_create_topics.c). */
+void topic_refuse_collision(GHashTable *metric_names, const char *name, struct plan *plan);
 /* Refuses the plan and returns true if the assignment is too large for a znode. */
 bool topic_refuse_size(const struct bytes *assignment, struct plan *plan);
 /* Warns of unregistered brokers among the replicas of the new partitions, which begin at index `from`. */
@@ -44,3 +47,15 @@ int32_t topic_default_factor(const struct admin *a, struct plan *plan);
 /* `assignment` and `config` may be NULL. */
 void topic_add_to_request(
         Request *r, const struct create_topic *op, const struct topic_assignment *assignment, GHashTable *config);
+
+/* ---- op_add_partitions.c ---- */
+
+/* Its state is a struct add_partitions. */
+extern const struct operation topic_growth;
+/* Calls usage_expect() for what its review step will read. */
+void partitions_expect_review(const struct admin *a, const char *topic);
+/* Returns a CreatePartitions request without topics. */
+Request *partitions_request(const struct admin *a, bool apply);
+/* Adds a topic whose new replicas the cluster places. */
+struct CreatePartitionsRequest_CreatePartitionsTopic *partitions_add_to_request(
+        Request *r, const char *topic, int32_t count);

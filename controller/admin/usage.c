@@ -94,6 +94,61 @@ void usage_explain(const struct usage *u, struct review *r)
     review_doubt(r, u->unknown);
 }
 
+void usage_expect(const struct admin *a, const struct usage *u)
+{
+    struct expected_usage *e = &a->write->usage;
+    if (!e->indexes) {
+        e->indexes = g_hash_table_new(g_str_hash, g_str_equal);
+        usage_init(&e->all, USAGE_MESSAGES);
+    }
+    for (guint i = 0; i < u->topics->len; i++) {
+        const struct topic_usage *wanted = &g_array_index(u->topics, struct topic_usage, i);
+        e->all.detail = MAX(e->all.detail, u->detail);
+        e->all.ahead_ms = MAX(e->all.ahead_ms, u->ahead_ms);
+        if (g_hash_table_contains(e->indexes, wanted->name))
+            continue;
+        struct topic_usage *t = usage_add(&e->all, wanted->name);
+        t->retention_ms = wanted->retention_ms;
+        t->retention_bytes = wanted->retention_bytes;
+        g_hash_table_insert(e->indexes, t->name, GUINT_TO_POINTER(e->all.topics->len - 1));
+    }
+}
+
+/* Returns NULL unless `u` is for one announced topic, and has its limits or none. */
+static const struct topic_usage *find_expected(const struct expected_usage *e, const struct usage *u)
+{
+    gpointer index;
+    if (!e->indexes || u->topics->len != 1)
+        return NULL;
+    const struct topic_usage *wanted = &g_array_index(u->topics, struct topic_usage, 0);
+    if (!g_hash_table_lookup_extended(e->indexes, wanted->name, NULL, &index))
+        return NULL;
+    const struct topic_usage *t = &g_array_index(e->all.topics, struct topic_usage, GPOINTER_TO_UINT(index));
+    bool has_no_limit = wanted->retention_ms < 0 && wanted->retention_bytes < 0;
+    bool has_same = wanted->retention_ms == t->retention_ms && wanted->retention_bytes == t->retention_bytes;
+    return has_no_limit || has_same ? t : NULL;
+}
+
+void usage_read_for_review(const struct admin *a, struct usage *u)
+{
+    struct expected_usage *e = &a->write->usage;
+    const struct topic_usage *found = find_expected(e, u);
+    if (!found) {
+        usage_read(a->write->query, u);
+        return;
+    }
+    if (!e->is_read)
+        usage_read(a->write->query, &e->all);
+    e->is_read = true;
+    struct topic_usage *t = &g_array_index(u->topics, struct topic_usage, 0);
+    char *name = t->name;
+    *t = *found;
+    t->name = name;
+    t->groups = found->groups ? g_ptr_array_ref(found->groups) : NULL;
+    u->uncounted = found->uncounted;
+    u->unknown = g_strdup(e->all.unknown);
+}
+
 bool topic_may_have_messages(const struct admin *a, const char *topic)
 {
     g_autofree char *path = g_strconcat("/brokers/topics/", topic, NULL);

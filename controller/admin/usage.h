@@ -31,6 +31,17 @@ char *usage_last_write(const struct topic_usage *t);
 /* If some of the usage is unknown, adds the reason to the review. */
 void usage_explain(const struct usage *u, struct review *r);
 
+/* A write with many operations announces what each review will read, so that all topics share their requests. Only the
+ * first announcement of a topic sets its limits. */
+struct expected_usage {
+    struct usage all;
+    GHashTable *indexes; /* topic -> its index in `all`; NULL if nothing was announced */
+    bool is_read;
+};
+void usage_expect(const struct admin *a, const struct usage *u);
+/* Works as usage_read() does. The first call for an announced topic reads all announced ones. */
+void usage_read_for_review(const struct admin *a, struct usage *u);
+
 /* Returns false if the tree has no such topic, or if the topic is on a live cluster and has no partitions yet. */
 bool topic_may_have_messages(const struct admin *a, const char *topic);
 /* Binds the topic's identity, so that a confirmation fails if the topic has been deleted and created again. */

@@ -28,5 +28,9 @@ void write_prepare_connections(const struct admin *a)
 void write_end(struct write_context *w)
 {
     query_clear(w->query);
+    if (w->usage.indexes)
+        usage_clear(&w->usage.all);
+    g_clear_pointer(&w->usage.indexes, g_hash_table_unref);
+    g_clear_pointer(&w->pings, g_hash_table_unref);
     g_clear_pointer(&w->started, g_array_unref);
 }

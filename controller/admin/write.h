@@ -10,6 +10,13 @@ struct write_context {
     struct review *review;         /* NULL if the write cannot be held */
     GArray *started; /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
     bool has_prepared;
+    bool has_notifications; /* an operation has added those for its configs to the transaction */
+
+    /* These spare a write of many topics the same work for each. */
+    struct expected_usage usage;
+    GHashTable *pings; /* broker -> Request, which the query owns; NULL until its first use */
+    bool knows_topic_ids, uses_topic_ids;
+
     struct query own_query;
 };
 /* Initializes `w`, and returns a copy of `shared` that points to it. The write's operations run with that copy. */

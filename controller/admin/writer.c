@@ -150,12 +150,33 @@ void writer_send(
     }
 }
 
-static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
+struct route writer_validation_route(const struct admin *a, int32_t broker)
 {
     struct route route = query_route(a->write->query, broker);
     route.deadline_ms = MIN(route.deadline_ms, monotonic_ms() + VALIDATE_MS);
+    return route;
+}
+
+void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct plan *plan)
+{
+    fail(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
+}
+
+void writer_judge_validation(
+        const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan)
+{
+    check(r, result ? result : &incomplete);
+    if (r->err == EIO) /* a validator has thrown an exception */
+        r->err = EINVAL;
+    if (r->err != 0)
+        fail(a, r, false, name, plan);
+}
+
+static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
+{
+    const struct route route = writer_validation_route(a, broker);
     if (!request_call(r, &route)) {
-        fail(a, r, false, "nothing was changed, because it is unknown whether the value is valid", plan);
+        writer_refuse_unvalidated(a, r, plan);
         return;
     }
     g_autoptr(GArray) results = request_results(r);
@@ -167,13 +188,8 @@ static void validate(const struct admin *a, int32_t broker, Request *r, size_t n
             break;
         result = results->len < n ? &incomplete : NULL;
     }
-    if (!result)
-        return;
-    check(r, result);
-    if (r->err == EIO) /* a validator has thrown an exception */
-        r->err = EINVAL;
-    if (r->err != 0)
-        fail(a, r, false, named ? result->topic : NULL, plan);
+    if (result)
+        writer_judge_validation(a, r, result, named ? result->topic : NULL, plan);
 }
 
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan)

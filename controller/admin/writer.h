@@ -40,3 +40,10 @@ void writer_results(
 void writer_validate(const struct admin *a, int32_t broker, Request *r, struct plan *plan);
 /* Like writer_validate(), for a request with `n` topics. A refusal names the topic. */
 void writer_validate_each(const struct admin *a, int32_t broker, Request *r, size_t n, struct plan *plan);
+
+/* These three split writer_validate() for a caller that needs a verdict on each item. The second refuses the plan for a
+ * request without a response. The third refuses it if `result` is an error or NULL; `name` may be NULL. */
+struct route writer_validation_route(const struct admin *a, int32_t broker);
+void writer_refuse_unvalidated(const struct admin *a, const Request *r, struct plan *plan);
+void writer_judge_validation(
+        const struct admin *a, Request *r, const struct result *result, const char *name, struct plan *plan);

@@ -7,6 +7,7 @@ void review_init(struct review *r, enum confirm_mode mode)
 {
     *r = (struct review){.mode = mode,
             .text = g_string_new(NULL),
+            .line_ends = g_array_new(FALSE, FALSE, sizeof(size_t)),
             .clauses = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
             .warnings = g_ptr_array_new_with_free_func(g_free),
             .terms = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
@@ -19,6 +20,7 @@ void review_clear(struct review *r)
     if (!r->text)
         return;
     g_string_free(r->text, TRUE);
+    g_array_unref(r->line_ends);
     g_hash_table_unref(r->clauses);
     g_ptr_array_unref(r->warnings);
     g_hash_table_unref(r->terms);
@@ -103,6 +105,15 @@ void review_result(struct review *r, const char *fmt, ...)
     va_end(args);
 }
 
+void review_line(struct review *r, const char *fmt, ...)
+{
+    va_list args;
+    g_array_append_val(r->line_ends, r->text->len);
+    va_start(args, fmt);
+    add_clause(r, fmt, args);
+    va_end(args);
+}
+
 void review_keep_warnings(struct review *r, const char *lines)
 {
     g_auto(GStrv) split = g_strsplit(lines ? lines : "", "\n", -1);
@@ -125,18 +136,20 @@ void review_tell_warnings(struct review *r)
 /* A warning that is also a clause moves from the text to its own line, unless it is the first clause. */
 void review_append_question(const struct review *r, const char *effect, GString *out)
 {
-    g_autoptr(GString) first_line = g_string_new(effect), warnings = g_string_new(NULL);
+    g_autoptr(GString) lines = g_string_new(effect), warnings = g_string_new(NULL);
+    for (guint i = 0; i < r->line_ends->len; i++)
+        lines->str[g_array_index(r->line_ends, size_t, i)] = '\n';
     for (guint i = 0; i < r->warnings->len; i++) {
         const char *warning = r->warnings->pdata[i];
         g_autofree char *clause = g_strconcat("; ", warning, NULL);
         bool is_clause = g_hash_table_contains(r->clauses, warning);
-        if (is_clause && g_string_replace(first_line, clause, "", 1) == 0)
+        if (is_clause && g_string_replace(lines, clause, "", 1) == 0)
             continue;
         g_string_append(warnings, "would warn: ");
         text_append_printable(warnings, warning, strlen(warning));
         g_string_append_c(warnings, '\n');
     }
-    g_string_append_printf(out, "%s\n%s", first_line->str, warnings->str);
+    g_string_append_printf(out, "%s\n%s", lines->str, warnings->str);
 }
 
 void review_pin(struct review *r, const char *value)

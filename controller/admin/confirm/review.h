@@ -30,6 +30,7 @@ struct review {
     uid_t confirmer;
 
     GString *text;
+    GArray *line_ends;   /* The offsets (size_t) of the semicolons at which a question begins a new line. */
     GHashTable *clauses; /* The set of the clauses in `text`. */
     GPtrArray *warnings; /* The warnings (char *) that are not in `text` yet. */
     /* `changes` means that the request changes something. `takes` means that it takes something away, or may do so. */
@@ -64,6 +65,9 @@ void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_lead(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Appends a clause that sums up the others. It is no reason to hold the write. */
 void review_result(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* Like review_result(), but a question shows it on a new line. It cannot be the first clause, or precede review_lead().
+ */
+void review_line(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Saves a plan's warnings for review_tell_warnings(). `lines` may be NULL. Warnings are not terms, and are no reason to
  * hold the write. */
 void review_keep_warnings(struct review *r, const char *lines);

@@ -1,0 +1,28 @@
+#pragma once
+/* Compares the topics of a document with the cluster. Each difference is a part of the write, which one of the
+ * operations for a single topic carries out. */
+#include "controller/admin/topic_batch.h"
+
+struct topic_part {
+    struct topic_change change; /* It comes first, so that a pointer to it can be cast back. */
+    const struct operation *type;
+
+    /* `change.state` points to one of these three. */
+    struct creation creation;
+    struct entity_update update;
+    struct add_partitions growth;
+    struct alter_config alter; /* of `update` */
+    struct zstat seen;         /* of `growth` */
+
+    GString *preview; /* its clauses of the review */
+    bool takes;       /* as in struct review */
+    int err;          /* It is refused if this is not 0. */
+    char *why;
+};
+
+/* Returns the parts (struct topic_part), sorted by topic. A difference that no operation can remove is a refused part.
+ * A config update is prepared, and the other parts are not. This blocks, and refuses the plan if the current state is
+ * unknown. The parts borrow `wanted`. */
+GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
+/* If `verdict` is a refusal, the part is refused for the same reason. */
+void topic_part_take_verdict(struct topic_change *change, const struct plan *verdict);
