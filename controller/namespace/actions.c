@@ -337,16 +337,20 @@ static void plan_request(const struct actions *a, const struct request *request,
         ret->txn->makes_room = true;
 }
 
-static void plan_for_source(const struct actions *a, const struct request *request, struct plan *ret)
+static bool refuse_during_migration(const struct actions *a, struct plan *ret)
 {
-    if (polled_rules_begin(a, request, ret))
-        return;
-    if (a->external && lookup_is_migrating(a->admin.mirror)) {
+    bool is_migrating = a->external && lookup_is_migrating(a->admin.mirror);
+    if (is_migrating)
         plan_refuse(ret, EROFS,
                 "the cluster is migrating to KRaft, so ZooKeeper is read-only: the KRaft controller ignores changes to "
                 "it");
+    return is_migrating;
+}
+
+static void plan_for_source(const struct actions *a, const struct request *request, struct plan *ret)
+{
+    if (polled_rules_begin(a, request, ret) || refuse_during_migration(a, ret))
         return;
-    }
     if (a->external && path_has(request->new_path ? request->new_path : request->path, PATH_NOT_KAFKAS)) {
         plan_refuse(ret, EINVAL, "only Kafka's own top-level nodes are mounted: use zookeeper-shell.sh for others");
         return;
@@ -384,6 +388,8 @@ static void plan_state_write(const struct actions *a, const struct request *r, s
         operations->lines(&a->admin, text->data, ret);
     else if (r->type != REQ_RMDIR || !operations->rmdir || !operations->rmdir(a, r, ret))
         plan_refuse_with(ret, EPERM, state_why_fixed(r->path, r->type));
+    if (ret->type == PLAN_TXN && !ret->carried_out && txn_changes(ret->txn))
+        refuse_during_migration(a, ret);
 }
 
 void actions_plan_reviewed(
@@ -403,7 +409,7 @@ void actions_plan_reviewed(
         plan_for_source(a, request, ret);
     record_close(request, ret);
     bool mount_notifies = a->external ? !request->raw : a->notify || a->admin.checks_writes;
-    bool adds_notifications = mount_notifies && ret->type == PLAN_TXN && !ret->carried_out;
+    bool adds_notifications = mount_notifies && ret->type == PLAN_TXN && !ret->carried_out && !write.has_notifications;
     notified_topic_check(&a->admin, request, adds_notifications, ret);
     if (adds_notifications)
         notifications_add(ret->txn, /* encode= */ a->admin.checks_writes);

@@ -212,6 +212,8 @@ const struct path_row path_rows[] = {
         .state.lines = admin_set_max_moves},
     {"/.state/admin/throttle", PLANNED_LINES | PATH_TAKES_NUMBER, AREA_NONE, UNREAD,
         .state.lines = admin_set_throttle},
+    {"/.state/admin/topics", PLANNED_LINES, AREA_NONE, UNREAD,
+        .state = {.lines = plan_topics, .why_malformed = topics_why_malformed}},
     {"/.state/brokers", PLANNED, AREA_NONE, UNREAD, .is_offered = can_unregister},
     {"/.state/brokers/*", PLANNED, AREA_NONE, UNREAD, .is_offered = can_unregister,
         .state.rmdir = plan_unregistration},

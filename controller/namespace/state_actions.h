@@ -12,5 +12,8 @@ void plan_staged_offsets(const struct admin *a, const char *text, struct plan *r
 bool can_unregister(const struct admin *a);
 bool plan_unregistration(const struct actions *a, const struct request *r, struct plan *ret);
 
-/* create_topics.c */
+/* topic_documents.c */
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
+void plan_topics(const struct admin *a, const char *text, struct plan *ret);
+/* For path_traits.why_malformed. */
+char *topics_why_malformed(const char *written, size_t len);

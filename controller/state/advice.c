@@ -18,6 +18,8 @@ static const struct advice {
                 "To set the throttle: echo 50M > .state/admin/throttle"},
         {"/.state/admin/max_moves", "To lift the limit: echo none > .state/admin/max_moves",
                 "To set the limit: echo 2 > .state/admin/max_moves"},
+        {"/.state/admin/topics", "To apply a file, use cp: cp FILE .state/admin/topics",
+                "To apply a file, mount with -i or -o write: cp FILE .state/admin/topics"},
         {"/.state/groups/*",
                 "To delete an offset: echo TOPIC PARTITION none >> .state/groups/{}/offsets. " DELETE_GROUP, NULL},
         {"/.state/groups/*/*", NULL, SET_OFFSET},

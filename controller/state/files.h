@@ -26,7 +26,8 @@ file_function find_group, list_groups, read_group_file, sweep_group_files; /* gr
 file_function read_groups_table, read_offsets_table;                       /* group_tables.c */
 file_function read_topic_groups, sweep_topic_groups;                       /* topic_groups.c */
 
-file_function read_delete_records, read_create_topics, read_throttle, read_max_moves; /* admin_files.c */
+file_function read_delete_records, read_topics_document, read_create_topics, read_throttle,
+        read_max_moves; /* admin_files.c */
 
 file_function find_broker, list_brokers, read_bootstrap; /* brokers.c */
 file_function read_broker_state, write_broker_state, read_replication, write_replication;

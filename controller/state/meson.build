@@ -7,6 +7,7 @@ libstate = static_library('kafka_state', files(
     'health_reading.c', 'health_throttles.c', 'health_topics.c', 'held.c',
     'hosted_survey.c', 'layout.c', 'listed.c', 'log_tables.c', 'mount_files.c', 'move_totals.c', 'partition_lists.c',
     'partitions_table.c', 'plans.c', 'problems.c', 'quorum.c', 'safe_to_stop.c', 'sharing.c', 'state.c', 'table.c',
-    'topic_groups.c', 'topic_offsets.c', 'topic_size.c', 'topic_status.c', 'topics_table.c', 'views.c', 'waiting.c'),
+    'topic_groups.c', 'topic_offsets.c', 'topic_size.c', 'topic_status.c', 'topics_document.c', 'topics_table.c',
+    'views.c', 'waiting.c'),
     include_directories: root, dependencies: state_uses)
 state_dep = declare_dependency(link_with: libstate, dependencies: state_uses)

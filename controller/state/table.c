@@ -51,6 +51,9 @@ const struct state_row state_rows[] = {
     {"bootstrap", "the addresses of the running brokers, for --bootstrap-server", .read = read_bootstrap,
         .needs = NEEDS_BROKERS, .scope = SCOPE_OFFSETS_TOPIC},
 
+    {"admin/topics", "each topic's partitions, replication factor and config; write it to apply them",
+        .read = read_topics_document, .tells_health = true, .has_operation = true,
+        .scope = SCOPE_TOPICS | SCOPE_TOPIC_CONFIGS},
     {"admin/create_topics", "write {\"version\":1,\"topics\":{T:{\"partitions\":N},...}} to create many topics",
         .read = read_create_topics, .needs = NEEDS_BROKERS, .has_operation = true},
     {"admin/delete_records", "write TOPIC PARTITION POSITION to delete the messages before it",

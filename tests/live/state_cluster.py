@@ -27,6 +27,13 @@ COMMITS = {'billing': {'orders:0': 40, 'orders:1': 5}, 'audit': {'orders:0': 100
 THROTTLE = 'replication.throttled'
 
 
+def defines_topics(text):
+    return json.loads(text)['topics'] == {
+        topic: {'partitions': len(assignment.split('/')), 'replication_factor': len(assignment.split('/')[0].split(',')),
+                'config': {} if topic == 'pair' else {'min.insync.replicas': '1'}}
+        for topic, assignment in TOPICS.items() if topic != OFFSETS}
+
+
 class Trio(Real):
     kind = 'kafka'
 
@@ -148,7 +155,7 @@ class Trio(Real):
             'README': has('^tables/topics '), 'settled': has(r'\A\d+\n\Z'), 'errors': has(''), 'events': has(''),
             'last': has('^/brokers/topics/orders '), 'undo': has('^#!/bin/sh'),
             'admin/create_topics': has('"topics"'), 'admin/delete_records': has('^# .*POSITION'), 'admin/throttle': 'none\n',
-            'admin/max_moves': 'none\n',
+            'admin/max_moves': 'none\n', 'admin/topics': defines_topics,
             'source': has('^(connected|metadata log)' if controlled else '^(?!connected)'),
             'check': has(r'(?i)\bbroker 1\b') if 1 not in registered else has('.' if controlled else 'present state'),
             'metrics': has('^kafkafs_up 1$', rf'^\w*offlinepartitionscount {len(offline)}$') if controlled else has('^kafkafs_up 0$'),
