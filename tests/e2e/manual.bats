@@ -16,7 +16,7 @@ examples() {
 
 # A hosted cluster of four brokers stands in for the live one. Each broker has two replicas of `orders`.
 start_live_cluster() {
-    broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 >"$C/server-4.properties"
+    broker_file 4 listeners=PLAINTEXT://127.0.0.1:0 "$@" >"$C/server-4.properties"
     start_kafkafs --wait
     topic orders '{"0":[1,2],"1":[2,3],"2":[3,4],"3":[4,1]}'
     LIVE=kafka://$(cat "$M/.state/bootstrap")
@@ -149,15 +149,30 @@ kafkafs_lag_unknown 3'
     examples guide/connecting.md "kafka://broker:9092=$LIVE"
 }
 
-@test "configuration.md: a file from the repository reaches the brokers" {
-    start_live_cluster
-    mkdir mnt
-    "$KAFKAFS" -o confirm=all "$LIVE" mnt 3>&- 4>&-
+# bats test_tags=slow
+@test "git.md: the repository reaches both clusters, and each check finds its drift" {
+    local authorizer=authorizer.class.name=kafka.security.authorizer.AclAuthorizer id file drift
+    tee -a "$C"/*.properties <<<"$authorizer"
+    mkdir "$W"/other{,-cluster}
+    for id in 11 12; do broker_file $id "$authorizer" >"$W/other-cluster/server-$id.properties"; done
+    start_live_cluster "$authorizer"
+    echo retention.ms=-1 >"$M/config/topics/orders"
+    mkdir -p "$M/kafka-acl/Topic"
+    echo 'Allow Read * User:anna' >>"$M/kafka-acl/Topic/orders"
+    "$KAFKAFS" "$W/other-cluster" "$W/other" 3>&- 4>&-
     printf '[user]\nname = test\nemail = test@test.invalid\n' >"$W/gitconfig"
-    GIT_CONFIG_GLOBAL=$W/gitconfig examples 'reference/configuration.md#Configs in git'
-    fusermount3 -u mnt
-    settle
-    grep -x retention.ms=1209600000 "$M/.state/brokers/1/config/topics/orders"
+    export GIT_CONFIG_GLOBAL=$W/gitconfig XDG_STATE_HOME=$W/state
+    examples guide/git.md "kafka://broker:9092=${LIVE%%,*}" "kafka://other:9092=kafka://$(<"$W/other/.state/bootstrap")"
+    for file in .state/admin/topics .state/tables/acls config/clients/reports; do cmp "$M/$file" "$W/other/$file"; done
+    cd cluster
+    for drift in 'sed -i s/-1/7/ topics.json' 'sed -i /clicks/d topics.json' 'sed -i s/5/6/ access/config/clients/reports' \
+        'rm access/kafka-acl/Topic/orders'; do
+        git add .
+        $drift
+        run -1 examples 'guide/git.md#Check for drift' "kafka://broker:9092=$LIVE"
+        git checkout -q .
+    done
+    examples 'guide/git.md#Check for drift' "kafka://broker:9092=$LIVE"
 }
 
 @test "control: an example with other output, or with a failing command, fails" {
