@@ -78,7 +78,7 @@ class FarKraft(servers.Kraft):
 
     def __init__(self, directory: str, distance: Distance) -> None:
         settings = f'{self.AUTHORIZER}super.users=User:ANONYMOUS\nlog.index.size.max.bytes=4096\noffsets.topic.num.partitions=6\n'
-        super().__init__(directory, KAFKA, settings + 'broker.session.timeout.ms=60000\n', ['PLAINTEXT', 'FAR:PLAINTEXT'], controller=1)
+        super().__init__(directory, KAFKA, settings + 'broker.session.timeout.ms=600000\n', ['PLAINTEXT', 'FAR:PLAINTEXT'], controller=1)
         self.distance = distance
 
     def properties(self, node: int) -> dict[str, Any]:

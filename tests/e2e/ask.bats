@@ -31,6 +31,19 @@ release_directory() {
     [ ! -e ran ]
 }
 
+@test "a file of topics is one question, with a line for each changed topic" {
+    more_topics same
+    echo '{"topics":{"same":{"partitions":1},"orders":{"partitions":9,"config":{"retention.ms":"7"}},"new":{"partitions":1}}}' >"$W/doc"
+    open_terminal
+    interact
+    enter 'cp $W/doc .state/admin/topics'
+    asked 1 $'adds partitions to 1 topic\n new: creates topic new with 1 partition\n orders: partitions of orders * -> 9; retention.ms * no group'
+    [ ! -e "$M/brokers/topics/new" ]
+    enter y
+    sees $'/N] y\ninner 0>'
+    is "$(config orders) $(field "$M/.state/admin/topics" '[.topics.new, .topics.orders | .partitions]')" 'retention.ms=7 1,9'
+}
+
 @test "yes applies the write, every other answer discards it, and nothing stays held" {
     local answer n=0
     open_terminal

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include "controller/check/report.h"
 #include "controller/health/ignore.h"
+#include "controller/namespace/state_actions.h"
 #include "controller/namespace/written_text.h"
 #include "fs/base/input.h"
 #include "tests/fixture/provider_host.h"
@@ -72,6 +73,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
     if (size == 0)
         return 0;
     written(input, size);
+    g_free(topics_why_malformed((const char *)input, size));
     FILE *in = fmemopen((void *)input, size, "r");
     int rc = input_text(in, INPUT_MAX_SETTINGS, &text, &why);
     fclose(in);

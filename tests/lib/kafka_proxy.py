@@ -12,6 +12,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     only.ApiVersions   lists the requests that are offered
     max.ApiVersions    a JSON object with the highest version that is offered of some requests
     error.REQUEST      holds an error code, which replaces all codes in the response
+    then.REQUEST       holds a FAULT and its text. That fault begins after the next such request, such as a validation
     throttle.REQUEST   the next topic creation or deletion is refused as over the quota
     hangup.REQUEST     the request is applied, but the connection closes
     forbid.REQUEST     the connection closes, and the requests that were sent with it get no response either
@@ -209,12 +210,20 @@ def receive(client):
         yield from arrived
 
 
+def begin_next_fault(name):
+    if words := fault('then', name):
+        kind, _, text = words.strip().partition(' ')
+        (DIR / f'then.{name}').unlink()
+        (DIR / f'{kind}.{name}').write_text(text)
+
+
 def serve(client, port):
     with client, contextlib.suppress(OSError, EOFError):
         broker, seen = wire.Broker(int(fault('cross', 'Port') or port)), set()
         for request in receive(client):
             if not (response := answer(broker, port, seen, request)):
                 return
+            begin_next_fault(wire.NAMES[int.from_bytes(request[:2], 'big')])
             client.sendall(struct.pack('>i', len(response)) + response)
 
 
