@@ -56,6 +56,22 @@ class Real(Mounted):
         self.given('commit readers cloned 42', 'set-quota client-id=cloned consumer_byte_rate=7000',
                    'add-acl cloned LITERAL owner ALLOW')
 
+    def run(self, story):
+        if isinstance(self.servers, ZooKeeperMode) and len(self.brokers) == 2:
+            self.drop_notifications()
+        super().run(story)
+
+    def drop_notifications(self):
+        """At each notification a broker reads all older ones, to see whether they have expired. That can take seconds."""
+        with self.servers.session() as session:
+            old = session.children('/config/changes')
+        if len(old) > 25:
+            self.catch_up()
+            with self.servers.session() as session:
+                for notification in old:
+                    session.delete(f'/config/changes/{notification}')
+            self.settle()
+
     def close(self):
         try:
             self.unmount()
@@ -148,17 +164,6 @@ class Zk(Real):
         self.servers.start(1, 2)
         self.attach()
         self.populate()
-
-    def run(self, story):
-        # At each notification a broker reads all older ones, to see whether they have expired.
-        old = sorted((self.root / 'config/changes').iterdir())
-        if len(old) > 25 and len(self.brokers) == 2:
-            self.catch_up()
-            with self.servers.session() as session:
-                for notification in old:
-                    session.delete(f'/config/changes/{notification.name}')
-            self.settle()
-        super().run(story)
 
     def znode(self, path):
         with self.servers.session() as session:

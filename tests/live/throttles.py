@@ -112,7 +112,7 @@ def the_status_tells_what_limits_a_move(c):
 
     heavy(c, 'loosened')
     c.produce('loosened', 1500, 10000)
-    heavy(c, 'overtaking')
+    heavy(c, 'unhindered')
     try:
         c.sh(f'echo 1K > {THROTTLE}; {write_plan("loosened", [2])}')
         status_has('throttle 1 kB/s')
@@ -120,15 +120,15 @@ def the_status_tells_what_limits_a_move(c):
         c.shows(f'set-config brokers/2 {FOLLOWER}.rate=0', 'none')  # given() would wait for the move.
         c.shows(f'set-config topics/loosened {LEADER}.replicas=', 'none')
         status_has(r'throttle 0 bytes/s  .*\n +unthrottled on the leader: loosened-0')
-        c.shows('move overtaking 2', 'none')
-        c.shows('replicas overtaking', '2')
+        c.shows('move unhindered 2', 'none')
+        c.shows('replicas unhindered', '2')
         copied = sizes(c, 'loosened')
         assert copied.get(2, 0) < copied[1] / 2, copied
         c.shows(f'set-config topics/loosened {FOLLOWER}.replicas=', 'none')
         c.shows('replicas loosened', '2')
     finally:
         c.sh(f'echo none > {THROTTLE}')
-        c.given(f'set-config brokers/2 {FOLLOWER}.rate=', 'delete loosened', 'delete overtaking')
+        c.given(f'set-config brokers/2 {FOLLOWER}.rate=', 'delete loosened', 'delete unhindered')
 
 
 STORIES = [a_throttled_move_is_slower_and_leaves_the_configs_as_they_were, a_cancel_and_a_deletion_remove_the_throttle,
