@@ -189,6 +189,7 @@ def a_user_has_few_acls(c):
     """The visible topic is healthy, and the hidden ones are not."""
     with mount_as(c, 'few', 'orders', 'READ TOPIC orders', 'DESCRIBE_CONFIGS TOPIC orders', 'READ GROUP billing') as m:
         truth = {**c.truth(), 'check': has('^not checked: .*topics that this user may not describe'),
+                 'admin/topics': has(r'\A\{"topics":\{\n"orders":\{"partitions":2,.*\n\}\}\n\Z'),
                  'metrics': has('^kafkafs_up 1$', r'\A(?![\s\S]*(offlinepartitionscount|underreplicatedpartitions) 0$)')}
         holds(m, 'few', truth)
         cat_agrees(m, 'few', truth)
