@@ -16,8 +16,8 @@ struct document {
 };
 
 #define FOREACH_PART(p, d)                                                                                             \
-    for (struct topic_part * p, **at = (struct topic_part **)(d)->parts->pdata, **end = at + (d)->parts->len;          \
-            at < end && (p = *at); at++)
+    for (struct topic_part * (p), **at = (struct topic_part **)(d)->parts->pdata, **end = at + (d)->parts->len;        \
+            at < end && ((p) = *at); at++)
 
 /* ---- one step of one part ---- */
 
