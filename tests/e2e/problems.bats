@@ -22,9 +22,12 @@ group() { mkdir ".state/groups/$1" && echo "t 0 $2" >>".state/groups/$1/offsets"
 rows() { is "$(cut -d ' ' -f 1-3 .state/tables/problems || echo failed)" "$(printf '%s\n' "$@")"; }
 notify() { echo "{\"version\":2,\"entity_path\":\"$1\"}" >config/changes/config_change_; }
 
-# random_cluster SEED ROUNDS [FILE]
+# random_cluster SEED ROUNDS [FILE]. These brokers do not rebalance leaders, which could happen between two readings.
 random_cluster() {
-    "$KAFKAFS" --wait -o notify --brokers=4 --run "$W/random-$1" -- "$BATS_TEST_DIRNAME/../lib/health_model.py" . "$@"
+    local b
+    mkdir "$W/random-$1"
+    for b in 1 2 3 4; do D=$W/logs-$1 broker_file $b >"$W/random-$1/server-$b.properties"; done
+    "$KAFKAFS" --wait -o notify --run "$W/random-$1" -- "$BATS_TEST_DIRNAME/../lib/health_model.py" . "$@"
 }
 
 # bats test_tags=slow

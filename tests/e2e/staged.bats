@@ -86,6 +86,7 @@ move() {
     local errno write line why
     begin
     mkdir brokers/topics/bare
+    settle # Its warning would otherwise come two seconds later, among the reasons.
     while IFS='|' read -r errno write line why; do
         if [ "$write" = stage ]; then
             refused "${!errno}" stage 't 0 1 2 -' "$line"

@@ -116,6 +116,7 @@ commits() { cut -d' ' -f1-3 $G/offsets | paste -sd'|'; }
 @test "one bad line refuses the whole write, and names its cause" {
     local errno line why
     mkdir brokers/topics/bare
+    settle # Its warning would otherwise come two seconds later, among the reasons.
     while IFS='|' read -r errno line why; do
         refused "${!errno}" stage 'a c h t-0' "$line"
         reason "$why"
