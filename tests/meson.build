@@ -1,4 +1,6 @@
-cmocka = declare_dependency(dependencies: dependency('cmocka'), link_args: '-Wl,--wrap=_cmocka_run_group_tests',
+# cmocka 2 deprecates assert_in_range, but cmocka 1, which Debian 12 and 13 have, lacks its replacements.
+cmocka = declare_dependency(dependencies: dependency('cmocka'), compile_args: '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS',
+    link_args: '-Wl,--wrap=_cmocka_run_group_tests',
     link_with: static_library('test_filter', 'fixture/test_filter.c', dependencies: [dependency('cmocka'), glib]))
 subdir('fixture')
 subdir('unit')

@@ -34,7 +34,7 @@ static void restart(struct fixture *f)
     config_manager_startup(f->m);
 }
 
-static void stop(struct fixture *f)
+static void stop_manager(struct fixture *f)
 {
     config_manager_free(f->m);
     fake_tree_free(f->tree);

@@ -24,7 +24,7 @@ static void test_broker_default(void **state)
     assert_int_equal(f.tree->broker_changed, 2);
     notify(&f, "brokers/<default>");
     assert_int_equal(f.tree->broker_changed, 2); /* nothing changed */
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_broker_over_default(void **state)
@@ -37,7 +37,7 @@ static void test_broker_over_default(void **state)
     assert_broker(&f, "background.threads", "6", DYNAMIC_BROKER);
     alter(&f, "brokers/1", NULL);
     assert_broker(&f, "background.threads", "3", DYNAMIC_DEFAULT);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* A later change of a broker default leaves a topic's own values alone (KAFKA-9254). */
@@ -51,7 +51,7 @@ static void test_default_keeps_overrides(void **state)
         assert_topic(&f, "retention.ms", "11", DYNAMIC_TOPIC);
     }
     assert_topic(&f, "segment.bytes", "2000", DYNAMIC_DEFAULT);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_static_synonyms(void **state)
@@ -79,7 +79,7 @@ static void test_static_synonyms(void **state)
     assert_broker(&f, "log.retention.minutes", "77", STATIC);
     assert_topic(&f, "retention.ms", "4620000", DEFAULT);
     assert_topic(&f, "flush.ms", "7000", DEFAULT);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_unlimited_synonyms(void **state)
@@ -90,7 +90,7 @@ static void test_unlimited_synonyms(void **state)
     alter(&f, "brokers/1", "log.retention.ms=-9", NULL);
     assert_broker(&f, "log.retention.ms", "-9", DYNAMIC_BROKER);
     assert_topic(&f, "retention.ms", "-1", DYNAMIC_BROKER);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_broker_bad_values(void **state)
@@ -106,7 +106,7 @@ static void test_broker_bad_values(void **state)
     restart(&f);
     assert_broker(&f, "log.retention.ms", "7000", DYNAMIC_BROKER);
     assert_int_equal(f.tree->errors->len, 2);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_broker_read_only_keys(void **state)
@@ -121,7 +121,7 @@ static void test_broker_read_only_keys(void **state)
     assert_true(fake_said(f.tree->errors, "broker.rack: is read-only"));
     assert_true(fake_said(f.tree->errors, "ssl.keystore.location: is dynamic only with a listener prefix"));
     assert_int_equal(f.tree->errors->len, 3);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_per_broker_keys_in_default(void **state)
@@ -146,7 +146,7 @@ static void test_per_broker_keys_in_default(void **state)
     fake_delete(f.tree, "/config/brokers/<default>");
     notify(&f, "brokers/<default>");
     assert_broker(&f, "leader.replication.throttled.rate", "9223372036854775807", DEFAULT); /* absence resets */
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_listeners(void **state)
@@ -187,7 +187,7 @@ static void test_listeners(void **state)
         assert_string_equal(value, cases[i].listeners);
         assert_broker(&f, "log.retention.ms", cases[i].why ? "" : "7", DYNAMIC_BROKER); /* all of it, or nothing */
     }
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_thread_counts(void **state)
@@ -208,7 +208,7 @@ static void test_thread_counts(void **state)
     fake_config(f.tree, "brokers/1", "num.io.threads=64", NULL);
     restart(&f); /* no thread runs yet */
     assert_broker(&f, "num.io.threads", "64", DYNAMIC_BROKER);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_values_together(void **state)
@@ -231,7 +231,7 @@ static void test_values_together(void **state)
     }
     alter(&f, "brokers/1", "max.connections.per.ip=0", "max.connections.per.ip.overrides=h:9", NULL);
     assert_broker(&f, "max.connections.per.ip", "0", DYNAMIC_BROKER);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* DynamicLogConfig asks only when a default of the logs has changed; a broker starts with what it refuses later. */
@@ -246,7 +246,7 @@ static void test_local_retention(void **state)
     assert_true(fake_said(f.tree->errors, "log.local.retention.bytes: must not be above log.retention.bytes"));
     restart(&f);
     assert_broker(&f, "log.segment.bytes", "9000", DYNAMIC_BROKER);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* Recorded from a Kafka: each listener has its own threads; those it is given by name are not the broker's. */
@@ -271,7 +271,7 @@ static void test_threads_of_a_listener(void **state)
     }
     assert_true(fake_said(f.tree->errors, own));
     assert_true(fake_said(f.tree->errors, "broker 1: num.network.threads: cannot change to 7 threads from 3"));
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* Recorded from a Kafka: what one level says wrong keeps changes of the other out, until it is mended; what is not said
@@ -299,7 +299,7 @@ static void test_refused_as_a_whole(void **state)
     restart(&f);
     assert_broker(&f, "max.connections", "2147483647", DYNAMIC_BROKER);
     assert_broker(&f, "min.insync.replicas", "3", DYNAMIC_DEFAULT);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* DynamicListenerConfig: a listener that runs has read its own keys. They are looked at only if something else makes
@@ -332,7 +332,7 @@ static void test_keys_of_a_listener(void **state)
             f.tree, "brokers/1", "listener.name.plaintext.sasl.enabled.mechanisms=GSSAPI", "max.connections=8", NULL);
     restart(&f);
     assert_broker(&f, "max.connections", "8", DYNAMIC_BROKER);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_unclean_default(void **state)
@@ -345,7 +345,7 @@ static void test_unclean_default(void **state)
     assert_int_equal(f.tree->unclean->len, 1); /* it was so before */
     restart(&f);
     assert_int_equal(f.tree->unclean->len, 1);
-    stop(&f);
+    stop_manager(&f);
 }
 
 #define ENCODED                                                                                                        \
@@ -379,7 +379,7 @@ static void test_secrets(void **state)
     assert_false(fake_said(f.tree->events, "topsecret") || fake_said(f.tree->events, "dG9wc2VjcmV0"));
     assert_false(fake_said(f.tree->errors, "topsecret") || fake_said(f.tree->errors, "dG9wc2VjcmV0"));
     assert_true(fake_said(f.tree->events, "SCRAM-SHA-256=[hidden] (was none)"));
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_password_needs_encoder(void **state)
@@ -388,7 +388,7 @@ static void test_password_needs_encoder(void **state)
     alter(&f, "brokers/1", "listener.name.x.ssl.key.password=" ENCODED, NULL);
     assert_broker(&f, "listener.name.x.ssl.key.password", NULL, NULL);
     assert_true(fake_said(f.tree->errors, "no password.encoder.secret"));
-    stop(&f);
+    stop_manager(&f);
 }
 
 int main(void)

@@ -15,7 +15,7 @@ static void test_no_notification(void **state)
     assert_broker(&f, "background.threads", "4", DYNAMIC_BROKER);
     assert_int_equal(f.tree->events->len, 0);
     assert_int_equal(f.tree->broker_changed, 1); /* who took a value from the file asks again */
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* The feed tells of notifications one by one, when many more may be in the tree already. */
@@ -37,7 +37,7 @@ static void test_many_notifications(void **state)
             config_manager_change_created(f.m, names->pdata[i], /* sequential= */ true);
         assert_topic(&f, "segment.bytes", bytes, DYNAMIC_TOPIC);
     }
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* ---- a change that comes while the broker starts, after as many looks at the tree as are left ---- */
@@ -88,7 +88,7 @@ static void expect_the_change(void (*hear)(struct config_manager *m))
         }
         assert_true(came || looks > 5);
         g_free(notification);
-        stop(&f);
+        stop_manager(&f);
     }
 }
 
@@ -121,7 +121,7 @@ static void test_file_delete_delay(void **state)
     assert_null(config_manager_broker_value(f.m, "no.such.key"));
     g_autofree char *null = config_manager_broker_value(f.m, "log.retention.ms");
     assert_string_equal(null, "");
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_quotas(void **state)
@@ -151,7 +151,7 @@ static void test_quotas(void **state)
     assert_string_equal(started, "consumer_byte_rate=1\n");
     g_autofree char *none = config_manager_quota(f.m, "nobody", "%zz");
     assert_string_equal(none, "");
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_ips(void **state)
@@ -171,7 +171,7 @@ static void test_ips(void **state)
     fake_clear(f.tree);
     restart(&f);
     assert_int_equal(f.tree->errors->len, 1);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_entities(void **state)
@@ -199,7 +199,7 @@ static void test_entities(void **state)
         assert_null(config_manager_effective(f.m, absent[i][0], absent[i][1]));
         assert_null(config_manager_source(f.m, absent[i][0], absent[i][1]));
     }
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* 900 KB of keys that are refused one by one are not as many lines. */
@@ -215,7 +215,7 @@ static void test_many_complaints(void **state)
     assert_broker(&f, "log.retention.ms", "7", DYNAMIC_BROKER);
     assert_int_equal(f.tree->errors->len, 41);
     assert_true(fake_said(f.tree->errors, "broker 1: and 9960 more"));
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* A line is one line whatever a key or value contains, and big ones are cut in what is said about them. */
@@ -234,7 +234,7 @@ static void test_untrusted_text(void **state)
     notify(&f, "topics/a");
     assert_int_equal(f.tree->errors->len, 1);
     assert_true(strlen(f.tree->errors->pdata[0]) < 300);
-    stop(&f);
+    stop_manager(&f);
 }
 
 int main(void)

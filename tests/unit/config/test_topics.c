@@ -25,7 +25,7 @@ static void test_topic_override(void **state)
     notify(&f, "topics/a");
     assert_topic(&f, "cleanup.policy", "delete", DEFAULT);
     assert_int_equal(f.tree->errors->len, 0);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_topic_bad_value(void **state)
@@ -51,7 +51,7 @@ static void test_topic_bad_value(void **state)
     assert_topic(&f, "segment.bytes", "200", DYNAMIC_TOPIC);
     alter(&f, "topics/a", "cleanup.policy=compact", NULL);
     assert_topic(&f, "segment.bytes", "1073741824", DEFAULT);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_topic_documents(void **state)
@@ -83,7 +83,7 @@ static void test_topic_documents(void **state)
         assert_topic(&f, "retention.ms", cases[i].retention, cases[i].source);
         assert_int_equal(f.tree->errors->len, cases[i].errors);
     }
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_topic_unknown_key(void **state)
@@ -94,7 +94,7 @@ static void test_topic_unknown_key(void **state)
     assert_topic(&f, "retention.ms", "1234", DYNAMIC_TOPIC);
     assert_topic(&f, "no.such.key", "", DYNAMIC_TOPIC); /* shown without its value, as DescribeConfigs does */
     assert_int_equal(f.tree->errors->len, 0);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_topic_recreated(void **state)
@@ -111,7 +111,7 @@ static void test_topic_recreated(void **state)
     assert_topic(&f, "retention.ms", "604800000", DEFAULT);
     assert_topic(&f, "segment.bytes", "77", DYNAMIC_TOPIC);
     assert_null(config_manager_throttled(f.m, true, "a"));
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* The same on a broker that has no replica: it learns of the deletion from the tree alone. */
@@ -135,7 +135,7 @@ static void test_topic_recreated_elsewhere(void **state)
     assert_null(config_manager_throttled(f.m, true, "a"));
     g_autoptr(GPtrArray) topics = config_manager_throttled_topics(f.m, true);
     assert_int_equal(topics->len, 0);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* A topic known from the start gets its first replica here: its configuration is read then (LogManager.getOrCreateLog).
@@ -150,7 +150,7 @@ static void test_replica_comes_later(void **state)
     assert_topic(&f, "retention.ms", "1", DYNAMIC_TOPIC);
     config_manager_topic_created(f.m, "a");
     assert_topic(&f, "retention.ms", "2", DYNAMIC_TOPIC);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* The value is written after the log's configuration was read, the notification comes while the log is made
@@ -164,7 +164,7 @@ static void test_change_while_created(void **state)
     assert_topic(&f, "retention.ms", "1", DYNAMIC_TOPIC);
     alter(&f, "topics/a", "retention.ms=2", NULL);
     assert_topic(&f, "retention.ms", "2", DYNAMIC_TOPIC);
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_unclean_topic(void **state)
@@ -181,7 +181,7 @@ static void test_unclean_topic(void **state)
             NULL); /* the controller may be here without a replica */
     assert_int_equal(f.tree->unclean->len, 1);
     assert_string_equal(f.tree->unclean->pdata[0], "elsewhere");
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_topic_warnings(void **state)
@@ -203,7 +203,7 @@ static void test_topic_warnings(void **state)
     fake_clear(f.tree);
     alter(&f, "topics/a", "message.format.version=2.8", NULL);
     assert_int_equal(f.tree->errors->len, 0);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* A broker without replicas keeps nothing of topics that are gone. */
@@ -217,7 +217,7 @@ static void test_deleted_elsewhere_are_forgotten(void **state)
         fake_delete(f.tree, topic);
     }
     assert_true(g_hash_table_size(f.m->topics) < 2500);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* The retention is that of logs: without one there is nothing to say. */
@@ -231,7 +231,7 @@ static void test_retention_warning_is_of_logs(void **state)
     config_manager_topic_created(f.m, "a");
     config_manager_topic_created(f.m, "a");
     assert_int_equal(f.tree->errors->len, 1);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* Below protocol 3.0 a topic has a format of its own, if the protocol knows it. */
@@ -246,7 +246,7 @@ static void test_old_protocol(void **state)
     alter(&f, "topics/a", "message.format.version=3.1", NULL);
     assert_topic(&f, "message.format.version", "2.7", STATIC);
     assert_true(fake_said(f.tree->errors, "message.format.version=3.1 is above"));
-    stop(&f);
+    stop_manager(&f);
 }
 
 static void test_throttles(void **state)
@@ -274,7 +274,7 @@ static void test_throttles(void **state)
     assert_null(config_manager_throttled(f.m, false, "a"));
     g_autoptr(GPtrArray) topics = config_manager_throttled_topics(f.m, true);
     assert_int_equal(topics->len, 0);
-    stop(&f);
+    stop_manager(&f);
 }
 
 /* What a Kafka shows: the newer limits of timestamps follow the older one while they have their default. */
@@ -294,7 +294,7 @@ static void test_timestamp_limits(void **state)
     assert_topic(&f, after, "9", DYNAMIC_BROKER);
     alter(&f, "topics/a", "message.timestamp.difference.max.ms=7", NULL);
     assert_topic(&f, before, "5", DEFAULT);
-    stop(&f);
+    stop_manager(&f);
 }
 
 int main(void)

@@ -231,7 +231,7 @@ static void start(struct fixture *f)
     f->running = true;
 }
 
-static void stop(struct fixture *f)
+static void stop_engine(struct fixture *f)
 {
     controller_thread_stop(f->controller);
     engine_stop(f->engine);
@@ -266,7 +266,7 @@ static struct fixture *make(void)
 static void destroy(struct fixture *f)
 {
     if (f->running)
-        stop(f);
+        stop_engine(f);
     engine_free(f->engine);
     controller_thread_free(f->controller);
     store_close(f->store);

@@ -47,7 +47,7 @@ static void the_end_touches_no_tree(void **state)
     settle(f);
     expect_state(f, STATE_READLINK, "/1/logs/t-0", link);
     int64_t zxid = mirror_zxid(f->mirror);
-    stop(f);
+    stop_engine(f);
     assert_int_equal(mirror_zxid(f->mirror), zxid);
     /* after the end nothing hangs */
     assert_int_equal(start_broker(f, 1), ESHUTDOWN);
@@ -151,7 +151,7 @@ static void ids_are_made(void **state)
     write_file(f, 2, "broker.id=-1\n");
     write_file(f, 3, "broker.id=-1\n");
     for (int life = 0; life < 2; life++) {
-        stop(f);
+        stop_engine(f);
         engine_free(f->engine);
         controller_thread_free(f->controller);
         open_engine(f);

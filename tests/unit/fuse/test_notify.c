@@ -82,7 +82,7 @@ static void test_each_inode_has_its_own(void **state)
     notifier_stop(n);
 }
 
-static void *stop(void *arg)
+static void *stop_notifier(void *arg)
 {
     notifier_stop(n);
     return NULL;
@@ -94,7 +94,7 @@ static void test_stopped_twice_under_load(void **state)
     bool settled = false;
     pthread_t thread;
     assert_int_equal(notifier_start(n), 0);
-    assert_int_equal(pthread_create(&thread, NULL, stop, NULL), 0);
+    assert_int_equal(pthread_create(&thread, NULL, stop_notifier, NULL), 0);
     gen_t gen = settle_hold_now(m.settle), bound = settle_begin(m.settle);
     notifier_stop(n);
     for (uint64_t ino = 6; ino < 1000; ino++)
