@@ -174,9 +174,58 @@ kafka_dump_is_cloned() {
     kraft_clone_works
 }
 
+# apply FILE SOURCE [OPTION...]: copies a topics file into a temporary mount.
+apply() {
+    XDG_STATE_HOME=$W/state "$KAFKAFS" --wait "${@:3}" --run "$2" -- cp "$1" .state/admin/topics 3>&- 4>&-
+}
+
+# has_topics FILE: M has the topics of this file, both in its own topics file and in its znodes.
+has_topics() {
+    local name want
+    diff "$1" "$M/.state/admin/topics"
+    while read -r name want; do
+        is "$(field "$M/brokers/topics/$name/.data" '.partitions | [length, (.["0"] | length)]')" "$want" "counts of $name"
+    done < <(gojq -r '.topics | to_entries[] | "\(.key) \(.value.partitions),\(.value.replication_factor)"' "$1")
+    is "$(field "$M/config/topics/orders" .config)" "$(field "$1" .topics.orders.config)"
+}
+
+topics_file_shows_no_drift() {
+    "$KAFKAFS" --cat "$C" .state/admin/topics | diff "$OLD.topics" -
+    apply "$OLD.topics" "$C" -o confirm=all
+    run -1 apply "$OLD.edit" "$C" -o confirm=all
+}
+
+# Applies both files to an empty cluster: in its own mount, or through kafka:// if THROUGH_KAFKA is set.
+topics_files_apply() {
+    local pair
+    C=$W/cluster
+    rm -rf "$C/metadata" "${D:?}"/*/{*,.lock}
+    start_kafkafs --wait
+    for pair in topics:topics edit:edited; do
+        if [ -n "${THROUGH_KAFKA-}" ]; then
+            apply "$OLD.${pair%:*}" "kafka://$(<"$M/.state/bootstrap")" -o write
+            settle
+        else
+            cp "$OLD.${pair%:*}" "$M/.state/admin/topics"
+        fi
+        has_topics "$OLD.${pair#*:}"
+    done
+    stop_kafkafs
+}
+
+# A later release may add rows, but those of the release must keep their levels.
+ignore_file_has_its_effect() {
+    "$KAFKAFS" --ignore="$OLD.ignore" --run "$C" -- cut -d' ' -f1-3 .state/tables/problems >"$W/problems" 3>&- 4>&-
+    grep -q ^ignored "$OLD.problems"
+    run grep -vFxf "$W/problems" "$OLD.problems"
+    is "$status $output" "1 " "changed or lost rows"
+    "$KAFKAFS" --check --json --fail-on= --ignore="$OLD.ignore" "$C" >"$W/report"
+    is "$(field "$W/report" '[.accepted, (.findings[] | select(.rule == "topic-config-orphan"))]')" 1
+}
+
 # bats test_tags=slow
 @test "directories and clones have every node, with its data and stat fields" {
-    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone
+    for_each opens_whole cluster clone kraft-clone kafka-clone offsets-clone watched
 }
 
 # bats test_tags=slow
@@ -304,6 +353,22 @@ kafka_dump_is_cloned() {
     is "$(<"$M/.state/groups/team%2Fapp/offsets")" 'orders 0 50 100 50'
     append "$M/.state/groups/billing/offsets" 'orders 0 2026-01-01T00:00:00Z'
     grep 'WARN /.state/groups/billing/offsets: .*guess' "$M/.state/errors"
+}
+
+@test "a saved topics file still equals its cluster" {
+    for_each topics_file_shows_no_drift watched
+}
+
+@test "a saved topics file and an edited one give the same topics as before" {
+    for_each topics_files_apply watched
+}
+
+@test "the same topics files give the same topics through kafka://" {
+    THROUGH_KAFKA=1 for_each topics_files_apply watched
+}
+
+@test "an ignore file ignores the same problems and findings as before, and no others" {
+    for_each ignore_file_has_its_effect watched
 }
 
 @test "long and encoded names of c748ae4 keep their files" {
