@@ -29,6 +29,14 @@ teardown() {
     run -2 kafkafs_start --no-such-argument
 }
 
+@test "--wait" {
+    kafkafs_start --wait --brokers=1
+    echo '{"partitions":1}' >"$KAFKAFS_MOUNT/brokers/topics/t"
+    [ -d "$KAFKAFS_CLUSTER/broker-1/t-0" ]
+    : >"$KAFKAFS_MOUNT/admin/delete_topics/t"
+    [ ! -e "$KAFKAFS_CLUSTER/broker-1/t-0" ]
+}
+
 @test "--clone" {
     tar -C "$BATS_TEST_TMPDIR" -xf "$BATS_TEST_DIRNAME/data/4f8e332.tar.gz" kafka.dump
     kafkafs_start --clone="$BATS_TEST_TMPDIR/kafka.dump"

@@ -30,6 +30,24 @@ begin() {
     has_json "$M/config/topics/t" '.config == {}'
 }
 
+@test "--run of a cluster directory sets KAFKAFS_CLUSTER and KAFKAFS_BOOTSTRAP, unless they are set" {
+    local show='echo "$KAFKAFS_CLUSTER $KAFKAFS_BOOTSTRAP"; cat .state/bootstrap'
+    unset KAFKAFS_CLUSTER KAFKAFS_BOOTSTRAP
+    exits 0 --run cluster -- sh -c "$show"
+    is "$(head -n 1 out)" "$(realpath cluster) $(tail -n 1 out)"
+    KAFKAFS_CLUSTER=a KAFKAFS_BOOTSTRAP=b exits 0 --run cluster -- sh -c "$show"
+    is "$(head -n 1 out)" 'a b'
+}
+
+@test "--w still means --with-offsets, --s means --status, and --d means --dump" {
+    begin
+    echo 't 0 0 5 -' >"$M/.state/topics/t/offsets"
+    exits 0 --clone --w "$LIVE" clone
+    exits 0 --d clone
+    has_line out '/brokers/topics/t/staged/offsets/0 .*'
+    exits 2 --s clone
+}
+
 @test "--cat, kafka:// without a host, and released abbreviations" {
     begin
     echo "bootstrap.servers=${LIVE#kafka://}" >client
