@@ -84,9 +84,9 @@ def a_throttled_write_is_carried_out_or_refused_with_the_reason(c):
     with mount_as(c, 'hasty', 'none', 'ALL TOPIC placed_burst', 'ALL TOPIC placed_next') as m:
         # the quota allows a burst of 11 partitions, so the next write must wait for 6 seconds
         m.sh(write_json({'partitions': 17}, 'brokers/topics/placed_burst'))
-        status, _ = m.attempt(write_json({'partitions': 1}, 'brokers/topics/placed_next'))
+        status, errors = m.attempt_with_errors(write_json({'partitions': 1}, 'brokers/topics/placed_next'))
         if status != 0:
-            find('(?i)throttl|quota', m.read('.state/errors'))
+            find('(?i)throttl|quota', errors)
         c.catch_up()
         c.shows('topics placed_next', 'none' if status else 'placed_next')
         m.settle()

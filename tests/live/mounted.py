@@ -6,6 +6,7 @@ import os
 import re
 import signal
 import subprocess
+from datetime import datetime, timezone
 
 from daemon import Daemon, NotReady
 from story import PATIENCE, PLAN, equal, eventually, find
@@ -102,8 +103,12 @@ class Mounted:
         return shell.returncode, output.strip()
 
     def sh(self, command):
+        started = datetime.now(timezone.utc).isoformat(timespec='milliseconds').removesuffix('+00:00')
         status, output = self.attempt(command)
-        assert status == 0, f'`{command}` failed: {output}\nlast error: {self.read(".state/errors").splitlines()[-1:]}'
+        if status != 0:
+            # Each line begins with its time. Unlike logged(), this costs nothing when the command succeeds.
+            errors = [line for line in self.read('.state/errors').splitlines() if line >= started]
+            raise AssertionError('\n'.join([f'`{command}` failed: {output}', *errors[-10:]]))
         return output
 
     def settle(self):
@@ -118,6 +123,14 @@ class Mounted:
         # the log drops its oldest lines
         kept = next(n for n in range(len(before), -1, -1) if after[:n] == before[len(before) - n:])
         return '\n'.join(after[kept:])
+
+    def attempt_with_errors(self, command):
+        """The exit status, and the lines that were added to .state/errors meanwhile. Timers write there too, so the reason
+        of a refusal need not be the last of them."""
+        results = []
+        errors = self.logged('errors', lambda: results.append(self.attempt(command)))
+        status, _ = results[0]
+        return status, errors
 
     def warning(self, command):
         """The command succeeds. Returns what it added to .state/errors."""

@@ -36,9 +36,9 @@ def a_save_through_a_temporary_file_works_and_leaves_nothing(c):
 @story_on('primary')
 def a_refused_save_leaves_no_temporary_file_but_rm_stays_guarded(c):
     c.sh(write_acls('kept_deny', anna='Allow', eve='Deny'))
-    status, _ = c.attempt(save('mv', 'kafka-acl/Topic/kept_deny', 'Deny', 'Allow'))
+    status, errors = c.attempt_with_errors(save('mv', 'kafka-acl/Topic/kept_deny', 'Deny', 'Allow'))
     assert status != 0
-    find('EPERM .*drop a Deny', c.read('.state/errors').splitlines()[-1])
+    find('EPERM .*drop a Deny', errors)
     c.shows('acls kept_deny', 'anna=ALLOW eve=DENY')
     equal(names_like(c, 'kafka-acl/Topic', 'kept_deny'), ['kept_deny'])
     c.sh(write_acls('just_made', anna='Allow'))

@@ -75,10 +75,11 @@ def rm_drops_the_waiting_moves(c):
 @story
 def a_waiting_move_whose_assignment_has_changed_is_skipped(c):
     with paced(c, 'skipped', 4):
-        c.shows('move skipped 2/2/1,2', 'none')
-        c.sh(f'echo 1G > {THROTTLE}')
-        find('Operation canceled', c.attempt('cat .state/settled')[1])
-        find('move of skipped-2 was skipped: its assignment has changed', c.read('.state/errors'))
+        def reassign_and_finish():
+            c.shows('move skipped 2/2/1,2', 'none')
+            c.sh(f'echo 1G > {THROTTLE}')
+            find('Operation canceled', c.attempt('cat .state/settled')[1])
+        find('move of skipped-2 was skipped: its assignment has changed', c.logged('errors', reassign_and_finish))
         c.settle()
         c.shows('moves', 'none')  # The other client's move may be the last to end.
         is_finished(c, 'skipped', '2/2/1,2/2')
@@ -99,11 +100,12 @@ def an_unmount_drops_the_waiting_moves_and_the_same_plan_continues(c):
 @story
 def a_plan_goes_on_when_its_destination_returns(c):
     with paced(c, 'resumed', 5):
-        c.servers.stop(2)
-        try:
+        def stop_destination():
+            c.servers.stop(2)
             c.connect(c.brokers)
             c.settle()
-            find('3 moves are still waiting, because their brokers are down', c.read('.state/errors'))
+        try:
+            find('3 moves are still waiting, because their brokers are down', c.logged('errors', stop_destination))
             equal(listed(c), set(range(5)))
             equal(c.ask('moves'), 'resumed-0 resumed-1')
         finally:

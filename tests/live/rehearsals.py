@@ -86,7 +86,7 @@ def attempt(mount, file, line):
     """Leaves the cluster as it was, unless a deletion passes."""
     can_restore = line and file != '.state/admin/delete_records'
     before = mount.read(file) if can_restore else None
-    status, _ = mount.attempt(command_of(file, line))
+    status, errors = mount.attempt_with_errors(command_of(file, line))
     if status == 0:
         if can_restore:
             restore(mount, file, line, before)
@@ -94,7 +94,7 @@ def attempt(mount, file, line):
     held = mount.sh('for file in .state/held/*; do [ ! -e $file ] || { cat $file; rm $file; }; done')
     if held:
         return Outcome(True, held, count_lost(held))
-    return Outcome(True, mount.read('.state/errors').splitlines()[-1], None)
+    return Outcome(True, find(r'^\S+ E[A-Z]+ .*', errors), None)
 
 
 def violations(writes, expected, clone, report):

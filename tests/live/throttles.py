@@ -74,12 +74,13 @@ def a_user_who_may_move_but_not_throttle_starts_no_move(c):
     rights = 'ALL TOPIC unpermitted', 'ALTER CLUSTER kafka-cluster', 'DESCRIBE_CONFIGS CLUSTER kafka-cluster'
     with mount_as(c, 'mover', 'unpermitted', *rights) as m:
         m.sh(f'echo 1K > {THROTTLE}')
-        assert m.attempt(write_plan('unpermitted', [2]))[0] != 0
+        status, errors = m.attempt_with_errors(write_plan('unpermitted', [2]))
+        assert status != 0
         m.settle()  # The lists are set before the rates, so they have to be removed again.
-        find('EACCES .*no move was started.*AlterConfigs', m.read('.state/errors'))
+        find('EACCES .*no move was started.*AlterConfigs', errors)
         equal(configs(c, 'unpermitted')[-1], 'none')
         c.shows('replicas unpermitted', '1')
-        m.sh(find('To move without one: (.*)', m.read('.state/errors')))
+        m.sh(find('To move without one: (.*)', errors))
         m.sh(write_plan('unpermitted', [2]))
         c.shows('replicas unpermitted', '2')
     c.given('delete unpermitted')
@@ -93,10 +94,9 @@ def a_broker_that_was_down_when_the_move_ended_is_cleaned_when_it_returns(c):
         c.sh(f'echo 1K > {THROTTLE}; {write_plan("interrupted", [2])}')
         c.servers.stop(2)
         c.connect(c.brokers)
-        c.sh(f'rm {PLAN}')
-        c.settle()
+        warning = c.warning(f'rm {PLAN}')
         c.shows('config brokers/1', before[1])
-        find('/config/brokers/2: broker 2 is not running, so its throttle', c.read('.state/errors'))
+        find('/config/brokers/2: broker 2 is not running, so its throttle', warning)
         c.revive()
         c.settle()
         equal(configs(c, 'interrupted'), before)

@@ -1,4 +1,6 @@
 """Creating and deleting topics. A topic with a replica on broker 9, which is not registered, cannot finish deletion."""
+import re
+
 from story import equal, eventually, find, printed_command, story, story_on, write_json
 
 
@@ -56,8 +58,8 @@ def settled_waits_for_the_states_of_new_partitions(c):
 def removing_a_topic_directory_prints_the_command_that_deletes_it(c):
     c.full_topic('unwanted')
     for command in 'rm brokers/topics/unwanted/.data', 'rm -rf brokers/topics/unwanted/partitions', 'rm -r brokers/topics/unwanted':
-        c.refused(command, 'EPERM')
-        reason = c.read('.state/errors').splitlines()[-1]
+        errors = c.logged('errors', lambda: c.refused(command, 'EPERM'))
+        reason = re.findall('.* EPERM .*', errors)[-1]  # A recursive removal is refused several times.
         find('mkdir admin/delete_topics/unwanted$', reason)
     c.intact('unwanted')
     c.sh(printed_command(reason))
