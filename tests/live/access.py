@@ -87,8 +87,9 @@ def a_deny_or_the_last_entry_is_dropped_only_with_noguard(c):
     c.shows('acls denied', 'kim=ALLOW lee=DENY')
     with c.mounted_with('noguard'):
         c.sh('\n'.join(edits))
-    c.shows('acls denied', 'kim=ALLOW')
-    c.shows('acls last', 'none')
+        c.shows('acls denied', 'kim=ALLOW')
+        c.shows('acls last', 'none')
+        c.sh('rm -f kafka-acl/Topic/last')  # A clone keeps the empty file, which a later copy of the whole tree would remove.
 
 
 @story

@@ -35,13 +35,13 @@ def a_save_through_a_temporary_file_works_and_leaves_nothing(c):
 
 @story_on('primary')
 def a_refused_save_leaves_no_temporary_file_but_rm_stays_guarded(c):
-    c.sh(write_acls('kept_deny', anna='Allow', eve='Deny'))
+    c.sh(write_acls('kept_deny', kim='Allow', eve='Deny'))
     status, errors = c.attempt_with_errors(save('mv', 'kafka-acl/Topic/kept_deny', 'Deny', 'Allow'))
     assert status != 0
     find('EPERM .*drop a Deny', errors)
-    c.shows('acls kept_deny', 'anna=ALLOW eve=DENY')
+    c.shows('acls kept_deny', 'eve=DENY kim=ALLOW')
     equal(names_like(c, 'kafka-acl/Topic', 'kept_deny'), ['kept_deny'])
-    c.sh(write_acls('just_made', anna='Allow'))
+    c.sh(write_acls('just_made', kim='Allow'))
     c.refused('rm kafka-acl/Topic/just_made', 'EPERM')
     c.refused('mv kafka-acl/Topic/just_made kafka-acl/Topic/elsewhere', 'EPERM')
 
@@ -80,27 +80,27 @@ def a_refusal_for_stale_data_stays_with_the_open_file(c):
 
 @story
 def doubtful_writes_succeed_with_a_warning(c):
-    def acl(name, principal='User:app', host='*'):
+    def acl(name, principal='User:kim', host='*'):
         entry = {'principal': principal, 'permissionType': 'Allow', 'operation': 'Read', 'host': host}
         return write_json({'version': 1, 'acls': [entry]}, f"'kafka-acl/Topic/{name}'")
     equal(c.warning(acl('doubt', host='10.0.0.1')), '')  # control
-    find('WARN .*dropped: Allow Read 10.0.0.1 User:app', c.warning(acl('doubt', 'User:next')))
+    find('WARN .*dropped: Allow Read 10.0.0.1 User:kim', c.warning(acl('doubt', 'User:lee')))
     find('WARN .*wildcard', c.warning(acl('doubt-*')))
     find('WARN .*no name', c.warning(acl('doubt_name', 'User:')))
-    find('WARN .*spelled User', c.warning(acl('doubt_type', 'user:app')))
+    find('WARN .*spelled User', c.warning(acl('doubt_type', 'user:kim')))
     find('WARN .*IP addresses', c.warning(acl('doubt_host', host='app.example')))
     c.sh(write_json({'partitions': 1, 'replication_factor': 2, 'config': {'min.insync.replicas': '2'}}, 'brokers/topics/placed_thin'))
     c.settle()
     find('WARN .*min.insync.replicas', c.warning(write_plan('placed_thin', [2])))
     find('WARN .*empty value', c.warning(': > kafka-acl/Topic/doubt'))
-    c.shows('acls doubt', 'next=ALLOW')
+    c.shows('acls doubt', 'lee=ALLOW')
 
 
 @story
 def what_a_file_shows_can_be_written_back(c):
     c.topic('echoed')
     c.sh('printf "%s\\n" controller_mutation_rate=100000000 producer_byte_rate=9223372036854775807 > config/clients/echoed')
-    c.sh(write_acls('echoed?', anna='Allow').replace('echoed?', "'echoed?'"))
+    c.sh(write_acls('echoed?', kim='Allow').replace('echoed?', "'echoed?'"))
     for file in ('config/clients/echoed', 'config/topics/echoed', 'brokers/topics/echoed/.data', "'kafka-acl/Topic/echoed?'"):
         if c.exists(file.strip("'")):
             equal(c.warning(f'cat {file} > "$W/shown"; cat "$W/shown" > {file}'), '')
@@ -139,7 +139,7 @@ def a_plan_that_the_acl_of_zookeeper_refuses_is_not_recorded(c):
 
 @story_on('kraft')  # a znode's name cannot have a slash
 def the_hint_for_an_encoded_acl_has_the_name_that_kafka_knows(c):
-    c.given('add-acl hinted/name LITERAL anna ALLOW')
+    c.given('add-acl hinted/name LITERAL kim ALLOW')
     find("--topic='?hinted/name", c.refused('rm kafka-acl/Topic/hinted%2Fname', 'EPERM'))
 
 

@@ -64,11 +64,11 @@ def a_glob_and_the_tables_give_what_clients_see(c):
 
 @story_on('real')
 def a_topic_whose_messages_were_deleted_has_none(c):
-    c.full_topic('trimmed')
-    c.given('trim trimmed 100')
-    find(r'^trimmed \d+ 0 \S+ 0$', c.read('.state/tables/topics'))
-    agrees(c, 'topics/trimmed/offsets', lambda: c.rows('offset-rows trimmed'))
-    c.given('delete trimmed')
+    c.full_topic('all_trimmed')
+    c.given('trim all_trimmed 100')
+    find(r'^all_trimmed \d+ 0 \S+ 0$', c.read('.state/tables/topics'))
+    agrees(c, 'topics/all_trimmed/offsets', lambda: c.rows('offset-rows all_trimmed'))
+    c.given('delete all_trimmed')
 
 
 @story_on('real', 'broker9')
@@ -121,8 +121,8 @@ def a_nul_hides_no_group(c):
 
 @story
 def the_acls_are_what_clients_see(c):
-    c.given('add-acl listed LITERAL anna ALLOW', 'add-acl listed LITERAL ben DENY', 'add-acl listed PREFIXED carl ALLOW',
-            'allow dora DESCRIBE_CONFIGS TOPIC listed')
-    for file in 'kafka-acl/Topic/listed', 'kafka-acl-extended/prefixed/Topic/listed':
+    c.given('add-acl acl_rows LITERAL kim ALLOW', 'add-acl acl_rows LITERAL lee DENY', 'add-acl acl_rows PREFIXED max ALLOW',
+            'allow ned DESCRIBE_CONFIGS TOPIC acl_rows')
+    for file in 'kafka-acl/Topic/acl_rows', 'kafka-acl-extended/prefixed/Topic/acl_rows':
         agrees(c, 'tables/acls', lambda: truth.acls(c), file)
     eventually(lambda: equal(len(table(c.read('.state/tables/acls'))), len(c.rows('acl-rows'))))

@@ -167,14 +167,14 @@ def a_topic_saved_during_a_move_gives_a_warning_whose_command_works(c):
 
 @story_on('zk')
 def staged_znodes_in_a_real_zookeeper_have_no_effect_and_go_with_the_topic(c):
-    staged = 'brokers/topics/restored/staged'
-    c.full_topic('restored')
+    staged = 'brokers/topics/with_staged/staged'
+    c.full_topic('with_staged')
     c.refused(f'mkdir {staged}', 'EPERM', 'no effect on a live cluster')
     with c.mounted_with('raw'):
         c.sh(f'mkdir -p {staged}/offsets; echo -n "0 0 -1" > {staged}/offsets/0')
     c.elect_controller()
-    c.has_messages('restored', 100)
-    find('^restored 0 0 100 ', c.read('.state/topics/restored/offsets'))
-    c.refused("echo 'restored 0 0 5 -' > .state/topics/restored/offsets", 'EPERM', 'only a hosted cluster')
-    c.given('delete restored')
-    eventually(lambda: equal(c.exists('brokers/topics/restored'), False))
+    c.has_messages('with_staged', 100)
+    find('^with_staged 0 0 100 ', c.read('.state/topics/with_staged/offsets'))
+    c.refused("echo 'with_staged 0 0 5 -' > .state/topics/with_staged/offsets", 'EPERM', 'only a hosted cluster')
+    c.given('delete with_staged')
+    eventually(lambda: equal(c.exists('brokers/topics/with_staged'), False))

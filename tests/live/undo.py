@@ -107,11 +107,11 @@ def the_script_and_the_logs_hold_no_secret(c):
 def harmful_steps_are_comments(c):
     c.topic('extended', '1', 'retention.ms=60000')
     c.topic('deleted')
-    c.given('add-acl narrowed LITERAL kim ALLOW', 'add-acl narrowed LITERAL lee ALLOW', 'add-acl barred LITERAL kim ALLOW')
+    c.given('add-acl revoked LITERAL kim ALLOW', 'add-acl revoked LITERAL lee ALLOW', 'add-acl barred LITERAL kim ALLOW')
     c.mount()
     c.sh(write_json({'version': 1, 'partitions': {'0': [1]}}, 'brokers/topics/created'))
     c.sh('echo retention.ms=-1 | tee -a config/topics/{extended,created}; mkdir admin/delete_topics/deleted')
-    c.sh(write_acls('narrowed', kim='Allow'))
+    c.sh(write_acls('revoked', kim='Allow'))
     c.sh(write_acls('barred', kim='Allow', lee='Deny'))
     c.sh(write_acls('only_entry', kim='Allow'))
     c.catch_up()
@@ -119,7 +119,7 @@ def harmful_steps_are_comments(c):
     script = c.sh('tee "$W/undo" < .state/undo')
     # no step is even tried, and then stopped by a guard
     equal(c.logged('errors', lambda: equal(c.changes_nothing('dash -e "$W/undo"'), (0, WARNING))), '')
-    for name in 'created', 'extended', 'deleted', 'narrowed', 'barred', 'only_entry':
+    for name in 'created', 'extended', 'deleted', 'revoked', 'barred', 'only_entry':
         find(rf'^\s*#.*/{name}\b|^\s*#.* {name}\b', script)
     c.intact('extended')
 
