@@ -25,7 +25,7 @@ if EXTENDED:
     @story_on('real')
     def a_dropped_throttle_is_restored_by_the_printed_command(c):
         c.topic('unleashed', '1', 'flush.ms=1000')
-        c.produce('unleashed', 500, 10000)
+        c.produce('unleashed', 500, 10000, days=0)  # Old messages would expire, which ends the move.
         try:
             c.sh(f'echo 1K > .state/admin/throttle; {write_plan("unleashed", [2])}')
             key = 'replication.throttled.replicas'
