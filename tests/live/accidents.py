@@ -34,6 +34,7 @@ def sed_with_a_backup_and_an_invalid_value_keeps_the_retention(c):
 
 @story
 def rsync_delete_keeps_the_retention_of_a_newer_topic(c):
+    c.settle()  # On kafka://, a config file that an earlier story has removed returns, empty, with the next refresh.
     c.sh('cp -r config/topics "$W/checkout"')
     c.full_topic('newer')
     command = 'rsync -rc --delete "$W/checkout/" config/topics/'

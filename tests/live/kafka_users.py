@@ -65,6 +65,7 @@ def each_write_works_with_the_acls_that_the_manual_lists(c):
         with mount_as(c, f'least{n}', c.ask('topics least'), 'DESCRIBE TOPIC least', *rights) as m:
             m.sh(command)
             c.shows(request, expected)
+    c.given('delete least')  # After a restart, a KRaft broker can give this topic the configs of its deleted namesake.
 
 
 @story_on('kafka')

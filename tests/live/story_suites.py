@@ -28,12 +28,21 @@ def alike(real, clone):
                                           for item in sorted(on_real ^ on_clone))
 
 
+def keep_groups_on_broker_1(cluster):
+    """Kafka picks the broker of this topic at random, and stories that stop broker 2 still need the groups."""
+    cluster.given('move __consumer_offsets 1')
+    cluster.shows('moves', 'none')
+    cluster.shows('replicas __consumer_offsets', '1')
+    cluster.catch_up()  # Both brokers must know the new assignment before isolation.py records it.
+
+
 @suite('zk', stage='live')
 def zookeeper_and_clone(run):
     run.test('the path table has a row for every pattern of the schema', paths.covers_schema)
     judge = run.judge()
     clusters = real, clone = run.cluster(Zk, judge), run.cluster(Clone, judge)
     real.start()
+    keep_groups_on_broker_1(real)
     clone.start(real)
     run.stories(clusters, all_stories())
     run.report.test('both clusters end with the same topics, configs, quotas and ACLs', eventually, lambda: alike(real, clone))
@@ -44,6 +53,7 @@ def through_bootstrap_servers(run, version, clients, modules=None):
     """`modules` limits the stories to those of these files."""
     cluster = run.cluster(Bootstrap, run.judge(clients), f'kafka-{version}')
     cluster.start(version)
+    keep_groups_on_broker_1(cluster)
     stories = all_stories() + all_stories(outages=True)
     run.stories([cluster], [story for story in stories if not modules or story.name.partition(':')[0] in modules])
 
