@@ -167,8 +167,21 @@ class Mounted:
 
     def given(self, *requests):
         for request in requests:
-            self.shows(request, 'none')  # repeated if a broker does not know a new topic yet
+            if request.startswith('delete '):
+                self.request_deletion(request.removeprefix('delete '))
+            else:
+                self.shows(request, 'none')  # repeated if a broker does not know a new topic yet
         self.settle()
+
+    def request_deletion(self, topic):
+        """A request can fail although Kafka carries it out. Each repetition then fails too, because the topic is gone."""
+        existed = self.exists(f'brokers/topics/{topic}')
+
+        def is_accepted():
+            response = self.ask(f'delete {topic}')
+            if response != 'none':
+                assert existed and not self.exists(f'brokers/topics/{topic}'), f'delete {topic}: {response}'
+        eventually(is_accepted)
 
     def shows(self, request, expected, seconds=PATIENCE):
         """Waits for this response. To show that something did not change, call catch_up() first."""
