@@ -73,3 +73,4 @@ def a_restored_backup_starts_no_deletion(c):
     with c.mounted_with('noguard'):
         c.attempt('cp -r "$W/backup/admin" .')
         c.shows('topics reborn', 'none')
+    c.finish_deletions()

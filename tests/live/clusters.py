@@ -11,6 +11,7 @@ recent    any but Kafka 2
 broker9   replicas can be assigned to broker 9, which does not run
 primary   zk, clone or kafka4; in the extended stage, any. For stories that older Kafka versions would only repeat
 """
+import json
 import re
 
 from mounted import Mounted
@@ -36,6 +37,12 @@ replica.fetch.max.bytes=16384
 '''
 
 
+def on_broker_1(assignment):
+    """A topic's znode with all partitions on broker 1. The next controller can delete such a topic."""
+    document = json.loads(assignment)
+    return json.dumps({**document, 'partitions': dict.fromkeys(document['partitions'], [1])})
+
+
 class Real(Mounted):
     """Brokers 1 and 2 of a real Kafka, with an authorizer and a SCRAM listener."""
     options, servers = 'write', None
@@ -50,6 +57,7 @@ class Real(Mounted):
         self.mount()
 
     def populate(self):
+        """names.py declares these names."""
         for broker in self.brokers:
             self.topic(f'expiring{broker}', str(broker))
         self.full_topic('cloned')
@@ -92,7 +100,7 @@ class Real(Mounted):
     def revive(self):
         self.servers.start(*{1, 2} - set(self.brokers))
         self.connect(self.brokers)
-        self.shows('brokers', '1 2')
+        self.shows('brokers', ' '.join(map(str, self.brokers)))
 
         def has_leader(topic):
             leader = self.ask(f'leaders {topic}')
@@ -100,6 +108,36 @@ class Real(Mounted):
             equal(leader, self.ask(f'replicas {topic}'))
         for broker in self.brokers:
             eventually(lambda: has_leader(f'expiring{broker}'))
+
+    def running_nodes(self):
+        return {node for node, process in self.servers.processes.items() if process.poll() is None}
+
+    def run_only(self, nodes):
+        for node in set(self.servers.processes) - (nodes & self.running_nodes()):
+            self.servers.kill(node)
+        self.revive()
+
+    def pending_requests(self):
+        paths = set(super().pending_requests())
+        if 'kafka' in self.traits and 'kraft' not in self.traits:  # kafka:// does not show these znodes.
+            with self.servers.session() as session:
+                paths |= {f'admin/{name}' for name in session.children('/admin') if name != 'delete_topics'}
+                paths |= {f'admin/delete_topics/{name}' for name in session.children('/admin/delete_topics')}
+        return sorted(paths)
+
+    def finish_deletions(self):
+        """Ends the deletions that wait for a broker which never returns. KRaft has none."""
+        if 'kraft' in self.traits:
+            return
+        with self.servers.session() as session:
+            topics = session.children('/admin/delete_topics')
+            for topic in topics:
+                if assignment := session.read(f'/brokers/topics/{topic}'):
+                    session.set(f'/brokers/topics/{topic}', on_broker_1(assignment).encode())
+            if topics:
+                session.delete('/controller')
+                eventually(lambda: equal(session.children('/admin/delete_topics'), []))
+        self.settle()
 
     def produce(self, topic, count=100, size=10, days=30):
         equal(self.ask(f'produce {topic} {count} {size} {days}'), 'none')
@@ -150,8 +188,8 @@ class Bootstrap(Real):
 
     def recover(self):
         self.revive()
+        self.mount()  # This drops the queued moves, which would otherwise start after the cancel.
         self.ask('cancel-moves')
-        self.mount()
 
 
 class Zk(Real):
@@ -210,6 +248,23 @@ class Clone(Mounted):
         self.sh(f'rm brokers/ids/{broker}')
         self.brokers.remove(broker)
         self.connect(self.brokers)
+
+    def running_nodes(self):
+        return {int(file.name) for file in (self.root / 'brokers/ids').iterdir()}
+
+    def run_only(self, nodes):
+        """The mount of recover() starts both brokers."""
+
+    def finish_deletions(self):
+        """Ends the deletions that wait for a broker which never returns. Each mount has a new controller."""
+        markers = self.root / 'admin/delete_topics'
+        if not any(markers.iterdir()):
+            return
+        with self.mounted_with('raw'):
+            for marker in markers.iterdir():
+                file = self.root / f'brokers/topics/{marker.name}/.data'
+                file.write_text(on_broker_1(file.read_text()))
+        eventually(lambda: equal(list(markers.iterdir()), []))
 
     def restart_with(self, setting):
         for file in self.source.glob('*.properties'):

@@ -155,3 +155,4 @@ def without_brokers_reads_fail_until_they_are_back(c):
     find('^/config/topics/cloned ', c.read('.state/last'))
     c.revive()
     eventually(lambda: c.sh('grep retention.ms config/topics/cloned'))
+    c.mount()

@@ -221,9 +221,15 @@ class Mounted:
     def run(self, story):
         story.run(self)
 
+    def pending_requests(self):
+        """The paths of the plan, which includes queued moves, of an election and of the deletions that are not finished."""
+        paths = [f'admin/{name}' for name in os.listdir(self.root / 'admin') if name != 'delete_topics']
+        return paths + [f'admin/delete_topics/{name}' for name in os.listdir(self.root / 'admin/delete_topics')]
+
     def recover(self):
         """Keeps a failed story's moves, or a controller that it jammed, from failing the next story."""
-        if self.daemon and self.brokers and (self.exists(PLAN) or self.ask('moves') != 'none'):
+        self.mount()  # This drops the queued moves, which would otherwise start after the cancel.
+        if self.brokers and (self.exists(PLAN) or self.ask('moves') != 'none'):
             self.ask('cancel-moves')
             with self.mounted_with('raw'):
                 self.sh(f'rm -f {PLAN}')

@@ -1,6 +1,7 @@
 """Reassignments. A move to broker 9, which does not run, stays in progress."""
 import json
 
+from plans import assignments, restore
 from story import EXTENDED, PLAN, equal, eventually, find, story, story_on, write_plan
 
 ORDER = -2
@@ -42,6 +43,7 @@ def cancel(c, *topics):
 # This story is the first, because later ones leave partitions that have no spare broker.
 @story
 def one_plan_drains_a_broker(c):
+    before = assignments(c)
     c.full_topic('drained', '2/1/2')
     c.topic('drained_too', '2')
     c.sh('cat .state/plans/drain/2 > "$W/plan"')
@@ -53,8 +55,7 @@ def one_plan_drains_a_broker(c):
     c.shows('replicas drained', '1/1/1')
     c.shows('replicas drained_too', '1')
     c.has_messages('drained', 100)
-    c.given('move expiring2 2')
-    c.shows('replicas expiring2', '2')
+    restore(c, before)
 
 
 @story_on('broker9')

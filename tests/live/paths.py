@@ -53,6 +53,8 @@ class Cell:
                     self.c.sh(step.removeprefix('raw$ '))
             elif step.startswith('$ '):
                 self.c.sh(step.removeprefix('$ '))
+            elif step == 'finish deletions':
+                self.c.finish_deletions()
             elif ' -> ' in step:
                 self.c.shows(*step.split(' -> '))
             else:

@@ -111,6 +111,7 @@ def a_stuck_deletion_does_not_count_for_safe_to_stop(c):
     eventually(lambda: equal(c.read('.state/brokers/1/safe_to_stop'), before))
     c.topic('needed')
     assert c.read('.state/brokers/1/safe_to_stop') != before
+    c.finish_deletions()
 
 
 @story_on('znodes')
@@ -122,6 +123,7 @@ def a_delete_marker_is_removed_only_with_noguard(c):
         c.sh('rmdir admin/delete_topics/stuck')
         equal(c.exists('admin/delete_topics/stuck'), c.kind == 'clone')  # a hosted controller keeps its marker
         c.sh('mkdir -p admin/delete_topics/stuck')
+    c.finish_deletions()
 
 
 @story
