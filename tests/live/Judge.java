@@ -120,6 +120,8 @@ public final class Judge {
             case "process" -> process(name, Integer.parseInt(words.pop()));
             case "leave" -> members.remove(name + " " + words.pop()).leave();
             case "members" -> members(name);
+            case "clients" -> clients();
+            case "stop-clients" -> stopClients();
             case "size" -> size(name);
             case "trim" -> trim(name, Long.parseLong(words.pop()));
             case "offset-rows" -> offsetRows(name);
@@ -253,10 +255,12 @@ public final class Judge {
         return admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
     }
 
-    // Quotas of an entity such as user=anna/client-id=etl.
+    // Quotas of an entity such as user=anna/client-id=etl, or user=<default>. KEY= removes a quota.
 
     private static ClientQuotaEntity entity(String name) {
-        return new ClientQuotaEntity(pairs(List.of(name.split("/"))));
+        var entries = new HashMap<>(pairs(List.of(name.split("/"))));
+        entries.replaceAll((type, value) -> value.equals("<default>") ? null : value);
+        return new ClientQuotaEntity(entries);
     }
 
     private String quotas(String name) throws Exception {
@@ -271,7 +275,7 @@ public final class Judge {
 
     private Void setQuota(String name, Map<String, String> values) throws Exception {
         var changes = new ArrayList<ClientQuotaAlteration.Op>();
-        values.forEach((key, value) -> changes.add(new ClientQuotaAlteration.Op(key, Double.valueOf(value))));
+        values.forEach((key, value) -> changes.add(new ClientQuotaAlteration.Op(key, value.isEmpty() ? null : Double.valueOf(value))));
         return admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity(name), changes))).all().get();
     }
 
@@ -385,6 +389,7 @@ public final class Judge {
     private Void abortTransaction() {
         transaction.abortTransaction();
         transaction.close();
+        transaction = null;
         return null;
     }
 
@@ -535,6 +540,25 @@ public final class Judge {
             consumer.getClass().getMethod("commitSync").invoke(consumer);
             return received.get(group);
         }
+    }
+
+    /** The consumers and the transaction that earlier requests have left running. */
+    private String clients() {
+        var names = new ArrayList<>(shareConsumers.keySet());
+        members.keySet().forEach(member -> names.add(member.replace(' ', '/')));
+        if (transaction != null)
+            names.add("transaction");
+        return sorted(names.stream());
+    }
+
+    private Void stopClients() throws Exception {
+        for (Member member : members.values())
+            member.leave();
+        members.clear();
+        for (Object consumer : shareConsumers.values())
+            ((AutoCloseable) consumer).close();
+        shareConsumers.clear();
+        return transaction == null ? null : abortTransaction();
     }
 
     /** CLIENT=T-P,T-P for each member. */

@@ -9,6 +9,7 @@ import subprocess
 from datetime import datetime, timezone
 
 from daemon import Daemon, NotReady
+from names import Activity
 from story import PATIENCE, PLAN, equal, eventually, find
 
 SENTINELS = itertools.count(1000000)
@@ -26,6 +27,7 @@ class Mounted:
         self.root = self.dir / 'parent/mnt'
         self.root.mkdir(parents=True, exist_ok=True)
         self.env = {**os.environ, 'LC_ALL': 'C', 'W': str(self.dir), 'KAFKAFS': kafkafs}
+        self.activity, self.extra_options = Activity(), None
 
     # ---- the mount ----
 
@@ -33,7 +35,10 @@ class Mounted:
         """Replaces the mount, because a cluster directory can only be mounted once."""
         self.unmount()
         options = f'{self.options},{extra}' if extra else self.options
-        self.daemon = Daemon(self.kafkafs, self.source, self.root, ['-o', options, *self.arguments], self.dir / 'kafkafs.log')
+        log = self.dir / 'kafkafs.log'
+        self.activity.watch(log)
+        self.extra_options = extra
+        self.daemon = Daemon(self.kafkafs, self.source, self.root, ['-o', options, *self.arguments], log)
         try:
             self.daemon.wait_ready(self.ready_file, PATIENCE)
         except NotReady:
@@ -73,6 +78,7 @@ class Mounted:
         """Another mount, at $W/NAME/parent/mnt."""
         other = Mounted(self.kafkafs, self.dir, self.judge, name)
         other.source, other.options, other.arguments = source, options, arguments
+        other.activity = self.activity
         try:
             other.mount()
             yield other
@@ -154,6 +160,7 @@ class Mounted:
     # ---- the judge; Judge.java has the requests ----
 
     def ask(self, request):
+        self.activity.requests.add(request)
         return self.judge.ask(f'{self.name} {request}')
 
     def rows(self, request):

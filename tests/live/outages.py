@@ -2,9 +2,9 @@
 import json
 
 from story import PLAN, equal, story_on, write_plan
-from suite import OUTAGES
+from suite import WRECKING
 
-ORDER = OUTAGES + 1
+ORDER = WRECKING
 
 
 @story_on('clone')

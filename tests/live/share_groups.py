@@ -1,9 +1,9 @@
 """Share groups, whose offsets only Kafka's tool can change."""
 from clone_offsets import clone_of
 from story import equal, eventually, story_on
-from suite import OUTAGES
+from suite import WRECKING
 
-ORDER = OUTAGES + 2  # the group stays
+ORDER = WRECKING + 1  # the group stays
 
 
 @story_on('kafka4')

@@ -17,6 +17,7 @@ class Story:
     name: str
     run: Callable
     needs: tuple = ()  # it runs on the clusters that have all these traits (clusters.py)
+    wrecks: bool = False  # it may leave work behind (isolation.py)
 
 
 def story(function, *needs):

@@ -15,11 +15,15 @@ from pathlib import Path
 from typing import Callable
 
 import jvm
+from isolation import Isolation
 from judge import Judge
 from story import Skipped, Story
 
-# Story modules run in the order of their ORDER (default: 0). From this value on, they may wreck the cluster.
+# Story modules run in the order of their ORDER (default: 0). From this value on, they may stop brokers or make a
+# cluster differ from its clone.
 OUTAGES = 100
+# From this value on, they need not restore the cluster.
+WRECKING = OUTAGES + 1
 # These suites start first, so that none of them runs alone at the end of its stage.
 LONGEST = 'kafka-4.4', 'zk', 'kafka-2.8', 'recipes'
 
@@ -48,7 +52,7 @@ def all_stories(outages=False):
     """A module's NEEDS are traits that all its stories need."""
     def order(module):
         return getattr(module, 'ORDER', 0)
-    return [replace(value, needs=(*value.needs, *getattr(module, 'NEEDS', ())))
+    return [replace(value, needs=(*value.needs, *getattr(module, 'NEEDS', ())), wrecks=order(module) >= WRECKING)
             for module in sorted(modules(), key=order) if (order(module) >= OUTAGES) == outages
             for value in getattr(module, 'STORIES', vars(module).values()) if isinstance(value, Story)]
 
@@ -81,6 +85,7 @@ class Run(contextlib.ExitStack):
     def __init__(self, report, kafkafs, pattern, logs):
         super().__init__()
         self.report, self.kafkafs, self.pattern = report, kafkafs, pattern
+        self.isolations = {}
         self.scratch = Path(self.enter_context(tempfile.TemporaryDirectory(prefix='live.')))
         if logs:
             self.callback(self.keep_logs, logs)
@@ -104,14 +109,19 @@ class Run(contextlib.ExitStack):
         """Runs the test if the pattern selects it. Returns False if it failed."""
         return not re.search(self.pattern, name) or self.report.test(name, function, *args)
 
+    def isolation(self, cluster):
+        if cluster not in self.isolations:
+            self.isolations[cluster] = Isolation(cluster)
+        return self.isolations[cluster]
+
     def stories(self, clusters, stories):
         """In order on each cluster, and on all clusters at once."""
-        def run_on(cluster):
+        def run_on(cluster, isolation):
             for story in stories:
-                if cluster.traits.issuperset(story.needs) and not self.test(f'{cluster.name}: {story.name}', cluster.run, story):
-                    if not self.report.test(f'{cluster.name}: recovery from that failure', cluster.recover):
+                if cluster.traits.issuperset(story.needs) and not self.test(f'{cluster.name}: {story.name}', isolation.run, story):
+                    if not self.report.test(f'{cluster.name}: recovery from that failure', isolation.recover, story):
                         return
-        threads = [threading.Thread(target=run_on, args=[cluster], daemon=True) for cluster in clusters]
+        threads = [threading.Thread(target=run_on, args=[cluster, self.isolation(cluster)], daemon=True) for cluster in clusters]
         for thread in threads:
             thread.start()
         for thread in threads:
