@@ -1,6 +1,7 @@
 """The suites that run the stories."""
 import paths
 from clusters import Bootstrap, Clone, Zk
+from isolation_controls import run_controls
 from story import EXTENDED, eventually
 from suite import all_stories, suite
 
@@ -46,6 +47,8 @@ def zookeeper_and_clone(run):
     clone.start(real)
     run.stories(clusters, all_stories())
     run.report.test('both clusters end with the same topics, configs, quotas and ACLs', eventually, lambda: alike(real, clone))
+    for cluster in clusters:
+        run_controls(run, cluster)
     run.stories(clusters, all_stories(outages=True))
 
 
@@ -54,8 +57,13 @@ def through_bootstrap_servers(run, version, clients, modules=None):
     cluster = run.cluster(Bootstrap, run.judge(clients), f'kafka-{version}')
     cluster.start(version)
     keep_groups_on_broker_1(cluster)
-    stories = all_stories() + all_stories(outages=True)
-    run.stories([cluster], [story for story in stories if not modules or story.name.partition(':')[0] in modules])
+
+    def selected(stories):
+        return [story for story in stories if not modules or story.name.partition(':')[0] in modules]
+    run.stories([cluster], selected(all_stories()))
+    if 'kafka4' in cluster.traits:
+        run_controls(run, cluster)
+    run.stories([cluster], selected(all_stories(outages=True)))
 
 
 @suite('kafka-4.4', stage='live')
