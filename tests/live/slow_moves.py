@@ -23,9 +23,9 @@ def slow_topics(c, *topics, partitions=1):
     try:
         yield
     finally:
+        c.mount()  # This drops the queued moves, which would otherwise start after the cancel.
         c.ask('cancel-moves')
-        c.mount()
-        set_rates(c, '')
+        request_rates(c, '')  # The check after the story waits until the brokers have applied this.
         delete(c, *topics)
 
 
@@ -37,9 +37,13 @@ def rates(value):
     return f'{FOLLOWER}.rate={value} {LEADER}.rate={value}'
 
 
-def set_rates(c, value):
+def request_rates(c, value):
     for broker in BROKERS:
         c.shows(f'set-config {broker} {rates(value)}', 'none')
+
+
+def set_rates(c, value):
+    request_rates(c, value)
     c.catch_up()
 
 

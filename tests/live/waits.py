@@ -1,7 +1,7 @@
 """--wait: a script that was rehearsed on a clone runs on a real cluster without reading .state/settled."""
 from held import delete
 from slow_moves import slow_topics
-from story import PLAN, equal, find, story, story_on, write_json, write_plan
+from story import equal, find, story, story_on, write_json, write_plan
 
 TOPIC = {'partitions': 2, 'replication_factor': 2}
 
@@ -52,6 +52,4 @@ def no_change_waits_for_a_move(c):
         create_and_delete(c, 'placed_beside_move')
         assert 'the change was made' not in c.read('.state/errors')
         c.shows('moves', 'unawaited_a-0')
-        c.sh(f'rm {PLAN}')  # After another client's cancel, the queued move would start.
-        c.shows('moves', 'none')
     delete(c, 'placed_beside_move')
