@@ -20,17 +20,6 @@
 
 /* ---- the socket ---- */
 
-static ssize_t io_read(int fd, void *buf, size_t len, void *userdata)
-{
-    return recv(fd, buf, len, 0);
-}
-
-static ssize_t io_writev(int fd, struct iovec *iov, int count, void *userdata)
-{
-    struct msghdr msg = {.msg_iov = iov, .msg_iovlen = (size_t)count};
-    return sendmsg(fd, &msg, MSG_NOSIGNAL);
-}
-
 static int64_t now_ms(void *ctx)
 {
     struct timespec t;
@@ -97,17 +86,12 @@ struct kernel *kernel_new(bool raw)
             .events = k->events,
             .errors = k->errors,
             .policy = &k->policy};
-    const char *options[] = {"default_permissions"};
     char *why = NULL;
-    if (mount_new(&config, options, 1, &k->mount, &why) != 0)
+    if (mount_open_local(&config, &k->mount, &k->fd, &why) != 0)
         fail_msg("%s", why);
-    int fds[2], size = 4 << 20;
-    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds), 0);
+    int fds[] = {k->fd, fuse_session_fd(k->mount->session)}, size = 4 << 20;
     for (int i = 0; i < 2; i++)
         setsockopt(fds[i], SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
-    k->fd = fds[0];
-    const struct fuse_custom_io io = {.read = io_read, .writev = io_writev};
-    assert_int_equal(fuse_session_custom_io(k->mount->session, &io, fds[1]), 0);
     assert_int_equal(pthread_create(&k->loop, NULL, serve, k), 0);
     init(k);
     return k;
