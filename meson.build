@@ -28,7 +28,11 @@ threads = dependency('threads')
 libm = declare_dependency(link_args: '-lm')
 glib = dependency('glib-2.0', version: '>= 2.68')
 fuse = dependency('fuse3', version: '>= 3.10')
-lmdb = dependency('lmdb')
+# LMDB itself has no lmdb.pc. Only some distributions add one.
+lmdb = dependency('lmdb', required: false)
+if not lmdb.found()
+    lmdb = cc.find_library('lmdb', has_headers: 'lmdb.h')
+endif
 cjson = dependency('libcjson')
 yajl = dependency('yajl')
 zlib = dependency('zlib')
@@ -59,8 +63,8 @@ install_data('controller/program/bats/kafkafs/load.bash', install_dir: 'lib/bats
 install_data('controller/program/completion.zsh', rename: '_kafkafs', install_dir: get_option('datadir') / 'zsh' / 'site-functions')
 
 if get_option('tests')
-    if fuse.version().version_compare('< 3.13') or not cc.has_header('sys/pidfd.h')
-        error('the tests need libfuse 3.13 and glibc 2.36; to build only the program, add -Dtests=false')
+    if not cc.has_header('sys/pidfd.h')
+        error('the tests need glibc 2.36; to build only the program, add -Dtests=false')
     endif
     subdir('tests')
 endif
