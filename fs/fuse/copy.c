@@ -145,6 +145,15 @@ static bool is_first(struct copies *c, uint64_t ino)
     return true;
 }
 
+void copy_closed(struct mount *m, struct inode *file)
+{
+    struct znode *n = inode_node(m->inodes, file);
+    g_autofree char *path = n ? znode_path(n) : NULL;
+    if (n && is_kept(m, path, inode_is_data(file)))
+        (void)is_first(m->copies, znode_ino(n) + inode_is_data(file));
+    znode_unref(n);
+}
+
 bool copy_hides(fuse_req_t req, const struct entry *entry)
 {
     if (!entry_is_kept(mount_of(req), entry))

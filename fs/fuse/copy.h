@@ -31,6 +31,8 @@ bool copy_makes(fuse_req_t req, const struct entry *entry);
 bool copy_replaces(fuse_req_t req, const struct entry *entry);
 /* Does the caller create the file that copy_replaces() has left? */
 bool copy_has_replaced(fuse_req_t req, const struct entry *entry);
+/* A writer closes this file. Its next lookup is for setting the attributes, so it must find the file. */
+void copy_closed(struct mount *m, struct inode *file);
 /* Must a lookup of `entry` answer ENOENT, although it is there? */
 bool copy_hides(fuse_req_t req, const struct entry *entry);
 /* Is the value that the caller writes to the znode `path` (`data`: a directory's) read from a file of the same name? */

@@ -5,7 +5,8 @@
 struct handle_table {
     struct inode_table *inodes;
     pthread_mutex_t lock;
-    GHashTable *by_fh; /* &handle->fh -> struct handle; holds a reference */
+    GHashTable *by_fh;      /* &handle->fh -> struct handle; holds a reference */
+    GHashTable *truncating; /* opener -> a handle of `by_fh`; see handle_note_truncation() */
     uint64_t next;
 };
 
@@ -20,6 +21,7 @@ struct handle_table *handle_table_new(struct inode_table *inodes)
     t->inodes = inodes;
     pthread_mutex_init(&t->lock, NULL);
     t->by_fh = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, unref);
+    t->truncating = g_hash_table_new(NULL, NULL);
     t->next = 1;
     return t;
 }
@@ -28,6 +30,7 @@ void handle_table_free(struct handle_table *t)
 {
     if (!t)
         return;
+    g_hash_table_unref(t->truncating);
     g_hash_table_unref(t->by_fh);
     pthread_mutex_destroy(&t->lock);
     g_free(t);
@@ -53,6 +56,17 @@ struct handle *handle_new(struct handle_table *t, struct inode *i, int flags)
     }
     inode_opened(t->inodes, i);
     return h;
+}
+
+struct handle *handle_note_truncation(struct handle_table *t, struct handle *h)
+{
+    pthread_mutex_lock(&t->lock);
+    struct handle *previous = g_hash_table_lookup(t->truncating, GINT_TO_POINTER(h->opener));
+    if (previous)
+        handle_ref(previous);
+    g_hash_table_insert(t->truncating, GINT_TO_POINTER(h->opener), h);
+    pthread_mutex_unlock(&t->lock);
+    return previous;
 }
 
 struct handle *handle_get(struct handle_table *t, uint64_t fh)
@@ -89,6 +103,8 @@ void handle_close(struct handle_table *t, struct handle *h)
 {
     pthread_mutex_lock(&t->lock);
     bool open = g_hash_table_lookup(t->by_fh, &h->fh) == h;
+    if (g_hash_table_lookup(t->truncating, GINT_TO_POINTER(h->opener)) == h)
+        g_hash_table_remove(t->truncating, GINT_TO_POINTER(h->opener));
     if (open)
         g_hash_table_remove(t->by_fh, &h->fh);
     pthread_mutex_unlock(&t->lock);

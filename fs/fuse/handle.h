@@ -22,6 +22,8 @@ struct handle {
     bool created; /* by this handle's open(2) */
     bool copy;    /* by a program that copies a tree (copy.h) */
     atomic_bool busy;
+    /* While it was open, its opener has opened the same file again, and both opens had O_TRUNC. */
+    atomic_bool is_reopened;
 
     /* ---- reading ---- */
     pthread_mutex_t lock; /* protects the members of this section: answers come from other threads */
@@ -64,6 +66,9 @@ struct handle_table *handle_table_new(struct inode_table *inodes);
 void handle_table_free(struct handle_table *t);
 /* Opens an inode (a reference of its own is taken). NULL: too many (ENFILE). */
 struct handle *handle_new(struct handle_table *t, struct inode *i, int flags);
+/* Records that `h` is its opener's latest open with O_TRUNC. Returns a new reference to the previous one if that is
+ * still open, and NULL otherwise. */
+struct handle *handle_note_truncation(struct handle_table *t, struct handle *h);
 /* A new reference, or NULL. */
 struct handle *handle_get(struct handle_table *t, uint64_t fh);
 struct handle *handle_ref(struct handle *h);

@@ -387,9 +387,12 @@ void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
     work_for_writer(h, /* has_left= */ false);
-    if (h && h->inode->type == INODE_VIRTUAL)
+    bool is_used = h && !writer_uses_other_handle(h);
+    if (h && writes_node(h))
+        copy_closed(mount_of(req), h->inode);
+    if (is_used && h->inode->type == INODE_VIRTUAL)
         virtual_flush(req, h);
-    else if (h && writes_node(h))
+    else if (is_used && writes_node(h))
         write_flush(req, h);
     else
         fuse_reply_err(req, 0);
@@ -402,9 +405,10 @@ void op_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
     struct handle *h = handle_get(m->handles, fi->fh);
     work_for_writer(h, /* has_left= */ true);
     if (h) {
-        if (writes_node(h) && !atomic_load_explicit(&h->busy, memory_order_acquire))
+        bool is_used = !writer_uses_other_handle(h);
+        if (is_used && writes_node(h) && !atomic_load_explicit(&h->busy, memory_order_acquire))
             write_release(req, h);
-        if (h->inode->type == INODE_VIRTUAL)
+        if (is_used && h->inode->type == INODE_VIRTUAL)
             virtual_lines_release(m, h);
         if (h->created)
             atomic_store(&h->inode->creator, 0);

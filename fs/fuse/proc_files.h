@@ -6,6 +6,9 @@
  * such as Linux 6.12.107, also take to read `stat`, `syscall`, `exe`, `cwd` and the links in `fd`. These files may
  * therefore be read only while their process is known not to be in execve(2), as when it waits for another request.
  * `status`, `comm` and `children` do not take the lock.
+ *
+ * Later kernels, such as Linux 6.12.117, close the files before they take the lock, while `status` still shows the old
+ * program. The process then counts as running, its files can be read, and the FLUSH is treated like that of close(2).
  */
 #include <stddef.h>
 #include <sys/types.h>

@@ -60,6 +60,7 @@ void virtual_open(fuse_req_t req, struct inode *i, int flags)
         refuse_inode(req, ENFILE, i, NULL);
         return;
     }
+    h->opener = fuse_req_ctx(req)->pid;
     if (kind == VIRTUAL_SETTLED) {
         if (m->policy->settling)
             h->at_open = m->policy->settling(m->policy->ctx);

@@ -1,8 +1,11 @@
 #include "fs/fuse/writer.h"
 
+#include <fcntl.h>
+#include <string.h>
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
 #include "fs/fuse/notices.h"
+#include "fs/fuse/refusal.h"
 
 bool writer_can_be_asked(const struct mount *m, pid_t pid)
 {
@@ -22,11 +25,32 @@ void writer_note_write(fuse_req_t req, struct handle *h)
     h->can_ask = writer_can_be_asked(mount_of(req), fuse_req_ctx(req)->pid);
 }
 
+/* Callers outside the daemon's PID namespace all have the id 0, so their opens cannot be related. The two opens of one
+ * file can have different inodes, so the paths are compared. */
+static void note_truncation(struct mount *m, struct handle *h)
+{
+    struct handle *previous = h->opener != 0 ? handle_note_truncation(m->handles, h) : NULL;
+    if (!previous)
+        return;
+    g_autofree char *path = refusal_path(m, h->inode->ino, NULL);
+    g_autofree char *previous_path = refusal_path(m, previous->inode->ino, NULL);
+    if (strcmp(path, previous_path) == 0)
+        previous->is_reopened = true;
+    handle_unref(previous);
+}
+
+bool writer_uses_other_handle(const struct handle *h)
+{
+    return h->is_reopened && !atomic_load_explicit(&h->busy, memory_order_acquire) && !h->staging;
+}
+
 /* Each read of /proc costs about as much as a request, so only those are made that can be needed. */
 void writer_note_open(fuse_req_t req, struct handle *h)
 {
     bool is_plain = h->inode->format == FORMAT_OPAQUE && !mount_of(req)->raw;
     writer_note_write(req, h);
+    if (h->flags & O_TRUNC)
+        note_truncation(mount_of(req), h);
     if (!is_plain)
         h->process = caller_process_id(req);
     if (mount_of(req)->policy->holds_writes)
