@@ -120,6 +120,11 @@ int run_gain_right_to_mount(const char *mountpoint, bool *ret_entered, char **re
                 "cannot mount: fusermount3 cannot unmount without /etc/mtab, and a user namespace does not help (%s). "
                 "As root, run `ln -s /proc/self/mounts /etc/mtab`; " WITHOUT_FUSE,
                 cause);
+    if (helper && mountpoint_is_forbidden(mountpoint))
+        return explain(-EPERM, ret_why,
+                "cannot mount on %s: " APPARMOR_PLACES ", and a user namespace does not help (%s). Unset "
+                "XDG_RUNTIME_DIR and TMPDIR, so that the mount point is in /tmp",
+                mountpoint, cause);
     return explain(-EPERM, ret_why,
             "cannot mount: fusermount3 is missing or not allowed to, and a user namespace does not help (%s). Install "
             "the package fuse3, or give a container --cap-add SYS_ADMIN; " WITHOUT_FUSE,

@@ -247,7 +247,7 @@ int mount_open(const struct mount_config *config, struct mount **ret, char **ret
         return rc;
     if (fuse_session_mount(m->session, config->mountpoint) != 0) {
         g_autofree char *said = take_fuse_says("cannot mount");
-        *ret_why = mountpoint_explain_failure(said);
+        *ret_why = mountpoint_explain_failure(config->mountpoint, said);
         fuse_session_destroy(m->session);
         mount_free(m);
         return -EIO;

@@ -156,7 +156,29 @@ int mountpoint_check_device(char **ret_why)
     return explain(-err, ret_why, "/dev/fuse: %s. %s; " WITHOUT_FUSE, strerror(err), remedy);
 }
 
-char *mountpoint_explain_failure(const char *said)
+/* Only root can list the loaded profiles, so this goes by the file. Ubuntu enforces the profile. Debian ships it in
+ * complain mode, which forbids nothing. */
+static bool apparmor_confines_helper(void)
+{
+    g_autofree char *enabled = NULL, *profile = NULL;
+    if (!g_file_get_contents("/sys/module/apparmor/parameters/enabled", &enabled, NULL, NULL) || enabled[0] != 'Y')
+        return false;
+    if (access("/etc/apparmor.d/disable/fusermount3", F_OK) == 0)
+        return false;
+    return g_file_get_contents("/etc/apparmor.d/fusermount3", &profile, NULL, NULL) && !strstr(profile, "complain");
+}
+
+bool mountpoint_is_forbidden(const char *mountpoint)
+{
+    static const char *const allowed[] = {"/home/", "/mnt/", "/media/", "/tmp/", "/run/user/"};
+    g_autofree char *directory = g_strconcat(mountpoint, "/", NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(allowed); i++)
+        if (g_str_has_prefix(directory, allowed[i]))
+            return false;
+    return geteuid() != 0 && apparmor_confines_helper();
+}
+
+char *mountpoint_explain_failure(const char *mountpoint, const char *said)
 {
     char *why = NULL;
     if (mountpoint_check_device(&why) < 0)
@@ -165,6 +187,8 @@ char *mountpoint_explain_failure(const char *said)
     if (!helper && geteuid() != 0)
         return g_strdup_printf(
                 "%s (a user other than root needs fusermount3, from the package fuse3; " WITHOUT_FUSE ")", said);
+    if (mountpoint_is_forbidden(mountpoint))
+        return g_strdup_printf("%s (" APPARMOR_PLACES "; choose a mount point there)", said);
     return g_strdup_printf("%s (a container needs --cap-add SYS_ADMIN; " WITHOUT_FUSE ")", said);
 }
 

@@ -1,7 +1,9 @@
 #pragma once
 /* Is the mount point fit to be mounted on? */
+#include <stdbool.h>
 
 #define WITHOUT_FUSE "--cat reads files without a mount"
+#define APPARMOR_PLACES "AppArmor lets fusermount3 mount only below your home directory, /mnt, /media or /tmp"
 
 /* The absolute path without links; the last component may be a dead mount, which does not answer. To be freed; NULL
  * with errno. */
@@ -23,6 +25,8 @@ char *mounted_minor(const char *mountpoint);
 const char *mountpoint_helper(void);
 /* Returns 0 if this user can open /dev/fuse, or else -errno with the cause and its remedy. */
 int mountpoint_check_device(char **ret_why);
+/* Returns whether this user needs fusermount3, and AppArmor's profile for that program forbids this mount point. */
+bool mountpoint_is_forbidden(const char *mountpoint);
 /* Returns why a mount has failed, with advice that fits this machine. `said` is libfuse's message. The caller frees the
  * result. */
-char *mountpoint_explain_failure(const char *said);
+char *mountpoint_explain_failure(const char *mountpoint, const char *said);
