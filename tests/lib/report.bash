@@ -1,6 +1,6 @@
 # Counting and showing results; sourced by tests/run. Every stage adds what it ran to three totals.
 PASSED=0 FAILED=0 SKIPPED=0
-SKIPS=()
+SKIPS=() FAILURES=()
 NOT_RUN= # the summary's note on stages that were left out
 HANG_SECONDS=1800
 
@@ -19,6 +19,12 @@ count() {
     STAGE_PASSED=$((STAGE_PASSED + $1)) STAGE_FAILED=$((STAGE_FAILED + $2)) STAGE_SKIPPED=$((STAGE_SKIPPED + $3))
 }
 
+# failed NAME: counts one failed test.
+failed() {
+    count 0 1 0
+    FAILURES+=("$1")
+}
+
 # check LABEL COMMAND...: one test that is a command; its output goes to a log, and is shown if it fails (returns 1).
 check() {
     local label=$1 log status
@@ -26,7 +32,7 @@ check() {
     log=$LOGS/${label//[^A-Za-z0-9._-]/_}.log
     limited "$@" >"$log" 2>&1 </dev/null && { count 1 0 0; return 0; }
     status=$?
-    count 0 1 0
+    failed "$label"
     echo "FAILED $label (exit $status, $log)"
     tail -n 40 "$log" | sed 's/^/    /'
     return 1
@@ -69,6 +75,7 @@ count_tap() {
     if [ "$(cut -d' ' -f2 <<<"$sums")" != 0 ]; then
         echo "FAILED in $file (exit $status)"
         show_failures "$file"
+        mapfile -t -O ${#FAILURES[@]} FAILURES < <(tap_failures "$file")
         grep -qE '^not ok ' "$file" || tail -n 15 "$file" | sed 's/^/    /'
     fi
     while IFS=$'\t' read -r name reason; do skipped "$name" "$reason"; done < <(tap_skips "$file")
@@ -90,16 +97,27 @@ show_failures() {
         END { show() }' "$1"
 }
 
-# tap_skips FILE: NAME, a tab and REASON for each skipped test. cmocka puts the name where TAP has the reason, so
-# skip_because() prints the reason on a line before.
+# tap_failures FILE: the names of the failed tests. If the log has none, the program has ended early, and the log is named.
+tap_failures() {
+    awk -v label="$(basename "$1" .tap)" '
+        !/# (skip|SKIP)/ && sub(/^not ok [0-9]* *(- )?/, "") {
+            sub(/ in [0-9]+ms/, "")
+            print label ": " $0
+            named = 1
+        }
+        END { if (!named) print label ": it has not reported all its tests, or its exit status is not 0" }' "$1"
+}
+
+# tap_skips FILE: NAME, a tab and REASON for each skipped test. cmocka has no reasons, so skip_because() prints
+# one on the line before. cmocka 1 puts the name where TAP has the reason.
 tap_skips() {
     awk '
         sub(/^# skip reason: /, "") { reason = $0 }
-        sub(/^(not )?ok [0-9]+ /, "") {
+        sub(/^(not )?ok [0-9]+ (- )?/, "") {
             if (match($0, / ?# (skip|SKIP) ?/)) {
                 name = substr($0, 1, RSTART - 1)
                 rest = substr($0, RSTART + RLENGTH)
-                if (name == "") name = rest; else reason = rest
+                if (name == "") name = rest; else if (rest != "") reason = rest
                 sub(/ in [0-9]+ms$/, "", name)
                 print name "\t" (reason == "" ? "no reason given" : reason)
             }
@@ -136,14 +154,23 @@ taps() {
     done
 }
 
-# summary: what was skipped, how often and why; then the totals. Fails if a test failed or none passed.
+# list_skips: how often each test was skipped, and why. An ordinary user cannot run many tests, so these share one line.
+list_skips() {
+    printf '%s\n' "${SKIPS[@]}" | sed -E 's/.*: .*(needs|only) root.*/tests that need root/' | sort | uniq -c
+}
+
+# summary: the failures come last, so that they stay on the screen. Fails if a test failed or none passed.
 summary() {
     if [ "$SKIPPED" != 0 ]; then
         echo "== skipped"
-        printf '%s\n' "${SKIPS[@]}" | sort | uniq -c
+        list_skips
     fi
     [ -z "$NOT_RUN" ] || echo "== $NOT_RUN"
     [ -z "${MOUNT_FAULTS-}" ] || printf '%s\n' "== NO MOUNT WAS TESTED, because you cannot mount here:" "$MOUNT_FAULTS"
+    if [ ${#FAILURES[@]} != 0 ]; then
+        echo "== failed"
+        printf '   %s\n' "${FAILURES[@]}"
+    fi
     echo "== total ($SECONDS s)"
     echo "$PASSED passed, $FAILED failed, $SKIPPED skipped"
     [ "$FAILED" = 0 ] && [ "$PASSED" != 0 ]

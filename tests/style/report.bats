@@ -8,10 +8,23 @@ summary_of() {
 }
 
 @test "skipped tests of bats and cmocka are listed with their reasons" {
-    run -0 summary_of 0 1..4 'ok 1 fine' 'ok 2 a story in 5ms # skip no Java' \
-        '# skip reason: needs root' 'not ok 3 # SKIP test_a' 'ok 4 # SKIP test_b'
-    [[ $output == *'1 a story: no Java'*'1 test_a: needs root'*'1 test_b: no reason given'* ]]
-    [ "${lines[-1]}" = '1 passed, 0 failed, 3 skipped' ]
+    run -0 summary_of 0 1..5 'ok 1 fine' 'ok 2 a story in 5ms # skip no Java' \
+        '# skip reason: needs a disk' 'not ok 3 # SKIP test_a' 'ok 4 # SKIP test_b' '# skip reason: cmocka 2' 'ok 5 - test_c # SKIP'
+    [[ $output == *'1 a story: no Java'*'1 test_a: needs a disk'*'1 test_b: no reason given'*'1 test_c: cmocka 2'* ]]
+    [ "${lines[-1]}" = '1 passed, 0 failed, 4 skipped' ]
+}
+
+@test "the tests that need root share one line, and the summary ends with the names of the failed tests" {
+    run -1 summary_of 1 1..5 'not ok 1 first in 5ms' 'ok 2 a # skip needs root to mount' 'ok 3 b # skip needs root' \
+        'ok 4 c # skip no Java' 'not ok 5 - test_last'
+    [ "$(sed -n '/^== skipped/,/^== total/s/^ *//p' <<<"$output" | sed '$d')" = '== skipped
+1 c: no Java
+2 tests that need root
+== failed
+log: first
+log: test_last' ]
+    run -1 summary_of 0 1..2 'ok 1 fine'
+    [[ ${lines[-3]} == '   log: it has not reported all its tests'* ]]
 }
 
 @test "a failure with a long output shows its start and its end, and nothing of the other tests" {
@@ -34,6 +47,7 @@ summary_of() {
     LOGS=$BATS_TEST_TMPDIR run -1 bash -c '. "$0"; HANG_SECONDS=0.1; check a sleep 600; tap b sleep 600; summary' \
         "$BATS_TEST_DIRNAME/../lib/report.bash"
     [ "$(grep -c 'sleep has not ended after' <<<"$output")" = 2 ]
+    [[ ${lines[-4]} == '   a' && ${lines[-3]} == '   b: '* ]]
     [ "${lines[-1]}" = '0 passed, 2 failed, 0 skipped' ]
 }
 
