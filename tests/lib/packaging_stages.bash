@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The stages of tests/run that build kafkafs for other systems: the Debian package, the static file, another compiler,
-# another architecture and the oldest libraries. Sourced by stages.bash.
+# another architecture, the oldest libraries, and other tools and kernels. Sourced by stages.bash.
 
 # The end-to-end tests that run with the static file, with it on an old kernel, and with the oldest libraries.
 STATIC_E2E=(ask_terminal delete connecting mount run run_machines)
@@ -85,4 +85,11 @@ stage_fresh() {
         HANG_SECONDS=$((HANG_SECONDS * 4)) tap "fresh-$release" tests/fresh/run "$release" "$LOGS/fresh-$release"
         sed -nE "/^== (skipped|total)/,/^[0-9]+ passed/s/^/   $release: /p" "$LOGS/fresh-$release/tests.log"
     done
+}
+
+stage_elsewhere() {
+    is_root elsewhere 1 || return
+    HANG_SECONDS=$((HANG_SECONDS * 4)) tap elsewhere tests/elsewhere/run "$LOGS/elsewhere"
+    sed -snE '/^== Linux/p; /^== (skipped|failed)/,/^(== tests|[0-9]+ passed)/p; /^[0-9]+ passed/p' \
+        "$LOGS"/elsewhere/{unstable,linux-*}.log | uniq | sed '/^== tests/d; s/^/   /'
 }

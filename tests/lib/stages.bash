@@ -2,7 +2,7 @@
 DEFAULT_STAGES=(unit simulation e2e compat golden example style)
 # The first ones mostly wait for Kafka, which leaves CPU time for the background work of the last ones.
 REMAINING_STAGES=(live clusters java slow bench faults asan tsan fuzz package clang arm64 lint tidy)
-MANUAL_STAGES=(extended fresh lag)
+MANUAL_STAGES=(extended fresh elsewhere lag)
 QUICK_STAGES=(unit e2e compat style)
 ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
    slow                   the slowest tests of the stages above
@@ -165,7 +165,7 @@ built() {
 }
 stage_build() {
     # without a program to test there is nothing more to say
-    tests/lib/build plain </dev/null || { count 0 1 0; summary; exit 1; }
+    tests/lib/build plain </dev/null || { failed build; summary; exit 1; }
     count 1 0 0
     check rooms-linked tests/lib/rooms build
     ! selected lint || start_lint lint
@@ -224,7 +224,7 @@ bats_files() {
 files_of_speed() {
     case ${SPEED-} in
     fast) grep -Lx '# bats file_tags=slow' "$@" ;;
-    slow) grep -lxE '# bats (file|test)_tags=slow' "$@" ;;
+    slow) grep -lxE '# bats (file|test)_tags=slow(,kernel)?' "$@" ;;
     *) printf '%s\n' "$@" ;;
     esac
 }
@@ -252,7 +252,7 @@ bats_file() {
     # only ends what hangs: on one core beside 25 others the slowest test took 70 s, and with a sanitizer twice that
     local seconds=300 filter
     mapfile -t filter < <(speed_filter)
-    SPEED= BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) ${BATS_WRAPPER:+"$BATS_WRAPPER"} \
+    SPEED= BATS_TEST_TIMEOUT=$seconds timeout -k 10 $((seconds * 4)) "${BASH_SOURCE[0]%/*}/own-mounts" ${BATS_WRAPPER:+"$BATS_WRAPPER"} \
         bats --tap --timing "${filter[@]}" "$1"
 }
 # e2e LABEL KAFKAFS FILE...: the same for files that mount with this program.
@@ -376,12 +376,13 @@ campaigns() {
     if sums=$(tail -n 1 "$LOGS/$label.log" | grep -oE '^[0-9]+ passed, [0-9]+ failed'); then
         count "${sums%% *}" "$(cut -d' ' -f3 <<<"$sums")" 0
     else
-        count 0 1 0
+        failed "$label"
         echo "FAILED $label gave no result: $LOGS/$label.log"
         tail -n 15 "$LOGS/$label.log" | sed 's/^/    /'
     fi
     # each failure with what is said below it
     awk '/^[^ ]/ { on = /^FAIL/; n = 0 } on && n++ < 40 { print "    " $0 }' "$LOGS/$label.log"
+    mapfile -t -O ${#FAILURES[@]} FAILURES < <(sed -n "s/^FAIL:\? */$label: /p" "$LOGS/$label.log")
     while read -r _ line; do skipped "$label" "$line"; done < <(grep -E '^ *skipped:' "$LOGS/$label.log")
 }
 stage_faults() {

@@ -1,5 +1,6 @@
 # No stage drops out of CI unnoticed.
 bats_require_minimum_version 1.5.0
+load ../lib/machine
 load ../lib/stages
 
 # ci STATUS STATUS: runs .ci/run with a tests/run that prints its arguments, and ends with these statuses in turn.
@@ -10,9 +11,9 @@ ci() {
     bash "$BATS_TEST_TMPDIR/.ci/run"
 }
 
-@test "each stage is in one list, and only extended, fresh and lag are left to be run by hand" {
+@test "each stage is in one list, and only extended, fresh, elsewhere and lag are left to be run by hand" {
     diff <(compgen -A function stage_ | sort) \
-        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" extended fresh lag | sort)
+        <(printf 'stage_%s\n' build leftovers "${DEFAULT_STAGES[@]}" "${REMAINING_STAGES[@]}" extended fresh elsewhere lag | sort)
 }
 
 @test "the default run names each stage that it leaves out" {
@@ -52,7 +53,8 @@ unit_summary() {
     cd "$BATS_TEST_TMPDIR"
     mkdir -p tests/style
     for code in 1 0; do
-        install <(printf '#!/bin/sh\necho 1..1; echo ok 1; exit %s\n' $code) tests/style/lint
+        printf '#!/bin/sh\necho 1..1; echo ok 1; exit %s\n' $code >tests/style/lint
+        chmod +x tests/style/lint
         # shellcheck disable=SC2016 # the inner shell expands it
         LOGS=. SCRATCH=. run -$code bash -c '. "$0/report.bash"; . "$0/stages.bash"; start_lint a; tap a lint_passed a; summary' \
             "$BATS_TEST_DIRNAME/../lib"
@@ -65,7 +67,8 @@ unit_summary() {
     ln -s /bin/true tests/lib/build
     ln -s /bin/true tests/lib/rooms
     # shellcheck disable=SC2016 # the script expands it
-    install <(printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n') tests/style/lint
+    printf '#!/bin/sh\necho 1..1; echo ok 1; [ "$1" != --tidy ]\n' >tests/style/lint
+    chmod +x tests/style/lint
     # shellcheck disable=SC2016 # the inner shell expands it
     LOGS=. SCRATCH=. run -1 bash -c '. "$0/report.bash"; . "$0/stages.bash"; bats_files() { :; }; STAGES=(lint tidy)
         stage_build; tap lint lint_passed lint; stage_tidy; summary' "$BATS_TEST_DIRNAME/../lib"
@@ -85,15 +88,18 @@ names_at() {
     printf '%s\n@test %s {\ntrue\n}\n' '' a >1.bats
     printf '%s\n@test %s {\ntrue\n}\n' '# bats test_tags=slow' b '' c >2.bats
     printf '%s\n@test %s {\ntrue\n}\n' '# bats file_tags=slow' d '' e >3.bats
-    [ "$(names_at fast)" = 'a c' ]
-    [ "$(names_at slow)" = 'b d e' ]
-    [ "$(names_at any)" = 'a b c d e' ]
+    printf '%s\n@test %s {\ntrue\n}\n' '# bats test_tags=slow,kernel' f '# bats test_tags=kernel' g >4.bats
+    [ "$(names_at fast)" = 'a c g' ]
+    [ "$(names_at slow)" = 'b d e f' ]
+    [ "$(names_at any)" = 'a b c d e f g' ]
 }
 
 # Prints each tag that bats would read differently from files_of_speed, so that tests would run in neither stage.
 odd_tags() {
     awk 'FNR == 1 { has_test = 0 } /^@test/ { has_test = 1 }
-        /^ *# *bats +(file|test)_tags/ && (!/^# bats (file|test)_tags=slow$/ || /file/ && has_test) { print FILENAME ":" FNR }' "$@"
+        /^ *# *bats +(file|test)_tags/ && (!/^# bats (file_tags=slow|test_tags=(slow|kernel|slow,kernel))$/ || /file/ && has_test) {
+            print FILENAME ":" FNR
+        }' "$@"
 }
 
 @test "each tag has the form that the slow stage looks for" {
@@ -106,4 +112,15 @@ odd_tags() {
     SLOWEST_FILES=(c missing b)
     run -0 slowest_first x/a.bats x/b.bats x/ab.bats x/c.bats y/b.bats
     [ "${lines[*]}" = 'x/c.bats x/b.bats y/b.bats x/a.bats x/ab.bats' ]
+}
+
+@test "a file of tests has its own mounts, and fails if it leaves one" {
+    needs_mount_namespace
+    cd "$BATS_TEST_TMPDIR"
+    mkdir bats-run-1
+    TMPDIR=$PWD run -0 "$BATS_TEST_DIRNAME/../lib/own-mounts" readlink /proc/self/ns/mnt
+    [ "$output" != "$(readlink /proc/self/ns/mnt)" ]
+    TMPDIR=$PWD run -3 "$BATS_TEST_DIRNAME/../lib/own-mounts" sh -c 'exit 3'
+    TMPDIR=$PWD run -1 "$BATS_TEST_DIRNAME/../lib/own-mounts" mount -t tmpfs none bats-run-1
+    [[ $output == '# still mounted: '* ]]
 }

@@ -9,7 +9,7 @@ setup() {
     export CC=cc # Otherwise meson would use ccache, if that is installed.
     cd "$BATS_TEST_TMPDIR" || return
     mkdir -p tests/{lib,unit/tree} mnt-example fs/tree .ci
-    cp "$ROOT"/tests/lib/{build,*.bash} tests/lib
+    cp "$ROOT"/tests/lib/{build,own-mounts,*.bash} tests/lib
     cp "$ROOT"/tests/run tests
     cp "$ROOT"/.ci/run .ci
     cp "$ROOT"/mnt-example/{run,play} mnt-example
@@ -24,7 +24,7 @@ setup() {
     cat >>meson.build <<'END'
 add_project_arguments('-Wno-pedantic', language: 'c')
 generated = custom_target(output: 'generated.h', command: [find_program('python3'), '-c', 'open("generated.h", "w")'])
-executable('kafkafs', 'fs/tree/txn.c', generated)
+executable('kafkafs', 'fs/tree/txn.c', generated, install: true)
 if get_option('tests')
     executable('test_txn', 'tests/unit/tree/test_txn.c', dependencies: dependency('cmocka'))
 endif
