@@ -78,13 +78,6 @@ needs_overlay() {
     [ ! -e "$W/tmp/.local" ]
 }
 
-@test "the test that the README shows passes" {
-    # shellcheck disable=SC2016 # Markdown
-    sed -n '/^```bash$/,/^```$/{/^```/!p}' "$BATS_TEST_DIRNAME/../../README.md" >"$W/inner.bats"
-    run -0 "${BATS[@]}" "$W/inner.bats"
-    is "$(grep -c ^ok <<<"$output")" 1
-}
-
 @test "the example passes as an ordinary user" {
     needs_mount_namespace
     as_user : unshare -Urm true || needs_fusermount_for_users

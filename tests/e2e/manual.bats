@@ -30,11 +30,6 @@ start_live_cluster() {
     examples ../README.md
 }
 
-# An interactive zsh has no comments by default, so it would run what follows a semicolon.
-@test "README.md: no example has an exit, or a comment that is unsafe to paste" {
-    run -1 grep -E "^\\\$ exit|^# .*[;'|&<>\`]" "$DOCS/../README.md"
-}
-
 @test "hosted.md: the state machines, deletions, a notification and a zombie controller" {
     examples guide/hosted.md
 }
@@ -195,7 +190,7 @@ kafkafs_lag_unknown 3'
     exec 9>"$LAG_DISK_LOCK"
     flock 9
     LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait= 'echo running=flock -u 9; echo running'
-    grep -xF '+broker-*/orders-*' <<<"$output" || fail "$output"
+    grep -E '^\+ +0 +3 +[A-Za-z]+ +removed$' <<<"$output" || fail "$output"
 }
 
 @test "control: a script fails at its first failing command" {

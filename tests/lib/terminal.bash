@@ -27,6 +27,7 @@ open_terminal() {
     case ${1-bash} in
     bash) echo 'PS1="inner \$?> " exec bash --norc' ;;
     dash) echo 'PS1="inner \$?> " ENV= exec dash -i' ;;
+    fish) echo "exec fish --no-config -C 'function fish_prompt; echo \"inner \$status> \"; end'" ;;
     zsh) echo 'PS1="inner %?> " exec zsh -f +o prompt_sp' ;;
     esac | sed '1i #!/bin/sh' >shell
     chmod +x shell
@@ -39,6 +40,8 @@ screen() { visible -S -; }
 # sees PATTERN: waits until the screen ends so.
 sees() { until_says "*$1" screen; }
 enter() { terminal send-keys -l "$1"$'\n'; }
+# paste_text TEXT: as from the clipboard, followed by Enter. A shell may take all its lines as one command.
+paste_text() { terminal set-buffer -- "$1" \; paste-buffer -p \; send-keys Enter; }
 press() { terminal send-keys "$1"; }
 
 # ---- for -i ----

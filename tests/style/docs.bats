@@ -3,7 +3,7 @@ bats_require_minimum_version 1.5.0
 
 setup() {
     local root=$BATS_TEST_DIRNAME/../..
-    cp -r "$root"/{README.md,LICENSE,docs,fs,controller,tests} "$BATS_TEST_TMPDIR"
+    cp -r "$root"/{README.md,LICENSE,docs,fs,controller,mnt-example,tests} "$BATS_TEST_TMPDIR"
     cd "$BATS_TEST_TMPDIR" || return
 }
 
