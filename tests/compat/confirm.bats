@@ -52,7 +52,7 @@ write() {
 # hold PATH WRITE: the write is held. ID is then its id.
 hold() {
     refused "$EPERM" write "$@"
-    [[ $(tail -n 1 .state/errors) =~ \ EPERM\ /.*:\ held\ as\ ([0-9a-f]{6}) ]]
+    [[ $(reasons .) =~ \ EPERM\ /.*:\ held\ as\ ([0-9a-f]{6}) ]]
     ID=${BASH_REMATCH[1]}
     is "$(wc -l <".state/held/$ID")" 1
     has_line ".state/held/$ID" "$ID ${1%/.data}: .+"

@@ -2,6 +2,11 @@
 
 STAT_FIELDS=(czxid mzxid pzxid ctime mtime version cversion ephemeralOwner dataLength numChildren)
 
+# Rust's cksum doubles each backslash in a name, and marks that line with one at its start.
+unescape_names() {
+    sed '/^\\/ { s///; s/\\\\/\\/g }'
+}
+
 # show_tree MOUNTPOINT: one sorted line for each file's type, checksum and extended attributes.
 show_tree() (
     set -o pipefail
@@ -9,8 +14,9 @@ show_tree() (
     IFS='|'
     {
         find . -printf '%p type=%y\n' &&
-            find . -type f -exec cksum {} + | sed -E 's/^([0-9]+) ([0-9]+) (.*)/\3 cksum=\1 size=\2/' &&
+            find . -type f -exec cksum {} + | unescape_names | sed -E 's/^([0-9]+) ([0-9]+) (.*)/\3 cksum=\1 size=\2/' &&
             getfattr --absolute-names -R -d -e text -m "^user\\.zk\\.(path|${STAT_FIELDS[*]})\$" . |
-            awk '/^# file: / { file = substr($0, 9); next } NF { print file, $0 }'
+            # From version 2.6 on, getfattr leaves out the leading "./".
+            awk '/^# file: / { file = substr($0, 9); if (file !~ /^\.($|\/)/) file = "./" file; next } NF { print file, $0 }'
     } | LC_ALL=C sort
 )

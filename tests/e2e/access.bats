@@ -49,7 +49,7 @@ acl_lines() {
     refused "$EINVAL" add $F 'Allow Read * User:a' 'Allow Raed * User:b'
     is "$(ls kafka-acl/Topic)" ''
     add $F $'\xef\xbb\xbfAllow\tRead\t*\tUser:a\r' 'deny WRITE ::1 User:CN=B c,O=d'
-    acls 'User:} Allow' | gojq . | dd bs=7 status=none >>$F
+    acls 'User:} Allow' | gojq . | exact_dd bs=7 >>$F
     local all='Allow Read * User:a|Allow Read * User:}|Deny Write ::1 User:CN=B c,O=d'
     entries "$all"
 
@@ -59,8 +59,9 @@ acl_lines() {
     refused "$EINVAL" eval 'echo Allow Read * User:unquoted >>$F'
     refused "$EINVAL" put_line $F 'Allow Read * User:replaced'
     reason 'must be appended, with >>'
+    begin_command
     printf 'Allow Read * User:cut' >>$F
-    until_says '*has no newline*' tail -n 1 .state/errors
+    until_says '*has no newline*' reasons .
     entries "$all"
 
     {
@@ -69,6 +70,7 @@ acl_lines() {
         echo 'Allow All * User:again'
     } >>$F
     entries 'Allow All * User:again'
+    begin_command
     add $F '-Allow All * User:again'
     reason 'the last entry was removed'
     [ ! -e $F ]
@@ -86,8 +88,9 @@ passwords() {
     refused "$EINVAL" add $U producer_byte_rate=6 "$line" bad
     refused "$EINVAL" eval '{ echo bad; echo "$line"; } >>$U'
     refused "$EINVAL" eval '{ echo "${line/512/1}"; echo producer_byte_rate=6; } >>$U'
+    begin_command
     printf %s "$line" >>$U
-    until_says '*has no newline*' tail -n 1 .state/errors
+    until_says '*has no newline*' reasons .
     printf %s "$line" >$U
     is "$(<"$H/$U")" "$before"
     for file in config/{topics/t,brokers/1,clients/u} $F admin/reassign_partitions; do

@@ -12,6 +12,7 @@ setup() {
 @test "a path that misses Kafka's by a letter is created, with a warning that names the right one" {
     for pair in broker:brokers config/topic:config/topics admin/delete-topic:admin/delete_topics configs:config \
         brokers/topics/t/partition:brokers/topics/t/partitions; do
+        begin_command
         mkdir "${pair%:*}"
         reason "WARN /${pair%:*}: Kafka ignores this node; did you mean ${pair#*:}?"
     done

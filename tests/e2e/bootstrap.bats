@@ -136,11 +136,12 @@ recreate() {
         settle
         cat config/topics/*
         other "echo retention.ms=${#how}${RANDOM} >config/topics/c"
+        begin_command # The poll that finds the fault logs it.
         echo "$how d" >"$P/spoil.DescribeConfigs"
         settle
         [ $how != unknown ] || { cat config/topics/d && settle; } # at first, it counts as just deleted
-        refused "$ETIMEDOUT" cat config/topics/d
-        tail -n 1 .state/errors | grep '/config/topics/d.*cannot read it: .'
+        (refused "$ETIMEDOUT" cat config/topics/d)
+        reasons . | grep '/config/topics/d.*cannot read it: .'
         diff -r -x d "$H/config/topics" config/topics
     done
 }

@@ -158,6 +158,7 @@ used_cluster() {
     printf '/\n/brokers\n/admin\n/admin/%0100000d\n' 0 >"$W/long"
     refused "invalid path" "$KAFKAFS" --clone "$W/long" "$W/clone"
     mkdir "$W/small"
+    needs_root 'mount a small disk'
     mount -t tmpfs -o size=100k none "$W/small" || skip "no mounts here"
     refused "No space" "$KAFKAFS" --clone "$C" "$W/small/clone"
     is "$(ls -A "$W/small" 2>&1)" ""

@@ -137,7 +137,7 @@ clone_without_retention() {
 
 @test "so it is in a kafka:// mount of the clone" {
     clone_without_retention
-    export -f times_are_bounds held is_held refused confirm at_once is fail
+    export -f times_are_bounds held is_held refused names_error begin_command reasons confirm at_once is fail
     BEFORE=$BEFORE EPERM=$EPERM XDG_STATE_HOME=$W/state \
         "$KAFKAFS" -o confirm --run "kafka://$(<.state/bootstrap)" -- bash -ec times_are_bounds
     reason 'a client has looked up an offset by time, and the answer is a guess'

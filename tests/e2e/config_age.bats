@@ -20,6 +20,19 @@ mounted() {
 outlast_interval() { sleep 0.6; }
 sent() { grep -cx "$1" "$P/requests" || true; }
 logged() { grep -c "$1" "$M/.state/errors" || true; }
+# in_time ROUND: calls the function with the numbers 1, 2 and so on, until the mount has warned of no stale copy during a
+# call. The manual promises a fresh value only if the cluster responds within two seconds, and on a busy machine it may not.
+# The function must print its findings, which are then in FOUND.
+in_time() {
+    local round warnings
+    for round in {1..10}; do
+        warnings=$(logged 'may be stale')
+        FOUND=$("$1" "$round")
+        [ "$(logged 'may be stale')" != "$warnings" ] || return 0
+        settle
+    done
+    fail "the cluster was late in every round: $(<"$M/.state/errors")"
+}
 many_topics() {
     seq "$1" | jq -sc '{topics: map({key: "t\(.)", value: {partitions: 1, replication_factor: 1, config: {"flush.ms": "7"}}})
         | from_entries}' >"$H/.state/admin/create_topics"
@@ -27,7 +40,7 @@ many_topics() {
 }
 
 @test "each kind of file shows another client's change after one interval" {
-    local value file
+    local value
     change() {
         other "echo segment.ms=$1 >config/topics/orders; echo log.segment.bytes=$1 | tee config/brokers/2 >config/brokers/\<default\>
             echo producer_byte_rate=$1 | tee config/clients/app >config/users/anna/.data
@@ -36,42 +49,66 @@ many_topics() {
     other 'mkdir -p config/users/anna kafka-acl/Topic'
     change 1000000
     mounted refresh=0.5
-    for value in 2000000 3000000 4000000; do
-        change $value
+    stale_files() {
+        change $((value + $1)) >/dev/null
         outlast_interval
-        for file in config/{topics/orders,brokers/{2,\<default\>},clients/app,users/anna/.data} kafka-acl/Topic/orders; do
-            grep -q $value "$file" || fail "$file is stale: $(<"$file")"
-        done
+        grep -L $((value + $1)) config/{topics/orders,brokers/{2,\<default\>},clients/app,users/anna/.data} kafka-acl/Topic/orders 2>&1 || true
+    }
+    for value in 2000000 3000000 4000000; do
+        in_time stale_files
+        is "$FOUND" '' 'stale files'
     done
-    is "$(logged stale)" 0
 }
 
 @test "fstat after the open has the new size" {
     local key
     mounted refresh=0.5
-    for key in flush.ms flush.messages; do
-        other "echo $key=7 >>config/topics/orders"
+    size_and_content() {
+        other "echo $key=7$1 >>config/topics/orders"
         outlast_interval
         python3 -c 'import os, sys
 os.stat("config/topics/orders")
 with open("config/topics/orders", "rb") as f:
     size, data = os.fstat(f.fileno()).st_size, f.read()
-assert size == len(data) and sys.argv[1].encode() in data, (size, data)' $key
+print(size == len(data), sys.argv[1].encode() in data)' "\"$key\":\"7$1\""
+    }
+    for key in flush.ms flush.messages; do
+        in_time size_and_content
+        is "$FOUND" 'True True'
     done
 }
 
-@test "a walk shares its requests, and sees every change" {
+# walk ROUND: changes three topics. Prints the files in which grep -r finds that, a comma, and the number of its requests.
+walk() {
     local before
+    other "echo flush.ms=8$1 | tee config/topics/t{1,40,79} >/dev/null"
+    outlast_interval
+    before=$(sent DescribeConfigs)
+    echo "$(grep -rl "\"flush.ms\":\"8$1\"" config/topics | sort | xargs),$(($(sent DescribeConfigs) - before))"
+}
+
+@test "a walk shares its requests, and sees every change" {
     many_topics 80
     mounted refresh=0.5
     outlast_interval # The first poll would bring the changes.
-    # shellcheck disable=SC2016 # other() expands it.
-    other 'for n in 1 40 79; do echo flush.ms=8 >config/topics/t$n; done'
-    outlast_interval
-    before=$(sent DescribeConfigs)
-    is "$(grep -rl '"flush.ms":"8"' config/topics | sort | xargs)" 'config/topics/t1 config/topics/t40 config/topics/t79'
-    # On a busy machine, polls and further intervals add some.
-    [ $(($(sent DescribeConfigs) - before)) -lt 40 ]
+    in_time walk
+    is "${FOUND%,*}" 'config/topics/t1 config/topics/t40 config/topics/t79'
+    # On a busy machine, polls and further intervals add some requests.
+    [ "${FOUND#*,}" -lt 40 ]
+}
+
+# bats test_tags=slow
+@test "control: a late response makes a walk stale, and the next round is judged" {
+    many_topics 80
+    mounted refresh=0.5
+    late_once() {
+        [ "$1" != 1 ] || pause "$PROXY"
+        walk "$1" | tee -a "$W/rounds"
+        kill -CONT "$PROXY"
+    }
+    in_time late_once
+    [[ $(head -n 1 "$W/rounds") == ,* ]]
+    is "${FOUND%,*}" 'config/topics/t1 config/topics/t40 config/topics/t79'
 }
 
 @test "a recent copy, or one of a mount that does not poll, needs no request" {
@@ -102,9 +139,13 @@ assert size == len(data) and sys.argv[1].encode() in data, (size, data)' $key
     is "$(logged 'may be stale')" 2 'warnings of two commands'
     resume
     settle
-    other 'echo segment.ms=900002 >config/topics/orders'
-    outlast_interval
-    grep 900002 config/topics/orders
+    change_again() {
+        other "echo segment.ms=80000$1 >config/topics/orders"
+        outlast_interval
+        grep -c "80000$1" config/topics/orders || true
+    }
+    in_time change_again
+    is "$FOUND" 1
 }
 
 @test "a file that has gone, or may no longer be read, fails to open" {

@@ -182,17 +182,17 @@ sorted() { gojq -c '.config // (.acls | sort)' "$H/$1"; }
     for mount in "$L" "$H"; do
         enter "$mount"
         user=config/users/${mount##*/}
-        says 1 'EINVAL.*passwords cannot be copied' "mkdir $user; fails tee $user/.data <$L/config/users/u/.data"
+        says 1 'EINVAL.*passwords cannot be copied' "mkdir $user; fails exact_dd bs=4096 of=$user/.data <$L/config/users/u/.data"
         PASSWORD=secret follow 'To set one'
         grep stored_key "$H/$user/.data"
         says 1 'EINVAL.*passwords cannot be copied' "fails tee -a config/brokers/2 <<<'plugin.other=[hidden]'"
-        says 1 'passwords cannot be copied' "cp $W/broker config/brokers/1 || [ $mount = $L ]"
+        says 1 'passwords cannot be copied' "exact_dd if=$W/broker of=config/brokers/1 || [ $mount = $L ]"
         VALUE='a b' follow 'To set the real value'
         is "$(sorted config/brokers/1)" '{"plugin.secret":"a b"}'
     done
     says 0 'cannot be copied' 'cp -r config/users/u config/users/whole'
     enter "$L"
-    says 1 'EPERM.*passwords cannot be copied' "fails tee config/users/u/.data <$H/config/users/u/.data"
+    says 1 'EPERM.*passwords cannot be copied' "fails exact_dd bs=4096 of=config/users/u/.data <$H/config/users/u/.data"
 }
 
 @test "rm of an ACL file advises the lines that remove its entries" {

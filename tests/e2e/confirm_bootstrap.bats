@@ -143,9 +143,9 @@ interrupted_confirmation() {
         echo "$ID" >>"$W/ids"
     done
     pause "$PROXY"
-    env --default-signal=INT dd status=none <"$W/ids" >.state/confirm 3>&- &
+    env --default-signal=INT busybox dd status=none <"$W/ids" >.state/confirm 3>&- &
     writer=$!
-    until_says '[0-9]* 0x1 0x* 0x15 *' cat "/proc/$writer/syscall" # It waits in the write of 21 bytes to stdout.
+    until_in_call $writer '0x1 0x* 0x15 *' # It waits in the write of 21 bytes to stdout.
     kill "-$1" $writer
     resume
     wait $writer || true

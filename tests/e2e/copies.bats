@@ -30,6 +30,7 @@ copied() {
     [ "$(field "$(T "$1")/.data" .topic_id)" != "$(field "$(T "$2")/.data" .topic_id)" ]
 }
 
+# bats test_tags=kernel
 @test "a topic is copied within the mount" {
     topic t "$PARTITIONS"
     settle
@@ -153,8 +154,8 @@ cluster_state() {
     start_broker 1
     kill_broker 3
     for how in "${HOW[@]}"; do
-        # these two do not get by with a broker that is saved, but not there
-        [[ $how != copytree && $how != tar ]] || [ -e "$M/brokers/ids/3" ] || start_broker 3
+        # Programs that set a file's attributes by its name fail at a broker that is saved, but not there.
+        [[ $how == @('cp -r'|rsync*) ]] || [ -e "$M/brokers/ids/3" ] || start_broker 3
         state=$(cluster_state)
         rm "$M/config/topics/t"
         back "$how"

@@ -87,11 +87,13 @@ leader-epoch-checkpoint partition.metadata"
 @test "a new name that needs a value: touch fails and says how it is made, : > and cp leave the same word" {
     mkdir "$M/brokers/topics/empty"
     settle # gives the warning about that directory now
+    # These are the calls of GNU's touch. Other versions do not set the time of a new file, and so see no error.
+    local TOUCH='import os, sys; os.utime(os.open(sys.argv[1], os.O_WRONLY | os.O_CREAT))'
     for f in brokers/topics/t brokers/topics/empty/.data config/topics/t admin/reassign_partitions \
         config/changes/config_change_ consumers/g; do
         case $f in
         consumers/g) refused "" touch "$M/$f"; reason "/$f: this is a directory in Kafka's tree: use mkdir" ;;
-        *) refused "$EINVAL" touch "$M/$f"; reason "echo '" ;;
+        *) refused "$EINVAL" python3 -c "$TOUCH" "$M/$f"; reason "echo '" ;;
         esac
         [ ! -e "$M/$f" ]
     done

@@ -49,8 +49,8 @@ END
     cd "$M"
     create '"a":{"partitions":1},"b":{"partitions":1},"c":{"partitions":1}'
     is "$(grep -cx CreateTopics "$P/requests")" 2
-    refused "$EINVAL" eval "echo '{\"topics\":{\"d\":{\"partitions\":1}}' | cat >$FILE"
-    until_says '*is incomplete*' tail -n 1 .state/errors
+    refused "$EINVAL" eval "echo '{\"topics\":{\"d\":{\"partitions\":1}}' | exact_dd >$FILE"
+    until_says '*is incomplete*' reasons .
     grep -F "changed /$FILE (a, b, c)" .state/events
     is "$(topics)" 4
 }

@@ -13,6 +13,7 @@ begun() {
 
 # take_back TOPIC: the command succeeds, the mark is there again, and it is said.
 take_back() {
+    begin_command
     rmdir "$M/admin/delete_topics/$1"
     reason "WARN /admin/delete_topics/$1: the deletion has already started and cannot be cancelled; the delete marker was restored"
     [ -d "$M/admin/delete_topics/$1" ]

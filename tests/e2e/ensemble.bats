@@ -78,7 +78,8 @@ events() {
 
 @test "tail -f shows what happens next" {
     mount_ensemble
-    timeout 50 tail -f "$(S events)" >"$W/seen" 3>&- &
+    # shellcheck disable=SC2046
+    timeout 50 tail $(tail_options) -f "$(S events)" >"$W/seen" 3>&- &
     until [ -s "$W/seen" ]; do sleep 0.02; done
     zk create /brokers/ids/3 '{}'
     until_says "*broker 3 is there*" cat "$W/seen"

@@ -14,7 +14,8 @@ E() { echo "$M/.state/events"; }
 }
 
 @test "tail -f shows what happens next" {
-    timeout 50 tail -f "$(E)" >"$W/seen" 3>&- &
+    # shellcheck disable=SC2046
+    timeout 50 tail $(tail_options) -f "$(E)" >"$W/seen" 3>&- &
     tail=$!
     until [ -s "$W/seen" ]; do sleep 0.02; done # it has begun with the last lines
     topic fresh '{"0":[1]}'
@@ -55,6 +56,16 @@ P
     grep -qE '^lost [0-9]+$' <&7
     exec 7<&-
     [ "$(wc -c <"$(E)")" -le 1100000 ]
+}
+
+@test "control: reason finds its command's line behind later ones, and no earlier line" {
+    refused "$EINVAL" put_line "$M/config/topics/first" '{"version":1,"config":7}'
+    put_line "$M/config/topics/later" '{"version":1,"config":7}' || true
+    reason /config/topics/first
+    nap 0.002 # The lines have their time in milliseconds.
+    refused '' false
+    run ! reason /config/topics/first
+    run ! reason /config/topics/later
 }
 
 @test "errors: time, errno, path, reason; newest last; names cannot forge a line" {

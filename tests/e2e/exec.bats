@@ -13,9 +13,11 @@ teardown() {
     end_terminal_test
 }
 
-# traced CODE: starts this Python code under -i and strace. write(MODE, TEXT) leaves a config open.
+# traced CODE: starts this Python code under -i. write(MODE, TEXT) leaves a config open. Only root can mount under strace,
+# so for other users the tests show only that nothing hangs on this kernel.
 traced() {
-    needs_root 'mount under strace'
+    local strace=
+    [ "$EUID" != 0 ] || strace='strace -f -o trace -e trace=%file'
     cat >program <<END
 import os
 def write(mode, text):
@@ -25,18 +27,20 @@ def write(mode, text):
 $1
 END
     open_terminal
-    enter 'ASAN_OPTIONS+=:detect_leaks=0 strace -f -o trace -e trace=%file "$KAFKAFS" -i $LIVE -- python3 -S $W/program; echo ended'
+    enter 'ASAN_OPTIONS+=:detect_leaks=0 '"$strace"' "$KAFKAFS" -i $LIVE -- python3 -S $W/program; echo ended'
 }
 
 # The daemon's calls while a process was in the execve(2) of `sh -c :`.
 reads_nothing_that_blocks() {
     sees $'ended\nouter 0>'
+    [ "$EUID" = 0 ] || return 0
     awk '/execve\("\/bin\/sh", .*":"\].*unfinished/ { caller = $1; next } $1 == caller { caller = "" } caller' trace >during
     grep -E '"/proc/[0-9]+/status"' during # The close is in this part of the trace,
     grep -qE "$BLOCKING" trace             # and the pattern can match.
     run ! grep -E "$BLOCKING" during
 }
 
+# bats test_tags=kernel
 @test "a close by a child's exec is asked about, and its reason is shown" {
     traced 'file = write("wb", b"flush.ms=7\n"); os.system(":")'
     asked 1 '*flush.ms * -> 7 *'
@@ -45,6 +49,7 @@ reads_nothing_that_blocks() {
     screen | grep 'the answer was no'
 }
 
+# bats test_tags=kernel
 @test "a child's exec does not apply half a line" {
     traced 'file = write("ab", b"flush.ms=7"); os.system(":"); file.write(b"00"); file.close()'
     asked 1 '*flush.ms * -> 700 *'
@@ -53,8 +58,18 @@ reads_nothing_that_blocks() {
     is "$(field "$M/config/topics/orders" '.config["flush.ms"]')" 700
 }
 
-@test "the writer's own exec leaves a line without a newline to the last close" {
+# If the kernel closes the file before it shows the new program, this close cannot be told from an ordinary one.
+# bats test_tags=kernel
+@test "a line without a newline is held or asked about at the writer's own exec, and not applied" {
     traced 'file = write("ab", b"flush.ms=7"); os.execv("/bin/sh", ["sh", "-c", ":"])'
-    reads_nothing_that_blocks
-    screen | grep 'held as .*flush.ms .* -> 7 '
+    until_says $'@(*\nApply to *|*\nended\n*)' screen
+    if [ "$(questions)" = 0 ]; then
+        reads_nothing_that_blocks
+        screen | grep 'held as .*flush.ms .* -> 7 '
+    else
+        asked 1 '*flush.ms * -> 7 *'
+        enter n
+        sees $'ended\nouter 0>'
+    fi
+    run ! grep -s flush.ms "$M/config/topics/orders"
 }

@@ -22,12 +22,9 @@ on_kafka() {
     start_kafkafs -o "$1",refresh=0
     cd "$M" || return
 }
-# says TEXT COMMAND...: the command fails, and adds this last line in the mount of the working directory.
+# says TEXT COMMAND...: the command fails, and adds this line in the mount of the working directory.
 says() {
-    local before
-    before=$(wc -l <.state/errors)
     refused "" "${@:2}"
-    [ "$(wc -l <.state/errors)" -gt "$before" ] || fail "no line after ${*:2}"
     M=$PWD reason "$1"
 }
 # silent COMMAND...: it adds no line, whether it works or not.
@@ -112,10 +109,11 @@ try_all() {
 }
 
 @test "mkdir of a group says so if its existence is unknown" {
+    needs_to_trace_others
     on_kafka write
     rm "$H"/brokers/ids/*
     M=$H settle
-    says 'EEXIST /.state/groups/new: nothing was created, because it is unknown' mkdir .state/groups/new
+    says 'EEXIST /.state/groups/new: nothing was created, because it is unknown' busybox mkdir .state/groups/new
 }
 
 # ---- rm -r of a topic ------------------------------------------------------------------------------------------------
@@ -128,7 +126,7 @@ removals_name_the_way() {
     done
     # Whoever wants to be rid of one partition is not told to delete them all.
     says reassign_partitions rm -r brokers/topics/t/partitions/1
-    [[ $(tail -n 1 .state/errors) != *delete_topics* ]]
+    [[ $(reasons . | grep -F /partitions/1) != *delete_topics* ]]
 }
 
 @test "rm -r of a topic ends with the way to delete it" {

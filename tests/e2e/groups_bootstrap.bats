@@ -78,7 +78,7 @@ join() {
         reason 'runs from 3 to 20'
     done
     refused "$ENOENT" commit 't 1 1' 'typo * 1'
-    refused "$EINVAL" eval 'printf "t 0 4\nt 1 1" | cat >$G/offsets'
+    refused "$EINVAL" eval 'printf "t 0 4\nt 1 1" | exact_dd >$G/offsets'
     reason 'no newline'
     is "$(stored)" '4 0'
 }

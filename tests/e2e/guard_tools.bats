@@ -32,10 +32,9 @@ commits() {
 
 # stopped TEXT COMMAND...: the command changes nothing, and .state/errors gives this reason.
 stopped() {
-    local lines
-    lines=$(wc -l <"$M/.state/errors")
+    begin_command
     commits 0 "${@:2}"
-    tail -n "+$((lines + 1))" "$M/.state/errors" | grep -F "$1" >/dev/null || fail "${*:2}: '$1' is not logged"
+    reason "$1" || fail "${*:2}: '$1' is not logged"
 }
 
 # ---- recursive removal ----
@@ -63,6 +62,7 @@ stopped() {
     [ ! -e "$F" ]
 }
 
+# bats test_tags=kernel
 @test "deliberate removals work after a recursive removal was stopped" {
     start guard
     cd "$M"
@@ -88,6 +88,7 @@ for path in sys.argv[1:]:
 }
 
 @test "callers outside the daemon's PID namespace do not block each other" {
+    needs_root 'create a PID namespace'
     unshare -pf true || skip "cannot create a PID namespace"
     # shellcheck disable=SC2034 # read by start_kafkafs
     KAFKAFS_WRAPPER=(unshare -pf)
@@ -97,6 +98,7 @@ for path in sys.argv[1:]:
 }
 
 @test "a process that reuses the pid of a stopped removal is not blocked" {
+    needs_root 'create a PID namespace'
     unshare -pf --mount-proc test -w /proc/sys/kernel/ns_last_pid || skip "cannot choose pids in a PID namespace"
     unshare -pf --mount-proc bash -es "$KAFKAFS" "$C" "$M" 3>&- <<'END'
 as_pid_900() { echo 899 >/proc/sys/kernel/ns_last_pid; "$@" & [ $! = 900 ] && wait $!; }
@@ -140,10 +142,11 @@ old_backup() {
     old_backup guard
     is "$(stat -c %a backup/admin/delete_topics/* | xargs)" "555 444"
     tar cf backup.tar -C backup .
-    for user in env as_owner; do
-        stopped "copied delete marker" $user cp -r backup/admin mnt
-        stopped "copied delete marker" $user cp -a backup/admin mnt
-        stopped "copied delete marker" $user tar xf backup.tar -C mnt ./admin
+    # Rust's cp uses absolute paths, and the owner may not enter the directories above this one.
+    for user in env $(has_rust_coreutils || echo as_owner); do
+        stopped "copied delete marker" "$user" cp -r backup/admin mnt
+        stopped "copied delete marker" "$user" cp -a backup/admin mnt
+        stopped "copied delete marker" "$user" tar xf backup.tar -C mnt ./admin
     done
     for option in -r -a --inplace; do
         stopped "copied delete marker" rsync -r $option backup/admin mnt
@@ -303,6 +306,7 @@ in_pieces() {
     "$1" -c "{ env printf retention.ms=86; printf 400; : >/dev/null; printf %s \$(echo 000); } $2 '$F'"
 }
 
+# bats test_tags=kernel
 @test "half a line is not applied when a subshell closes the file" {
     start guard
     for shell in bash dash; do

@@ -93,6 +93,7 @@ unmounted() {
 # bats test_tags=slow
 @test "a disk that hangs is not checked, and delays one read" {
     needs_ptrace
+    needs_to_trace_others
     remove_by_hand t
     strace -f -p "$DAEMON" -P "$D/2" -e trace=getdents64 -e inject=getdents64:delay_enter=600s -o /dev/null 2>"$W/strace" 3>&- &
     tracer=$!

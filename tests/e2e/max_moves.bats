@@ -40,11 +40,11 @@ ECANCELED='Operation canceled'
     is "$(cat .state/admin/max_moves)" none
     printf '\xef\xbb\xbf 5\r\n' >.state/admin/max_moves
     for wrong in 0 -1 1.5 5K '1 2' 2147483648 None ''; do refused "$EINVAL" max_moves "$wrong"; done
-    refused "$EINVAL" sh -c 'env printf "1\n2\n" >.state/admin/max_moves'
+    refused "$EINVAL" exact_dd of=.state/admin/max_moves <<<$'1\n2'
     is "$(cat .state/admin/max_moves)" 5
     printf 7 >.state/admin/max_moves
     printf 50M >.state/admin/throttle
-    refused "$EINVAL" sh -c 'printf 5x | cat >.state/admin/max_moves'
+    refused "$EINVAL" eval 'printf 5x | exact_dd >.state/admin/max_moves'
     is "$(cat .state/admin/throttle)" 50M
     run -137 python3 -c 'import os; os.write(os.open(".state/admin/max_moves", os.O_WRONLY), b"1"); os.kill(os.getpid(), 9)'
     is "$(cat .state/admin/max_moves)" 7

@@ -65,7 +65,7 @@ setup() {
     local typed
     typed=$(printf '=%.0s' {1..100})
     refused "$EINVAL" put_line "$K/config/clients/$typed" producer_byte_rate=7
-    echo producer_byte_rate=7 >"$K/$(tail -n 1 "$K/.state/errors" | grep -o 'config/clients/[^ ]*$')"
+    echo producer_byte_rate=7 >"$K/$(reasons "$K" | grep -F EINVAL | tail -n 1 | grep -o 'config/clients/[^ ]*$')"
     settle
     is "$(in_force anybody/%2E) $(in_force "anybody/$typed")" '9 7'
     fusermount3 -u "$K"

@@ -67,6 +67,7 @@ write() { at_once "$@" >>$G/offsets; }
     reason 'none is for group g'
     write 't,0,9,500'
     is "$(offsets) $(grep -c WARN .state/errors)" "7 9 6 0"
+    begin_command
     write 't,0,1,500'
     is "$(offsets)" "7 1 6"
     reason 'they also fit GROUP,TOPIC,PARTITION,OFFSET'
@@ -81,7 +82,7 @@ write() { at_once "$@" >>$G/offsets; }
         { cat "$W/others"; echo "g,t,0,$size"; cat "$W/others"; } >"$W/export"
         dd if="$W/export" of=$G/offsets bs=$size status=none
         is "$(offsets)" "$size 6"
-        refused "$EINVAL" dd if="$W/others" of=$G/offsets bs=$size status=none
+        refused "$EINVAL" exact_dd if="$W/others" of=$G/offsets bs=$size
     done
 }
 
@@ -115,7 +116,7 @@ END
     begin
     { printf 't 0 1'; /bin/true; printf '00\nt 1 2'; echo 00; } >$G/offsets
     is "$(offsets)" "100 200"
-    refused "$EINVAL" eval 'printf "t 0 3\nt 1 4" | cat >$G/offsets'
+    refused "$EINVAL" eval 'printf "t 0 3\nt 1 4" | exact_dd >$G/offsets'
     reason "no newline"
     refused "$EINVAL" eval '{ /usr/bin/printf "t 1 4"; echo; } >$G/offsets'
     refused "$ENOENT" eval '{ echo "t 7 1"; echo "t 0 1"; } >$G/offsets'

@@ -3,6 +3,7 @@ load ../lib/mount
 
 setup() {
     new_cluster
+    needs_root 'create a PID namespace'
     unshare -pf true || skip "cannot create a PID namespace"
 }
 

@@ -11,6 +11,7 @@ setup() {
 # small_disk DIR: a file system of 10 MiB.
 small_disk() {
     mkdir -p "$1"
+    needs_root 'mount a small disk'
     mount -t tmpfs -o size=10m none "$1" || skip "no mounts here"
 }
 # grow SIZE LOG...: the files are sparse.
@@ -85,6 +86,7 @@ move() { echo "{\"partitions\":[{\"topic\":\"t\",\"partition\":$1,\"replicas\":[
     echo '{"PartitionSize":600}' >"$P/set.DescribeLogDirs"
     is "$(targets balance_bytes)" t-0:2,t-1:3
     reason 'the free space of some brokers (2,3) is unknown'
+    begin_command
     echo '{"PartitionSize":600,"TotalBytes":10000,"UsableBytes":500}' >"$P/set.DescribeLogDirs"
     is "$(targets balance_bytes)" ''
     reason 'beyond 90 %'

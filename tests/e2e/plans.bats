@@ -145,6 +145,7 @@ host() {
     refused 'timed out' cat "$PLANS/replicas/t/1"
     reason 'broker 1, which does not respond'
     stop_kafkafs
+    begin_command
     C=$W/dump start_kafkafs
     is "$(planned replicas/t/3) $(field "$PLANS/balance" '[.partitions[].replicas[] | select(. == 3)]')" 't-0:123,t-1:123 3'
     reason 'the size of some copies (1) is unknown: this source has no brokers to ask'

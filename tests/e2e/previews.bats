@@ -249,10 +249,10 @@ named() { grep -oE '\bw-[0-9]+' ".state/held/$ID" | awk '!seen[$0]++' | xargs; }
     list=$(seq -f '%g:1' -s, 100)
     held "* -> $list" "echo leader.replication.throttled.replicas=$list >>config/topics/u"
     held '*: removes 0 and adds 30 entries; *has 32 entries: *' "printf 'Allow Read * User:n%s\\n' {1..30} | cat >>$F"
-    is "$(tail -n 1 .state/errors | grep -o 'User:n[0-9]*' | wc -l)" 60
+    is "$(reasons . | grep -o 'User:n[0-9]*' | wc -l)" 60
     jq -cn '{version: 1, topics: ([range(1; 31) | "d\(.)"] + [range(300) | "missing\(.)"])}' >"$W/list"
     held '*: deletes 30 topics with *' 'cat "$W/list" >admin/delete_topics/.data'
-    is "$(tail -n 1 .state/errors | grep -oE 'deletes d[0-9]+ |would warn: topic missing' | wc -l)" 330
+    is "$(reasons . | grep -oE 'deletes d[0-9]+ |would warn: topic missing' | wc -l)" 330
 }
 
 @test "values have units and defaults, and only some lines say what the file has afterwards" {

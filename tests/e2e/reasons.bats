@@ -60,7 +60,7 @@ in_shell() {
     kill_broker 2
     echo nonsense >"$C/server-2.properties"
     visit
-    finish 'cat .state/tables/disks .state/views/disks; touch brokers/ids/2 2>/dev/null'
+    finish 'grep . .state/tables/disks .state/views/disks; touch brokers/ids/2 2>/dev/null'
     is "$(shown 'tables/disks: some sizes are unknown') $(shown)" '1 1'
     finish 'touch brokers/ids/2'
     is "$(shown server-2.properties)" 1
@@ -278,7 +278,7 @@ END
     enter '"$KAFKAFS" -o write --run $LIVE'
     sees 'inner 0>'
     finish 'cat $W/plan >admin/reassign_partitions'
-    enter 'cat .state/settled'
+    enter 'grep . .state/settled' # Some versions of cat read through the page cache, which hides Ctrl-C from the mount.
     sees $'settled\nwaiting for moves: [[]###-------] 1 of 3 partitions, * of * MB ([0-9]* s)'
     press C-c
     sees $'settled\ninner 130>'

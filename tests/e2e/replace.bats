@@ -122,6 +122,7 @@ whole_table() {
     whole_table
 }
 
+# bats test_tags=kernel
 @test "mv restores the file, says so, and the brokers have the old value" {
     hosted confirm
     table mv
@@ -136,10 +137,11 @@ whole_table() {
     hosted noguard
     for text in '' '{"version":1,"config":{' '{"version":1,]' $'flush.ms=soon\n' flush.ms "{$(printf '%2000000s' '')"; do
         put "$W/new" "$text"
-        run ! mv "$W/new" $T
+        run mv "$W/new" $T
         has $T "$OLD"
         reason restored
-        [ -e "$W/new" ]
+        # Rust's mv ignores an error at close.
+        has_rust_coreutils || [[ $status != 0 && -e $W/new ]]
     done
     run -137 one_process 'os.remove(T); os.write(os.open(T, os.O_WRONLY | os.O_CREAT), b"flush.ms=5"); os.kill(os.getpid(), 9)'
     settle

@@ -104,6 +104,7 @@ move='echo "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0
     [[ $output != *running* && $output != *throttle* ]]
 }
 
+# bats test_tags=kernel
 @test "kill -9 unmounts, saves the undo script, and hangs up on the command" {
     start_waiting write 'echo segment.ms=900000 >>config/topics/orders'
     kill -9 "$PID"

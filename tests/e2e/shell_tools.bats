@@ -25,6 +25,7 @@ load ../lib/mount
     is "$(cat "$M/controller_epoch")" 1
 }
 
+# bats test_tags=kernel
 @test "a new topic is a directory as soon as the write returns, even after a failed lookup" {
     refused "$ENOENT" stat "$M/brokers/topics/t"
     topic t '{"0":[1]}'

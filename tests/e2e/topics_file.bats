@@ -101,8 +101,8 @@ END
     local rest why
     while IFS='|' read -r rest why; do
         printf '{"topics":{\n"good":{"partitions":1},\n%b' "$rest" >"$W/doc"
-        refused "$EINVAL" cp "$W/doc" $FILE
-        until_says "*$why*" tail -n 1 .state/errors
+        refused "$EINVAL" exact_dd if="$W/doc" of=$FILE
+        until_says "*$why*" reasons .
     done <<'END'
 "b":{"partitions":1,"replicas":2}}}|line 3, column 21: topic "b": replicas: expected
 "good":{},\n"z":{}}}|line 3, column 1: duplicate key "good", in or after topic "good"
@@ -117,7 +117,7 @@ END
 END
     for rest in '' ' ' '\n' '[1]\n'; do
         printf %b "$rest" >"$W/doc"
-        refused "$EINVAL" cp "$W/doc" $FILE
+        refused "$EINVAL" exact_dd if="$W/doc" of=$FILE
     done
     : >"$W/doc"
     refused "$EINVAL" rsync --inplace "$W/doc" $FILE
@@ -186,6 +186,7 @@ END
     refused "$EBUSY" cp "$W/doc" $FILE
     reason 'topic old.one: another client has changed retention.ms'
     cmp "$W/before" "$H/$FILE"
+    begin_command
     cp "$W/doc" $FILE
     reason 'old.one: this reverts retention.ms'
 }

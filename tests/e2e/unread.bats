@@ -19,7 +19,7 @@ incomplete() {
 }
 
 without_override() {
-    setpriv --bounding-set=-dac_override,-dac_read_search --inh-caps=-all "$@"
+    if [ "$EUID" = 0 ]; then setpriv --bounding-set=-dac_override,-dac_read_search --inh-caps=-all "$@"; else "$@"; fi
 }
 
 @test "control: a complete check does not say incomplete" {

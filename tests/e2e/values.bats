@@ -70,7 +70,7 @@ bytes() { od -An -c "$F" | tr -d ' \n'; }
     exec 7<"$F"
     read -r -u 7 first
     seq 30001 50000 >"$F"
-    is "$(cat <&7 | tail -n 1)" 20000
+    is "$(exact_dd <&7 | tail -n 1)" 20000
     exec 7<&-
     is "$(head -n 1 "$F")" 30001
 }

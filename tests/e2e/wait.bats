@@ -145,6 +145,7 @@ P
     [[ $output == *"only the topic's znode was removed"*$'\nnext' ]]
 }
 
+# bats test_tags=kernel
 @test "inotify still reports the end of a deletion" {
     topic t "$ALL"
     inotifywait -e delete_self brokers/topics/t 2>"$W/watcher" 3>&- &
@@ -163,6 +164,7 @@ P
     cp -r brokers/topics/saved "$W/tree/brokers/topics"
     for command in 'cp -r "$0/." .' 'cp -a "$0/." .' 'tar -C "$0" -c . | tar -x' 'rsync -a "$0/" .' \
         'python3 -c "import shutil; shutil.copytree(\"$0\", \".\", dirs_exist_ok=True)"'; do
+        [[ $command != python3* ]] || may_trace_others || continue
         echo "$command"
         delete_topic saved
         for name in a b c t; do topic $name '{"0":[1]}'; done
@@ -173,10 +175,11 @@ P
     done
 }
 
+# bats test_tags=kernel
 @test "only the writer can still set the mode of a plan that is gone" {
     topic t '{"0":[1]}'
     echo "$PLAN" >"$W/plan"
-    install -m 644 "$W/plan" admin/reassign_partitions
+    install -m 644 "$W/plan" admin/reassign_partitions || ! may_trace_others
     is "$(replicas_on_disk t)" 2/t-0
     refused "$ENOENT" chmod 644 admin/reassign_partitions
     refused "$ENOENT" cp admin/reassign_partitions "$W/back"
@@ -219,16 +222,17 @@ delete_through_kafka() {
 
 @test "without the option, a creation that meets a deletion gets a line that names --wait" {
     local command count=0
+    needs_to_trace_others
     remount
     topic t "$ALL"
     echo paused >.state/brokers/3/deletion
     delete_topic t
-    for command in 'echo "$0" >brokers/topics/t' 'echo "$0" >brokers/topics/t' 'mkdir brokers/topics/t' \
-        'mkdir brokers/topics/t/partitions/1' 'echo "$0" >brokers/topics/t/.data' \
+    for command in 'echo "$0" >brokers/topics/t' 'echo "$0" >brokers/topics/t' 'busybox mkdir brokers/topics/t' \
+        'busybox mkdir brokers/topics/t/partitions/1' 'echo "$0" >brokers/topics/t/.data' \
         'echo "{\"topics\":{\"t\":$0}}" >.state/admin/create_topics'; do
         run ! bash -c "$command" '{"partitions":1}'
-        tail -n +$((count + 1)) .state/errors | tail -n 1 | grep 'being deleted.*--wait' || fail "no line for $command"
-        count=$(wc -l <.state/errors)
+        reasons . | grep 'being deleted.*--wait' || fail "no line for $command"
+        count=$(grep -c -e --wait .state/errors)
         settle
     done
     ls -lR brokers/topics

@@ -79,6 +79,7 @@ early_ends() { grep -c 'the change was made' "$M/.state/errors" || true; }
     reason 'a signal has ended the wait'
 }
 
+# bats test_tags=kernel
 @test "a writer can be killed, also after a harmless signal, and its change goes on" {
     local status=0
     start_deletion

@@ -71,7 +71,7 @@ P
     # without the truncation it is no value
     echo '{}' >"$W/short"
     was=$(cat "$F")
-    refused "$EINVAL" dd if="$W/short" of="$F" conv=notrunc status=none
+    refused "$EINVAL" exact_dd if="$W/short" of="$F" conv=notrunc
     reason 'EINVAL /config/topics/t: '
     is "$(cat "$F")" "$was"
 }

@@ -33,9 +33,9 @@ zk() {
 # read_settled: begins to read .state/settled in the background. Returns when a read that does not wait for the
 # controller has had its answer: the mount has the request, and two later writes have been to the ensemble and back.
 read_settled() {
-    head -c 21 "$M/.state/settled" >"$W/settled" 3>&- &
+    busybox dd status=none bs=21 count=1 if="$M/.state/settled" >"$W/settled" 3>&- &
     READER=$!
-    until_says '@(ended|[0-9]* 0x* 0x* 0x15 *)' sh -c "cat /proc/$READER/syscall 2>/dev/null || echo ended" # a read of 21 bytes
+    until_in_call $READER '0x* 0x* 0x15 *' # a read of 21 bytes
     echo producer_byte_rate=1 >"$M/config/users/a"
     echo producer_byte_rate=1 >"$M/config/users/b"
 }

@@ -6,11 +6,11 @@ held() {
     refused "$EPERM" eval "$2"
     is_held "$1"
 }
-# is_held PATTERN: the same for the write that .state/errors names last.
+# is_held PATTERN: the same for the last write that the command has had held.
 is_held() {
     local line
-    line=$(tail -n 1 .state/errors)
-    [[ $line =~ EPERM\ .*:\ held\ as\ ([0-9a-f]{6}): ]] || fail "not held: $line"
+    line=$(reasons . | grep ': held as ' | tail -n 1)
+    [[ $line =~ EPERM\ .*:\ held\ as\ ([0-9a-f]{6}): ]] || fail "not held: $(reasons .)"
     ID=${BASH_REMATCH[1]}
     line=$(<".state/held/$ID")
     # shellcheck disable=SC2053

@@ -21,8 +21,25 @@ needs_loop_device() {
 needs_ptrace() {
     strace -o /dev/null true || skip 'strace cannot trace a process here'
 }
+# With Yama's ptrace_scope=1, as on Ubuntu, an ordinary user's process may trace only its descendants. The same holds for
+# reading /proc/PID/syscall.
+may_trace_others() {
+    [ "$EUID" = 0 ] || ! grep -qs '[1-3]' /proc/sys/kernel/yama/ptrace_scope
+}
+needs_to_trace_others() {
+    may_trace_others || skip 'needs root to trace another process, because of kernel.yama.ptrace_scope'
+}
 # An ordinary user mounts through fusermount3, which is setuid.
 needs_fusermount_for_users() {
     grep -qx $'NoNewPrivs:\t0' /proc/self/status || skip 'setuid has no effect here'
     [ -e /etc/mtab ] || skip 'without /etc/mtab, fusermount3 unmounts nothing for an ordinary user'
+}
+
+# docs/reference/systems.md says how these tools differ from GNU's in a mount.
+has_rust_coreutils() {
+    [[ $(cp --version) == *uutils* ]]
+}
+# The option of `tail -f` that the manual names for these tools.
+tail_options() {
+    ! has_rust_coreutils || echo --use-polling
 }

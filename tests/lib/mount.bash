@@ -176,9 +176,21 @@ is() {
 refused() {
     local text=$1 said
     shift
+    begin_command
     if said=$("$@" 2>&1); then fail "succeeded: $*"; else
-        [[ $said == *"$text"* ]] || fail "$*: said '$said', want '$text'"
+        names_error "$said" "$text" || fail "$*: said '$said', want '$text'"
     fi
+}
+# names_error MESSAGE TEXT: Rust's coreutils have their own words for some errors, and the same for EPERM as for EACCES.
+names_error() {
+    [[ $1 != *"$2"* ]] || return 0
+    has_rust_coreutils || return 1
+    case $2 in
+    "$EINVAL") [[ $1 == *'Invalid input'* ]] ;;
+    "$EPERM") [[ $1 == *[Pp]'ermission denied'* ]] ;;
+    *'timed out') [[ $1 == *'Timed out'* ]] ;;
+    *) return 1 ;;
+    esac
 }
 EINVAL='Invalid argument' EEXIST='File exists' EPERM='Operation not permitted' ENOENT='No such file or directory'
 EBUSY='Device or resource busy' EFBIG='File too large' EROFS='Read-only file system' EACCES='Permission denied' ENAMETOOLONG='File name too long'
@@ -191,11 +203,35 @@ put_line() {
     printf '%s\n' "$2" >"$1"
 }
 
-# reason TEXT: the last line of .state/errors says so.
+# exact_dd OPERAND...: makes one write(2) for each block and no other change, and fails if the close does. Not every dd or cat
+# does that, so a test of these calls must not use the one on PATH.
+exact_dd() {
+    busybox dd status=none "$@"
+}
+
+# Timers also write to .state/errors, so a command's reason need not be the last line. `refused` and `run` therefore note
+# when their command begins. Before any other command whose lines matter, call begin_command.
+begin_command() {
+    COMMAND_BEGAN=$EPOCHREALTIME
+}
+begin_command
+eval "bats_own_$(declare -f run)"
+run() {
+    begin_command
+    bats_own_run "$@"
+}
+
+# reasons [MOUNT]: the lines that .state/errors has got since the command began. Each line begins with its time.
+reasons() {
+    local began=${COMMAND_BEGAN/,/.} since
+    TZ=UTC0 printf -v since '%(%FT%T)T.%.3s' "${began%.*}" "${began#*.}"
+    awk -v since="$since" '/^[0-9]/ && $1 >= since' "${1-$M}/.state/errors"
+}
+# reason TEXT: one of these lines has the text.
 reason() {
-    local line
-    line=$(tail -n 1 "$M/.state/errors")
-    [[ $line == *"$1"* ]] || fail "the last line of .state/errors is '$line', want '$1'"
+    local lines
+    lines=$(reasons) || return
+    [[ $lines == *"$1"* ]] || fail "since the command, .state/errors has got '$lines', want '$1'"
 }
 
 # until_says PATTERN COMMAND...: waits until the command's output is such.
@@ -206,6 +242,17 @@ until_says() {
     until [[ $("$@" 2>&1) == $pattern ]]; do
         [ $SECONDS -lt $limit ] || fail "$* does not say '$pattern': $("$@" 2>&1)"
         nap 0.05
+    done
+}
+
+# until_in_call PID PATTERN: waits until this child has ended, or sleeps in a system call whose arguments match. The shell
+# itself reads the file, because Yama may allow that only to an ancestor.
+until_in_call() {
+    local call limit=$((SECONDS + BATS_TEST_TIMEOUT * 3 / 4))
+    # shellcheck disable=SC2053
+    while read -r call 2>/dev/null <"/proc/$1/syscall" && [[ ${call#* } != $2 ]]; do
+        [ $SECONDS -lt $limit ] || fail "process $1 is in the call '$call', want '$2'"
+        nap 0.01
     done
 }
 

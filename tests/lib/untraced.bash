@@ -8,6 +8,8 @@ if [ "${BATS_TRACE_LEVEL:-0}" = 0 ]; then
     }
     bats_error_trap() {
         bats_check_status_from_trap
+        # bats 1.13 keeps the id of its watchdog in a local variable, which a failure removes. It would then wait for the timeout.
+        declare -g BATS_killer_pid=${BATS_killer_pid-}
         [ -n "$BATS_DEBUG_LAST_STACK_TRACE_IS_VALID" ] || bats_capture_stack_trace
         BATS_DEBUG_LAST_STACK_TRACE_IS_VALID=1
     }
