@@ -49,8 +49,9 @@ compilations() {
     echo '#error planted' >>fs/tree/txn.c
     run -1 mnt-example/run
     [[ $output == *'#error planted'* ]]
-    KAFKAFS='uname' run -0 mnt-example/run
-    [ "${lines[1]}" = Linux ]
+    script other 'echo another program'
+    PATH=$PWD:$PATH KAFKAFS=other run -0 mnt-example/run
+    [ "${lines[1]}" = 'another program' ]
     KAFKAFS=./missing run -2 mnt-example/run
 }
 
@@ -60,6 +61,31 @@ compilations() {
     sed -i 's/"it runs"/TEXT/' ./*/fs/tree/txn.c
     CFLAGS=-DTEXT=__func__ run -0 "Zoë's, too/mnt-example/run"
     [[ $output == *$'\nmain\n'* ]]
+}
+
+@test "after the example, the manual's meson commands install into the prefix that they name" {
+    mnt-example/run
+    # shellcheck disable=SC2016 # The commands expand it.
+    sed -n '/^## Building with meson/,/^## T/{s/^sudo meson/meson/; s|/usr/local|$PWD/prefix|; /^meson/p}' \
+        "$ROOT/docs/reference/systems.md" >commands
+    bash -e commands
+    [ "$(prefix/bin/kafkafs)" = 'it runs' ]
+}
+
+@test "meson and the set-up find an LMDB that has no lmdb.pc" {
+    local directory
+    mkdir pc
+    for directory in $(pkg-config --variable pc_path pkg-config | tr : ' '); do
+        [ ! -d "$directory" ] || cp -rnL "$directory/." pc
+    done
+    rm -f pc/lmdb.pc
+    export PKG_CONFIG_LIBDIR=$PWD/pc PKG_CONFIG_PATH=
+    run ! pkg-config --exists lmdb
+    meson setup real "$ROOT" -Dtests=false
+    ninja -C real -t commands kafkafs | tail -n 1 | grep -e -llmdb -e /liblmdb
+    . tests/lib/packages.bash
+    # shellcheck disable=SC2046 # The line has the two arguments.
+    run ! is_missing $(sed -n 's/^build liblmdb-dev //p' "$ROOT/tests/lib/packages")
 }
 
 # interrupt TEXT COMMAND...: runs the command on a terminal, and presses Ctrl-C when the text is there and something has
