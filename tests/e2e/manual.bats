@@ -189,8 +189,10 @@ kafkafs_lag_unknown 3'
     # The disks stand still until the example has listed the replicas.
     exec 9>"$LAG_DISK_LOCK"
     flock 9
-    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait= 'echo running=flock -u 9; echo running'
-    grep -E '^\+ +0 +3 +[A-Za-z]+ +removed$' <<<"$output" || fail "$output"
+    # shellcheck disable=SC2016 # The example's shell expands it.
+    LD_PRELOAD=$(dirname "$KAFKAFS")/tests/lag.so run -1 examples ../README.md --wait= \
+        'echo running=printf "replicas: "; ls -R "$KAFKAFS_CLUSTER" | grep -c ^orders-; flock -u 9; echo running'
+    grep -xF '+replicas: 0' <<<"$output" || fail "$output"
 }
 
 @test "control: a script fails at its first failing command" {
