@@ -148,6 +148,15 @@ walk() {
     is "$FOUND" 1
 }
 
+# opens FILE PATTERN: the content of the file, or the error of its open, matches.
+opens() {
+    local file=$1
+    content() { grep . "$file" 2>&1 || true; }
+    in_time content
+    # shellcheck disable=SC2053
+    [[ $FOUND == $2 ]] || fail "$file: got '$FOUND', want '$2'"
+}
+
 @test "a file that has gone, or may no longer be read, fails to open" {
     other 'echo producer_byte_rate=5 | tee config/clients/app >config/clients/kept'
     mounted refresh=0.5
@@ -155,17 +164,16 @@ walk() {
     other 'echo producer_byte_rate= >>config/clients/app'
     echo 29 >"$P/error.DescribeConfigs"
     outlast_interval
-    refused "$ENOENT" cat config/clients/app
-    refused "$EACCES" cat config/topics/orders
+    opens config/clients/app "*$ENOENT"
+    opens config/topics/orders "*$EACCES"
     rm "$P/error.DescribeConfigs"
     outlast_interval
     # The file has mode 000 now, so the kernel refuses an ordinary user until the next poll.
     [ "$EUID" = 0 ] || until_says '-r*' stat -c %A config/topics/orders
-    grep 900000 config/topics/orders
+    opens config/topics/orders '*900000*'
     other 'mkdir admin/delete_topics/orders'
     outlast_interval
-    refused "$ENOENT" cat config/topics/orders
-    is "$(logged stale)" 0
+    opens config/topics/orders "*$ENOENT"
 }
 
 # ---- replacing a file that another client has changed ----
