@@ -90,6 +90,5 @@ stage_fresh() {
 stage_elsewhere() {
     is_root elsewhere 1 || return
     HANG_SECONDS=$((HANG_SECONDS * 4)) tap elsewhere tests/elsewhere/run "$LOGS/elsewhere"
-    sed -snE '/^== Linux/p; /^== (skipped|failed)/,/^(== tests|[0-9]+ passed)/p; /^[0-9]+ passed/p' \
-        "$LOGS"/elsewhere/{unstable,linux-*}.log | uniq | sed '/^== tests/d; s/^/   /'
+    (cd "$LOGS/elsewhere" && grep -sE '^(== Linux|[0-9]+ passed)' unstable.log linux-*.log | sed 's/\.log:/: /; s/^/   /')
 }
