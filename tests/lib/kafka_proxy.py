@@ -114,6 +114,8 @@ def encode(name, version, response):
 @functools.lru_cache(maxsize=256)
 def passed_on(key, version, body):
     """A response without faults. Most of them repeat an earlier one, and decoding is slow."""
+    if wire.NAMES[key] == 'DescribeConfigs':  # It has no port. On a busy machine, decoding it would outlast the mount's timeout.
+        return body
     return encode(wire.NAMES[key], version, rewrite(wire.decode_response(key, version, bytes(4) + body)[1], own_port))
 
 
