@@ -33,6 +33,18 @@ static void look_at_followed(struct broker *b, const struct partition_state *s)
     r->partition_epoch = MAX(r->partition_epoch, s->partition_epoch);
 }
 
+/* A topic that is marked for deletion shows no leader, but its moves go on. So each of its replicas may be about to
+ * lead, and keeps the fetches until StopReplica deletes it. */
+static void forget_early_fetches(struct broker *b, const struct partition_state *s)
+{
+    if (s->leader == LEADER_DURING_DELETE) {
+        if (!broker_ids_contain(s->replicas, b->id))
+            isr_forget_early(b, s->topic->name, s->partition, INT32_MAX);
+    } else if (s->leader != b->id) {
+        isr_forget_early(b, s->topic->name, s->partition, s->leader_epoch);
+    }
+}
+
 void update_metadata_apply(struct broker *b, struct request_work *w)
 {
     const struct control_request *request = w->cause->request;
@@ -52,9 +64,7 @@ void update_metadata_apply(struct broker *b, struct request_work *w)
         fetch_again(b, g_array_index(arrived, int32_t, i));
     for (guint i = 0; i < request->partition_states->len; i++) {
         const struct partition_state *s = g_ptr_array_index(request->partition_states, i);
-        if (s->leader != b->id)
-            isr_forget_early(
-                    b, s->topic->name, s->partition, s->leader == LEADER_DURING_DELETE ? INT32_MAX : s->leader_epoch);
+        forget_early_fetches(b, s);
         look_at_moved(b, s);
         if (b->n_out_of_sync > 0)
             look_at_followed(b, s);

@@ -208,7 +208,7 @@ static void handle_watch(struct controller_thread *t, struct item *item)
         t->pending[item->type] = NULL;
     }
     pthread_mutex_unlock(&t->lock);
-    t->gen = w->oldest;
+    t->gen = MIN(t->gen, w->oldest);
     if (t->candidates->len == 0) {
         observer_note(t->observer, w->event);
     } else if (active) {
@@ -346,18 +346,39 @@ void controller_thread_broker_request(
 
 /* ---- the loop; controller thread ---- */
 
+/* A new controller or leader fences the requests that are under way, and does their work again. */
+static bool may_elect(const struct item *item)
+{
+    switch (item->type) {
+    case EVENT_STARTUP:
+    case EVENT_BROKER_CHANGE:
+    case EVENT_REPLICA_LEADER_ELECTION:
+    case EVENT_LOG_DIR_EVENT_NOTIFICATION:
+    case EVENT_UNCLEAN_ELECTION:
+        return true;
+    case EVENT_BROKER_REQUEST:
+        return ((const struct message *)item)->event->broker_request->api == API_CONTROLLED_SHUTDOWN;
+    default:
+        return is_for_all(item->type);
+    }
+}
+
 static void handle(struct controller_thread *t, struct item *item)
 {
     gen_t gen = item->base.gen;
     atomic_fetch_sub(&t->waiting[item->type], 1);
     atomic_store(&t->handling, (int)item->type);
-    t->gen = gen;
+    gen_t oldest = may_elect(item) ? settle_hold_oldest(t->config.settle) : 0;
+    t->gen = oldest != 0 ? MIN(oldest, gen) : gen;
     if (item->run != handle_watch || t->candidates->len > 0) {
         observer_forget(t->observer); /* what a candidate writes itself makes no event */
     }
     item->run(t, item);
     item->free(item);
     atomic_store(&t->handling, -1);
+    if (oldest != 0) {
+        settle_release(t->config.settle, oldest);
+    }
     queue_done(t->queue, gen);
 }
 
@@ -374,11 +395,11 @@ static int64_t next_deadline(const struct controller_thread *t)
     return next;
 }
 
-/* A timer follows from nothing that somebody waits for, so it takes the present generation. */
+/* A timer follows from nothing that somebody waits for, but it elects the preferred leaders. */
 static void fire(struct controller_thread *t, struct candidate *c)
 {
     c->timer_ms = -1;
-    t->gen = settle_hold_now(t->config.settle);
+    t->gen = settle_hold_oldest(t->config.settle);
     controller_handle(c->controller, controller_event_new(EVENT_TIMER));
     settle_release(t->config.settle, t->gen);
 }

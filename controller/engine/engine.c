@@ -45,13 +45,16 @@ static int64_t inc_deadline(const struct incarnation *inc)
     return sooner(next, inc->look_ms);
 }
 
-static void fire_timers(struct incarnation *inc, int64_t now, gen_t gen)
+/* A timer repeats a request, which can overtake the same request of a change that somebody waits for. */
+static void fire_timers(struct incarnation *inc, int64_t now)
 {
     for (int t = 0; t < BROKER_TIMER_N && inc->core; t++) {
         if (inc->timers[t] < 0 || now < inc->timers[t])
             continue;
         inc->timers[t] = -1;
+        gen_t gen = settle_hold_oldest(inc->engine->config.settle);
         broker_timer(inc->core, t, gen);
+        settle_release(inc->engine->config.settle, gen);
     }
 }
 
@@ -65,7 +68,7 @@ static int64_t tick(struct engine *e)
         struct incarnation *inc = ((struct hosted_broker *)g_ptr_array_index(e->brokers, i))->now;
         if (!inc || !inc->core)
             continue;
-        fire_timers(inc, now, e->gen);
+        fire_timers(inc, now);
         look_now_and_then(inc, now, e->gen);
     }
     next = sooner(engine_watch_disks(e, now), startup_tick(e, now));

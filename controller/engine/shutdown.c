@@ -105,6 +105,11 @@ static void die(struct incarnation *inc, bool abrupt, gen_t gen)
 
 void inc_end(struct incarnation *inc, bool abrupt, gen_t gen, void (*answer)(void *arg, int err), void *arg)
 {
+    /* The broker's requests are lost. Other leaders, and perhaps another controller, take over their work. */
+    struct settle *settle = inc->engine->config.settle;
+    gen_t oldest = settle_hold_oldest(settle);
+
+    gen = MIN(gen, oldest);
     die(inc, abrupt, gen);
     if (inc->candidate)
         end_candidate(inc, abrupt, gen);
@@ -117,6 +122,7 @@ void inc_end(struct incarnation *inc, bool abrupt, gen_t gen, void (*answer)(voi
             answer(arg, 0);
     }
     inc_unref(inc);
+    settle_release(settle, oldest);
 }
 
 void inc_fail(struct incarnation *inc, int err, char *why, gen_t gen)

@@ -47,9 +47,9 @@ static void tell_kernel(void *ctx, const struct commit *commit)
 static void feed(void *ctx, struct commit *commit)
 {
     struct app *a = ctx;
-    gen_t own = commit->gen, paced = cluster_hold_cause(a->cluster);
-    if (paced != 0)
-        commit->gen = MIN(own, paced);
+    gen_t own = commit->gen, earlier = cluster_hold_cause(a->cluster, commit);
+    if (earlier != 0)
+        commit->gen = MIN(own, earlier);
     if (!a->source.can.hosts_brokers) /* its controller says nothing to us */
         change_words(a->mirror, commit, note_event, a->events);
     mirror_apply(a->mirror, commit);
@@ -61,8 +61,8 @@ static void feed(void *ctx, struct commit *commit)
     commit->gen = own; /* the store releases it */
     if (cause != 0)
         settle_release(a->settle, cause);
-    if (paced != 0)
-        settle_release(a->settle, paced);
+    if (earlier != 0)
+        settle_release(a->settle, earlier);
 }
 
 static void store_state(void *ctx, enum store_state state, const char *why)

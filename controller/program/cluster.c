@@ -152,8 +152,21 @@ bool cluster_lacks_brokers(const struct cluster *c)
     return c->engine && !engine_has_brokers(c->engine);
 }
 
-gen_t cluster_hold_cause(struct cluster *c)
+static bool changes_controller(const struct commit *commit)
 {
+    for (size_t i = 0; i < commit->n_changes; i++) {
+        const char *path = commit->changes[i].path;
+        if (strcmp(path, "/controller") == 0 || strcmp(path, "/controller_epoch") == 0)
+            return true;
+    }
+    return false;
+}
+
+gen_t cluster_hold_cause(struct cluster *c, const struct commit *commit)
+{
+    /* The controller can drop its work as soon as the mirror shows this commit, even before it gets the event. */
+    if (c->engine && changes_controller(commit))
+        return settle_hold_oldest(c->settle);
     return mover_hold_cause(kafka_policy_admin(c->policy)->mover);
 }
 

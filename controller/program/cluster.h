@@ -46,8 +46,9 @@ int cluster_open(const struct cluster_config *config, struct cluster **ret, char
 /* Returns whether this is a hosted cluster without any broker. Call it before cluster_start(). */
 bool cluster_lacks_brokers(const struct cluster *c);
 const struct policy *cluster_policy(struct cluster *c);
-/* Store thread, before mirror_apply(): the generation of long work that a commit may be a part of, held; or 0. */
-gen_t cluster_hold_cause(struct cluster *c);
+/* Store thread, before mirror_apply(): holds and returns the generation of earlier work that the commit may continue
+ * or take over. Returns 0 if there is none. */
+gen_t cluster_hold_cause(struct cluster *c, const struct commit *commit);
 /* Store thread, for each commit, after mirror_apply(). */
 void cluster_feed(struct cluster *c, const struct commit *commit);
 /* Starts threads and brokers; returns when every broker has started or failed, and a controller, if there can be one,

@@ -146,6 +146,17 @@ void settle_hold(struct settle *s, gen_t gen)
     pthread_mutex_unlock(&s->mutex);
 }
 
+gen_t settle_hold_oldest(struct settle *s)
+{
+    pthread_mutex_lock(&s->mutex);
+    gen_t oldest = s->oldest;
+    while (oldest < current(s) && (count_of(s, oldest)->foreground == 0 || count_of(s, oldest)->is_overdue))
+        oldest++;
+    hold(s, oldest);
+    pthread_mutex_unlock(&s->mutex);
+    return oldest;
+}
+
 void settle_release(struct settle *s, gen_t gen)
 {
     GArray *due = NULL;

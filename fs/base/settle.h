@@ -22,6 +22,10 @@ gen_t settle_hold_now(struct settle *s);
 /* One more piece of work of generation `gen`, which the caller knows to be held now. */
 void settle_hold(struct settle *s, gen_t gen);
 void settle_release(struct settle *s, gen_t gen);
+/* Some work takes over what earlier changes have left to do, as a new controller does. Their waits must then cover it.
+ * This holds and returns the oldest generation whose work is neither background nor overdue, or else the current one.
+ */
+gen_t settle_hold_oldest(struct settle *s);
 
 /* Starts a new generation; the wait is for all that is older than the value returned. */
 gen_t settle_begin(struct settle *s);

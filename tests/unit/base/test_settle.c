@@ -172,6 +172,27 @@ static void test_threads(void **state)
     settle_free(s);
 }
 
+static void test_takeover_joins_the_oldest_ordinary_work(void **state)
+{
+    struct settle *s = settle_new();
+    gen_t overdue = settle_hold_now(s);
+    settle_mark_overdue(s);
+    gen_t background = settle_hold_background_now(s);
+    settle_begin(s);
+    gen_t change = settle_hold_now(s), bound = settle_begin(s);
+    gen_t takeover = settle_hold_oldest(s);
+    assert_int_equal(takeover, change);
+    settle_release(s, change);
+    assert_false(settle_change_is_done(s, change, bound));
+    settle_release(s, takeover);
+    takeover = settle_hold_oldest(s); /* A change that is done does not wait for a later election. */
+    assert_true(settle_change_is_done(s, change, bound));
+    settle_release(s, takeover);
+    settle_release(s, overdue);
+    settle_release(s, settle_background(background));
+    settle_free(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -182,6 +203,7 @@ int main(void)
             cmocka_unit_test(test_many_generations),
             cmocka_unit_test(test_background_work),
             cmocka_unit_test(test_overdue_work),
+            cmocka_unit_test(test_takeover_joins_the_oldest_ordinary_work),
             cmocka_unit_test(test_threads),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -201,6 +201,21 @@ static void update(struct fixture *f, struct want w)
     assert_int_equal(whole_error(f), KERR_NONE);
 }
 
+/* Otherwise a move, and the deletion behind it, would go on only at the follower's next fetch, a second later. */
+static void an_early_fetch_outlasts_a_waiting_deletion(void **state)
+{
+    struct fixture *f = leading("1");
+
+    fetch(f, 2, 55, 9);
+    update(f, (struct want){.leader = LEADER_DURING_DELETE, .isr = "1"});
+    assert_int_equal(
+            leader_and_isr(f, (struct want){.leader = ME, .leader_epoch = 9, .isr = "1", .partition_epoch = 20}),
+            KERR_NONE);
+    grant(f, take_asked(f));
+    assert_int_equal(view(f, "t", 0).isr->n, 2);
+    destroy(f);
+}
+
 /* Moved away by a reassignment whose StopReplica was lost with its controller. */
 static void no_replica_any_more(void **state)
 {
@@ -484,6 +499,7 @@ int main(void)
             cmocka_unit_test(refused_proposals),
             cmocka_unit_test(fenced_leader),
             cmocka_unit_test(one_refused_follower),
+            cmocka_unit_test(an_early_fetch_outlasts_a_waiting_deletion),
             cmocka_unit_test(no_replica_any_more),
             cmocka_unit_test(a_new_state_ends_a_proposal),
             cmocka_unit_test(followers_fetch),
