@@ -1,4 +1,5 @@
 #include "controller/engine/shutdown.h"
+#include <errno.h>
 #include "controller/engine/clients.h"
 #include "controller/engine/controller_thread.h"
 #include "controller/engine/jobs.h"
@@ -13,14 +14,28 @@ struct closing {
     gen_t gen;
 };
 
+/* Returns 0, or an errno if the registration has outlasted its session, as it does in a store that has failed. */
+static int check_unregistered(const struct incarnation *inc)
+{
+    g_autofree char *path = g_strdup_printf("/brokers/ids/%d", inc->broker->id);
+    struct zstat stat;
+
+    if (mirror_get(inc->engine->config.mirror, path, NULL, &stat) != ZOK || stat.ephemeral_owner != inc->session)
+        return 0;
+    journal_error(inc->engine->config.errors, EROFS, path,
+            "the broker has stopped, but it stays registered, because the store cannot be written");
+    return EROFS;
+}
+
 static void handle_closed(struct engine *e, struct engine_msg *m)
 {
     const struct closing *c = (struct closing *)m;
     struct hosted_broker *h = c->inc->broker;
+    int err = check_unregistered(c->inc);
 
     if (c->answer)
-        c->answer(c->arg, 0);
-    waiters_answer(&h->mourners, 0);
+        c->answer(c->arg, err);
+    waiters_answer(&h->mourners, err);
     h->sessions--;
     h->old_parts--;
     if (!h->now && h->state == HOSTED_STOPPING)

@@ -16,6 +16,12 @@ void judge_cluster_unreachable(struct judging *j)
         add_problem(j, NULL, j->snapshot->unreachable);
 }
 
+void judge_store_failed(struct judging *j)
+{
+    if (j->snapshot->store_failure)
+        add_problem(j, NULL, j->snapshot->store_failure);
+}
+
 /* A leader that has lost its majority may still respond, but it can commit nothing. No voter has fetched yet from one
  * that has just been elected, so at least one must have begun and stopped. */
 static bool has_lost_majority(const struct DescribeQuorumResponse_PartitionData *quorum)

@@ -7,6 +7,8 @@
 const struct health_rule health_rules[] = {
     {"cluster-unreachable", PROBLEM_CRITICAL, SUBJECT_NONE, judge_cluster_unreachable, 0,
         .one = "the cluster is unreachable", .file = ".state/source"},
+    {"store-failed", PROBLEM_CRITICAL, SUBJECT_NONE, judge_store_failed, ABOUT_STORE,
+        .one = "the store cannot keep changes", .file = ALL_PROBLEMS},
     {"no-controller", PROBLEM_CRITICAL, SUBJECT_NONE, judge_no_controller, ABOUT_CONTROLLER,
         .one = "the cluster has no controller", .file = ".state/events"},
     {"broker-unreachable", PROBLEM_CRITICAL, SUBJECT_BROKER, judge_broker_unreachable, ABOUT_BROKERS,

@@ -17,6 +17,7 @@ void add_unchecked(struct judging *j, const char *subject, const char *why);
 typedef void rule_function(struct judging *j);
 
 /* broker_rules.c */
+rule_function judge_store_failed;
 rule_function judge_cluster_unreachable, judge_no_controller, judge_broker_unreachable, judge_log_dir_offline;
 rule_function judge_broker_down, judge_voter_absent, judge_disk_full, judge_certificate_expiring, judge_metadata;
 

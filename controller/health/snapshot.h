@@ -18,6 +18,7 @@ enum {
     ABOUT_DELETIONS = 1 << 10,
     ABOUT_GROUPS = 1 << 11,
     ABOUT_HOSTED_LOGS = 1 << 12,
+    ABOUT_STORE = 1 << 13,
     ABOUT_PARTITIONS = ABOUT_LEADERS | ABOUT_ISR | ABOUT_MIN_ISR,
     /* All that every kind of cluster has. */
     ABOUT_CLUSTER = (ABOUT_HOSTED_LOGS - 1) & ~ABOUT_QUORUM,
@@ -113,6 +114,7 @@ struct snapshot {
     const char *bootstrap_option; /* for Kafka's tools */
 
     /* The rest is for a hosted cluster. */
+    const char *store_failure;                  /* why its store cannot keep a change, or NULL */
     topic_names pending_configs;                /* the topics whose overrides a broker has not applied */
     WIRE_ARRAY(struct missing_replica) missing; /* sorted by topic */
     int64_t metadata_faults;                    /* the errors and leftovers of `.state/check` */

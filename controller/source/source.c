@@ -134,12 +134,19 @@ static struct source_health health(void *source)
     return s->kind->health ? s->kind->health(s) : (struct source_health){.up = true};
 }
 
+static int probe_store(void *source, char **ret_why)
+{
+    const struct source *s = source;
+    return store_probe(s->store, ret_why);
+}
+
 struct source_port source_port(struct source *s, const char *label)
 {
     return (struct source_port){.ctx = s,
             .label = label,
             .status = status,
             .health = health,
+            .probe_store = probe_store,
             .incomplete = atomic_load(&s->incomplete),
             .live = s->can.live,
             .polled = s->can.polled,

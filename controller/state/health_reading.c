@@ -166,6 +166,17 @@ static const char *status_of_source(struct query *q)
     return query_format(q, "%s", status);
 }
 
+static void read_store(struct query *q, struct snapshot *s)
+{
+    const struct source_port *source = &q->readers->config.source;
+    g_autofree char *why = NULL;
+    int err = source->probe_store ? source->probe_store(source->ctx, &why) : 0;
+    if (err == -ETIMEDOUT)
+        snapshot_add_gap(s, ABOUT_STORE, NULL, query_format(q, "%s", why));
+    else if (err != 0)
+        s->store_failure = query_format(q, "%s", why);
+}
+
 static topic_names find_idle_throttles(const struct snapshot *s, GHashTable *own)
 {
     topic_names names = {0};
@@ -227,6 +238,8 @@ static void read_cluster(struct health_reading *r)
     struct mover *mover = r->file->state->config.admin->mover;
     g_autoptr(GHashTable) own_throttles = text_set_new();
     mover_add_throttled_topics(mover, own_throttles);
+    if (!r->file->topic)
+        read_store(q, s);
     read_topics_for_health(r);
     if (!s->has_topics)
         return;

@@ -2,7 +2,8 @@
 libstore = static_library('store', files(
     'store.c', 'tree_text.c', 'local/local_store.c', 'local/intake.c', 'local/session.c', 'local/apply.c',
     'local/overlay.c', 'local/tree_walk.c', 'local/record.c', 'local/lmdb.c',
-    'local/lmdb_dir.c', 'local/lmdb_format.c', 'local/lmdb_walk.c', 'local/lmdb_space.c', 'local/check.c', 'local/dump.c',
+    'local/lmdb_dir.c', 'local/lmdb_format.c', 'local/lmdb_identity.c', 'local/lmdb_walk.c', 'local/lmdb_space.c',
+    'local/check.c', 'local/dump.c',
     'local/build.c'),
     include_directories: root, implicit_include_directories: false, # <lmdb.h> is not ours
     dependencies: [tree_dep, lmdb])

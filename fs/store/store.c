@@ -62,6 +62,11 @@ void store_usage(struct store *s, struct store_usage *ret)
     s->ops->usage(s, ret);
 }
 
+int store_probe(struct store *s, char **ret_why)
+{
+    return s->ops->probe ? s->ops->probe(s, ret_why) : 0;
+}
+
 bool store_is_remote(const struct store *s)
 {
     return s->ops->in_reach != NULL;

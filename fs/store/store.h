@@ -43,7 +43,7 @@ struct store_config {
     int64_t (*now_ms)(void *ctx);
     /* Each commit; see change.h. May fill in the changes' inode numbers. */
     void (*feed)(void *ctx, struct commit *commit);
-    /* The store became read-only for good (EIO of a commit); `why` is one line. Once. */
+    /* The store became read-only for good (EIO of a commit, or its file has gone); `why` is one line. Once. */
     void (*failed)(void *ctx, const char *why);
     /* `why` is one line. The embedded store never calls it. */
     void (*state)(void *ctx, enum store_state state, const char *why);
@@ -79,6 +79,9 @@ struct store_usage {
     uint64_t bytes_used, bytes_free, bytes_total;
 };
 void store_usage(struct store *s, struct store_usage *ret);
+/* Returns 0, or -errno with the reason why the embedded store cannot keep a change now. -ETIMEDOUT means that this is
+ * unknown. It can block for a few seconds. Not on the store thread. */
+int store_probe(struct store *s, char **ret_why);
 
 /* Is it somewhere else, so that it can be out of reach? */
 bool store_is_remote(const struct store *s);
@@ -115,6 +118,7 @@ struct store_ops {
     char *(*refresh)(struct store *s, const char *path);
     void (*close)(struct store *s);
     /* of the embedded store; NULL elsewhere */
+    int (*probe)(struct store *s, char **ret_why);
     int64_t (*session_open)(struct store *s);
     void (*session_close)(struct store *s, int64_t session, gen_t gen, void (*done)(void *arg), void *arg);
 };

@@ -33,6 +33,11 @@ struct backend_ops {
     /* Makes all writes and `meta` durable, or none of them. -ENOSPC: nothing happened, and it may be tried again. After
      * any other error nobody knows what the disk holds. Removals come first in the array. */
     int (*commit)(struct backend *b, const struct record_write *writes, size_t n, const struct meta *meta);
+    /* These two may be NULL, and are called between the batches of a store that may be written. The first returns NULL,
+     * or a static text that says why a commit would be lost. The second returns the error that a commit must expect,
+     * such as -EROFS or -ENOSPC, or 0. */
+    const char *(*why_lost)(struct backend *b);
+    int (*probe)(struct backend *b);
     /* The batch ends without a commit. */
     void (*reset)(struct backend *b);
     /* Visits every record in the order of keys until `visit` returns non-zero; returns that, or -errno. The meta

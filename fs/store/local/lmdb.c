@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include "fs/base/explain.h"
 #include "fs/store/local/lmdb_dir.h"
+#include "fs/store/local/lmdb_identity.h"
 #include "fs/store/local/lmdb_space.h"
 #include "fs/store/local/lmdb_walk.h"
 #include "fs/store/local/local.h"
@@ -30,6 +31,7 @@ struct lmdb_backend {
     size_t map_size;
     int fd; /* LMDB's own */
     struct lmdb_space space;
+    struct lmdb_identity identity; /* only of a store that is open for writing */
 };
 
 /* A failed read of the mapped file: an I/O error, or somebody truncated it. Nothing that was acknowledged is lost. */
@@ -167,6 +169,15 @@ static int commit_once(struct lmdb_backend *l, const struct record_write *writes
     return err == 0 && is_short ? lmdb_space_cover(&l->space) : err;
 }
 
+static void note_commit(struct lmdb_backend *l, const struct record_write *writes, size_t n)
+{
+    struct record_key key;
+    bool has_node = n > 0 && writes[n - 1].node;
+    if (has_node)
+        record_key_make(&key, writes[n - 1].parent_id, writes[n - 1].name);
+    lmdb_identity_note_commit(&l->identity, l->env, l->dbi, has_node ? &key : NULL);
+}
+
 static int lmdb_commit(struct backend *b, const struct record_write *writes, size_t n, const struct meta *meta)
 {
     struct lmdb_backend *l = (struct lmdb_backend *)b;
@@ -182,9 +193,29 @@ static int lmdb_commit(struct backend *b, const struct record_write *writes, siz
     }
     if (err == -ENOENT) /* a record to be removed is not there */
         err = -EUCLEAN;
-    if (err == 0)
+    if (err == 0) {
         b->meta = *meta;
+        note_commit(l, writes, n);
+    }
     return err;
+}
+
+static const char *lmdb_why_lost(struct backend *b)
+{
+    struct lmdb_backend *l = (struct lmdb_backend *)b;
+    return lmdb_identity_check(&l->identity, l->env, l->dbi);
+}
+
+/* After an error, ext4 can refuse all writes although its mount flags do not say so. An open for writing shows that. */
+static int lmdb_probe(struct backend *b)
+{
+    struct lmdb_backend *l = (struct lmdb_backend *)b;
+    int fd = openat(l->dir.fd, STORE_FILE, O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (fd >= 0)
+        close(fd);
+    else if (errno == EROFS || errno == EIO || errno == EPERM)
+        return -errno;
+    return lmdb_space_probe(&l->space);
 }
 
 static int lmdb_backend_walk(struct backend *b, int (*visit)(void *arg, const struct record_view *view), void *arg)
@@ -213,6 +244,7 @@ static void lmdb_close(struct backend *b)
         mdb_env_close(l->env);
     if (l->building)
         unlinkat(l->dir.fd, STORE_FILE_NEW, 0);
+    lmdb_identity_close(&l->identity);
     lmdb_dir_close(&l->dir);
     g_free(l->path);
     g_free(l);
@@ -222,6 +254,8 @@ static const struct backend_ops lmdb_ops = {
         .name = "embedded store",
         .get = lmdb_get,
         .commit = lmdb_commit,
+        .why_lost = lmdb_why_lost,
+        .probe = lmdb_probe,
         .reset = lmdb_reset,
         .walk = lmdb_backend_walk,
         .usage = lmdb_usage,
@@ -372,6 +406,8 @@ int backend_open_lmdb(const char *dir, const struct lmdb_options *options, struc
         err = open_env(l, STORE_FILE, options->map_size);
     if (err == 0)
         err = read_meta_record(l);
+    if (err == 0 && !options->read_only)
+        err = lmdb_identity_open(&l->identity, dir, l->dir.fd, l->env);
     if (err < 0) {
         *ret_why = why;
         return refuse(l, err, ret_why);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include "fs/store/local/lmdb_dir.h"
 
@@ -77,6 +78,7 @@ int lmdb_space_ensure(struct lmdb_space *s, MDB_txn *txn, MDB_dbi dbi, const str
     s->reserved_end = MAX(s->reserved_end, in_use);
     err = lmdb_dir_reserve(s->fd, &s->reserved_end, in_use + need * s->page_size);
     *ret_short = err == -ENOSPC;
+    s->was_short |= *ret_short;
     if (err != -ENOSPC)
         return err;
     if (last_space == LAST_SPACE_ALL)
@@ -84,6 +86,24 @@ int lmdb_space_ensure(struct lmdb_space *s, MDB_txn *txn, MDB_dbi dbi, const str
     err = free_pages(s->env, info.me_last_txnid, &available);
     available += (s->reserved_end - in_use) / s->page_size;
     return err < 0 ? err : available >= need ? 0 : -ENOSPC;
+}
+
+/* statvfs knows nothing of quotas, and root may use more than it reports. So only an attempt can confirm a shortage. */
+int lmdb_space_probe(struct lmdb_space *s)
+{
+    enum { ROOM = 1 << 20 };
+    MDB_envinfo info;
+    struct statvfs fs;
+    if (!s->was_short && fstatvfs(s->fd, &fs) == 0 && (uint64_t)fs.f_bavail * fs.f_frsize >= ROOM)
+        return 0;
+    int err = error_of(mdb_env_info(s->env, &info));
+    if (err < 0)
+        return err;
+    uint64_t in_use = (info.me_last_pgno + 1) * s->page_size;
+    s->reserved_end = MAX(s->reserved_end, in_use);
+    err = lmdb_dir_reserve(s->fd, &s->reserved_end, in_use + ROOM);
+    s->was_short = err == -ENOSPC;
+    return err;
 }
 
 int lmdb_space_cover(struct lmdb_space *s)

@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <time.h>
+#include "fs/base/explain.h"
 #include "fs/store/local/apply.h"
 #include "fs/store/local/intake.h"
 #include "fs/store/local/tree_walk.h"
@@ -21,6 +22,9 @@ struct local_store {
     pthread_t thread;
     bool started;
     atomic_int_fast64_t next_session;
+    pthread_mutex_t backend_lock; /* keeps store_probe() away from the backend during a batch */
+    _Atomic(char *) failure;      /* why it has failed for good, or NULL */
+    bool opened_read_only;
     /* of the store thread */
     struct applier *applier;
     struct sessions *sessions;
@@ -117,10 +121,15 @@ static void publish(struct local_store *s, struct work *w, GArray *changes)
 
 /* ---- failure ---- */
 
-static void fail_for_good(struct local_store *s, int err)
+static const char *why_lost(struct local_store *s)
 {
-    g_autofree char *why = g_strdup_printf(
-            "%s: %s; writes are disabled until the next mount", s->backend->ops->name, g_strerror(-err));
+    return s->backend->ops->why_lost ? s->backend->ops->why_lost(s->backend) : NULL;
+}
+
+static void fail_for_good(struct local_store *s, const char *cause)
+{
+    s->failure = g_strdup_printf("%s; writes are disabled until the next mount", cause);
+    g_autofree char *why = g_strdup_printf("%s: %s", s->backend->ops->name, s->failure);
     s->read_only = true;
     s->config.failed(s->config.ctx, why);
 }
@@ -167,20 +176,35 @@ static enum last_space last_space_of(const struct work *works, size_t n)
     return least;
 }
 
-/* Applies, commits and publishes as one. After an error it is as if nothing had been tried. */
-static int try_batch(struct local_store *s, struct work *works, size_t n)
+/* The first check keeps the batch out of a file that is not the store any more. The second keeps it from being
+ * acknowledged if the file has gone during the commit. */
+static int commit_batch(struct local_store *s, struct work *works, size_t n, GArray *changes, const char **ret_lost)
 {
-    g_autoptr(GArray) changes = g_array_new(FALSE, FALSE, sizeof(struct change));
+    *ret_lost = why_lost(s);
+    if (*ret_lost)
+        return -EIO;
     int err = 0;
     for (size_t i = 0; i < n && err == 0; i++)
         err = apply_work(s, &works[i], changes);
     s->backend->last_space = last_space_of(works, n);
     if (err == 0)
         err = changes->len > 0 ? timed_commit(s) : apply_commit(s->applier);
-    if (err < 0) {
+    if (err == 0)
+        *ret_lost = why_lost(s);
+    return *ret_lost ? -EIO : err;
+}
+
+/* Applies, commits and publishes as one. After an error it is as if nothing had been tried. */
+static int try_batch(struct local_store *s, struct work *works, size_t n, const char **ret_lost)
+{
+    g_autoptr(GArray) changes = g_array_new(FALSE, FALSE, sizeof(struct change));
+    pthread_mutex_lock(&s->backend_lock);
+    int err = commit_batch(s, works, n, changes, ret_lost);
+    if (err < 0)
         apply_rollback(s->applier);
+    pthread_mutex_unlock(&s->backend_lock);
+    if (err < 0)
         return err;
-    }
     s->clients = count_clients(works, n) + intake_clients(s->intake); /* before those in it are answered */
     for (size_t i = 0; i < n; i++)
         publish(s, &works[i], changes);
@@ -189,7 +213,8 @@ static int try_batch(struct local_store *s, struct work *works, size_t n)
 
 static void run_batch(struct local_store *s, struct work *works, size_t n)
 {
-    int err = s->read_only ? 0 : try_batch(s, works, n);
+    const char *lost = NULL;
+    int err = s->read_only ? 0 : try_batch(s, works, n, &lost);
     if (err == -ENOSPC && n > 1) { /* a large one must not fail the others */
         for (size_t i = 0; i < n; i++)
             run_batch(s, &works[i], 1);
@@ -199,7 +224,7 @@ static void run_batch(struct local_store *s, struct work *works, size_t n)
         return;
     int rc = s->read_only ? ZNOTREADONLY : err == -ENOSPC ? ZSTORENOSPACE : ZSTOREIO;
     if (rc == ZSTOREIO)
-        fail_for_good(s, err);
+        fail_for_good(s, lost ? lost : g_strerror(-err));
     for (size_t i = 0; i < n; i++)
         refuse(s, &works[i], rc);
 }
@@ -314,6 +339,25 @@ static void local_usage(struct store *s, struct store_usage *ret)
     b->ops->usage(b, ret);
 }
 
+static int local_probe(struct store *base, char **ret_why)
+{
+    enum { PATIENCE_SECONDS = 3 };
+    struct local_store *s = (struct local_store *)base;
+    struct timespec deadline;
+    if (s->failure)
+        return explain(-EROFS, ret_why, "%s", s->failure);
+    if (s->opened_read_only || !s->backend->ops->probe)
+        return 0;
+    clock_gettime(CLOCK_REALTIME, &deadline);
+    deadline.tv_sec += PATIENCE_SECONDS;
+    if (pthread_mutex_timedlock(&s->backend_lock, &deadline) != 0)
+        return explain(-ETIMEDOUT, ret_why, "the store has been committing for %d seconds", PATIENCE_SECONDS);
+    const char *lost = why_lost(s);
+    int err = lost ? -EIO : s->backend->ops->probe(s->backend);
+    pthread_mutex_unlock(&s->backend_lock);
+    return err == 0 ? 0 : explain(err, ret_why, "%s", lost ? lost : g_strerror(-err));
+}
+
 /* ---- opening and closing ---- */
 
 static void note_ephemeral(void *arg, const char *path, struct bytes *data, const struct zstat *stat)
@@ -381,6 +425,8 @@ static void local_close(struct store *base)
     sessions_free(s->sessions);
     intake_free(s->intake);
     s->backend->ops->close(s->backend);
+    pthread_mutex_destroy(&s->backend_lock);
+    g_free(s->failure);
     g_free(s);
 }
 
@@ -390,6 +436,7 @@ static const struct store_ops local_ops = {
         .step = local_step,
         .submit = local_submit,
         .usage = local_usage,
+        .probe = local_probe,
         .close = local_close,
         .session_open = local_session_open,
         .session_close = local_session_close,
@@ -402,7 +449,8 @@ int store_open_backend(
     s->base.ops = &local_ops;
     s->config = *config;
     s->backend = b;
-    s->read_only = read_only;
+    s->read_only = s->opened_read_only = read_only;
+    pthread_mutex_init(&s->backend_lock, NULL);
     s->intake = intake_new();
     s->applier = applier_new(b);
     s->sessions = sessions_new();

@@ -65,8 +65,13 @@ static void faulty_close(struct backend *b)
     g_free(f);
 }
 
-static const struct backend_ops faulty_ops = {
-        "faulty store", faulty_get, faulty_commit, faulty_reset, faulty_walk, faulty_usage, faulty_close};
+static const struct backend_ops faulty_ops = {.name = "faulty store",
+        .get = faulty_get,
+        .commit = faulty_commit,
+        .reset = faulty_reset,
+        .walk = faulty_walk,
+        .usage = faulty_usage,
+        .close = faulty_close};
 
 static struct faulty *open_faulty(struct fixture *f)
 {
