@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include "fs/base/relocation.h"
 
 #define READ_MAX (64 << 20)
 #define OPEN_ATTEMPTS 100
@@ -120,11 +121,12 @@ int log_dir_open(const char *path, bool use_topic_ids, struct log_dir **ret, cha
 {
     struct log_dir *d;
     struct stat st;
-    int r = directory_make(path, 0755);
+    g_autofree char *place = relocated_path(path);
+    int r = directory_make(place, 0755);
 
     if (r < 0)
         return fail(-r, ret_why, path, "cannot be created");
-    int fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    int fd = TEMP_FAILURE_RETRY(open(place, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (fd < 0)
         return fail(errno, ret_why, path, "cannot be opened");
     if (fstat(fd, &st) < 0) {
@@ -210,8 +212,9 @@ int log_dir_lock(struct log_dir *d, char **ret_why)
 int log_dir_check(const struct log_dir *d, char **ret_why)
 {
     struct stat st;
+    g_autofree char *place = relocated_path(d->path);
 
-    if (stat(d->path, &st) < 0) /* without memory nothing can be said about the disk; the work itself will tell */
+    if (stat(place, &st) < 0) /* without memory nothing can be said about the disk; the work itself will tell */
         return errno == ENOMEM ? 0 : fail(errno, ret_why, d->path, "is gone");
     if (st.st_dev == d->dev && st.st_ino == d->ino)
         return 0;

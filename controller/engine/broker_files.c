@@ -6,6 +6,7 @@
 #include "fs/base/directory.h"
 #include <errno.h>
 #include <string.h>
+#include "fs/base/relocation.h"
 
 /* ---- one broker ---- */
 
@@ -51,8 +52,11 @@ static int find(const struct dialect *d, struct known_brokers *known, int32_t id
 int broker_file_find(const struct dialect *d, struct known_brokers *known, int32_t id, const char *known_file,
         struct broker_config **ret, char **ret_why)
 {
-    int r = find(d, known, id, known_file, ret, ret_why);
+    g_autofree char *file = known_file ? relocated_path(known_file) : NULL;
 
+    if (known)
+        known_brokers_relocate(known);
+    int r = find(d, known, id, file, ret, ret_why);
     if (r < 0 || !known)
         return r;
     r = known_brokers_admit(known, *ret, ret_why);

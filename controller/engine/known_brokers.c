@@ -6,6 +6,7 @@
 #include "fs/base/input.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
+#include "fs/base/relocation.h"
 #include "fs/tree/path.h"
 
 /* {"directory":"/srv/test","log.dirs":{"1":["broker-1"],"2":["/var/lib/kafka/a","/var/lib/kafka/b"],"3":[]},
@@ -16,6 +17,7 @@
 
 struct known_brokers {
     char *dir, *file;
+    bool may_be_copy; /* the file named another directory when it was read */
     struct journal *errors;
     cJSON *doc;
     char *saved; /* what the file holds; NULL: there is none */
@@ -106,6 +108,7 @@ int known_brokers_open(
         known_brokers_free(k);
         return -EIO;
     }
+    k->may_be_copy = strcmp(cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(k->doc, DIRECTORY)), dir) != 0;
     *ret = k;
     return 0;
 }
@@ -124,6 +127,13 @@ void known_brokers_free(struct known_brokers *k)
 const char *known_brokers_dir(const struct known_brokers *k)
 {
     return k->dir;
+}
+
+void known_brokers_relocate(struct known_brokers *k)
+{
+    g_autofree char *dir = k->dir, *file = k->file;
+    k->dir = relocated_path(dir);
+    k->file = relocated_path(file);
 }
 
 static bool write_document(const char *file, const char *text, GError **error)
@@ -227,7 +237,7 @@ static int check_outside(
         *ret_why = g_strdup_printf("%s: log.dirs names %s, but %s also exists and belongs to broker %d: correct "
                                    "log.dirs, or rename the unused directory",
                 config->file, log_dir, beside, config->broker_id);
-    else if (strcmp(was, k->dir) != 0)
+    else if (k->may_be_copy)
         *ret_why = g_strdup_printf("%s: log dir %s is outside %s, which was copied or moved from %s: if the original "
                                    "still uses the log dir, change log.dirs; if not, rm %s",
                 config->file, log_dir, k->dir, was, k->file);

@@ -20,6 +20,8 @@ int known_brokers_open(
         const char *dir, struct mirror *tree, struct journal *errors, struct known_brokers **ret, char **ret_why);
 void known_brokers_free(struct known_brokers *k);
 const char *known_brokers_dir(const struct known_brokers *k);
+/* Follows a move of the cluster directory under the mount. */
+void known_brokers_relocate(struct known_brokers *k);
 /* May this broker use the log dirs that its file says? Then they are remembered. -EPERM with one line: they are
  * probably those of the directory that this one is a copy of. */
 int known_brokers_admit(struct known_brokers *k, const struct broker_config *config, char **ret_why);

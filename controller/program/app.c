@@ -18,6 +18,7 @@
 #include "fs/base/input.h"
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
+#include "fs/base/relocation.h"
 #include "fs/base/terminal.h"
 #include "fs/base/text.h"
 #include "fs/fuse/guardian.h"
@@ -178,6 +179,8 @@ static int open_cluster(struct app *a, char **why)
         mallopt(M_MMAP_THRESHOLD, 4 << 20);
         mallopt(M_TRIM_THRESHOLD, 8 << 20);
     }
+    if (a->source.cluster_dir)
+        relocation_follow(a->source.cluster_dir);
     return cluster_open(&config, &a->cluster, why);
 }
 

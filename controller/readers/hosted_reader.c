@@ -10,6 +10,7 @@
 #include "controller/kafka/staged.h"
 #include "controller/readers/hosted_groups.h"
 #include "controller/readers/min_isr.h"
+#include "fs/base/relocation.h"
 #include "fs/tree/path.h"
 
 /* ---- topics ---- */
@@ -189,8 +190,11 @@ static void read_broker(
     brokers->inspect(brokers->ctx, b->id, note_logs, &s);
     if (!b->responds)
         b->no_logs = (struct failure){ETIMEDOUT, query_format(q, "broker %d is not running", b->id)};
-    WIRE_FOREACH (d, b->disks)
+    WIRE_FOREACH (d, b->disks) {
+        g_autofree char *path = relocated_path(d->path);
+        d->path = query_format(q, "%s", path);
         measure_disk(d);
+    }
     WIRE_FOREACH (log, s.logs)
         read_log(staged, v, b, log);
     for (int dir = 0; s.lists_all && dir < b->disks.n; dir++)

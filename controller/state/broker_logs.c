@@ -4,6 +4,7 @@
 #include "controller/broker/broker.h"
 #include "controller/state/files.h"
 #include "controller/state/hosted_broker.h"
+#include "fs/base/relocation.h"
 #include "fs/base/text.h"
 #include "fs/tree/path.h"
 
@@ -23,7 +24,7 @@ static char *place_text(const char *name, const char *host, const char *dir, boo
 {
     g_autofree char *path = g_strconcat(dir, is_log ? "/" : NULL, name, NULL);
     if (!host)
-        return g_steal_pointer(&path);
+        return relocated_path(path);
     return g_strdup_printf(strchr(host, ':') ? "[%s]:%s\n" : "%s:%s\n", host, path);
 }
 

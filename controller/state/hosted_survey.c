@@ -6,6 +6,7 @@
 #include <stdatomic.h>
 #include "controller/broker/broker.h"
 #include "controller/disk/log_names.h"
+#include "fs/base/relocation.h"
 
 enum { STALL_SECONDS = 5 };
 
@@ -49,6 +50,8 @@ static void add_failure(struct survey *s, const char *what, const char *why)
 /* Returns 0 or an errno. Only the names are read, because opening every replica would take long on a large cluster. */
 static int list_log_dir(struct disk_scan *scan, struct check_log_dir *dir)
 {
+    g_autofree char *at_start = dir->path;
+    dir->path = relocated_path(at_start);
     DIR *entries = opendir(dir->path);
     if (!entries)
         return errno;
