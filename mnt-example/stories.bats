@@ -6,7 +6,7 @@ setup() {
     BATS_LIB_PATH=$BATS_TEST_DIRNAME/../controller/program/bats:$BATS_LIB_PATH
 
     bats_load_library kafkafs
-    kafkafs_start --wait default.replication.factor=3
+    kafkafs_start --wait=strict default.replication.factor=3
     cd "$KAFKAFS_MOUNT" || return
     mkdir -p brokers/topics/orders/partitions/0
 }

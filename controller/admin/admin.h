@@ -6,7 +6,7 @@
  *
  * Every operation fills in a zeroed struct plan (fs/tree/policy.h) with a refusal, a transaction, or nothing to do. It
  * borrows its arguments. Without `checks_writes` it does no I/O, unless its comment says so. With `checks_writes` it
- * waits for brokers.
+ * waits for brokers, and so can a deletion with `strict`.
  *
  * The comments in this directory use these words:
  *
@@ -48,7 +48,8 @@ struct admin {
     /* Whether to refuse writes that cannot take effect, and to record the others (record.h). It is true on a live
      * cluster, and on a hosted one with -o guard or -o confirm. */
     bool checks_writes;
-    bool guard; /* refuse writes that look like accidents; only with `checks_writes` */
+    bool guard;  /* refuse writes that look like accidents; only with `checks_writes` */
+    bool strict; /* refuse requests that the cluster would drop, instead of warning of them */
 
     /* -o confirm (confirm.h) */
     enum confirm_mode confirm;

@@ -1,5 +1,6 @@
 /* Deleting topics. */
 #include "controller/admin/awaited_deletions.h"
+#include "controller/admin/missing_topic.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
@@ -141,18 +142,57 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as znodes in /admin/delete_topics ---- */
 
+/* The setting is static, so the file of a hosted broker tells it, even if that broker is down. */
+static bool forbids_deletion(const struct admin *a, int32_t broker)
+{
+    static const char key[] = "delete.topic.enable";
+    g_autofree char *enabled = admin_facts(a).hosted_brokers ? a->brokers.file_value(a->brokers.ctx, broker, key)
+                                                             : settings_of_broker(a->write->query, broker, key);
+    return enabled && g_ascii_strcasecmp(g_strstrip(enabled), "false") == 0;
+}
+
+static void add_hosted(void *ids, const struct hosted_view *broker)
+{
+    g_array_append_val((GArray *)ids, broker->id);
+}
+
+/* Returns the brokers that can win the next election. */
+static GArray *find_candidates(const struct admin *a)
+{
+    GArray *ids = lookup_brokers(a->mirror);
+    if (ids->len == 0 && admin_facts(a).hosted_brokers)
+        a->brokers.inspect(a->brokers.ctx, -1, add_hosted, ids);
+    return ids;
+}
+
+static void refuse_if_disabled(const struct admin *a, struct plan *plan)
+{
+    int32_t controller = lookup_controller(a->mirror);
+    if (controller >= 0 || !a->strict) {
+        if (forbids_deletion(a, controller))
+            plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
+        return;
+    }
+    g_autoptr(GArray) candidates = find_candidates(a);
+    for (guint i = 0; i < candidates->len && plan->type == PLAN_TXN; i++) {
+        int32_t id = g_array_index(candidates, int32_t, i);
+        if (forbids_deletion(a, id))
+            plan_refuse(plan, EPERM, "broker %d may be the next controller, and has delete.topic.enable=false", id);
+    }
+}
+
 static void check_for_znodes(const struct admin *a, void *state, struct plan *plan)
 {
     const struct delete_topics *op = ((struct deletions *)state)->op;
-    if (!a->checks_writes)
+    if (!a->checks_writes && !a->strict)
         return;
-    for (size_t i = 0; i < op->n; i++)
+    for (size_t i = 0; i < op->n; i++) {
+        if (strict_refuse_topic(a, op->names[i], plan))
+            return;
         if (!lookup_topic_exists(a->mirror, op->names[i]))
             plan_warn(plan, "topic %s does not exist, so nothing is deleted", op->names[i]);
-    int32_t controller = lookup_controller(a->mirror);
-    g_autofree char *enabled = settings_of_broker(a->write->query, controller, "delete.topic.enable");
-    if (g_strcmp0(enabled, "false") == 0)
-        plan_refuse(plan, EPERM, "the controller, broker %d, runs with delete.topic.enable=false", controller);
+    }
+    refuse_if_disabled(a, plan);
 }
 
 static void put_markers(const struct admin *a, void *state, struct plan *plan)
@@ -393,6 +433,8 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         if (d->state == DUE)
             probe_holders(a, d->topic, probes);
     }
+    if (a->strict && plan->type == PLAN_REFUSE) /* A list with an unknown topic is refused whole. */
+        return;
     while (due)
         due = send_due(a, all, plan);
     for (guint i = 0; i < all->len; i++) {

@@ -1,4 +1,5 @@
 /* Electing the preferred leaders of partitions. The state is an array of struct reassignment_entry. */
+#include "controller/admin/missing_topic.h"
 #include "controller/admin/record.h"
 #include "controller/admin/undo.h"
 #include "controller/admin/writer.h"
@@ -12,7 +13,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, "an election is in progress. To wait for it: cat .state/settled");
         return;
     }
-    if (!admin_reread(a, PREFERRED_ELECTION, plan))
+    if (!admin_reread(a, PREFERRED_ELECTION, plan) || strict_refuse_partitions(a, partitions, ENOENT, plan))
         return;
     g_autoptr(GHashTable) topics = topic_cache_new();
     for (guint i = 0; a->checks_writes && i < partitions->len; i++) {

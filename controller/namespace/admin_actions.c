@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/admin/config_warnings.h"
 #include "controller/admin/executor.h"
+#include "controller/admin/missing_topic.h"
 #include "controller/admin/write.h"
 #include "controller/kafka/lookup.h"
 #include "controller/config/log_level.h"
@@ -11,6 +12,7 @@
 #include "controller/kafka/staged.h"
 #include "controller/namespace/acl_text.h"
 #include "controller/namespace/config_text.h"
+#include "controller/namespace/notified_topic.h"
 #include "controller/namespace/password_text.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
@@ -149,6 +151,9 @@ bool plan_reassignment(
                 why, bootstrap);
     }
     g_autoptr(GArray) entries = reassignment_entries(stored);
+    /* On kafka://, the operation always refuses these, after it has read the topics again. */
+    if (!admin_facts(a).polled && strict_refuse_partitions(a, entries, EINVAL, ret))
+        return true;
     bool is_operation = a->checks_writes || mover_is_pacing(a->mover);
     if (why && a->checks_writes)
         plan_refuse_with(ret, EINVAL, g_steal_pointer(&ret->reason));
@@ -170,7 +175,8 @@ bool plan_cancellation(const struct actions *a, const struct request *r, struct 
 bool plan_election(const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     g_autoptr(GArray) partitions = NULL;
-    if (!a->admin.checks_writes || !partition_list_decode(stored, &partitions, NULL))
+    bool is_operation = a->admin.checks_writes || a->admin.strict;
+    if (!is_operation || !partition_list_decode(stored, &partitions, NULL))
         return false;
     admin_elect_preferred_leaders(&a->admin, partitions, ret);
     return true;
@@ -181,6 +187,8 @@ bool plan_notification(
         const struct actions *a, const struct request *r, cJSON *doc, struct bytes *stored, struct plan *ret)
 {
     g_autofree char *entity = NULL;
+    if (strict_refuse_notification(&a->admin, stored, ret))
+        return true;
     if (!a->admin.checks_writes || !config_change_decode(stored, &entity, NULL))
         return false;
     g_autofree char *path = g_strconcat("/config/", entity, NULL);

@@ -18,16 +18,29 @@ static bool refresh_topic(const struct admin *a, const char *topic)
     return is_current;
 }
 
-static void check_notification(const struct admin *a, const struct bytes *value, struct plan *plan)
+/* Returns the topic that the notification names, to be freed, if the tree is current for it. Otherwise NULL. */
+static char *read_notified_topic(const struct admin *a, const struct bytes *value)
 {
     g_autofree char *entity = NULL;
     if (!config_change_decode(value, &entity, NULL) || !g_str_has_prefix(entity, "topics/"))
-        return;
+        return NULL;
     const char *topic = entity + strlen("topics/");
     if (*topic == '\0' || strchr(topic, '/')) /* The brokers report a malformed path. */
-        return;
-    if (refresh_topic(a, topic))
+        return NULL;
+    return refresh_topic(a, topic) ? g_strdup(topic) : NULL;
+}
+
+static void check_notification(const struct admin *a, const struct bytes *value, struct plan *plan)
+{
+    g_autofree char *topic = read_notified_topic(a, value);
+    if (topic)
         missing_topic_warn(a, topic, "notification", plan);
+}
+
+bool strict_refuse_notification(const struct admin *a, const struct bytes *value, struct plan *plan)
+{
+    g_autofree char *topic = a->strict ? read_notified_topic(a, value) : NULL;
+    return topic && strict_refuse_topic(a, topic, plan);
 }
 
 void notified_topic_check(const struct admin *a, const struct request *r, bool adds_notification, struct plan *plan)

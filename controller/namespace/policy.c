@@ -64,6 +64,8 @@ static struct path_traits describe(void *ctx, const char *path)
         flags &= ~PATH_ENTITY;
     else if (row->area != AREA_NONE)
         flags |= PATH_BLOCKS;
+    if (a->strict && path_is_under(path, "/admin/delete_topics")) /* The check can ask the brokers' thread. */
+        flags |= PATH_BLOCKS;
     if (!readers_are_polled(a->readers))
         flags &= ~PATH_NEEDS_NAME_IN_USE;
     if (p->read_only || (row->is_offered && !row->is_offered(a)))
@@ -222,6 +224,7 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
                     .errors = config->errors,
                     .undo = config->checks_writes ? undo_script_new(UNDO_BYTES) : NULL,
                     .checks_writes = config->checks_writes,
+                    .strict = config->strict,
                     .guard = config->guard},
             .external = config->executor || readers_facts(config->readers).polled,
             .notify = config->notify,

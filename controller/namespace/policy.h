@@ -34,6 +34,7 @@ struct kafka_policy_config {
     enum confirm_mode confirm; /* only with `checks_writes` */
     struct health_options health;
     bool waits;  /* --wait */
+    bool strict; /* --wait=strict */
     bool notify; /* -o notify: notifications.h */
 };
 /* The table is owned by the result; free with kafka_policy_free(). */

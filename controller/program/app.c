@@ -168,6 +168,7 @@ static int open_cluster(struct app *a, char **why)
             .client = a->client,
             .notify = o->notify,
             .waits = o->wait,
+            .strict = o->strict,
             .health = a->health,
             .read_only = !a->source.can.writable,
             .covered = tell_kernel,

@@ -118,6 +118,7 @@ static struct cluster *new_cluster(const struct cluster_config *config, struct k
             .confirm = config->confirm,
             .notify = config->notify,
             .waits = config->waits,
+            .strict = config->strict,
             .health = config->health,
     });
     return c;

@@ -34,6 +34,7 @@ struct cluster_config {
     struct client *client;
     struct health_options health;
     bool waits;     /* --wait */
+    bool strict;    /* --wait=strict */
     bool notify;    /* a changed configuration is in force at once */
     bool read_only; /* nothing will be changed */
     /* Gets the result of each mirror_cover(), on any thread. */

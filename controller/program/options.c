@@ -67,7 +67,7 @@ static const struct option long_options[] = {
         {.name = "i", .has_arg = required_argument, .val = OPT_IGNORE}, /* the released abbreviation */
         {"ignore", required_argument, NULL, OPT_IGNORE},
         {"json", no_argument, NULL, OPT_JSON},
-        {"wait", no_argument, NULL, OPT_WAIT},
+        {"wait", optional_argument, NULL, OPT_WAIT},
         {.name = "w", .val = OPT_WITH_OFFSETS}, /* the released abbreviation */
         {"with-offsets", no_argument, NULL, OPT_WITH_OFFSETS},
         {0},
@@ -248,6 +248,12 @@ static bool set_confirm(struct options *o, const char *value)
     return strcmp(value, "all") == 0;
 }
 
+static bool set_wait(struct options *o, const char *value)
+{
+    o->wait = o->strict = true;
+    return strcmp(value, "strict") == 0;
+}
+
 /* Ours: those that are there or not, and those with a value. */
 static const struct {
     const char *name;
@@ -275,6 +281,7 @@ static const struct {
 } values[] = {
         {"config_change_expiry=", set_expiry, "a number of seconds"},
         {"confirm=", set_confirm, "confirm or confirm=all"},
+        {"wait=", set_wait, "wait or wait=strict"},
         {"ignore=", set_ignore, "a file"},
         {"max_lag=", set_max_lag, "a number of seconds"},
         {"listen=", set_listen, "an IP address"},
@@ -428,6 +435,8 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
         return 0;
     case OPT_WAIT:
         o->wait = true;
+        if (argument && !set_wait(o, argument))
+            return explain(-EINVAL, ret_why, "--wait=%s: expected --wait or --wait=strict", argument);
         return 0;
     case OPT_WITH_OFFSETS:
         o->with_offsets = true;
@@ -556,6 +565,8 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         rc = complete_interactive(ret, ret_why);
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
         return explain(-EINVAL, ret_why, "-o confirm cannot judge the writes of -o raw: choose one of them");
+    if (rc == 0 && ret->strict && ret->raw)
+        return explain(-EINVAL, ret_why, "--wait=strict cannot judge the writes of -o raw: use --wait");
     bool only_prints = ret->command == COMMAND_HELP || ret->command == COMMAND_VERSION;
     if (rc == 0 && ret->with_offsets && ret->command != COMMAND_CLONE && !only_prints)
         return explain(-EINVAL, ret_why, "--with-offsets applies only to --clone");

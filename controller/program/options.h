@@ -35,7 +35,7 @@ struct options {
     const char *clone;      /* of argv: the new directory */
     char **operands;        /* of argv, up to its NULL: the paths of --cat, or the command of --run */
     const char *name;       /* of argv: what people call the cluster; NULL: not given */
-    bool foreground, read_only, raw, adopt, notify, quiet, wait;
+    bool foreground, read_only, raw, adopt, notify, quiet, wait, strict;
     bool write;               /* -o write: a running cluster may be changed */
     const char *zk_tls_file;  /* of argv, or NULL */
     const char *zk_auth_file; /* of argv, or NULL */

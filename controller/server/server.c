@@ -50,7 +50,8 @@ int server_start(struct server *s, const struct admin *admin, const struct broke
         const struct controller_port *controller)
 {
     s->admin = *admin;
-    s->admin.checks_writes = s->admin.guard = false; /* a request is explicit, and Kafka would carry it out */
+    /* a request is explicit, and Kafka would carry it out */
+    s->admin.checks_writes = s->admin.guard = s->admin.strict = false;
     s->brokers = *brokers;
     s->controller = *controller;
     return network_start(s->network);

@@ -1,11 +1,12 @@
 # shellcheck shell=bash
 # Throwaway kafkafs clusters for bats tests: `bats_load_library kafkafs`. See bats.md in kafkafs's documentation.
 
-# kafkafs_start [--wait] [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
+# kafkafs_start [--wait[=strict]] [--brokers=N | --clone=SOURCE [--with-offsets]] [KEY=VALUE...] [-- OPTION...]
 #
 # Mounts a new cluster and returns when it has settled. Each KEY=VALUE is a setting of every broker, and each OPTION is
 # passed to kafkafs. Exports KAFKAFS_MOUNT, KAFKAFS_CLUSTER (the directory with the log dirs) and KAFKAFS_BOOTSTRAP.
-# With --wait, each change through the mount returns when the cluster has carried it out.
+# With --wait, each change through the mount returns when the cluster has carried it out. With --wait=strict, a request
+# that the cluster would drop also fails.
 kafkafs_start() {
     local brokers=3 source='' cloning=() mounting=() settings=() status=0 dir id file
     while [ $# -gt 0 ] && [ "$1" != -- ]; do
@@ -15,7 +16,7 @@ kafkafs_start() {
             source=${1#*=}
         elif [ "$1" = --with-offsets ]; then
             cloning+=("$1")
-        elif [ "$1" = --wait ]; then
+        elif [ "$1" = --wait ] || [ "$1" = --wait=strict ]; then
             mounting+=("$1")
         elif [[ $1 == [!-]*=* ]]; then
             settings+=("$1")
