@@ -64,7 +64,7 @@ completed_in_zsh() {
 @test "every option is in the help, from which the shells complete it, and in the manual" {
     local program=$BATS_TEST_DIRNAME/../../controller/program option
     options=$(sed -nE 's/^ *\{"([a-z-]+)", [a-z]+_argument, .*/--\1/p; s/^ *\{"([a-z_]+=?)", (offsetof|set_|GUARD_).*/-o \1/p' \
-        "$program/options.c")
+        "$program"/{,mount_}options.c)
     [ "$(wc -l <<<"$options")" -gt 20 ]
     while read -r option; do
         grep -qE "(^| )${option#-o }=?( |$)" <<<"$(completed_in_bash "kafkafs $option")" || fail "not in the help: $option"

@@ -152,6 +152,7 @@ foreach room, tests : rooms
 endforeach
 alias_target('threaded', threaded_programs)
 test('options', executable('test_options', 'program/test_options.c', '../../controller/program/options.c', '../../controller/program/help.c',
+    '../../controller/program/mount_options.c',
     dependencies: [check_dep, net_dep, cmocka]), suite: 'program')
 test('cluster', executable('test_cluster', 'program/test_cluster.c', dependencies: [memory_cluster, cmocka]), suite: 'program',
     timeout: 120)
