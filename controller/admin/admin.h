@@ -39,6 +39,7 @@ struct admin {
     const struct executor *executor; /* executor.h; NULL if transactions or requests do everything */
     uint32_t (*random)(void *ctx);
     void *random_ctx;
+    uint64_t (*memory_limit)(void);      /* fs/base/memory_limit.h; NULL unless brokers are hosted */
     struct journal *events, *errors;     /* `.state/events` and `.state/errors` */
     struct undo_script *undo;            /* NULL without `checks_writes` */
     struct mover *mover;                 /* reassign/mover/mover.h; NULL only in tests */

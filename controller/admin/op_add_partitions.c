@@ -2,6 +2,7 @@
 #include "controller/admin/bare_topics.h"
 #include "controller/admin/effective.h"
 #include "controller/admin/inherited_config.h"
+#include "controller/admin/partition_limits.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
@@ -220,5 +221,7 @@ const struct operation topic_growth = {.prepare = prepare,
 
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret)
 {
-    admin_run(a, &topic_growth, (void *)op, ret);
+    const struct create_topic grown = {.name = op->topic, .assignment = op->assignment, .partitions = op->count};
+    if (!partitions_refuse_for_memory(a, &grown, 1, ret))
+        admin_run(a, &topic_growth, (void *)op, ret);
 }

@@ -2,6 +2,7 @@
  * (topic_parts.h), so they keep their guards, previews and undo steps. They share their requests. */
 #include <string.h>
 #include "controller/admin/last_reads.h"
+#include "controller/admin/partition_limits.h"
 #include "controller/admin/record.h"
 #include "controller/admin/topic_parts.h"
 #include "controller/config/notifications.h"
@@ -294,6 +295,8 @@ void admin_apply_topics(const struct admin *a, const struct create_topic *wanted
             .znodes = {.validate = check_for_znodes, .execute = put_znodes, .foresee = foresee_for_znodes},
             .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
             .undo = undo};
+    if (partitions_refuse_for_memory(a, wanted, n, ret))
+        return;
     struct document d = {.wanted = wanted, .n = n};
     admin_run(a, &type, &d, ret);
     g_clear_pointer(&d.parts, g_ptr_array_unref);

@@ -4,6 +4,7 @@
 #include "controller/admin/configs.h"
 #include "controller/admin/hosted_rules.h"
 #include "controller/admin/inherited_config.h"
+#include "controller/admin/partition_limits.h"
 #include "controller/admin/record.h"
 #include "controller/admin/stopped_clients.h"
 #include "controller/admin/topics.h"
@@ -58,6 +59,11 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
 {
     struct creation *c = state;
     const char *topic = c->op->name;
+    char *why_too_many = partitions_why_too_many(c->op->partitions);
+    if (why_too_many) {
+        plan_refuse_with(plan, EINVAL, why_too_many);
+        return;
+    }
     g_autofree char *other = topic_index_colliding(a->topics, topic);
     if (other && admin_facts(a).polled && lookup_topic_is_bare(a->mirror, other)) /* The cluster does not have it. */
         g_clear_pointer(&other, g_free);
@@ -287,17 +293,6 @@ void topic_await_partitions(const struct admin *a, const char *topic, guint part
     admin_await_shown(a, path, shows_size, &(struct size){topic, partitions}, plan);
 }
 
-/* Sleeps and returns true if the creation should be retried. In ZooKeeper mode a deleted topic leaves Metadata before
- * its name is free, and no request shows when it is free. */
-static bool wait_for_deletion(const struct admin *a, const char *topic, int error_code, int *tries)
-{
-    if (error_code != KERR_TOPIC_ALREADY_EXISTS || admin_facts(a).kraft ||
-            topic_count_partitions(a->mirror, topic) > 0 || ++*tries > 30)
-        return false;
-    g_usleep(100000);
-    return true;
-}
-
 void topic_add_to_request(
         Request *r, const struct create_topic *op, const struct topic_assignment *assignment, GHashTable *config)
 {
@@ -357,11 +352,11 @@ static void send_creation(
     }
     if (topic_count_partitions(a->mirror, op->name) == 0)
         r->error_if_repeated = KERR_TOPIC_ALREADY_EXISTS;
-    for (int tries = 0; again;) {
+    while (again) {
         ((struct CreateTopicsRequest *)r->body)->timeoutMs = writer_timeout_ms(a);
         g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, 1, NULL, plan);
         const struct result *result = results->len > 0 ? &g_array_index(results, struct result, 0) : NULL;
-        again = result && wait_for_deletion(a, op->name, result->code, &tries);
+        again = result && writer_outwait_deletion(a, r);
         if (result && !again)
             writer_result(a, r, result, NULL, plan);
     }
@@ -425,6 +420,8 @@ void creation_clear(struct creation *c)
 void admin_create_topic(const struct admin *a, const struct create_topic *op, struct plan *ret)
 {
     struct creation c;
+    if (partitions_refuse_for_memory(a, op, 1, ret))
+        return;
     creation_init(&c, op);
     admin_run(a, &topic_creation, &c, ret);
     creation_clear(&c);

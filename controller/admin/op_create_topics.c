@@ -1,5 +1,6 @@
 /* Creating many topics. Each topic goes through the steps of op_create_topic.c, but they share their requests. */
 #include <string.h>
+#include "controller/admin/partition_limits.h"
 #include "controller/admin/record.h"
 #include "controller/admin/topic_batch.h"
 #include "controller/admin/undo.h"
@@ -184,6 +185,8 @@ void admin_create_topics(const struct admin *a, const struct create_topic *ops, 
             .znodes = {.validate = check_for_znodes, .execute = put_znodes},
             .requests = {.validate = check_for_requests, .execute = send_requests, .rehearse = rehearse},
             .undo = undo};
+    if (partitions_refuse_for_memory(a, ops, n, ret))
+        return;
     g_autofree struct topic_change *changes = g_new(struct topic_change, n);
     struct batch b = {.topics = g_new(struct creation, n), .changes = changes, .n = n};
     for (size_t i = 0; i < n; i++) {

@@ -140,7 +140,7 @@ void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_ve
             request_begin_call(requests->pdata[i], &route);
         }
         for (guint i = 0; i < requests->len; i++) {
-            if (request_end_call(requests->pdata[i], &route))
+            if (writer_end_validation(a, requests->pdata[i], &route))
                 take_verdicts(a, requests->pdata[i], changes->pdata[i], take);
             else if (plan->type == PLAN_TXN)
                 writer_refuse_unvalidated(a, requests->pdata[i], plan);
@@ -196,23 +196,28 @@ static void await_applied(const struct admin *a, const GList *all, bool of_confi
 
 /* ---- sending ---- */
 
-/* The controller mutation quota may let only some topics of a request pass. This waits for the throttle time if the
- * deadline allows, and puts the other topics back into `waiting`. */
-static void requeue_throttled(
+/* The controller mutation quota, or a deletion that has not ended, may let only some topics of a request pass. This
+ * waits for both if the deadline allows, and moves the other topics from `results` back into `waiting`. */
+static void requeue_delayed(
         const struct admin *a, const Request *r, GArray *results, const GPtrArray *taken, GQueue *waiting)
 {
-    g_autoptr(GHashTable) throttled = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) delayed = g_hash_table_new(g_str_hash, g_str_equal);
+    bool is_throttled = false;
     for (guint i = 0; i < results->len; i++)
-        if (g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED)
-            g_hash_table_add(throttled, (char *)g_array_index(results, struct result, i).topic);
-    if (g_hash_table_size(throttled) == 0 ||
-            !request_outwait_throttle(r, query_route(a->write->query, TO_CONTROLLER).deadline_ms))
-        return;
-    for (guint i = results->len; i-- > 0;)
-        if (g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED)
+        is_throttled |= g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED;
+    int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
+    bool repeats_throttled = is_throttled && request_outwait_throttle(r, deadline_ms);
+    bool repeats_deleted = writer_outwait_deletion(a, r);
+    for (guint i = results->len; i-- > 0;) {
+        const struct result *result = &g_array_index(results, struct result, i);
+        if ((repeats_throttled && result->code == KERR_THROTTLING_QUOTA_EXCEEDED) ||
+                (repeats_deleted && writer_meets_deletion(a, result))) {
+            g_hash_table_add(delayed, (char *)result->topic);
             g_array_remove_index_fast(results, i);
+        }
+    }
     for (guint i = taken->len; i-- > 0;)
-        if (g_hash_table_contains(throttled, ((const struct topic_change *)taken->pdata[i])->topic))
+        if (g_hash_table_contains(delayed, ((const struct topic_change *)taken->pdata[i])->topic))
             g_queue_push_head(waiting, taken->pdata[i]);
 }
 
@@ -229,7 +234,7 @@ static void send_next(const struct admin *a, struct topic_batch *b, struct plan 
     for (guint i = 0; i < taken->len; i++)
         g_ptr_array_add(names, (char *)((const struct topic_change *)taken->pdata[i])->topic);
     g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
-    requeue_throttled(a, r, results, taken, &b->waiting);
+    requeue_delayed(a, r, results, taken, &b->waiting);
     g_autoptr(GHashTable) by_topic = results_by_topic(results);
     for (guint i = 0; i < taken->len; i++) {
         struct topic_change *c = taken->pdata[i];

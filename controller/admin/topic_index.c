@@ -9,6 +9,7 @@
 struct topic {
     char *name;
     char id[23]; /* "" if it has none */
+    struct topic_size size;
     struct topic *next_alike;
 };
 
@@ -18,6 +19,7 @@ struct topic_index {
     GHashTable *by_name; /* name -> struct topic, which it owns; NULL until the first question */
     GHashTable *by_id;   /* id -> struct topic */
     GHashTable *alike;   /* name with `.` as `_` -> list of struct topic; only names that have one of the two */
+    struct topic_size total;
 };
 
 static void free_topic(void *p)
@@ -56,20 +58,34 @@ static char *alike_key(const char *name)
     return g_strdelimit(g_strdup(name), ".", '_');
 }
 
-static void forget_id(struct topic_index *x, struct topic *t)
+static void forget_assignment(struct topic_index *x, struct topic *t)
 {
     if (g_hash_table_lookup(x->by_id, t->id) == t)
         g_hash_table_remove(x->by_id, t->id);
     t->id[0] = '\0';
+    x->total.partitions -= t->size.partitions;
+    x->total.replicas -= t->size.replicas;
+    t->size = (struct topic_size){0};
 }
 
-static void remember_id(struct topic_index *x, struct topic *t, struct bytes *data)
+struct topic_size topic_size_of(const struct topic_assignment *a)
+{
+    struct topic_size size = {.partitions = a->partitions->len};
+    for (guint i = 0; i < a->partitions->len; i++)
+        size.replicas += g_array_index(a->partitions, struct partition_assignment, i).replicas->n;
+    return size;
+}
+
+static void remember_assignment(struct topic_index *x, struct topic *t, struct bytes *data)
 {
     struct topic_assignment *a;
-    forget_id(x, t);
-    if (!data || !strstr(data->data, "topic_id") || !topic_assignment_decode(data, &a, NULL))
+    forget_assignment(x, t);
+    if (!data || !topic_assignment_decode(data, &a, NULL))
         return;
     memcpy(t->id, a->topic_id, sizeof(t->id));
+    t->size = topic_size_of(a);
+    x->total.partitions += t->size.partitions;
+    x->total.replicas += t->size.replicas;
     topic_assignment_free(a);
     if (t->id[0] != '\0')
         g_hash_table_replace(x->by_id, t->id, t);
@@ -88,7 +104,7 @@ static void put_topic(struct topic_index *x, const char *name, struct bytes *dat
             g_hash_table_replace(x->alike, key, t);
         }
     }
-    remember_id(x, t, data);
+    remember_assignment(x, t, data);
 }
 
 static void drop_alike(struct topic_index *x, struct topic *t)
@@ -114,7 +130,7 @@ static void drop_topic(struct topic_index *x, const char *name)
     struct topic *t = g_hash_table_lookup(x->by_name, name);
     if (!t)
         return;
-    forget_id(x, t);
+    forget_assignment(x, t);
     drop_alike(x, t);
     g_hash_table_remove(x->by_name, name);
 }
@@ -177,4 +193,17 @@ char *topic_index_colliding(struct topic_index *x, const char *topic)
     char *other = t ? g_strdup(t->name) : NULL;
     pthread_mutex_unlock(&x->lock);
     return other;
+}
+
+struct topic_size topic_index_size(struct topic_index *x, const char *topic)
+{
+    pthread_mutex_lock(&x->lock);
+    build(x);
+    struct topic_size size = x->total;
+    if (topic) {
+        const struct topic *t = g_hash_table_lookup(x->by_name, topic);
+        size = t ? t->size : (struct topic_size){0};
+    }
+    pthread_mutex_unlock(&x->lock);
+    return size;
 }

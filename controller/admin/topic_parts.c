@@ -1,6 +1,7 @@
 #include "controller/admin/topic_parts.h"
 
 #include <string.h>
+#include "controller/admin/partition_limits.h"
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/moves/throttle_ledger.h"
 #include "controller/readers/topic_definition.h"
@@ -105,7 +106,10 @@ static bool has_move(const struct comparison *c, const char *topic)
 static void compare_counts(struct comparison *c, const struct create_topic *wanted, struct topic_counts now)
 {
     const char *topic = wanted->name;
-    if (wanted->partitions > now.partitions && has_move(c, topic)) {
+    g_autofree char *why_too_many = partitions_why_too_many(wanted->partitions);
+    if (wanted->partitions > now.partitions && why_too_many) {
+        refuse(c, topic, EINVAL, "%s", why_too_many);
+    } else if (wanted->partitions > now.partitions && has_move(c, topic)) {
         refuse(c, topic, EBUSY, "it is being reassigned. Add the partitions when its moves have ended");
     } else if (wanted->partitions > now.partitions) {
         struct topic_part *p = add_part(c, topic, TOPIC_GROW);
@@ -176,9 +180,6 @@ static void compare_topic(struct comparison *c, const struct create_topic *wante
         refuse(c, wanted->name, EBUSY,
                 "the topic is being deleted. Leave it out, or wait until admin/delete_topics/%s has gone",
                 wanted->name);
-    } else if (wanted->partitions > MAX(MAX_TOPIC_PARTITIONS, now.partitions)) {
-        /* A controller could run out of memory by only validating it. */
-        refuse(c, wanted->name, EINVAL, "a topic has at most %d partitions here", MAX_TOPIC_PARTITIONS);
     } else if (err == ENOENT) {
         add_creation(c, wanted);
     } else if (err != 0) {

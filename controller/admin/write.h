@@ -10,7 +10,8 @@ struct write_context {
     struct review *review;         /* NULL if the write cannot be held */
     GArray *started; /* struct reassignment_entry: the moves that the transaction starts; NULL if not known */
     bool has_prepared;
-    bool has_notifications; /* an operation has added those for its configs to the transaction */
+    bool has_notifications;   /* an operation has added those for its configs to the transaction */
+    unsigned deletion_pauses; /* how often writer_outwait_deletion() has slept */
 
     /* These spare a write of many topics the same work for each. */
     struct expected_usage usage;

@@ -150,6 +150,37 @@ void writer_send(
     }
 }
 
+bool writer_meets_deletion(const struct admin *a, const struct result *result)
+{
+    if (result->code != KERR_TOPIC_ALREADY_EXISTS || !result->topic)
+        return false;
+    return admin_facts(a).polled && !admin_facts(a).kraft && !lookup_topic_is_taken(a->mirror, result->topic);
+}
+
+bool writer_outwait_deletion(const struct admin *a, const Request *r)
+{
+    enum { MAX_PAUSES = 30, PAUSE_US = 100000 };
+    if (!r->response || a->write->deletion_pauses == MAX_PAUSES)
+        return false;
+    g_autoptr(GArray) results = request_results(r);
+    for (guint i = 0; i < results->len; i++) {
+        if (writer_meets_deletion(a, &g_array_index(results, struct result, i))) {
+            a->write->deletion_pauses++;
+            g_usleep(PAUSE_US);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool writer_end_validation(const struct admin *a, Request *r, const struct route *route)
+{
+    bool has_response = request_end_call(r, route);
+    while (has_response && writer_outwait_deletion(a, r))
+        has_response = request_call(r, route);
+    return has_response;
+}
+
 struct route writer_validation_route(const struct admin *a, int32_t broker)
 {
     struct route route = query_route(a->write->query, broker);
@@ -175,7 +206,8 @@ void writer_judge_validation(
 static void validate(const struct admin *a, int32_t broker, Request *r, size_t n, bool named, struct plan *plan)
 {
     const struct route route = writer_validation_route(a, broker);
-    if (!request_call(r, &route)) {
+    request_begin_call(r, &route);
+    if (!writer_end_validation(a, r, &route)) {
         writer_refuse_unvalidated(a, r, plan);
         return;
     }

@@ -21,6 +21,7 @@
 #include "controller/state/advice.h"
 #include "controller/state/state.h"
 #include "fs/base/clock.h"
+#include "fs/base/memory_limit.h"
 
 #define UNDO_BYTES (16u << 20)
 
@@ -243,6 +244,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
         if (readers_facts(config->readers).polled)
             p->table.data_was_read = data_was_read;
     }
+    if (readers_facts(config->readers).hosted_brokers)
+        p->actions.admin.memory_limit = memory_limit;
     if (config->waits)
         p->actions.admin.deletions = awaited_deletions_new(&p->actions.admin, config->settle);
     p->state = state_new(&(struct state_config){.admin = &p->actions.admin,

@@ -17,6 +17,7 @@
 #include "fs/base/explain.h"
 #include "fs/base/input.h"
 #include "fs/base/log.h"
+#include "fs/base/memory_limit.h"
 #include "fs/base/procfs.h"
 #include "fs/base/relocation.h"
 #include "fs/base/terminal.h"
@@ -385,6 +386,8 @@ static int serve_until_signal(struct app *a, char **why)
 int app_run_daemon(struct app *a, bool unmounts_if_killed)
 {
     g_autofree char *why = NULL;
+    if (address_space_is_limited()) /* Otherwise malloc reserves 64 MiB of it for each thread. */
+        mallopt(M_ARENA_MAX, 1);
     signals_block();
     int rc = guardian_begin(unmounts_if_killed);
     if (rc == 0)

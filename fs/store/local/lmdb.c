@@ -9,6 +9,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include "fs/base/explain.h"
+#include "fs/base/memory_limit.h"
 #include "fs/store/local/lmdb_dir.h"
 #include "fs/store/local/lmdb_identity.h"
 #include "fs/store/local/lmdb_space.h"
@@ -287,6 +288,8 @@ static int open_env_of_size(struct lmdb_backend *l, const char *file, size_t map
 static int open_env(struct lmdb_backend *l, const char *file, size_t map_size)
 {
     l->map_size = map_size ? map_size : MAP_SIZE;
+    if (address_space_is_limited()) /* The heap needs the rest, and the map grows when it is full. */
+        l->map_size = MIN(l->map_size, MAP_SIZE_MIN);
     int err;
     while ((err = open_env_of_size(l, file, l->map_size)) == -ENOMEM && l->map_size > MAP_SIZE_MIN)
         l->map_size /= 2; /* address space is limited here */
@@ -374,8 +377,10 @@ static int refuse(struct lmdb_backend *l, int err, char **ret_why)
     const char *what = err == -EUCLEAN  ? "damaged: the meta record"
                        : err == -EPROTO ? "written by a newer version of kafkafs"
                                         : g_strerror(-err);
+    bool lacks_addresses = err == -ENOMEM && address_space_is_limited();
     if (!*ret_why)
-        *ret_why = g_strdup_printf("%s: %s", l->path, what);
+        *ret_why = g_strdup_printf("%s: %s%s", l->path, what,
+                lacks_addresses ? "; the store needs 1 GiB of address space, so raise ulimit -v" : "");
     lmdb_close(&l->base);
     return err;
 }
