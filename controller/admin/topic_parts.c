@@ -4,6 +4,7 @@
 #include "controller/admin/partition_limits.h"
 #include "controller/admin/reassign/mover/mover.h"
 #include "controller/moves/throttle_ledger.h"
+#include "controller/readers/settings.h"
 #include "controller/readers/topic_definition.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
@@ -14,6 +15,7 @@ struct comparison {
     GHashTable *targets;      /* of the moves */
     GHashTable *metric_names; /* of the new topics so far */
     GHashTable *shown;        /* topic -> its config (struct bytes) before the tree was read again */
+    GHashTable *pending;      /* the topics whose stored config still needs a notification */
     GPtrArray *parts;
 };
 
@@ -166,7 +168,7 @@ static void compare_config(struct comparison *c, const struct create_topic *want
     }
     g_hash_table_foreach(u->before, keep_old_pair, u);
     g_autoptr(GPtrArray) changed = config_changed_keys(u->before, u->after);
-    if (changed->len == 0)
+    if (changed->len == 0 && !g_hash_table_contains(c->pending, wanted->name))
         g_ptr_array_remove_index(c->parts, c->parts->len - 1);
 }
 
@@ -268,7 +270,11 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
         return parts;
     }
     g_autoptr(GHashTable) targets = admin_move_targets(a), metric_names = text_set_new();
-    struct comparison c = {a, targets, metric_names, shown, parts};
+    /* A mount that checks its writes adds a notification to each of them. */
+    bool may_lack_notifications = admin_facts(a).hosted_brokers && !a->checks_writes;
+    g_autoptr(GHashTable) pending =
+            may_lack_notifications ? settings_find_pending_topics(a->write->query, NULL) : text_set_new();
+    struct comparison c = {a, targets, metric_names, shown, pending, parts};
     for (size_t i = 0; i < n; i++) {
         compare_topic(&c, &wanted[i]);
         if (a->write->review)

@@ -5,8 +5,10 @@
 #include "controller/client/results.h"
 #include "controller/config/config_edit.h"
 #include "controller/config/dynamic_broker.h"
+#include "controller/config/manager.h"
 #include "controller/kafka/lookup.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 
 Request *settings_request(int32_t id, const char *const *keys)
 {
@@ -164,4 +166,28 @@ GArray *settings_of_brokers(struct query *q, const GArray *ids, const char *cons
         g_array_append_val(all, s);
     }
     return all;
+}
+
+struct pending_topics {
+    const char *only;
+    GHashTable *found;
+};
+
+static void note_pending_topics(void *pending_topics, const struct hosted_view *b)
+{
+    const struct pending_topics *topics = pending_topics;
+    if (!b->now.configs)
+        return;
+    if (!topics->only)
+        config_manager_find_topics_behind(b->now.configs, topics->found);
+    else if (config_manager_topic_is_behind(b->now.configs, topics->only))
+        g_hash_table_add(topics->found, g_strdup(topics->only));
+}
+
+GHashTable *settings_find_pending_topics(struct query *q, const char *only)
+{
+    const struct brokers_port *brokers = q->readers->config.brokers;
+    struct pending_topics topics = {only, text_set_new()};
+    brokers->inspect(brokers->ctx, -1, note_pending_topics, &topics);
+    return topics.found;
 }

@@ -38,3 +38,7 @@ struct broker_settings {
 };
 /* Asks the brokers (int32_t) for `keys` (ended by NULL), all at once. Returns a struct broker_settings for each. */
 GArray *settings_of_brokers(struct query *q, const GArray *ids, const char *const *keys);
+
+/* Returns the set of topics whose stored config a hosted broker has not applied. If `only` is not NULL, no other topic
+ * is compared. */
+GHashTable *settings_find_pending_topics(struct query *q, const char *only);

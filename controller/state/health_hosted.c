@@ -1,7 +1,7 @@
 /* Reads what only a hosted cluster has for a snapshot: pending configs, the replicas' directories, `.state/check`. */
 #include <errno.h>
 #include <string.h>
-#include "controller/config/manager.h"
+#include "controller/readers/settings.h"
 #include "controller/state/health_reading.h"
 #include "controller/state/hosted_survey.h"
 #include "fs/base/text.h"
@@ -13,28 +13,10 @@ enum { SETTLE_SECONDS = 3 };
 
 /* ---- configs ---- */
 
-struct topics_behind {
-    const char *only; /* NULL for all topics */
-    GHashTable *found;
-};
-
-static void note_topics_behind(void *topics_behind, const struct hosted_view *b)
-{
-    const struct topics_behind *topics = topics_behind;
-    if (!b->now.configs)
-        return;
-    if (!topics->only)
-        config_manager_find_topics_behind(b->now.configs, topics->found);
-    else if (config_manager_topic_is_behind(b->now.configs, topics->only))
-        g_hash_table_add(topics->found, g_strdup(topics->only));
-}
-
 static void read_pending_configs(struct health_reading *r)
 {
     struct query *q = r->query;
-    const struct brokers_port *brokers = q->readers->config.brokers;
-    g_autoptr(GHashTable) behind = text_set_new();
-    brokers->inspect(brokers->ctx, -1, note_topics_behind, &(struct topics_behind){r->file->topic, behind});
+    g_autoptr(GHashTable) behind = settings_find_pending_topics(q, r->file->topic);
     WIRE_FOREACH (t, r->snapshot->topics.topics)
         if (g_hash_table_contains(behind, t->name) && !lookup_deletion_has_started(q->tree, t->name))
             *wire_add(q->memory, r->snapshot->pending_configs) = t->name;

@@ -291,3 +291,50 @@ END
     for FILE in .state/admin/{,create_}topics; do refused "$EROFS" apply '"a":{"partitions":1,"replication_factor":1}'; done
     is "$(ls brokers/topics)" t
 }
+
+@test "a value that the znode has, but the brokers lack, is notified once" {
+    other retention.ms=5000 orders
+    apply '"orders":{"partitions":2}'
+    is "$(ls config/changes)" ''
+    for _ in 1 2; do
+        apply '"orders":{"config":{"retention.ms":"5000"}},"old.one":{"config":{}}'
+        M=$H settle
+        is "$(ls config/changes)" config_change_0000000000
+    done
+    grep -x retention.ms=5000 ".state/brokers/$(M=$H leader orders 0)/config/topics/orders"
+    rm config/topics/orders
+    apply '"orders":{"config":{}}'
+    M=$H settle
+    run -1 grep config-pending .state/tables/problems
+}
+
+# Each writer asks for more partitions than it has seen. A write that ignored the znode's version could lower the count.
+@test "partitions that parallel writers have added all stay" {
+    live write
+    python3 - "$H" "$M" <<'END'
+import concurrent.futures, json, os, pathlib, sys
+hosted, live = sys.argv[1:]
+
+def count():
+    return len(json.loads(pathlib.Path(hosted, 'brokers/topics/orders/.data').read_text())['partitions'])
+
+def by_file(mount, wanted):
+    pathlib.Path(mount, '.state/admin/topics').write_text(json.dumps({'topics': {'orders': {'partitions': wanted}}}))
+
+def by_mkdir(mount, wanted):
+    os.mkdir(f'{mount}/brokers/topics/orders/partitions/{wanted - 1}')
+
+def grow(way, mount, step):
+    wanted = count() + step
+    try:
+        way(mount, wanted)
+    except OSError:  # Another writer was faster.
+        return 0
+    return wanted
+
+with concurrent.futures.ThreadPoolExecutor(4) as pool:
+    for _ in range(30):
+        added = max(pool.map(grow, [by_file, by_file, by_file, by_mkdir], [live, hosted, hosted, hosted], [2, 4, 3, 1]))
+        assert count() == added, f'{added} partitions were acknowledged, and there are {count()}'
+END
+}
