@@ -15,6 +15,7 @@ static void free_finding(gpointer item)
     g_free(f->path);
     g_free(f->words);
     g_free(f->cure);
+    g_free(f->absent_brokers);
     g_free(f);
 }
 

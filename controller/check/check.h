@@ -22,10 +22,11 @@ extern const char *const check_level_names[CHECK_LEVELS];
 struct finding {
     const char *rule; /* static */
     enum check_level level;
-    int cost;    /* 1: loses data, ... 7: none; rule.h */
-    char *path;  /* the znode */
-    char *words; /* printable, one line */
-    char *cure;  /* lines that end with a newline; "" */
+    int cost;             /* 1: loses data, ... 7: none; rule.h */
+    char *path;           /* the znode */
+    char *words;          /* printable, one line */
+    char *cure;           /* lines that end with a newline; "" */
+    char *absent_brokers; /* their ids with commas, if the finding goes when they return; otherwise NULL */
 };
 
 /* What a tree does not show of a broker. */

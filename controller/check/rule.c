@@ -61,7 +61,7 @@ bool wait_for(struct look *l, const char *brokers)
     char *line = strchr(brokers, ',')
                          ? g_strdup_printf("# wait for brokers %s if they are restarting, or start them\n", brokers)
                          : g_strdup_printf("# wait for broker %s if it is restarting, or start it\n", brokers);
-    return add_fact(l, "wait", line, /* ours= */ true);
+    return phrase(l, "absent", brokers) && add_fact(l, "wait", line, /* ours= */ true);
 }
 
 static const struct fact *find_fact(const struct look *l, const char *name, size_t len)
@@ -175,6 +175,7 @@ static void add_finding(struct look *l, const struct rule *rule)
     f->path = g_strdup(l->path);
     f->words = expand(l, words, append_printable);
     f->cure = g_strconcat(wait ?: "", other_mount ? "# writes need a kafka:// mount with -o write\n" : "", cure, NULL);
+    f->absent_brokers = expand(l, "{absent}", append_printable);
     g_assert(f->words);
     g_ptr_array_add(l->check->findings, f);
 }

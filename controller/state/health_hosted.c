@@ -82,21 +82,38 @@ static int64_t last_change(struct mirror *tree, const char *path)
     return strcmp(existing, path) == 0 ? stat.mzxid : stat.pzxid;
 }
 
-static void count_faults(const struct state_file *file, const struct survey *survey, struct counted_faults *counted)
+/* The rule `broker-down` reports a hosted broker. An id that no broker has is a fault of the metadata. */
+static bool repeats_broker_down(const struct snapshot *s, const struct finding *f)
+{
+    if (!f->absent_brokers)
+        return false;
+    g_auto(GStrv) ids = g_strsplit(f->absent_brokers, ",", -1);
+    for (char **text = ids; *text; text++) {
+        int32_t id;
+        const struct broker_health *b = path_number(*text, &id) ? snapshot_broker(s, id) : NULL;
+        if (!b || !b->is_hosted)
+            return false;
+    }
+    return true;
+}
+
+static void count_faults(const struct health_reading *r, const struct survey *survey, struct counted_faults *counted)
 {
     static const char *const leftovers[] = {
             "log-dir-leftover", "log-dir-stray", "topic-cache-leftover", "topic-config-orphan", NULL};
-    struct check_report *report = check_with_survey(file, survey);
+    struct check_report *report = check_with_survey(r->file, survey);
     counted->count = 0;
     g_clear_pointer(&counted->first, g_free);
     for (guint i = 0; i < report->findings->len; i++) {
         const struct finding *f = report->findings->pdata[i];
         if (f->level != CHECK_ERROR && !g_strv_contains(leftovers, f->rule))
             continue;
+        if (repeats_broker_down(r->snapshot, f))
+            continue;
         if (counted->count++ > 0)
             continue;
         counted->first = g_strdup_printf("%s at %s", f->rule, f->path);
-        counted->first_zxid = last_change(file->query->tree, f->path);
+        counted->first_zxid = last_change(r->query->tree, f->path);
     }
     check_report_free(report);
 }
@@ -108,7 +125,7 @@ static void read_faults(struct health_reading *r, const struct survey *survey, i
     struct counted_faults *counted = &r->file->state->counted;
     char *holdings = survey->failure ? NULL : survey_holdings(survey);
     if (!holdings || counted->zxid != mirror_zxid(r->query->tree) || g_strcmp0(holdings, counted->holdings) != 0)
-        count_faults(r->file, survey, counted);
+        count_faults(r, survey, counted);
     g_free(counted->holdings);
     counted->holdings = holdings;
     counted->zxid = zxid;

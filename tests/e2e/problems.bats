@@ -242,3 +242,19 @@ random_cluster() {
     diff <(sed -nE 's/^\| `([a-z-]+)` \| (critical|warning|note) .*/\1 \2/p' docs/reference/health.md) \
         <(sed -nE 's/^ *\{"([a-z-]+)", PROBLEM_([A-Z]+).*/\1 \L\2/p' controller/health/rules.c)
 }
+
+@test "the rule metadata does not repeat that a hosted broker is down, but names a broker that never existed" {
+    hosted
+    topic alone '{"0":[3]}'
+    topic doomed '{"0":[3],"1":[2,3]}'
+    rm brokers/ids/3
+    topic new '{"0":[3],"1":[2]}'
+    topic unborn '{"0":[3]}'
+    delete_topic doomed
+    echo '{"version":1,"partitions":[{"topic":"new","partition":1,"replicas":[3]}]}' >admin/reassign_partitions
+    grep topic-all-replicas-retired .state/check
+    grep '^critical partition-offline alone ' .state/tables/problems
+    run -1 grep '^[a-z]* metadata ' .state/tables/problems
+    topic typo '{"0":[3,9]}'
+    grep '^warning metadata .*/typo$' .state/tables/problems
+}
