@@ -68,6 +68,18 @@ static void test_foreign_id_is_replaced(void **state)
     bytes_unref(value);
 }
 
+static void test_topics_file_adds_partitions_to_the_version_it_has_read(void **state)
+{
+    struct plan plan = {0};
+    const struct create_topic wanted = {.name = "full", .partitions = 2, .scope = SCOPE_KEYS};
+    admin_apply_topics(&actions.admin, &wanted, 1, &plan);
+    assert_int_equal(plan.type, PLAN_TXN);
+    assert_int_equal(plan.txn->ops[0].type, OP_SET);
+    assert_int_equal(plan.txn->ops[0].version, 4);
+    assert_true(plan.plan_again);
+    plan_clear(&plan);
+}
+
 static void test_assignments(void **state)
 {
     static const struct expectation table[] = {
@@ -275,6 +287,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
             cmocka_unit_test_setup_teardown(test_topics, setup, teardown),
             cmocka_unit_test_setup_teardown(test_foreign_id_is_replaced, setup, teardown),
+            cmocka_unit_test_setup_teardown(
+                    test_topics_file_adds_partitions_to_the_version_it_has_read, setup, teardown),
             cmocka_unit_test_setup_teardown(test_assignments, setup, teardown),
             cmocka_unit_test_setup_teardown(test_partitions, setup, teardown),
             cmocka_unit_test_setup_teardown(test_copied_directories, setup, teardown),
