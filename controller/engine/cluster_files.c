@@ -47,17 +47,19 @@ int cluster_files_make(const char *dir, int32_t id, struct broker_config **ret, 
     return rc;
 }
 
+#define LEAVE_OUT "; to mount the cluster as it is, leave out --brokers"
+
 int cluster_files_missing(int n, const GPtrArray *files, GArray **ret, char **ret_why)
 {
     g_autofree bool *there = g_new0(bool, n + 1);
     if (files->len > (guint)n)
-        return explain(-EINVAL, ret_why, "--brokers=%d: the directory already has properties files for %u brokers", n,
-                files->len);
+        return explain(-EINVAL, ret_why,
+                "--brokers=%d: the directory already has properties files for %u brokers" LEAVE_OUT, n, files->len);
     for (guint i = 0; files->len < (guint)n && i < files->len; i++) {
         int32_t id = cluster_files_guess_id(files->pdata[i]);
         if (id < 1 || id > n || there[id])
             return explain(-EINVAL, ret_why,
-                    "--brokers=%d: %s already exists, and does not set a unique broker.id from 1 to %d", n,
+                    "--brokers=%d: %s already exists, and does not set a unique broker.id from 1 to %d" LEAVE_OUT, n,
                     (char *)files->pdata[i], n);
         there[id] = true;
     }

@@ -10,6 +10,7 @@
 #include "controller/source/predecessor.h"
 #include "fs/base/directory.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 #include "fs/saved/layout.h"
 #include "fs/saved/saved_file.h"
 #include "fs/store/local/local.h"
@@ -75,9 +76,11 @@ static bool is_free_now(const struct source *s, int rc, char **why)
     g_autofree char *mountpoint = ended ? NULL : s->options.mounted_at(s->name);
     if (ended || mountpoint)
         g_clear_pointer(why, g_free);
+    g_autofree char *word = mountpoint ? text_shell_word(mountpoint) : NULL;
     if (mountpoint)
-        *why = g_strdup_printf("%s is already mounted at %s, by process %d: run `umount %s` first", s->name, mountpoint,
-                (int)holder, mountpoint);
+        *why = g_strdup_printf(
+                "%s is already mounted at %s, by process %d: run `umount %s` first, or use that mount: cd %s", s->name,
+                mountpoint, (int)holder, word, word);
     return ended;
 }
 

@@ -95,11 +95,18 @@ static char *nearest_existing(const char *dir)
     return path;
 }
 
+/* It may be another user's store. Opening it fails, and names the cause. */
+static bool has_unreadable_store(const char *dir)
+{
+    g_autofree char *metadata = g_build_filename(dir, "metadata", NULL);
+    return access(metadata, R_OK | X_OK) != 0 && errno == EACCES && g_file_test(metadata, G_FILE_TEST_IS_DIR);
+}
+
 int new_store_check(const char *dir, const GPtrArray *broker_files, char **ret_why)
 {
     g_autofree char *existing = nearest_existing(dir);
     int rc = cluster_dir_check(existing, ret_why);
-    if (rc < 0 || strcmp(existing, dir) != 0 || cluster_dir_has_store(dir))
+    if (rc < 0 || strcmp(existing, dir) != 0 || cluster_dir_has_store(dir) || has_unreadable_store(dir))
         return rc;
     struct search s = {.top = dir, .broker_files = broker_files, .why = ret_why};
     folders_search(dir, visit, &s);

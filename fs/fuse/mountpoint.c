@@ -17,6 +17,7 @@
 #include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "fs/base/text.h"
 
 #define TYPE "fuse.kafkafs"
 #define PROBE_MS 5000
@@ -213,11 +214,12 @@ int mountpoint_detach_dead(const char *mountpoint, char **ret_why)
         if (!minor)
             return 0;
         int err = probe(mountpoint);
+        g_autofree char *word = text_shell_word(mountpoint);
+        if (err == ETIMEDOUT)
+            return explain(-EBUSY, ret_why, "%s: kafkafs is already mounted there, and is not responding", mountpoint);
         if (err != ENOTCONN && err != ECONNABORTED)
-            return explain(-EBUSY, ret_why,
-                    err == ETIMEDOUT ? "%s: kafkafs is already mounted there, and is not responding"
-                                     : "%s: kafkafs is already mounted there",
-                    mountpoint);
+            return explain(-EBUSY, ret_why, "%s: kafkafs is already mounted there; to use that mount: cd %s",
+                    mountpoint, word);
         int rc = detach(mountpoint);
         if (rc < 0)
             return explain(rc, ret_why, "%s: cannot detach the dead mount: %s", mountpoint, strerror(-rc));

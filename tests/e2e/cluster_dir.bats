@@ -225,7 +225,8 @@ EOF
         is "$(ls "$M/brokers/ids" | wc -l)" $n
         unmounted "$W/new/one"
     done
-    start_refused "--brokers=3: the directory already has properties files for 4 brokers" --brokers=3 "$W/new/one" "$M"
+    start_refused "--brokers=3: the directory already has properties files for 4 brokers; to mount the cluster as it is, leave out --brokers" \
+        --brokers=3 "$W/new/one" "$M"
     mv "$W/new/one/server-4.properties" "$W/new/one/x.properties"
     sed -i s/^broker.id=4/broker.id=7/ "$W/new/one/x.properties"
     start_refused "$W/new/one/x.properties" --brokers=5 "$W/new/one" "$M"
@@ -248,4 +249,13 @@ EOF
     mounted -b "$C/server-1.properties" "$W/notes" 2>>"$W/stderr"
     unmounted "$W/notes"
     is "$(cat "$W/stderr")" ''
+}
+
+@test "a command on a mounted cluster directory prints a cd that works" {
+    local place="$W/it's \$mounted"
+    mkdir "$place"
+    "$KAFKAFS" "$C" "$place" 3>&- 4>&-
+    { "$KAFKAFS" --run "$C" -- true || "$KAFKAFS" --dump "$C" || "$KAFKAFS" "$C" "$place" || true; } 2>"$W/said"
+    fusermount3 -u "$place"
+    is "$(sed 's/.*: cd /cd /; s/$/ \&\& pwd/' "$W/said" | sh)" "$(printf '%s\n' "$place"{,,})"
 }

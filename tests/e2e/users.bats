@@ -90,3 +90,14 @@ setup() {
     is "$(broker_state 1)" running
     umount "$W/m2"
 }
+
+@test "--status by a user who may not read the store names the permission, or asks a mount that allows it" {
+    needs_root 'act as another user'
+    cp "$KAFKAFS" "$W/kafkafs"
+    start_kafkafs -o allow_other
+    run nobody "$W/kafkafs" --status "$C"
+    [[ $output == *'hosted, 3 brokers'* ]]
+    stop_kafkafs
+    run -3 nobody "$W/kafkafs" --status "$C"
+    [[ $output == *"$C/metadata"*"$EACCES"* && $output != *empty* ]]
+}
