@@ -45,6 +45,17 @@ static void warn_of_log_levels(
     }
 }
 
+/* The kernel refuses the next write to this name without asking kafkafs, so only the first write can give advice. */
+static void point_to_data(struct mirror *tree, const char *user, struct plan *ret)
+{
+    g_autofree char *directory = mirror_offer_path(tree, user + 1);
+    g_autofree char *text =
+            g_strdup_printf("%s is now a directory; write further keys to %s/.data", directory, directory);
+    GString *hint = g_string_new(NULL);
+    text_append_printable(hint, text, strlen(text));
+    ret->hint = g_string_free(hint, FALSE);
+}
+
 void plan_config_write(const struct actions *a, const struct request *r, struct plan *ret)
 {
     g_autoptr(Bytes) stored = lookup_data(a->admin.mirror, r->path), document = NULL;
@@ -80,7 +91,10 @@ void plan_config_write(const struct actions *a, const struct request *r, struct 
             .seen = r->seen,
             .maybe_cut = maybe_cut,
             .validate_only = r->dry_run};
+    bool is_new_user = path_child_of(r->path, "/config/users") && !mirror_exists(a->admin.mirror, r->path);
     admin_alter_config(&a->admin, &op, ret);
+    if (is_new_user && ret->type == PLAN_TXN && r->context == CONTEXT_TREE)
+        point_to_data(a->admin.mirror, r->path, ret);
 }
 
 void plan_acl_append(

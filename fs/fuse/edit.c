@@ -283,6 +283,8 @@ static enum edit_state after_commit(struct edit *e, int rc, bool in_doubt)
     completions_run(&e->plan.completions, rc == ZOK ? TXN_COMMITTED : failure);
     if (rc == ZOK) {
         edit_log_warnings(e);
+        if (e->plan.hint)
+            notices_show_hint(e->mount->config.notices, e->plan.hint);
         return edit_decide(e, 0, NULL);
     }
     if (may_plan_again(e, rc))

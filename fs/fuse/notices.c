@@ -151,6 +151,13 @@ void notices_show_error(struct notices *n, int err, const char *path, const char
         show(n, n->run_tty, line, is_late);
 }
 
+void notices_show_hint(struct notices *n, const char *line)
+{
+    const struct requester r = notices_requester(n);
+    if (n && r.exists)
+        show(n, r.tty, line, r.has_left);
+}
+
 bool notices_show_to_run(struct notices *n, const char *line)
 {
     return n && show(n, n->run_tty, line, /* is_late= */ !requester_current()->exists);

@@ -24,6 +24,8 @@ void notices_free(struct notices *n);
 
 /* Its arguments are those of journal_echo. */
 void notices_show_error(struct notices *n, int err, const char *path, const char *line);
+/* Shows a printable line that is not in `.state/errors`, but only if the requester has a terminal. */
+void notices_show_hint(struct notices *n, const char *line);
 /* Shows a printable line on the terminal of --run. Returns false if there is none. */
 bool notices_show_to_run(struct notices *n, const char *line);
 /* Call it before and after a question of -i. */

@@ -96,6 +96,7 @@ void completions_run(struct completion **list, enum txn_fate fate)
 void plan_clear(struct plan *plan)
 {
     g_free(plan->reason);
+    g_free(plan->hint);
     completions_run(&plan->completions, TXN_NOT_COMMITTED);
     txn_free(plan->txn);
     bytes_unref(plan->fresh_value);

@@ -163,7 +163,10 @@ struct plan {
     /* For `.state/errors`: why it is refused, or what is not quite as it was asked for (of PLAN_TXN: said when it is
      * done). Owned by the plan. */
     char *reason;
-    bool of_source;  /* of REQ_RENAME: the reason is about `path`, not about `new_path` */
+    bool of_source; /* of REQ_RENAME: the reason is about `path`, not about `new_path` */
+    /* PLAN_TXN: advice for the caller's terminal after a success. It is no warning, so `.state/errors` does not get it.
+     * It is printable, and owned by the plan. */
+    char *hint;
     struct txn *txn; /* taken over by fs/, which sets origin, generation, `done` */
     /* PLAN_TXN: the operation whose result_path is the node that the request has made or set; SIZE_MAX: none is */
     size_t result_op;

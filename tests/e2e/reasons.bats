@@ -288,3 +288,13 @@ END
     sees $'output\ninner 0>'
     grep -qx '[0-9]*' output
 }
+
+@test "the first write to a user points to .data, on the terminal alone" {
+    visit
+    finish 'echo producer_byte_rate=1000 >>config/users/bob'
+    finish 'echo consumer_byte_rate=1000 >>config/users/bob/.data'
+    finish 'mkdir config/users/eve; echo consumer_byte_rate=1000 >>config/users/eve/.data'
+    is "$(shown 'write further keys to config/users/bob/.data')" 1
+    is "$(shown)" 1
+    is "$(logged users)" 0
+}
