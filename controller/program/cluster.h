@@ -20,7 +20,7 @@ struct cluster_config {
     const char *cluster_dir;        /* brokers from its *.properties; NULL: no engine and no server */
     GPtrArray *broker_files;        /* char*, -b; only with cluster_dir */
     int brokers;                    /* --brokers=N, 0: not given; writes server-N.properties where there is none */
-    const char *listen;             /* the IP address at which brokers listen; NULL: loopback */
+    const char *listen;             /* the IP address at which brokers listen, or "none"; NULL: loopback */
     void (*warn)(const char *what); /* server_config.warn */
     int64_t config_change_expiry_ms;
     struct source_port source;

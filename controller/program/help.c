@@ -55,7 +55,7 @@ static const char other_options[] =
         "                             umask=MASK      permission bits to clear (default: 022)\n"
         "                             quiet           show no reasons or progress on terminals\n"
         "                             log=WHAT        what to log: all (default), errors or none\n"
-        "                             listen=ADDRESS  address of hosted brokers (default: 127.0.0.1)\n"
+        "                             listen=ADDRESS  address of hosted brokers, or none (default: 127.0.0.1)\n"
         "                             listener=NAME   advertised listener of real brokers to use\n"
         "                             refresh=SECONDS  polling interval of kafka:// (default: 5)\n"
         "                             cluster_id=ID   refuse a kafka:// cluster with another id\n"

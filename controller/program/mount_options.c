@@ -96,7 +96,7 @@ static bool set_ignore(struct options *o, const char *value)
 
 static bool set_listen(struct options *o, const char *value)
 {
-    return set_text(&o->listen, value) && g_hostname_is_ip_address(value);
+    return set_text(&o->listen, value) && (g_hostname_is_ip_address(value) || strcmp(value, "none") == 0);
 }
 
 static bool set_listener(struct options *o, const char *value)
@@ -220,7 +220,7 @@ static const struct {
         {"wait=", set_wait, "wait or wait=strict"},
         {"ignore=", set_ignore, "a file"},
         {"max_lag=", set_max_lag, "a number of seconds"},
-        {"listen=", set_listen, "an IP address"},
+        {"listen=", set_listen, "an IP address, or none"},
         {"listener=", set_listener, "the name of a listener"},
         {"refresh=", set_refresh, "a number of seconds up to 86400"},
         {"cluster_id=", set_cluster_id, "a cluster id"},

@@ -48,7 +48,7 @@ struct options {
     int64_t refresh_ms;       /* -1: not given */
     char *listener;           /* the listener at which brokers are asked; NULL: not given */
     int brokers;              /* --brokers=N, 0: not given */
-    char *listen;             /* an IP address; NULL: not given */
+    char *listen;             /* an IP address or "none"; NULL: not given */
     uid_t uid;                /* whose the files of the mount are; not given: the caller's */
     gid_t gid;
     mode_t umask; /* of their modes; 022 */

@@ -125,6 +125,8 @@ static void report(struct server *s, int32_t id, const struct broker_endpoint *e
 /* The port that the listener got; 0: none. */
 static int32_t open_listener(struct server *s, int32_t id, GArray *reservations, const struct broker_endpoint *e)
 {
+    if (strcmp(s->address, "none") == 0)
+        return 0;
     for (guint i = 0; i < reservations->len; i++) {
         const struct reservation *r = &g_array_index(reservations, struct reservation, i);
         if (!is_for(r, e))

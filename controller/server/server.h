@@ -27,7 +27,7 @@ struct server_config {
     struct mirror *mirror;
     struct settle *settle;
     struct journal *errors;
-    const char *address;            /* an IP address; NULL: 127.0.0.1 */
+    const char *address;            /* an IP address, or "none" to open no port; NULL: 127.0.0.1 */
     void (*warn)(const char *what); /* also told when a listener does not get its port; may be NULL */
     const char *refusal;            /* why clients may change nothing, static; NULL: they may */
 };

@@ -133,3 +133,22 @@ start_other() {
     refused "timed out" cat "$M/.state/bootstrap"
     reason "no broker is running"
 }
+
+# How many of the daemon's sockets are TCP sockets.
+tcp_sockets() { getfattr --absolute-names -n system.sockprotoname "/proc/$DAEMON"/fd/* 2>/dev/null | grep -ac '"TCP' || true; }
+
+@test "with -o listen=none the cluster works, and no broker opens a port, even after a restart" {
+    start_kafkafs --wait -o listen=none
+    topic t '{"0":[1,2,3]}'
+    kill_broker 1
+    start_broker 1
+    is "$(in_sync t 0)" 1,2,3
+    delete_topic t
+    gone t
+    is "$(tcp_sockets)" 0
+    is "$(cat "$M/.state/errors")" ''
+    run -1 cat "$M/.state/bootstrap"
+    stop_kafkafs
+    start_kafkafs
+    [ "$(tcp_sockets)" -gt 0 ]
+}

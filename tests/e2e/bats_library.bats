@@ -216,3 +216,11 @@ needs_overlay() {
     run -0 "${BATS[@]}" "$W/inner.bats"
     nothing_is_left
 }
+
+@test "kafkafs_start takes --wait=strict, and works without ports" {
+    # shellcheck disable=SC2016 # The inner test expands them.
+    run_test 0 'kafkafs_start --wait=strict -- -o listen=none
+        [ -z "$KAFKAFS_BOOTSTRAP" ]
+        run mkdir "$KAFKAFS_MOUNT/admin/delete_topics/typo"
+        [ "$status" = 1 ]'
+}

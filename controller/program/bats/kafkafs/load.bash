@@ -60,7 +60,7 @@ kafkafs_start() {
     kafkafs_settle || return
     # The mount succeeds with a broker that cannot start; a test should not.
     _kafkafs_no_broker_failed || return
-    KAFKAFS_BOOTSTRAP=$(cat "$KAFKAFS_MOUNT/.state/bootstrap")
+    [[ $* == *listen=none* ]] || KAFKAFS_BOOTSTRAP=$(cat "$KAFKAFS_MOUNT/.state/bootstrap")
 }
 
 # _kafkafs_no_broker_failed: a state that cannot be read counts as a failure.
