@@ -26,6 +26,7 @@
 #include "controller/kafka/dialect.h"
 #include "controller/kafka/ports.h"
 #include "controller/kafka/znodes.h"
+#include "controller/plans/usable_brokers.h"
 #include "controller/readers/readers.h"
 #include "fs/base/journal.h"
 #include "fs/tree/policy.h"
@@ -117,8 +118,8 @@ void admin_elect_preferred_leaders(const struct admin *a, const GArray *partitio
 int admin_default_replication_factor(const struct admin *a, int64_t *ret, char **ret_why);
 /* Adds partitions to `topic` until it has `n`, and places their replicas as Kafka does. On failure, `*ret_why` is the
  * error message for the client. */
-enum kafka_error admin_assign_replicas(
-        const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why);
+enum kafka_error admin_assign_replicas(const struct admin *a, struct broker_choice *choice,
+        struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why);
 
 /* ---- topic and broker configurations, quotas, SCRAM credentials ---- */
 

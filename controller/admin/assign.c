@@ -28,10 +28,10 @@ int admin_default_replication_factor(const struct admin *a, int64_t *ret, char *
     return 0;
 }
 
-enum kafka_error admin_assign_replicas(
-        const struct admin *a, struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why)
+enum kafka_error admin_assign_replicas(const struct admin *a, struct broker_choice *choice,
+        struct topic_assignment *topic, int32_t n, int32_t factor, char **ret_why)
 {
-    g_autoptr(GArray) brokers = usable_brokers(a->mirror, factor);
+    const GArray *brokers = usable_brokers_cached(choice, a->mirror, factor);
     if (n <= 0)
         return explain(KERR_INVALID_PARTITIONS, ret_why, "Number of partitions must be larger than 0.");
     if (n > MAX_TOPIC_PARTITIONS)

@@ -220,7 +220,8 @@ static struct bytes *place(const struct admin *a, const struct create_topic *op,
     t->version = 1;
     if (bare)
         g_strlcpy(t->topic_id, bare->topic_id, sizeof(t->topic_id));
-    if (plan->type == PLAN_TXN && admin_assign_replicas(a, t, op->partitions, factor, &why) != KERR_NONE)
+    if (plan->type == PLAN_TXN &&
+            admin_assign_replicas(a, &a->write->broker_choice, t, op->partitions, factor, &why) != KERR_NONE)
         plan_refuse_with(plan, EINVAL, why);
     return topic_assignment_encode(t);
 }

@@ -85,7 +85,7 @@ static int place_partitions(const struct admin *a, struct topic_part *p, int32_t
         if (!topic_assignment_find(t, (int32_t)i))
             return explain(EINVAL, &p->why, "its assignment lacks partition %u: see .state/check", i);
     g_autofree char *why = NULL;
-    if (admin_assign_replicas(a, t, p->growth.count, factor, &why) != KERR_NONE)
+    if (admin_assign_replicas(a, &a->write->broker_choice, t, p->growth.count, factor, &why) != KERR_NONE)
         return explain(EINVAL, &p->why, "its new partitions cannot be placed on the running brokers: %s", why);
     p->growth.assignment = topic_assignment_encode(t);
     p->growth.seen = &p->seen;

@@ -31,6 +31,7 @@ void write_end(struct write_context *w)
     if (w->usage.indexes)
         usage_clear(&w->usage.all);
     g_clear_pointer(&w->usage.indexes, g_hash_table_unref);
+    g_clear_pointer(&w->broker_choice.brokers, g_array_unref);
     g_clear_pointer(&w->pings, g_hash_table_unref);
     g_clear_pointer(&w->started, g_array_unref);
 }

@@ -15,6 +15,7 @@ struct write_context {
 
     /* These spare a write of many topics the same work for each. */
     struct expected_usage usage;
+    struct broker_choice broker_choice;
     GHashTable *pings; /* broker -> Request, which the query owns; NULL until its first use */
     bool knows_topic_ids, uses_topic_ids;
 

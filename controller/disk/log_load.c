@@ -47,7 +47,9 @@ int log_read_topic_id(int fd, char ret[23])
     }
     if (!S_ISREG(st.st_mode) || (size_t)st.st_size >= sizeof text) /* a pipe or a device is not even opened */
         return S_ISLNK(st.st_mode) ? -ELOOP : -EINVAL;
-    int file = TEMP_FAILURE_RETRY(openat(fd, name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK));
+    /* A new access time would cost a write to the journal. Only the file's owner may prevent it. */
+    int no_atime = st.st_uid == geteuid() ? O_NOATIME : 0;
+    int file = TEMP_FAILURE_RETRY(openat(fd, name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK | no_atime));
     if (file < 0)
         return -errno;
     ssize_t n = TEMP_FAILURE_RETRY(read(file, text, sizeof text - 1));

@@ -32,3 +32,12 @@ GArray *usable_brokers(struct mirror *m, int64_t needed)
             g_array_remove_index(brokers, i);
     return brokers->len >= needed ? g_steal_pointer(&brokers) : registered_brokers(m);
 }
+
+const GArray *usable_brokers_cached(struct broker_choice *choice, struct mirror *m, int64_t needed)
+{
+    if (!choice->brokers || choice->needed != needed) {
+        g_clear_pointer(&choice->brokers, g_array_unref);
+        *choice = (struct broker_choice){needed, usable_brokers(m, needed)};
+    }
+    return choice->brokers;
+}

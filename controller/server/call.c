@@ -12,6 +12,7 @@ static void call_free(struct call *call)
     g_hash_table_unref(call->seen);
     broker_metadata_free(call->metadata);
     broker_configs_free(call->configs);
+    g_clear_pointer(&call->broker_choice->brokers, g_array_unref);
     arena_free(call->memory);
     g_free(call);
 }
@@ -22,6 +23,7 @@ struct call *call_new(struct server *s, struct connection *c, struct wire_reader
     call->server = s;
     call->connection = connection_ref(c);
     call->memory = arena_new();
+    call->broker_choice = arena_alloc(call->memory, sizeof *call->broker_choice);
     call->topics = g_ptr_array_new();
     call->seen = g_hash_table_new(g_str_hash, g_str_equal);
     if (!request_header_read(&call->header, in, call->memory))

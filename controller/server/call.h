@@ -15,13 +15,14 @@ struct call {
     const void *request;
     void *response; /* with its defaults at first */
     bool all_topics;
-    bool describes_broker;            /* `configs` must include the broker's own config */
-    GPtrArray *topics;                /* char*, borrowed: see call_metadata() */
-    struct broker_metadata *metadata; /* the newest answer; NULL: the broker has died */
-    struct broker_configs *configs;   /* likewise */
-    GHashTable *seen;                 /* see call_count() */
-    unsigned pending;                 /* parts that are under way */
-    void *work;                       /* the handler's own */
+    bool describes_broker;               /* `configs` must include the broker's own config */
+    GPtrArray *topics;                   /* char*, borrowed: see call_metadata() */
+    struct broker_metadata *metadata;    /* the newest answer; NULL: the broker has died */
+    struct broker_configs *configs;      /* likewise */
+    GHashTable *seen;                    /* see call_count() */
+    struct broker_choice *broker_choice; /* for placing new partitions */
+    unsigned pending;                    /* parts that are under way */
+    void *work;                          /* the handler's own */
     /* of waiting.c */
     int64_t deadline_ms;
     bool asked, ask_again;

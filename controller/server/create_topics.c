@@ -218,7 +218,8 @@ static void create(struct call *call, topic_result *t, struct topic_assignment *
     t->ErrorMessage = NULL;
     t->NumPartitions = (int32_t)a->partitions->len;
     t->ReplicationFactor = (int16_t)g_array_index(a->partitions, struct partition_assignment, 0).replicas->n;
-    broker_configs_visit_topic(call->configs, configs, add_config, &(struct config_target){call, t});
+    if (call->header.version >= 5) /* Older responses have no configs. */
+        broker_configs_visit_topic(call->configs, configs, add_config, &(struct config_target){call, t});
     struct creation *c = arena_alloc(call->memory, sizeof *c);
     *c = (struct creation){t, topic_assignment_encode(a), config_edits_new(), connection_broker(call->connection)};
     g_hash_table_foreach(configs, add_edit, c->config);

@@ -90,6 +90,6 @@ bool topic_has_leaders(const struct broker_metadata *m, const char *topic, int32
 struct fault place_partitions(const struct call *call, struct topic_assignment *a, int32_t n, int32_t factor)
 {
     g_autofree char *why = NULL;
-    enum kafka_error error = admin_assign_replicas(&call->server->admin, a, n, factor, &why);
+    enum kafka_error error = admin_assign_replicas(&call->server->admin, call->broker_choice, a, n, factor, &why);
     return (struct fault){error, call_text(call, why)};
 }

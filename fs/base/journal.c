@@ -213,6 +213,8 @@ void journal_observe(struct journal *j, void (*changed)(void *arg), void *arg)
 /* The log has its own. */
 #define TIME_LEN strlen("2026-12-17T12:00:00.000Z ")
 
+enum { USUAL_LINE = 200 };
+
 /* Begins with the time in UTC. Lines come in bursts, many in the same millisecond. */
 static GString *begin_line(void)
 {
@@ -227,13 +229,27 @@ static GString *begin_line(void)
         g_snprintf(time + n, sizeof time - n, ".%03dZ ", (int)(now_ms % 1000));
         last_ms = now_ms;
     }
-    return g_string_new(time);
+    return g_string_append(g_string_sized_new(USUAL_LINE), time);
+}
+
+/* Formats on the stack if the text fits, because GLib would allocate twice more for each of many thousand events. */
+G_GNUC_PRINTF(2, 0) static void append_formatted(GString *line, const char *fmt, va_list ap)
+{
+    char text[USUAL_LINE];
+    va_list copy;
+    va_copy(copy, ap);
+    int len = g_vsnprintf(text, sizeof text, fmt, copy);
+    va_end(copy);
+    if (len >= 0 && len < USUAL_LINE)
+        g_string_append_len(line, text, len);
+    else
+        g_string_append_vprintf(line, fmt, ap);
 }
 
 void journal_event_va(struct journal *events, const char *fmt, va_list ap)
 {
     g_autoptr(GString) line = begin_line();
-    g_string_append_vprintf(line, fmt, ap);
+    append_formatted(line, fmt, ap);
     append_line(events, line);
     if (events->kept)
         log_line(LOG_LEVEL_INFO, "%s", line->str + TIME_LEN);

@@ -14,7 +14,11 @@ static bool component_valid(const char *name, size_t len)
 {
     if (len == 0 || (len == 1 && name[0] == '.') || (len == 2 && name[0] == '.' && name[1] == '.'))
         return false;
-    if (!g_utf8_validate(name, (gssize)len, NULL))
+    while (len > 0 && *name >= ' ' && *name <= '~' && *name != '/') { /* Most names need no decoding. */
+        name++;
+        len--;
+    }
+    if (len > 0 && !g_utf8_validate(name, (gssize)len, NULL))
         return false;
     for (const char *p = name; p < name + len; p = g_utf8_next_char(p))
         if (*p == '/' || !character_allowed(g_utf8_get_char(p)))
