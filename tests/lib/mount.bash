@@ -88,10 +88,12 @@ stop_kafkafs() {
 
 # daemon_ends STATUS: waits until the daemon has ended by itself, with this status.
 daemon_ends() {
-    local status=0 limit=$((SECONDS + 30))
+    local status=0 polls=0 limit=$((SECONDS + 30))
     while kill -0 "$DAEMON" 2>/dev/null; do
         [ $SECONDS -lt $limit ] || { where_it_hangs; kill -9 "$DAEMON"; fail "kafkafs does not end"; break; }
         nap 0.005
+        # bash can miss the end of a child. That child then remains a zombie until bash waits for another process.
+        [ $((++polls % 100)) != 0 ] || env true
     done
     wait "$DAEMON" || status=$?
     DAEMON=
