@@ -22,6 +22,11 @@ through_proxy() {
 needs_plain_build() {
     (ulimit -v 2000000 && ASAN_OPTIONS='' TSAN_OPTIONS='' "$KAFKAFS" --version) || skip 'a sanitizer needs more address space'
 }
+limit_address_space() {
+    needs_plain_build
+    # shellcheck disable=SC2034 # start_kafkafs reads it.
+    KAFKAFS_WRAPPER=(prlimit --as=2048000000)
+}
 
 @test "a count above the limit is refused before any change or validation is sent" {
     through_proxy
@@ -79,9 +84,7 @@ recreate() {
 }
 
 @test "partitions that cannot fit in the address space are refused, and the cluster mounts again" {
-    needs_plain_build
-    # shellcheck disable=SC2034 # start_kafkafs reads it.
-    KAFKAFS_WRAPPER=(prlimit --as=2048000000)
+    limit_address_space
     start_kafkafs --wait
     refused 'Cannot allocate memory' create topics 50000 t{1..20}
     reason '1,000,000 partitions'
@@ -97,8 +100,7 @@ recreate() {
 large_topic() { cat <<<"{\"partitions\":{$(seq -f '"%g":[9]' -s , 0 29999)}}" >"$M/brokers/topics/$1"; }
 
 @test "the partitions that exist count too, also for a Kafka client, until their topic has gone" {
-    needs_plain_build
-    KAFKAFS_WRAPPER=(prlimit --as=2048000000)
+    limit_address_space
     start_kafkafs --wait
     prlimit --pid "$DAEMON" --as="$(awk '/^VmSize/ { printf "%.0f", $2 * 1024 + 75e6 }' "/proc/$DAEMON/status")"
     large_topic first

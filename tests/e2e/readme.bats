@@ -89,7 +89,7 @@ pastes_example() {
 @test "the bats block passes with the printed command, and without it bats finds no library" {
     local set_up command
     set_up=$(blocks sh | tail -n 1)
-    command=$(sed -n 's/^`\(.* bats orders.bats\)`:$/\1/p' "$README")
+    command=$(sed -n 's/.*`\(.* bats orders.bats\)`:$/\1/p' "$README")
     blocks bash >orders.bats
     # The outer bats has put its internals into PATH and the environment.
     as_new_user() { env -i "PATH=$BATS_ROOT/bin:/usr/bin:/bin" "TMPDIR=$W" bash -c "$set_up; $1" 3>&- 4>&-; }

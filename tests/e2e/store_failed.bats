@@ -1,4 +1,5 @@
 # A store that cannot keep a change acknowledges none, and is not healthy.
+# shellcheck disable=SC2030,SC2031 # Each test has its own cluster in C.
 load ../lib/mount
 
 setup() { new_cluster; }

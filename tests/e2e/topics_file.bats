@@ -17,7 +17,7 @@ setup() {
     cd "$H" || return
 }
 live() { start_kafkafs -o "refresh=0,$1" && cd "$M" || return; }
-apply() { cat <<<"{\"topics\":{$1}}" >$FILE; }
+apply() { cat <<<"{\"topics\":{$1}}" >"$FILE"; }
 # shown TOPIC: its entry in the hosted cluster.
 shown() { sed -n "s/,\$//; s/^\"$1\"://p" "$H/$FILE"; }
 # other LINE TOPIC: another client changes a config.
@@ -31,6 +31,7 @@ MIXED='"new":{"partitions":1},"orders":{"partitions":3,"config":{"retention.ms":
     other "$THROTTLED=0:1" orders
     other min.cleanable.dirty.ratio=0.50 orders
     other 'cleanup.policy=compact, delete' orders
+    echo '{"version":2,"entity_path":"topics/orders"}' >config/changes/config_change_
     cat .state/settled
     echo paused | tee .state/brokers/{1/deletion,2/replication}
     mkdir admin/delete_topics/doomed brokers/topics/bare

@@ -1,4 +1,5 @@
 # --wait=strict refuses a request that the cluster would drop, before anything is stored.
+# shellcheck disable=SC2030,SC2031 # Each test has its own cluster in C.
 load ../lib/mount
 load ../lib/proxy
 
