@@ -174,20 +174,24 @@ class Mounted:
 
     def given(self, *requests):
         for request in requests:
-            if request.startswith('delete '):
-                self.request_deletion(request.removeprefix('delete '))
+            if request.startswith(('create ', 'delete ')):
+                self.create_or_delete(request)
             else:
                 self.shows(request, 'none')  # repeated if a broker does not know a new topic yet
         self.settle()
 
-    def request_deletion(self, topic):
-        """A request can fail although Kafka carries it out. Each repetition then fails too, because the topic is gone."""
-        existed = self.exists(f'brokers/topics/{topic}')
+    def create_or_delete(self, request):
+        """A request can fail although Kafka carries it out. Each repetition then fails too, because the work is done."""
+        verb, topic = request.split()[:2]
+
+        def is_done():
+            return self.exists(f'brokers/topics/{topic}') == (verb == 'create')
+        was_done = is_done()
 
         def is_accepted():
-            response = self.ask(f'delete {topic}')
+            response = self.ask(request)
             if response != 'none':
-                assert existed and not self.exists(f'brokers/topics/{topic}'), f'delete {topic}: {response}'
+                assert is_done() and not was_done, f'{request}: {response}'
         eventually(is_accepted)
 
     def shows(self, request, expected, seconds=PATIENCE):
