@@ -1,7 +1,7 @@
 """--wait: a script that was rehearsed on a clone runs on a real cluster without reading .state/settled."""
 from held import delete
 from slow_moves import slow_topics
-from story import equal, find, story, story_on, write_json, write_plan
+from story import equal, find, story, story_on, write_json, write_moves, write_plan
 
 TOPIC = {'partitions': 2, 'replication_factor': 2}
 
@@ -35,12 +35,60 @@ def an_election_is_done_when_it_returns(c):
     c.sh(write_plan('awaited_leader', [2, 1]))
     c.shows('replicas awaited_leader', '2,1')
     c.shows('leaders awaited_leader', '1')
-    election = {'version': 1, 'partitions': [{'topic': 'awaited_leader', 'partition': 0}]}
     with c.mounted_with('wait'):
-        find('"leader":2', c.sh(write_json(election, 'admin/preferred_replica_election') + '''
+        find('"leader":2', c.sh(elect(('awaited_leader', 0)) + '''
             [ ! -e admin/preferred_replica_election ]; cat brokers/topics/awaited_leader/partitions/0/state'''))
     c.shows('leaders awaited_leader', '2')
     delete(c, 'awaited_leader')
+
+
+def elect(*partitions):
+    entries = [{'topic': topic, 'partition': n} for topic, n in partitions]
+    return write_json({'version': 1, 'partitions': entries}, 'admin/preferred_replica_election')
+
+
+@story
+def strict_refuses_a_list_with_one_mistyped_entry(c):
+    known, no_topic, no_partition = ('strict', 0), ('strikt', 0), ('strict', 1)
+    c.topic('strict', '1,2')
+    with c.mounted_with('wait=strict'):
+        c.refused('mkdir admin/delete_topics/strikt', 'ENOENT', 'strikt')
+        c.refused(write_json({'version': 1, 'topics': ['strict', 'strikt']}, 'admin/delete_topics/.data'), 'ENOENT', 'strikt')
+        c.refused(write_json({'version': 2, 'entity_path': 'topics/strikt'}, 'config/changes/config_change_'), 'ENOENT', 'strikt')
+        c.refused(write_moves({known: [2, 1], no_topic: [1]}), 'ENOENT', 'strikt')
+        c.refused(write_moves({known: [2, 1], no_partition: [1]}), 'EINVAL')
+        equal(c.ask('replicas strict'), '1,2')
+        c.sh(write_moves({known: [2, 1]}))
+        c.shows('replicas strict', '2,1')
+        c.refused(elect(known, no_topic), 'ENOENT', 'strikt')
+        c.refused(elect(known, no_partition), 'ENOENT')
+        equal(c.ask('leaders strict'), '1')
+        c.sh(elect(known))
+        c.shows('leaders strict', '2')
+        c.sh('mkdir admin/delete_topics/strict')
+    c.shows('topics strict', 'none')
+
+
+def ways_to_create(topic, value):
+    return [write_json(value, f'brokers/topics/{topic}'),
+            *(write_json({'topics': {topic: value}}, f'.state/admin/{file}') for file in ('create_topics', 'topics'))]
+
+
+@story
+def every_way_to_create_refuses_a_huge_count(c):
+    for create in ways_to_create('placed_huge', {'partitions': 2000000000}):
+        c.refused(create, 'EINVAL', 'at most 125000')
+    equal(c.ask('topics placed_huge'), 'none')
+
+
+@story_on('kafka')
+def every_way_to_create_waits_for_a_deletion_without_the_option(c):
+    c.topic('placed_unawaited')
+    for create in ways_to_create('placed_unawaited', TOPIC):
+        c.sh(f'mkdir admin/delete_topics/placed_unawaited; {create}')
+        c.shows('isr placed_unawaited', '1,2/1,2')
+        c.settle()
+    delete(c, 'placed_unawaited')
 
 
 @story_on('real', 'primary')
