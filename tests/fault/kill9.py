@@ -10,6 +10,7 @@ change half done, and does every deletion that was asked for end?
 An acknowledgement is a system call that returned. A call that failed because the daemon died may have happened or not:
 both are right, but nothing between. Each client owns its names, so what it expects is exact.
 """
+import contextlib
 import json
 import multiprocessing
 import os
@@ -158,7 +159,7 @@ def load(client, done, ended, results):
                  time.monotonic() - started))
 
 
-def kill_round(cluster, clients, rng, kill, least=0, before=lambda done, ended: None):
+def kill_round(cluster, clients, rng, kill, least=0):
     """Load, kill() amid it, wait for the clients; returns faults (calls that failed for no reason). The kill comes after a
     random number of acknowledgements (`least` or more), not after a time: a busy machine gets as many."""
     faults, results, done = [], multiprocessing.Queue(), multiprocessing.Array('q', len(clients), lock=False)
@@ -173,7 +174,6 @@ def kill_round(cluster, clients, rng, kill, least=0, before=lambda done, ended: 
     faults += [f'client {n} failed before the kill: {os.strerror(error)}' for n, error in enumerate(ended) if error]
     if sum(done) < wanted:
         faults.append(f'the clients stalled after {sum(done)} of {wanted} changes')
-    before(done, ended)
     try:
         kill()
     except lib.Stuck as e:
@@ -195,33 +195,24 @@ def wait_for(done, ended, acks):
         time.sleep(0.001)
 
 
-def swallow(shim, done, ended):
-    """From now on commits reach no disk; some are acknowledged before the kill comes, more than were under way."""
-    shim['pretend'] = 1
-    wait_for(done, ended, sum(done) + 5 * CLIENTS)
-
-
 def campaign(kafkafs, kills, seed, control):
     rng = random.Random(seed)
     cluster = lib.Cluster(kafkafs)
-    shim = lib.Shim(f'{cluster.w}/shim') if control == 'pretend' else None
     faults, clients, slowest, done = [], [Client(cluster, n, rng) for n in range(CLIENTS)], 0.0, 0
     try:
-        cluster.start(shim)
+        cluster.start()
         for c in clients:
             os.makedirs(cluster.path(c.home))
         for k in lib.rounds(kills):
             done = k + 1
             if control == 'early':
                 cluster.daemon.kill()
-            found = kill_round(cluster, clients, rng, cluster.kill, least=100 if control else 0,
-                               before=lambda acks, ended: swallow(shim, acks, ended) if shim else None)
+            with cluster.losing_commits() if control == 'pretend' and k == kills - 1 else contextlib.nullcontext():
+                found = kill_round(cluster, clients, rng, cluster.kill, least=100 if control else 0)
             if control == 'forged' and k == kills - 1:
                 clients[0].values[f'{clients[0].home}/never'] = 'written'
-            if shim:
-                shim.disarm()
             started = time.monotonic()
-            cluster.start(shim)
+            cluster.start()
             slowest = max(slowest, time.monotonic() - started)
             cluster.settle()
             for c in clients:

@@ -1,4 +1,5 @@
 """A cluster that can be killed, for the fault campaigns. Python 3, standard library only."""
+import contextlib
 import ctypes
 import json
 import mmap
@@ -159,6 +160,15 @@ class Cluster:
             raise Stuck('the daemon did not end after kill -9, and held up its clients') from None
         finally:
             self.daemon = None
+
+    @contextlib.contextmanager
+    def losing_commits(self):
+        """For controls: the disk loses what is committed in this block, which must end the daemon."""
+        store, older = f'{self.c}/metadata/data.mdb', f'{self.w}/older.mdb'
+        self.settle()
+        shutil.copyfile(store, older)
+        yield
+        shutil.copyfile(older, store)
 
     def abort(self):
         """Aborts the FUSE connection, without unmounting: the open descriptor makes the mount busy."""

@@ -386,7 +386,7 @@ def cell(kafkafs, fault_kind, work_kind, lying=False, repaired=True):
         fault.break_it(replica)
         broken = True
         if lying:
-            shim['pretend'] = 3
+            shim['pretend'] = 2
         work.ask(cluster)
         cluster.settle()
         found += others_go_on(cluster) if not lying else []

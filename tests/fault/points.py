@@ -299,11 +299,10 @@ def lie(unit):
     try:
         campaign.start()
         subject = protocol.prepare()
-        campaign.shim['pretend'] = 1
-        protocol.act(subject)
-        cluster.settle()
-        cluster.kill()
-        campaign.shim.disarm()
+        with cluster.losing_commits():
+            protocol.act(subject)
+            cluster.settle()
+            cluster.kill()
         campaign.start()
         return name, protocol.audit(subject, DONE)
     finally:

@@ -90,7 +90,7 @@ def rounds_on(kafkafs, disk, kind, rounds, rng, control):
             done = r + 1
             if control:
                 cluster.settle()
-                shim['pretend'] = 2
+                shim['pretend'] = 1
             found = kill9.kill_round(cluster, clients, rng, lambda: power_cut(cluster, disk), least=100 if control else 0)
             disk.unmount()
             disk.mount()

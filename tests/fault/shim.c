@@ -69,7 +69,7 @@ struct shim {
     _Atomic uint64_t kind;  /* one of enum kind; only calls that can suffer it are counted */
     _Atomic uint64_t calls; /* counted so far */
     _Atomic uint64_t at;    /* the call at which it happens; 0: never */
-    /* 1: writes of the store's meta pages do nothing and succeed; 2: syncs do; 3: so do renames and removals */
+    /* 1: syncs do nothing and succeed; 2: so do renames and removals */
     _Atomic uint64_t pretend;
     _Atomic uint64_t owner; /* the process that is meant: not the helpers that it starts */
     char last[216];         /* the call that was hit: its name and what it was about */
@@ -155,20 +155,14 @@ static int of_file(int fd, int kinds)
     return S_ISFIFO(st.st_mode) || (S_ISCHR(st.st_mode) && kinds == READS) ? kinds & FAIL_EINTR : 0;
 }
 
-/* The two meta pages are the first 8 KiB of LMDB's file; only they make a transaction count. */
-static bool pretends(off_t offset)
-{
-    return shim && atomic_load(&shim->pretend) == 1 && offset < 8192;
-}
-
 static bool pretends_to_sync(void)
 {
-    return shim && atomic_load(&shim->pretend) == 2;
+    return shim && atomic_load(&shim->pretend) == 1;
 }
 
 static bool pretends_to_rename(void)
 {
-    return shim && atomic_load(&shim->pretend) == 3;
+    return shim && atomic_load(&shim->pretend) == 2;
 }
 
 #define REAL(name)                                                                                                     \
@@ -315,7 +309,7 @@ WRAP(of_file(fd, READS), ssize_t, pread, (int fd, void *buf, size_t len, off_t a
 WRAP(of_file(fd, READS), ssize_t, pread64, (int fd, void *buf, size_t len, off64_t at), (fd, buf, len, at), -1, fd,
         NULL)
 
-#define WRAP_WRITE(name, params, args, short_args, offset, length)                                                     \
+#define WRAP_WRITE(name, params, args, short_args, length)                                                             \
     ssize_t name params                                                                                                \
     {                                                                                                                  \
         REAL(name);                                                                                                    \
@@ -324,11 +318,8 @@ WRAP(of_file(fd, READS), ssize_t, pread64, (int fd, void *buf, size_t len, off64
             errno = error;                                                                                             \
             return -1;                                                                                                 \
         }                                                                                                              \
-        if (pretends(offset))                                                                                          \
-            return (ssize_t)(length);                                                                                  \
         return error < 0 ? real short_args : real args;                                                                \
     }
-#define NEVER 8192
 
 static size_t total(const struct iovec *iov, int n)
 {
@@ -339,14 +330,14 @@ static size_t total(const struct iovec *iov, int n)
     return sum;
 }
 
-WRAP_WRITE(write, (int fd, const void *buf, size_t len), (fd, buf, len), (fd, buf, len / 2), NEVER, len)
+WRAP_WRITE(write, (int fd, const void *buf, size_t len), (fd, buf, len), (fd, buf, len / 2), len)
 WRAP_WRITE(pwrite, (int fd, const void *buf, size_t len, off_t offset), (fd, buf, len, offset),
-        (fd, buf, len / 2, offset), offset, len)
+        (fd, buf, len / 2, offset), len)
 WRAP_WRITE(pwrite64, (int fd, const void *buf, size_t len, off64_t offset), (fd, buf, len, offset),
-        (fd, buf, len / 2, offset), offset, len)
+        (fd, buf, len / 2, offset), len)
 /* at least one vector, half of it if it is the only one */
 #define HALF &(struct iovec){iov->iov_base, n > 1 ? iov->iov_len : iov->iov_len / 2}, 1
-WRAP_WRITE(writev, (int fd, const struct iovec *iov, int n), (fd, iov, n), (fd, HALF), NEVER, total(iov, n))
+WRAP_WRITE(writev, (int fd, const struct iovec *iov, int n), (fd, iov, n), (fd, HALF), total(iov, n))
 
 /* ---- descriptors, memory, threads ---- */
 
