@@ -24,7 +24,7 @@
 #include "fs/base/text.h"
 #include "fs/fuse/guardian.h"
 #include "fs/fuse/mount.h"
-#include "fs/fuse/notices.h"
+#include "fs/fuse/terminal/notices.h"
 
 #define EVENTS_BYTES (1u << 20)
 #define ERRORS_BYTES (256u << 10)

@@ -25,7 +25,7 @@
 #include "fs/base/procfs.h"
 #include "fs/base/terminal.h"
 #include "fs/fuse/mount.h"
-#include "fs/fuse/notices.h"
+#include "fs/fuse/terminal/notices.h"
 
 enum daemon_status { DAEMON_DONE, DAEMON_FAILED, DAEMON_FAILED_UNSEEN };
 

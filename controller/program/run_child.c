@@ -13,7 +13,7 @@
 #include "controller/program/run.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/programs.h"
 
 /* How long a command that is told to end can still use the mount, for its traps. */
 enum { GRACE_MS = 2000 };

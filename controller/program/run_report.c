@@ -8,7 +8,7 @@
 #include "controller/program/cluster.h"
 #include "controller/program/daemon.h"
 #include "fs/base/text.h"
-#include "fs/fuse/notices.h"
+#include "fs/fuse/terminal/notices.h"
 
 /* Of the held writes at the end. */
 enum { MAX_LINES = 20 };

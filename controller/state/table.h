@@ -45,7 +45,8 @@ struct state_row {
     const char *below;
     /* On live brokers, its stat does not read it, so that `ls -l .state` waits for no broker. */
     bool is_unsized;
-    bool is_served_by_fs; /* fs/ lists it, and asks for its content only to show progress (fs/fuse/progress.h) */
+    bool is_served_by_fs; /* fs/ lists it, and asks for its content only to show progress (fs/fuse/terminal/progress.h)
+                           */
     bool has_operation;   /* its row in namespace/paths.c plans a write to it */
     file_function *write; /* instead, for a switch of a hosted broker */
     bool planned;         /* instead: admin/confirm/confirm.c plans it */

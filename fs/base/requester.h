@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Names a terminal (fs/fuse/tty_output.h). */
+/* Names a terminal (fs/fuse/terminal/tty_output.h). */
 typedef uint32_t tty_id;
 enum { NO_TTY = 0 };
 
@@ -17,7 +17,7 @@ struct requester {
     uid_t uid;
     bool knows_tty;  /* `tty` has been looked up */
     tty_id tty;      /* its stderr */
-    bool is_closing; /* it waits for a FLUSH, which can come from execve(2) (fs/fuse/proc_files.h) */
+    bool is_closing; /* it waits for a FLUSH, which can come from execve(2) (fs/fuse/callers/proc_files.h) */
     bool has_left;   /* it does not wait for this work, as after the last close of a file */
 };
 

@@ -2,8 +2,8 @@
 
 #include <string.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/programs.h"
-#include "fs/fuse/writer.h"
+#include "fs/fuse/callers/programs.h"
+#include "fs/fuse/callers/writer.h"
 
 void aftermath_clear(struct aftermath *a)
 {

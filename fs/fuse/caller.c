@@ -11,8 +11,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include "fs/base/process_watch.h"
-#include "fs/fuse/proc_files.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/proc_files.h"
+#include "fs/fuse/callers/programs.h"
 
 /* /proc shows the system call of a process that sleeps. The caller may be about to fall asleep. */
 #define MAX_YIELDS 20

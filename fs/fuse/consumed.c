@@ -1,8 +1,8 @@
 #include "fs/fuse/consumed.h"
 
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/fuse/entry.h"
-#include "fs/fuse/programs.h"
 
 /* rsync returns to all its directories at the end, so the table keeps many paths. A full table starts again. */
 enum { MAX_PATHS = 10000 };

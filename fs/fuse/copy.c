@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/fuse/name.h"
-#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
 

@@ -3,14 +3,14 @@
 #include <errno.h>
 #include "fs/base/clock.h"
 #include "fs/fuse/aftermath.h"
+#include "fs/fuse/callers/restoration.h"
 #include "fs/fuse/consumed.h"
 #include "fs/fuse/edit_plan.h"
-#include "fs/fuse/notices.h"
-#include "fs/fuse/prompts.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/replacement.h"
-#include "fs/fuse/restoration.h"
 #include "fs/fuse/snapshot.h"
+#include "fs/fuse/terminal/notices.h"
+#include "fs/fuse/terminal/prompts.h"
 #include "fs/fuse/waits.h"
 
 /* Far beyond what can happen: a plan that can never succeed must not spin for ever. */

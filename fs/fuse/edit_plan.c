@@ -4,10 +4,10 @@
 #include <fcntl.h>
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/restoration.h"
+#include "fs/fuse/callers/writer.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/replacement.h"
-#include "fs/fuse/restoration.h"
-#include "fs/fuse/writer.h"
 #include "fs/tree/path.h"
 
 /* ---- deciding ---- */

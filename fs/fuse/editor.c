@@ -4,8 +4,8 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/fuse/notify.h"
-#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/replacement.h"

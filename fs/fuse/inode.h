@@ -19,7 +19,7 @@
 #include <stdatomic.h>
 #include <sys/stat.h>
 #include "fs/base/journal.h"
-#include "fs/fuse/process.h"
+#include "fs/fuse/callers/process.h"
 #include "fs/fuse/staging.h"
 #include "fs/tree/policy.h"
 

@@ -7,11 +7,11 @@ libfusefs = static_library('fusefs', files(
     'aftermath.c', 'attr.c', 'browser.c', 'caller.c', 'computed.c', 'consumed.c', 'copy.c', 'edit.c', 'edit_plan.c',
     'editor.c', 'entry.c', 'gate.c',
     'guardian.c', 'handle.c', 'inode.c', 'invalidate.c', 'last.c', 'listing.c', 'listing_reply.c', 'mount.c', 'mountpoint.c',
-    'notices.c', 'notify.c', 'ops_attr.c', 'ops_dir.c', 'ops_file.c', 'ops_name.c', 'ops_poll.c', 'ops_xattr.c', 'outage.c', 'pending.c',
-    'proc_files.c', 'programs.c', 'progress.c', 'prompts.c', 'question.c', 'refresher.c', 'refusal.c', 'removal.c',
-    'replacement.c', 'reply.c', 'restoration.c', 'snapshot.c', 'stamps.c', 'temporary.c',
-    'tty.c', 'tty_output.c', 'unlisted.c', 'virtual.c', 'virtual_entry.c', 'virtual_lines.c', 'virtual_names.c', 'virtual_write.c',
+    'terminal/notices.c', 'notify.c', 'ops_attr.c', 'ops_dir.c', 'ops_file.c', 'ops_name.c', 'ops_poll.c', 'ops_xattr.c', 'outage.c', 'pending.c',
+    'callers/proc_files.c', 'callers/programs.c', 'terminal/progress.c', 'terminal/prompts.c', 'question.c', 'refresher.c', 'refusal.c', 'removal.c',
+    'replacement.c', 'reply.c', 'callers/restoration.c', 'snapshot.c', 'stamps.c', 'callers/temporary.c',
+    'terminal/tty.c', 'terminal/tty_output.c', 'unlisted.c', 'virtual.c', 'virtual_entry.c', 'virtual_lines.c', 'virtual_names.c', 'virtual_write.c',
     'waits.c', 'write.c', 'write_at_close.c', 'write_batch.c', 'write_checked.c', 'write_empty.c', 'write_lines.c', 'write_value.c',
-    'writer.c'),
+    'callers/writer.c'),
     include_directories: root, dependencies: [staging_dep, store_dep, fuse])
 fusefs_dep = declare_dependency(link_with: libfusefs, dependencies: [staging_dep, store_dep, fuse])

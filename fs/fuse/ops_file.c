@@ -2,16 +2,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include "fs/fuse/callers/programs.h"
+#include "fs/fuse/callers/writer.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/editor.h"
 #include "fs/fuse/notify.h"
-#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/replacement.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
-#include "fs/fuse/writer.h"
 
 /* ---- open ---- */
 

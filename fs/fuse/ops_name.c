@@ -4,14 +4,14 @@
 #include <string.h>
 #include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/programs.h"
+#include "fs/fuse/callers/temporary.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/editor.h"
-#include "fs/fuse/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/replacement.h"
-#include "fs/fuse/temporary.h"
 #include "fs/fuse/virtual.h"
 
 /* ---- making ---- */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/xattr.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/fuse/refusal.h"
 
 #define PREFIX "user.zk."

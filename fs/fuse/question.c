@@ -2,10 +2,10 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/notices.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
+#include "fs/fuse/terminal/notices.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/waits.h"
 

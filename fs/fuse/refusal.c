@@ -3,7 +3,7 @@
 #include <errno.h>
 #include "fs/base/clock.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/tree/path.h"
 
 const char *refusal_words(int err)

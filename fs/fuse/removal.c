@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include "fs/fuse/caller.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/fuse/refusal.h"
 #include "fs/tree/path.h"
 

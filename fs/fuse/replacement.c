@@ -4,7 +4,7 @@
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/programs.h"
 #include "fs/tree/path.h"
 
 enum { REMEMBER_MS = 5000, PRUNE_MS = 1000 };

@@ -2,7 +2,7 @@
 #include "fs/fuse/fusefs.h"
 
 #include <errno.h>
-#include "fs/fuse/writer.h"
+#include "fs/fuse/callers/writer.h"
 
 double longest_name_of(const struct mount *m, const struct inode *i)
 {

@@ -4,10 +4,10 @@
 #include <fcntl.h>
 #include <string.h>
 #include "fs/fuse/pending.h"
-#include "fs/fuse/progress.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/removal.h"
 #include "fs/fuse/snapshot.h"
+#include "fs/fuse/terminal/progress.h"
 #include "fs/tree/path.h"
 
 void virtual_lookup(fuse_req_t req, struct inode *dir, const char *name)

@@ -1,8 +1,8 @@
 #include "fs/fuse/write_value.h"
 
 #include <errno.h>
+#include "fs/fuse/callers/temporary.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/temporary.h"
 
 int value_stage(struct mount *m, struct handle *h)
 {

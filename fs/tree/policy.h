@@ -37,7 +37,7 @@ enum path_flag {
     /* Creating it deletes data, so a copy must not. It goes when that is done, and a late write to it is no error. */
     PATH_MARKER = 1 << 7,
     PATH_MANAGED = 1 << 8, /* The cluster reads its directory, so no editor's file may go there (fs/fuse/editor.h). */
-    PATH_ENTITY = 1 << 9,  /* A temporary file may be saved over it (fs/fuse/temporary.h). */
+    PATH_ENTITY = 1 << 9,  /* A temporary file may be saved over it (fs/fuse/callers/temporary.h). */
     PATH_NEEDS_NAME_IN_USE = 1 << 10, /* The cluster can hold it only while policy.name_in_use is true. */
     /* plan() may wait for a server. It is then called on a thread of its own, and can refuse lines that check_lines()
      * accepts. */
@@ -89,9 +89,9 @@ enum request_context {
     CONTEXT_TREE,  /* It is an ordinary change of a znode. */
     CONTEXT_STATE, /* Its path is in `.state`, and is not a znode of that name. */
     CONTEXT_COPY,  /* A program copies a tree, and does not mean to change what the cluster keeps (fs/fuse/copy.h). */
-    CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/temporary.h). */
+    CONTEXT_TEMPORARY, /* It removes a temporary file, which no guard protects (fs/fuse/callers/temporary.h). */
     /* It gives a removed file its old value back, unless the file has been written since. Without a value, it discards
-     * the file's held removal (fs/fuse/restoration.h). */
+     * the file's held removal (fs/fuse/callers/restoration.h). */
     CONTEXT_RESTORATION,
 };
 

@@ -1,4 +1,4 @@
-# execve(2) closes files while it holds a lock that some kernels also take for files of /proc (fs/fuse/proc_files.h).
+# execve(2) closes files while it holds a lock that some kernels also take for files of /proc (fs/fuse/callers/proc_files.h).
 # Other kernels do not hang, so these tests watch what the daemon reads.
 # shellcheck disable=SC2016 # The shell in the terminal expands the variables.
 load ../lib/mount

@@ -1,13 +1,13 @@
-#include "fs/fuse/prompts.h"
+#include "fs/fuse/terminal/prompts.h"
 
 #include <time.h>
 #include <unistd.h>
 #include "fs/base/clock.h"
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/notices.h"
+#include "fs/fuse/callers/writer.h"
 #include "fs/fuse/notify.h"
-#include "fs/fuse/writer.h"
+#include "fs/fuse/terminal/notices.h"
 #include "fs/tree/path.h"
 
 /* The answer `a` lasts until no repetition has come for this long. */

@@ -1,4 +1,4 @@
-#include "fs/fuse/tty_output.h"
+#include "fs/fuse/terminal/tty_output.h"
 
 #include <errno.h>
 #include <poll.h>

@@ -1,4 +1,4 @@
-#include "fs/fuse/tty.h"
+#include "fs/fuse/terminal/tty.h"
 
 #include <fcntl.h>
 #include <glib.h>
@@ -8,8 +8,8 @@
 #include <sys/sysmacros.h>
 #include <termios.h>
 #include <unistd.h>
-#include "fs/fuse/proc_files.h"
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/proc_files.h"
+#include "fs/fuse/callers/programs.h"
 
 /* The major number of /dev/tty, /dev/console and /dev/ptmx. Opening them does not give the caller's terminal. */
 enum { ALIAS_MAJOR = 5 };

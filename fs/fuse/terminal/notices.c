@@ -1,4 +1,4 @@
-#include "fs/fuse/notices.h"
+#include "fs/fuse/terminal/notices.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include "fs/base/text.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/tty_output.h"
+#include "fs/fuse/terminal/tty_output.h"
 
 /* For this long after a change has ended, a line without a requester counts as its consequence. */
 enum { CHANGE_LASTS_US = 5 * G_USEC_PER_SEC };

@@ -1,4 +1,4 @@
-#include "fs/fuse/programs.h"
+#include "fs/fuse/callers/programs.h"
 
 #include <fcntl.h>
 #include <fnmatch.h>

@@ -1,4 +1,4 @@
-#include "fs/fuse/progress.h"
+#include "fs/fuse/terminal/progress.h"
 
 #include <pthread.h>
 #include "fs/base/sleeper.h"

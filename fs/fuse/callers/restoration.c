@@ -1,4 +1,4 @@
-#include "fs/fuse/restoration.h"
+#include "fs/fuse/callers/restoration.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,11 +1,11 @@
-#include "fs/fuse/writer.h"
+#include "fs/fuse/callers/writer.h"
 
 #include <fcntl.h>
 #include <string.h>
 #include "fs/base/terminal.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/notices.h"
 #include "fs/fuse/refusal.h"
+#include "fs/fuse/terminal/notices.h"
 
 bool writer_can_be_asked(const struct mount *m, pid_t pid)
 {

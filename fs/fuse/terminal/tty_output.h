@@ -6,7 +6,7 @@
  */
 #include <glib.h>
 #include "fs/base/requester.h"
-#include "fs/fuse/tty.h"
+#include "fs/fuse/terminal/tty.h"
 
 struct tty_output;
 

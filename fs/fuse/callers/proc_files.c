@@ -1,4 +1,4 @@
-#include "fs/fuse/proc_files.h"
+#include "fs/fuse/callers/proc_files.h"
 
 #include <glib.h>
 #include <pthread.h>

@@ -2,7 +2,7 @@
 /* The line that a waiting read of `.state/settled` shows on its terminal. The policy supplies the text, as its answer
  * to a read of that path. Any thread may call these functions. */
 #include "fs/base/requester.h"
-#include "fs/fuse/notices.h"
+#include "fs/fuse/terminal/notices.h"
 #include "fs/tree/policy.h"
 
 struct progress;

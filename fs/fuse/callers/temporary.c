@@ -1,4 +1,4 @@
-#include "fs/fuse/temporary.h"
+#include "fs/fuse/callers/temporary.h"
 
 #include <errno.h>
 #include <string.h>
