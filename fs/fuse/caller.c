@@ -1,6 +1,7 @@
 #include "fs/fuse/caller.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <sched.h>
@@ -96,26 +97,16 @@ static bool is_mkdir(const struct call *call)
     return call->number == SYS_mkdirat;
 }
 
-enum purpose caller_purpose(fuse_req_t req)
+enum system_call caller_syscall(fuse_req_t req)
 {
     struct call call;
     if (!caller_call(req, &call))
-        return PURPOSE_UNKNOWN;
+        return SYSCALL_UNKNOWN;
     unsigned long flags = open_flags(&call);
-    return is_mkdir(&call) || ((flags & O_CREAT) && (flags & O_EXCL)) ? PURPOSE_MAKE : PURPOSE_USE;
-}
-
-bool caller_creates(fuse_req_t req)
-{
-    struct call call;
-    return caller_call(req, &call) && (is_mkdir(&call) || (open_flags(&call) & O_CREAT));
-}
-
-bool caller_sets_attributes(fuse_req_t req)
-{
-    struct call call;
-    if (!caller_call(req, &call))
-        return false;
+    if (is_mkdir(&call) || ((flags & O_CREAT) && (flags & O_EXCL)))
+        return SYSCALL_CREATE_EXCLUSIVE;
+    if (flags & O_CREAT)
+        return SYSCALL_CREATE;
     switch (call.number) {
 #ifdef SYS_chmod
     case SYS_chmod:
@@ -127,9 +118,9 @@ bool caller_sets_attributes(fuse_req_t req)
     case SYS_utimensat:
     case SYS_setxattr:
     case SYS_lsetxattr:
-        return true;
+        return SYSCALL_SET_ATTRIBUTES;
     default:
-        return false;
+        return SYSCALL_OTHER;
     }
 }
 
@@ -284,14 +275,26 @@ static struct process process_of(pid_t pid)
     return fields ? (struct process){pid, g_ascii_strtoull(fields[STAT_STARTED], NULL, 10)} : (struct process){0};
 }
 
+/* Signal 0 sends nothing, and this is far quicker than /proc. */
+static bool has_thread(pid_t process, pid_t thread)
+{
+    return syscall(SYS_tgkill, process, thread, 0) == 0 || errno == EPERM;
+}
+
 pid_t caller_process_id(fuse_req_t req)
 {
-    /* Signal 0 sends nothing. The call succeeds only for a main thread, and is far quicker than /proc. */
+    static atomic_int guesses[256]; /* by thread; each is checked before it is used */
     pid_t thread = fuse_req_ctx(req)->pid;
-    if (syscall(SYS_tgkill, thread, thread, 0) == 0)
+    if (thread <= 0 || has_thread(thread, thread))
         return proc_pid(thread);
-    g_autofree char *status = proc_read(caller_pid(req), "status", NULL);
-    return proc_id_after(status, "\nTgid:");
+    atomic_int *guess = &guesses[(size_t)thread % G_N_ELEMENTS(guesses)];
+    pid_t process = *guess, proc_thread = proc_pid(thread);
+    if (proc_thread == thread && has_thread(process, thread))
+        return process;
+    g_autofree char *status = proc_read(proc_thread, "status", NULL);
+    process = proc_id_after(status, "\nTgid:");
+    *guess = process;
+    return process;
 }
 
 struct process caller_process(fuse_req_t req)
@@ -299,9 +302,9 @@ struct process caller_process(fuse_req_t req)
     return process_of(caller_process_id(req));
 }
 
-bool process_has_ended(struct process process)
+bool process_has_ended(pid_t process)
 {
-    return proc_phase(process.pid) == PHASE_UNKNOWN;
+    return proc_phase(process) == PHASE_UNKNOWN;
 }
 
 bool process_is_vim(pid_t pid)
@@ -323,12 +326,15 @@ char *caller_directory(fuse_req_t req)
     return g_file_read_link(path, NULL);
 }
 
-GHashTable *caller_argument_names(fuse_req_t req)
+GStrv caller_arguments(fuse_req_t req)
 {
-    GHashTable *names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     size_t len = 0;
     g_autofree char *text = proc_read(caller_pid(req), "cmdline", &len);
-    for (size_t at = 0; text && at < len; at += strlen(text + at) + 1)
-        g_hash_table_add(names, g_path_get_basename(text + at));
-    return names;
+    if (!text)
+        return NULL;
+    GPtrArray *arguments = g_ptr_array_new();
+    for (size_t at = 0; at < len; at += strlen(text + at) + 1)
+        g_ptr_array_add(arguments, g_strdup(text + at));
+    g_ptr_array_add(arguments, NULL);
+    return (GStrv)g_ptr_array_free(arguments, FALSE);
 }

@@ -7,17 +7,12 @@
  * A FLUSH can come from execve(2), where most of these functions would hang the mount (proc_files.h). It may use only
  * those about signals, caller_is(), caller_process_id() and process_may_write_after_close(). The handle has the rest.
  */
+#include "fs/fuse/callers/operation.h"
 #include "fs/fuse/fusefs.h"
 
-/* What a name is looked up for: to make it (mkdir, open with O_EXCL), or to use what is there. */
-enum purpose { PURPOSE_UNKNOWN, PURPOSE_USE, PURPOSE_MAKE };
-enum purpose caller_purpose(fuse_req_t req);
+enum system_call caller_syscall(fuse_req_t req);
 /* Is it in an open(2) for writing only? */
 bool caller_opens_to_write(fuse_req_t req);
-/* Returns whether it is in mkdir(2), or in an open(2) that may create the file. */
-bool caller_creates(fuse_req_t req);
-/* Returns whether it is setting the mode, the owner, the times or an extended attribute of a path. */
-bool caller_sets_attributes(fuse_req_t req);
 /* Are its pending signals all of those that only bring news: SIGCHLD, SIGURG, SIGWINCH? */
 bool caller_is_only_notified(fuse_req_t req);
 /* Returns whether any other signal waits for it, unless it has blocked that one. Returns true if /proc does not tell.
@@ -48,9 +43,8 @@ pid_t process_proc_id(pid_t pid);
 pid_t caller_process_id(fuse_req_t req);
 struct process caller_process(fuse_req_t req);
 /* This stays false if its id has been used again. */
-bool process_has_ended(struct process process);
-/* Its command name and its working directory. To be freed; NULL: unknown. */
+bool process_has_ended(pid_t process);
+/* Its command name, its working directory and its arguments. To be freed; NULL: unknown. */
 char *caller_program(fuse_req_t req);
 char *caller_directory(fuse_req_t req);
-/* The set of the last path components of its arguments. To be freed. */
-GHashTable *caller_argument_names(fuse_req_t req);
+GStrv caller_arguments(fuse_req_t req);

@@ -14,12 +14,9 @@
  * Before mkdir(2) and an exclusive open(2) the kernel looks the name up, and goes no further if it is there. This
  * request is the same as stat(2) causes, so only the process itself can tell them apart (caller.h).
  *
- * A raw mount has none of these rules.
+ * callers/rules_copies.c applies the first two. A raw mount has none of these rules.
  */
 #include "fs/fuse/entry.h"
-
-/* Who is replacing what, as far as it can matter. Freed with g_free(). */
-struct copies *copies_new(void);
 
 /* The caller has made this directory. Any thread; all others are for the FUSE thread. */
 void copy_made(fuse_req_t req, struct inode *directory);
@@ -27,16 +24,7 @@ void copy_made(fuse_req_t req, struct inode *directory);
 void copy_warn_if_unseen(fuse_req_t req, const struct entry *directory, mode_t mode);
 /* Can the caller make `entry`, whether it is there or not? */
 bool copy_makes(fuse_req_t req, const struct entry *entry);
-/* Does the caller remove the file `entry` to create it again? Then the file stays. */
-bool copy_replaces(fuse_req_t req, const struct entry *entry);
-/* Does the caller create the file that copy_replaces() has left? */
-bool copy_has_replaced(fuse_req_t req, const struct entry *entry);
-/* A writer closes this file. Its next lookup is for setting the attributes, so it must find the file. */
-void copy_closed(struct mount *m, struct inode *file);
-/* Must a lookup of `entry` answer ENOENT, although it is there? */
-bool copy_hides(fuse_req_t req, const struct entry *entry);
 /* Is the value that the caller writes to the znode `path` (`data`: a directory's) read from a file of the same name? */
 bool copy_has_source(fuse_req_t req, const char *path, bool data);
-
-/* Refuses the request, and returns true, if creating `entry` with `mode` copies a delete marker (PATH_MARKER). */
-bool copy_refuses_marker(fuse_req_t req, const struct entry *entry, mode_t mode);
+/* Returns whether the caller has another file open whose last two names are those of `path`. */
+bool copy_has_original_open(fuse_req_t req, const char *path);

@@ -2,12 +2,10 @@
 
 #include <errno.h>
 #include "fs/base/clock.h"
-#include "fs/fuse/aftermath.h"
+#include "fs/fuse/callers/edits.h"
 #include "fs/fuse/callers/restoration.h"
-#include "fs/fuse/consumed.h"
 #include "fs/fuse/edit_plan.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/terminal/notices.h"
 #include "fs/fuse/terminal/prompts.h"
@@ -123,7 +121,7 @@ static enum edit_state end_failure(struct edit *e)
 static bool end_step(struct edit *e)
 {
     completions_run(&e->plan.completions, TXN_NOT_COMMITTED); /* Those of a transaction have run. */
-    replacement_note(e);
+    callers_note_step(e);
     if (e->agreed)
         prompts_end(e->mount->prompts, e);
     if (e->err == 0 && !e->request.dry_run)
@@ -216,7 +214,7 @@ static void advance(struct edit *e, enum edit_state from, enum edit_state state)
                     m->waits, &(struct waiting_change){e->req, edit_subject(e), &e->gen, e->requester, work_ended, e});
             return;
         case EDIT_DONE:
-            replacement_end(e);
+            callers_end_edit(e);
             e->finish(e, e->err);
             count_edit(m, -1);
             return;
@@ -230,7 +228,7 @@ void edit_submit(struct edit *e)
 {
     g_assert(e->path || e->new_path);
     count_edit(e->mount, 1);
-    replacement_begin(e);
+    callers_begin_edit(e);
     begin_step(e, 0);
     advance(e, EDIT_NEW, e->reason ? EDIT_FAILED : EDIT_READY);
 }
@@ -240,6 +238,17 @@ void edit_submit_refusal(struct edit *e, int err, const char *why)
     edit_read_shown(e);
     edit_decide(e, err, why);
     edit_submit(e);
+}
+
+struct ruling edit_judge(fuse_req_t req, struct operation *op)
+{
+    struct ruling r = callers_judge(mount_of(req), op);
+    g_autofree char *why = g_steal_pointer(&r.reason);
+    if (why)
+        refuse(req, r.err, r.subject, "%s", why);
+    else if (r.type == RULING_REFUSE)
+        fuse_reply_err(req, r.err);
+    return r;
 }
 
 void edits_plan(void *unused, GPtrArray *edits)
@@ -329,7 +338,7 @@ static void restored(struct edit *done, int err)
 
 static void work_ended(void *edit)
 {
-    consumed_note(edit);
+    callers_note_work(edit);
     advance(edit, EDIT_AWAITS_WORK, EDIT_DONE);
 }
 
@@ -347,7 +356,6 @@ void edit_decline(struct edit *e, const char *why)
     e->is_reason_known = !why && e->call != CALL_CLOSE;
     if (e->handle) /* Some programs repeat a failed write, and later lines may count on this one. */
         e->handle->failed = EPERM;
-    aftermath_held(e);
     advance(e, EDIT_AWAITS_ANSWER, edit_decide(e, EPERM, text));
 }
 

@@ -7,6 +7,7 @@
  * own: whichever thread wakes it runs it until it waits again, so `finish` can run on any of them.
  */
 #include <string.h>
+#include "fs/fuse/callers/rules.h"
 #include "fs/fuse/fusefs.h"
 
 /*
@@ -61,7 +62,7 @@ enum edit_extent {
 
 /* The progress of restoration.h for one failed edit. */
 struct restoration {
-    GPtrArray *paths; /* replacement_paths(); NULL until they are needed */
+    GPtrArray *paths; /* of RULING_RESTORE; NULL until they are needed */
     guint next;
     bool has_restored_target, has_timed_out;
     unsigned others, failed;
@@ -98,10 +99,8 @@ struct edit {
     struct prompt *agreed;
     bool has_left_foreground;
 
-    /* ---- set by replacement.c and restoration.c ---- */
-    pid_t process;             /* caller_process_id() */
-    struct replacer *replacer; /* may be NULL */
-    bool is_replacement;       /* If it fails, the removals of its process are undone. */
+    /* ---- set by the files of callers/ ---- */
+    struct process_history *waiting_process; /* may be NULL */
     struct restoration restoration;
 
     /* ---- set by edit.c ---- */
@@ -127,12 +126,6 @@ static inline const char *edit_target(const struct edit *e)
     return e->new_path ? e->new_path : e->path;
 }
 
-/* Returns whether the edit writes this value, which may be NULL, with or without a final newline. */
-static inline bool edit_writes(const struct edit *e, const struct bytes *value)
-{
-    return value && e->value && e->value->len - value->len <= 1 && memcmp(e->value->data, value->data, value->len) == 0;
-}
-
 /* Holds the present generation until it is freed, as background work: an edit that waits for a silent broker must not
  * delay another one. `path` is copied. */
 struct edit *edit_new(
@@ -141,6 +134,8 @@ void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
 /* Submits an edit that is refused without a plan. */
 void edit_submit_refusal(struct edit *e, int err, const char *why);
+/* Asks the rules about a request for a change. If they refuse it, this has replied. */
+struct ruling edit_judge(fuse_req_t req, struct operation *op);
 /* The planner's work, for worker_new(). */
 void edits_plan(void *unused, GPtrArray *edits);
 /* For struct prompts_config. */

@@ -2,12 +2,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/edits.h"
 #include "fs/fuse/callers/restoration.h"
 #include "fs/fuse/callers/writer.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/tree/path.h"
 
 /* ---- deciding ---- */
@@ -146,7 +145,6 @@ static void complete_request(struct edit *e)
     r->follows_lines = h && h->applied_lines;
     r->appends = h && (h->flags & O_APPEND);
     r->can_ask = can_ask(e);
-    r->is_provisional = e->is_replacement && replacement_outcome(e->mount, e->process, edit_target(e)) == REMOVAL_DONE;
     r->agreed = e->agreed;
     r->interrupted = r->step > 0 && process_is_told_to_end(e->pid, fuse_req_interrupted(e->req));
     r->by_owner = r->user == 0 || r->user == m->config.uid;
@@ -155,32 +153,39 @@ static void complete_request(struct edit *e)
 void edit_read_shown(struct edit *e)
 {
     e->shown = bytes_unref(e->shown);
-    if (e->handle || e->is_restorable)
-        mirror_get(e->mount->mirror, e->path, &e->shown, NULL);
+    if (e->handle || e->is_restorable || e->new_path)
+        mirror_get(e->mount->mirror, edit_target(e), &e->shown, NULL);
+}
+
+/* Returns true if a rule has made the plan. */
+static bool ask_rules(struct edit *e)
+{
+    struct operation op = callers_describe_edit(e);
+    e->request.is_provisional = false;
+    if (op.type != OPERATION_WRITE)
+        return false;
+    struct ruling r = callers_judge(e->mount, &op);
+    if (r.type == RULING_REFUSE) {
+        plan_refuse_with(&e->plan, r.err, r.reason);
+        if (e->handle)
+            e->handle->failed = r.err;
+    } else if (r.type == RULING_PRETEND_DONE) {
+        e->plan.type = PLAN_NOTHING;
+    } else {
+        e->request.is_provisional = callers_is_replacing(e->mount, &op);
+    }
+    return r.type != RULING_GO_ON;
 }
 
 static void ask_policy(struct edit *e)
 {
     struct mount *m = e->mount;
     struct plan *plan = &e->plan;
-    bool may_be_stale = e->handle && store_is_polled(m->config.store);
-    if (may_be_stale && aftermath_restores_stale(e)) {
-        plan_refuse(
-                plan, EBUSY, "another client has changed this file, so its old value was not restored: read it again");
-        plan->refusal = REFUSAL_FINAL;
+    if (ask_rules(e))
         return;
-    }
-    if (aftermath_restores_held(e)) {
-        plan->type = PLAN_NOTHING;
-        return;
-    }
     edit_read_shown(e);
     complete_request(e);
     m->policy->plan(m->policy->ctx, &e->request, plan);
-    if (may_be_stale && plan->type == PLAN_REFUSE && plan->refusal != REFUSAL_PLAIN && plan->err == EBUSY)
-        aftermath_stale(e);
-    if (plan->type == PLAN_REFUSE && plan->refusal == REFUSAL_HELD)
-        aftermath_held(e);
     if (e->handle && plan->selection > e->handle->selection)
         e->handle->selection = plan->selection;
 }

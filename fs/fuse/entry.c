@@ -28,6 +28,7 @@ static int find_in_node(
         entry->node = znode_ref(dir->node);
         entry->path = znode_path(dir->node);
         entry->exists = znode_data(dir->node);
+        entry->ino = znode_ino(dir->node) + 1;
         return 0;
     }
     const char *znode_name = name_resolve(m->mirror, name, buf);
@@ -46,6 +47,7 @@ static int find_in_node(
     entry->type = ENTRY_NODE;
     entry->path = path_join(parent, znode_name);
     entry->exists = n;
+    entry->ino = n ? znode_ino(n) : 0;
     entry->directory = n && znode_is_directory(n);
     entry->node = n ? znode_ref(n) : NULL;
     return 0;
@@ -178,4 +180,35 @@ struct inode *entry_new_temp(fuse_req_t req, fuse_ino_t parent, const char *name
     if (!i)
         temp_free(t);
     return i;
+}
+
+int entry_copy_to_private(
+        fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t parent, const char *name)
+{
+    struct mount *m = mount_of(req);
+    struct inode *source = entry_inode(m, from);
+    if (!source)
+        return ESTALE;
+    struct stat st;
+    mirror_rdlock(m->mirror);
+    struct bytes *value = shown_value(source, from->node);
+    attr_of_node(m, source, from->node, &st);
+    mirror_unlock(m->mirror);
+    inode_forget(m->inodes, source->ino, 1);
+    inode_unref(source);
+
+    if (to->temp)
+        inode_unlink_temp(m->inodes, to->temp);
+    struct inode *copy = entry_new_temp(req, parent, name, st.st_mode, /* backup= */ true);
+    int err = copy ? -staging_set(copy->temp->content, value->data, value->len) : ESTALE;
+    bytes_unref(value);
+    if (!copy)
+        return err;
+    copy->temp->uid = st.st_uid;
+    copy->temp->gid = st.st_gid;
+    if (err != 0)
+        inode_unlink_temp(m->inodes, copy);
+    inode_forget(m->inodes, copy->ino, 1);
+    inode_unref(copy);
+    return err;
 }

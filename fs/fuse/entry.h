@@ -12,6 +12,7 @@ struct entry {
     enum entry_type type;
     char *path;
     bool exists, directory;
+    uint64_t ino;       /* of `node`, or of its `.data`; 0 without a node */
     bool copy;          /* it is being created by a program that copies a tree (copy.h) */
     struct znode *node; /* a reference: the znode itself, or the one `.data` belongs to */
     struct inode *temp; /* a reference */
@@ -33,3 +34,6 @@ enum entry_shape { MADE_FILE, MADE_DIRECTORY, MADE_DATA };
 struct inode *entry_made(struct mount *m, const char *path, const char *asked, enum entry_shape shape);
 /* A new, empty private file of the caller: a reference, with one lookup. NULL: the directory has been removed. */
 struct inode *entry_new_temp(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, bool backup);
+/* Makes `to`, which is `name` in `parent`, a private copy of `from`. Returns 0 or an errno. */
+int entry_copy_to_private(
+        fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t parent, const char *name);

@@ -15,13 +15,12 @@
 #include "fs/fuse/mount.h"
 #include "fs/tree/mirror.h"
 
-struct copies;
+struct callers;
 struct notifier;
 struct pending_list;
 struct progress;
 struct prompts;
 struct refresher;
-struct replacements;
 struct stamps;
 struct waits;
 
@@ -38,13 +37,6 @@ struct waits;
 #define MAX_ALL_STAGED (128u << 20)
 #define MAX_ALL_TEMPS (128u << 20)
 
-/* The last event of one kind, for aftermath.h. */
-struct aftermath {
-    pid_t pid;
-    char *path;
-    struct bytes *value;
-};
-
 struct mount {
     struct mount_config config; /* its strings are the mount's own */
     const struct policy *policy;
@@ -58,20 +50,15 @@ struct mount {
     struct timespec started;
     struct fuse_session *session;
     bool mounted;
-    atomic_bool serving;           /* the kernel has said hello */
-    bool kernel_opens_directories; /* ops_dir.c */
-    atomic_bool failed_at_close;   /* mount_has_failed_at_close() */
-    atomic_uint noted_removal;     /* refusal_note_removal() */
-    unsigned noted_creation;       /* refusal_note_creation() */
-    int64_t noted_creation_ms;
+    atomic_bool serving;                /* the kernel has said hello */
+    bool kernel_opens_directories;      /* ops_dir.c */
+    atomic_bool failed_at_close;        /* mount_has_failed_at_close() */
     _Atomic uint64_t epoch, cached_ino; /* snapshot.h */
     struct stamps *stamps;
     struct inode_table *inodes;
     struct handle_table *handles;
     struct staging_budget budget, temps_budget;
-    struct copies *copies;
-    struct replacements *replacements;
-    GHashTable *bans; /* removal.h */
+    struct callers *callers;
     struct notifier *notifier;
     /* A second notifier, for unlisted.c. Its invalidations can block behind a request to a silent broker, and must not
      * delay those of `notifier`. */
@@ -88,9 +75,7 @@ struct mount {
     pthread_cond_t changed;
     bool stopping, looping;
     GHashTable *temporaries; /* temporary.h */
-    GHashTable *consumed;    /* consumed.h */
-    struct aftermath stale, held, marker;
-    int edits; /* that have been submitted and have not finished */
+    int edits;               /* that have been submitted and have not finished */
 };
 
 static inline struct mount *mount_of(fuse_req_t req)

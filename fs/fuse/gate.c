@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refresher.h"
 #include "fs/fuse/refusal.h"
@@ -56,11 +57,11 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
 static void reply_unknown(fuse_req_t req, int err, fuse_ino_t ino, const char *name, const char *why)
 {
     g_autofree char *path = refusal_path(mount_of(req), ino, name && *name ? name : NULL);
-    if (caller_opens_to_write(req) || caller_purpose(req) == PURPOSE_MAKE) {
+    if (caller_opens_to_write(req) || caller_syscall(req) == SYSCALL_CREATE_EXCLUSIVE) {
         refuse(req, err, path, "%s", why);
         return;
     }
-    refusal_note_removal(req, err, path, why);
+    callers_note_failed_lookup(req, err, path, why);
     fuse_reply_err(req, err);
 }
 

@@ -53,7 +53,7 @@ struct temp {
     gid_t gid;
     struct timespec atime, mtime, ctime;
     bool dated;             /* it has been given a time of its own */
-    bool backup;            /* private because of its name (editor.h) */
+    bool backup;            /* private because of its name (RULING_PRETEND_BACKUP) */
     struct process creator; /* only with policy.guard, and not of a backup */
 };
 
@@ -99,7 +99,6 @@ struct inode {
     uint64_t nlookup;   /* table lock */
     atomic_uint opens;  /* set under the table lock */
     atomic_int creator; /* pid of who has it open since creating it: his `touch` is no second one */
-    pid_t read_by_vim;  /* see editor_note_read(); the FUSE thread's */
     struct znode *node; /* a reference. NODE, DATA: always; STAGED: once made (table lock) */
     union {
         struct staged *staged;

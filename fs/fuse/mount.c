@@ -11,18 +11,14 @@
 #include <unistd.h>
 #include "fs/base/log.h"
 #include "fs/base/procfs.h"
-#include "fs/fuse/aftermath.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/temporary.h"
-#include "fs/fuse/consumed.h"
-#include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/gate.h"
 #include "fs/fuse/mountpoint.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/refresher.h"
-#include "fs/fuse/removal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/fuse/stamps.h"
 #include "fs/fuse/terminal/progress.h"
 #include "fs/fuse/terminal/prompts.h"
@@ -122,15 +118,9 @@ static void mount_free(struct mount *m)
     refresher_free(m->refresher);
     notifier_free(m->notifier);
     notifier_free(m->unlisted_notifier);
-    g_free(m->copies);
+    callers_free(m->callers);
     stamps_free(m->stamps);
-    aftermath_clear(&m->stale);
-    aftermath_clear(&m->held);
-    aftermath_clear(&m->marker);
-    g_hash_table_unref(m->bans);
     g_hash_table_unref(m->temporaries);
-    g_hash_table_unref(m->consumed);
-    replacements_free(m->replacements);
     handle_table_free(m->handles);
     inode_table_free(m->inodes);
     pending_list_free(m->pending);
@@ -182,12 +172,9 @@ int mount_new(const struct mount_config *config, const char *const *options, siz
     m->handles = handle_table_new(m->inodes);
     m->pending = pending_list_new();
     m->progress = progress_new(m->policy, config->notices);
-    m->copies = copies_new();
+    m->callers = callers_new(m);
     m->stamps = stamps_new();
-    m->bans = removal_bans_new();
     m->temporaries = temporaries_new();
-    m->consumed = consumed_table_new();
-    m->replacements = replacements_new();
     m->notifier = notifier_new(m);
     m->unlisted_notifier = notifier_new(m);
     int rc = config->terminal ? prompts_new(&(struct prompts_config){m, edit_go_on, edit_decline}, &m->prompts) : 0;

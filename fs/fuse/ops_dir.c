@@ -1,13 +1,9 @@
 /* Operations on directories: lookup, forget, readdir. */
 #include <errno.h>
-#include "fs/fuse/aftermath.h"
-#include "fs/fuse/caller.h"
-#include "fs/fuse/consumed.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/notify.h"
-#include "fs/fuse/refusal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/fuse/virtual.h"
 #include "fs/tree/path.h"
 
@@ -37,46 +33,29 @@ static void lookup_virtual(fuse_req_t req, fuse_ino_t parent, const char *name)
     inode_unref(dir);
 }
 
-/* For a moment, the kernel lets a new file inherit the lifetime of its name's absence. A second writer would then open
- * the first one's file, and overwrite that znode instead of making the next. A restored file must be
- * visible as soon as the failed write returns. */
-static bool may_cache_absence(struct mount *m, const char *path)
-{
-    return !policy_path_is(m->policy, path, PATH_SEQUENTIAL) && !replacement_is_pending(m, path);
-}
-
-/* The kernel refuses an exclusive creation by itself if it finds the name. */
-static bool is_hidden_from_creator(fuse_req_t req, const struct entry *entry)
-{
-    if (copy_hides(req, entry))
-        return true;
-    bool is_identified = fuse_req_ctx(req)->pid != 0;
-    return is_identified && replacement_is_expected(req, entry) && caller_purpose(req) != PURPOSE_USE;
-}
-
-static void reply_found(fuse_req_t req, const struct entry *entry, struct inode *i)
-{
-    const struct policy *policy = mount_of(req)->policy;
-    g_autofree char *why = NULL;
-    if (entry->directory && policy->why_still_there)
-        why = policy->why_still_there(policy->ctx, entry->path);
-    if (why)
-        refusal_note_creation(req, entry->path, why);
-    /* With the name in its cache, the kernel would refuse the next creation without a request. */
-    reply_inode(req, i, why ? 0 : LONG_TIMEOUT);
-}
-
 static void lookup_node(fuse_req_t req, const struct entry *entry)
 {
-    struct inode *i = entry->exists ? entry_inode(mount_of(req), entry) : NULL;
-    if (!i && store_is_polled(mount_of(req)->config.store))
-        aftermath_not_found(req, entry->path);
-    if (!i && mount_of(req)->waits && entry->type == ENTRY_NODE)
-        i = consumed_find(req, entry->path);
-    if (i)
-        reply_found(req, entry, i);
-    else
-        reply_no_entry(req, may_cache_absence(mount_of(req), entry->path));
+    struct mount *m = mount_of(req);
+    g_autofree char *why = NULL;
+    if (entry->directory && m->policy->why_still_there)
+        why = m->policy->why_still_there(m->policy->ctx, entry->path);
+    struct operation op = callers_describe(req, OPERATION_LOOKUP, callers_operand(entry));
+    op.copies_tree = entry->exists && copy_makes(req, entry);
+    op.why = why;
+    enum ruling_type ruling = callers_judge(m, &op).type;
+    struct inode *i = NULL;
+    if (ruling == RULING_PRETEND_FILE || ruling == RULING_PRETEND_DIRECTORY)
+        i = entry_made(m, entry->path, entry->path, ruling == RULING_PRETEND_FILE ? MADE_FILE : MADE_DIRECTORY);
+    else if (ruling == RULING_GO_ON && entry->exists)
+        i = entry_inode(m, entry);
+    if (i) {
+        /* With the name in its cache, the kernel would refuse the next creation without a request. */
+        reply_inode(req, i, why ? 0 : LONG_TIMEOUT);
+    } else {
+        /* For a moment, the kernel lets a new file inherit the lifetime of its name's absence. A second writer of a
+         * sequential name would then open the first one's file, and overwrite that znode instead of making the next. */
+        reply_no_entry(req, ruling == RULING_GO_ON && !entry->exists && !operation_is_on(&op, PATH_SEQUENTIAL));
+    }
     inode_unref(i);
 }
 
@@ -115,8 +94,6 @@ void op_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
     } else if (entry.type == ENTRY_TEMP) {
         inode_lookup_again(m->inodes, entry.temp);
         reply_inode(req, entry.temp, 0);
-    } else if (entry.exists && is_hidden_from_creator(req, &entry)) {
-        reply_no_entry(req, false);
     } else {
         lookup_node(req, &entry);
     }

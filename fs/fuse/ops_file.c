@@ -2,13 +2,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/programs.h"
 #include "fs/fuse/callers/writer.h"
 #include "fs/fuse/copy.h"
-#include "fs/fuse/editor.h"
 #include "fs/fuse/notify.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/fuse/virtual.h"
 #include "fs/fuse/write.h"
 #include "fs/fuse/write_value.h"
@@ -208,48 +207,20 @@ static void open_existing(fuse_req_t req, const struct entry *entry, int flags)
     inode_unref(i);
 }
 
-static void create_new(
-        fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, const struct entry *entry)
-{
-    struct mount *m = mount_of(req);
-    switch (editor_saves_beside(req, entry, flags) ? EDITOR_PRIVATE : editor_file(m, entry, flags)) {
-    case EDITOR_PROBE: /* not logged: it is part of each successful save */
-        fuse_reply_err(req, EPERM);
-        return;
-    case EDITOR_AMBIGUOUS:
-        editor_refuse(req, entry);
-        return;
-    case EDITOR_PRIVATE:
-        editor_warn(m, entry, flags);
-        create_temp(req, parent, name, mode, flags, /* backup= */ true);
-        return;
-    case EDITOR_STAGING:
-        create_temp(req, parent, name, mode, flags, /* backup= */ false);
-        return;
-    case EDITOR_NONE:
-        break;
-    }
-    if (copy_refuses_marker(req, entry, mode))
-        return;
-    if (is_action(m, entry) ? !opens_like_touch(flags) : must_be_staged(m, entry->path))
-        create_staged(req, entry, flags);
-    else
-        create_empty(req, entry, flags);
-}
-
 static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, int flags, struct entry *entry)
 {
     struct mount *m = mount_of(req);
-    if (flags & O_EXCL) {
-        bool replaces = copy_has_replaced(req, entry);
-        entry->copy = copy_makes(req, entry) || (replaces && entry->type == ENTRY_NODE);
-        if (entry->copy || replaces || replacement_is_expected(req, entry)) /* what it creates is empty */
-            flags = (flags & ~O_EXCL) | O_TRUNC;
-    }
+    struct operation op = callers_describe(req, OPERATION_CREATE, callers_operand(entry));
+    op.flags = flags;
+    op.mode = mode;
+    op.copies_tree = (flags & O_EXCL) && copy_makes(req, entry);
+    const struct ruling ruling = edit_judge(req, &op);
+    if (ruling.type == RULING_REFUSE)
+        return;
+    flags = ruling.flags;
+    entry->copy = ruling.is_copy;
     if (entry->exists && (flags & O_EXCL)) {
         refuse_plainly(req, EEXIST, entry->path);
-    } else if (entry->type == ENTRY_VIRTUAL && editor_tries_name(name, flags)) {
-        fuse_reply_err(req, EPERM);
     } else if (entry->type == ENTRY_VIRTUAL) {
         refuse_in_state(req, EPERM, REQ_CREATE, entry->path);
     } else if (entry->directory) {
@@ -259,13 +230,12 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
         open_temp(req, entry->temp, flags, true);
     } else if (entry->exists) {
         open_existing(req, entry, flags);
-    } else if (entry->type == ENTRY_NODE &&
-               (opens_like_mkstemp(mode, flags) || editor_is_git_output(req, entry, flags))) {
-        create_temp(req, parent, name, mode, flags, /* backup= */ false);
-    } else if (entry->type == ENTRY_NODE && editor_is_vim_backup(req, entry)) {
-        create_temp(req, parent, name, mode, flags, /* backup= */ true);
+    } else if (ruling.type == RULING_PRETEND_TEMPORARY || ruling.type == RULING_PRETEND_BACKUP) {
+        create_temp(req, parent, name, mode, flags, ruling.type == RULING_PRETEND_BACKUP);
+    } else if (is_action(m, entry) ? !opens_like_touch(flags) : must_be_staged(m, entry->path)) {
+        create_staged(req, entry, flags);
     } else {
-        create_new(req, parent, name, mode, flags, entry);
+        create_empty(req, entry, flags);
     }
 }
 
@@ -280,9 +250,19 @@ void op_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode,
 
 /* ---- read and write ---- */
 
-/* The value as it is shown. A read from offset 0 takes the present one, the reads after it go on in that. */
-static struct bytes *value_for(struct mount *m, struct handle *h, off_t off)
+static void note_read(fuse_req_t req, const struct handle *h, struct bytes *data)
 {
+    struct mount *m = mount_of(req);
+    g_autofree char *path = inode_path(m->inodes, h->inode);
+    struct operation op = callers_describe(req, OPERATION_READ, (struct operand){.path = path, .ino = h->inode->ino});
+    if (op.thread != h->opener || callers_judge(m, &op).type == RULING_GO_ON)
+        m->policy->data_was_read(m->policy->ctx, path, data);
+}
+
+/* The value as it is shown. A read from offset 0 takes the present one, the reads after it go on in that. */
+static struct bytes *value_for(fuse_req_t req, struct handle *h, off_t off)
+{
+    struct mount *m = mount_of(req);
     struct znode *n = inode_node(m->inodes, h->inode);
     g_autoptr(Bytes) data = NULL;
     pthread_mutex_lock(&h->lock);
@@ -297,11 +277,8 @@ static struct bytes *value_for(struct mount *m, struct handle *h, off_t off)
     struct bytes *value = bytes_ref(h->value);
     pthread_mutex_unlock(&h->lock);
     znode_unref(n);
-    if (takes_present && m->policy->data_was_read && !editor_reads_again(h->inode, h->opener)) {
-        editor_note_read(h);
-        g_autofree char *path = inode_path(m->inodes, h->inode);
-        m->policy->data_was_read(m->policy->ctx, path, data);
-    }
+    if (takes_present && m->policy->data_was_read)
+        note_read(req, h, data);
     return value;
 }
 
@@ -312,7 +289,7 @@ static void read_node(fuse_req_t req, struct handle *h, size_t size, off_t off)
         reply_slice(req, staging_data(h->staging), staging_len(h->staging), size, off);
         return;
     }
-    struct bytes *value = value_for(mount_of(req), h, off);
+    struct bytes *value = value_for(req, h, off);
     reply_slice(req, value ? value->data : "", value ? value->len : 0, size, off);
     bytes_unref(value);
 }
@@ -383,13 +360,28 @@ static void work_for_writer(const struct handle *h, bool has_left)
     requester_current()->is_closing = !has_left;
 }
 
+static void note_close(struct mount *m, const struct handle *h)
+{
+    struct znode *n = inode_node(m->inodes, h->inode);
+    if (!n)
+        return;
+    g_autofree char *path = znode_path(n);
+    struct operation op = callers_describe_handle(m, h, OPERATION_CLOSE, path);
+    op.file.type = inode_is_data(h->inode) ? OPERAND_DATA : OPERAND_ZNODE;
+    mirror_rdlock(m->mirror);
+    op.file.ino = znode_ino(n) + inode_is_data(h->inode);
+    mirror_unlock(m->mirror);
+    callers_judge(m, &op);
+    znode_unref(n);
+}
+
 void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct handle *h = handle_get(mount_of(req)->handles, fi->fh);
     work_for_writer(h, /* has_left= */ false);
     bool is_used = h && !writer_uses_other_handle(h);
     if (h && writes_node(h))
-        copy_closed(mount_of(req), h->inode);
+        note_close(mount_of(req), h);
     if (is_used && h->inode->type == INODE_VIRTUAL)
         virtual_flush(req, h);
     else if (is_used && writes_node(h))

@@ -2,17 +2,21 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include "fs/fuse/aftermath.h"
 #include "fs/fuse/caller.h"
-#include "fs/fuse/callers/programs.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/callers/temporary.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/edit.h"
-#include "fs/fuse/editor.h"
+#include "fs/fuse/notify.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/removal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/fuse/virtual.h"
+
+static struct ruling judge(fuse_req_t req, enum operation_type type, const struct entry *entry, mode_t mode)
+{
+    struct operation op = callers_describe(req, type, callers_operand(entry));
+    op.mode = mode;
+    return edit_judge(req, &op);
+}
 
 /* ---- making ---- */
 
@@ -26,8 +30,6 @@ static void reply_directory(fuse_req_t req, const char *path, const char *asked)
 
 static void directory_made(struct edit *e, int err)
 {
-    if (err == 0 && store_is_polled(e->mount->config.store) && policy_path_is(e->mount->policy, e->path, PATH_MARKER))
-        aftermath_marker_made(e);
     if (err == 0)
         reply_directory(e->req, e->result_path, e->path);
     else
@@ -49,7 +51,7 @@ void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode)
         virtual_mkdir(req, entry.path);
     } else if (entry.type == ENTRY_DATA) {
         refuse(req, EINVAL, entry.path, "the name .data is reserved for the file that holds a directory's own value");
-    } else if (!copy_refuses_marker(req, &entry, mode)) {
+    } else if (judge(req, OPERATION_MKDIR, &entry, mode).type != RULING_REFUSE) {
         copy_warn_if_unseen(req, &entry, mode);
         struct edit *e = edit_new(req, REQ_MKDIR, entry.path, directory_made);
         e->call = CALL_NAME_CHANGE;
@@ -90,9 +92,7 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
         refuse_plainly(req, EEXIST, entry.path);
     } else if (entry.type != ENTRY_NODE) {
         refuse(req, EPERM, entry.path, "mknod cannot create .data or a file in .state: write the value with >");
-    } else if (editor_file(mount_of(req), &entry, 0) != EDITOR_NONE) {
-        editor_refuse(req, &entry);
-    } else if (!copy_refuses_marker(req, &entry, mode)) {
+    } else if (judge(req, OPERATION_MKNOD, &entry, mode).type != RULING_REFUSE) {
         struct edit *e = edit_new(req, REQ_CREATE, entry.path, file_made);
         e->value = bytes_new("", 0);
         e->call = CALL_NAME_CHANGE;
@@ -113,28 +113,21 @@ void op_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t parent, const char *name
 
 /* ---- removing ---- */
 
-static enum git_command git_command_of_caller(fuse_req_t req)
-{
-    g_autofree char *program = caller_program(req);
-    g_autoptr(GHashTable) arguments = program_is(program, PROGRAM_GIT) ? caller_argument_names(req) : NULL;
-    return arguments ? git_command_of(arguments) : GIT_NONE;
-}
-
 static void remove_file(fuse_req_t req, const struct entry *entry)
 {
-    /* neovim takes a file that it could not write for a broken one, and removes it. */
-    if (replacement_bars_removal(req, entry->path)) {
-        refuse(req, EPERM, entry->path,
-                "this program could not save the file, and may not remove it: read the file again, or remove it with "
-                "rm");
+    const struct ruling ruling = judge(req, OPERATION_UNLINK, entry, 0);
+    if (ruling.type == RULING_REFUSE)
+        return;
+    if (ruling.type == RULING_PRETEND_DONE) {
+        fuse_reply_err(req, 0);
         return;
     }
     /* Without its `.data` a node has null data. */
     struct edit *e = edit_new(req, entry->type == ENTRY_DATA ? REQ_SET : REQ_UNLINK, entry->path, edit_reply_err);
-    e->request.recursion = removal_recursion(req, entry);
+    e->request.recursion = ruling.recursion;
     e->call = CALL_NAME_CHANGE;
     e->is_restorable = policy_path_is(e->mount->policy, entry->path, PATH_RESTORED);
-    e->may_be_skipped = e->is_restorable && git_command_of_caller(req) == GIT_CHECKOUT;
+    e->may_be_skipped = ruling.type == RULING_PRETEND_IF_REFUSED;
     edit_submit(e);
 }
 
@@ -152,22 +145,21 @@ void op_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
         fuse_reply_err(req, 0);
     } else if (entry.directory) {
         refuse_plainly(req, EISDIR, entry.path);
-    } else if (copy_replaces(req, &entry)) {
-        fuse_reply_err(req, 0);
-    } else if (!removal_refused(req, &entry)) {
+    } else {
         remove_file(req, &entry);
     }
     entry_clear(&entry);
 }
 
-/* After git has deleted a file, it tries to remove the directory too. That is no recursive removal of the mount. */
-static bool is_tidying_by_git(fuse_req_t req, const char *path)
+static void remove_directory(fuse_req_t req, const struct entry *entry)
 {
-    const struct policy *policy = mount_of(req)->policy;
-    if (!policy->guard || !policy_path_is(policy, path, PATH_PERMANENT) || g_strv_contains(policy->sentinels, path))
-        return false;
-    enum git_command command = git_command_of_caller(req);
-    return command == GIT_PATCH || command == GIT_CHECKOUT;
+    const struct ruling ruling = judge(req, OPERATION_RMDIR, entry, 0);
+    if (ruling.type == RULING_REFUSE)
+        return;
+    struct edit *e = edit_new(req, REQ_RMDIR, entry->path, edit_reply_err);
+    e->request.recursion = ruling.recursion;
+    e->call = CALL_NAME_CHANGE;
+    edit_submit(e);
 }
 
 void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -181,13 +173,8 @@ void op_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
         refuse_plainly(req, ENOENT, entry.path);
     } else if (!entry.directory) {
         refuse_plainly(req, ENOTDIR, entry.path);
-    } else if (is_tidying_by_git(req, entry.path)) {
-        fuse_reply_err(req, EPERM); /* It is not logged, because git goes on and succeeds. */
-    } else if (!removal_refused(req, &entry)) {
-        struct edit *e = edit_new(req, REQ_RMDIR, entry.path, edit_reply_err);
-        e->request.recursion = removal_recursion(req, &entry);
-        e->call = CALL_NAME_CHANGE;
-        edit_submit(e);
+    } else {
+        remove_directory(req, &entry);
     }
     entry_clear(&entry);
 }
@@ -241,6 +228,44 @@ static struct edit *rename_node(fuse_req_t req, const struct entry *from, const 
     return e;
 }
 
+static void rename_to_backup(
+        fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t parent, const char *name)
+{
+    struct mount *m = mount_of(req);
+    int err = entry_copy_to_private(req, from, to, parent, name);
+    if (err != 0) {
+        refuse_plainly(req, err, to->path);
+        return;
+    }
+    gen_t gen = settle_hold_now(m->settle);
+    notify_entry(m->notifier, parent, name, gen); /* The kernel gives the node's inode the new name. */
+    settle_release(m->settle, gen);
+    fuse_reply_err(req, 0);
+}
+
+static void rename_file(fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t new_parent,
+        const char *new_name, bool replace)
+{
+    struct mount *m = mount_of(req);
+    struct operation op = callers_describe(req, OPERATION_RENAME, callers_operand(from));
+    op.target = callers_operand(to);
+    op.mode = from->temp ? from->temp->temp->mode : 0;
+    op.has_private_file = m->policy->guard && from->node && inode_has_temp_of(m->inodes, caller_process(req));
+    enum ruling_type ruling = edit_judge(req, &op).type;
+    if (ruling == RULING_REFUSE)
+        return;
+    if (ruling == RULING_PRETEND_BACKUP) {
+        rename_to_backup(req, from, to, new_parent, new_name);
+    } else if (from->type == ENTRY_DATA || (from->type == ENTRY_NODE && to->type == ENTRY_DATA)) {
+        refuse(req, EPERM, from->path, "a directory's .data cannot be renamed or replaced with mv: copy it with cp");
+    } else if (!temporary_rename(req, from, to, new_parent, new_name, replace)) {
+        struct edit *e = from->type == ENTRY_TEMP ? rename_temp(req, from, to) : rename_node(req, from, to);
+        e->request.replace = replace;
+        e->arg = to->type == ENTRY_TEMP ? inode_ref(to->temp) : NULL;
+        edit_submit(e);
+    }
+}
+
 static void rename_found(fuse_req_t req, const struct entry *from, const struct entry *to, fuse_ino_t new_parent,
         const char *new_name, bool replace)
 {
@@ -256,16 +281,8 @@ static void rename_found(fuse_req_t req, const struct entry *from, const struct 
         refuse_plainly(req, EEXIST, to->path);
     } else if (to->directory) {
         refuse_plainly(req, EISDIR, to->path);
-    } else if (editor_rename(req, from, to, new_parent, new_name) ||
-               temporary_rename(req, from, to, new_parent, new_name, replace)) {
-        return;
-    } else if (from->type == ENTRY_DATA || (from->type == ENTRY_NODE && to->type == ENTRY_DATA)) {
-        refuse(req, EPERM, from->path, "a directory's .data cannot be renamed or replaced with mv: copy it with cp");
-    } else if (from->temp ? !copy_refuses_marker(req, to, from->temp->temp->mode) : !removal_refused(req, from)) {
-        struct edit *e = from->type == ENTRY_TEMP ? rename_temp(req, from, to) : rename_node(req, from, to);
-        e->request.replace = replace;
-        e->arg = to->type == ENTRY_TEMP ? inode_ref(to->temp) : NULL;
-        edit_submit(e);
+    } else {
+        rename_file(req, from, to, new_parent, new_name, replace);
     }
 }
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/refusal.h"
 #include "fs/fuse/snapshot.h"
@@ -65,7 +66,7 @@ static void reply_content(fuse_req_t req, const struct pending_question *q, cons
 
 static void reply_lookup(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
-    if (a->doubt && caller_purpose(req) == PURPOSE_MAKE) /* the kernel is about to say "File exists" */
+    if (a->doubt && caller_syscall(req) == SYSCALL_CREATE_EXCLUSIVE) /* the kernel is about to say "File exists" */
         journal_error(q->mount->errors, EEXIST, q->path,
                 "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
     if (q->inode) {
@@ -112,7 +113,7 @@ static void reply_error(fuse_req_t req, const struct pending_question *q, int er
     if (err == ENOENT && !outage_admits(q->mount, q->path)) /* it may exist by now */
         err = ETIMEDOUT;
     if (is_missing_operand(q, err))
-        refusal_note_removal(req, err, q->path, "it does not exist, so nothing was removed: ls shows the names");
+        callers_note_failed_lookup(req, err, q->path, "it does not exist, so nothing was removed: ls shows the names");
     if (q->question.query == STATE_WRITE && q->count == 0)
         q->mount->failed_at_close = true;
     if (q->question.for_size && err != ENOENT)

@@ -1,7 +1,7 @@
 #include "fs/fuse/refresher.h"
 
 #include <fcntl.h>
-#include "fs/fuse/editor.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/pending.h"
 
 /* A process that opens one stale file after another is warned again after this time. */
@@ -69,10 +69,12 @@ static char *outdated_path(fuse_req_t req, fuse_ino_t ino)
 {
     struct mount *m = mount_of(req);
     struct inode *i = inode_get(m->inodes, ino);
-    bool counts = i && inode_has_node(m->inodes, i) && !editor_reads_again(i, fuse_req_ctx(req)->pid);
-    g_autofree char *path = counts ? inode_path(m->inodes, i) : NULL;
+    g_autofree char *path = i && inode_has_node(m->inodes, i) ? inode_path(m->inodes, i) : NULL;
     inode_unref(i);
-    return path && store_is_outdated(m->config.store, path) ? g_steal_pointer(&path) : NULL;
+    if (!path || !store_is_outdated(m->config.store, path))
+        return NULL;
+    struct operation op = callers_describe(req, OPERATION_REFRESH, (struct operand){.path = path, .ino = ino});
+    return callers_judge(m, &op).type == RULING_GO_ON ? g_steal_pointer(&path) : NULL;
 }
 
 /* An open for writing refreshes nothing, because the guards of a write compare the old copy with the cluster. */

@@ -1,9 +1,6 @@
 #include "fs/fuse/refusal.h"
 
 #include <errno.h>
-#include "fs/base/clock.h"
-#include "fs/fuse/caller.h"
-#include "fs/fuse/callers/programs.h"
 #include "fs/tree/path.h"
 
 const char *refusal_words(int err)
@@ -91,29 +88,4 @@ void refuse_inode(fuse_req_t req, int err, struct inode *i, const char *why)
 {
     g_autofree char *path = path_of(mount_of(req), i);
     refuse(req, err, path, "%s", why ? why : refusal_words(err));
-}
-
-void refusal_note_removal(fuse_req_t req, int err, const char *path, const char *why)
-{
-    struct mount *m = mount_of(req);
-    g_autofree char *program = caller_program(req);
-    if (!program_is(program, PROGRAM_REMOVER))
-        return;
-    unsigned removal = g_str_hash(path) ^ (unsigned)fuse_req_ctx(req)->pid;
-    if (atomic_exchange(&m->noted_removal, removal) != removal) /* rm looks a name up several times */
-        journal_error(m->errors, err, path, "%s", why);
-}
-
-void refusal_note_creation(fuse_req_t req, const char *path, const char *why)
-{
-    /* One call can look a name up twice. But a shell is one process for many commands, and each needs its line. */
-    enum { SAME_CALL_MS = 200 };
-    struct mount *m = mount_of(req);
-    unsigned creation = g_str_hash(path) ^ (unsigned)fuse_req_ctx(req)->pid;
-    bool is_noted = creation == m->noted_creation && monotonic_ms() < m->noted_creation_ms + SAME_CALL_MS;
-    if (is_noted || !caller_creates(req))
-        return;
-    m->noted_creation = creation;
-    m->noted_creation_ms = monotonic_ms();
-    journal_error(m->errors, 0, path, "%s", why);
 }

@@ -26,11 +26,3 @@ void refuse_inode(fuse_req_t req, int err, struct inode *i, const char *why);
 
 /* The path of any inode, or of `name` in it unless that is NULL. To be freed. FUSE thread. */
 char *refusal_path(struct mount *m, fuse_ino_t ino, const char *name);
-
-/* The kernel ends a change by itself if the lookup before it fails, so that lookup is the only chance for a line. This
- * adds one if the caller is a program that removes, and answers nothing. Any thread. */
-void refusal_note_removal(fuse_req_t req, int err, const char *path, const char *why);
-/* The kernel also refuses a creation by itself if its lookup finds a directory. This adds a line if the caller is
- * creating something, and answers nothing. The line is a warning, because the call may be creating a name inside the
- * directory, and may succeed. FUSE thread. */
-void refusal_note_creation(fuse_req_t req, const char *path, const char *why);

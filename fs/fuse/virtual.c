@@ -3,9 +3,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/pending.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/removal.h"
 #include "fs/fuse/snapshot.h"
 #include "fs/fuse/terminal/progress.h"
 #include "fs/tree/path.h"
@@ -240,8 +240,11 @@ void virtual_read(fuse_req_t req, struct handle *h, struct read_range range)
 void virtual_readdir(fuse_req_t req, struct inode *dir, size_t size, off_t off, bool plus)
 {
     struct virtual_file *v = dir->virtual_file;
-    if (off == 0 && policy_path_is(mount_of(req)->policy, v->path, PATH_PLANNED))
-        removal_note_visit(req, v->path);
+    if (off == 0 && policy_path_is(mount_of(req)->policy, v->path, PATH_PLANNED)) {
+        struct operation op =
+                callers_describe(req, OPERATION_LIST, (struct operand){.type = OPERAND_STATE, .path = v->path});
+        callers_judge(mount_of(req), &op);
+    }
     if (!v->listings)
         v->listings = listings_new();
     GPtrArray *entries = off > 0 ? listings_find(v->listings, off) : NULL;

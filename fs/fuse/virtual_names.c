@@ -1,8 +1,8 @@
 /* mkdir, rmdir and unlink in `.state`. */
 #include <errno.h>
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/edit.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/removal.h"
 #include "fs/fuse/virtual.h"
 
 static void submit(fuse_req_t req, enum request_type type, const char *path, void (*finish)(struct edit *e, int err))
@@ -36,7 +36,6 @@ static void removed(struct edit *e, int err)
     edit_reply_err(e, err);
 }
 
-/* Most recursive removals list a directory before they remove it. The others try its parent first. */
 void virtual_remove(fuse_req_t req, const char *path, bool directory)
 {
     const struct policy *policy = mount_of(req)->policy;
@@ -44,12 +43,12 @@ void virtual_remove(fuse_req_t req, const char *path, bool directory)
     enum request_type type = directory ? REQ_RMDIR : REQ_UNLINK;
     bool planned =
             policy_path_is(policy, path, PATH_PLANNED) && (!directory || policy_path_is(policy, parent, PATH_PLANNED));
-    if (!directory || !planned)
-        removal_note_visit(req, STATE_ROOT);
+    const struct operand file = {.type = OPERAND_STATE, .path = path};
+    struct operation op = callers_describe(req, directory ? OPERATION_RMDIR : OPERATION_UNLINK, file);
+    if (edit_judge(req, &op).type == RULING_REFUSE)
+        return;
     if (!planned)
         refuse_in_state(req, EPERM, type, path);
-    else if (directory && (removal_has_visited(req, path) || removal_has_visited(req, STATE_ROOT)))
-        refuse(req, EPERM, path, "a recursive removal deletes nothing in .state: use a separate rmdir");
     else
         submit(req, type, path, removed);
 }

@@ -4,10 +4,10 @@
 #include <fcntl.h>
 #include "fs/base/encoding.h"
 #include "fs/fuse/caller.h"
+#include "fs/fuse/callers/callers.h"
 #include "fs/fuse/copy.h"
 #include "fs/fuse/name.h"
 #include "fs/fuse/refusal.h"
-#include "fs/fuse/replacement.h"
 #include "fs/fuse/write_value.h"
 
 bool must_be_staged(struct mount *m, const char *path)
@@ -186,7 +186,8 @@ static void refuse_incomplete(fuse_req_t req, struct handle *h, enum answer answ
 static bool replaces_removed_file(struct mount *m, const struct handle *h)
 {
     g_autofree char *path = inode_path(m->inodes, h->inode);
-    return replacement_outcome(m, h->process, path) == REMOVAL_DONE;
+    struct operation op = callers_describe_handle(m, h, OPERATION_CLOSE, path);
+    return callers_is_replacing(m, &op);
 }
 
 /* A program that has removed the old file must learn at its close that the new one is no value: mv would otherwise

@@ -36,8 +36,8 @@ enum path_flag {
     PATH_CREATED_EMPTY = 1 << 6,
     /* Creating it deletes data, so a copy must not. It goes when that is done, and a late write to it is no error. */
     PATH_MARKER = 1 << 7,
-    PATH_MANAGED = 1 << 8, /* The cluster reads its directory, so no editor's file may go there (fs/fuse/editor.h). */
-    PATH_ENTITY = 1 << 9,  /* A temporary file may be saved over it (fs/fuse/callers/temporary.h). */
+    PATH_MANAGED = 1 << 8,            /* The cluster reads its directory, so no editor's file may go there. */
+    PATH_ENTITY = 1 << 9,             /* A temporary file may be saved over it (fs/fuse/callers/temporary.h). */
     PATH_NEEDS_NAME_IN_USE = 1 << 10, /* The cluster can hold it only while policy.name_in_use is true. */
     /* plan() may wait for a server. It is then called on a thread of its own, and can refuse lines that check_lines()
      * accepts. */
@@ -46,7 +46,7 @@ enum path_flag {
     /* The cluster's work never removes it, except together with a directory above it. So the kernel may cache the name
      * with --wait too. */
     PATH_STABLE = 1 << 13,
-    PATH_RESTORED = 1 << 14, /* Its removal is undone if it began a replacement that fails (fs/fuse/replacement.h). */
+    PATH_RESTORED = 1 << 14, /* Its removal is undone if it began a replacement that fails (fs/fuse/callers/). */
 
     /* ---- in `.state` ---- */
     /* Writes to this file, or changes of this directory and its entries, are requests to plan(), which may block. */
@@ -196,7 +196,7 @@ struct policy {
     bool holds_writes;
     bool asks_recursion; /* plan() refuses removals, with advice that depends on what the user asked to remove */
 
-    /* With `guard`: permanent nodes that are listed first in their directories (fs/fuse/removal.h). Ends with NULL. */
+    /* With `guard`: permanent nodes that are listed first in their directories, to stop `rm -r`. Ends with NULL. */
     const char *const *sentinels;
 
     /* ---- paths ---- */

@@ -9,34 +9,34 @@
 #define PATTERNS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 static const char *const *const program_names[] = {
-        /* To save a file, vim reads it again for its backup, which must not hide another client's change (editor.c).
-         * After a failed write it writes that backup back (aftermath.c). It prints the file's name without a newline,
-         * so a prompt has to begin with one (prompts.c). */
+        /* To save a file, vim reads it again for its backup, which must not hide another client's change
+         * (rules_editors.c). After a failed write it writes that backup back (rules_editors.c). It prints the file's
+         * name without a newline, so a prompt has to begin with one (prompts.c). */
         [PROGRAM_VIM] = PATTERNS("*vim*", "vi"),
         /* patch writes its result beside the file, and then renames it. The cluster must not get that file
-         * (editor.c). */
+         * (rules_editors.c). */
         [PROGRAM_PATCH] = PATTERNS("patch"),
         /* `git apply` removes all changed files before it writes any, and stops at its first failure, even in a new
-         * file (replacement.c). See also enum git_command. */
+         * file (rules_replacements.c). See also enum git_command. */
         [PROGRAM_GIT] = PATTERNS("git"),
         /* A copied delete marker must start no deletion. A marker is shown without the owner's write bit, and a copy
          * keeps that mode. But unless root runs them, tar and `cp -a` add the bit while they work, and
-         * `rsync --inplace` always does. Only their names then give them away (copy.c). They also return to
-         * each directory that they have made, which fails if it was a marker (consumed.c). */
+         * `rsync --inplace` always does. Only their names then give them away (rules_copies.c). They also return to
+         * each directory that they have made, which fails if it was a marker (rules_copies.c). */
         [PROGRAM_COPIER] = PATTERNS("cp", "tar", "gtar", "bsdtar", "cpio", "rsync"),
-        /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies (copy.c). It is no
-         * PROGRAM_COPIER, because the shell would then never see its marker go. */
+        /* `busybox cp` has the same name as `busybox sh`, so only the mode shows that it copies (rules_copies.c). It is
+         * no PROGRAM_COPIER, because the shell would then never see its marker go. */
         [PROGRAM_BUSYBOX] = PATTERNS("busybox*"),
         /* A recursive removal normally meets a permanent node first, which stops it. `rsync --delete` sorts the names,
-         * so it does not. It runs in its destination, and is recognized by that (removal.c). */
+         * so it does not. It runs in its destination, and is recognized by that (rules_removals.c). */
         [PROGRAM_RSYNC] = PATTERNS("rsync"),
-        /* A shell sorts the names of `rm -r *` too, so rm is recognized by its arguments (removal.c). */
+        /* A shell sorts the names of `rm -r *` too, so rm is recognized by its arguments (rules_removals.c). */
         [PROGRAM_RM] = PATTERNS("rm"),
         /* If the lookup before a removal fails, the kernel sends no removal. For these programs, the lookup therefore
-         * logs the reason (refusal.c). */
+         * logs the reason (rules_reasons.c). */
         [PROGRAM_REMOVER] = PATTERNS("rm", "rmdir", "unlink"),
         /* `mkdir -p MARKER/x` reports a failure although it has created the marker, which starts the deletion
-         * (aftermath.c). */
+         * (rules_reasons.c). */
         [PROGRAM_MKDIR] = PATTERNS("mkdir"),
         /* cp -p, mv and sed -i try to copy extended attributes, and go on without them. Only the user of one of these
          * programs wants to hear why that fails (ops_xattr.c). */

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
-#include "fs/fuse/replacement.h"
+#include "fs/fuse/callers/edits.h"
 
 static void note_failure(struct edit *e, const char *path, int err, const char *why)
 {
@@ -10,21 +10,29 @@ static void note_failure(struct edit *e, const char *path, int err, const char *
     e->restoration.failed++;
 }
 
+static bool take_removal(struct edit *e, const char *path, struct bytes **ret_value)
+{
+    struct operation op = callers_describe_edit(e);
+    bool is_due = rules_take_removal(callers_lock(e->mount), &op, path, ret_value);
+    callers_unlock(e->mount, &op);
+    return is_due;
+}
+
 const char *restoration_next(struct edit *e, bool only_target, struct bytes **ret_value)
 {
     struct restoration *r = &e->restoration;
-    if (!e->is_replacement)
+    struct operation op = callers_describe_edit(e);
+    if (op.type != OPERATION_WRITE)
         return NULL;
-    if (replacement_take(e->mount, e->process, edit_target(e), ret_value))
-        return edit_target(e);
-    /* Among callers that cannot be identified, another one may have removed the other files on purpose. */
-    if (only_target || e->process == 0)
-        return NULL;
+    op.type = OPERATION_FAILED_WRITE;
     if (!r->paths)
-        r->paths = replacement_paths(e->mount, e->process);
-    while (r->next < r->paths->len) {
+        r->paths = callers_judge(e->mount, &op).paths;
+    if (!r->paths)
+        return NULL;
+    guint end = only_target ? 1 : r->paths->len;
+    while (r->next < end) {
         const char *path = r->paths->pdata[r->next++];
-        if (!replacement_take(e->mount, e->process, path, ret_value))
+        if (!take_removal(e, path, ret_value))
             continue;
         if (!r->has_timed_out || !*ret_value)
             return path;

@@ -1,11 +1,11 @@
 #pragma once
 /*
- * Undoes the removals of a process whose replacement has failed (replacement.h). The failed edit waits while each file
+ * Undoes the removals of a process whose replacement has failed (RULING_RESTORE). The failed edit waits while each file
  * gets its old value back through an edit of its own, and then its reason tells what was restored.
  */
 #include "fs/fuse/edit.h"
 
-/* Returns the path of the next file to restore for this edit, or NULL. `*ret_value` is as in replacement_take(). With
+/* Returns the path of the next file to restore for this edit, or NULL. `*ret_value` is as in rules_take_removal(). With
  * `only_target`, no other file than the written one is returned. */
 const char *restoration_next(struct edit *e, bool only_target, struct bytes **ret_value);
 /* Notes how the edit for that file has ended. */

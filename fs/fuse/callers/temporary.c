@@ -4,7 +4,6 @@
 #include <string.h>
 #include "fs/fuse/edit.h"
 #include "fs/fuse/notify.h"
-#include "fs/fuse/removal.h"
 #include "fs/tree/path.h"
 
 enum { LIFE_US = 60 * G_USEC_PER_SEC, PRUNE_EVERY = 1024 };
@@ -94,10 +93,6 @@ bool temporary_rename(fuse_req_t req, const struct entry *from, const struct ent
     struct bytes *value = saves && from->type == ENTRY_NODE ? temporary_value(m, from->path) : NULL;
     if (!value)
         return false;
-    if (removal_refused(req, from)) {
-        bytes_unref(value);
-        return true;
-    }
     struct edit *e = edit_new(req, REQ_RENAME, NULL, removed);
     const struct save save = {.source = g_strdup(from->path), .name = g_strdup(name), .parent = parent};
     e->new_path = g_strdup(to->path);

@@ -47,12 +47,10 @@ bool writer_uses_other_handle(const struct handle *h)
 /* Each read of /proc costs about as much as a request, so only those are made that can be needed. */
 void writer_note_open(fuse_req_t req, struct handle *h)
 {
-    bool is_plain = h->inode->format == FORMAT_OPAQUE && !mount_of(req)->raw;
     writer_note_write(req, h);
     if (h->flags & O_TRUNC)
         note_truncation(mount_of(req), h);
-    if (!is_plain)
-        h->process = caller_process_id(req);
+    h->process = caller_process_id(req);
     if (mount_of(req)->policy->holds_writes)
         h->is_of_vim = process_is_vim(fuse_req_ctx(req)->pid);
 }

@@ -1,0 +1,83 @@
+#include "fs/fuse/callers/edits.h"
+
+#include <errno.h>
+
+static enum operation_type type_of(const struct edit *e)
+{
+    if (e->request.context == CONTEXT_STATE || e->request.context == CONTEXT_TEMPORARY)
+        return OPERATION_NONE;
+    if (e->is_restorable)
+        return OPERATION_UNLINK;
+    if (e->handle || e->type == REQ_RENAME)
+        return OPERATION_WRITE;
+    return e->type == REQ_MKDIR || e->type == REQ_CREATE ? OPERATION_CREATE : OPERATION_NONE;
+}
+
+struct operation callers_describe_edit(const struct edit *e)
+{
+    struct operation op = {.type = OPERATION_NONE};
+    if (e->handle)
+        op = callers_describe_handle(e->mount, e->handle, type_of(e), edit_target(e));
+    else if (e->call != CALL_LAST_CLOSE)
+        op = callers_describe(e->req, type_of(e), (struct operand){.path = edit_target(e)});
+    op.file.is_directory = e->type == REQ_MKDIR;
+    op.value = e->value;
+    op.old_value = e->is_restorable && e->plan.fresh_value ? e->plan.fresh_value : e->shown;
+    op.is_dry_run = e->request.dry_run;
+    return op;
+}
+
+void callers_begin_edit(struct edit *e)
+{
+    struct operation op = callers_describe_edit(e);
+    if (op.type != OPERATION_WRITE && !e->is_restorable)
+        return;
+    struct history *h = callers_lock(e->mount);
+    e->waiting_process = history_find_process(h, &op);
+    if (e->waiting_process)
+        history_begin_wait(h, e->waiting_process);
+    callers_unlock(e->mount, &op);
+}
+
+void callers_end_edit(struct edit *e)
+{
+    if (!e->waiting_process)
+        return;
+    history_end_wait(callers_lock(e->mount), e->waiting_process);
+    callers_unlock(e->mount, NULL);
+}
+
+static enum outcome outcome_of(const struct edit *e, const struct operation *op)
+{
+    const struct plan *plan = &e->plan;
+    if (op->was_skipped)
+        return OUTCOME_VOID;
+    if (e->err == 0)
+        return OUTCOME_DONE;
+    bool is_declined_write = plan->type == PLAN_ASK && op->type == OPERATION_WRITE;
+    if (plan->refusal == REFUSAL_HELD || is_declined_write)
+        return OUTCOME_HELD;
+    bool is_stale = e->err == EBUSY && plan->refusal == REFUSAL_FINAL && e->handle && op->mount->is_polled;
+    return is_stale ? OUTCOME_STALE : OUTCOME_VOID;
+}
+
+void callers_note_step(const struct edit *e)
+{
+    struct operation op = callers_describe_edit(e);
+    if (op.type == OPERATION_NONE || (op.is_dry_run && e->err == 0))
+        return;
+    op.was_skipped = e->may_be_skipped && e->err == 0 && e->plan.type == PLAN_REFUSE;
+    rules_note(callers_lock(e->mount), &op, outcome_of(e, &op));
+    callers_unlock(e->mount, &op);
+}
+
+void callers_note_work(const struct edit *e)
+{
+    bool has_made_znode = (e->type == REQ_MKDIR || e->type == REQ_CREATE) && e->request.context != CONTEXT_STATE;
+    if (e->err != 0 || !has_made_znode || mirror_exists(e->mount->mirror, e->result_path))
+        return;
+    struct operation op = callers_describe_edit(e);
+    op.file.path = e->result_path;
+    rules_note(callers_lock(e->mount), &op, OUTCOME_CONSUMED);
+    callers_unlock(e->mount, &op);
+}

@@ -1,0 +1,14 @@
+#pragma once
+/* Describes edits to the rules, and enters the outcome of each one into the history. For edit.c, on any thread. */
+#include "fs/fuse/callers/callers.h"
+#include "fs/fuse/edit.h"
+
+/* The type is OPERATION_NONE if the edit has no caller, or changes nothing that a rule follows. */
+struct operation callers_describe_edit(const struct edit *e);
+
+/* Between these two calls, the caller's time does not count. */
+void callers_begin_edit(struct edit *e);
+void callers_end_edit(struct edit *e);
+void callers_note_step(const struct edit *e);
+/* With --wait, the cluster has acted on the edit. */
+void callers_note_work(const struct edit *e);
