@@ -163,7 +163,7 @@ const struct command *history_command(struct history *h, struct operation *op)
     for (char **argument = arguments; argument && *argument; argument++)
         g_hash_table_add(c->names, g_path_get_basename(*argument));
     if (program_is(program, PROGRAM_GIT))
-        c->git = git_command_of(c->names);
+        c->git = git_command_of(arguments);
     return c;
 }
 

@@ -59,12 +59,28 @@ bool program_is(const char *name, enum program_kind kind)
     return name && matches_any(name, program_names[kind]);
 }
 
-enum git_command git_command_of(GHashTable *arguments)
+/* The command is the first argument that is neither an option of git itself nor the value of one. */
+static const char *find_git_command(char *const *arguments)
 {
-    if (g_hash_table_contains(arguments, "rm") || g_hash_table_contains(arguments, "clean"))
+    const char *const *with_value = PATTERNS("-C", "-c", "--git-dir", "--work-tree", "--namespace", "--config-env",
+            "--super-prefix", "--attr-source", "--shallow-file");
+    if (!arguments || !arguments[0])
+        return "";
+    for (arguments++; *arguments; arguments++) {
+        if (**arguments != '-')
+            return *arguments;
+        if (arguments[1] && matches_any(*arguments, with_value))
+            arguments++;
+    }
+    return "";
+}
+
+enum git_command git_command_of(char *const *arguments)
+{
+    const char *command = find_git_command(arguments);
+    if (matches_any(command, PATTERNS("rm", "clean")))
         return GIT_REMOVAL;
-    bool applies = g_hash_table_contains(arguments, "apply") || g_hash_table_contains(arguments, "am");
-    return applies && !g_hash_table_contains(arguments, "stash") ? GIT_PATCH : GIT_CHECKOUT;
+    return matches_any(command, PATTERNS("apply", "am")) ? GIT_PATCH : GIT_CHECKOUT;
 }
 
 /* ---- flags and modes ---- */

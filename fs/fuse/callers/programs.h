@@ -3,6 +3,8 @@
  * What kafkafs knows about particular programs: their names, the flags with which they open files, and the names of
  * their own files. programs.c gives the reason for each fact. Other files act on the facts, and compare no program's
  * name themselves. Pure.
+ *
+ * The list of programs is closed. A further program gets a rule about its calls, or the manual names its limit.
  */
 #include <glib.h>
 #include <stdbool.h>
@@ -32,8 +34,8 @@ enum git_command {
      * failure. So a refused removal may seem to succeed, without giving them a false exit status. */
     GIT_CHECKOUT,
 };
-/* `arguments` is the set of the arguments of git. */
-enum git_command git_command_of(GHashTable *arguments);
+/* `arguments` is the command line, or NULL if that is unknown. */
+enum git_command git_command_of(char *const *arguments);
 
 /* ---- the flags and the mode of a new file ---- */
 bool opens_like_vim(int flags);
