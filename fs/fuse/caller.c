@@ -272,7 +272,7 @@ bool process_may_write_after_close(fuse_req_t req, pid_t process, const char *fi
 static struct process process_of(pid_t pid)
 {
     g_auto(GStrv) fields = stat_fields(pid);
-    return fields ? (struct process){pid, g_ascii_strtoull(fields[STAT_STARTED], NULL, 10)} : (struct process){0};
+    return fields ? (struct process){pid, g_ascii_strtoull(fields[STAT_STARTED], NULL, 10)} : (struct process){pid, 0};
 }
 
 /* Signal 0 sends nothing, and this is far quicker than /proc. */
@@ -294,7 +294,8 @@ pid_t caller_process_id(fuse_req_t req)
     g_autofree char *status = proc_read(proc_thread, "status", NULL);
     process = proc_id_after(status, "\nTgid:");
     *guess = process;
-    return process;
+    /* With hidepid, /proc hides other users' processes. Each of their threads then counts as a process. */
+    return process != 0 ? process : proc_thread;
 }
 
 struct process caller_process(fuse_req_t req)
@@ -304,7 +305,7 @@ struct process caller_process(fuse_req_t req)
 
 bool process_has_ended(pid_t process)
 {
-    return proc_phase(process) == PHASE_UNKNOWN;
+    return kill(process, 0) < 0 && errno == ESRCH && proc_phase(process) == PHASE_UNKNOWN;
 }
 
 bool process_is_vim(pid_t pid)

@@ -6,7 +6,7 @@
 
 struct process {
     pid_t pid;        /* 0: unknown, and equal to no process */
-    uint64_t started; /* clock ticks since boot */
+    uint64_t started; /* clock ticks since boot; 0 if /proc does not tell */
 };
 
 static inline bool process_equal(struct process a, struct process b)
