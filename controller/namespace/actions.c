@@ -370,7 +370,7 @@ static void plan_restoration(const struct actions *a, const struct request *r, s
     if (restored_refuse_overwrite(&a->admin, r, ret))
         return;
     plan_for_source(a, r, ret);
-    restored_keep_invalid(&a->admin, r, ret);
+    restored_finish_plan(&a->admin, r, ret);
 }
 
 static void plan_state_write(const struct actions *a, const struct request *r, struct plan *ret)

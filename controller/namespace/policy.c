@@ -9,13 +9,14 @@
 #include "controller/admin/confirm/held_writes.h"
 #include "controller/admin/inherited_config.h"
 #include "controller/admin/last_reads.h"
-#include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/old_kafka.h"
+#include "controller/admin/reassign/mover/mover.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo_script.h"
 #include "controller/namespace/actions.h"
 #include "controller/namespace/config_text.h"
 #include "controller/namespace/password_text.h"
+#include "controller/namespace/restored.h"
 #include "controller/namespace/schema.h"
 #include "controller/namespace/written_text.h"
 #include "controller/state/advice.h"
@@ -81,6 +82,11 @@ static bool names_topic(struct mirror *mirror, const char *path)
     g_autofree char *parent = path_parent(path), *topic = path_join("/brokers/topics", path_name(path));
     bool is_topic_acl = row->check_in == check_acl && strcmp(path_name(parent), "Topic") == 0;
     return ((row->flags & PATH_NAMED_BY_TOPIC) || is_topic_acl) && mirror_exists(mirror, topic);
+}
+
+static char *without_secrets(void *ctx, const char *path, const struct bytes *value)
+{
+    return restored_without_secrets(&((struct kafka_policy *)ctx)->actions.admin, path, value);
 }
 
 static int check_lines(
@@ -198,6 +204,8 @@ struct policy *kafka_policy_new(const struct kafka_policy_config *config)
             .sentinels = sentinels,
             .describe = describe,
             .name_in_use = names_topic,
+            .topic_of = restored_topic_of,
+            .without_secrets = without_secrets,
             .may_write = actions_may_write,
             .check_lines = check_lines,
             .needs_batches = password_is_in,

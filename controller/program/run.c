@@ -83,6 +83,10 @@ static void unmounted(struct app *a)
                 hides_reason ? "-o quiet has hidden the reason" : "the reason is above");
         s->status = DAEMON_FAILED_UNSEEN;
     }
+    if (mount_has_kept_removed_file(a->mount)) {
+        run_say("a program removed a file that it had failed to replace; the file was kept with its old value");
+        s->status = DAEMON_FAILED_UNSEEN;
+    }
     if (has_lost_moves)
         s->status = DAEMON_FAILED_UNSEEN;
 }

@@ -60,7 +60,7 @@ static pid_t caller_pid(fuse_req_t req)
 
 struct call {
     long number;
-    unsigned long args[3];
+    unsigned long args[4];
 };
 
 /* proc(5), /proc/PID/syscall. False: unknown. */
@@ -71,7 +71,8 @@ static bool caller_call(fuse_req_t req, struct call *ret)
         g_autofree char *text = NULL;
         if (!g_file_get_contents(path, &text, NULL, NULL))
             return false;
-        if (sscanf(text, "%ld %lx %lx %lx", &ret->number, &ret->args[0], &ret->args[1], &ret->args[2]) == 4)
+        if (sscanf(text, "%ld %lx %lx %lx %lx", &ret->number, &ret->args[0], &ret->args[1], &ret->args[2],
+                    &ret->args[3]) == 5)
             return true;
         sched_yield();
     }
@@ -88,34 +89,56 @@ static unsigned long open_flags(const struct call *call)
     return call->number == SYS_openat ? call->args[2] : 0;
 }
 
-static bool is_mkdir(const struct call *call)
+static bool makes_name(const struct call *call)
 {
 #ifdef SYS_mkdir
-    if (call->number == SYS_mkdir)
+    if (call->number == SYS_mkdir || call->number == SYS_mknod || call->number == SYS_symlink)
         return true;
 #endif
-    return call->number == SYS_mkdirat;
+    return call->number == SYS_mkdirat || call->number == SYS_mknodat || call->number == SYS_symlinkat;
 }
 
-enum system_call caller_syscall(fuse_req_t req)
+/* link(2) looks up both of its paths. Returns whether the new one, which is at this address, ends in `name`. */
+static bool links_to(fuse_req_t req, unsigned long address, const char *name)
+{
+    char text[PATH_MAX + 1] = "";
+    g_autofree char *memory = g_strdup_printf("/proc/%d/mem", caller_pid(req));
+    int fd = open(memory, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    /* A page after the string can belong to a file of this mount, and reading that would hang it. */
+    for (size_t i = 0; i < PATH_MAX; i++)
+        if (pread(fd, &text[i], 1, (off_t)(address + i)) != 1 || text[i] == '\0')
+            break;
+    close(fd);
+    g_autofree char *last = g_path_get_basename(text);
+    return g_strcmp0(last, name) == 0;
+}
+
+enum system_call caller_syscall(fuse_req_t req, const char *name)
 {
     struct call call;
     if (!caller_call(req, &call))
         return SYSCALL_UNKNOWN;
     unsigned long flags = open_flags(&call);
-    if (is_mkdir(&call) || ((flags & O_CREAT) && (flags & O_EXCL)))
+    if (makes_name(&call) || ((flags & O_CREAT) && (flags & O_EXCL)))
         return SYSCALL_CREATE_EXCLUSIVE;
     if (flags & O_CREAT)
         return SYSCALL_CREATE;
     switch (call.number) {
+    case SYS_utimensat:
+        return call.args[2] == 0 ? SYSCALL_TOUCH : SYSCALL_SET_ATTRIBUTES;
+    case SYS_linkat:
+        return name && links_to(req, call.args[3], name) ? SYSCALL_LINK : SYSCALL_OTHER;
 #ifdef SYS_chmod
+    case SYS_link:
+        return name && links_to(req, call.args[1], name) ? SYSCALL_LINK : SYSCALL_OTHER;
     case SYS_chmod:
     case SYS_chown:
     case SYS_lchown:
 #endif
     case SYS_fchmodat:
     case SYS_fchownat:
-    case SYS_utimensat:
     case SYS_setxattr:
     case SYS_lsetxattr:
         return SYSCALL_SET_ATTRIBUTES;
@@ -281,6 +304,17 @@ static bool has_thread(pid_t process, pid_t thread)
     return syscall(SYS_tgkill, process, thread, 0) == 0 || errno == EPERM;
 }
 
+/* With hidepid, /proc hides other users' processes. A thread's id is usually a little higher than that of its process.
+ * If it is not, the thread counts as a process of its own. */
+static pid_t find_hidden_process(pid_t thread)
+{
+    enum { MAX_DISTANCE = 256 };
+    for (pid_t process = thread - 1; process > MAX(thread - MAX_DISTANCE, 0); process--)
+        if (has_thread(process, thread))
+            return process;
+    return thread;
+}
+
 pid_t caller_process_id(fuse_req_t req)
 {
     static atomic_int guesses[256]; /* by thread; each is checked before it is used */
@@ -293,9 +327,10 @@ pid_t caller_process_id(fuse_req_t req)
         return process;
     g_autofree char *status = proc_read(proc_thread, "status", NULL);
     process = proc_id_after(status, "\nTgid:");
+    if (process == 0)
+        process = proc_thread == thread ? find_hidden_process(thread) : proc_thread;
     *guess = process;
-    /* With hidepid, /proc hides other users' processes. Each of their threads then counts as a process. */
-    return process != 0 ? process : proc_thread;
+    return process;
 }
 
 struct process caller_process(fuse_req_t req)

@@ -10,7 +10,8 @@
 #include "fs/fuse/callers/operation.h"
 #include "fs/fuse/fusefs.h"
 
-enum system_call caller_syscall(fuse_req_t req);
+/* `name` is the one that is being looked up, and may be NULL. */
+enum system_call caller_syscall(fuse_req_t req, const char *name);
 /* Is it in an open(2) for writing only? */
 bool caller_opens_to_write(fuse_req_t req);
 /* Are its pending signals all of those that only bring news: SIGCHLD, SIGURG, SIGWINCH? */

@@ -42,6 +42,14 @@ struct edit *edit_new(fuse_req_t req, enum request_type type, const char *path, 
     return e;
 }
 
+struct edit *edit_new_removal(fuse_req_t req, const char *path, bool is_data, void (*finish)(struct edit *e, int err))
+{
+    struct edit *e =
+            edit_new(req, is_data ? REQ_SET : REQ_UNLINK, path, finish); /* Without `.data`, the data is null. */
+    e->is_restorable = policy_path_is(e->mount->policy, path, PATH_RESTORED);
+    return e;
+}
+
 void edit_free(struct edit *e)
 {
     g_free(e->path);
@@ -53,6 +61,7 @@ void edit_free(struct edit *e)
     bytes_unref(e->shown);
     g_free(e->reason);
     g_clear_pointer(&e->restoration.paths, g_ptr_array_unref);
+    g_free(e->restoration.lost_value);
     inode_unref(e->inode);
     handle_unref(e->handle);
     znode_unref(e->node);
@@ -91,12 +100,13 @@ static void send_to_store(struct edit *e)
 /* Returns the edit that restores the next file for a failed one, or NULL. */
 static struct edit *next_restoration(struct edit *failed)
 {
-    struct bytes *value;
-    const char *path = restoration_next(failed, /* only_target= */ edit_gets_second_plan(failed), &value);
+    struct removed_file removed;
+    const char *path = restoration_next(failed, /* only_target= */ edit_gets_second_plan(failed), &removed);
     if (!path)
         return NULL;
     struct edit *e = edit_alloc(failed->mount, REQ_SET, path, restored);
-    e->value = value;
+    e->value = removed.value;
+    e->request.topic = removed.topic;
     e->creation = CREATION_IF_MISSING;
     e->call = CALL_LAST_CLOSE;
     e->request.context = CONTEXT_RESTORATION;
@@ -240,11 +250,25 @@ void edit_submit_refusal(struct edit *e, int err, const char *why)
     edit_submit(e);
 }
 
+void edit_refuse_name(fuse_req_t req, const char *target, int err, const char *subject, const char *why)
+{
+    struct edit *e = edit_new(req, REQ_CREATE, subject, edit_reply_err);
+    e->new_path = g_strdup(target);
+    e->call = CALL_NAME_CHANGE;
+    plan_refuse(&e->plan, err, "%s", why);
+    e->plan.of_source = true;
+    edit_submit_refusal(e, err, why);
+}
+
 struct ruling edit_judge(fuse_req_t req, struct operation *op)
 {
     struct ruling r = callers_judge(mount_of(req), op);
     g_autofree char *why = g_steal_pointer(&r.reason);
-    if (why)
+    bool is_removal = op->type == OPERATION_UNLINK || op->type == OPERATION_RMDIR;
+    const char *target = op->type == OPERATION_RENAME ? op->target.path : op->file.path;
+    if (why && !is_removal)
+        edit_refuse_name(req, target, r.err, r.subject, why);
+    else if (why)
         refuse(req, r.err, r.subject, "%s", why);
     else if (r.type == RULING_REFUSE)
         fuse_reply_err(req, r.err);

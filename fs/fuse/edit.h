@@ -66,6 +66,7 @@ struct restoration {
     guint next;
     bool has_restored_target, has_timed_out;
     unsigned others, failed;
+    char *lost_value; /* of the written file, if that was not restored; may be NULL */
 };
 
 struct edit {
@@ -134,6 +135,11 @@ void edit_free(struct edit *e);
 void edit_submit(struct edit *e);
 /* Submits an edit that is refused without a plan. */
 void edit_submit_refusal(struct edit *e, int err, const char *why);
+/* Refuses to put something at `target`, after restoring what the caller has removed for it. The line is about
+ * `subject`. */
+void edit_refuse_name(fuse_req_t req, const char *target, int err, const char *subject, const char *why);
+/* Returns an edit that removes a file, or the `.data` of a directory. */
+struct edit *edit_new_removal(fuse_req_t req, const char *path, bool is_data, void (*finish)(struct edit *e, int err));
 /* Asks the rules about a request for a change. If they refuse it, this has replied. */
 struct ruling edit_judge(fuse_req_t req, struct operation *op);
 /* The planner's work, for worker_new(). */

@@ -171,8 +171,8 @@ static bool ask_rules(struct edit *e)
             e->handle->failed = r.err;
     } else if (r.type == RULING_PRETEND_DONE) {
         e->plan.type = PLAN_NOTHING;
-    } else {
-        e->request.is_provisional = callers_is_replacing(e->mount, &op);
+    } else if (!e->value || e->value->len > 0) { /* With the file back, an empty value would pass as no change. */
+        e->request.is_provisional = callers_removal(e->mount, &op) == OUTCOME_DONE;
     }
     return r.type != RULING_GO_ON;
 }

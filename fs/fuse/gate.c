@@ -57,7 +57,7 @@ static int read_error(struct mount *m, fuse_ino_t ino, const char *name)
 static void reply_unknown(fuse_req_t req, int err, fuse_ino_t ino, const char *name, const char *why)
 {
     g_autofree char *path = refusal_path(mount_of(req), ino, name && *name ? name : NULL);
-    if (caller_opens_to_write(req) || caller_syscall(req) == SYSCALL_CREATE_EXCLUSIVE) {
+    if (caller_opens_to_write(req) || caller_syscall(req, NULL) == SYSCALL_CREATE_EXCLUSIVE) {
         refuse(req, err, path, "%s", why);
         return;
     }

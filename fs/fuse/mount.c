@@ -297,6 +297,13 @@ bool mount_has_failed_at_close(struct mount *m)
     return m->failed_at_close;
 }
 
+bool mount_has_kept_removed_file(struct mount *m)
+{
+    unsigned kept = history_count_kept(callers_lock(m));
+    callers_unlock(m, NULL);
+    return kept > 0;
+}
+
 /* ---- serving ---- */
 
 static void on_wake(int signal)

@@ -41,6 +41,8 @@ int mount_open_local(const struct mount_config *config, struct mount **ret, int 
 bool mount_is_possible(const char *mountpoint);
 /* Has a write failed at the close of its file or after it? A shell does not notice that. Any thread. */
 bool mount_has_failed_at_close(struct mount *m);
+/* Returns whether a program was told that it had removed a restored file, and has not created that file again. */
+bool mount_has_kept_removed_file(struct mount *m);
 /* Serves until unmounted or mount_stop(). Starts the notify thread. 0 for a clean end. */
 int mount_serve(struct mount *m);
 /* Ends mount_serve(): refuses new work, answers what is pending. Any thread (not a signal handler). */

@@ -114,6 +114,24 @@ static bool is_dead(struct mount *m, struct inode *i)
     return !alive;
 }
 
+/* After ESTALE, the kernel looks the name up again, and then creates the file. */
+static void removed_before_open(struct edit *e, int err)
+{
+    edit_reply_err(e, err != 0 ? err : ESTALE);
+}
+
+static void open_to_write(fuse_req_t req, struct inode *i, int flags)
+{
+    g_autofree char *path = inode_path(mount_of(req)->inodes, i);
+    struct operation op = callers_describe(req, OPERATION_OPEN, (struct operand){.path = path, .exists = true});
+    op.flags = flags;
+    const struct ruling ruling = callers_judge(mount_of(req), &op);
+    if (ruling.type == RULING_REMOVE_FIRST)
+        edit_submit(edit_new_removal(req, path, inode_is_data(i), removed_before_open));
+    else
+        open_node(req, i, ruling.flags, false, false);
+}
+
 void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
     struct mount *m = mount_of(req);
@@ -124,6 +142,8 @@ void op_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
         virtual_open(req, i, fi->flags);
     else if (i->type == INODE_TEMP)
         open_temp(req, i, fi->flags, false);
+    else if ((fi->flags & O_ACCMODE) != O_RDONLY)
+        open_to_write(req, i, fi->flags);
     else
         open_node(req, i, fi->flags, false, false);
     inode_unref(i);
@@ -219,7 +239,9 @@ static void create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t m
         return;
     flags = ruling.flags;
     entry->copy = ruling.is_copy;
-    if (entry->exists && (flags & O_EXCL)) {
+    if (ruling.type == RULING_REMOVE_FIRST) {
+        edit_submit(edit_new_removal(req, entry->path, entry->type == ENTRY_DATA, removed_before_open));
+    } else if (entry->exists && (flags & O_EXCL)) {
         refuse_plainly(req, EEXIST, entry->path);
     } else if (entry->type == ENTRY_VIRTUAL) {
         refuse_in_state(req, EPERM, REQ_CREATE, entry->path);
@@ -360,8 +382,9 @@ static void work_for_writer(const struct handle *h, bool has_left)
     requester_current()->is_closing = !has_left;
 }
 
-static void note_close(struct mount *m, const struct handle *h)
+static void note_close(struct mount *m, struct handle *h)
 {
+    h->was_flushed = true;
     struct znode *n = inode_node(m->inodes, h->inode);
     if (!n)
         return;

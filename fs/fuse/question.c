@@ -66,7 +66,8 @@ static void reply_content(fuse_req_t req, const struct pending_question *q, cons
 
 static void reply_lookup(fuse_req_t req, const struct pending_question *q, const struct state_answer *a)
 {
-    if (a->doubt && caller_syscall(req) == SYSCALL_CREATE_EXCLUSIVE) /* the kernel is about to say "File exists" */
+    if (a->doubt &&
+            caller_syscall(req, NULL) == SYSCALL_CREATE_EXCLUSIVE) /* the kernel is about to say "File exists" */
         journal_error(q->mount->errors, EEXIST, q->path,
                 "nothing was created, because it is unknown whether the name exists: %s", a->doubt);
     if (q->inode) {

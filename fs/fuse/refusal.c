@@ -47,14 +47,14 @@ void refuse_plainly(fuse_req_t req, int err, const char *path)
     refuse(req, err, path, "%s", refusal_words(err));
 }
 
+char *refusal_words_in_state(const struct mount *m, int err, enum request_type type, const char *path)
+{
+    return m->policy->why_fixed ? m->policy->why_fixed(path, type) : g_strdup(refusal_words(err));
+}
+
 void refuse_in_state(fuse_req_t req, int err, enum request_type type, const char *path)
 {
-    const struct policy *policy = mount_of(req)->policy;
-    if (!policy->why_fixed) {
-        refuse_plainly(req, err, path);
-        return;
-    }
-    g_autofree char *why = policy->why_fixed(path, type);
+    g_autofree char *why = refusal_words_in_state(mount_of(req), err, type, path);
     refuse(req, err, path, "%s", why);
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 /*
  * A refused change gets a line in `.state/errors` that names its path and its cause. An edit gets one when it concludes
- * (edit.c), and an operation that answers by itself uses one of these functions.
+ * (edit.c), and an operation that answers by itself uses one of these functions. A refusal that can follow the removal
+ * of the same name must be an edit, so that the file is restored (edit_refuse_name()).
  *
  * A bare fuse_reply_err() is for the rest: a lookup or a read, an ESTALE that makes the kernel look again, a probe that
  * tools make routinely, and the failure of an open file that has its line already or gets it at the last close.
@@ -9,9 +10,12 @@
 #include "fs/fuse/fusefs.h"
 
 #define TOO_LARGE "a znode holds at most 1000000 bytes"
+#define NO_HARD_LINKS "hard links are not supported: copy the value with cp"
 
 /* The cause of an error that nobody has explained. */
 const char *refusal_words(int err);
+/* The reason of refuse_in_state(), to be freed. */
+char *refusal_words_in_state(const struct mount *m, int err, enum request_type type, const char *path);
 
 /* Each of these fails the request, with a line. Any thread. */
 void refuse(fuse_req_t req, int err, const char *path, const char *fmt, ...) __attribute__((format(printf, 4, 5)));

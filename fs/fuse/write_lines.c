@@ -88,9 +88,10 @@ static void begin_last(struct edit *e)
     int err = check(e->mount, e->handle, 0, /* ended= */ false, &why);
     if (err != 0) {
         value_improve_reason(e->mount, e->handle, &why);
-        if (a->taken == 0)
-            journal_error(e->mount->errors, err, e->path, "%s", why);
-        refused(e, err);
+        if (a->taken == 0) /* No line was finished, so the edit has not been submitted. */
+            edit_submit_refusal(e, err, why);
+        else
+            refused(e, err);
         return;
     }
     a->taken = a->len;

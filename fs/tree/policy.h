@@ -130,6 +130,7 @@ struct request {
     uid_t user;                  /* who asks */
     bool by_owner;               /* that is the mount's owner, or root */
     unsigned recursion;          /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
+    uint64_t topic;              /* policy.topic_of when the request began, or the removal that it undoes */
     unsigned step;               /* how many plans with `more` have succeeded for it */
     int64_t arrived_ms;          /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };
@@ -204,6 +205,11 @@ struct policy {
     struct path_traits (*describe)(void *ctx, const char *path);
     /* Is this managed path named after something in the cluster, even if it looks like a backup? */
     bool (*name_in_use)(struct mirror *mirror, const char *path);
+    /* Returns a number that is never used again for the topic whose config or delete marker this is. Returns 0 for any
+     * other path, and if there is no such topic. Any thread. The function may be NULL. */
+    uint64_t (*topic_of)(struct mirror *mirror, const char *path);
+    /* Returns the value of a file with PATH_RESTORED as text for a log, to be freed. Any thread. */
+    char *(*without_secrets)(void *ctx, const char *path, const struct bytes *value);
 
     /* ---- changes ---- */
     /* Can the data of `path` be written at all (`creates`: as a new node)? Asked before the first bytes of a value are

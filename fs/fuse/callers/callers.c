@@ -16,7 +16,7 @@ struct callers *callers_new(const struct mount *m)
     pthread_mutex_init(&c->lock, NULL);
     c->mount =
             (struct mount_facts){m->policy, m->mirror, m->config.mountpoint, m->raw, store_is_polled(m->config.store)};
-    c->history = history_new(process_has_ended);
+    c->history = history_new(&c->mount, process_has_ended);
     return c;
 }
 
@@ -45,7 +45,7 @@ static void read_fact(struct operation *op, enum fact fact)
         facts->directory = caller_directory(req);
         break;
     case FACT_SYSCALL:
-        facts->syscall = caller_syscall(req);
+        facts->syscall = caller_syscall(req, op->name);
         break;
     case FACT_VIM:
         facts->is_vim = process_is_vim(op->thread);
@@ -72,6 +72,7 @@ struct operation callers_describe(fuse_req_t req, enum operation_type type, stru
             .file = file,
             .process = caller_process_id(req),
             .thread = fuse_req_ctx(req)->pid,
+            .user = fuse_req_ctx(req)->uid,
             .unread_facts = UINT_MAX,
             .read_fact = read_fact,
             .source = req};
@@ -87,8 +88,10 @@ struct operation callers_describe_handle(
             .handle = h->fh,
             .has_created = h->created,
             .has_emptied = h->fresh,
+            .is_redirection = h->is_redirection,
             .process = h->process,
             .thread = h->opener,
+            .user = h->user,
             .facts.is_vim = h->is_of_vim};
 }
 
@@ -128,9 +131,9 @@ void callers_note_failed_lookup(fuse_req_t req, int err, const char *path, const
     callers_judge(mount_of(req), &op);
 }
 
-bool callers_is_replacing(struct mount *m, struct operation *op)
+enum outcome callers_removal(struct mount *m, struct operation *op)
 {
-    bool is_replacing = rules_is_replacing(callers_lock(m), op);
+    enum outcome outcome = rules_removal(callers_lock(m), op);
     callers_unlock(m, op);
-    return is_replacing;
+    return outcome;
 }

@@ -4,13 +4,16 @@
 
 static enum operation_type type_of(const struct edit *e)
 {
-    if (e->request.context == CONTEXT_STATE || e->request.context == CONTEXT_TEMPORARY)
+    bool changes_name = e->call == CALL_NAME_CHANGE;
+    if (e->request.context == CONTEXT_TEMPORARY || (e->type == REQ_TOUCH && e->plan.type == PLAN_NOTHING))
         return OPERATION_NONE;
+    if (e->request.context == CONTEXT_STATE)
+        return OPERATION_OTHER_CHANGE;
     if (e->is_restorable)
         return OPERATION_UNLINK;
-    if (e->handle || e->type == REQ_RENAME)
-        return OPERATION_WRITE;
-    return e->type == REQ_MKDIR || e->type == REQ_CREATE ? OPERATION_CREATE : OPERATION_NONE;
+    if (changes_name && (e->type == REQ_MKDIR || e->type == REQ_CREATE))
+        return OPERATION_CREATE;
+    return e->handle || e->value || e->type == REQ_RENAME ? OPERATION_WRITE : OPERATION_OTHER_CHANGE;
 }
 
 struct operation callers_describe_edit(const struct edit *e)
@@ -22,6 +25,7 @@ struct operation callers_describe_edit(const struct edit *e)
         op = callers_describe(e->req, type_of(e), (struct operand){.path = edit_target(e)});
     op.file.is_directory = e->type == REQ_MKDIR;
     op.value = e->value;
+    op.topic = e->request.topic;
     op.old_value = e->is_restorable && e->plan.fresh_value ? e->plan.fresh_value : e->shown;
     op.is_dry_run = e->request.dry_run;
     return op;
@@ -30,8 +34,9 @@ struct operation callers_describe_edit(const struct edit *e)
 void callers_begin_edit(struct edit *e)
 {
     struct operation op = callers_describe_edit(e);
-    if (op.type != OPERATION_WRITE && !e->is_restorable)
+    if (op.type == OPERATION_NONE || op.type == OPERATION_OTHER_CHANGE)
         return;
+    e->request.topic = mount_topic_of(op.mount, op.file.path);
     struct history *h = callers_lock(e->mount);
     e->waiting_process = history_find_process(h, &op);
     if (e->waiting_process)
@@ -50,9 +55,7 @@ void callers_end_edit(struct edit *e)
 static enum outcome outcome_of(const struct edit *e, const struct operation *op)
 {
     const struct plan *plan = &e->plan;
-    if (op->was_skipped)
-        return OUTCOME_VOID;
-    if (e->err == 0)
+    if (e->err == 0 && !op->was_skipped)
         return OUTCOME_DONE;
     bool is_declined_write = plan->type == PLAN_ASK && op->type == OPERATION_WRITE;
     if (plan->refusal == REFUSAL_HELD || is_declined_write)

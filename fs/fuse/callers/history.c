@@ -6,11 +6,13 @@
 enum { SWEEP_MS = 1000, MAX_THREADS = 1024 };
 
 struct history {
+    const struct mount_facts *mount;
     bool (*has_ended)(pid_t process);
     GHashTable *processes; /* &key -> struct process_history */
     GHashTable *latest;    /* the set of the newest entries for each type and path */
     GQueue entries;        /* oldest first */
     size_t bytes;          /* of their values */
+    unsigned kept;
     int64_t now_ms, swept_ms;
 };
 
@@ -54,7 +56,7 @@ static bool is_identified(const struct process_history *p)
 
 static int64_t key_of(const struct operation *op)
 {
-    return op->process;
+    return op->process != 0 ? op->process : -(int64_t)op->user;
 }
 
 static int64_t clock_of(const struct history *h, const struct process_history *p)
@@ -83,6 +85,7 @@ static void clear_process(struct history *h, struct process_history *p)
     g_hash_table_remove_all(p->threads);
     clear_command(&p->command);
     p->recursion = RECURSION_UNCHECKED;
+    p->touches_first = false;
 }
 
 static gboolean drop_process(void *key, void *process, void *history)
@@ -192,11 +195,16 @@ static bool has_expired(const struct history *h, const struct history_entry *e)
     return !lasts && history_age_ms(h, e) > HISTORY_RECENT_MS;
 }
 
+static bool is_valid(const struct history *h, const struct history_entry *e)
+{
+    return !has_expired(h, e) && e->topic == mount_topic_of(h->mount, e->path);
+}
+
 static struct history_entry *find_in(struct history *h, GHashTable *set, enum operation_type type, const char *path)
 {
     const struct history_entry key = {.type = type, .path = (char *)path};
     struct history_entry *e = g_hash_table_lookup(set, &key);
-    return e && !has_expired(h, e) ? e : NULL;
+    return e && is_valid(h, e) ? e : NULL;
 }
 
 struct history_entry *history_find(struct history *h, struct operation *op, enum operation_type type, const char *path)
@@ -210,25 +218,30 @@ struct history_entry *history_latest(struct history *h, enum operation_type type
     return find_in(h, h->latest, type, path);
 }
 
+void history_renew(struct history *h, struct history_entry *e)
+{
+    mark_active(h, e->process);
+    e->at_ms = clock_of(h, e->process);
+    g_queue_unlink(&h->entries, &e->link);
+    g_queue_push_tail_link(&h->entries, &e->link);
+}
+
 struct history_entry *history_add(struct history *h, struct operation *op, enum operation_type type, const char *path)
 {
     struct process_history *p = history_process(h, op);
     const struct history_entry key = {.type = type, .path = (char *)path};
     struct history_entry *e = g_hash_table_lookup(p->entries, &key);
-    if (e) {
-        g_queue_unlink(&h->entries, &e->link);
-    } else {
+    if (!e) {
         e = g_new(struct history_entry, 1);
-        *e = (struct history_entry){.type = type, .path = g_strdup(path), .process = p};
+        *e = (struct history_entry){.type = type, .path = g_strdup(path), .process = p, .link.data = e};
         g_hash_table_add(p->entries, e);
-    }
-    if (has_expired(h, e)) {
+        g_queue_push_tail_link(&h->entries, &e->link);
+    } else if (!is_valid(h, e)) {
         history_set_value(h, e, NULL);
-        *e = (struct history_entry){.type = type, .path = e->path, .process = p};
+        *e = (struct history_entry){.type = type, .path = e->path, .process = p, .link = e->link};
     }
-    e->at_ms = clock_of(h, p);
-    e->link.data = e;
-    g_queue_push_tail_link(&h->entries, &e->link);
+    e->topic = mount_topic_of(h->mount, path);
+    history_renew(h, e);
     g_hash_table_add(h->latest, e);
     return e;
 }
@@ -239,11 +252,22 @@ GPtrArray *history_paths(struct history *h, struct operation *op, enum operation
     g_autoptr(GList) entries = g_hash_table_get_keys(history_process(h, op)->entries);
     for (const GList *item = entries; item; item = item->next) {
         const struct history_entry *e = item->data;
-        if (e->type == type && !has_expired(h, e))
+        if (e->type == type && is_valid(h, e))
             g_ptr_array_add(paths, g_strdup(e->path));
     }
     g_ptr_array_sort(paths, text_compare);
     return paths;
+}
+
+void history_set_kept(struct history *h, struct history_entry *e, bool is_kept)
+{
+    h->kept = h->kept - e->is_kept + is_kept;
+    e->is_kept = is_kept;
+}
+
+unsigned history_count_kept(const struct history *h)
+{
+    return h->kept;
 }
 
 /* ---- the whole ---- */
@@ -279,9 +303,10 @@ void history_set_time(struct history *h, int64_t now_ms)
         drop_entry(h, g_queue_peek_head(&h->entries));
 }
 
-struct history *history_new(bool (*has_ended)(pid_t process))
+struct history *history_new(const struct mount_facts *mount, bool (*has_ended)(pid_t process))
 {
     struct history *h = g_new0(struct history, 1);
+    h->mount = mount;
     h->has_ended = has_ended;
     h->processes = g_hash_table_new(g_int64_hash, g_int64_equal);
     h->latest = g_hash_table_new(entry_hash, entry_equal);

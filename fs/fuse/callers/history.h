@@ -5,10 +5,12 @@
  *
  *   - after HISTORY_RECENT_MS, unless it is lasting;
  *   - with its process;
+ *   - with its topic, and when a topic of that name is created;
  *   - when the history is full, oldest first.
  *
  * Each process has a clock of its own, which stands still while it waits for a change. So a slow cluster, or a question
- * of -i, does not use the time up. Callers that cannot be identified count as one process, and get no lasting entry.
+ * of -i, does not use the time up. One user's callers that cannot be identified count as one process, and get no
+ * lasting entry.
  *
  * Pure. The caller provides the lock.
  */
@@ -23,6 +25,8 @@ enum outcome {
     OUTCOME_HELD,     /* The policy keeps the request. For a write, a person may also have declined it. */
     OUTCOME_STALE,    /* It was refused, because another client had changed the file. */
     OUTCOME_CONSUMED, /* The cluster has acted on the new znode, and has removed it. */
+    OUTCOME_RESTORED, /* The removal was undone. */
+    OUTCOME_REOPENED, /* After that, the process has begun another attempt to replace the file. */
 };
 
 struct history_entry {
@@ -34,16 +38,21 @@ struct history_entry {
     uint64_t ino, handle;
     bool seems_removed; /* of an unlink: the process was told that the file is gone, but it exists */
     bool bars_removal;  /* of a write */
+    pid_t thread;       /* With OUTCOME_RESTORED, this thread has failed after so many changes of its process. */
+    uint64_t changes;
+    uint64_t topic; /* history_add() sets the present one. */
 
     /* ---- set by history.c ---- */
     struct process_history *process;
     int64_t at_ms; /* on the clock of the process */
+    bool is_kept;
     GList link;
 };
 
 struct thread_history {
     unsigned lookups;     /* of files that the cluster keeps, since the thread last created or removed one */
     uint64_t refused_ino; /* Its last exclusive creation has failed, because this file exists. */
+    uint64_t last_change; /* the value of `changes` in its process after that change */
 };
 
 enum recursion { RECURSION_UNCHECKED, RECURSION_NOT_SEEN, RECURSION_SEEN };
@@ -57,6 +66,8 @@ struct command {
 
 struct process_history {
     enum recursion recursion; /* whether it removes the whole mount */
+    bool touches_first;       /* It has tried to touch a delete marker before it created one. */
+    uint64_t changes;
 
     /* ---- set by history.c ---- */
     int64_t key;
@@ -71,7 +82,7 @@ struct process_history {
 
 struct history;
 
-struct history *history_new(bool (*has_ended)(pid_t process));
+struct history *history_new(const struct mount_facts *mount, bool (*has_ended)(pid_t process));
 void history_free(struct history *h);
 /* Sets the monotonic time for the calls that follow, and frees what has ended. */
 void history_set_time(struct history *h, int64_t now_ms);
@@ -95,8 +106,14 @@ struct history_entry *history_find(struct history *h, struct operation *op, enum
 struct history_entry *history_latest(struct history *h, enum operation_type type, const char *path);
 /* Returns the caller's entry with the present time. It keeps its other members if it has not ended. */
 struct history_entry *history_add(struct history *h, struct operation *op, enum operation_type type, const char *path);
+/* Gives the entry the present time, without making it the result of history_latest(). */
+void history_renew(struct history *h, struct history_entry *e);
 /* Takes a reference. The value may be NULL. */
 void history_set_value(struct history *h, struct history_entry *e, struct bytes *value);
 int64_t history_age_ms(const struct history *h, const struct history_entry *e);
 /* Returns the sorted paths of the caller's entries of this type, to be freed. */
 GPtrArray *history_paths(struct history *h, struct operation *op, enum operation_type type);
+
+/* Marks a removal that has left its file in place. The count includes marked entries that have ended. */
+void history_set_kept(struct history *h, struct history_entry *e, bool is_kept);
+unsigned history_count_kept(const struct history *h);

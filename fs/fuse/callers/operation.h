@@ -9,7 +9,9 @@ enum operation_type {
     OPERATION_LIST,
     OPERATION_REFRESH, /* An open is about to fetch an outdated file from the cluster. */
     OPERATION_READ,
+    OPERATION_OPEN, /* for writing */
     OPERATION_CREATE,
+    OPERATION_FAILED_CREATE, /* of a file, a directory, a link or a special file */
     OPERATION_MKNOD,
     OPERATION_MKDIR,
     OPERATION_WRITE, /* any change that gives the path a value */
@@ -18,6 +20,7 @@ enum operation_type {
     OPERATION_UNLINK,
     OPERATION_RMDIR,
     OPERATION_RENAME,
+    OPERATION_OTHER_CHANGE,
 };
 
 /* What is the same for all operations of a mount. */
@@ -27,6 +30,11 @@ struct mount_facts {
     const char *mountpoint;
     bool is_raw, is_polled;
 };
+
+static inline uint64_t mount_topic_of(const struct mount_facts *m, const char *path)
+{
+    return m->policy->topic_of ? m->policy->topic_of(m->mirror, path) : 0;
+}
 
 enum operand_type { OPERAND_ZNODE, OPERAND_DATA, OPERAND_PRIVATE, OPERAND_STATE };
 
@@ -42,7 +50,9 @@ enum system_call {
     SYSCALL_UNKNOWN,
     SYSCALL_OTHER,
     SYSCALL_CREATE,           /* open(2) with O_CREAT */
-    SYSCALL_CREATE_EXCLUSIVE, /* with O_EXCL too, or mkdir(2) */
+    SYSCALL_CREATE_EXCLUSIVE, /* with O_EXCL too, or mkdir(2), mknod(2) or symlink(2) */
+    SYSCALL_LINK,             /* link(2), for the new name */
+    SYSCALL_TOUCH,            /* It sets the times to the present. */
     SYSCALL_SET_ATTRIBUTES,
 };
 
@@ -74,18 +84,22 @@ struct operation {
     struct operand target; /* of a rename */
     int flags;             /* of open(2) */
     mode_t mode;
-    int err;         /* of a failed lookup */
-    const char *why; /* A change that follows this lookup would fail for this reason. May be NULL. */
+    const char *name; /* of a lookup, as the caller has spelled it */
+    int err;          /* of a failed lookup */
+    const char *why;  /* A change that follows this lookup would fail for this reason. May be NULL. */
 
     /* ---- of a write or a removal; the values are borrowed, and may be NULL ---- */
     struct bytes *value, *old_value;
     uint64_t handle; /* 0 if no file is open */
     bool has_created, has_emptied;
+    bool is_redirection; /* A duplicate of the descriptor was closed before a write, as a shell does it. */
+    uint64_t topic;      /* policy.topic_of when the change began */
     bool is_dry_run;
     bool was_skipped; /* See RULING_PRETEND_IF_REFUSED. */
 
     /* ---- the caller ---- */
     pid_t process, thread; /* 0 if it cannot be identified */
+    uid_t user;
     bool copies_tree;      /* copy_makes() */
     bool has_private_file; /* only for a rename */
 

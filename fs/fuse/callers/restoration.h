@@ -5,9 +5,9 @@
  */
 #include "fs/fuse/edit.h"
 
-/* Returns the path of the next file to restore for this edit, or NULL. `*ret_value` is as in rules_take_removal(). With
- * `only_target`, no other file than the written one is returned. */
-const char *restoration_next(struct edit *e, bool only_target, struct bytes **ret_value);
+/* Returns the path of the next file to restore for this edit, or NULL. With `only_target`, no other file than the
+ * written one is returned. */
+const char *restoration_next(struct edit *e, bool only_target, struct removed_file *ret);
 /* Notes how the edit for that file has ended. */
 void restoration_note(struct edit *e, const struct edit *done);
 /* Returns the sentences that go before the reason of the failure, to be freed, or NULL. */

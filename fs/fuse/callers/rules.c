@@ -12,7 +12,8 @@ static const struct {
         {rule_copied_tree, ON(LOOKUP) | ON(CREATE) | ON(CLOSE)},
         {rule_extracted_file, ON(LOOKUP) | ON(CREATE) | ON(UNLINK)},
         {rule_consumed_znode, ON(LOOKUP)},
-        {rule_new_file, ON(LOOKUP) | ON(CREATE)},
+        {rule_hard_link, ON(LOOKUP)},
+        {rule_new_file, ON(LOOKUP) | ON(OPEN) | ON(CREATE)},
         {rule_editor_file, ON(CREATE) | ON(MKNOD)},
         {rule_backup_by_rename, ON(RENAME)},
         {rule_copied_marker, ON(CREATE) | ON(MKNOD) | ON(MKDIR) | ON(RENAME)},
@@ -20,11 +21,12 @@ static const struct {
         {rule_recursive_removal, ON(UNLINK) | ON(RMDIR) | ON(RENAME)},
         {rule_recursion_in_state, ON(LIST) | ON(UNLINK) | ON(RMDIR)},
         {rule_unsaved_file, ON(UNLINK) | ON(RMDIR) | ON(RENAME)},
+        {rule_cleanup, ON(UNLINK)},
         {rule_named_directory, ON(UNLINK) | ON(RMDIR)},
         {rule_checkout, ON(UNLINK)},
         {rule_read_for_backup, ON(REFRESH) | ON(READ)},
         {rule_written_back, ON(WRITE)},
-        {rule_failed_replacement, ON(FAILED_WRITE)},
+        {rule_failed_replacement, ON(FAILED_CREATE) | ON(FAILED_WRITE)},
         {rule_failed_removal, ON(FAILED_LOOKUP)},
         {rule_failed_creation, ON(LOOKUP)},
         {rule_marker_on_the_way, ON(LOOKUP)},
@@ -42,13 +44,16 @@ struct ruling rules_judge(struct history *h, struct operation *op)
 /* Most new znodes interest no rule, and would only fill the history. */
 static void note_creation(struct history *h, struct operation *op, enum outcome outcome)
 {
-    bool is_polled_marker = outcome == OUTCOME_DONE && op->mount->is_polled && operation_is_on(op, PATH_MARKER);
+    bool is_polled_marker = outcome == OUTCOME_DONE && op->file.is_directory && op->mount->is_polled &&
+                            operation_is_on(op, PATH_MARKER);
     if (outcome != OUTCOME_CONSUMED && !is_polled_marker)
         return;
     struct history_entry *e =
             history_add(h, op, op->file.is_directory ? OPERATION_MKDIR : OPERATION_CREATE, op->file.path);
     e->outcome = outcome;
     e->is_lasting = outcome == OUTCOME_CONSUMED; /* rsync returns to all its directories at the end. */
+    if (e->topic != op->topic)                   /* Somebody has already created the next topic of this name. */
+        e->topic = 0;
 }
 
 void rules_note(struct history *h, struct operation *op, enum outcome outcome)

@@ -5,7 +5,8 @@
 enum ruling_type {
     RULING_GO_ON,
     RULING_REFUSE,
-    RULING_RESTORE, /* The files in `paths` get their old values back before the write fails. */
+    RULING_RESTORE,      /* Removed files get their old values back before the call fails. */
+    RULING_REMOVE_FIRST, /* A removal that was only pretended is carried out before the open. */
 
     RULING_PRETEND_DONE,       /* The operation succeeds without an effect. */
     RULING_PRETEND_IF_REFUSED, /* If a guard refuses the removal, it succeeds with a warning, and the file stays. */
@@ -23,7 +24,7 @@ struct ruling {
      * goes on and succeeds. To be freed. */
     char *reason;
     const char *subject;
-    GPtrArray *paths; /* to be freed; the written file comes first */
+    GPtrArray *paths; /* the files to restore for a failed change, its own first; to be freed */
 
     /* ---- how the operation goes on ---- */
     int flags;          /* in place of those of open(2) */
@@ -35,8 +36,12 @@ struct ruling rules_judge(struct history *h, struct operation *op);
 /* Adds a finished change to the history. */
 void rules_note(struct history *h, struct operation *op, enum outcome outcome);
 
-/* Returns whether the caller has removed the file, and has neither written it again nor got it back. */
-bool rules_is_replacing(struct history *h, struct operation *op);
-/* For a path of RULING_RESTORE. Returns true, once, if its removal is to be undone now. `*ret_value` is then a
- * reference to the old value, or NULL for a held removal. */
-bool rules_take_removal(struct history *h, struct operation *op, const char *path, struct bytes **ret_value);
+/* Returns what has become of the caller's removal of the file, and OUTCOME_VOID if there was none. */
+enum outcome rules_removal(struct history *h, struct operation *op);
+
+struct removed_file {
+    struct bytes *value; /* a reference; NULL if the removal is held */
+    uint64_t topic;
+};
+/* For a path of RULING_RESTORE. Returns true, once, if its removal is to be undone now. */
+bool rules_take_removal(struct history *h, struct operation *op, const char *path, struct removed_file *ret);

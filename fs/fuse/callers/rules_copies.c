@@ -82,7 +82,18 @@ static bool is_finishing_copy(struct operation *op)
 {
     if (operation_is_by(op, PROGRAM_COPIER))
         return !operation_may_create(op);
-    return operation_syscall(op) == SYSCALL_SET_ATTRIBUTES;
+    return operation_syscall(op) == SYSCALL_SET_ATTRIBUTES || operation_syscall(op) == SYSCALL_TOUCH;
+}
+
+/* Many libraries create a file only if they cannot touch it. A polled tree may not show yet that the topic is a new
+ * one, so a process that has begun with a touch once never finds an old marker with another. */
+static bool touches_before_creating(struct history *h, struct operation *op, bool has_made_marker)
+{
+    if (!op->mount->is_polled || !operation_is_on(op, PATH_MARKER) || operation_syscall(op) != SYSCALL_TOUCH)
+        return false;
+    struct process_history *p = history_process(h, op);
+    p->touches_first |= !has_made_marker;
+    return p->touches_first;
 }
 
 /* With --wait, a delete marker or a plan is gone before the call that made it returns. But a program that copies files
@@ -94,6 +105,8 @@ void rule_consumed_znode(struct history *h, struct operation *op, struct ruling 
     const struct history_entry *made = history_find(h, op, OPERATION_MKDIR, op->file.path);
     if (!made)
         made = history_find(h, op, OPERATION_CREATE, op->file.path);
+    if (touches_before_creating(h, op, made != NULL))
+        return;
     if (made && made->outcome == OUTCOME_CONSUMED && is_finishing_copy(op))
         r->type = made->type == OPERATION_MKDIR ? RULING_PRETEND_DIRECTORY : RULING_PRETEND_FILE;
 }

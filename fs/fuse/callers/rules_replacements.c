@@ -5,34 +5,68 @@
 #include "fs/fuse/callers/rule.h"
 #include "fs/tree/path.h"
 
+enum { CLEANUP_MS = 1000 };
+
+/* A shell removes no file itself. So among callers that cannot be identified, it is known not to be the remover. */
 static struct history_entry *removal_of(struct history *h, struct operation *op, const char *path)
 {
-    return history_find(h, op, OPERATION_UNLINK, path);
+    return op->process == 0 && op->is_redirection ? NULL : history_find(h, op, OPERATION_UNLINK, path);
+}
+
+static struct history_entry *recent_removal_of(struct history *h, struct operation *op, const char *path)
+{
+    struct history_entry *removal = removal_of(h, op, path);
+    return removal && history_age_ms(h, removal) <= HISTORY_RECENT_MS ? removal : NULL;
+}
+
+/* Returns a reference, or NULL. */
+static struct bytes *present_value(const struct operation *op)
+{
+    struct bytes *value = NULL;
+    mirror_get(op->mount->mirror, op->file.path, &value, NULL);
+    return value;
 }
 
 /* ---- following changes ---- */
 
+static void set_outcome(struct history *h, struct history_entry *removal, enum outcome outcome)
+{
+    removal->outcome = outcome;
+    removal->seems_removed = removal->is_lasting = false;
+    history_set_kept(h, removal, false);
+}
+
+/* Another process's restoration stays in the history, so that its cleanup does not remove the new value. */
+static void end_removals(struct history *h, struct operation *op)
+{
+    struct history_entry *latest = history_latest(h, OPERATION_UNLINK, op->file.path);
+    struct history_entry *own = removal_of(h, op, op->file.path);
+    if (latest && latest->outcome != OUTCOME_RESTORED && latest->outcome != OUTCOME_REOPENED)
+        set_outcome(h, latest, OUTCOME_VOID);
+    if (own)
+        set_outcome(h, own, OUTCOME_VOID);
+}
+
 void note_change_for_replacements(struct history *h, struct operation *op, enum outcome outcome)
 {
-    bool is_removal = op->type == OPERATION_UNLINK && operation_is_on(op, PATH_RESTORED);
-    bool is_written = op->type == OPERATION_WRITE && outcome == OUTCOME_DONE;
-    struct history_entry *e = history_latest(h, OPERATION_UNLINK, op->file.path);
-    if (e && (is_removal || is_written)) {
-        e->outcome = OUTCOME_VOID;
-        e->seems_removed = false;
-    }
-    if (!is_removal)
+    struct process_history *p = outcome == OUTCOME_DONE ? history_find_process(h, op) : NULL;
+    if (p)
+        history_thread(h, op)->last_change = ++p->changes;
+    bool is_written = outcome == OUTCOME_DONE && (op->type == OPERATION_WRITE || op->type == OPERATION_CREATE);
+    if (is_written || op->type == OPERATION_UNLINK)
+        end_removals(h, op);
+    if (op->type != OPERATION_UNLINK)
         return;
-    e = history_add(h, op, OPERATION_UNLINK, op->file.path);
+    struct history_entry *e = history_add(h, op, OPERATION_UNLINK, op->file.path);
     e->outcome = outcome == OUTCOME_DONE && !op->old_value ? OUTCOME_VOID : outcome;
     e->seems_removed = op->was_skipped;
     history_set_value(h, e, op->old_value);
 }
 
-bool rules_is_replacing(struct history *h, struct operation *op)
+enum outcome rules_removal(struct history *h, struct operation *op)
 {
-    const struct history_entry *removal = removal_of(h, op, op->file.path);
-    return removal && removal->outcome == OUTCOME_DONE;
+    const struct history_entry *removal = recent_removal_of(h, op, op->file.path);
+    return removal ? removal->outcome : OUTCOME_VOID;
 }
 
 /* ---- between the removal and the write ---- */
@@ -50,22 +84,44 @@ static bool expects_no_file(const struct operation *op, const struct history_ent
         return false;
     if (removal->outcome == OUTCOME_DONE)
         return !op->file.exists || op->mount->is_polled;
-    return removal->seems_removed;
+    if (!removal->seems_removed || removal->outcome != OUTCOME_RESTORED)
+        return removal->seems_removed;
+    g_autoptr(Bytes) value = present_value(op); /* If somebody has written the file since, it is a new one. */
+    return bytes_equal(value, removal->value);
 }
 
 static void judge_lookup(struct history *h, struct operation *op, struct ruling *r)
 {
     if (!op->file.exists) { /* A restored file must be visible as soon as the failed write returns. */
         const struct history_entry *latest = history_latest(h, OPERATION_UNLINK, op->file.path);
-        if (latest && latest->outcome == OUTCOME_DONE)
+        if (latest && latest->outcome != OUTCOME_VOID)
             r->type = RULING_PRETEND_ABSENT;
         return;
     }
     if (op->process == 0 || !expects_no_file(op, removal_of(h, op, op->file.path)))
         return;
     /* The kernel refuses an exclusive creation by itself if it finds the name. */
-    if (operation_syscall(op) == SYSCALL_CREATE_EXCLUSIVE || operation_syscall(op) == SYSCALL_UNKNOWN)
+    enum system_call call = operation_syscall(op);
+    bool may_create = call == SYSCALL_UNKNOWN && recent_removal_of(h, op, op->file.path);
+    if (call == SYSCALL_CREATE_EXCLUSIVE || call == SYSCALL_LINK || may_create)
         r->type = RULING_PRETEND_ABSENT;
+}
+
+/* An open without O_EXCL can also mean the existing file, so it counts only soon after the removal. */
+static bool creates_again(struct history *h, struct operation *op)
+{
+    if (op->flags & (O_EXCL | O_TRUNC))
+        return true;
+    return recent_removal_of(h, op, op->file.path) && (op->type == OPERATION_CREATE || operation_may_create(op));
+}
+
+static void begin_next_attempt(struct history *h, struct operation *op, struct history_entry *removal, struct ruling *r)
+{
+    r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
+    if (op->flags & O_APPEND) /* Appended lines change the stored value, whatever the other flags are. */
+        r->type = RULING_REMOVE_FIRST;
+    set_outcome(h, removal, OUTCOME_REOPENED);
+    history_renew(h, removal);
 }
 
 /* A process that has removed a file can create it as new, even if the tree has it. */
@@ -76,10 +132,14 @@ void rule_new_file(struct history *h, struct operation *op, struct ruling *r)
         return;
     }
     struct history_entry *removal = removal_of(h, op, op->file.path);
-    if (!(op->flags & O_EXCL) || !expects_no_file(op, removal))
+    if (!expects_no_file(op, removal))
         return;
-    r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
-    removal->seems_removed = false;
+    if (removal->outcome == OUTCOME_RESTORED && creates_again(h, op)) {
+        begin_next_attempt(h, op, removal, r);
+    } else if (op->flags & O_EXCL) {
+        r->flags = (op->flags & ~O_EXCL) | O_TRUNC;
+        removal->seems_removed = false;
+    }
 }
 
 /* ---- after a failure ---- */
@@ -91,7 +151,7 @@ static bool writes_temporary_of_removed(struct history *h, struct operation *op)
     if (!suffix)
         return false;
     g_autofree char *original = g_strndup(path, (size_t)(suffix - path));
-    return removal_of(h, op, original) && !op->mount->policy->name_in_use(op->mount->mirror, path);
+    return recent_removal_of(h, op, original) && !op->mount->policy->name_in_use(op->mount->mirror, path);
 }
 
 void rule_failed_replacement(struct history *h, struct operation *op, struct ruling *r)
@@ -99,8 +159,11 @@ void rule_failed_replacement(struct history *h, struct operation *op, struct rul
     const struct process_history *p = history_find_process(h, op);
     if (!p)
         return;
-    bool has_removed_target = removal_of(h, op, op->file.path) && operation_is_on(op, PATH_RESTORED);
-    if (!has_removed_target && !writes_temporary_of_removed(h, op) && p->command.git == GIT_NONE)
+    bool has_removed_target = recent_removal_of(h, op, op->file.path) && operation_is_on(op, PATH_RESTORED);
+    /* git stops at any failure in its work tree. In its own directory, it only tries whether links work. */
+    bool stops_git =
+            p->command.git != GIT_NONE && (op->type == OPERATION_FAILED_WRITE || operation_is_on(op, PATH_MANAGED));
+    if (!has_removed_target && !writes_temporary_of_removed(h, op) && !stops_git)
         return;
     r->type = RULING_RESTORE;
     /* Among callers that cannot be identified, another one may have removed the other files on purpose. */
@@ -108,12 +171,62 @@ void rule_failed_replacement(struct history *h, struct operation *op, struct rul
     g_ptr_array_insert(r->paths, 0, g_strdup(op->file.path));
 }
 
-bool rules_take_removal(struct history *h, struct operation *op, const char *path, struct bytes **ret_value)
+/* The kernel refuses a link from another filesystem by itself, so its lookup is the only request. */
+void rule_hard_link(struct history *h, struct operation *op, struct ruling *r)
 {
-    struct history_entry *removal = removal_of(h, op, path);
-    if (!removal || (removal->outcome != OUTCOME_DONE && removal->outcome != OUTCOME_HELD))
+    if (rules_removal(h, op) == OUTCOME_DONE && operation_syscall(op) == SYSCALL_LINK)
+        r->type = RULING_RESTORE;
+}
+
+bool rules_take_removal(struct history *h, struct operation *op, const char *path, struct removed_file *ret)
+{
+    struct history_entry *removal = recent_removal_of(h, op, path);
+    if (!removal)
         return false;
-    *ret_value = removal->outcome == OUTCOME_DONE ? bytes_ref(removal->value) : NULL;
-    removal->outcome = OUTCOME_VOID;
-    return true;
+    bool is_due = removal->outcome == OUTCOME_DONE || removal->outcome == OUTCOME_HELD;
+    /* A second attempt has nothing to undo, but can be followed by a cleanup like the first. */
+    if (!is_due && removal->outcome != OUTCOME_REOPENED && !removal->is_kept)
+        return false;
+    *ret = (struct removed_file){.topic = removal->topic};
+    if (removal->outcome == OUTCOME_DONE) {
+        ret->value = bytes_ref(removal->value);
+        /* A program that could not make a link may copy the file instead. */
+        removal->seems_removed = op->type != OPERATION_WRITE && op->process != 0;
+    }
+    removal->outcome = OUTCOME_RESTORED;
+    removal->thread = op->thread;
+    removal->changes = removal->process->changes;
+    history_renew(h, removal);
+    return is_due;
+}
+
+/* A process can copy several files at once, so the changes of its other threads do not count for the one that failed.
+ */
+static bool is_next_change(struct history *h, struct operation *op, const struct history_entry *restored)
+{
+    bool has_failed_itself = op->thread == restored->thread;
+    uint64_t last_change = has_failed_itself ? history_thread(h, op)->last_change : restored->process->changes;
+    return last_change <= restored->changes;
+}
+
+/* Many libraries remove their output after a failed copy, which would be the restored file. */
+void rule_cleanup(struct history *h, struct operation *op, struct ruling *r)
+{
+    struct history_entry *removal = removal_of(h, op, op->file.path);
+    if (!removal || removal->outcome != OUTCOME_RESTORED || history_age_ms(h, removal) > CLEANUP_MS ||
+            !is_next_change(h, op, removal))
+        return;
+    if (op->process == 0) {
+        r->reason = g_strdup("the file that was just restored is being removed again; outside the daemon's PID "
+                             "namespace, a program's cleanup cannot be told from a separate rm");
+        return;
+    }
+    r->type = RULING_PRETEND_DONE;
+    r->reason = g_strdup("the file stays: it was not removed, because this program has just failed to replace it; to "
+                         "remove it, use a separate rm");
+    g_autoptr(Bytes) value = present_value(op);
+    if (!removal->is_kept)
+        history_set_value(h, removal, value);
+    removal->seems_removed = removal->is_lasting = true;
+    history_set_kept(h, removal, true);
 }

@@ -22,6 +22,7 @@ bool writer_is_vim(const struct edit *e)
 void writer_note_write(fuse_req_t req, struct handle *h)
 {
     h->writer = notices_requester(mount_of(req)->config.notices);
+    h->is_redirection = h->was_flushed && !(h->flags & O_EXCL);
     h->can_ask = writer_can_be_asked(mount_of(req), fuse_req_ctx(req)->pid);
 }
 
@@ -51,6 +52,7 @@ void writer_note_open(fuse_req_t req, struct handle *h)
     if (h->flags & O_TRUNC)
         note_truncation(mount_of(req), h);
     h->process = caller_process_id(req);
+    h->user = fuse_req_ctx(req)->uid;
     if (mount_of(req)->policy->holds_writes)
         h->is_of_vim = process_is_vim(fuse_req_ctx(req)->pid);
 }
