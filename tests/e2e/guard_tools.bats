@@ -97,6 +97,33 @@ for path in sys.argv[1:]:
     rm "$F"
 }
 
+@test "with hidepid, root's recursive removal of a user's mount is stopped" {
+    needs_mount_namespace
+    needs_fusermount_for_users
+    unshare -pf --mount-proc true || skip "cannot create a PID namespace"
+    unshare -pfm bash -es "$KAFKAFS" 3>&- <<'END'
+exec 5<"$1"
+mount -t proc -o hidepid=2 proc /proc
+mount -t tmpfs -o dev none /mnt && cd /mnt
+mknod -m 666 fuse c 10 229 && mount --bind fuse /dev/fuse
+echo user_allow_other >fuse.conf && mount --bind fuse.conf /etc/fuse.conf
+cat <&5 >kafkafs && chmod 755 kafkafs
+install -d -o nobody cluster mnt
+printf '%s\n' broker.id=1 log.dirs=/mnt/cluster/logs >cluster/server-1.properties
+setpriv --reuid=nobody --regid=nogroup --clear-groups ./kafkafs -o guard,allow_other,listen=none cluster mnt
+echo producer_byte_rate=800000 >>mnt/config/clients/c
+if rm -rf mnt; then exit 1; fi
+python3 -c '
+import os, threading
+for path in "mnt/controller_epoch", "mnt/config/clients/c":
+    thread = threading.Thread(target=os.unlink, args=[path])
+    thread.start()
+    thread.join()'
+grep -q 'appears to be removing the mount recursively' mnt/.state/errors
+rm mnt/config/clients/c
+END
+}
+
 @test "a process that reuses the pid of a stopped removal is not blocked" {
     needs_root 'create a PID namespace'
     unshare -pf --mount-proc test -w /proc/sys/kernel/ns_last_pid || skip "cannot choose pids in a PID namespace"

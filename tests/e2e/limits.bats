@@ -82,12 +82,34 @@ full_store() {
     C=$W/disk
     start_kafkafs
     for i in "${@:2}"; do topic "$i" '{"0":[1,2,3],"1":[2,3,1]}'; done
+    echo producer_byte_rate=5000 >>"$M/config/clients/c"
     settle
     mkdir "$M/app"
     for size in 200000 20000 1000 1; do
         while head -c $size /dev/zero >"$M/app/$n"; do n=$((n + 1)); done 2>/dev/null
     done
     refused 'No space left' mkdir "$M/app/more"
+}
+
+# bats test_tags=slow
+@test "no room for the store: a file that is replaced has its old value or its new one" {
+    needs_root 'mount a disk'
+    full_store 3
+    # Each removal frees a few pages, which other znodes take before the write.
+    python3 - "$M" <<'END'
+import contextlib, itertools, os, pathlib, sys
+os.chdir(sys.argv[1])
+file, names = pathlib.Path('config/clients/c'), itertools.count()
+for _ in range(10):
+    file.unlink()
+    with contextlib.suppress(OSError):
+        while True:
+            pathlib.Path(f'app/more{next(names)}').write_text(' ' * 1000)
+    with contextlib.suppress(OSError):
+        file.write_text('producer_byte_rate=5001\n')
+    assert '500' in file.read_text()
+END
+    reason 'old value was restored; the write failed: the store has no space left'
 }
 
 # bats test_tags=slow

@@ -1,72 +1,13 @@
-# A replacement that fails changes nothing. H is the cluster itself, where "another client" writes. M is the mount under
-# test: the same one, or the cluster through kafka://.
+# A replacement that fails changes nothing. replace_calls.bats has the cases that need no particular program.
+# shellcheck disable=SC2086 # The names of the files have no spaces.
 load ../lib/mount
 load ../lib/proxy
 load ../lib/held
+load ../lib/replacements
 
 REPLACE=$BATS_TEST_DIRNAME/../lib/replace
-export A=config/topics/a T=config/topics/t Z=config/topics/z
-export OLD='{"version":1,"config":{"flush.ms":"1"}}' NEW='{"version":1,"config":{"flush.ms":"2"}}'
-export BAD='{"version":1,"config":{"flush.ms":"soon"}}' RISKY='{"version":1,"config":{"retention.ms":"7"}}'
 PROTECTED='{"version":1,"config":{"flush.ms":"1","retention.ms":"-1"}}'
 
-setup() {
-    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
-}
-
-fill() {
-    for name in a t z; do M=$H topic $name '{"0":[1]}'; done
-    M=$H settle
-    mkdir -p "$H/kafka-acl/Topic"
-    echo 't 0 0 100 -' >"$H/.state/topics/t/offsets"
-    tee "$H"/config/topics/{a,t,z} <<<"$OLD" >/dev/null
-    M=$H settle
-}
-# hosted OPTIONS, live OPTIONS [proxy]: starts the cluster, and enters the mount.
-hosted() {
-    export H=$M
-    start_kafkafs -o "$1"
-    fill
-    cd "$M" || return
-}
-live() {
-    start_hosted -o notify
-    fill
-    C=kafka://$(<"$H/.state/bootstrap")
-    [ -z "${2-}" ] || start_proxy
-    export H P
-    start_kafkafs -o "$1",refresh=0
-    cd "$M" || return
-}
-
-others_write() {
-    put_line "$H/$1" "$2"
-    M=$H settle
-}
-given() {
-    others_write "$@"
-    settle
-}
-# has FILE TEXT: both the mount and the cluster have this value.
-has() {
-    is "$(<"$1")" "$2" "$1 in the mount"
-    M=$H settle
-    is "$(<"$H/$1")" "$2" "$1 in the cluster"
-}
-# one_process CODE: runs Python code, in which save(FILE, TEXT) returns the name of its error, or None.
-one_process() {
-    python3 -S - <<END
-import errno, os, time
-globals().update(os.environ)
-def save(file, text, mode='wb'):
-    try:
-        with open(file, mode, buffering=0) as f:
-            f.write(text.encode())
-    except OSError as e:
-        return errno.errorcode[e.errno]
-$1
-END
-}
 # patch_of FILE TEXT...: a patch that gives each file its text, or deletes it if that is empty.
 patch_of() {
     while [ $# -gt 0 ]; do
@@ -239,7 +180,6 @@ assert save(T, BAD) == "EINVAL"'
 
 @test "--run reports no change after a restoration, unless there was another" {
     live write
-    export XDG_STATE_HOME=$W/state
     run -1 "$KAFKAFS" -o write --run "$C" -- "$REPLACE" mv $T "$BAD"
     [[ $output == *restored* && $output != *'was changed'* ]]
     run -1 "$KAFKAFS" -o write --run "$C" -- sh -c "rm $A; \"\$@\"" sh "$REPLACE" mv $T "$BAD"
@@ -261,7 +201,7 @@ assert save(T, OLD, "xb") == "EEXIST"'
 os.remove(T)
 save(f"{P}/error.DescribeConfigs", "29")
 assert save(T, "{]") == "EINVAL"'
-    reason "/$T: 1 removed file could not be restored"
+    reason "/$T: 1 removed file could not be restored; this file had $OLD"
     rm "$P/error.DescribeConfigs"
     cp .state/undo "$W/undo"
     sh "$W/undo"
@@ -315,6 +255,23 @@ assert save(T, "{]") == "EINVAL"'
     run ! git apply "$W/patch"
     is_held "$A: flush.ms 1 * -> 2 *"
     holds "$ID"
+}
+
+@test "a checkout that fails leaves no removal to confirm" {
+    live confirm=all
+    run ! "$REPLACE" git-checkout $T '{]'
+    reason 'was discarded, because its program has failed'
+    holds
+    has $T "$OLD"
+}
+
+@test "a checkout is not taken for git clean because of its arguments" {
+    hosted guard
+    topic clean '{"0":[1]}'
+    settle
+    given config/topics/clean "$PROTECTED"
+    "$REPLACE" git-checkout config/topics/clean "${PROTECTED/\"1\"/\"2\"}"
+    has config/topics/clean "${PROTECTED/\"1\"/\"2\"}"
 }
 
 # ---- an editor that removes what it cannot save ----

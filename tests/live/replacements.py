@@ -50,3 +50,36 @@ def git_keeps_a_protected_key_while_it_updates_the_file(c):
     for value, tool in enumerate(('git-apply', 'git-checkout'), 1):
         c.sh(replace(tool, 'config/topics/patched', {'flush.ms': str(value), 'retention.ms': '-1'}))
         c.intact('patched', f'flush.ms={value} retention.ms=-1')
+
+
+@story_on('primary')
+def a_link_or_a_cleanup_leaves_the_old_value(c):
+    file = 'config/topics/copied'
+    c.topic('copied', '1', 'flush.ms=3')
+    c.sh(f'! busybox ln -sf elsewhere {file}')
+    has(c, 'copied', 'flush.ms=3')
+    c.sh('! ' + replace('java-copy', file, {'flush.ms': 'soon'}))
+    find('the file stays', c.read('.state/errors'))
+    has(c, 'copied', 'flush.ms=3')
+    c.sh(replace('java-copy', file, {'flush.ms': '4'}))
+    has(c, 'copied', 'flush.ms=4')
+
+
+@story_on('primary')
+def a_new_topic_gets_nothing_of_the_old_one(c):
+    c.topic('reborn', '1', 'flush.ms=3')
+    c.sh(shlex.join(['python3', '-c', """
+import os, pathlib
+config, settled = pathlib.Path('config/topics/reborn'), pathlib.Path('.state/settled')
+config.unlink()
+os.mkdir('admin/delete_topics/reborn')
+settled.read_text()
+pathlib.Path('brokers/topics/reborn').write_text('{"partitions":1}')
+settled.read_text()
+try:
+    config.write_text('{]')
+except OSError:
+    exit(0)
+exit(1)"""]))
+    c.sh('echo segment.ms=900000 >>config/topics/reborn')
+    has(c, 'reborn', 'segment.ms=900000')

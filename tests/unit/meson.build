@@ -44,7 +44,7 @@ rooms = {
     'store': [store_fixture, ['conformance', 'crash', 'faults', 'file', 'intake', 'model', 'record', 'store', 'text',
         'zookeeper', 'zookeeper_acls', 'zookeeper_servers']],
     'saved': [saved_dep, ['saved']],
-    'fuse': [fuse_kernel_dep, ['copy', 'guardian', 'lines', 'lookups', 'notify', 'raw', 'staging', 'state', 'steps',
+    'fuse': [fuse_kernel_dep, ['callers', 'copy', 'guardian', 'lines', 'lookups', 'notify', 'raw', 'staging', 'state', 'steps',
         'stream', 'tree', 'write']],
     'wire': [wire_dep, ['wire']],
     'kafka': [kafka_dep, ['codec', 'codec_topics', 'json', 'properties', 'requests']],
