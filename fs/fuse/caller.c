@@ -340,7 +340,7 @@ struct process caller_process(fuse_req_t req)
 
 bool process_has_ended(pid_t process)
 {
-    return kill(process, 0) < 0 && errno == ESRCH && proc_phase(process) == PHASE_UNKNOWN;
+    return kill(process, 0) < 0 && errno != EPERM && proc_phase(process) == PHASE_UNKNOWN;
 }
 
 bool process_is_vim(pid_t pid)
