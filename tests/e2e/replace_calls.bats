@@ -1,4 +1,5 @@
 # The rules of a replacement hold for any program, so these tests make the calls themselves.
+# shellcheck disable=SC2016 # Inner shells expand their own variables.
 load ../lib/mount
 load ../lib/proxy
 load ../lib/held

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034 # start_kafkafs reads C.
 # Three configs to replace. H is the cluster itself, where "another client" writes. M is the mount under test: the same
 # one, or the cluster through kafka://. Loaded after mount.bash and proxy.bash.
 export A=config/topics/a T=config/topics/t Z=config/topics/z
