@@ -315,10 +315,9 @@ static pid_t find_hidden_process(pid_t thread)
     return thread;
 }
 
-pid_t caller_process_id(fuse_req_t req)
+static pid_t find_process(pid_t thread)
 {
     static atomic_int guesses[256]; /* by thread; each is checked before it is used */
-    pid_t thread = fuse_req_ctx(req)->pid;
     if (thread <= 0 || has_thread(thread, thread))
         return proc_pid(thread);
     atomic_int *guess = &guesses[(size_t)thread % G_N_ELEMENTS(guesses)];
@@ -331,6 +330,16 @@ pid_t caller_process_id(fuse_req_t req)
         process = proc_thread == thread ? find_hidden_process(thread) : proc_thread;
     *guess = process;
     return process;
+}
+
+pid_t caller_process_id(fuse_req_t req)
+{
+    struct requester *r = requester_current();
+    if (r->pid != fuse_req_ctx(req)->pid)
+        return find_process(fuse_req_ctx(req)->pid);
+    if (r->process == 0)
+        r->process = find_process(r->pid);
+    return r->process;
 }
 
 struct process caller_process(fuse_req_t req)

@@ -130,7 +130,7 @@ struct request {
     uid_t user;                  /* who asks */
     bool by_owner;               /* that is the mount's owner, or root */
     unsigned recursion;          /* of a removal: how many levels above `path` it began (policy.asks_recursion) */
-    uint64_t topic;              /* policy.topic_of when the request began, or the removal that it undoes */
+    uint64_t topic;              /* CONTEXT_RESTORATION: policy.topic_of at the time of the removal */
     unsigned step;               /* how many plans with `more` have succeeded for it */
     int64_t arrived_ms;          /* CLOCK_MONOTONIC: when it began to wait for its plan */
 };

@@ -32,6 +32,9 @@ static void read_fact(struct operation *op, enum fact fact)
     fuse_req_t req = op->source;
     struct proc_facts *facts = &op->facts;
     switch (fact) {
+    case FACT_PROCESS:
+        facts->process = caller_process_id(req);
+        break;
     case FACT_STARTED:
         facts->started = caller_process(req).started;
         break;
@@ -70,7 +73,6 @@ struct operation callers_describe(fuse_req_t req, enum operation_type type, stru
     return (struct operation){.type = type,
             .mount = &mount_of(req)->callers->mount,
             .file = file,
-            .process = caller_process_id(req),
             .thread = fuse_req_ctx(req)->pid,
             .user = fuse_req_ctx(req)->uid,
             .unread_facts = UINT_MAX,
@@ -89,10 +91,9 @@ struct operation callers_describe_handle(
             .has_created = h->created,
             .has_emptied = h->fresh,
             .is_redirection = h->is_redirection,
-            .process = h->process,
             .thread = h->opener,
             .user = h->user,
-            .facts.is_vim = h->is_of_vim};
+            .facts = {.is_vim = h->is_of_vim, .process = h->process}};
 }
 
 struct history *callers_lock(struct mount *m)

@@ -25,7 +25,7 @@ struct operation callers_describe_edit(const struct edit *e)
         op = callers_describe(e->req, type_of(e), (struct operand){.path = edit_target(e)});
     op.file.is_directory = e->type == REQ_MKDIR;
     op.value = e->value;
-    op.topic = e->request.topic;
+    op.topic = e->topic;
     op.old_value = e->is_restorable && e->plan.fresh_value ? e->plan.fresh_value : e->shown;
     op.is_dry_run = e->request.dry_run;
     return op;
@@ -36,7 +36,8 @@ void callers_begin_edit(struct edit *e)
     struct operation op = callers_describe_edit(e);
     if (op.type == OPERATION_NONE || op.type == OPERATION_OTHER_CHANGE)
         return;
-    e->request.topic = mount_topic_of(op.mount, op.file.path);
+    if (e->mount->waits || op.mount->is_polled) /* Only then does the history keep new znodes. */
+        e->topic = mount_topic_of(op.mount, op.file.path);
     struct history *h = callers_lock(e->mount);
     e->waiting_process = history_find_process(h, &op);
     if (e->waiting_process)

@@ -54,9 +54,9 @@ static bool is_identified(const struct process_history *p)
     return p->key > 0;
 }
 
-static int64_t key_of(const struct operation *op)
+static int64_t key_of(struct operation *op)
 {
-    return op->process != 0 ? op->process : -(int64_t)op->user;
+    return operation_process(op) != 0 ? operation_process(op) : -(int64_t)op->user;
 }
 
 static int64_t clock_of(const struct history *h, const struct process_history *p)
@@ -117,6 +117,8 @@ static void verify_identity(struct history *h, struct process_history *p, struct
 
 struct process_history *history_find_process(struct history *h, struct operation *op)
 {
+    if (g_hash_table_size(h->processes) == 0) /* This saves identifying the caller. */
+        return NULL;
     int64_t key = key_of(op);
     struct process_history *p = g_hash_table_lookup(h->processes, &key);
     if (p)

@@ -64,6 +64,7 @@ enum fact {
     FACT_SYSCALL = 1 << 4,
     FACT_VIM = 1 << 5,
     FACT_ORIGINAL = 1 << 6,
+    FACT_PROCESS = 1 << 7,
 };
 
 /* What /proc tells about a caller. Each member is 0, NULL or false if it is unknown. */
@@ -75,6 +76,7 @@ struct proc_facts {
     enum system_call syscall;
     bool is_vim;
     bool has_original_open; /* It has another file open whose path ends like that of the operand. */
+    pid_t process;          /* It is known without /proc, unless the caller is outside the PID namespace. */
 };
 
 struct operation {
@@ -98,7 +100,7 @@ struct operation {
     bool was_skipped; /* See RULING_PRETEND_IF_REFUSED. */
 
     /* ---- the caller ---- */
-    pid_t process, thread; /* 0 if it cannot be identified */
+    pid_t thread; /* 0 if it cannot be identified */
     uid_t user;
     bool copies_tree;      /* copy_makes() */
     bool has_private_file; /* only for a rename */
@@ -117,6 +119,11 @@ static inline const struct proc_facts *operation_fact(struct operation *op, enum
         op->read_fact(op, fact);
     }
     return &op->facts;
+}
+
+static inline pid_t operation_process(struct operation *op)
+{
+    return operation_fact(op, FACT_PROCESS)->process;
 }
 
 /* Returns whether the path of the operation has one of these flags (enum path_flag). */

@@ -157,7 +157,7 @@ void rule_backup_by_rename(struct history *h, struct operation *op, struct rulin
     bool is_saving = op->has_private_file && operation_is_in_tree(op) && operation_is_on(op, PATH_MANAGED);
     if (!has_backup_name && !is_saving)
         return;
-    if (operation_is_in_tree(op) && op->process != 0)
+    if (operation_is_in_tree(op) && operation_process(op) != 0)
         history_add(h, op, OPERATION_RENAME, op->file.path)->is_lasting = true;
     r->subject = op->target.path;
     if (!is_saving) {

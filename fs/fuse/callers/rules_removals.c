@@ -56,7 +56,7 @@ static bool shows_recursion(const struct operation *op)
 
 void rule_recursive_removal(struct history *h, struct operation *op, struct ruling *r)
 {
-    if (!op->mount->policy->guard || op->process == 0 || !operation_is_in_tree(op))
+    if (!op->mount->policy->guard || operation_process(op) == 0 || !operation_is_in_tree(op))
         return;
     struct process_history *p = history_process(h, op);
     if (p->recursion == RECURSION_UNCHECKED)
@@ -65,7 +65,7 @@ void rule_recursive_removal(struct history *h, struct operation *op, struct ruli
         g_autofree char *why = g_strdup_printf(
                 "process %d appears to be removing the mount recursively, so its removals are refused: unmount with "
                 "fusermount3 -u first, or remove this entry with a separate rm",
-                op->process);
+                operation_process(op));
         ruling_refuse(r, EPERM, why);
     } else if (shows_recursion(op)) { /* The policy refuses this one, with its own reason. */
         p->recursion = RECURSION_SEEN;

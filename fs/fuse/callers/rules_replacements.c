@@ -10,7 +10,7 @@ enum { CLEANUP_MS = 1000 };
 /* A shell removes no file itself. So among callers that cannot be identified, it is known not to be the remover. */
 static struct history_entry *removal_of(struct history *h, struct operation *op, const char *path)
 {
-    return op->process == 0 && op->is_redirection ? NULL : history_find(h, op, OPERATION_UNLINK, path);
+    return op->is_redirection && operation_process(op) == 0 ? NULL : history_find(h, op, OPERATION_UNLINK, path);
 }
 
 static struct history_entry *recent_removal_of(struct history *h, struct operation *op, const char *path)
@@ -98,7 +98,7 @@ static void judge_lookup(struct history *h, struct operation *op, struct ruling 
             r->type = RULING_PRETEND_ABSENT;
         return;
     }
-    if (op->process == 0 || !expects_no_file(op, removal_of(h, op, op->file.path)))
+    if (!expects_no_file(op, removal_of(h, op, op->file.path)) || operation_process(op) == 0)
         return;
     /* The kernel refuses an exclusive creation by itself if it finds the name. */
     enum system_call call = operation_syscall(op);
@@ -167,7 +167,8 @@ void rule_failed_replacement(struct history *h, struct operation *op, struct rul
         return;
     r->type = RULING_RESTORE;
     /* Among callers that cannot be identified, another one may have removed the other files on purpose. */
-    r->paths = op->process != 0 ? history_paths(h, op, OPERATION_UNLINK) : g_ptr_array_new_with_free_func(g_free);
+    bool is_identified = operation_process(op) != 0;
+    r->paths = is_identified ? history_paths(h, op, OPERATION_UNLINK) : g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_insert(r->paths, 0, g_strdup(op->file.path));
 }
 
@@ -191,7 +192,7 @@ bool rules_take_removal(struct history *h, struct operation *op, const char *pat
     if (removal->outcome == OUTCOME_DONE) {
         ret->value = bytes_ref(removal->value);
         /* A program that could not make a link may copy the file instead. */
-        removal->seems_removed = op->type != OPERATION_WRITE && op->process != 0;
+        removal->seems_removed = op->type != OPERATION_WRITE && operation_process(op) != 0;
     }
     removal->outcome = OUTCOME_RESTORED;
     removal->thread = op->thread;
@@ -216,7 +217,7 @@ void rule_cleanup(struct history *h, struct operation *op, struct ruling *r)
     if (!removal || removal->outcome != OUTCOME_RESTORED || history_age_ms(h, removal) > CLEANUP_MS ||
             !is_next_change(h, op, removal))
         return;
-    if (op->process == 0) {
+    if (operation_process(op) == 0) {
         r->reason = g_strdup("the file that was just restored is being removed again; outside the daemon's PID "
                              "namespace, a program's cleanup cannot be told from a separate rm");
         return;

@@ -193,10 +193,9 @@ static void play_step(const struct step *s, size_t number, char **arguments)
             .old_value = old_value,
             .handle = number,
             .topic = topic,
-            .process = process,
             .thread = s->thread ?: process,
-            .facts = {
-                    s->started, program, arguments, .syscall = s->syscall, .is_vim = program_is(program, PROGRAM_VIM)}};
+            .facts = {s->started, program, arguments, .process = process, .syscall = s->syscall,
+                    .is_vim = program_is(program, PROGRAM_VIM)}};
     pass_time(s->idle_ms);
     struct ruling r = rules_judge(history, &op);
     g_autofree char *reason = r.reason;
@@ -229,7 +228,7 @@ static void play_row(void **state)
 /* Adds lasting entries with this value, and returns how many of them stay. */
 static unsigned fill(unsigned count, struct bytes *value)
 {
-    struct operation op = {.process = 100};
+    struct operation op = {.facts.process = 100};
     for (unsigned i = 0; i < count; i++) {
         g_autofree char *path = g_strdup_printf("/%u", i);
         struct history_entry *e = history_add(history, &op, OPERATION_WRITE, path);
