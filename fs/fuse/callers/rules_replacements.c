@@ -201,8 +201,7 @@ bool rules_take_removal(struct history *h, struct operation *op, const char *pat
     return is_due;
 }
 
-/* A process can copy several files at once, so the changes of its other threads do not count for the one that failed.
- */
+/* A process can copy several files at once, so other threads' changes do not count for the one that failed. */
 static bool is_next_change(struct history *h, struct operation *op, const struct history_entry *restored)
 {
     bool has_failed_itself = op->thread == restored->thread;
