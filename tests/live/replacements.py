@@ -67,19 +67,19 @@ def a_link_or_a_cleanup_leaves_the_old_value(c):
 
 @story_on('primary')
 def a_new_topic_gets_nothing_of_the_old_one(c):
-    c.topic('reborn', '1', 'flush.ms=3')
+    c.topic('namesake_of_old', '1', 'flush.ms=3')
     c.sh(shlex.join(['python3', '-c', """
 import os, pathlib
-config, settled = pathlib.Path('config/topics/reborn'), pathlib.Path('.state/settled')
+config, settled = pathlib.Path('config/topics/namesake_of_old'), pathlib.Path('.state/settled')
 config.unlink()
-os.mkdir('admin/delete_topics/reborn')
+os.mkdir('admin/delete_topics/namesake_of_old')
 settled.read_text()
-pathlib.Path('brokers/topics/reborn').write_text('{"partitions":1}')
+pathlib.Path('brokers/topics/namesake_of_old').write_text('{"version":1,"partitions":{"0":[1]}}')
 settled.read_text()
 try:
     config.write_text('{]')
 except OSError:
     exit(0)
 exit(1)"""]))
-    c.sh('echo segment.ms=900000 >>config/topics/reborn')
-    has(c, 'reborn', 'segment.ms=900000')
+    c.sh('echo segment.ms=900000 >>config/topics/namesake_of_old')
+    has(c, 'namesake_of_old', 'segment.ms=900000')
