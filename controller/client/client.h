@@ -14,6 +14,7 @@
  *
  *   peer.c      one of them: its connection, questions and answers in order, timeouts
  *   early.c     reads that do not wait for the end of the greeting
+ *   remote_reads.c  the limit on searches in Tiered Storage
  *   greeting.c  versions, login and cluster id of a new connection
  *   node_check.c  whether it leads to the right broker
  *   handshakes.c  the certificates that a new connection sees
@@ -33,6 +34,7 @@
 #define CLIENT_SILENCE_MS 3000
 #define CLIENT_WRITE_MS 30000
 #define CLIENT_THROTTLE_MS 20000
+#define CLIENT_MAX_REMOTE_READS 50
 /* As `timeout_ms`, for a response that grows with the cluster: all of request.timeout.ms. */
 #define CLIENT_LARGE_RESPONSE INT32_MAX
 
@@ -77,6 +79,9 @@ struct client_question {
      * CLIENT_WRITE_MS. Later requests on the same connection wait behind it. */
     bool writes;
     enum client_channel channel;
+    /* How many reads of Tiered Storage the request may start. It waits until it fits CLIENT_MAX_REMOTE_READS. That
+     * limit is kept for each connection, so all such requests must use CHANNEL_STATE. */
+    int remote_reads;
     /* How long the response may take once the connection is open. For a write it counts from client_ask(), and a write
      * that times out unsent is never sent. Only this request fails: the broker does not count as silent.
      * The time that earlier responses need to arrive does not count.

@@ -31,6 +31,7 @@ static void send_request(struct peer *p, const struct wire_message *request, int
             .request = request,
             .response = wire_find(&kafka_responses, request->number)};
     s->question = question;
+    s->remote_reads = question ? question->remote_reads : 0;
     s->sent_us = g_get_monotonic_time();
     g_queue_push_tail(&p->sent, s);
     guint start = p->out->len;
@@ -127,6 +128,8 @@ static bool is_late(const struct client_question *q)
 static bool can_send(const struct peer *p, const struct client_question *q)
 {
     if (!q || p->err != 0 || is_late(q) || is_cut_off(q) || monotonic_ms() < p->throttled_ms)
+        return false;
+    if (!remote_reads_fit(p, q))
         return false;
     if (p->phase != PHASE_OPEN)
         return p->phase == PHASE_GREETING && !p->sends_singly && (!p->used || p->early.begun) &&
@@ -292,6 +295,10 @@ static bool time_out(const struct peer *p, struct client_question *q)
         why = g_strdup_printf("%s:%s: a quota is exceeded: the broker throttles this client for another %.0f s",
                 p->host, p->port, (double)pause_ms / 1000);
         question_fail(q, EAGAIN, why);
+    } else if (remote_reads_are_blocked(p, q)) {
+        why = g_strdup_printf(
+                "%s:%s: earlier searches in Tiered Storage may still be running; try again in 30 s", p->host, p->port);
+        question_fail(q, ETIMEDOUT, why);
     }
     return why != NULL;
 }

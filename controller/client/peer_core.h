@@ -16,6 +16,7 @@ struct sent {
     struct client_question *question;
     bool abandoned; /* its question has timed out */
     int64_t sent_us;
+    int remote_reads; /* those of its question */
 };
 
 struct peer {
@@ -40,6 +41,8 @@ struct peer {
     int64_t round_trip_us;               /* the shortest on this connection; 0: none has ended */
     int64_t throttled_ms;                /* until when */
     int64_t asked_ms;
+    int abandoned_reads; /* the remote reads of closed connections, which the broker may still work on */
+    int64_t abandoned_until_ms;
     bool used;        /* this connection has brought an answer to a question, or is reused for a write */
     int64_t heard_ms; /* CLOCK_MONOTONIC: something went on, or was asked after a pause */
     int64_t life;
@@ -68,3 +71,12 @@ void question_fail(struct client_question *q, int err, const char *why);
 
 /* Handles the complete responses in `p->in`. */
 void peer_take_messages(struct peer *p);
+
+/* ---- remote_reads.c ---- */
+
+/* Call this for a request whose connection closes before its response. */
+void remote_reads_abandon(struct peer *p, const struct sent *s);
+/* Returns whether the question can be sent now. */
+bool remote_reads_fit(const struct peer *p, const struct client_question *q);
+/* Returns whether it would not fit even after all responses on this connection. */
+bool remote_reads_are_blocked(const struct peer *p, const struct client_question *q);

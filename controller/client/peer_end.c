@@ -34,6 +34,7 @@ void peer_fail_all(struct peer *p, int err, const char *why)
 static void take_back(struct peer *p)
 {
     for (struct sent *s; (s = g_queue_pop_tail(&p->sent));) {
+        remote_reads_abandon(p, s);
         if (s->question && !client_question_has_deadline(s->question)) {
             /* its time stands still until the next connection is open */
             s->question->left_ms = s->question->deadline_ms - monotonic_ms();
@@ -144,6 +145,7 @@ static void fail_suspect(struct peer *p, const char *why)
 {
     g_autofree struct sent *s = g_queue_pop_head(&p->sent);
     g_autofree char *line = g_strdup_printf("%s at %s", why, s->header.request->name);
+    remote_reads_abandon(p, s);
     if (s->question)
         question_fail(s->question, ETIMEDOUT, line);
 }

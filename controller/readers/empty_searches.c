@@ -17,7 +17,7 @@ static struct inventory select_partitions(
 {
     struct inventory selected = {0};
     WIRE_FOREACH (t, v->topics) {
-        struct topic_info copy = {.name = t->name};
+        struct topic_info copy = {.name = t->name, .settings = t->settings};
         WIRE_FOREACH (p, t->partitions)
             if (test(p))
                 *wire_add(q->memory, copy.partitions) = *p;

@@ -41,6 +41,12 @@ struct partition_info {
     bool is_guess;    /* a clone has estimated `at_time`; its original may have any offset from `start` to `end` */
 };
 
+/* See log_settings.h. The last two are false unless they are known. */
+struct log_settings {
+    bool were_requested, are_known;
+    bool is_compacted, is_tiered;
+};
+
 struct topic_info {
     const char *name;
     struct failure unknown; /* why the topic could not be described; partitions and replicas may then be missing */
@@ -48,6 +54,7 @@ struct topic_info {
     bool is_deleting;       /* it is queued for deletion; only from a controller's view */
     bool throttled;         /* its config has throttled replicas; see min_isr.h */
     bool uncounted;         /* hosted, without staged offsets: they read 0, but the topic counts as having messages */
+    struct log_settings settings;
     WIRE_ARRAY(struct partition_info) partitions;
 };
 

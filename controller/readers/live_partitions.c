@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/readers/live.h"
+#include "controller/readers/log_settings.h"
 
 Request *live_request_for(GHashTable *requests, int32_t broker, const struct wire_message *message, int min_version)
 {
@@ -19,7 +20,7 @@ void live_send_all(struct query *q, GHashTable *requests, bool large, GPtrArray 
     for (guint k = 0; k < ids->len; k++) {
         int32_t broker = g_array_index(ids, int32_t, k);
         Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
-        r->question.timeout_ms = large ? CLIENT_LARGE_RESPONSE : 0;
+        r->question.timeout_ms = large || r->question.remote_reads > 0 ? CLIENT_LARGE_RESPONSE : 0;
         g_ptr_array_add(sent, query_send(q, broker, r));
     }
 }
@@ -42,6 +43,23 @@ enum {
     CONSUMER_REPLICA_ID = -1,
     DEBUGGING_REPLICA_ID = -2,
 };
+
+/* Two such requests fit the client's limit, so the broker has the next one when it has finished the first. */
+enum { REMOTE_READS_PER_REQUEST = CLIENT_MAX_REMOTE_READS / 2 };
+
+/* Each search by time in a tiered partition is a remote read, even if the result is on the broker's own disk. */
+static void count_search(
+        struct query *q, GHashTable *requests, const struct topic_info *t, int32_t broker, GPtrArray *sent)
+{
+    Request *r = g_hash_table_lookup(requests, GINT_TO_POINTER(broker));
+    if (t->settings.is_tiered || !t->settings.are_known)
+        r->question.remote_reads++;
+    if (r->question.remote_reads < REMOTE_READS_PER_REQUEST)
+        return;
+    g_hash_table_remove(requests, GINT_TO_POINTER(broker));
+    r->question.timeout_ms = CLIENT_LARGE_RESPONSE;
+    g_ptr_array_add(sent, query_send(q, broker, r));
+}
 
 static void send_offset_requests(struct query *q, const struct inventory *v, int64_t timestamp, GPtrArray *sent)
 {
@@ -74,6 +92,8 @@ static void send_offset_requests(struct query *q, const struct inventory *v, int
         } else if (timestamp == LAST_STABLE) {
             body->IsolationLevel = READ_COMMITTED;
             wanted->Timestamp = LATEST;
+        } else if (timestamp == AT_TIME) {
+            count_search(q, requests, t, p->leader, sent);
         }
     }
     /* A search by time reads from the disk, so it can take long in many topics. */
@@ -201,9 +221,20 @@ static void update_leaders(struct query *q, const struct inventory *v, unsigned 
     }
 }
 
+/* A few searches take no longer if they count as remote reads, so they are not worth a request for the settings. */
+static bool has_many_searches(const struct inventory *v)
+{
+    int64_t searches = 0;
+    FOREACH_PARTITION (t, p, v)
+        searches += p->time_ms != 0;
+    return searches > CLIENT_MAX_REMOTE_READS;
+}
+
 void live_offsets(struct query *q, struct inventory *v, unsigned which)
 {
     bool had_failed = q->failure.err != 0;
+    if ((which & OFFSET_AT_TIME) && has_many_searches(v))
+        read_log_settings(q, v);
     ask_for_offsets(q, v, which);
     if (had_failed || q->failure.err != EBUSY)
         return;

@@ -5,7 +5,7 @@ libreaders = static_library('kafka_readers', files(
     'group_barrier.c', 'group_list.c', 'group_lookup.c', 'group_members.c', 'group_offsets.c', 'group_proof.c',
     'groups.c', 'hidden_topics.c',
     'hosted_groups.c', 'hosted_reader.c', 'inventory.c', 'live_logs.c', 'live_partitions.c', 'live_reader.c',
-    'live_topics.c', 'message_ages.c', 'min_isr.c',
+    'live_topics.c', 'log_settings.c', 'message_ages.c', 'min_isr.c',
     'offsets_topic.c', 'plan_facts.c', 'probe_ids.c', 'query.c', 'quorum.c', 'readers.c', 'reread.c',
     'series.c', 'settings.c', 'stored_groups.c', 'topic_definition.c', 'topic_users.c', 'unclean.c', 'usage.c', 'usage_list.c'),
     include_directories: root, dependencies: readers_uses)

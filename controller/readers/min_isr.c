@@ -5,14 +5,15 @@
 #include "controller/config/config_edit.h"
 #include "controller/config/manager.h"
 #include "controller/readers/live.h"
+#include "controller/readers/log_settings.h"
 #include "controller/readers/settings.h"
 #include "fs/tree/path.h"
 
 #define MIN_ISR "min.insync.replicas"
 
 static const char *const min_isr_keys[] = {MIN_ISR, NULL};
-static const char *const health_keys[] = {
-        MIN_ISR, "leader.replication.throttled.replicas", "follower.replication.throttled.replicas", NULL};
+static const char *const health_keys[] = {MIN_ISR, "leader.replication.throttled.replicas",
+        "follower.replication.throttled.replicas", CLEANUP_POLICY, REMOTE_STORAGE_ENABLE, NULL};
 
 /* `text` may be NULL. */
 static int32_t parse_min_isr(const char *text)
@@ -88,7 +89,8 @@ static void read_result(struct query *q, const struct inventory *v, const Reques
     WIRE_FOREACH (e, result->Configs) {
         if (strcmp(e->Name, MIN_ISR) == 0)
             value = parse_min_isr(e->Value);
-        else if (g_strv_contains(health_keys, e->Name) && e->Value && *e->Value)
+        else if (g_strv_contains(health_keys, e->Name) && g_str_has_suffix(e->Name, ".throttled.replicas") &&
+                 e->Value && *e->Value)
             t->throttled = true;
     }
     WIRE_FOREACH (p, t->partitions) {
@@ -131,6 +133,8 @@ GPtrArray *live_topic_configs_send(struct query *q, struct inventory *v)
 void live_topic_configs_read(struct query *q, struct inventory *v, const GPtrArray *requests)
 {
     read_responses(q, v, -1, requests);
+    for (guint k = 0; k < requests->len; k++)
+        set_log_settings(v, request_wait(requests->pdata[k]));
 }
 
 /* ---- from the tree ---- */

@@ -8,7 +8,7 @@ void live_min_isr(struct query *q, struct inventory *v, int32_t without);
 void hosted_min_isr(struct query *q, struct inventory *v, int32_t without);
 
 /* The two halves of live_min_isr() for the leaders, so that the caller can send other requests before it waits. They
- * also set `throttled` of each topic, which saves a second request about all topics. */
+ * also set `throttled` and `settings` of each topic, which saves a second request about all topics. */
 GPtrArray *live_topic_configs_send(struct query *q, struct inventory *v);
 void live_topic_configs_read(struct query *q, struct inventory *v, const GPtrArray *requests);
 

@@ -7,11 +7,10 @@
 #include "controller/kafka/staged.h"
 #include "controller/readers/groups.h"
 #include "controller/readers/live.h"
+#include "controller/readers/log_settings.h"
 #include "controller/readers/reread.h"
 #include "controller/readers/topic_users.h"
 #include "fs/base/clock.h"
-
-#define REMOTE_STORAGE "remote.storage.enable"
 
 static struct topic_usage *wanted_at(const struct usage *u, guint k)
 {
@@ -94,7 +93,7 @@ static void read_tiering(struct query *q, const struct usage *u, const GPtrArray
     for (guint k = 0; k < u->topics->len; k++) {
         GHashTable *config = g_hash_table_lookup(overrides, wanted_at(u, k)->name);
         if (config)
-            wanted_at(u, k)->tiering = requirements_is_true(config, REMOTE_STORAGE) ? TIERING_ON : TIERING_OFF;
+            wanted_at(u, k)->tiering = requirements_is_true(config, REMOTE_STORAGE_ENABLE) ? TIERING_ON : TIERING_OFF;
     }
 }
 
@@ -222,7 +221,7 @@ void usage_read(struct query *q, struct usage *u)
     if (u->topics->len == 0 && !u->find_hidden)
         return;
     g_autoptr(GPtrArray) sized = topics_with_sizes(u);
-    g_autoptr(Request) of_tiering = overrides_send(q, sized, (const char *[]){REMOTE_STORAGE, NULL});
+    g_autoptr(Request) of_tiering = overrides_send(q, sized, (const char *[]){REMOTE_STORAGE_ENABLE, NULL});
     bool described = read_topics(q, u, &v), wants_groups = u->detail >= USAGE_GROUPS && u->topics->len > 0;
     if (described)
         read_messages(q, u, &v);
