@@ -1,16 +1,28 @@
 #pragma once
-/* The lines `RULE SUBJECT` of --ignore, in which both fields are shell patterns. The same file can have the lines `RULE
- * PATH` of --check. A path begins with a slash, and a subject never does. Pure. */
+/* The lines `RULE SUBJECT [LIMIT]` of --ignore, whose first two fields are shell patterns. The same file can have the
+ * lines `RULE PATH` of --check. A path begins with a slash, and a subject never does. Pure. */
 #include <glib.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #define MAX_IGNORE_FILE ((size_t)64 << 20)
 
-/* Returns the patterns, or NULL with a reason if a line is malformed. A line that matches no rule may be meant for a
- * later release, so it only sets `*ret_why`, as a warning. */
-GArray *ignore_parse(const char *text, char **ret_why);
+typedef struct ignore_list IgnoreList;
+
+/* What all lines that match a rule and a subject allow together. It is all zero if none matches. */
+struct ignore_limits {
+    bool is_unlimited;
+    int64_t age_ms, offsets;
+};
+
+/* Returns the lines, or NULL with a reason if one is malformed. A line that matches no rule may be meant for a later
+ * release, so it only sets `*ret_why`, as a warning. */
+IgnoreList *ignore_parse(const char *text, char **ret_why);
+void ignore_free(IgnoreList *list);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(IgnoreList, ignore_free)
+
 /* `subject` is as in the table. */
-bool ignore_matches(const GArray *patterns, const char *rule, const char *subject);
+struct ignore_limits ignore_find(const IgnoreList *list, const char *rule, const char *subject);
 /* Returns the line, in plain ASCII, that ignores exactly this. The caller frees it. */
 char *ignore_line(const char *rule, const char *subject);
 /* Overwrites the lines for these rules with spaces, so that --check skips them and counts the same line numbers. */

@@ -7,6 +7,7 @@
  *   ignore.h    the lines of --ignore
  *   summary.c   words for one problem, for several, and for the verdict
  */
+#include "controller/health/ignore.h"
 #include "controller/health/snapshot.h"
 
 /* The worst comes first. */
@@ -34,6 +35,8 @@ struct health_rule {
     const char *noun, *one, *many;
     const char *file; /* has the details of all its problems */
     bool counts;      /* The headline has the sum of the problems' `count`, and not their subjects. */
+    bool has_ages;    /* It counts old messages, so an age in --ignore can cover it. */
+    const char *one_unproved, *many_unproved; /* If set, they are the texts for a problem with `is_upper_bound`. */
 };
 
 extern const struct health_rule health_rules[];
@@ -58,18 +61,29 @@ struct problem {
     struct common_brokers common;
     bool is_unchecked; /* Its level is `unknown`, unless it is ignored. */
     int32_t sequence;  /* keeps the order of equal problems */
+
+    /* The rest is for a warning about a group. */
+    int64_t offsets;     /* the most offsets in question that one partition has */
+    bool is_upper_bound; /* they may not all be messages */
+    bool is_within_age;  /* none is older than --ignore allows */
+    const char *doubt;   /* why there may be more, or NULL */
 };
 typedef WIRE_ARRAY(struct problem) problem_list;
 
 /* Returns the problems, worst first. `ignored` is from ignore_parse(), or NULL. */
-problem_list find_problems(const struct snapshot *s, const GArray *ignored);
+problem_list find_problems(const struct snapshot *s, const IgnoreList *ignored);
+/* Sets `limit_ms` of the groups' partitions. For an age to cover a problem, read_ages_at_limits() must follow. */
+void set_age_limits(const struct snapshot *s, const IgnoreList *ignored);
+/* Returns a topic in which the group has committed all old messages, or NULL. */
+const char *find_current_topic(const struct snapshot *s, const struct group *g);
 
 /* ---- summary.c; each text is in `memory` ---- */
 
 const char *arena_format(struct arena *memory, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Returns a text such as "1 topic" or "1,480 topics". */
 const char *arena_counted(struct arena *memory, int64_t n, const char *noun);
-/* Returns the field SUBJECT of the table. */
+/* These two return the field SUBJECT of the table. */
+const char *group_subject(struct arena *memory, const char *name);
 const char *problem_subject(struct arena *memory, const struct problem *p);
 /* Returns the field TEXT, without the command. */
 const char *problem_text(struct arena *memory, const struct problem *p);

@@ -27,4 +27,7 @@ rule_function judge_deletion_stuck, judge_deletion_paused, judge_move_stuck, jud
 rule_function judge_replica_missing, judge_config_pending, judge_offsets_topic_one_replica;
 
 /* group_rules.c */
-rule_function judge_group_behind, judge_group_stopped, judge_group_overrun, judge_transaction_open;
+rule_function judge_group_behind, judge_group_stopped, judge_group_unassigned, judge_group_overrun, judge_group_ahead;
+
+/* transaction_rules.c */
+rule_function judge_transaction_open;

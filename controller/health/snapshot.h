@@ -111,6 +111,7 @@ struct snapshot {
 
     group_list groups;            /* with the ages of their messages (readers/message_ages.h) */
     const char *groups_failure;   /* the reason for whatever is unknown in them */
+    bool may_have_transactions;   /* it is read only if a group has old or deleted messages */
     const char *bootstrap_option; /* for Kafka's tools */
 
     /* The rest is for a hosted cluster. */

@@ -30,6 +30,9 @@ const char *problems_headline(struct arena *memory, problem_list problems, size_
     WIRE_FOREACH (p, problems)
         n += rule->counts ? p->count : 1;
     const char *predicate = n == 1 ? rule->one : rule->many;
+    WIRE_FOREACH (p, problems)
+        if (p->is_upper_bound && rule->one_unproved)
+            predicate = n == 1 ? rule->one_unproved : rule->many_unproved;
     if (!rule->counts) {
         g_autoptr(GString) text = g_string_new(rule->noun);
         g_string_append(text, n == 1 ? " " : "s ");
@@ -73,13 +76,20 @@ const char *problems_cause(struct arena *memory, problem_list problems)
 
 /* ---- one problem ---- */
 
-const char *problem_subject(struct arena *memory, const struct problem *p)
+/* The name is percent-encoded already, but for spaces. */
+const char *group_subject(struct arena *memory, const char *name)
 {
     g_autoptr(GString) field = g_string_new(NULL);
-    if (p->subject && p->rule->subject == SUBJECT_GROUP) /* Its name is percent-encoded already, but for spaces. */
-        append_encoded(field, p->subject, " ");
-    else
-        append_field(field, p->subject ? p->subject : "", "");
+    append_encoded(field, name, " ");
+    return arena_text(memory, field->str, field->len);
+}
+
+const char *problem_subject(struct arena *memory, const struct problem *p)
+{
+    if (p->subject && p->rule->subject == SUBJECT_GROUP)
+        return group_subject(memory, p->subject);
+    g_autoptr(GString) field = g_string_new(NULL);
+    append_field(field, p->subject ? p->subject : "", "");
     return arena_text(memory, field->str, field->len);
 }
 

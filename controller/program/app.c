@@ -128,7 +128,7 @@ static int open_ignore_file(struct app *a, char **ret_why)
     const struct options *o = a->options;
     g_autofree char *text = NULL, *why = NULL, *of_line = NULL;
     int rc = input_read_text(o->ignore, MAX_IGNORE_FILE, &text, &why);
-    g_autoptr(GArray) patterns = rc == 0 ? ignore_parse(text, &of_line) : NULL;
+    g_autoptr(IgnoreList) patterns = rc == 0 ? ignore_parse(text, &of_line) : NULL;
     if (of_line)
         why = g_strdup_printf("%s: %s", o->ignore, of_line);
     if (!patterns && (o->command == COMMAND_STATUS || o->ignore_option))

@@ -2,14 +2,14 @@
 
 #include <errno.h>
 
-static bool found_nothing_after_deletion(const struct partition_info *p)
+static bool found_nothing(const struct partition_info *p)
 {
-    return p->start > 0 && p->at_time > p->start && p->found_ms < 0;
+    return p->start >= 0 && p->at_time > p->start && p->found_ms < 0;
 }
 
 static bool has_unfound_message(const struct partition_info *p)
 {
-    return found_nothing_after_deletion(p) && p->last_write_ms >= p->time_ms;
+    return found_nothing(p) && p->last_write_ms >= p->time_ms;
 }
 
 static struct inventory select_partitions(
@@ -27,22 +27,30 @@ static struct inventory select_partitions(
     return selected;
 }
 
+static bool needs_last_write(const struct partition_info *p)
+{
+    return found_nothing(p) && p->last_write_ms == UNKNOWN;
+}
+
 /* The second search rules out that the newest message has only just arrived. */
 void correct_empty_searches(struct query *q, const struct inventory *v)
 {
     if (!q->facts.remote_brokers || q->failure.err != 0)
         return;
-    struct inventory empty = select_partitions(q, v, found_nothing_after_deletion);
+    struct inventory empty = select_partitions(q, v, needs_last_write);
     q->reader->offsets(q, &empty, OFFSET_LAST_WRITE);
     if (q->failure.err != ETIMEDOUT && q->failure.err != EBUSY) /* The cluster may not offer this timestamp. */
         query_take_failure(q);
-    struct inventory doubtful = select_partitions(q, &empty, has_unfound_message);
+    FOREACH_PARTITION (t, p, &empty)
+        topic_partition_info(inventory_topic(v, t->name), p->id)->last_write_ms = p->last_write_ms;
+    struct inventory doubtful = select_partitions(q, v, has_unfound_message);
     FOREACH_PARTITION (t, p, &doubtful)
         p->at_time = UNKNOWN;
     q->reader->offsets(q, &doubtful, OFFSET_START | OFFSET_STABLE | OFFSET_AT_TIME);
     FOREACH_PARTITION (t, p, &doubtful) {
-        if (found_nothing_after_deletion(p)) {
+        if (found_nothing(p)) {
             p->at_time = p->start;
+            p->search_has_missed = true;
             p->found_ms = p->last_write_ms;
         }
         *topic_partition_info(inventory_topic(v, t->name), p->id) = *p;

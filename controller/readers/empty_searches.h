@@ -1,7 +1,7 @@
 #pragma once
 /* For a time, Kafka searches only the first segment that has a message of that time or later. If DeleteRecords has put
- * the start beyond that segment, the search finds nothing until the segment is removed, as if every message were older.
- * The newest timestamp reveals this, since Kafka 3.0. */
+ * the start beyond that segment, or compaction has emptied it, the search finds nothing, as if every message were
+ * older. The newest timestamp reveals this, since Kafka 3.0. */
 #include "controller/readers/inventory.h"
 
 /* Sets `at_time` of such partitions to their start. The inventory must have the start, the end and `at_time`. It fails

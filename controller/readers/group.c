@@ -149,6 +149,11 @@ static void sort_partitions(const group_partitions *list)
         qsort(list->items, (size_t)list->n, sizeof *list->items, compare_partitions);
 }
 
+void group_sort_offsets(const struct group *g)
+{
+    sort_partitions(&g->offsets);
+}
+
 void group_merge_assignments(struct arena *memory, struct group *g)
 {
     WIRE_FOREACH (m, g->members) {
@@ -218,12 +223,6 @@ bool group_partition_lag(const struct group_partition *p, int64_t *ret)
     bool known = p->committed >= 0 && p->end >= 0;
     *ret = p->lag < 0 && known ? p->end - p->committed : p->lag;
     return known || p->lag >= 0;
-}
-
-bool group_partition_lags(const struct group_partition *p)
-{
-    int64_t lag;
-    return p->committed >= 0 && p->end > p->committed && group_partition_lag(p, &lag) && lag > 1;
 }
 
 bool group_looks_caught_up(const struct group *g)

@@ -16,9 +16,14 @@ struct group_partition {
     int64_t lag;                   /* reported only for a share group */
     const char *metadata;          /* the metadata of the commit; may be NULL */
     bool is_assigned;              /* a member has it; set by group_merge_assignments() */
-    /* These two are set together with `end`. */
-    const struct partition_info *log; /* NULL if the partition was not described */
-    bool is_deleted;                  /* the partition is gone, or its topic is being deleted */
+    bool is_unowned;               /* no member has it, although one should; see unowned.h */
+    /* These three are set together with `end`. */
+    const struct partition_info *log;    /* NULL if the partition was not described */
+    const struct log_settings *settings; /* those of its topic; NULL if `log` is */
+    bool is_deleted;                     /* the partition is gone, or its topic is being deleted */
+    /* These are the age that --ignore allows its old messages, or 0, and the search for that age, or NULL. */
+    int64_t limit_ms;
+    const struct partition_info *at_limit;
 };
 typedef WIRE_ARRAY(struct group_partition) group_partitions;
 
@@ -45,6 +50,7 @@ struct group {
     bool ends_known; /* the end offsets of all its existing partitions are known */
     bool is_new;     /* mkdir has made it, and only this mount knows it */
     group_partitions offsets;
+    const char *why_unowned_unknown; /* see unowned.h */
 };
 
 typedef WIRE_ARRAY(struct group) group_list;
@@ -79,6 +85,7 @@ GHashTable *group_subscribed_topics(const struct group *g);
 GHashTable *group_topics(const struct group *g);
 /* Adds the assigned partitions without a committed offset to `offsets`, and sorts it for group_find_offset(). */
 void group_merge_assignments(struct arena *memory, struct group *g);
+void group_sort_offsets(const struct group *g);
 struct group_partition *group_find_offset(const struct group *g, const char *topic, int32_t partition);
 
 /* Returns NULL if there is no such member. */
@@ -87,9 +94,6 @@ struct group_member *group_find_member(const group_members *members, const char 
 /* Returns whether a share group has processed all messages of the partition. Its start offset can be behind the end
  * even then. */
 bool group_partition_is_processed(const struct group_partition *p);
-/* Returns whether more than one offset is known to follow the commit. A single one can be a transaction's marker, which
- * many consumers never commit. */
-bool group_partition_lags(const struct group_partition *p);
 /* Returns false if the lag is unknown. The lag is negative if the committed offset is beyond the end. */
 bool group_partition_lag(const struct group_partition *p, int64_t *ret);
 

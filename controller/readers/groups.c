@@ -164,8 +164,7 @@ struct group *read_group(struct query *q, const char *name, bool offsets)
 
 /* ---- its offsets ---- */
 
-/* A broker that has just started may not know a topic that exists. */
-static bool is_deleted(const struct query *q, const struct topic_info *t)
+bool topic_is_deleted(const struct query *q, const struct topic_info *t)
 {
     return t->gone && (!lookup_topic_exists(q->tree, t->name) || lookup_topic_is_marked(q->tree, t->name));
 }
@@ -195,7 +194,7 @@ static GHashTable *find_partitions(struct query *q, const group_list *groups, un
 static void narrow(struct query *q, struct topic_info *t, GHashTable *partitions)
 {
     int32_t kept = 0;
-    if (partitions && !is_deleted(q, t))
+    if (partitions && !topic_is_deleted(q, t))
         query_fail_with(q, t->unknown);
     WIRE_FOREACH (p, t->partitions)
         if (partitions && g_hash_table_contains(partitions, GINT_TO_POINTER(p->id)))
@@ -209,13 +208,14 @@ static void set_ends(const struct query *q, const struct inventory *v, struct gr
     WIRE_FOREACH (offset, g->offsets) {
         const struct topic_info *t = inventory_topic(v, offset->topic);
         const struct partition_info *p = topic_partition_info(t, offset->partition);
-        if (!t || (t->unknown.err != 0 && !is_deleted(q, t)))
+        if (!t || (t->unknown.err != 0 && !topic_is_deleted(q, t)))
             g->ends_known = false;
         else
             offset->is_deleted = !p || (p->end < 0 && lookup_topic_is_marked(q->tree, t->name));
         if (!p)
             continue;
         offset->log = p;
+        offset->settings = &t->settings;
         offset->start = p->start;
         offset->end = p->end;
         if (p->end < 0 || (offset->committed < 0 && p->start < 0))
@@ -235,7 +235,11 @@ static bool lacks_partition(const struct inventory *v, const group_list *groups)
 static void copy_topic(struct query *q, const struct topic_info *t, struct inventory *v)
 {
     struct topic_info *copy = wire_add(q->memory, v->topics);
-    *copy = (struct topic_info){.name = t->name, .unknown = t->unknown, .gone = t->gone};
+    *copy = (struct topic_info){.name = t->name,
+            .unknown = t->unknown,
+            .gone = t->gone,
+            .uncounted = t->uncounted,
+            .settings = t->settings};
     WIRE_FOREACH (p, t->partitions)
         *wire_add(q->memory, copy->partitions) = *p;
 }
@@ -279,6 +283,19 @@ static void read_ends(struct query *q, const group_list *groups, const struct in
         set_ends(q, &v, g);
 }
 
+void read_group_ends(struct query *q, const group_list *groups, const struct inventory *known)
+{
+    struct failure earlier = query_take_failure(q);
+    read_ends(q, groups, known);
+    if (q->failure.err == EBUSY) { /* A new leader tells no offsets until its followers have fetched from it. */
+        query_take_failure(q);
+        query_pause(2);
+        read_ends(q, groups, NULL);
+    }
+    if (earlier.err != 0)
+        q->failure = earlier;
+}
+
 /* Such a group needs further checks, because its empty `offsets` file would claim that it has nothing to read. */
 static bool shows_no_partition(const struct group *g)
 {
@@ -308,6 +325,8 @@ int64_t group_lag(struct query *q, const struct group *g)
     int64_t sum = 0;
     WIRE_FOREACH (p, g->offsets) {
         int64_t lag;
+        if (p->is_unowned && p->committed < 0) /* Only the files for people have it, and they agree with `lag`. */
+            continue;
         if (!group_partition_lag(p, &lag))
             unread = !unread && p->committed < 0 && p->end > p->start ? p : unread;
         else if (lag >= 0)
@@ -391,12 +410,7 @@ struct failure read_visible_groups(struct query *q, const struct inventory *know
         if (is_last || of_groups.err != EBUSY)
             break;
     }
-    read_ends(q, ret, known);
-    if (q->failure.err == EBUSY) { /* A new leader tells no offsets until its followers have fetched from it. */
-        query_take_failure(q);
-        query_pause(2);
-        read_ends(q, ret, NULL);
-    }
+    read_group_ends(q, ret, known);
     if (of_groups.err != 0)
         q->failure = of_groups;
     return of_list;

@@ -17,6 +17,10 @@ bool survey_groups(struct query *q, group_list *ret, bool with_ends);
  * incomplete. It does not look for hidden topics. `known` may have the leaders of a live cluster's partitions, which
  * saves a request, or is NULL. */
 struct failure read_visible_groups(struct query *q, const struct inventory *known, group_list *ret);
+/* Adds the end offsets to groups that have their commits. `known` is as above. */
+void read_group_ends(struct query *q, const group_list *groups, const struct inventory *known);
+/* A broker that has just started may not know a topic that exists, so this consults the tree too. */
+bool topic_is_deleted(const struct query *q, const struct topic_info *t);
 /* Returns the total lag of a group whose end offsets are known. It fails the query if the total would mislead, for
  * example if it is 0 although a partition with messages has no committed offset. */
 int64_t group_lag(struct query *q, const struct group *g);

@@ -17,6 +17,7 @@ struct partition_info *add_partition(struct query *q, struct topic_info *t, int3
             .log_end = UNKNOWN,
             .stable = UNKNOWN,
             .found_ms = UNKNOWN,
+            .oldest_ms = UNKNOWN,
             .last_write_ms = UNKNOWN,
             .at_time = UNKNOWN};
     return p;

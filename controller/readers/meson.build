@@ -7,6 +7,7 @@ libreaders = static_library('kafka_readers', files(
     'hosted_groups.c', 'hosted_reader.c', 'inventory.c', 'live_logs.c', 'live_partitions.c', 'live_reader.c',
     'live_topics.c', 'log_settings.c', 'message_ages.c', 'min_isr.c',
     'offsets_topic.c', 'plan_facts.c', 'probe_ids.c', 'query.c', 'quorum.c', 'readers.c', 'reread.c',
-    'series.c', 'settings.c', 'stored_groups.c', 'topic_definition.c', 'topic_users.c', 'unclean.c', 'usage.c', 'usage_list.c'),
+    'second_reading.c', 'series.c', 'settings.c', 'stored_groups.c', 'topic_definition.c', 'topic_users.c', 'unclean.c',
+    'unowned.c', 'unread.c', 'usage.c', 'usage_list.c'),
     include_directories: root, dependencies: readers_uses)
 readers_dep = declare_dependency(link_with: libreaders, dependencies: readers_uses)

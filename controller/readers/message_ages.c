@@ -1,103 +1,169 @@
 #include "controller/readers/message_ages.h"
 
 #include <errno.h>
+#include <string.h>
 #include "controller/readers/empty_searches.h"
+#include "controller/readers/log_settings.h"
+#include "controller/readers/unread.h"
 
-/* Returns an inventory with a copy of each partition in which a group lags. */
-static struct inventory find_lagging(struct query *q, const group_list *groups, int64_t time_ms)
+/* A search for this time finds the first message that has a timestamp. */
+enum { EARLIEST_TIME_MS = 1 };
+
+typedef WIRE_ARRAY(struct group_partition *) partition_list;
+
+/* ---- one search ---- */
+
+/* Groups can have ends from different readings, and the latest one comes first. */
+static int compare_partitions(const void *a, const void *b)
+{
+    const struct group_partition *x = *(struct group_partition *const *)a, *y = *(struct group_partition *const *)b;
+    int order = strcmp(x->topic, y->topic);
+    if (order == 0)
+        order = id_compare(&x->partition, &y->partition);
+    return order != 0 ? order : (x->end < y->end) - (x->end > y->end);
+}
+
+/* Returns an inventory that has each of these partitions once. */
+static struct inventory prepare_search(struct query *q, partition_list list, int64_t time_ms)
 {
     struct inventory v = {0};
-    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL), indexes = g_hash_table_new(g_str_hash, g_str_equal);
-    WIRE_FOREACH (g, *groups) {
-        WIRE_FOREACH (offset, g->offsets) {
-            if (!group_partition_lags(offset) || !g_hash_table_add(seen, (gpointer)offset->log))
-                continue;
-            if (!g_hash_table_contains(indexes, offset->topic)) {
-                g_hash_table_insert(indexes, (char *)offset->topic, GINT_TO_POINTER(v.topics.n));
-                wire_add(q->memory, v.topics)->name = offset->topic;
-            }
-            struct topic_info *t = &v.topics.items[GPOINTER_TO_INT(g_hash_table_lookup(indexes, offset->topic))];
-            struct partition_info *p = wire_add(q->memory, t->partitions);
-            *p = *offset->log;
-            p->time_ms = time_ms;
+    struct topic_info *t = NULL;
+    WIRE_SORT(list, compare_partitions);
+    WIRE_FOREACH (item, list) {
+        const struct group_partition *wanted = *item;
+        if (!t || strcmp(t->name, wanted->topic) != 0) {
+            t = wire_add(q->memory, v.topics);
+            *t = (struct topic_info){.name = wanted->topic, .settings = *wanted->settings};
         }
+        if (topic_partition_info(t, wanted->partition))
+            continue;
+        struct partition_info *p = add_partition(q, t, wanted->partition);
+        p->leader = wanted->log->leader;
+        p->end = wanted->end;
+        p->last_write_ms = wanted->log->last_write_ms;
+        p->time_ms = MAX(time_ms, EARLIEST_TIME_MS);
     }
-    inventory_sort(&v);
     return v;
 }
 
-/* ---- commits before the start ---- */
-
-static bool is_before_start(const struct group_partition *offset)
+static struct inventory search(struct query *q, partition_list list, int64_t time_ms, unsigned more_offsets)
 {
-    return group_partition_lags(offset) && offset->log->start > offset->committed;
-}
-
-static bool has_commit_before_start(const struct group *g)
-{
-    WIRE_FOREACH (offset, g->offsets)
-        if (is_before_start(offset))
-            return true;
-    return false;
-}
-
-/* Other groups share the partition, so this group gets a copy. */
-static void forget_starts(struct query *q, const struct group *g)
-{
-    WIRE_FOREACH (offset, g->offsets) {
-        if (!is_before_start(offset))
-            continue;
-        struct partition_info *copy = arena_alloc(q->memory, sizeof *copy);
-        *copy = *offset->log;
-        copy->start = UNKNOWN;
-        offset->log = copy;
-    }
-}
-
-/* Kafka Streams deletes messages as soon as it has committed them. So only a commit that was read after the start shows
- * that messages were lost. */
-static void read_commits_again(struct query *q, const group_list *groups)
-{
-    group_list again = {0};
-    WIRE_FOREACH (g, *groups)
-        if (has_commit_before_start(g))
-            *wire_add(q->memory, again) = (struct group){
-                    .id = g->id, .name = g->name, .type = g->type, .coordinator = g->coordinator, .view = g->view};
-    if (again.n == 0)
-        return;
-    q->reader->describe_groups(q, &again, /* offsets= */ true);
-    WIRE_FOREACH (g, again) {
-        WIRE_FOREACH (now, g->offsets) {
-            struct group_partition *offset = group_find_offset(groups_find(groups, g->id), now->topic, now->partition);
-            if (offset && is_before_start(offset))
-                offset->committed = CLAMP(now->committed, offset->committed, offset->end);
-        }
-        if (q->failure.err != 0 && !g->offsets_fetched)
-            forget_starts(q, groups_find(groups, g->id));
-    }
-}
-
-/* ---- the whole ---- */
-
-void read_message_ages(struct query *q, const group_list *groups, int64_t time_ms)
-{
-    struct failure earlier = query_take_failure(q);
-    struct inventory v = find_lagging(q, groups, time_ms);
-    const unsigned which = OFFSET_START | OFFSET_STABLE | OFFSET_AT_TIME;
+    struct inventory v = prepare_search(q, list, time_ms);
+    struct failure failure = query_take_failure(q);
+    const unsigned which = OFFSET_START | OFFSET_AT_TIME | more_offsets;
     q->reader->offsets(q, &v, which);
     if (q->failure.err == EBUSY) { /* A new leader tells no offsets until its followers have fetched from it. */
         query_take_failure(q);
         query_pause(2);
         q->reader->offsets(q, &v, which);
     }
-    struct failure own = query_take_failure(q);
-    correct_empty_searches(q, &v);
+    if (failure.err == 0)
+        failure = q->failure;
     query_take_failure(q);
+    correct_empty_searches(q, &v);
+    if (failure.err != 0)
+        q->failure = failure;
+    return v;
+}
+
+static struct partition_info *result_for(const struct inventory *v, const struct group_partition *p)
+{
+    return topic_partition_info(inventory_topic(v, p->topic), p->partition);
+}
+
+/* ---- the oldest message ---- */
+
+/* If the search has found nothing although the messages have timestamps, they are all old. */
+static bool needs_oldest(const struct group_partition *p)
+{
+    bool all_are_old = p->log->found_ms < 0 && p->log->last_write_ms >= 0;
+    return p->log->search_has_missed || (count_older(p, p->log) > 0 && !all_are_old);
+}
+
+static void search_oldest(struct query *q, partition_list list, const struct inventory *logs)
+{
+    const struct inventory v = search(q, list, EARLIEST_TIME_MS, 0);
+    FOREACH_PARTITION (t, found, &v) {
+        struct partition_info *log = topic_partition_info(inventory_topic(logs, t->name), found->id);
+        if (found->at_time < 0 || found->start < 0) {
+            log->at_time = UNKNOWN;
+            continue;
+        }
+        log->start = found->start;
+        if (found->found_ms >= 0 && !found->search_has_missed)
+            log->oldest_ms = found->found_ms;
+        else if (found->found_ms < 0 && log->found_ms < 0)
+            log->oldest_ms = NO_TIMESTAMPS;
+    }
+}
+
+/* In Tiered Storage, this search downloads from the oldest segment. Such a topic is not compacted, so one partition
+ * that begins with an old message is taken to show that its producers set timestamps. */
+static void read_oldest(struct query *q, partition_list lagging, const struct inventory *logs)
+{
+    partition_list first = {0}, rest = {0};
+    g_autoptr(GHashTable) samples = g_hash_table_new(g_str_hash, g_str_equal);
+    WIRE_FOREACH (p, lagging) {
+        if (!needs_oldest(*p) || g_hash_table_contains(samples, (*p)->topic))
+            continue;
+        *wire_add(q->memory, first) = *p;
+        if ((*p)->settings->is_tiered)
+            g_hash_table_insert(samples, (char *)(*p)->topic, *p);
+    }
+    search_oldest(q, first, logs);
+    WIRE_FOREACH (p, lagging) {
+        const struct group_partition *sample = g_hash_table_lookup(samples, (*p)->topic);
+        if (sample && sample->log->oldest_ms >= sample->log->time_ms && needs_oldest(*p))
+            *wire_add(q->memory, rest) = *p;
+    }
+    search_oldest(q, rest, logs);
+}
+
+/* ---- the whole ---- */
+
+bool read_message_ages(struct query *q, const group_list *groups, int64_t time_ms)
+{
+    partition_list lagging = {0};
+    bool has_suspect = false;
     WIRE_FOREACH (g, *groups)
-        WIRE_FOREACH (offset, g->offsets)
-            if (group_partition_lags(offset))
-                offset->log = topic_partition_info(inventory_topic(&v, offset->topic), offset->partition);
-    read_commits_again(q, groups);
-    if (earlier.err != 0 || own.err != 0)
-        q->failure = earlier.err != 0 ? earlier : own;
+        WIRE_FOREACH (p, g->offsets)
+            if ((p->is_unowned || group_commit_is_judged(g, p)) && group_partition_lags(p))
+                *wire_add(q->memory, lagging) = p;
+    const struct inventory v = search(q, lagging, time_ms, OFFSET_STABLE);
+    WIRE_FOREACH (item, lagging) {
+        struct group_partition *p = *item;
+        p->log = result_for(&v, p);
+        p->settings = &inventory_topic(&v, p->topic)->settings;
+        has_suspect |= count_older(p, p->log) > 0 || count_before_start(p) > 0 || p->log->search_has_missed;
+    }
+    if (has_suspect) {
+        read_log_settings(q, &v);
+        read_oldest(q, lagging, &v);
+    }
+    return has_suspect;
+}
+
+static int compare_limits(const void *a, const void *b)
+{
+    const struct group_partition *x = *(struct group_partition *const *)a, *y = *(struct group_partition *const *)b;
+    return (x->limit_ms > y->limit_ms) - (x->limit_ms < y->limit_ms);
+}
+
+void read_ages_at_limits(struct query *q, const group_list *groups, int64_t now_ms)
+{
+    partition_list all = {0};
+    WIRE_FOREACH (g, *groups)
+        WIRE_FOREACH (p, g->offsets)
+            if (p->limit_ms > 0)
+                *wire_add(q->memory, all) = p;
+    WIRE_SORT(all, compare_limits);
+    for (int32_t next = 0; next < all.n;) {
+        partition_list same = {.items = all.items + next};
+        int64_t limit_ms = all.items[next]->limit_ms;
+        for (; next < all.n && all.items[next]->limit_ms == limit_ms; next++)
+            same.n++;
+        const struct inventory v = search(q, same, now_ms - limit_ms, 0);
+        WIRE_FOREACH (p, same)
+            (*p)->at_limit = result_for(&v, *p);
+    }
 }

@@ -325,7 +325,7 @@ void read_cluster_status(struct state_file *f)
 {
     struct query *q = f->query;
     struct screen screen = {.out = f->text, .memory = q->memory, .label = q->readers->config.source.label};
-    screen.health = judge_snapshot(read_snapshot(f), &f->state->config.health);
+    screen.health = judge_snapshot(f->query, read_snapshot(f), &f->state->config.health);
     if (screen.health.snapshot.moves_known) {
         const struct move_totals moves = total_moves(f, &screen.health.snapshot.topics);
         screen.moves = moves.unfinished > 0 ? move_totals_text(q, &moves, BAR_WIDTH) : NULL;
@@ -339,7 +339,7 @@ void append_unreachable_screen(GString *out, const char *label, const char *why,
 {
     struct snapshot s = {.memory = arena_new()};
     snapshot_set_unreachable(&s, why);
-    append_screen(
-            &(struct screen){.out = out, .memory = s.memory, .label = label, .health = judge_snapshot(s, options)});
+    append_screen(&(struct screen){
+            .out = out, .memory = s.memory, .label = label, .health = judge_snapshot(NULL, s, options)});
     arena_free(s.memory);
 }

@@ -1,8 +1,8 @@
 /* `groups/G/status`. */
 #include <errno.h>
 #include <string.h>
-#include "controller/health/ignore.h"
 #include "controller/readers/groups.h"
+#include "controller/readers/unread.h"
 #include "controller/state/problems.h"
 #include "fs/base/units.h"
 
@@ -76,7 +76,12 @@ static void append_partitions(struct state_file *f, const struct group *g, bool 
     g_autoptr(Sheet) sheet = sheet_new("TOPIC,>PARTITION,>COMMITTED,>END,>LAG,OWNER");
     WIRE_FOREACH (p, g->offsets) {
         int64_t lag;
-        g_autofree char *lag_text = group_partition_lag(p, &lag) && lags_are_current ? units_count(lag) : NULL;
+        bool is_known = group_partition_lag(p, &lag);
+        if (!is_known && first_unread(p) >= 0) { /* It has neither an owner nor a commit. */
+            lag = p->end - first_unread(p);
+            is_known = true;
+        }
+        g_autofree char *lag_text = is_known && lags_are_current ? units_count(lag) : NULL;
         const char *owner = g_hash_table_lookup(owners, p);
         if (!owner)
             owner = g->assignments_hidden ? UNKNOWN_WORD : "none";
@@ -115,23 +120,22 @@ static void append_title(struct state_file *f, const struct group *g, int64_t la
         g_string_append(f->text, "No consumer is in the group, so the lag does not shrink.\n");
     if (g->assignments_hidden)
         g_string_append(f->text, "The group is rebalancing, so the owners of its partitions are unknown.\n");
+    int64_t unowned = 0;
+    WIRE_FOREACH (p, g->offsets)
+        unowned += p->is_unowned;
+    if (unowned > 0)
+        g_string_append_printf(f->text, "Its topics have %s without an owner.\n", counted(q, unowned, "partition"));
     if (has_uncommitted(g))
         g_string_append(f->text, "A partition without a committed offset does not count towards the lag.\n");
 }
 
 static void append_problems(struct state_file *f, const struct health *h)
 {
-    g_autoptr(GString) lines = g_string_new(NULL);
     if (h->problems.n > 0)
         g_string_append_c(f->text, '\n');
-    WIRE_FOREACH (p, h->problems) {
+    WIRE_FOREACH (p, h->problems)
         append_problem(f, p);
-        g_autofree char *line = ignore_line(p->rule->name, problem_subject(f->query->memory, p));
-        if (p->level == PROBLEM_WARNING && p->rule->subject == SUBJECT_GROUP)
-            g_string_append_printf(lines, "%s\n", line);
-    }
-    if (lines->len > 0)
-        g_string_append_printf(f->text, "If that is expected, add this to the file of --ignore:\n%s", lines->str);
+    append_group_advice(f, h);
 }
 
 void read_group_status(struct state_file *f)
@@ -149,15 +153,17 @@ void read_group_status(struct state_file *f)
         return;
     }
     WIRE_SORT(g->members, compare_members);
-    const char *failure = q->failure.why;
+    /* A coordinator that is behind would show an old lag of 0. */
+    bool lags_are_current = g->view != VIEW_MAY_BE_STALE || !group_looks_caught_up(g);
+    const char *failure = take_doubt(q);
+    snapshot_add_groups(q, &snapshot, (group_list){.items = g, .n = 1}, failure);
+    if (failure || (!g->ends_known && snapshot.groups_failure))
+        query_fail(q, EIO, "%s", snapshot.groups_failure);
     int64_t lag = q->failure.err == 0 ? group_lag(q, g) : UNKNOWN;
     append_title(f, g, q->failure.err == 0 ? lag : UNKNOWN);
     append_doubts(f, "the lag");
-    snapshot_add_groups(q, &snapshot, (group_list){.items = g, .n = 1}, failure);
-    const struct health h = judge_snapshot(snapshot, &f->state->config.health);
+    const struct health h = judge_snapshot(q, snapshot, &f->state->config.health);
     append_problems(f, &h);
-    /* A coordinator that is behind would show an old lag of 0. */
-    bool lags_are_current = g->view != VIEW_MAY_BE_STALE || !group_looks_caught_up(g);
     if (g->members.n > 0)
         append_members(f, g, lags_are_current);
     if (g->offsets.n > 0)

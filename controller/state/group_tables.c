@@ -86,7 +86,7 @@ void read_marked_groups(struct state_file *f)
         return;
     struct failure first = query_take_failure(q);
     snapshot_add_groups(q, &snapshot, groups, first.why);
-    const struct health h = judge_snapshot(snapshot, &f->state->config.health);
+    const struct health h = judge_snapshot(q, snapshot, &f->state->config.health);
     g_autoptr(GHashTable) by_name = g_hash_table_new(g_str_hash, g_str_equal);
     WIRE_ARRAY(struct mark) marks = {0};
     WIRE_FOREACH (g, groups)

@@ -3,9 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/reassign/mover/mover.h"
-#include "controller/readers/groups.h"
 #include "controller/readers/live.h"
-#include "controller/readers/message_ages.h"
 #include "controller/readers/min_isr.h"
 #include "controller/readers/reread.h"
 #include "fs/base/clock.h"
@@ -56,96 +54,6 @@ static void read_deletions(struct health_reading *r)
         if (!r->file->topic || strcmp(r->file->topic, topics->pdata[i]) == 0)
             add_deletion(r, topics->pdata[i]);
     take_gap(r, ABOUT_DELETIONS, NULL);
-}
-
-/* ---- groups ---- */
-
-void snapshot_add_groups(struct query *q, struct snapshot *s, group_list groups, const char *failure)
-{
-    g_autofree char *bootstrap = lookup_bootstrap_option(q->tree);
-    read_message_ages(q, &groups, MAX(s->now_ms - s->max_lag_ms, 1));
-    const char *of_ages = take_doubt(q);
-    s->groups = groups;
-    s->groups_failure = failure ? failure : of_ages;
-    s->bootstrap_option = query_format(q, "%s", bootstrap);
-    s->now_ms = wall_time_ms(); /* A message that was written during the reading is not from the future. */
-}
-
-/* Until such a broker has left the ISR, the coordinators wait for it too, and asking them would cost more timeouts. */
-static const struct broker_health *find_silent_offsets_replica(const struct snapshot *s)
-{
-    const struct topic_info *t = inventory_topic(&s->topics, OFFSETS_TOPIC);
-    if (!t || !s->facts.remote_brokers)
-        return NULL;
-    WIRE_FOREACH (p, t->partitions) {
-        WIRE_FOREACH (replica, p->replicas) {
-            const struct broker_health *b = snapshot_broker(s, replica->broker);
-            if (replica->in_sync && b && b->failure)
-                return b;
-        }
-    }
-    return NULL;
-}
-
-/* The tree has all topics, but the brokers leave out the offsets in those that this user may not describe. */
-static const char *find_hidden_by_brokers(struct health_reading *r)
-{
-    struct query *q = r->query;
-    struct inventory named = {0};
-    topic_names names = {0};
-    if (!mirror_exists(q->tree, "/kafka-acl")) {
-        if (live_hides_topics(q))
-            query_fail(q, EACCES, "this user needs the Describe permission on all topics");
-        return take_doubt(q);
-    }
-    WIRE_FOREACH (t, r->snapshot->topics.topics)
-        if (!lookup_is_internal(t->name))
-            *wire_add(q->memory, names) = t->name;
-    live_topics(q, &named, &names);
-    WIRE_FOREACH (t, named.topics)
-        if (t->unknown.err == EACCES)
-            query_fail_with(q, t->unknown);
-    return take_doubt(q);
-}
-
-static void read_groups(struct health_reading *r)
-{
-    struct query *q = r->query;
-    struct snapshot *s = r->snapshot;
-    const struct broker_health *silent = find_silent_offsets_replica(s);
-    if (silent) {
-        snapshot_add_gap(s, ABOUT_GROUPS, NULL,
-                query_format(q, "broker %d does not respond, and has replicas of " OFFSETS_TOPIC, silent->id));
-        return;
-    }
-    group_list groups;
-    const struct failure of_list = read_visible_groups(q, r->from_brokers ? &s->topics : NULL, &groups);
-    const char *of_groups = take_doubt(q);
-    query_fail_with(q, of_list);
-    take_gap(r, ABOUT_GROUPS, NULL);
-    snapshot_add_groups(q, s, groups, of_groups);
-    if (groups.n == 0 || !q->facts.remote_brokers)
-        return;
-    const char *hidden = r->from_brokers ? r->hidden_topics : find_hidden_by_brokers(r);
-    if (hidden)
-        snapshot_add_gap(s, ABOUT_GROUPS, NULL, query_format(q, "Kafka hides the offsets of some topics: %s", hidden));
-}
-
-/* One topic's problems depend on the groups only if it has a transaction that is open and old. */
-static bool has_old_transaction(struct health_reading *r)
-{
-    struct query *q = r->query;
-    struct inventory *v = &r->snapshot->topics;
-    bool found = false;
-    if (!q->facts.remote_brokers)
-        return false;
-    FOREACH_PARTITION (t, p, v)
-        p->time_ms = MAX(r->snapshot->now_ms - r->snapshot->max_lag_ms, 1);
-    live_offsets(q, v, OFFSET_END | OFFSET_AT_TIME | OFFSET_STABLE);
-    take_gap(r, ABOUT_GROUPS, NULL);
-    FOREACH_PARTITION (t, p, v)
-        found |= p->stable >= 0 && p->stable < p->at_time;
-    return found;
 }
 
 /* ---- the whole ---- */
@@ -248,8 +156,7 @@ static void read_cluster(struct health_reading *r)
     read_brokers_for_health(r);
     read_deletions(r);
     read_throttles_for_health(r);
-    if (q->reader && (!r->file->topic || has_old_transaction(r)))
-        read_groups(r);
+    read_groups_for_health(r);
     if (q->facts.hosted_brokers)
         read_hosted_for_health(r);
     if (q->facts.remote_brokers && !r->file->topic)

@@ -36,6 +36,8 @@ static inline const char *take_gap(struct health_reading *r, unsigned about, con
 void read_topics_for_health(struct health_reading *r);
 /* health_brokers.c */
 void read_brokers_for_health(struct health_reading *r);
+/* health_groups.c */
+void read_groups_for_health(struct health_reading *r);
 /* health_throttles.c */
 void send_rate_requests(struct health_reading *r);
 void read_throttles_for_health(struct health_reading *r);

@@ -2,16 +2,17 @@
 
 #include <string.h>
 #include "controller/health/ignore.h"
+#include "controller/readers/message_ages.h"
 #include "fs/base/input.h"
 #include "fs/base/text.h"
 
 #define INDENT "           "
 
-struct health judge_snapshot(struct snapshot snapshot, const struct health_options *options)
+struct health judge_snapshot(struct query *q, struct snapshot snapshot, const struct health_options *options)
 {
     struct health h = {.snapshot = snapshot};
     g_autofree char *text = NULL, *why = NULL;
-    g_autoptr(GArray) ignored = NULL;
+    g_autoptr(IgnoreList) ignored = NULL;
     if (options->ignore_text) {
         ignored = ignore_parse(options->ignore_text, &why);
     } else if (options->ignore_file && input_read_text(options->ignore_file, MAX_IGNORE_FILE, &text, &why) < 0) {
@@ -21,6 +22,13 @@ struct health judge_snapshot(struct snapshot snapshot, const struct health_optio
         if (!ignored)
             h.ignore_failure = arena_format(snapshot.memory, "nothing is ignored: %s: %s", options->ignore_file, why);
     }
+    if (ignored && snapshot.groups.n > 0) {
+        set_age_limits(&snapshot, ignored);
+        read_ages_at_limits(q, &snapshot.groups, snapshot.now_ms);
+        const char *unread = take_doubt(q);
+        if (unread)
+            h.ignore_failure = arena_format(snapshot.memory, "some ages of --ignore could not be checked: %s", unread);
+    }
     h.problems = find_problems(&h.snapshot, ignored);
     return h;
 }
@@ -29,7 +37,7 @@ void read_problems_table(struct state_file *f)
 {
     struct query *q = f->query;
     bool is_for_people = q->warnings != NULL;
-    const struct health h = judge_snapshot(read_snapshot(f), &f->state->config.health);
+    const struct health h = judge_snapshot(f->query, read_snapshot(f), &f->state->config.health);
     WIRE_FOREACH (p, h.problems) {
         const char *text = problem_text(q->memory, p);
         if (p->command)

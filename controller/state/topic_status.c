@@ -52,7 +52,7 @@ static void append_title(struct state_file *f, const struct topic_info *t)
 
 static void append_problems(struct state_file *f)
 {
-    const struct health h = judge_snapshot(read_snapshot(f), &f->state->config.health);
+    const struct health h = judge_snapshot(f->query, read_snapshot(f), &f->state->config.health);
     WIRE_FOREACH (p, h.problems)
         if (p->rule->subject == SUBJECT_TOPIC && (!p->subject || strcmp(p->subject, f->topic) == 0))
             append_problem(f, p);

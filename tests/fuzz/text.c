@@ -37,13 +37,14 @@ static void ignore_file(const char *text)
 static void health_patterns(const char *text)
 {
     g_autofree char *why = NULL, *why_blanked = NULL, *blanked = g_strdup(text);
-    g_autoptr(GArray) patterns = ignore_parse(text, &why);
+    g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
     FUZZ_CHECK(patterns || why);
     if (patterns)
-        ignore_matches(patterns, "group-stopped", "batch");
+        ignore_find(patterns, "group-stopped", "batch");
     ignore_blank_lines(blanked);
-    g_autoptr(GArray) left = ignore_parse(blanked, &why_blanked);
-    FUZZ_CHECK(g_strcmp0(why, why_blanked) == 0 && (!left || left->len == 0));
+    g_autoptr(IgnoreList) left = ignore_parse(blanked, &why_blanked);
+    FUZZ_CHECK(
+            g_strcmp0(why, why_blanked) == 0 && (!left || !ignore_find(left, "group-stopped", "batch").is_unlimited));
 }
 
 /* The table encodes spaces and slashes, so a subject has none. */
@@ -53,9 +54,9 @@ static void health_subject(const char *text)
     if (!*subject)
         return;
     g_autofree char *line = ignore_line("group-stopped", subject), *why = NULL;
-    g_autoptr(GArray) patterns = ignore_parse(line, &why);
-    FUZZ_CHECK(patterns && ignore_matches(patterns, "group-stopped", subject));
-    FUZZ_CHECK(!ignore_matches(patterns, "group-stopped", longer));
+    g_autoptr(IgnoreList) patterns = ignore_parse(line, &why);
+    FUZZ_CHECK(patterns && ignore_find(patterns, "group-stopped", subject).is_unlimited);
+    FUZZ_CHECK(!ignore_find(patterns, "group-stopped", longer).is_unlimited);
 }
 
 static void written(const uint8_t *input, size_t size)

@@ -59,13 +59,13 @@ static void test_a_future_timestamp_hides_the_age_of_a_lag(void **state)
     assert_healthy();
 }
 
-static void test_an_unassigned_partition_counts_only_in_a_rebalance(void **state)
+static void test_an_unowned_partition_is_behind_in_a_rebalance(void **state)
 {
     fake_commit("g", "t", 0, 100);
     fake_commit("g", "t", 1, 10);
     fake_partition("t", 1)->start = 20;
     struct fake_group *g = join("g", "0");
-    assert_healthy();
+    assert_problems("warning group-unassigned g", "t-1 has 80 unread");
     g->rebalancing = true;
     assert_problems("warning group-overrun g, warning group-behind g", "in a rebalance; t-1 has 80 unread");
     fake_commit("g", "t", 1, 100);
@@ -76,7 +76,7 @@ static void test_a_console_consumer_counts_only_while_it_runs(void **state)
 {
     fake_commit("console-consumer-123", "t", 0, 10);
     assert_healthy();
-    join("console-consumer-123", "0");
+    join("console-consumer-123", "01");
     fake_commit("console-consumer-1a", "t", 0, 10);
     assert_problems("warning group-behind console-consumer-123, warning group-stopped console-consumer-1a", "");
 }
@@ -161,7 +161,7 @@ static void test_a_transaction_counts_once_it_blocks_an_old_message(void **state
 {
     struct fake_partition *p = fake_partition("t", 1);
     fake_commit("g", "t", 1, 60);
-    join("g", "1");
+    join("g", "01");
     p->unstable = p->recent = 40;
     assert_healthy();
     fake_commit("g", "t", 1, 50);
@@ -179,7 +179,7 @@ int main(void)
             FAKE_TEST(test_one_offset_may_be_a_marker),
             FAKE_TEST(test_only_old_messages_count),
             FAKE_TEST(test_a_future_timestamp_hides_the_age_of_a_lag),
-            FAKE_TEST(test_an_unassigned_partition_counts_only_in_a_rebalance),
+            FAKE_TEST(test_an_unowned_partition_is_behind_in_a_rebalance),
             FAKE_TEST(test_a_console_consumer_counts_only_while_it_runs),
             FAKE_TEST(test_a_subject_is_one_field),
             FAKE_TEST(test_a_partition_without_a_leader_has_an_unknown_lag),

@@ -10,9 +10,9 @@
 static bool ignores(const char *text, const char *subject)
 {
     g_autofree char *why = NULL;
-    g_autoptr(GArray) patterns = ignore_parse(text, &why);
+    g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
     assert_null(why);
-    return ignore_matches(patterns, "group-stopped", subject);
+    return ignore_find(patterns, "group-stopped", subject).is_unlimited;
 }
 
 static void test_both_fields_of_one_line_must_match(void **state)
@@ -41,9 +41,9 @@ static void test_a_malformed_line_rejects_the_file(void **state)
 static void test_an_unknown_rule_only_warns(void **state)
 {
     g_autofree char *why = NULL;
-    g_autoptr(GArray) patterns = ignore_parse("later x\ndisk-full 1\n", &why);
+    g_autoptr(IgnoreList) patterns = ignore_parse("later x\ndisk-full 1\n", &why);
     assert_string_equal(why, "line 1: there is no rule later");
-    assert_true(ignore_matches(patterns, "disk-full", "1"));
+    assert_true(ignore_find(patterns, "disk-full", "1").is_unlimited);
 }
 
 static void test_a_suggested_line_ignores_only_its_subject(void **state)
@@ -67,7 +67,7 @@ static void test_blanking_keeps_the_lines_of_check(void **state)
 static enum verdict verdict_with(const char *text)
 {
     g_autofree char *why = NULL;
-    g_autoptr(GArray) patterns = ignore_parse(text, &why);
+    g_autoptr(IgnoreList) patterns = ignore_parse(text, &why);
     struct snapshot s = {.memory = arena_new(), .no_controller = "none is elected"};
     *wire_add(s.memory, s.brokers) = (struct broker_health){.id = 1, .is_down = true};
     snapshot_add_gap(&s, ABOUT_DISK_SPACE, NULL, "it is not reported");
