@@ -9,6 +9,7 @@
 #include "controller/client/handshakes.h"
 #include "controller/client/peer.h"
 #include "fs/base/clock.h"
+#include "fs/base/time_limit.h"
 
 struct client {
     struct peer_context context;
@@ -107,6 +108,8 @@ void client_ask(struct client *c, struct client_question *q)
     q->sent = false;
     q->err = 0;
     q->version = -1;
+    if (q->cutoff_ms == 0 && !q->writes)
+        q->cutoff_ms = time_limit_ms();
     bool fixed = client_question_has_deadline(q) || q->timeout_ms == 0;
     q->limit_ms = fixed ? q->timeout_ms : timeouts_response_ms(&c->context.timeouts, q->timeout_ms);
     q->deadline_ms = fixed && q->timeout_ms > 0 ? monotonic_ms() + q->timeout_ms : 0;
@@ -137,6 +140,18 @@ bool client_names_no_topics(const struct client *c)
 bool client_awaits_slow_responses(const struct client *c)
 {
     return c->context.timeouts.request_ms > CLIENT_SILENCE_MS;
+}
+
+int client_longest_timeout_ms(const struct client *c)
+{
+    const struct timeouts *t = &c->context.timeouts;
+    int setup_ms = MAX(t->setup_ms, t->max_setup_ms), response_ms = MAX(t->request_ms, t->api_ms);
+    return MAX(setup_ms, response_ms);
+}
+
+bool client_has_reached_a_broker(const struct client *c)
+{
+    return c->context.has_greeted;
 }
 
 bool client_become_patient(struct client *c)

@@ -73,7 +73,7 @@ struct client_question {
     /* Called once, on the client's thread, or before client_ask() has returned. `response`: NULL with a positive errno
      * and one line. ETIMEDOUT: nobody answers there; EACCES: the login is refused; EOPNOTSUPP: it does not know the
      * request; EPROTO: what answers is no Kafka; EAGAIN: it is throttled for longer than CLIENT_THROTTLE_MS or a
-     * write's timeout; ESHUTDOWN: client_stop(). */
+     * write's timeout; ETIME: the process's time limit has passed; ESHUTDOWN: client_stop(). */
     void (*answer)(struct client_question *q, const void *response, int err, const char *why);
     /* Set by the caller: the request changes the cluster. It is never sent twice, and its response may take
      * CLIENT_WRITE_MS. Later requests on the same connection wait behind it. */
@@ -133,6 +133,9 @@ char *client_user(struct client *c);
 bool client_names_no_topics(const struct client *c);
 /* The properties file asks to wait for a slow response. Any thread. */
 bool client_awaits_slow_responses(const struct client *c);
+/* Returns the longest timeout that the properties file sets, or 0. Any thread may call these two. */
+int client_longest_timeout_ms(const struct client *c);
+bool client_has_reached_a_broker(const struct client *c);
 /* From now on brokers are waited for as long as Kafka's clients do. False, and nothing changes, if that cannot help:
  * no wait has been cut short, or a login was refused. Any thread. */
 bool client_become_patient(struct client *c);

@@ -7,7 +7,7 @@
 
 #define SERVERS_FORM "HOST[:PORT][,HOST[:PORT]...]"
 
-enum { DEFAULT_PORT = 9092, CATCH_UP_MS = 10000 };
+enum { DEFAULT_PORT = 9092, CATCH_UP_MS = 10000, IN_ORDER_MS = 2000 };
 
 static void clear_address(void *item)
 {
@@ -95,7 +95,7 @@ static void send_to(struct connection *c, const struct broker_address *a, Reques
     r->question.port = a->port;
     r->question.names_node = a->id >= 0;
     r->question.node = a->id;
-    r->question.cluster = c->cluster_id;
+    r->question.cluster = request_text(r, c->cluster_id);
     r->question.channel = CHANNEL_POLL;
     r->question.timeout_ms = timeout_ms;
     request_send(r, c->client);
@@ -237,22 +237,84 @@ static void guess_broker(struct connection *c, const struct broker_address *serv
     c->kraft = true;
 }
 
+/* The requests to one bootstrap server. */
+struct attempt {
+    Request *metadata, *versions; /* NULL until they have ended */
+};
+
+static void clear_attempt(void *attempt)
+{
+    struct attempt *a = attempt;
+    request_free(a->metadata);
+    request_free(a->versions);
+}
+
+static void push_to_queue(Request *r)
+{
+    g_autoptr(GAsyncQueue) ended = r->arg;
+    g_async_queue_push(ended, r);
+}
+
+/* The queue frees a request that nobody takes, so nobody has to wait for a silent server. */
+static void send_to_server(struct connection *c, guint index, Request *r, GAsyncQueue *ended)
+{
+    r->broker = (int32_t)index;
+    r->done = push_to_queue;
+    r->arg = g_async_queue_ref(ended);
+    send_to(c, &g_array_index(c->servers, struct broker_address, index), r, SMALL_TIMEOUT_MS);
+}
+
+static bool accept_attempt(struct connection *c, struct attempt *a)
+{
+    const struct MetadataResponse *m = request_await_response(a->metadata);
+    if (!m || connection_learn(c, m, &a->metadata->why) != 0)
+        return false;
+    const struct broker_address *server = &g_array_index(c->servers, struct broker_address, a->metadata->broker);
+    if (a->versions && offset_of(request_await_response(a->versions)) >= 0)
+        guess_broker(c, server, g_steal_pointer(&a->versions));
+    return true;
+}
+
+/* The servers are tried in their order. If that takes long, all the others are asked at once, and the first response
+ * counts. */
+static bool try_servers(struct connection *c, bool guesses, GArray *attempts)
+{
+    g_autoptr(GAsyncQueue) ended = g_async_queue_new_full((GDestroyNotify)request_free);
+    const int64_t in_order_until_ms = monotonic_ms() + IN_ORDER_MS;
+    for (guint sent = 0, failed = 0; failed < attempts->len;) {
+        int64_t left_ms = in_order_until_ms - monotonic_ms();
+        for (; sent < attempts->len && (sent == failed || left_ms <= 0); sent++) {
+            send_to_server(c, sent, metadata_request(), ended);
+            if (guesses)
+                send_to_server(c, sent, api_versions_request(), ended);
+        }
+        Request *r = sent < attempts->len ? g_async_queue_timeout_pop(ended, (guint64)left_ms * 1000)
+                                          : g_async_queue_pop(ended);
+        if (!r)
+            continue;
+        struct attempt *a = &g_array_index(attempts, struct attempt, r->broker);
+        if (r->question.request == &MetadataRequest_message)
+            a->metadata = r;
+        else
+            a->versions = r;
+        if (!a->metadata || (guesses && !a->versions))
+            continue;
+        if (accept_attempt(c, a))
+            return true;
+        failed++;
+    }
+    return false;
+}
+
 static int ask_bootstrap_servers(struct connection *c, bool guesses, char **ret_why)
 {
     g_autoptr(GString) causes = g_string_new(NULL);
-    for (guint i = 0; i < c->servers->len; i++) {
-        const struct broker_address *server = &g_array_index(c->servers, struct broker_address, i);
-        g_autoptr(Request) r = metadata_request(), versions = guesses ? api_versions_request() : NULL;
-        send_to(c, server, r, SMALL_TIMEOUT_MS);
-        if (versions)
-            send_to(c, server, versions, SMALL_TIMEOUT_MS);
-        const struct MetadataResponse *m = request_await_response(r);
-        bool tells_offset = versions && offset_of(request_await_response(versions)) >= 0;
-        if (m && connection_learn(c, m, &r->why) == 0) {
-            if (tells_offset)
-                guess_broker(c, server, g_steal_pointer(&versions));
-            return 0;
-        }
+    g_autoptr(GArray) attempts = g_array_new(FALSE, TRUE, sizeof(struct attempt));
+    g_array_set_clear_func(attempts, clear_attempt);
+    if (try_servers(c, guesses, g_array_set_size(attempts, c->servers->len)))
+        return 0;
+    for (guint i = 0; i < attempts->len; i++) {
+        const Request *r = g_array_index(attempts, struct attempt, i).metadata;
         g_string_append_printf(causes, "%s%s%s", i > 0 ? "; " : "", r->why,
                 r->err == EOPNOTSUPP ? " (is this a controller's port? Use a broker's)" : "");
     }

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "controller/client/peer_core.h"
 #include "fs/base/clock.h"
+#include "fs/base/time_limit.h"
 
 struct handshake {
     char *host, *port;
@@ -95,6 +96,8 @@ static void answer(const struct handshake *h, struct client_question *q)
 static void restart_timeout(const struct peer_context *c, struct handshake *h)
 {
     h->deadline_ms = monotonic_ms() + timeouts_silence_ms(&c->timeouts, WAIT_CONNECTION);
+    if (time_limit_ms() != 0)
+        h->deadline_ms = MIN(h->deadline_ms, time_limit_ms());
 }
 
 void handshakes_ask(struct peer_context *c, struct client_question *q, bool is_open)

@@ -8,6 +8,7 @@
 #include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
 #include "fs/base/clock.h"
+#include "fs/base/time_limit.h"
 
 /* Kafka itself closes a connection after ten minutes. */
 #define IDLE_MS 30000
@@ -54,6 +55,7 @@ void peer_continue_greeting(struct peer *p)
     }
     g_clear_pointer(&p->silent, g_free);
     g_hash_table_add(p->context->greeted, peer_address(p));
+    p->context->has_greeted = true;
     peer_context_note_login(p->context, p->stream, g->token);
 }
 
@@ -268,7 +270,12 @@ static int timeout_ms(const struct peer *p)
     if (s && s->question && s->question->writes)
         return CLIENT_WRITE_MS;
     enum wait wait = stream_stage(p->stream) == STREAM_LOOKUP ? WAIT_LOOKUP : WAIT_CONNECTION;
-    return timeouts_silence_ms(&p->context->timeouts, p->phase > PHASE_CONNECTING ? greeting_wait(&p->greeting) : wait);
+    int ms = timeouts_silence_ms(
+            &p->context->timeouts, p->phase > PHASE_CONNECTING ? greeting_wait(&p->greeting) : wait);
+    /* With a time limit, the addresses of a name share the time of two, so that the last one is tried too. */
+    if (time_limit_ms() != 0 && peer_can_move_on(p))
+        return ms / stream_count_addresses(p->stream) * 2;
+    return ms;
 }
 
 /* When the connection counts as silent, or as idle. */
@@ -282,7 +289,10 @@ static bool time_out(const struct peer *p, struct client_question *q)
 {
     int64_t pause_ms = p->throttled_ms - monotonic_ms();
     g_autofree char *why = NULL;
-    if (is_cut_off(q)) {
+    if (is_cut_off(q) && time_limit_has_passed()) {
+        why = g_strdup_printf("%s:%s: no response came within the time limit", p->host, p->port);
+        question_fail(q, ETIME, why);
+    } else if (is_cut_off(q)) {
         why = g_strdup_printf(
                 "%s:%s: no response to %s came within the time of this write", p->host, p->port, q->request->name);
         question_fail(q, ETIMEDOUT, why);

@@ -13,6 +13,7 @@ struct peer_context {
     const struct detour *detour;      /* may be NULL */
     GHashTable *greeted;              /* the set of the addresses, HOST:PORT, at which a greeting has succeeded */
     GHashTable *handshakes;           /* handshakes.h */
+    atomic_bool has_greeted;          /* `greeted` is not empty; this is for other threads */
     atomic_bool timed_out;            /* a broker has been waited for in vain */
     atomic_bool refused;              /* a login has been */
     atomic_bool creates_named_topics; /* auto_creation.h */

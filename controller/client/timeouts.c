@@ -20,6 +20,7 @@ void timeouts_read(struct timeouts *t, const char *file, GHashTable *settings)
 {
     t->setup_ms = timeouts_read_ms(file, settings, "socket.connection.setup.timeout.ms");
     t->max_setup_ms = timeouts_read_ms(file, settings, "socket.connection.setup.timeout.max.ms");
+    t->api_ms = timeouts_read_ms(file, settings, "default.api.timeout.ms");
     t->request_ms = timeouts_read_ms(file, settings, "request.timeout.ms")
                             ?: timeouts_read_ms(file, settings, "socket.timeout.ms");
 }

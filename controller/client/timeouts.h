@@ -9,7 +9,7 @@
 
 struct timeouts {
     /* from the properties file; 0: not set */
-    int setup_ms, max_setup_ms, request_ms;
+    int setup_ms, max_setup_ms, request_ms, api_ms;
     atomic_bool patient;
 };
 

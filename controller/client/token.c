@@ -14,6 +14,7 @@
 #include "fs/base/clock.h"
 #include "fs/base/descriptors.h"
 #include "fs/base/explain.h"
+#include "fs/net/shortage.h"
 
 #define MAX_OUTPUT (256u << 10)
 #define MAX_QUOTED 300 /* bytes from the end of stderr */
@@ -232,6 +233,7 @@ static void start(struct token_source *t)
     close_if_open(out);
     close_if_open(err);
     close_if_open(attachment);
+    shortage_note(rc);
     if (rc != 0)
         fail(t, g_strdup_printf("cannot be started: %s", g_strerror(rc)));
 }

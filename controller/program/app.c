@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 #include "controller/client/client.h"
@@ -22,6 +23,7 @@
 #include "fs/base/relocation.h"
 #include "fs/base/terminal.h"
 #include "fs/base/text.h"
+#include "fs/base/time_limit.h"
 #include "fs/fuse/guardian.h"
 #include "fs/fuse/mount.h"
 #include "fs/fuse/terminal/notices.h"
@@ -241,8 +243,10 @@ int app_open(struct app *a, char **why)
     int rc = a->options->ignore ? open_ignore_file(a, why) : 0;
     if (rc == 0)
         rc = source_client_new(&a->source, &a->client, why);
-    if (a->client)
+    if (a->client) {
         client_report_to(a->client, a->errors);
+        time_limit_extend(client_longest_timeout_ms(a->client));
+    }
     const struct source_mount mount = {a->mirror, a->settle, a->events, a->errors, a->client};
     if (rc == 0)
         rc = source_open(&a->source, &mount, &config, why);
@@ -293,6 +297,8 @@ static void *serve(void *arg)
     struct app *a = arg;
     pthread_setname_np(pthread_self(), "fuse");
     a->served = mount_serve(a->mount);
+    if (a->socket > 0) /* A browser would wait for ever for its reply. */
+        shutdown(a->socket, SHUT_RDWR);
     set(a, &a->ended);
     eventfd_write(a->end_event, 1);
     return NULL;

@@ -9,13 +9,21 @@
 #include "controller/program/app.h"
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
+#include "controller/program/status_of_mount.h"
 #include "controller/state/problems.h"
+#include "fs/base/clock.h"
 #include "fs/base/explain.h"
-#include "fs/base/input.h"
+#include "fs/base/time_limit.h"
 #include "fs/fuse/browser.h"
 #include "fs/fuse/mountpoint.h"
+#include "fs/net/shortage.h"
 
-#define STATUS_FILE "/.state/status"
+/* Requests fail at the limit, and the rest of the promised 25 seconds is for judging what has been read. */
+enum { TIME_LIMIT_MS = 22500, JUDGING_MS = 1500, NO_VERDICT = -1 };
+
+/* Whoever prints the verdict holds the lock, so that there is only one. */
+static pthread_mutex_t printing = PTHREAD_MUTEX_INITIALIZER;
+static int printed_verdict = NO_VERDICT;
 
 struct status {
     GString *screen;
@@ -50,30 +58,69 @@ static void read_screen(struct app *a)
 /* The brokers of a cluster directory run in the process that has mounted it, so only that one can judge them. */
 static int read_from_mount(const struct options *o, const char *mountpoint, GString *screen, char **ret_why)
 {
-    g_autofree char *path = g_strconcat(mountpoint, STATUS_FILE, NULL), *text = NULL;
     if (o->ignore || o->max_lag_ms >= 0)
         return explain(-EINVAL, ret_why,
                 "%s is mounted at %s, and that mount gives the verdict: pass --ignore and -o max_lag to it", o->source,
                 mountpoint);
-    int rc = input_read_text(path, INPUT_MAX_SETTINGS, &text, ret_why);
-    if (rc == 0)
-        g_string_assign(screen, text);
-    return rc;
+    int rc = read_status_of_mount(mountpoint, screen, ret_why);
+    if (rc != -EHOSTDOWN)
+        return rc;
+    append_unreachable_screen(screen, o->name ? o->name : o->source, *ret_why, &(struct health_options){0});
+    return 0;
 }
 
 static int read_from_source(struct app *a, char **ret_why)
 {
     struct status *s = a->ctx;
     int rc = app_open(a, ret_why);
-    /* The client exists once the user's files have been read, so any later failure but a bad address is the cluster's.
-     */
-    if (rc < 0 && rc != -EINVAL && a->source.can.live && a->client) {
+    /* The client exists once the user's files have been read, and `a->cluster` once the source has been. */
+    bool is_of_cluster = rc < 0 && rc != -EINVAL && a->source.can.live && a->client && !a->cluster;
+    if (is_of_cluster && time_limit_has_passed() && client_has_reached_a_broker(a->client))
+        return rc;
+    if (is_of_cluster) {
+        shortage_note(-rc);
         append_unreachable_screen(s->screen, a->label, *ret_why ? *ret_why : strerror(-rc), &a->health);
         return 0;
     }
     if (rc == 0)
         rc = app_serve(a, ret_why);
     return rc == 0 ? -s->err : rc;
+}
+
+/* This ends the waits that no request's timeout covers, such as one for a disk or a name server. */
+static void *exit_when_late(void *unused)
+{
+    for (int64_t left_ms; (left_ms = time_limit_ms() + JUDGING_MS - monotonic_ms()) > 0;)
+        g_usleep((gulong)MIN(left_ms, TIME_LIMIT_MS) * 1000);
+    pthread_mutex_lock(&printing);
+    if (printed_verdict == NO_VERDICT)
+        printed_verdict = fail_status("the cluster was not read within the time limit");
+    fflush(stdout);
+    _exit(printed_verdict);
+}
+
+static int start_time_limit(char **ret_why)
+{
+    pthread_t thread;
+    time_limit_begin(TIME_LIMIT_MS);
+    int err = pthread_create(&thread, NULL, exit_when_late, NULL);
+    if (err != 0)
+        return explain(-err, ret_why, "cannot start a thread: %s", strerror(err));
+    pthread_detach(thread);
+    return 0;
+}
+
+static int print_screen(const char *screen)
+{
+    enum verdict verdict = verdict_of_screen(screen);
+    if (verdict != VERDICT_HEALTHY && shortage_last() != 0) {
+        g_autofree char *why = g_strdup_printf(
+                "kafkafs lacks the descriptors, threads or memory to read the cluster: %s", strerror(shortage_last()));
+        return fail_status(why);
+    }
+    if ((fputs(screen, stdout) < 0 || fflush(stdout) != 0) && errno != EPIPE)
+        return fail_status(strerror(errno));
+    return (int)verdict;
 }
 
 int print_status(const struct options *o)
@@ -85,18 +132,19 @@ int print_status(const struct options *o)
     struct app a = {.options = o, .echo = drop_line, .ready = read_screen, .ctx = &status};
     signal(SIGPIPE, SIG_IGN); /* A broker may close its connection at any time. */
     state_add_tree_needs(&scope, STATUS_FILE);
-    int rc = find_source(o, &a.source, &why);
+    int rc = start_time_limit(&why);
+    if (rc == 0)
+        rc = find_source(o, &a.source, &why);
     a.source.scope = &scope;
     g_autofree char *mountpoint = rc == 0 && source_is_cluster_dir(&a.source) ? mounted_at(a.source.name) : NULL;
     if (mountpoint)
         rc = read_from_mount(o, mountpoint, screen, &why);
     else if (rc == 0)
         rc = read_from_source(&a, &why);
+    pthread_mutex_lock(&printing);
+    int verdict = printed_verdict = rc == 0 ? print_screen(screen->str) : fail_status(why ? why : strerror(-rc));
+    pthread_mutex_unlock(&printing);
     app_close(&a);
     scope_clear(&scope);
-    if (rc != 0)
-        return fail_status(why ? why : strerror(-rc));
-    if ((fputs(screen->str, stdout) < 0 || fflush(stdout) != 0) && errno != EPIPE)
-        return fail_status(strerror(errno));
-    return (int)verdict_of_screen(screen->str);
+    return verdict;
 }

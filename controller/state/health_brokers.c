@@ -41,6 +41,9 @@ static void set_state(struct health_reading *r, struct broker_health *b, bool li
     b->is_down = !is_up && list_is_known;
     if (b->is_down) {
         b->state = q->facts.kraft ? "fenced" : "down";
+    } else if (is_up && info && info->no_logs.err == ETIME) {
+        b->state = UNKNOWN_WORD;
+        snapshot_add_gap(r->snapshot, ABOUT_BROKERS, query_format(q, "%d", b->id), info->no_logs.why);
     } else if (is_up && info && !info->responds) {
         b->state = "not responding";
         b->failure = info->silence ? info->silence : info->no_logs.why;

@@ -4,6 +4,7 @@
 #include "controller/readers/live.h"
 #include "controller/readers/min_isr.h"
 #include "controller/state/health_reading.h"
+#include "fs/base/time_limit.h"
 
 /* A leader that has just been elected has no time of a fetch for the voters that have yet to hear of it. */
 static bool awaits_first_fetch(const struct DescribeQuorumResponse_PartitionData *quorum, const struct inventory *logs)
@@ -159,6 +160,10 @@ static void read_from_brokers(struct health_reading *r)
     struct inventory *v = &s->topics;
     const topic_names one = {.items = &r->file->topic, .n = 1};
     s->has_topics = r->leaders_known = live_topics(q, v, r->file->topic ? &one : NULL);
+    if (!s->has_topics && time_limit_has_passed()) {
+        take_gap(r, ABOUT_CLUSTER, NULL);
+        return;
+    }
     if (!s->has_topics) {
         snapshot_set_unreachable(s, query_format(q, "no broker describes the cluster: %s", take_doubt(q)));
         return;

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
+#include "fs/net/shortage.h"
 
 /* A name that is being looked up, by a thread of its own: that can take longer than a session lasts. */
 struct lookup {
@@ -42,7 +43,10 @@ static void *look_up(void *arg)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_ADDRCONFIG};
     struct lookup *l = arg;
+    errno = 0;
     l->rc = getaddrinfo(l->host, l->port, &hints, &l->found);
+    if (l->rc != 0 && errno != EAGAIN) /* The resolver leaves EAGAIN behind if a name server is silent. */
+        shortage_note(errno);
     lookup_end(l);
     return NULL;
 }
@@ -59,7 +63,7 @@ static struct lookup *lookup_begin(const char *host, const char *port)
     if (err == 0) {
         pthread_detach(thread);
     } else {
-        errno = err;
+        shortage_note(err);
         l->rc = EAI_SYSTEM;
         lookup_end(l);
     }

@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include "fs/base/explain.h"
 #include "fs/net/addresses.h"
+#include "fs/net/shortage.h"
 #include "fs/net/socks.h"
 
 #define READ_SIZE (256u << 10)
@@ -76,6 +77,14 @@ bool stream_has_next(const struct stream *s)
     return s->proxy ? s->connected && s->targets.next : s->direct.next != NULL;
 }
 
+int stream_count_addresses(const struct stream *s)
+{
+    int n = 0;
+    for (const struct addrinfo *a = s->proxy ? s->targets.all : s->direct.all; a; a = a->ai_next)
+        n++;
+    return MAX(n, 1);
+}
+
 void stream_reopen(struct stream *s, bool same)
 {
     close_socket(s);
@@ -96,8 +105,10 @@ static int begin_next(struct stream *s)
     if (!a)
         return -EHOSTUNREACH;
     s->fd = socket(a->ai_family, a->ai_socktype | SOCK_NONBLOCK | SOCK_CLOEXEC, a->ai_protocol);
-    if (s->fd < 0)
+    if (s->fd < 0) {
+        shortage_note(errno);
         return -errno;
+    }
     setsockopt(s->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     return connect(s->fd, a->ai_addr, a->ai_addrlen) == 0 || errno == EINPROGRESS ? 0 : -errno;
 }

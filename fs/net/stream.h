@@ -16,6 +16,8 @@ void stream_close(struct stream *s);
 /* A name may have several addresses. stream_connect() skips those that refuse the connection; whether a server is of
  * any use, only the caller can tell. */
 bool stream_has_next(const struct stream *s);
+/* Returns how many addresses the host name has, or 1 if that is unknown. */
+int stream_count_addresses(const struct stream *s);
 /* Closes the connection, and begins one to the next address, or to the `same`. */
 void stream_reopen(struct stream *s, bool same);
 enum stream_stage { STREAM_LOOKUP, STREAM_CONNECTING, STREAM_GREETING_PROXY, STREAM_CONNECTED /* by TCP */ };

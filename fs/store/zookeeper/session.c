@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 #include "fs/base/clock.h"
+#include "fs/base/time_limit.h"
 #include "fs/net/stream.h"
 #include "fs/tree/zerr.h"
 
@@ -401,7 +402,10 @@ static void take_messages(struct session *s)
 
 static int connect_ms(const struct session *s)
 {
-    return MAX(s->timeout_ms / (int)(s->config.servers->list->len + 1), MIN_CONNECT_MS);
+    int ms = s->timeout_ms / (int)(s->config.servers->list->len + 1);
+    if (time_limit_ms() != 0 && s->stream) /* The round must end in time, however many addresses a name has. */
+        ms /= stream_count_addresses(s->stream);
+    return MAX(ms, MIN_CONNECT_MS);
 }
 
 /* When silence is the end, or the next ping is due. */
