@@ -99,13 +99,14 @@ kafkafs_lag_unknown 3'
     stop_group() { mkdir "$M/.state/groups/$1" && echo 'orders 0 0' >>"$M/.state/groups/$1/offsets"; }
     start_live_cluster
     echo '* - 8000000 10000000' >"$M/.state/tables/disks"
-    echo 'orders 0 0 100 2020-01-01T00:00:00Z' >"$M/.state/topics/orders/offsets"
+    echo "orders 0 0 100 $(date -ud '20 hours ago' +%FT%TZ)" >"$M/.state/topics/orders/offsets"
     stop_group nightly-report
     is "$(export_problems "$LIVE")" 'kafkafs_problem{level="ignored",rule="group-stopped",subject="nightly-report"} 1'
     is "$(cron)" ''
     stop_group 'a "b'
     export_problems "$LIVE" | grep -Fx 'kafkafs_problem{level="warning",rule="group-stopped",subject="a%20\"b"} 1'
-    [[ $(cron) == WARNING:* ]]
+    stop_group 'CORP\connect'
+    [[ $(cron) == WARNING:*'CORP\connect'*BROKER* ]]
     stop_kafkafs
     is "$(export_problems "$LIVE")" 'kafkafs_problem{level="critical",rule="cluster-unreachable",subject="-"} 1'
 }

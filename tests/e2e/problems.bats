@@ -117,6 +117,59 @@ random_cluster() {
     [[ $(<.state/status) == WARNING*'nothing is ignored'* ]]
 }
 
+@test "a limit covers a row only so far, and never what is unknown" {
+    ignore() { printf '%s\n' "$@" >"$W/ignored"; }
+    ignore
+    hosted -o "ignore=$W/ignored"
+    group g 480
+    for line in 'group-* g 20' 'group-stopped g 2h'; do
+        ignore "$line" '* g 1'
+        rows 'ignored group-stopped g'
+        "$KAFKAFS" --status --ignore="$W/ignored" "$LIVE"
+        "$KAFKAFS" --check --ignore="$W/ignored" "$LIVE"
+    done
+    ignore 'group-* g 19' '* g 59m' '* g 1s' 'group-behind g 2h'
+    rows 'warning group-stopped g'
+    ignore '* g 2h'
+    echo "t 0 490 500 $(date -ud '1 hour ago' +%FT%TZ)" >.state/topics/t/offsets
+    rows 'warning group-overrun g' 'ignored group-stopped g'
+    ignore '* g 2h' '* g 1000'
+    topic undated '{"0":[1]}'
+    echo 'undated 0 0 10 -' >.state/topics/undated/offsets
+    echo 'undated 0 0' >>.state/groups/g/offsets
+    rows 'unknown group-stopped g' 'ignored group-overrun g' 'ignored group-stopped g'
+}
+
+@test "a group's status prints limits that cover each kind of row" {
+    : >"$W/ignored"
+    hosted -o "ignore=$W/ignored"
+    topic wide '{"0":[1],"1":[1]}'
+    echo 'wide * 0 900 2020-01-01T00:00:00Z' >.state/topics/wide/offsets
+    group g 100
+    echo 'wide 0 900' >>.state/groups/g/offsets
+    echo 'm app host t-0,wide-0' >.state/groups/g/members
+    echo 'wide 0 0 870 -' >.state/topics/wide/offsets
+    echo "t 0 102 500 $(date -ud '3 days ago' +%FT%TZ)" >.state/topics/t/offsets
+    lines_to_add=$(grep ^group- .state/groups/g/status)
+    is "$(xargs <<<"$lines_to_add")" 'group-overrun g 20 group-ahead g 50 group-unassigned g 1000 group-behind g 8d'
+    echo "$lines_to_add" >"$W/ignored"
+    rows 'ignored group-'{overrun,ahead,unassigned,behind}' g'
+}
+
+@test "a group that is current in another topic gets the line that drops its old commit" {
+    hosted
+    topic new '{"0":[1]}'
+    echo 'new 0 0 9 -' >.state/topics/new/offsets
+    for name in "it's \$(false)" 'Zoë %25s\c'; do
+        group "$name" 100
+        run -1 grep -e '^echo' -e current ".state/groups/$name/status"
+        echo 'new 0 9' >>".state/groups/$name/offsets"
+        grep 'current in topic new, so it may no longer read t$' .state/tables/problems
+        grep ^echo ".state/groups/$name/status" | sh
+        is "$(<".state/groups/$name/offsets")" 'new 0 9 9 0'
+    done
+}
+
 @test "one file serves --status and --check, and each still finds a typo" {
     hosted
     group late 100

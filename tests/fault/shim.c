@@ -46,13 +46,14 @@ enum kind {
     FAIL_EMFILE = 1 << 4,
     FAIL_ENOMEM = 1 << 5,
     FAIL_EINTR = 1 << 6,
-    SHORT = 1 << 7, /* half of it is written */
+    SHORT = 1 << 7,     /* half of it is written */
+    NO_THREAD = 1 << 8, /* only pthread_create() fails; this one is for tests/e2e/status_limits.bats */
 };
 static const struct {
     enum kind kind;
     int error;
 } errors[] = {{FAIL_EIO, EIO}, {FAIL_ENOSPC, ENOSPC}, {FAIL_EROFS, EROFS}, {FAIL_EMFILE, EMFILE}, {FAIL_ENOMEM, ENOMEM},
-        {FAIL_EINTR, EINTR}};
+        {FAIL_EINTR, EINTR}, {NO_THREAD, EAGAIN}};
 
 /* whole groups of calls */
 #define READS (FAIL_EIO | FAIL_ENOMEM | FAIL_EINTR)
@@ -363,7 +364,7 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attr, void *(*run)(v
     REAL(pthread_create);
     int before = errno;
 
-    if (!fails(FAIL_ENOMEM, "pthread_create", -1, ""))
+    if (!fails(FAIL_ENOMEM | NO_THREAD, "pthread_create", -1, ""))
         return real(thread, attr, run, arg);
     errno = before;
     return EAGAIN;

@@ -10,13 +10,17 @@ from story import equal, eventually, find, scaled, write_moves
 from suite import suite
 
 SECONDS, MAX_LAG = scaled(120, 600), 'max_lag=60'
-GROUPS = 'classic', 'modern', 'lone-classic', 'lone-modern', 'counter'
+GROUPS = 'classic', 'modern', 'lone-classic', 'lone-modern', 'counter', 'each'
 PLACES = [1, 2], [2, 3], [3, 1], [3, 1, 2]
 SETTINGS = '''\
 log.retention.check.interval.ms=300000
 replica.fetch.wait.max.ms=500
 group.consumer.heartbeat.interval.ms=1000
 broker.session.timeout.ms=30000
+log.cleaner.enable=true
+log.cleaner.backoff.ms=1000
+log.cleaner.dedupe.buffer.size=2097152
+share.coordinator.state.topic.num.partitions=1
 '''
 
 
@@ -54,6 +58,7 @@ def read_verdict(c, with_command):
 def no_warning_appears(c, traffic):
     for group in GROUPS:
         eventually(lambda: find(r'^\d', c.ask(f'committed {group}')), jvm.LIMIT)
+    eventually(lambda: find(r'^clicks 0 \d', c.sh('cat .state/groups/workers/offsets')), jvm.LIMIT)
     readings = []
     with ThreadPoolExecutor() as pool:
         turns = pool.submit(keep_administering, c, time.monotonic() + SECONDS)
@@ -64,6 +69,7 @@ def no_warning_appears(c, traffic):
     unclear = [text for text in readings if text]
     print(f'# {turns.result()} turns of changes, {len(readings)} readings, {len(unclear)} without an all-clear')
     equal(traffic.poll(), None)
+    assert int(c.ask('count profiles')) < SECONDS * 2, 'the topic has not been compacted'
     equal([text for text in unclear if not text.lower().startswith('unknown')], [])
     assert len(unclear) <= len(readings) / 50, 'too many readings have no verdict'
 
@@ -91,6 +97,7 @@ def busy_cluster(run):
     c.given('move __consumer_offsets 1,2,3')
     for topic in 'clicks', 'payments':
         c.topic(topic, '1,2/2,3/3,1')
+    c.topic('profiles', '1,2/2,3/3,1', 'cleanup.policy=compact min.cleanable.dirty.ratio=0 segment.ms=3000')
     c.mount(MAX_LAG)
     c.sh('echo 100K > .state/admin/throttle')
     traffic = jvm.start(str(c.dir / 'traffic.log'), str(Path(__file__).with_name('Traffic.java')), c.address(1), kafka=WITH_EXTRAS)

@@ -73,7 +73,7 @@ rooms = {
     'mover': [fake_cluster, ['brokers', 'limits', 'pacing', 'simulation', 'throttling']],
     'evidence': [fake_cluster, ['group_lists', 'group_names', 'outcomes', 'probes', 'settings', 'shared_readings',
         'short_responses', 'stale_coordinators']],
-    'health': [fake_cluster, ['brokers', 'consumers', 'failures', 'ignore', 'partitions']],
+    'health': [fake_cluster, ['brokers', 'clients', 'consumers', 'failures', 'ignore', 'partitions']],
     'services': [fake_cluster, ['acls', 'configs', 'health', 'hidden_offsets', 'refusals']],
 }
 # functions that a test puts its own in front of

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <netinet/in.h>
 #include <unistd.h>
-#include "controller/client/peer.h"
+#include "controller/client/peer_core.h"
 #include "controller/wire/messages.h"
 #include "fs/base/properties.h"
 #include "tests/fixture/addresses.h"
@@ -125,6 +125,44 @@ static void a_read_ends_with_the_write_that_it_serves(void **state)
     broker_stop(&b);
 }
 
+static void remote_reads_count_until_the_broker_has_given_up(void **state)
+{
+    enum { SEARCHES = 4, BROKER_TIMEOUT_MS = 30000 };
+    struct broker b;
+    struct attempt a, searches[SEARCHES];
+    broker_start(&b, GOOD);
+    begin(&a, "", false, "127.0.0.1", b.port);
+    while (!a.said)
+        step(&a);
+    b.ignores = &MetadataRequest_message;
+    for (int i = 0; i < SEARCHES; i++) {
+        searches[i] = (struct attempt){.q = a.q};
+        searches[i].q.sent = false;
+        searches[i].q.limit_ms = 1000;
+        searches[i].q.remote_reads = CLIENT_MAX_REMOTE_READS / 2;
+    }
+    for (int i = 0; i < SEARCHES - 1; i++)
+        peer_ask(a.peer, &searches[i].q);
+    step(&a);
+    assert_true(searches[1].q.sent);
+    assert_false(searches[2].q.sent);
+    now_ms += 1000;
+    while (!searches[2].said && !searches[2].q.sent)
+        step(&a);
+    assert_false(searches[2].q.sent);
+    b.ignores = NULL;
+    peer_close(a.peer);
+    now_ms += BROKER_TIMEOUT_MS;
+    peer_ask(a.peer, &searches[3].q);
+    while (!searches[3].said)
+        step(&a);
+    assert_string_equal(searches[3].said, "a response");
+    end(&a);
+    for (int i = 0; i < SEARCHES; i++)
+        g_free(searches[i].said);
+    broker_stop(&b);
+}
+
 static void a_connection_that_does_not_open(void **state)
 {
     static const struct {
@@ -190,6 +228,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_slow_lookup_is_not_the_brokers_silence),
             cmocka_unit_test(a_read_ends_with_the_write_that_it_serves),
+            cmocka_unit_test(remote_reads_count_until_the_broker_has_given_up),
             cmocka_unit_test(a_broker_that_ignores_a_request), cmocka_unit_test(a_connection_that_does_not_open)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -30,12 +30,26 @@ static void test_both_fields_of_one_line_must_match(void **state)
 
 static void test_a_malformed_line_rejects_the_file(void **state)
 {
-    static const char *const texts[] = {"* *\ngroup-stopped\nbatch", "* *\ngroup-stopped two words"};
+    static const char *const texts[] = {"* *\ngroup-stopped\nbatch", "* *\ngroup-stopped two words", "\n* g 1.5h",
+            "\n* g 5w", "\n* g -1", "\n* g 2 h", "\n* g 2h 20", "\n* g 9223372036854775807s", "\ndisk-full 1 20"};
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
         g_autofree char *why = NULL;
         assert_null(ignore_parse(texts[i], &why));
         assert_true(g_str_has_prefix(why, "line 2: "));
     }
+}
+
+static void test_the_highest_limits_of_the_matching_lines_count(void **state)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(IgnoreList) lines =
+            ignore_parse("* g 1d # daily\n* g 90m\r\ngroup-* ? 20\n* g 5\n* h 30s\ngroup-ahead g 9d", &why);
+    const struct ignore_limits limits = ignore_find(lines, "group-stopped", "g");
+    assert_false(limits.is_unlimited);
+    assert_int_equal(limits.age_ms, 24 * 3600 * 1000);
+    assert_int_equal(limits.offsets, 20);
+    assert_int_equal(ignore_find(lines, "group-behind", "h").age_ms, 30000);
+    assert_true(g_str_has_prefix(why, "line 6: an age does not cover"));
 }
 
 static void test_an_unknown_rule_only_warns(void **state)
@@ -78,6 +92,7 @@ static enum verdict verdict_with(const char *text)
 
 static void test_the_worst_row_that_is_not_ignored_decides(void **state)
 {
+    assert_int_equal(verdict_with("* * 100\n* * 1d"), VERDICT_CRITICAL);
     assert_int_equal(verdict_with("* 1"), VERDICT_CRITICAL);
     assert_int_equal(verdict_with("no-controller -"), VERDICT_WARNING);
     assert_int_equal(verdict_with("no-controller -\n* 1"), VERDICT_UNKNOWN);
@@ -89,6 +104,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
             cmocka_unit_test(test_both_fields_of_one_line_must_match),
             cmocka_unit_test(test_a_malformed_line_rejects_the_file),
+            cmocka_unit_test(test_the_highest_limits_of_the_matching_lines_count),
             cmocka_unit_test(test_an_unknown_rule_only_warns),
             cmocka_unit_test(test_a_suggested_line_ignores_only_its_subject),
             cmocka_unit_test(test_blanking_keeps_the_lines_of_check),

@@ -230,9 +230,32 @@ static void test_a_throttle_that_this_mount_will_remove_is_no_problem(void **sta
     fake_take_writes();
 }
 
+/* The brokers lag when the topic is described again, by its name. */
+static void omit_named_topic(struct fake_call *c)
+{
+    const struct MetadataRequest *request = c->body;
+    const struct MetadataResponse *response = c->response;
+    if (c->request != &MetadataRequest_message || request->Topics.n <= 0)
+        return;
+    WIRE_FOREACH (t, response->Topics) {
+        if (strcmp(t->Name, "t") == 0) {
+            t->ErrorCode = KERR_UNKNOWN_TOPIC_OR_PARTITION;
+            t->Partitions.n = 0;
+        }
+    }
+}
+
+static void test_a_fault_stays_if_the_second_description_omits_its_topic(void **state)
+{
+    fake_partition("t", 0)->isr = "12";
+    fake.after = omit_named_topic;
+    assert_problems("warning partition-under-replicated t", "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+            FAKE_TEST(test_a_fault_stays_if_the_second_description_omits_its_topic),
             FAKE_TEST(test_a_partition_loses_one_replica_after_another),
             FAKE_TEST(test_one_replica_of_the_offsets_is_a_note),
             FAKE_TEST(test_the_lists_use_the_minimum_of_the_leader),
