@@ -94,7 +94,7 @@ def a_share_group_is_judged_by_its_lag(c):
     has_problems(c, 'runners')
     c.given('trim jobs 10')
     has_problems(c, 'runners')
-    await_old(c, 'group-behind runners .* has 3 unread')
+    await_old(c, 'group-stopped runners .* has 3 unread')
 
 
 def compaction_makes_no_message_old(c):
