@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include "controller/client/race.h"
 #include "fs/base/clock.h"
 #include "fs/base/explain.h"
 
@@ -249,18 +250,10 @@ static void clear_attempt(void *attempt)
     request_free(a->versions);
 }
 
-static void push_to_queue(Request *r)
+static void send_to_server(struct connection *c, guint index, Request *r, Race *race)
 {
-    g_autoptr(GAsyncQueue) ended = r->arg;
-    g_async_queue_push(ended, r);
-}
-
-/* The queue frees a request that nobody takes, so nobody has to wait for a silent server. */
-static void send_to_server(struct connection *c, guint index, Request *r, GAsyncQueue *ended)
-{
-    r->broker = (int32_t)index;
-    r->done = push_to_queue;
-    r->arg = g_async_queue_ref(ended);
+    r->broker = (int32_t)index; /* A bootstrap server has no id. */
+    race_add(race, r);
     send_to(c, &g_array_index(c->servers, struct broker_address, index), r, SMALL_TIMEOUT_MS);
 }
 
@@ -279,17 +272,16 @@ static bool accept_attempt(struct connection *c, struct attempt *a)
  * counts. */
 static bool try_servers(struct connection *c, bool guesses, GArray *attempts)
 {
-    g_autoptr(GAsyncQueue) ended = g_async_queue_new_full((GDestroyNotify)request_free);
+    g_autoptr(Race) race = race_new();
     const int64_t in_order_until_ms = monotonic_ms() + IN_ORDER_MS;
     for (guint sent = 0, failed = 0; failed < attempts->len;) {
-        int64_t left_ms = in_order_until_ms - monotonic_ms();
-        for (; sent < attempts->len && (sent == failed || left_ms <= 0); sent++) {
-            send_to_server(c, sent, metadata_request(), ended);
+        bool asks_all = monotonic_ms() >= in_order_until_ms;
+        for (; sent < attempts->len && (sent == failed || asks_all); sent++) {
+            send_to_server(c, sent, metadata_request(), race);
             if (guesses)
-                send_to_server(c, sent, api_versions_request(), ended);
+                send_to_server(c, sent, api_versions_request(), race);
         }
-        Request *r = sent < attempts->len ? g_async_queue_timeout_pop(ended, (guint64)left_ms * 1000)
-                                          : g_async_queue_pop(ended);
+        Request *r = race_take(race, sent < attempts->len ? in_order_until_ms : -1);
         if (!r)
             continue;
         struct attempt *a = &g_array_index(attempts, struct attempt, r->broker);

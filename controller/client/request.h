@@ -5,6 +5,7 @@
  *   messages.h  bodies that more than one module needs
  *   results.h   the results in a response, and what their error codes mean
  *   refusals.h  whether a refused request lacks a permission, or is not offered
+ *   race.h      several requests, of which the first response counts
  *   call.h      a change: to the controller, repeated while nothing was done, until a deadline
  */
 #include <errno.h>

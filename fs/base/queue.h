@@ -19,7 +19,7 @@ struct queue_item {
 };
 
 /* With `settle`, queue_push() holds the item's generation, and the receiver releases it with queue_done(). NULL: no
- * accounting (tests). */
+ * accounting. */
 struct queue *queue_new(struct settle *settle);
 /* The queue must be empty of items. */
 void queue_free(struct queue *q);
