@@ -73,11 +73,14 @@ static struct partition_info *result_for(const struct inventory *v, const struct
 
 /* ---- the oldest message ---- */
 
-/* If the search has found nothing although the messages have timestamps, they are all old. */
+/* If the search has found nothing although the messages have timestamps, they are all old. On a compacted topic, a
+ * search for an age of --ignore can still end in an empty segment, and only the oldest message reveals that. */
 static bool needs_oldest(const struct group_partition *p)
 {
     bool all_are_old = p->log->found_ms < 0 && p->log->last_write_ms >= 0;
-    return p->log->search_has_missed || (count_older(p, p->log) > 0 && !all_are_old);
+    if (all_are_old && !p->settings->is_compacted)
+        return false;
+    return p->log->search_has_missed || count_older(p, p->log) > 0;
 }
 
 static void search_oldest(struct query *q, partition_list list, const struct inventory *logs)
