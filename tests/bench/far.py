@@ -1,8 +1,10 @@
 """Brokers that are far away: the round trips of daily tasks, and how old a polled config can get."""
 import contextlib
+import functools
 import queue
 import re
 import socket
+import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -119,6 +121,17 @@ def tasks_with_confirm_all(names: list[str], groups: list[str]) -> Iterator[tupl
     yield 'confirm it', 'ls .state/held > .state/confirm'
 
 
+def count_with_old_lags(distance: Distance, port: int) -> Iterator[tuple[str, tuple[int, int]]]:
+    """With max_lag=1, every group has old messages."""
+    with tempfile.NamedTemporaryFile('w') as file, mounted(port, '-o', f'refresh=0,max_lag=1,ignore={file.name}') as (root, _):
+        for ages, level, lines in (0, 'warning', ''), (2, 'ignored', 'group-* *[0-4] 2h\ngroup-* *[5-9] 26h\n'):
+            file.write(lines)
+            file.flush()
+            read = functools.partial(mounts.sh, 'grep', '-c', f'^{level} group-stopped', f'{root}/.state/tables/problems')
+            read()  # This opens the connections.
+            yield f'problems with old lags and {ages} ages', (distance.count(read), 8 + ages)
+
+
 def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
     distance, found = Distance(), {}
     with FarKraft(f'{tools.W}/kafka-far-{brokers}', distance) as kafka, contextlib.ExitStack() as stack:
@@ -139,6 +152,7 @@ def count_trips(tools: Any, brokers: int) -> dict[str, tuple[int, int | None]]:
         with mounted(port, '-o', 'confirm=all,refresh=0') as (root, _):
             for name, command in tasks_with_confirm_all(names, groups):
                 found[f'confirm=all: {name}'] = distance.count(lambda: mounts.sh('bash', '-c', f'exec 2>/dev/null; {command}', cwd=root)), None
+        found.update(count_with_old_lags(distance, port))
         for name, path in ('a config', f'config/topics/{names[1]}'), ("a group's lag", f'.state/groups/{groups[1]}/lag'):
             found[f'--cat of {name}'] = distance.count(lambda: mounts.sh(mounts.kafkafs, '--cat', f'kafka://127.0.0.1:{port}', path)), None
         if brokers > 1:

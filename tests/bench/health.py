@@ -1,6 +1,7 @@
 """The time of .state/status, against that of the files whose data it needs, read one after the other."""
 import json
 import os
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -71,6 +72,24 @@ def time_after_change(tools: Any, label: str, cluster: mounts.Cluster) -> None:
     compare(tools, f'{label}: status after a change, to the next', *zip(*pairs), 1.25, 'higher')
 
 
+def time_ignore_lines(tools: Any) -> None:
+    """Each group has a row, and a literal line that ignores it."""
+    cluster, count = mounts.Cluster(3, tools.SHM), 10000 // tools.SCALE
+    add_topics(cluster, 1)
+    cluster.write('/.state/topics/t0/offsets', 't0 0 0 500 2020-01-01T00:00:00Z\n')
+    for i in range(count):
+        os.makedirs(f'{cluster.m}/consumers/g{i}/offsets/t0')
+        cluster.write(f'/consumers/g{i}/offsets/t0/0', '100')
+    read = f'{mounts.kafkafs} --cat "kafka://$(cat .state/bootstrap)" .state/tables/problems'
+    with tempfile.NamedTemporaryFile('w') as file:
+        file.writelines(f'group-stopped g{i}\n' for i in range(count))
+        file.flush()
+        pairs = [(shell_seconds(cluster.m, f'{read} --ignore={file.name} | grep ^ignored', count),
+                  shell_seconds(cluster.m, f'{read} | grep ^warning', count)) for _ in tools.rounds(5)]
+    compare(tools, f'{count} rows: with a line of --ignore for each, to none', *zip(*pairs), 1.5, 'lower')
+    cluster.close()
+
+
 def hosted(tools: Any) -> None:
     cluster, topics = mounts.Cluster(3, tools.SHM), 2000 // tools.SCALE
     label = f'{topics * PARTITIONS} partitions'
@@ -80,3 +99,4 @@ def hosted(tools: Any) -> None:
     add_groups(cluster, topics)
     time_status(tools, f'{label}, {topics} groups', cluster.m, HOSTED_PARTS, rounds=5)
     cluster.close()
+    time_ignore_lines(tools)
