@@ -1,4 +1,5 @@
 # --status gives a true verdict in time, whatever is silent, and whatever this machine runs out of.
+# shellcheck disable=SC2030,SC2031 # setup() gives each test its own C.
 load ../lib/mount
 load ../lib/proxy
 
