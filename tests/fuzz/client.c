@@ -27,6 +27,11 @@ bool stream_has_next(const struct stream *s)
     return false;
 }
 
+int stream_count_addresses(const struct stream *s)
+{
+    return 1;
+}
+
 void stream_reopen(struct stream *s, bool same)
 {
 }
