@@ -113,14 +113,16 @@ static void deleted(const struct feed *f, const struct change *c)
         attr(f, c->ino);
         return;
     }
+    /* The attributes go first. Otherwise the kernel could discard those of the notifier's lookup as outdated, with the
+     * link count of 0 that makes it tell the watchers. */
     if (known(f, c->ino + 1)) {
-        notify_deleted(f->n, c->ino, c->ino + 1, NAME_DATA, f->gen);
         attr(f, c->ino + 1);
+        notify_deleted(f->n, c->ino, c->ino + 1, NAME_DATA, f->gen);
     }
     if (known(f, c->ino)) {
         char buf[NAME_MAX_BYTES + 1];
-        notify_deleted(f->n, c->parent_ino, c->ino, name_encode(path_name(c->path), buf), f->gen);
         attr(f, c->ino);
+        notify_deleted(f->n, c->parent_ino, c->ino, name_encode(path_name(c->path), buf), f->gen);
     }
     if (known(f, c->parent_ino))
         tell_inode(f, 0, c->parent_ino);

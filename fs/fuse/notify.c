@@ -193,15 +193,23 @@ static void set_reviving(struct notifier *n, const struct notice *notice, bool r
     pthread_mutex_unlock(&n->lock);
 }
 
-/* The kernel still knows the inode, but has dropped its name to save memory, and so would tell no watcher of the
- * deletion. This looks the name up through the mount, as any program would, and gets the dying inode. */
+bool notifier_is_reviving(struct notifier *n)
+{
+    pthread_mutex_lock(&n->lock);
+    bool reviving = n->reviving;
+    pthread_mutex_unlock(&n->lock);
+    return reviving;
+}
+
+/* The kernel still knows the inode, but has dropped its name, to save memory or after a failed lookup. So it would tell
+ * no watcher of the deletion. This looks the name up through the mount, and gets the dying inode. */
 static void revive(struct notifier *n, const struct notice *notice)
 {
     g_autofree char *path = shown_path(n->mount, notice->ino);
     if (!path)
         return;
-    fuse_lowlevel_notify_inval_entry(n->mount->session, notice->parent, notice->name, strlen(notice->name));
     set_reviving(n, notice, true);
+    fuse_lowlevel_notify_inval_entry(n->mount->session, notice->parent, notice->name, strlen(notice->name));
     int fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
     if (fd >= 0)
         close(fd);
@@ -241,8 +249,10 @@ static void deliver(struct notifier *n, const struct notice *notice)
         fuse_lowlevel_notify_inval_entry(session, notice->parent, notice->name, len);
         break;
     case NOTICE_DELETED:
-        if (fuse_lowlevel_notify_delete(session, notice->parent, notice->ino, notice->name, len) != -ENOENT ||
-                !inode_known(n->mount->inodes, notice->ino))
+        /* Success does not prove that the watchers were told: the kernel also returns it if another program's lookup
+         * has just found the name missing. A watch that is still waiting keeps the inode in the kernel. */
+        fuse_lowlevel_notify_delete(session, notice->parent, notice->ino, notice->name, len);
+        if (fuse_lowlevel_notify_inval_inode(session, notice->ino, -1, 0) != 0)
             break;
         revive(n, notice);
         fuse_lowlevel_notify_delete(session, notice->parent, notice->ino, notice->name, len);

@@ -52,6 +52,8 @@ void notify_attr_now(struct notifier *n, uint64_t ino);
  * looks the name up, and is answered with the dying inode: a new reference with one lookup more, or NULL for all
  * others. FUSE thread. */
 struct inode *notify_find_dying(struct notifier *n, pid_t pid, uint64_t parent, const char *name);
+/* Returns whether that lookup is under way. The kernel must then cache no absence, which would answer it instead. */
+bool notifier_is_reviving(struct notifier *n);
 
 /* Keeps a poll handle until the journal of `h` has news, or `h` is closed. FUSE thread. */
 void notify_poll(struct notifier *n, struct handle *h, struct fuse_pollhandle *ph);

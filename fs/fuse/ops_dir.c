@@ -78,8 +78,8 @@ static void lookup_node(fuse_req_t req, const struct entry *entry, const char *n
 static void reply_dying(fuse_req_t req, struct inode *i)
 {
     struct mount *m = mount_of(req);
-    /* With --wait, a writer may already have been told that the name is gone, and must not find it in the cache. */
-    struct fuse_entry_param e = {.ino = i->ino, .entry_timeout = m->waits ? 0 : LONG_TIMEOUT};
+    /* Others may already have been told that the name is gone, and must not find it in the cache. */
+    struct fuse_entry_param e = {.ino = i->ino, .entry_timeout = 0};
     mirror_rdlock(m->mirror);
     attr_of_node(m, i, i->node, &e.attr);
     mirror_unlock(m->mirror);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include "fs/fuse/callers/writer.h"
+#include "fs/fuse/notify.h"
 
 double longest_name_of(const struct mount *m, const struct inode *i)
 {
@@ -70,7 +71,7 @@ void reply_opened(fuse_req_t req, struct handle *h)
 void reply_no_entry(fuse_req_t req, bool keep)
 {
     const struct fuse_entry_param none = {.entry_timeout = mount_of(req)->longest_name};
-    if (keep)
+    if (keep && !notifier_is_reviving(mount_of(req)->notifier))
         fuse_reply_entry(req, &none);
     else
         fuse_reply_err(req, ENOENT);

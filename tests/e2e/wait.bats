@@ -148,11 +148,39 @@ P
 # bats test_tags=kernel
 @test "inotify still reports the end of a deletion" {
     topic t "$ALL"
-    inotifywait -e delete_self brokers/topics/t 2>"$W/watcher" 3>&- &
+    timeout 20 inotifywait -e delete_self brokers/topics/t 2>"$W/watcher" 3>&- &
     until_says '*established*' cat "$W/watcher"
     delete_topic t
     gone t
     wait $!
+}
+
+@test "inotify reports every deletion while others poll the same name" {
+    cat >"$W/watch.py" <<'P'
+import ctypes, os, pathlib, select, threading
+IN_DELETE_SELF = 0x400
+libc = ctypes.CDLL(None)
+inotify, topic = libc.inotify_init(), 'brokers/topics/none'
+
+def poll():
+    while True:
+        os.path.exists(f'{topic}/partitions/0/state')
+
+for _ in range(3):
+    threading.Thread(target=poll, daemon=True).start()
+for n in range(150):
+    topic = f'brokers/topics/t{n}'
+    pathlib.Path(topic).write_text('{"partitions":1,"replication_factor":3}')
+    pathlib.Path('.state/settled').read_text()
+    assert libc.inotify_add_watch(inotify, topic.encode(), IN_DELETE_SELF) > 0
+    os.mkdir(f'admin/delete_topics/t{n}')
+    assert select.select([inotify], [], [], 10)[0], f'no event for {topic}'
+    pathlib.Path('.state/settled').read_text()
+    os.read(inotify, 4096)
+P
+    python3 "$W/watch.py"
+    remount
+    python3 "$W/watch.py"
 }
 
 @test "a tree with a topic, delete markers and a plan can be copied into the mount" {
