@@ -230,19 +230,24 @@ static void test_told_of_deletion(void **state)
     kernel_settle(k);
     static const char *const want[] = {"f", ".data", "d"};
     const uint64_t parents[] = {d.nodeid, d.nodeid, 1}, children[] = {f.nodeid, data.nodeid, d.nodeid};
-    int deletions = 0;
+    /* The deletion comes first, because the kernel needs the name for it. This kernel then keeps the inode, as if a
+     * watcher had not been told, so the name is dropped for a new lookup and deleted again. */
+    static const int codes[] = {FUSE_NOTIFY_DELETE, FUSE_NOTIFY_INVAL_ENTRY, FUSE_NOTIFY_DELETE};
+    int seen = 0;
     for (GList *l = k->notices.head; l; l = l->next) {
         const struct notice_seen *n = l->data;
-        assert_int_not_equal(n->code, FUSE_NOTIFY_INVAL_ENTRY); /* it would spoil the deletion */
-        if (n->code != FUSE_NOTIFY_DELETE)
+        if (n->code == FUSE_NOTIFY_INVAL_INODE)
             continue;
-        assert_true(deletions < 3);
-        assert_string_equal(n->name, want[deletions]);
-        assert_int_equal(n->parent, parents[deletions]);
-        assert_int_equal(n->ino, children[deletions]);
-        deletions++;
+        int node = seen / 3;
+        assert_true(node < 3);
+        assert_int_equal(n->code, codes[seen % 3]);
+        assert_string_equal(n->name, want[node]);
+        assert_int_equal(n->parent, parents[node]);
+        if (n->code == FUSE_NOTIFY_DELETE)
+            assert_int_equal(n->ino, children[node]);
+        seen++;
     }
-    assert_int_equal(deletions, 3);
+    assert_int_equal(seen, 9);
     assert_int_equal(k_lookup(k, d.nodeid, "f", NULL), ESTALE);
 }
 
