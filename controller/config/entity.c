@@ -3,10 +3,10 @@
 #include <string.h>
 #include "controller/config/dynamic_broker.h"
 #include "controller/config/entity.h"
+#include "controller/config/java_text.h"
 #include "controller/config/nearest.h"
 #include "controller/config/node_name.h"
 #include "controller/config/sanitizer.h"
-#include "controller/config/java_text.h"
 #include "controller/config/value.h"
 #include "fs/base/explain.h"
 #include "fs/base/text.h"
@@ -211,16 +211,32 @@ char *config_entity_stored_value(const struct config_entity *e, const char *key,
     return g_strdup(value);
 }
 
-bool config_entity_same_value(const struct config_entity *e, const char *key, const char *a, const char *b)
+static char *sorted_set(const char *list)
+{
+    g_auto(GStrv) items = g_strsplit(list, ",", -1);
+    g_autoptr(GHashTable) set = g_hash_table_new(g_str_hash, g_str_equal);
+    for (char **item = items; *item; item++)
+        g_hash_table_add(set, *item);
+    g_autoptr(GPtrArray) sorted = text_sorted_keys(set);
+    g_ptr_array_add(sorted, NULL);
+    return g_strjoinv(",", (char **)sorted->pdata);
+}
+
+char *config_entity_canonical_value(const struct config_entity *e, const char *key, const char *value)
 {
     const struct config_def *def = config_entity_def(e, key);
-    g_autofree char *parsed_a = NULL, *parsed_b = NULL;
+    g_autofree char *parsed = NULL;
+    if (!value || !def || config_def_is_secret(def) || config_entity_parse_value(e, key, value, &parsed, NULL) != 0)
+        return g_strdup(value);
+    return strcmp(key, "cleanup.policy") == 0 ? sorted_set(parsed) : g_steal_pointer(&parsed);
+}
+
+bool config_entity_same_value(const struct config_entity *e, const char *key, const char *a, const char *b)
+{
     if (g_strcmp0(a, b) == 0)
         return true;
-    if (!a || !b || !def || config_def_is_secret(def))
-        return false;
-    return config_entity_parse_value(e, key, a, &parsed_a, NULL) == 0 &&
-           config_entity_parse_value(e, key, b, &parsed_b, NULL) == 0 && g_strcmp0(parsed_a, parsed_b) == 0;
+    g_autofree char *of_a = config_entity_canonical_value(e, key, a), *of_b = config_entity_canonical_value(e, key, b);
+    return g_strcmp0(of_a, of_b) == 0;
 }
 
 bool config_entity_may_begin(const struct config_entity *e, const char *key, const char *value)

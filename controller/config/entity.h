@@ -32,6 +32,8 @@ int config_entity_parse_value(
         const struct config_entity *e, const char *key, const char *value, char **ret, char **ret_why);
 /* The value as a tree of its dialect shows it after a write, newly allocated. An invalid one is unchanged. */
 char *config_entity_stored_value(const struct config_entity *e, const char *key, const char *value);
+/* Returns one text for all spellings of a value. An invalid value and NULL stay as they are. The caller frees it. */
+char *config_entity_canonical_value(const struct config_entity *e, const char *key, const char *value);
 /* Returns whether Kafka reads the two values alike, such as 01 and 1. NULL is equal only to NULL. */
 bool config_entity_same_value(const struct config_entity *e, const char *key, const char *a, const char *b);
 /* Can a pair that may be set begin so? `value` NULL: the key itself has not ended yet. True also where only the end

@@ -8,6 +8,10 @@ bool json_fail(char **ret_why, const char *fmt, ...) __attribute__((format(print
 /* Data as a JSON object, or NULL with the reason (null, empty, broken, no object). */
 cJSON *json_document(const struct bytes *data, char **ret_why);
 cJSON *json_document_by(typeof(json_parse) *parse, const struct bytes *data, char **ret_why);
+/* Like json_parse(), but an object that is a member of the document may end with a comma. */
+cJSON *json_parse_with_last_comma(const char *text, size_t len, char **ret_why);
+/* Returns a parsed number or boolean as it was written, or NULL for any other value. The caller frees it. */
+char *json_bare_text(const cJSON *item);
 /* Required fields of an object. */
 bool json_field_int32(const cJSON *object, const char *key, int32_t *ret, char **ret_why);
 bool json_field_string(const cJSON *object, const char *key, const char **ret, char **ret_why); /* borrowed */
@@ -31,6 +35,8 @@ struct json_key {
 GArray *json_list_keys(const char *text, size_t len);
 /* Returns "line L, column C". The caller frees it. */
 char *json_position(const char *text, size_t offset);
+/* The same for the key of `item`, or else for the next key. `doc` was parsed from the text. NULL gives the start. */
+char *json_position_of(const char *text, const cJSON *doc, const cJSON *item);
 
 /* ---- writing ---- */
 /* A JSON string as Jackson writes it: quotes, backslash and control characters are escaped, the rest is UTF-8. */

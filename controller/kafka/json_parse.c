@@ -24,6 +24,7 @@ struct parser {
     const char *text, *p, *end;
     GArray *keys;      /* struct key: those of the objects that are open, the innermost last */
     bool lenient, nul; /* `nul`: U+0000 is allowed */
+    bool last_comma;   /* as for json_parse_with_last_comma() */
     char *why;
     size_t fault_offset;
     GArray *listed; /* for json_list_keys(); otherwise NULL */
@@ -332,6 +333,10 @@ static bool parse_members(struct parser *ps, int depth, cJSON *container, bool o
         if (ps->p == ps->end || *ps->p != ',')
             return unexpected(ps, object ? "',' or '}'" : "',' or ']'");
         ps->p++;
+        skip_space(ps);
+        bool may_end = ps->last_comma && object && depth == 2;
+        if (may_end && ps->p < ps->end && *ps->p == close)
+            break;
     }
     ps->p++;
     return !object || check_duplicates(ps, first_key, container);
@@ -405,9 +410,11 @@ static bool parse_document(struct parser *ps, cJSON **ret)
     return true;
 }
 
-static cJSON *parse(const char *text, size_t len, bool lenient, bool nul, char **ret_why)
+/* `ps` has only its flags set. */
+static cJSON *parse(const char *text, size_t len, struct parser ps, char **ret_why)
 {
-    struct parser ps = {.text = text, .p = text, .end = text + len, .lenient = lenient, .nul = nul};
+    ps.text = ps.p = text;
+    ps.end = text + len;
     ps.keys = g_array_new(FALSE, FALSE, sizeof(struct key));
     cJSON *value = NULL;
     if (!parse_document(&ps, &value)) {
@@ -422,19 +429,24 @@ static cJSON *parse(const char *text, size_t len, bool lenient, bool nul, char *
 
 cJSON *json_parse(const char *text, size_t len, char **ret_why)
 {
-    return parse(text, len, /* lenient= */ false, /* nul= */ false, ret_why);
+    return parse(text, len, (struct parser){0}, ret_why);
+}
+
+cJSON *json_parse_with_last_comma(const char *text, size_t len, char **ret_why)
+{
+    return parse(text, len, (struct parser){.last_comma = true}, ret_why);
 }
 
 cJSON *json_parse_with_nul(const char *text, size_t len, char **ret_why)
 {
-    return parse(text, len, /* lenient= */ false, /* nul= */ true, ret_why);
+    return parse(text, len, (struct parser){.nul = true}, ret_why);
 }
 
 cJSON *json_parse_as_kafka(const char *text, size_t len)
 {
     static const char mark[] = "\xef\xbb\xbf"; /* of UTF-8, at the beginning; Windows' editors leave it there */
     size_t skipped = len >= 3 && memcmp(text, mark, 3) == 0 ? 3 : 0;
-    return parse(text + skipped, len - skipped, /* lenient= */ true, /* nul= */ true, NULL);
+    return parse(text + skipped, len - skipped, (struct parser){.lenient = true, .nul = true}, NULL);
 }
 
 static void clear_key(void *key)
@@ -446,7 +458,8 @@ GArray *json_list_keys(const char *text, size_t len)
 {
     g_autoptr(GArray) open_keys = g_array_new(FALSE, FALSE, sizeof(struct key));
     GArray *keys = g_array_new(FALSE, FALSE, sizeof(struct json_key));
-    struct parser ps = {.text = text, .p = text, .keys = open_keys, .fault_offset = len, .listed = keys};
+    struct parser ps = {
+            .text = text, .p = text, .keys = open_keys, .fault_offset = len, .listed = keys, .last_comma = true};
     cJSON *value;
     g_array_set_clear_func(keys, clear_key);
     g_utf8_validate_len(text, len, &ps.end);
@@ -457,6 +470,37 @@ GArray *json_list_keys(const char *text, size_t len)
     while (keys->len > 0 && g_array_index(keys, struct json_key, keys->len - 1).offset > ps.fault_offset)
         g_array_remove_index(keys, keys->len - 1);
     return keys;
+}
+
+/* Counts the keys below `parent` that precede `item` in the text. Returns whether it has found the item. */
+static bool count_keys_before(const cJSON *parent, const cJSON *item, guint *count)
+{
+    for (const cJSON *child = parent->child; child; child = child->next) {
+        if (child == item)
+            return true;
+        *count += child->string != NULL;
+        if (count_keys_before(child, item, count))
+            return true;
+    }
+    return false;
+}
+
+char *json_position_of(const char *text, const cJSON *doc, const cJSON *item)
+{
+    g_autoptr(GArray) keys = json_list_keys(text, strlen(text));
+    guint index = 0;
+    if (!count_keys_before(doc, item, &index) || keys->len == 0)
+        return json_position(text, 0);
+    return json_position(text, g_array_index(keys, struct json_key, MIN(index, keys->len - 1)).offset);
+}
+
+char *json_bare_text(const cJSON *item)
+{
+    if (cJSON_IsBool(item))
+        return g_strdup(cJSON_IsTrue(item) ? "true" : "false");
+    if (!cJSON_IsNumber(item))
+        return NULL;
+    return item->valuestring ? g_strdup(item->valuestring) : g_strdup_printf("%.0f", item->valuedouble);
 }
 
 bool json_integer(const cJSON *item, int64_t min, int64_t max, int64_t *ret)

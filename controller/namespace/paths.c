@@ -8,6 +8,7 @@
 #include "controller/namespace/deletion_marks.h"
 #include "controller/namespace/state_actions.h"
 #include "controller/namespace/topic_actions.h"
+#include "controller/namespace/topic_documents.h"
 
 static bool is_broker(const char *path)
 {

@@ -11,9 +11,3 @@ void plan_staged_offsets(const struct admin *a, const char *text, struct plan *r
 /* Is it a cluster on which the rmdir of `.state/brokers/B` unregisters a broker? */
 bool can_unregister(const struct admin *a);
 bool plan_unregistration(const struct actions *a, const struct request *r, struct plan *ret);
-
-/* topic_documents.c */
-void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
-void plan_topics(const struct admin *a, const char *text, struct plan *ret);
-/* For path_traits.why_malformed. */
-char *topics_why_malformed(const char *written, size_t len);

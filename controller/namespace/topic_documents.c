@@ -1,12 +1,12 @@
-/* The documents that are written to `admin/create_topics` and `admin/topics`. */
+#include "controller/namespace/topic_documents.h"
+
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/write.h"
-#include "controller/kafka/lookup.h"
 #include "controller/kafka/json.h"
+#include "controller/kafka/lookup.h"
 #include "controller/moves/throttle_ledger.h"
 #include "controller/namespace/config_text.h"
-#include "controller/namespace/state_actions.h"
 #include "controller/namespace/topic_actions.h"
 #include "controller/namespace/values.h"
 #include "controller/namespace/written_text.h"
@@ -24,12 +24,49 @@ static bool check_document(const cJSON *doc, char **ret_why)
     return !version || json_integer(version, 1, 1, &number) || json_fail(ret_why, "version must be 1");
 }
 
+/* ---- forms that people and templates write ---- */
+
+static void unquote_count(cJSON *count)
+{
+    int64_t number;
+    if (!cJSON_IsString(count) || !json_decimal(count->valuestring, strlen(count->valuestring), 0, INT32_MAX, &number))
+        return;
+    g_clear_pointer(&count->valuestring, cJSON_free);
+    count->type = cJSON_Number;
+    cJSON_SetNumberHelper(count, (double)number);
+}
+
+static void quote_value(cJSON *value)
+{
+    g_autofree char *text = json_bare_text(value);
+    if (!text)
+        return;
+    cJSON_free(value->valuestring);
+    value->type = cJSON_String;
+    value->valuestring = memcpy(cJSON_malloc(strlen(text) + 1), text, strlen(text) + 1);
+}
+
+/* In the result, counts are numbers and the values of configs are strings, however they were written. */
+static cJSON *parse_json(const char *text, char **ret_why)
+{
+    cJSON *doc = json_parse_with_last_comma(text, strlen(text), ret_why);
+    const cJSON *topics = cJSON_GetObjectItemCaseSensitive(doc, "topics");
+    for (const cJSON *topic = topics ? topics->child : NULL; topic; topic = topic->next) {
+        const cJSON *config = cJSON_GetObjectItemCaseSensitive(topic, "config");
+        unquote_count(cJSON_GetObjectItemCaseSensitive(topic, "partitions"));
+        unquote_count(cJSON_GetObjectItemCaseSensitive(topic, "replication_factor"));
+        for (cJSON *value = cJSON_IsObject(config) ? config->child : NULL; value; value = value->next)
+            quote_value(value);
+    }
+    return doc;
+}
+
 /* ---- admin/create_topics ---- */
 
 void plan_create_topics(const struct admin *a, const char *text, struct plan *ret)
 {
     g_autofree char *why = NULL;
-    g_autoptr(cJSON) doc = json_parse(text, strlen(text), &why);
+    g_autoptr(cJSON) doc = parse_json(text, &why);
     g_autoptr(GArray) ops = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
     g_autoptr(GPtrArray) configs = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
     if (!doc || !check_document(doc, &why)) {
@@ -55,29 +92,11 @@ void plan_create_topics(const struct admin *a, const char *text, struct plan *re
 
 /* ---- admin/topics ---- */
 
-enum { TOPIC_DEPTH = 2 }; /* in struct json_key */
-
-/* Returns where a key is, such as "line 2, column 11". `path` has the keys that lead to it, and ends with NULL. */
-static char *position_of(const char *text, const char *const *path)
-{
-    g_autoptr(GArray) keys = json_list_keys(text, strlen(text));
-    size_t offset = 0;
-    int found = 0;
-    for (guint i = 0; i < keys->len && path[found]; i++) {
-        const struct json_key *key = &g_array_index(keys, struct json_key, i);
-        if (key->depth == found + 1 && strcmp(key->name, path[found]) == 0) {
-            offset = key->offset;
-            found++;
-        }
-    }
-    return json_position(text, offset);
-}
-
 char *topics_why_malformed(const char *written, size_t len)
 {
     g_autoptr(Bytes) raw = bytes_new(written, len), text = written_text_clean(raw);
     g_autofree char *why = NULL;
-    g_autoptr(cJSON) doc = json_parse(text->data, text->len, &why);
+    g_autoptr(cJSON) doc = json_parse_with_last_comma(text->data, text->len, &why);
     if (doc)
         return NULL;
     g_autoptr(GArray) keys = json_list_keys(text->data, text->len);
@@ -108,8 +127,8 @@ static bool parse_field(const cJSON *topic, const cJSON *field, struct create_to
     return json_fail(ret_why, "%s: expected partitions, replication_factor or config", text_clip(field->string));
 }
 
-/* Refuses the plan and returns false if the topic's entry is malformed. */
-static bool parse_topic(const char *text, const cJSON *topic, struct create_topic *ret, struct plan *plan)
+static bool parse_topic(
+        const char *text, const cJSON *doc, const cJSON *topic, struct create_topic *ret, char **ret_why)
 {
     g_autofree char *why = g_strdup(topic_name_why_bad(topic->string));
     if (!why && !cJSON_IsObject(topic))
@@ -119,10 +138,8 @@ static bool parse_topic(const char *text, const cJSON *topic, struct create_topi
         field = field->next;
     if (!why)
         return true;
-    g_autofree char *position =
-            position_of(text, (const char *[]){"topics", topic->string, field ? field->string : NULL, NULL});
-    plan_refuse(plan, EINVAL, "%s: topic \"%s\": %s", position, text_clip(topic->string), why);
-    return false;
+    g_autofree char *position = json_position_of(text, doc, field ? field : topic);
+    return json_fail(ret_why, "%s: topic \"%s\": %s", position, text_clip(topic->string), why);
 }
 
 /* These keys belong to the moves of one cluster, and name its brokers. */
@@ -141,40 +158,62 @@ static void drop_throttled_replicas(const struct admin *a, const char *topic, GA
     }
 }
 
-static const char *find_bad_member(const cJSON *doc)
+static const cJSON *find_bad_member(const cJSON *doc)
 {
-    if (!cJSON_IsObject(doc) || !doc->child)
+    if (!cJSON_IsObject(doc))
         return NULL;
     for (const cJSON *item = doc->child; item; item = item->next)
         if (strcmp(item->string, "topics") == 0 ? !cJSON_IsObject(item) : strcmp(item->string, "version") != 0)
-            return item->string;
-    return "version";
+            return item;
+    return cJSON_GetObjectItemCaseSensitive(doc, "version");
+}
+
+static void clear_topic(void *item)
+{
+    struct create_topic *topic = item;
+    g_free((char *)topic->name);
+    g_array_unref((GArray *)topic->config);
+}
+
+GArray *topics_parse(const char *text, char **ret_why)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(cJSON) doc = parse_json(text, NULL);
+    if (!doc) {
+        *ret_why = topics_why_malformed(text, strlen(text)) ?: g_strdup("the text is not JSON");
+        return NULL;
+    }
+    if (!check_document(doc, &why)) {
+        g_autofree char *position = json_position_of(text, doc, find_bad_member(doc));
+        *ret_why = g_strdup_printf("%s: %s", position, why);
+        return NULL;
+    }
+    g_autoptr(GArray) topics = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
+    g_array_set_clear_func(topics, clear_topic);
+    for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "topics")->child; item; item = item->next) {
+        struct create_topic topic = {.scope = SCOPE_KEYS};
+        if (!parse_topic(text, doc, item, &topic, ret_why))
+            return NULL;
+        GArray *config = config_edits_new();
+        config_text_object(item, config);
+        topic.name = g_strdup(item->string);
+        topic.config = config;
+        g_array_append_val(topics, topic);
+    }
+    return g_steal_pointer(&topics);
 }
 
 static void plan_document(const struct admin *a, const char *text, struct plan *ret)
 {
-    g_autofree char *why = NULL;
-    g_autoptr(cJSON) doc = json_parse(text, strlen(text), NULL);
-    if (!doc) {
-        plan_refuse_with(ret, EINVAL, topics_why_malformed(text, strlen(text)));
+    char *why = NULL;
+    g_autoptr(GArray) wanted = topics_parse(text, &why);
+    if (!wanted) {
+        plan_refuse_with(ret, EINVAL, why);
         return;
     }
-    if (!check_document(doc, &why)) {
-        g_autofree char *position = position_of(text, (const char *[]){find_bad_member(doc), NULL});
-        plan_refuse(ret, EINVAL, "%s: %s", position, why);
-        return;
-    }
-    g_autoptr(GArray) wanted = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
-    g_autoptr(GPtrArray) configs = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
-    for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "topics")->child; item; item = item->next) {
-        GArray *config = config_edits_new();
-        struct create_topic topic = {.name = item->string, .config = config, .scope = SCOPE_KEYS};
-        g_ptr_array_add(configs, config);
-        if (!parse_topic(text, item, &topic, ret))
-            return;
-        config_text_object(item, config);
-        drop_throttled_replicas(a, topic.name, config, ret);
-        g_array_append_val(wanted, topic);
+    for (guint i = 0; i < wanted->len; i++) {
+        const struct create_topic *topic = &g_array_index(wanted, struct create_topic, i);
+        drop_throttled_replicas(a, topic->name, (GArray *)topic->config, ret);
     }
     admin_apply_topics(a, (const struct create_topic *)(void *)wanted->data, wanted->len, ret);
 }

@@ -20,12 +20,10 @@ bool bad_value(char **ret_why, const char *fmt, ...)
 
 char *shown_item(const cJSON *item)
 {
+    if (cJSON_IsNumber(item) && item->valuestring) /* cJSON would round it, or print 1.0 as 1. */
+        return g_strdup(text_clip(item->valuestring));
     char *text = cJSON_PrintUnformatted(item);
-    int64_t whole;
-    /* 1.0 is no integer to Kafka, but printed like one */
-    bool looks_whole = cJSON_IsNumber(item) && strspn(text, "-0123456789") == strlen(text);
-    char *shown = looks_whole && !json_integer(item, INT64_MIN, INT64_MAX, &whole) ? g_strconcat(text, ".0", NULL)
-                                                                                   : g_strdup(text_clip(text));
+    char *shown = g_strdup(text_clip(text));
     cJSON_free(text);
     return shown;
 }

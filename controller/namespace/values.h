@@ -35,6 +35,8 @@ bool check_feature(const cJSON *doc, char **ret_why);
 bool check_migration(const cJSON *doc, char **ret_why);
 bool check_delegation_token(const cJSON *doc, char **ret_why);
 bool check_acl(const struct dialect *d, const cJSON *doc, char **ret_why);
+/* Checks one entry of an ACL list. `where` comes before the key in the reason. */
+bool check_acl_entry(const struct dialect *d, const cJSON *acl, const char *where, char **ret_why);
 bool check_extended_acl_change(const cJSON *doc, char **ret_why);
 bool check_consumer(const cJSON *doc, char **ret_why);
 

@@ -3,6 +3,7 @@
 #include "controller/config/entity.h"
 #include "controller/config/sanitizer.h"
 #include "controller/kafka/acl.h"
+#include "controller/kafka/json.h"
 #include "controller/kafka/znodes.h"
 #include "controller/namespace/values.h"
 #include "fs/base/text.h"
@@ -103,6 +104,32 @@ static char *quoted(const cJSON *item, bool quote)
     return quote ? shown_item(item) : g_strdup("[hidden]");
 }
 
+/* Returns the string that a bare value stands for, or NULL if that is uncertain. Tools such as jq round a large number,
+ * or print a whole one with an exponent, which Kafka does not read as an integer. */
+static char *meant_string(const cJSON *item)
+{
+    int64_t exact;
+    if (!cJSON_IsNumber(item) || json_integer(item, INT64_MIN, INT64_MAX, &exact))
+        return json_bare_text(item);
+    if (ABS(item->valuedouble) >= 1e15)
+        return NULL;
+    bool is_whole = item->valuedouble == (double)(int64_t)item->valuedouble;
+    return is_whole ? g_strdup_printf("%.0f", item->valuedouble) : json_bare_text(item);
+}
+
+static bool refuse_bare_value(const cJSON *item, bool quote, char **ret_why)
+{
+    g_autofree char *shown = quoted(item, quote), *meant = quote ? meant_string(item) : NULL;
+    const char *key = text_clip(item->string), *advice = "write the value as one text in quotes";
+    if (meant)
+        return bad_value(ret_why, "config.%s: %s is not a string (write \"%s\")", key, shown, text_clip(meant));
+    if (cJSON_IsNull(item))
+        advice = "to unset the key, leave it out";
+    else if (cJSON_IsNumber(item))
+        advice = "write the exact digits in quotes";
+    return bad_value(ret_why, "config.%s: %s is not a string (%s)", key, shown, advice);
+}
+
 bool check_config(const cJSON *doc, bool quote, char **ret_why)
 {
     const cJSON *version = cJSON_GetObjectItemCaseSensitive(doc, "version"), *item;
@@ -127,10 +154,8 @@ bool check_config(const cJSON *doc, bool quote, char **ret_why)
         const char *key = text_clip(item->string);
         if (*key == '\0')
             return bad_value(ret_why, "config: a key is empty");
-        if (!cJSON_IsString(item)) {
-            g_autofree char *shown = quoted(item, quote);
-            return bad_value(ret_why, "config.%s: %s is not a string (write \"%s\")", key, shown, shown);
-        }
+        if (!cJSON_IsString(item))
+            return refuse_bare_value(item, quote, ret_why);
     }
     return true;
 }
@@ -227,8 +252,7 @@ bool check_delegation_token(const cJSON *doc, char **ret_why)
     return true;
 }
 
-/* One entry of a list. */
-static bool check_access(const struct dialect *d, const cJSON *acl, const char *where, char **ret_why)
+bool check_acl_entry(const struct dialect *d, const cJSON *acl, const char *where, char **ret_why)
 {
     static const struct {
         const char *key;
@@ -266,7 +290,7 @@ bool check_acl(const struct dialect *d, const cJSON *doc, char **ret_why)
     {
         char where[32];
         g_snprintf(where, sizeof(where), "acls[%d].", i++);
-        if (!check_access(d, acl, where, ret_why))
+        if (!check_acl_entry(d, acl, where, ret_why))
             return false;
     }
     return true;

@@ -15,6 +15,8 @@ struct json_pieces {
     unsigned char utf8_left, utf8_low, utf8_high;
     char *why; /* set: impossible */
     size_t error_at;
+    bool takes_last_comma;
+    bool in_string, is_escaped, follows_comma; /* These are kept only with `takes_last_comma`. */
 };
 
 static int value_ended(struct json_pieces *j)
@@ -76,6 +78,11 @@ struct json_pieces *json_pieces_new(void)
     j->parser = yajl_alloc(&callbacks, NULL, j);
     g_assert(j->parser);
     return j;
+}
+
+void json_pieces_allow_last_comma(struct json_pieces *j)
+{
+    j->takes_last_comma = true;
 }
 
 void json_pieces_free(struct json_pieces *j)
@@ -166,23 +173,51 @@ static void look_at_first(struct json_pieces *j, const unsigned char *text, size
 
 static void parse(struct json_pieces *j, const unsigned char *text, size_t len)
 {
+    size_t start = j->fed;
+    j->fed += len;
+    if (j->why)
+        return;
     size_t good = utf8_feed(j, text, len);
     if (yajl_parse(j->parser, text, good) != yajl_status_ok) {
         if (!j->why) /* a callback that stops the parser has said why */
             j->why = parser_error(j, text, good);
-        j->error_at = j->fed + MIN(yajl_get_bytes_consumed(j->parser), good);
+        j->error_at = start + MIN(yajl_get_bytes_consumed(j->parser), good);
     } else if (good < len) {
         j->why = g_strdup("not UTF-8");
-        j->error_at = j->fed + good;
+        j->error_at = start + good;
     }
+}
+
+/* Returns whether this next byte is a closing brace that follows a comma. */
+static bool closes_after_comma(struct json_pieces *j, unsigned char c)
+{
+    if (j->in_string) {
+        j->in_string = j->is_escaped || c != '"';
+        j->is_escaped = !j->is_escaped && c == '\\';
+        return false;
+    }
+    bool closes = j->follows_comma && c == '}';
+    j->in_string = c == '"';
+    if (!is_space(c))
+        j->follows_comma = c == ',';
+    return closes;
 }
 
 enum verdict json_pieces_add(struct json_pieces *j, const void *data, size_t len)
 {
-    look_at_first(j, data, len);
-    if (!j->why)
-        parse(j, data, len);
-    j->fed += len;
+    static const unsigned char member[] = "\"\":0";
+    const unsigned char *text = data;
+    size_t done = 0;
+    look_at_first(j, text, len);
+    for (size_t i = 0; j->takes_last_comma && i < len; i++) {
+        if (!closes_after_comma(j, text[i]))
+            continue;
+        parse(j, text + done, i - done);
+        done = i;
+        /* yajl has no option for such a comma, so it gets the member that it expects. */
+        yajl_parse(j->parser, member, sizeof member - 1);
+    }
+    parse(j, text + done, len - done);
     if (j->why)
         return VERDICT_IMPOSSIBLE;
     if (!j->seen)

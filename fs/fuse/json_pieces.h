@@ -19,6 +19,8 @@ enum verdict {
 struct json_pieces;
 
 struct json_pieces *json_pieces_new(void);
+/* Leaves a comma before a closing brace to the validator. Call it before the first piece. */
+void json_pieces_allow_last_comma(struct json_pieces *j);
 void json_pieces_free(struct json_pieces *j);
 /* The next `len` bytes; the verdict is on all that has been fed. Once impossible, always impossible. */
 enum verdict json_pieces_add(struct json_pieces *j, const void *data, size_t len);

@@ -13,6 +13,7 @@ struct staging {
     bool uncut;               /* a document ends there, and something follows */
     struct json_pieces *json; /* has been fed a prefix of the content; NULL: to be made anew */
     size_t json_start;        /* from this offset on */
+    bool takes_last_comma;
     /* to take the last change back */
     GByteArray *undo_bytes; /* what stood at undo_offset */
     size_t undo_offset, undo_len;
@@ -26,6 +27,11 @@ struct staging *staging_new(struct staging_budget *budget, size_t max)
     s->content = g_byte_array_new();
     s->undo_bytes = g_byte_array_new();
     return s;
+}
+
+void staging_allow_last_comma(struct staging *s)
+{
+    s->takes_last_comma = true;
 }
 
 void staging_free(struct staging *s)
@@ -177,6 +183,8 @@ enum verdict staging_check_json(struct staging *s, char **ret_why)
     if (!s->json) {
         s->json = json_pieces_new();
         s->json_start = value_start(s);
+        if (s->takes_last_comma)
+            json_pieces_allow_last_comma(s->json);
     }
     size_t fed = s->json_start + json_pieces_len(s->json);
     enum verdict v = json_pieces_add(s->json, staging_data(s) + fed, s->content->len - fed);

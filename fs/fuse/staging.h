@@ -19,6 +19,8 @@ struct staging;
 
 /* `max`: the most bytes it may hold. The budget is borrowed. */
 struct staging *staging_new(struct staging_budget *budget, size_t max);
+/* Works as json_pieces_allow_last_comma() does, for a value that is only appended to. */
+void staging_allow_last_comma(struct staging *s);
 void staging_free(struct staging *s);
 
 /* Replaces the content. 0, -EFBIG or -ENOSPC (the budget). */

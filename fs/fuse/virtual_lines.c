@@ -103,6 +103,7 @@ void virtual_lines_write(fuse_req_t req, struct handle *h, const char *data, siz
     unsigned max_mib = holds_document(m, h) ? MAX_DOCUMENT_MIB : MAX_TEXT_MIB;
     if (!h->staging)
         h->staging = staging_new(&m->budget, max_mib << 20);
+    staging_allow_last_comma(h->staging);
     h->written_by = fuse_req_ctx(req)->pid;
     int rc = staging_write(h->staging, staging_len(h->staging), data, len);
     g_autofree char *why = rc == -EFBIG ? g_strdup_printf("a line or document may have at most %u MiB", max_mib)

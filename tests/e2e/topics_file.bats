@@ -108,9 +108,9 @@ END
 "b":{"partitions":1,"replicas":2}}}|line 3, column 21: topic "b": replicas: expected
 "good":{},\n"z":{}}}|line 3, column 1: duplicate key "good", in or after topic "good"
 "b":{"partitions":1|incomplete*line 3, column 20: unexpected end*topic "b"
-"b":{"partitions":1},\n}}|line 4, column 1: *topic "b"
+"b":{"partitions":1,\n}}}|line 4, column 1: *topic "b"
 "b":{"partitions":0}}}|line 3, column 6: topic "b": partitions
-"b":{"partitions":1,"config":{"flush.ms":1}}}}|line 3, column 21: topic "b": *flush.ms
+"b":{"partitions":1,"config":{"flush.ms":null}}}}|line 3, column 21: topic "b": *flush.ms
 "b":{"config":{"k":"\xff"}}}}|line 3, column 21: not UTF-8*topic "b"
 "a/b":{}}}|line 3, column 1: topic "a/b"
 "b":null}}|line 3, column 1: topic "b": expected an object
@@ -128,6 +128,23 @@ END
     two_writes() { { cat <<<'{"topics":{"early":{"partitions":1}}}' && cat <<<',"b":{}}}'; } >"$FILE"; }
     refused "$EINVAL" two_writes
     grep 'a whole document, which was applied' .state/errors
+}
+
+@test "bare values, quoted counts and a last comma are taken as meant, but not in a topic's config file" {
+    local file config='"retention.ms":9223372036854775807,"preallocate":true,"cleanup.policy":"delete,compact"'
+    for file in topics create_topics; do
+        printf '{"topics":{\n"%s":{"partitions":"2","replication_factor":"1","config":{%s}} ,\n}}\n' $file "$config" |
+            exact_dd bs=1 of=.state/admin/$file
+        is "$(shown $file | jq -r '[.partitions, .config[]] | join(" ")')" '2 delete,compact true 9223372036854775807'
+    done
+    M=$H settle
+    M=$H unchanged apply "\"topics\":{\"config\":{${config/delete,compact/compact, delete}}}"
+    refused "$EINVAL" apply '"topics":{"config":{"flush.ms":"\",}"}}'
+    M=$H reason 'flush.ms'
+    refused "$EINVAL" apply ','
+    for config in '{"flush.ms":1}' '{"flush.ms":"1",}'; do
+        refused "$EINVAL" exact_dd of=config/topics/orders <<<"{\"config\":$config}"
+    done
 }
 
 @test "-o confirm=all compares with fresh values, and ignores their spelling" {

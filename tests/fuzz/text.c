@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include "controller/check/report.h"
 #include "controller/health/ignore.h"
-#include "controller/namespace/state_actions.h"
+#include "controller/namespace/topic_documents.h"
 #include "controller/namespace/written_text.h"
 #include "fs/base/input.h"
 #include "tests/fixture/provider_host.h"

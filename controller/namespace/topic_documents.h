@@ -1,0 +1,15 @@
+#pragma once
+/* The documents that are written to `admin/create_topics` and `admin/topics`. */
+#include "controller/admin/admin.h"
+
+void plan_create_topics(const struct admin *a, const char *text, struct plan *ret);
+void plan_topics(const struct admin *a, const char *text, struct plan *ret);
+/* For path_traits.why_malformed. */
+char *topics_why_malformed(const char *written, size_t len);
+
+/* The depth of a topic's name in struct json_key. */
+enum { TOPIC_DEPTH = 2 };
+
+/* Parses a document for `admin/topics`. Returns its topics (struct create_topic) in the order of the text, or NULL with
+ * a reason that has the position. The array owns their names and configs. Pure. */
+GArray *topics_parse(const char *text, char **ret_why);
