@@ -38,11 +38,11 @@ struct session {
     enum daemon_status status;
 };
 
-/* What a cluster does not offer at all, such as ACLs, would otherwise be the first words of every session. */
+/* What the cluster does not offer, or this user may not read, would otherwise be the first words of every session. */
 static bool echo(struct app *a, int err, const char *path, const char *line)
 {
     const struct session *s = a->ctx;
-    if (!s->is_ready && err == EOPNOTSUPP)
+    if (!s->is_ready && (err == EOPNOTSUPP || err == EACCES))
         return false;
     if (!a->stderr_is_terminal) {
         daemon_fail(line);
