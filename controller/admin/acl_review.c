@@ -43,21 +43,27 @@ static bool cluster_denies_by_default(const struct admin *a)
     return brokers->len > 0;
 }
 
-/* Returns whether the resource already has ACLs through the wildcard (PATTERN_LITERAL) or through a prefix
- * (PATTERN_PREFIXED). */
-static bool has_acls_by_pattern(const struct admin *a, const struct acl_resource *r, int8_t pattern)
+static bool has_acls(const struct admin *a, int8_t type, int8_t pattern, const char *name)
 {
-    g_autofree char *parent = acl_parent(r->type, pattern), *name = resource_real_name(&a->dialect, r->name);
-    g_autoptr(GPtrArray) nodes = mirror_children(a->mirror, parent);
-    for (guint i = 0; nodes && i < nodes->len; i++) {
-        g_autofree char *other = resource_real_name(&a->dialect, nodes->pdata[i]);
-        bool is_wildcard = r->pattern == PATTERN_LITERAL && strcmp(name, "*") == 0;
-        if (pattern == PATTERN_LITERAL ? strcmp(other, "*") != 0 : is_wildcard || !g_str_has_prefix(name, other))
-            continue;
-        g_autofree char *path = g_strconcat(parent, "/", nodes->pdata[i], NULL);
-        g_autoptr(Bytes) data = query_reread(a->write->query, path, NULL) == 0 ? lookup_data(a->mirror, path) : NULL;
-        g_autoptr(GArray) acls = acls_decode(data);
-        if (acls->len > 0)
+    g_autofree char *node = a->dialect.escaped_names ? resource_node_name(name) : g_strdup(name);
+    g_autofree char *path = acl_path(&(struct acl_resource){type, pattern, node});
+    if (!path || !mirror_exists(a->mirror, path) || query_reread(a->write->query, path, NULL) != 0)
+        return false;
+    g_autoptr(Bytes) data = lookup_data(a->mirror, path);
+    g_autoptr(GArray) acls = acls_decode(data);
+    return acls->len > 0;
+}
+
+/* Returns whether the resource already has ACLs through the wildcard or through a prefix. */
+static bool has_acls_by_pattern(const struct admin *a, const struct acl_resource *r)
+{
+    g_autofree char *name = resource_real_name(&a->dialect, r->name);
+    bool is_wildcard = r->pattern == PATTERN_LITERAL && strcmp(name, "*") == 0;
+    if (has_acls(a, r->type, PATTERN_LITERAL, "*"))
+        return true;
+    for (size_t len = strlen(name); !is_wildcard && len > 0; len--) {
+        name[len] = '\0';
+        if (has_acls(a, r->type, PATTERN_PREFIXED, name))
             return true;
     }
     return false;
@@ -71,8 +77,7 @@ static bool allows_everyone(const GArray *acls)
 
 static bool may_lock_out(const struct admin *a, const struct acl_resource *r, const GArray *after)
 {
-    return !allows_everyone(after) && !has_acls_by_pattern(a, r, PATTERN_LITERAL) &&
-           !has_acls_by_pattern(a, r, PATTERN_PREFIXED) && !cluster_denies_by_default(a);
+    return !allows_everyone(after) && !has_acls_by_pattern(a, r) && !cluster_denies_by_default(a);
 }
 
 /* ---- entries ---- */

@@ -316,6 +316,7 @@ static void tell_messages(const struct judgement *j)
         review_loss(r, "%s may expire", all);
     else if (any)
         review_loss(r, "%s %s", all, lowers ? "would be kept less safely" : "would be affected");
+    r->is_risky |= compacts;
     if (compacts)
         review_result(r, "producers that send no key will fail");
     tell_last_expiry(j);

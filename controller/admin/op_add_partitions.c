@@ -3,6 +3,7 @@
 #include "controller/admin/effective.h"
 #include "controller/admin/inherited_config.h"
 #include "controller/admin/partition_limits.h"
+#include "controller/admin/topic_readers.h"
 #include "controller/admin/topics.h"
 #include "controller/admin/undo.h"
 #include "controller/kafka/znode_edits.h"
@@ -48,6 +49,14 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
         plan_refuse(plan, EBUSY, "topic %s is being reassigned", op->topic);
     else
         topic_warn_of_unregistered(a, op->assignment, old ? old->partitions->len : 0, plan);
+}
+
+static void warn_of_readers(const struct admin *a, void *state, struct plan *plan)
+{
+    const struct add_partitions *op = state;
+    guint present = topic_count_partitions(a->mirror, op->topic);
+    if (present > 0 && count_after(op) > present)
+        topic_readers_warn(a, op->topic, plan);
 }
 
 enum compaction { NOT_COMPACTED, MAY_BE_COMPACTED, COMPACTED };
@@ -215,8 +224,8 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
 
 const struct operation topic_growth = {.prepare = prepare,
         .review = review,
-        .znodes.execute = put_znode,
-        .requests = {.execute = send_request, .rehearse = rehearse},
+        .znodes = {.validate = warn_of_readers, .execute = put_znode},
+        .requests = {.validate = warn_of_readers, .execute = send_request, .rehearse = rehearse},
         .undo = undo};
 
 void admin_add_partitions(const struct admin *a, const struct add_partitions *op, struct plan *ret)

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 #include "controller/admin/acl_advice.h"
+#include "controller/admin/acl_batch.h"
 #include "controller/admin/acl_numbers.h"
 #include "controller/admin/acl_review.h"
 #include "controller/admin/last_reads.h"
@@ -297,6 +298,18 @@ static void undo(const struct admin *a, void *state, struct plan *plan)
         undo_step(plan, condition->str, command);
 }
 
+void acl_add_undo(const struct admin *a, const struct acl_step *step, struct plan *plan)
+{
+    g_autofree char *path = acl_path(&step->resource);
+    struct acl_update u = {.op = &(struct alter_acls){.expected = step->before},
+            .resource = &step->resource,
+            .path = path,
+            .before = step->before,
+            .listed = step->before,
+            .after = step->after};
+    undo(a, &u, plan);
+}
+
 bool admin_refuse_acl_resource(
         const struct admin *a, const struct acl_resource *r, const GArray *acls, struct plan *plan)
 {
@@ -396,9 +409,6 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 }
 
 /* ---- as CreateAcls and then DeleteAcls, so that the resource is never without entries in between ---- */
-
-/* Version 0 would take a prefixed pattern for a literal one. */
-enum { WITH_PATTERN_TYPES = 1 };
 
 static void create_acls(const struct admin *a, const struct acl_update *u, struct plan *plan)
 {

@@ -170,6 +170,10 @@ static int guard_keys(const struct admin *a, struct entity_update *u, struct pla
         g_autofree char *why = meant ? NULL : protected_reason(a, &u->entity, key, value);
         if (!why)
             continue;
+        if (a->write->is_step) {
+            review_risk(a->write->review, "the protected key %s is dropped: %s", text_clip(key), why);
+            continue;
+        }
         g_autofree char *command = config_command(u, key, NULL);
         if (op->scope != SCOPE_LINES)
             return explain(EPERM, ret_why, "%s is protected: %s. %sTo remove the key: %s", text_clip(key), why,

@@ -93,14 +93,10 @@ static void gather_refusals(const struct document *d, struct plan *plan)
         plan_refuse(plan, err, "nothing was changed: %s", text->str);
 }
 
-/* Returns a batch of the parts that are not refused, up to the action `last`. */
 static struct topic_batch batch_of(const struct document *d, enum topic_action last)
 {
-    struct topic_batch b = {.default_factor = d->default_factor};
-    for (enum topic_action action = 0; action <= last; action++)
-        FOREACH_PART (p, d)
-            if (p->err == 0 && p->change.action == action)
-                g_queue_push_tail(&b.waiting, &p->change);
+    struct topic_batch b = topic_parts_batch(d->parts, last);
+    b.default_factor = d->default_factor;
     return b;
 }
 
@@ -153,13 +149,7 @@ static void review(const struct admin *a, void *state, struct plan *plan)
 {
     struct document *d = state;
     struct review *r = a->write->review;
-    /* The configs come first, because only they have limits to count messages for. */
-    FOREACH_PART (p, d)
-        if (p->change.action == TOPIC_CONFIGURE)
-            config_expect_review(a, &p->update);
-    FOREACH_PART (p, d)
-        if (p->change.action == TOPIC_GROW)
-            partitions_expect_review(a, p->change.topic);
+    topic_parts_expect_review(a, d->parts);
     FOREACH_PART (p, d)
         run_step(p->type->review, a, d, p, plan);
     tell_totals(d, r);
@@ -245,6 +235,15 @@ static void put_znodes(const struct admin *a, void *state, struct plan *plan)
 
 /* ---- as requests ---- */
 
+static void explain_quota(const struct admin *a, const struct document *d, struct plan *plan)
+{
+    if (d->parts->len > 1 && topic_batch_failed_for_quota(a, plan))
+        plan_refuse(plan, plan->err,
+                "%s. Several topics are validated first, which uses the mutation quota too: write fewer topics at a "
+                "time, or use kafkafs --apply, which waits for the quota",
+                plan->reason);
+}
+
 /* Kafka applies the valid changes of a request even if it refuses others, so they are validated first. A single change
  * is not, because a validation also uses up the controller mutation quota. */
 static void check_for_requests(const struct admin *a, void *state, struct plan *plan)
@@ -256,6 +255,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     d->default_factor = b.default_factor = topic_batch_default_factor(a, &b, plan);
     if (d->parts->len > 1)
         topic_batch_validate(a, &b, topic_part_take_verdict, plan);
+    explain_quota(a, d, plan);
     gather_refusals(d, plan);
 }
 
@@ -281,10 +281,13 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
         if (p->change.action == TOPIC_CONFIGURE)
             last_reads_end_requests(a, p->update.path, &(struct plan){.record = &outcome});
     }
+    if (a->write->is_step) /* Its caller says what is left. */
+        return;
     if (b.waiting.length > 0)
         plan_refuse(plan, plan->err, "%s; later changes that were not sent: %u", plan->reason, b.waiting.length);
     if (plan->type == PLAN_REFUSE && (plan->record->applied || plan->record->in_doubt))
         plan_refuse(plan, plan->err, "%s. The same write can be repeated", plan->reason);
+    explain_quota(a, d, plan);
 }
 
 void admin_apply_topics(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *ret)
@@ -300,4 +303,10 @@ void admin_apply_topics(const struct admin *a, const struct create_topic *wanted
     struct document d = {.wanted = wanted, .n = n};
     admin_run(a, &type, &d, ret);
     g_clear_pointer(&d.parts, g_ptr_array_unref);
+}
+
+void topic_parts_send(const struct admin *a, GPtrArray *parts, int32_t default_factor, struct plan *ret)
+{
+    static const struct operation type = {.review = review, .requests.execute = send_requests, .undo = undo};
+    admin_run(a, &type, &(struct document){.parts = parts, .default_factor = default_factor}, ret);
 }

@@ -77,7 +77,7 @@ static void prepare(const struct admin *a, void *state, struct plan *plan)
     else if (!topic_refuse_size(c->op->assignment, plan) && c->op->config)
         config_prepare(a, &c->config, plan);
     if (c->op->config && plan->type == PLAN_TXN)
-        warn_of_new_topic_minimum(c->op, c->config.after, plan);
+        warn_of_new_topic_minimum(a, c->op, c->config.after, plan);
     if (!a->checks_writes || plan->type != PLAN_TXN)
         return;
     g_autoptr(Bytes) stored = lookup_data(a->mirror, c->config.op->path);

@@ -125,15 +125,15 @@ static struct topic_batch all_waiting(const struct batch *b)
     return all;
 }
 
-static void explain_failure(const struct batch *b, struct plan *plan)
+static void explain_failure(const struct admin *a, const struct batch *b, struct plan *plan)
 {
     const struct record *record = plan->record;
     if (plan->type != PLAN_REFUSE)
         return;
     if (!record || !(record->applied || record->in_doubt))
         plan_refuse(plan, plan->err, "%s. No topic was created", plan->reason);
-    if (plan->err == EAGAIN && b->n > 1)
-        plan_refuse(plan, EAGAIN,
+    if (topic_batch_failed_for_quota(a, plan) && b->n > 1)
+        plan_refuse(plan, plan->err,
                 "%s. Several topics are validated first, which uses the mutation quota too: write them one at a time",
                 plan->reason);
 }
@@ -157,7 +157,7 @@ static void check_for_requests(const struct admin *a, void *state, struct plan *
     b->default_factor = topic_batch_default_factor(a, &all, plan);
     if (b->n > 1)
         let_cluster_validate(a, b, plan);
-    explain_failure(b, plan);
+    explain_failure(a, b, plan);
 }
 
 static void rehearse(const struct admin *a, void *state, struct plan *plan)
@@ -165,7 +165,7 @@ static void rehearse(const struct admin *a, void *state, struct plan *plan)
     const struct batch *b = state;
     if (b->n == 1)
         let_cluster_validate(a, b, plan);
-    explain_failure(b, plan);
+    explain_failure(a, b, plan);
 }
 
 static void send_requests(const struct admin *a, void *state, struct plan *plan)
@@ -174,7 +174,7 @@ static void send_requests(const struct admin *a, void *state, struct plan *plan)
     topic_batch_send(a, &all, plan);
     if (all.waiting.length > 0)
         plan_refuse(plan, plan->err, "%s; %u later topics were not sent", plan->reason, all.waiting.length);
-    explain_failure(state, plan);
+    explain_failure(a, state, plan);
 }
 
 void admin_create_topics(const struct admin *a, const struct create_topic *ops, size_t n, struct plan *ret)

@@ -45,7 +45,7 @@ void admin_await_topics(const struct admin *a, const char *path, GPtrArray *topi
     int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
     bool failed = plan->type == PLAN_REFUSE;
     int64_t end = MIN(monotonic_ms() + SHOW_MS, deadline_ms);
-    if (failed ? !plan->record->applied : !plan->record->sent)
+    if (a->write->is_step || (failed ? !plan->record->applied : !plan->record->sent))
         return;
     for (gulong pause_us = 500;; pause_us = MIN(pause_us * 2, 200000)) {
         struct reading r =

@@ -150,8 +150,11 @@ static void drop_overridden(const struct minimum_check *c)
 }
 
 /* From Kafka 3.7 on, a leader demands at most as many in-sync replicas as the partition has replicas. */
-static void warn_of_minimum(int64_t minimum, const char *partitions, bool has_all, struct plan *plan)
+static void warn_of_minimum(
+        const struct admin *a, int64_t minimum, const char *partitions, bool has_all, struct plan *plan)
 {
+    if (a->write->review)
+        a->write->review->is_risky = true;
     plan_warn(plan, MIN_ISR " (%" PRId64 ") is above the %s of %s, so producers with acks=all fail%s", minimum,
             has_all ? "replication factor" : "in-sync replicas", partitions,
             has_all ? ", or get fewer copies than they expect" : " until more replicas are in sync");
@@ -173,7 +176,7 @@ static void tell_shortfalls(const struct minimum_check *c, bool has_all, struct 
     }
     g_autofree char *list = review_partitions(names, REVIEW_MAX_PARTITIONS);
     if (names->len > 0)
-        warn_of_minimum(minimum, list, has_all, plan);
+        warn_of_minimum(c->admin, minimum, list, has_all, plan);
 }
 
 static void check_minimum(const struct admin *a, const struct entity_update *u, struct plan *plan)
@@ -203,14 +206,15 @@ static void check_minimum(const struct admin *a, const struct entity_update *u, 
     tell_shortfalls(&c, /* has_all= */ true, plan);
 }
 
-void warn_of_new_topic_minimum(const struct create_topic *op, GHashTable *config, struct plan *plan)
+void warn_of_new_topic_minimum(
+        const struct admin *a, const struct create_topic *op, GHashTable *config, struct plan *plan)
 {
     g_autoptr(TopicAssignment) t = NULL;
     int64_t factor = op->replication_factor, minimum = number_of(g_hash_table_lookup(config, MIN_ISR));
     if (topic_assignment_decode(op->assignment, &t, NULL) && t->partitions->len > 0)
         factor = g_array_index(t->partitions, struct partition_assignment, 0).replicas->n;
     if (factor > 0 && minimum > factor)
-        warn_of_minimum(minimum, op->name, /* has_all= */ true, plan);
+        warn_of_minimum(a, minimum, op->name, /* has_all= */ true, plan);
 }
 
 /* ---- cordoned.log.dirs ---- */

@@ -4,6 +4,7 @@
 #include "controller/admin/min_isr.h"
 #include "controller/admin/unshown_keys.h"
 #include "controller/bootstrap/reader.h"
+#include "fs/base/clock.h"
 #include "fs/base/text.h"
 
 /* KRaft refuses a request that needs more metadata records. */
@@ -109,10 +110,27 @@ static GHashTable *results_by_topic(const GArray *results)
     return by_topic;
 }
 
+/* ---- the controller mutation quota ---- */
+
+static void note_throttle(const struct admin *a, const Request *r)
+{
+    int32_t ms = request_throttle_ms(r);
+    if (ms > 0)
+        a->write->throttled_ms = monotonic_ms() + ms;
+}
+
+bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan)
+{
+    if (plan->type != PLAN_REFUSE || !admin_facts(a).polled)
+        return false;
+    return plan->err == EAGAIN || (plan->err == ETIMEDOUT && a->write->throttled_ms != 0);
+}
+
 /* ---- validating ---- */
 
 static void take_verdicts(const struct admin *a, Request *r, const GPtrArray *changes, topic_verdict *take)
 {
+    note_throttle(a, r);
     g_autoptr(GArray) results = request_results(r);
     g_autoptr(GHashTable) by_topic = results_by_topic(results);
     for (guint i = 0; i < changes->len; i++) {
@@ -127,25 +145,35 @@ static void take_verdicts(const struct admin *a, Request *r, const GPtrArray *ch
     }
 }
 
+static void validate_together(
+        const struct admin *a, struct topic_batch *b, guint max_requests, topic_verdict *take, struct plan *plan)
+{
+    g_autoptr(GPtrArray) requests = request_list_new();
+    g_autoptr(GPtrArray) changes = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
+    const struct route route = writer_validation_route(a, TO_CONTROLLER);
+    for (guint i = 0; i < max_requests && b->waiting.length > 0; i++) {
+        g_ptr_array_add(changes, g_ptr_array_new());
+        g_ptr_array_add(requests, topic_batch_take(a, b, /* validate_only= */ true, changes->pdata[i]));
+        request_begin_call(requests->pdata[i], &route);
+    }
+    for (guint i = 0; i < requests->len; i++) {
+        if (writer_end_validation(a, requests->pdata[i], &route))
+            take_verdicts(a, requests->pdata[i], changes->pdata[i], take);
+        else if (plan->type == PLAN_TXN)
+            writer_refuse_unvalidated(a, requests->pdata[i], plan);
+    }
+}
+
+void topic_batch_validate_next(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan)
+{
+    validate_together(a, b, 1, take, plan);
+}
+
 /* Validations do not depend on each other, so several share a round trip. */
 void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan)
 {
-    while (b->waiting.length > 0 && plan->type == PLAN_TXN) {
-        g_autoptr(GPtrArray) requests = request_list_new();
-        g_autoptr(GPtrArray) changes = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
-        const struct route route = writer_validation_route(a, TO_CONTROLLER);
-        for (guint i = 0; i < N_TOPIC_ACTIONS && b->waiting.length > 0; i++) {
-            g_ptr_array_add(changes, g_ptr_array_new());
-            g_ptr_array_add(requests, topic_batch_take(a, b, /* validate_only= */ true, changes->pdata[i]));
-            request_begin_call(requests->pdata[i], &route);
-        }
-        for (guint i = 0; i < requests->len; i++) {
-            if (writer_end_validation(a, requests->pdata[i], &route))
-                take_verdicts(a, requests->pdata[i], changes->pdata[i], take);
-            else if (plan->type == PLAN_TXN)
-                writer_refuse_unvalidated(a, requests->pdata[i], plan);
-        }
-    }
+    while (b->waiting.length > 0 && plan->type == PLAN_TXN)
+        validate_together(a, b, N_TOPIC_ACTIONS, take, plan);
 }
 
 /* ---- waiting for the tree ---- */
@@ -206,7 +234,8 @@ static void requeue_delayed(
     for (guint i = 0; i < results->len; i++)
         is_throttled |= g_array_index(results, struct result, i).code == KERR_THROTTLING_QUOTA_EXCEEDED;
     int64_t deadline_ms = query_route(a->write->query, TO_CONTROLLER).deadline_ms;
-    bool repeats_throttled = is_throttled && request_outwait_throttle(r, deadline_ms);
+    bool caller_waits = a->write->is_step && a->write->throttled_ms != 0;
+    bool repeats_throttled = is_throttled && (caller_waits || request_outwait_throttle(r, deadline_ms));
     bool repeats_deleted = writer_outwait_deletion(a, r);
     for (guint i = results->len; i-- > 0;) {
         const struct result *result = &g_array_index(results, struct result, i);
@@ -234,6 +263,7 @@ static void send_next(const struct admin *a, struct topic_batch *b, struct plan 
     for (guint i = 0; i < taken->len; i++)
         g_ptr_array_add(names, (char *)((const struct topic_change *)taken->pdata[i])->topic);
     g_autoptr(GArray) results = writer_call(a, TO_CONTROLLER, r, names->len, (const char *const *)names->pdata, plan);
+    note_throttle(a, r);
     requeue_delayed(a, r, results, taken, &b->waiting);
     g_autoptr(GHashTable) by_topic = results_by_topic(results);
     for (guint i = 0; i < taken->len; i++) {
@@ -242,6 +272,8 @@ static void send_next(const struct admin *a, struct topic_batch *b, struct plan 
         c->is_applied = result && result->code == KERR_NONE;
     }
     writer_results(a, r, results, advice, plan);
+    if (a->write->is_step && a->write->throttled_ms != 0 && b->waiting.length > 0 && plan->type == PLAN_TXN)
+        plan_refuse(plan, EAGAIN, "the controller mutation quota is exceeded");
 }
 
 void topic_batch_send(const struct admin *a, struct topic_batch *b, struct plan *plan)

@@ -34,5 +34,10 @@ Request *topic_batch_take(const struct admin *a, struct topic_batch *b, bool val
 typedef void topic_verdict(struct topic_change *change, const struct plan *verdict);
 /* Lets the cluster validate each waiting change. It refuses `plan` only if a whole request fails. */
 void topic_batch_validate(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan);
-/* Sends the waiting changes, and waits until the tree shows them. It sends no further request after a failure. */
+/* The same for only as many changes as fit in one request. */
+void topic_batch_validate_next(const struct admin *a, struct topic_batch *b, topic_verdict *take, struct plan *plan);
+/* Sends the waiting changes, and waits until the tree shows them. It sends no further request after a failure. A step
+ * (write.h) fails with EAGAIN where another write would wait for the mutation quota. */
 void topic_batch_send(const struct admin *a, struct topic_batch *b, struct plan *plan);
+/* Returns whether the plan is a refusal that the controller mutation quota has caused. */
+bool topic_batch_failed_for_quota(const struct admin *a, const struct plan *plan);

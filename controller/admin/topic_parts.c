@@ -283,3 +283,29 @@ GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wa
     g_ptr_array_sort(parts, compare_parts);
     return parts;
 }
+
+struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action last)
+{
+    struct topic_batch b = {0};
+    for (enum topic_action action = 0; action <= last; action++) {
+        for (guint i = 0; i < parts->len; i++) {
+            struct topic_part *p = parts->pdata[i];
+            if (p->err == 0 && p->change.action == action)
+                g_queue_push_tail(&b.waiting, &p->change);
+        }
+    }
+    return b;
+}
+
+/* The configs come first, because only they have limits to count messages for. */
+void topic_parts_expect_review(const struct admin *a, const GPtrArray *parts)
+{
+    AUTO_TOPIC_BATCH b = topic_parts_batch(parts, TOPIC_GROW);
+    for (const GList *l = b.waiting.head; l; l = l->next) {
+        const struct topic_change *c = l->data;
+        if (c->action == TOPIC_CONFIGURE)
+            config_expect_review(a, c->state);
+        else if (c->action == TOPIC_GROW)
+            partitions_expect_review(a, c->topic);
+    }
+}

@@ -26,3 +26,9 @@ struct topic_part {
 GPtrArray *topic_parts_find(const struct admin *a, const struct create_topic *wanted, size_t n, struct plan *plan);
 /* If `verdict` is a refusal, the part is refused for the same reason. */
 void topic_part_take_verdict(struct topic_change *change, const struct plan *verdict);
+/* Returns a batch of the parts that are not refused, up to the action `last`. */
+struct topic_batch topic_parts_batch(const GPtrArray *parts, enum topic_action last);
+/* Calls usage_expect() for what the review steps of those parts will read. */
+void topic_parts_expect_review(const struct admin *a, const GPtrArray *parts);
+/* Sends and records parts that have passed their checks in an earlier write. It is in op_apply_topics.c. */
+void topic_parts_send(const struct admin *a, GPtrArray *parts, int32_t default_factor, struct plan *ret);

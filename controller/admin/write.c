@@ -1,5 +1,7 @@
 #include "controller/admin/write.h"
 
+#include "controller/admin/topic_readers.h"
+
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review)
 {
@@ -10,6 +12,14 @@ struct admin write_begin(
     if (request && admin_facts(&a).polled)
         w->query->deadline_ms = request->arrived_ms + OPERATION_MS;
     a.write = w;
+    return a;
+}
+
+struct admin write_begin_step(const struct admin *shared, struct write_context *w)
+{
+    struct admin a = write_begin(shared, w, NULL, NULL);
+    a.guard = false;
+    w->is_step = w->has_prepared = w->query->has_fresh_tree = true;
     return a;
 }
 
@@ -32,6 +42,7 @@ void write_end(struct write_context *w)
         usage_clear(&w->usage.all);
     g_clear_pointer(&w->usage.indexes, g_hash_table_unref);
     g_clear_pointer(&w->broker_choice.brokers, g_array_unref);
+    g_clear_pointer(&w->readers, topic_readers_free);
     g_clear_pointer(&w->pings, g_hash_table_unref);
     g_clear_pointer(&w->started, g_array_unref);
 }

@@ -12,11 +12,14 @@ struct write_context {
     bool has_prepared;
     bool has_notifications;   /* an operation has added those for its configs to the transaction */
     unsigned deletion_pauses; /* how often writer_outwait_deletion() has slept */
+    int64_t throttled_ms;     /* until when the controller mutation quota delays requests, or 0 if it never has */
+    bool is_step;             /* see write_begin_step() */
 
     /* These spare a write of many topics the same work for each. */
     struct expected_usage usage;
     struct broker_choice broker_choice;
-    GHashTable *pings; /* broker -> Request, which the query owns; NULL until its first use */
+    struct topic_readers *readers; /* NULL until its first use */
+    GHashTable *pings;             /* broker -> Request, which the query owns; NULL until its first use */
     bool knows_topic_ids, uses_topic_ids;
 
     struct query own_query;
@@ -24,6 +27,10 @@ struct write_context {
 /* Initializes `w`, and returns a copy of `shared` that points to it. The write's operations run with that copy. */
 struct admin write_begin(
         const struct admin *shared, struct write_context *w, const struct request *request, struct review *review);
+/* Begins a write that previews or makes one step of a whole directory (controller/repository). The caller has just read
+ * the tree, and reads it again after the last step, so the operations do neither. Each request has its own deadline. A
+ * protected key is no reason to refuse, because somebody reviews the directory. */
+struct admin write_begin_step(const struct admin *shared, struct write_context *w);
 /* On a polled cluster, starts to open the connection for the change, so that this overlaps with the write's reads. It
  * does not wait. */
 void write_prepare_connections(const struct admin *a);

@@ -63,9 +63,12 @@ int omit_subtree(struct reader *r, const char *top, const Request *failed, char 
 GPtrArray *reader_omissions(const struct reader *r)
 {
     g_autoptr(GPtrArray) subjects = text_sorted_keys(r->omissions);
-    GPtrArray *all = g_ptr_array_new();
-    for (guint i = 0; i < subjects->len; i++)
-        g_ptr_array_add(all, g_hash_table_lookup(r->omissions, subjects->pdata[i]));
+    GPtrArray *all = g_ptr_array_new_with_free_func(omission_free);
+    for (guint i = 0; i < subjects->len; i++) {
+        const struct omission *o = g_hash_table_lookup(r->omissions, subjects->pdata[i]);
+        const struct omission copy = {g_strdup(o->subject), o->err, g_strdup(o->why)};
+        g_ptr_array_add(all, g_memdup2(&copy, sizeof copy));
+    }
     return all;
 }
 

@@ -319,6 +319,13 @@ static struct reading read_configs(struct poller *p, const GPtrArray *topics)
 
 static struct reading read_for_job(struct poller *p, const struct job *job)
 {
+    if (job->wants_omissions) {
+        pthread_mutex_lock(&p->lock);
+        g_clear_pointer(&p->omissions, g_ptr_array_unref);
+        p->omissions = reader_omissions(p->reader);
+        pthread_mutex_unlock(&p->lock);
+        return (struct reading){0};
+    }
     if (job->is_open)
         return opens_read(p, job);
     if (strcmp(job->path, "/") == 0)
@@ -440,6 +447,16 @@ struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *t
     return poller_await_job(p, (struct job){.path = path, .topics = topics}, deadline_ms);
 }
 
+GPtrArray *poller_omissions(struct poller *p, int64_t deadline_ms)
+{
+    struct reading r = poller_await_job(p, (struct job){.path = "/", .wants_omissions = true}, deadline_ms);
+    pthread_mutex_lock(&p->lock);
+    GPtrArray *omissions = r.err == 0 ? g_steal_pointer(&p->omissions) : NULL;
+    pthread_mutex_unlock(&p->lock);
+    g_free(r.why);
+    return omissions;
+}
+
 bool poller_has_all_topics(struct poller *p)
 {
     return reader_has_all_topics(p->reader);
@@ -548,6 +565,7 @@ void poller_free(struct poller *p)
     g_array_unref(p->own_moves.entries);
     pthread_cond_destroy(&p->changed);
     pthread_mutex_destroy(&p->lock);
+    g_clear_pointer(&p->omissions, g_ptr_array_unref);
     g_free(p->stall);
     g_free(p->address);
     g_free(p->since);

@@ -32,6 +32,8 @@ struct store *poller_store(struct poller *p);
 struct reading poller_read(struct poller *p, const char *path, int64_t deadline_ms);
 /* The same for a part with `topics` (struct part). It may keep a reference to the array, which must own its names. */
 struct reading poller_read_some(struct poller *p, const char *path, GPtrArray *topics, int64_t deadline_ms);
+/* Works as reader_omissions() does, for one caller at a time. Returns NULL if the cluster does not respond. */
+GPtrArray *poller_omissions(struct poller *p, int64_t deadline_ms);
 /* `.state/settled` waits for these (struct move) from now on. */
 void poller_await_moves(struct poller *p, const GArray *moves);
 /* False: because of its scope, the tree has only some of the topics. */

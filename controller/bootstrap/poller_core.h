@@ -13,6 +13,7 @@ struct job {
     GPtrArray *topics; /* as in struct part */
     /* For an open: the job is over once the file has been read at `since_ms` or later. */
     bool is_open, is_walk;
+    bool wants_omissions; /* it reads nothing, and sets the poller's `omissions` */
     int64_t since_ms;
     struct reading result;
     bool done;
@@ -58,6 +59,7 @@ struct poller {
     bool hides_topics;
     bool is_silent; /* an open has waited in vain, or the last reading has found no broker */
     char *address, *since, *trouble;
+    GPtrArray *omissions; /* for poller_omissions() to take; may be NULL */
 };
 
 /* ---- poller.c ---- */

@@ -38,7 +38,7 @@ static void add_quotas(struct reader *r, struct image *image, const struct Descr
             record->Key = v->Key;
             record->Value = v->Value;
             if (apply_client_quota(image, record, (struct stamp){0}))
-                omission_note(r, "some quotas", EOPNOTSUPP, "their entity type is unknown to kafkafs");
+                omission_note(r, OMITTED_QUOTAS, EOPNOTSUPP, "their entity type is unknown to kafkafs");
         }
     }
 }
@@ -130,7 +130,7 @@ static GHashTable *acl_nodes(struct reader *r, const struct DescribeAclsResponse
             count++;
             memcpy(record.Id.bytes, &count, sizeof count);
             if (apply_access_control_entry(image, &record, (struct stamp){0}))
-                omission_note(r, "some ACLs", EOPNOTSUPP, "their resource type or operation is unknown to kafkafs");
+                omission_note(r, OMITTED_ACLS, EOPNOTSUPP, "their resource type or operation is unknown to kafkafs");
         }
     return image_take_nodes(image);
 }

@@ -108,7 +108,7 @@ static int load(struct reader *r, const GPtrArray *list, bool current, char **re
     if (reading.err == EACCES)
         omission_note(r, "a topic", reading.err, why);
     else if (current && reading.err != 0 && omission_of(r, REASSIGN_PARTITIONS) != ETIMEDOUT)
-        omission_note(r, "the latest changes", reading.err, why);
+        omission_note(r, OMITTED_LATEST, reading.err, why);
     return 0;
 }
 

@@ -25,6 +25,11 @@ struct omission {
     char *why;
 };
 
+/* These subjects are no paths. */
+#define OMITTED_ACLS "some ACLs"
+#define OMITTED_QUOTAS "some quotas"
+#define OMITTED_LATEST "the latest changes"
+
 struct reader_config {
     const char *servers;    /* HOST[:PORT],... */
     const char *origin;     /* their key and file, for errors; NULL: the command line */
@@ -69,5 +74,5 @@ bool reader_has_all_topics(const struct reader *r);
 bool reader_hides_topics(const struct reader *r);
 /* HOST:PORT of the broker that is read, to be freed; NULL: there is none. */
 char *reader_address(const struct reader *r);
-/* struct omission, borrowed, sorted by subject. */
+/* Returns copies of the omissions (struct omission), sorted by subject. */
 GPtrArray *reader_omissions(const struct reader *r);

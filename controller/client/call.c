@@ -50,11 +50,18 @@ static bool pause_for(int64_t ms, int64_t deadline_ms)
     return true;
 }
 
-bool request_outwait_throttle(const Request *r, int64_t deadline_ms)
+int32_t request_throttle_ms(const Request *r)
 {
     int32_t ms = 0;
-    wire_get(wire_find(&kafka_responses, r->question.request->number)->body, r->response, "ThrottleTimeMs", WIRE_INT32,
-            &ms);
+    if (r->response)
+        wire_get(wire_find(&kafka_responses, r->question.request->number)->body, r->response, "ThrottleTimeMs",
+                WIRE_INT32, &ms);
+    return ms;
+}
+
+bool request_outwait_throttle(const Request *r, int64_t deadline_ms)
+{
+    int32_t ms = request_throttle_ms(r);
     return pause_for(MAX(ms, PAUSE_MS), deadline_ms);
 }
 

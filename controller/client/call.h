@@ -24,5 +24,7 @@ const void *request_call(Request *r, const struct route *route);
 /* Its two halves, so that several requests can be under way. The first does not wait. */
 void request_begin_call(Request *r, const struct route *route);
 const void *request_end_call(Request *r, const struct route *route);
+/* Returns the throttle time of the response, or 0 if there is none. */
+int32_t request_throttle_ms(const Request *r);
 /* Waits for the throttle time of the response. False at once if no time would be left to send a request after it. */
 bool request_outwait_throttle(const Request *r, int64_t deadline_ms);

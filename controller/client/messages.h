@@ -12,7 +12,7 @@ enum { MAX_PROTOCOL_STRING = 32767 };
 enum { RESOURCE_TOPIC = 2, RESOURCE_BROKER = 4, RESOURCE_CLIENT_METRICS = 16, RESOURCE_GROUP = 32 };
 
 /* AclOperation */
-enum { OPERATION_DESCRIBE = 8, OPERATION_DESCRIBE_CONFIGS = 10 };
+enum { OPERATION_ALTER = 7, OPERATION_DESCRIBE = 8, OPERATION_DESCRIBE_CONFIGS = 10 };
 
 Request *api_versions_request(void);
 /* Does the broker offer this request in `version` or a later one? `versions` may be NULL. */

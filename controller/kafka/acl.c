@@ -140,7 +140,7 @@ static struct bytes *print(cJSON *doc)
     return value;
 }
 
-static char *encode_entry(const struct acl *a)
+char *acl_encode(const struct acl *a)
 {
     GString *out = g_string_new("{\"principal\":");
     json_append_string(out, a->principal);
@@ -155,7 +155,7 @@ struct bytes *acls_encode(const struct dialect *d, const GArray *acls)
 {
     g_autoptr(GPtrArray) entries = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < acls->len; i++)
-        g_ptr_array_add(entries, encode_entry(&g_array_index(acls, struct acl, i)));
+        g_ptr_array_add(entries, acl_encode(&g_array_index(acls, struct acl, i)));
     if (d->canonical)
         g_ptr_array_sort(entries, text_compare);
     GString *out = g_string_new("{\"version\":1,\"acls\":[");

@@ -32,6 +32,8 @@ GArray *acls_decode(const struct bytes *data);
 /* Has acls_decode() left nothing of `data` out? */
 bool acls_are_all(const GArray *acls, const struct bytes *data);
 struct bytes *acls_encode(const struct dialect *d, const GArray *acls);
+/* Returns the JSON of one entry. The caller frees it. */
+char *acl_encode(const struct acl *a);
 bool acls_contain(const GArray *acls, const struct acl *acl); /* false for NULL */
 void acls_add(GArray *acls, const struct acl *acl);           /* a copy */
 bool acls_remove(GArray *acls, const struct acl *acl);        /* false: it is not there */

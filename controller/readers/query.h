@@ -28,6 +28,7 @@ struct query {
     struct cluster_facts facts;
     const char *path;    /* the path that the query's lines in `.state/errors` name */
     bool quiet;          /* do not write the query's failure to `.state/errors` */
+    bool has_fresh_tree; /* reread.h polls only the configs of brokers, because the rest has just been read */
     GPtrArray *warnings; /* const char *: see query_keep_warnings(); otherwise NULL */
     int64_t began_ms;
     int64_t deadline_ms; /* the deadline of the write that the query serves, or 0 */

@@ -33,7 +33,7 @@ static GHashTable *results_of(struct query *q)
 int query_reread(struct query *q, const char *path, char **ret_why)
 {
     struct poller *poller = q->readers->config.poller;
-    if (!poller)
+    if (!poller || (q->has_fresh_tree && !path_is_under(path, "/config/brokers")))
         return 0;
     struct failure *result = g_hash_table_lookup(results_of(q), path);
     if (!result) {
@@ -48,6 +48,8 @@ int query_reread(struct query *q, const char *path, char **ret_why)
 
 int query_reread_topic_configs(struct query *q, GPtrArray *topics, char **ret_why)
 {
+    if (q->has_fresh_tree)
+        return 0;
     int err = take_reading(
             q, poller_read_some(q->readers->config.poller, PART_TOPIC_CONFIGS, topics, deadline_of(q)), ret_why);
     /* query_reread() of a config also reads its topic, so it has been done only if all topics were read too. */

@@ -2,8 +2,10 @@
 
 #include <errno.h>
 #include "controller/config/config_edit.h"
+#include "controller/kafka/json.h"
 #include "controller/readers/reread.h"
 #include "fs/base/explain.h"
+#include "fs/base/text.h"
 #include "fs/tree/path.h"
 
 int topic_definition_check_list(struct mirror *m, char **ret_why)
@@ -33,7 +35,13 @@ int topic_definition_counts(
         return err != 0 ? err : explain(EIO, ret_why, "its assignment is damaged: see .state/check");
     }
     const struct partition_assignment *zero = topic_assignment_find(t, 0);
-    *ret = (struct topic_counts){(int32_t)t->partitions->len, zero ? final_factor(topic, zero, targets) : 0};
+    *ret = (struct topic_counts){.partitions = (int32_t)t->partitions->len,
+            .replication_factor = zero ? final_factor(topic, zero, targets) : 0};
+    for (guint i = 0; i < t->partitions->len && ret->other_factor == 0; i++) {
+        int32_t factor = final_factor(topic, &g_array_index(t->partitions, struct partition_assignment, i), targets);
+        if (factor != ret->replication_factor)
+            ret->other_factor = factor;
+    }
     return 0;
 }
 
@@ -61,4 +69,41 @@ int topic_definition_config(struct mirror *m, const char *topic, GHashTable **re
     if (ret)
         *ret = config_pairs(data);
     return 0;
+}
+
+/* A partition that moves has a replica that is not in sync. */
+bool topic_definition_is_doubtful(struct mirror *m, const char *topic, const struct topic_counts *counts)
+{
+    g_autoptr(Bytes) moves = lookup_data(m, REASSIGN_PARTITIONS);
+    if (bytes_error(moves) == 0)
+        return false;
+    g_autoptr(BrokerIds) in_sync = lookup_in_sync(m, topic, 0);
+    return !in_sync || (int32_t)in_sync->n < counts->replication_factor;
+}
+
+/* Values are printed as a broker describes them, so that every source of a cluster gives the same bytes. */
+static void append_config(GString *out, const struct config_entity *topic, GHashTable *config)
+{
+    g_autoptr(GPtrArray) keys = text_sorted_keys(config);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i], *stored = g_hash_table_lookup(config, key);
+        g_autofree char *parsed = NULL;
+        if (config_entity_def(topic, key))
+            config_entity_parse_value(topic, key, stored, &parsed, NULL);
+        json_append_string(g_string_append(out, i > 0 ? "," : ""), key);
+        json_append_string(g_string_append_c(out, ':'), parsed ? parsed : stored);
+    }
+}
+
+void topic_definition_append(
+        GString *out, const struct dialect *d, const char *topic, const struct topic_counts *counts, GHashTable *config)
+{
+    bool is_first = out->str[out->len - 1] == '{';
+    json_append_string(g_string_append(out, is_first ? "\n" : ",\n"), topic);
+    g_string_append_printf(out, ":{\"partitions\":%d,", counts->partitions);
+    if (counts->replication_factor > 0)
+        g_string_append_printf(out, "\"replication_factor\":%d,", counts->replication_factor);
+    g_string_append(out, "\"config\":{");
+    append_config(out, &(struct config_entity){.kind = ENTITY_TOPIC, .name = (char *)topic, .dialect = *d}, config);
+    g_string_append(out, "}}");
 }

@@ -1,11 +1,13 @@
 #pragma once
 /* Reads from the tree what defines a topic on any cluster: its partition count, its replication factor and its
  * overrides. The functions return 0, or an errno with a reason that does not name the topic. */
+#include "controller/kafka/dialect.h"
 #include "controller/kafka/lookup.h"
 
 struct topic_counts {
     int32_t partitions;
     int32_t replication_factor; /* that of partition 0, after its move; 0 if the cluster does not tell */
+    int32_t other_factor;       /* that of the first partition which has another one; 0 if there is none */
 };
 
 /* Fails if the tree does not show which topics exist, or which are being deleted. */
@@ -15,3 +17,12 @@ int topic_definition_counts(
         struct mirror *m, const char *topic, GHashTable *targets, struct topic_counts *ret, char **ret_why);
 /* Gets the overrides (char* -> char*) of an existing topic, unless `ret` is NULL. The caller frees them. */
 int topic_definition_config(struct mirror *m, const char *topic, GHashTable **ret, char **ret_why);
+
+/* Returns whether the replication factor may count the old and the new replicas of a move that this user cannot see. */
+bool topic_definition_is_doubtful(struct mirror *m, const char *topic, const struct topic_counts *counts);
+
+#define TOPICS_BEGINNING "{\"topics\":{"
+#define TOPICS_END "\n}}\n"
+/* Appends the topic's line to a file of topics, which has at least its beginning. */
+void topic_definition_append(GString *out, const struct dialect *d, const char *topic,
+        const struct topic_counts *counts, GHashTable *config);

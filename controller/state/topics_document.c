@@ -1,6 +1,5 @@
 /* What `admin/topics` shows. namespace/topic_documents.c plans a write to it. */
 #include <errno.h>
-#include "controller/kafka/json.h"
 #include "controller/moves/throttle_ledger.h"
 #include "controller/readers/reread.h"
 #include "controller/readers/topic_definition.h"
@@ -23,47 +22,9 @@ static void refresh_configs(struct query *q, const GPtrArray *topics)
         query_fail(q, err, "the current configs are unknown: %s", why);
 }
 
-/* Values are printed as a broker describes them, so that every source of a cluster gives the same bytes. */
-static void append_config(struct state_file *f, const char *topic, GHashTable *config)
-{
-    const struct config_entity entity = {
-            .kind = ENTITY_TOPIC, .name = (char *)topic, .dialect = f->state->config.admin->dialect};
-    for (const char *const *key = throttle_list_keys; *key; key++)
-        g_hash_table_remove(config, *key);
-    g_autoptr(GPtrArray) keys = text_sorted_keys(config);
-    for (guint i = 0; i < keys->len; i++) {
-        const char *key = keys->pdata[i], *stored = g_hash_table_lookup(config, key);
-        g_autofree char *parsed = NULL;
-        if (config_entity_def(&entity, key))
-            config_entity_parse_value(&entity, key, stored, &parsed, NULL);
-        json_append_string(g_string_append(f->text, i > 0 ? "," : ""), key);
-        json_append_string(g_string_append_c(f->text, ':'), parsed ? parsed : stored);
-    }
-}
-
-/* A partition that moves has a replica that is not in sync. */
-static bool may_be_moving(struct mirror *m, const char *topic, const struct topic_counts *counts)
-{
-    g_autoptr(BrokerIds) in_sync = lookup_in_sync(m, topic, 0);
-    return !in_sync || (int32_t)in_sync->n < counts->replication_factor;
-}
-
-static void append_topic(struct state_file *f, const char *topic, const struct topic_counts *counts, GHashTable *config)
-{
-    bool is_first = f->text->str[f->text->len - 1] == '{';
-    json_append_string(g_string_append(f->text, is_first ? "\n" : ",\n"), topic);
-    g_string_append_printf(f->text, ":{\"partitions\":%d,", counts->partitions);
-    if (counts->replication_factor > 0)
-        g_string_append_printf(f->text, "\"replication_factor\":%d,", counts->replication_factor);
-    g_string_append(f->text, "\"config\":{");
-    append_config(f, topic, config);
-    g_string_append(f->text, "}}");
-}
-
 static void append_topics(struct state_file *f, const GPtrArray *topics)
 {
     struct query *q = f->query;
-    g_autoptr(Bytes) moves = lookup_data(q->tree, REASSIGN_PARTITIONS);
     g_autoptr(GHashTable) targets = admin_move_targets(f->state->config.admin);
     g_autoptr(GPtrArray) doubtful = g_ptr_array_new();
     for (guint i = 0; i < topics->len && q->failure.err == 0; i++) {
@@ -82,8 +43,10 @@ static void append_topics(struct state_file *f, const GPtrArray *topics)
             query_fail(q, err, "topic %s: %s", topic, why);
             return;
         }
-        append_topic(f, topic, &counts, config);
-        if (bytes_error(moves) != 0 && may_be_moving(q->tree, topic, &counts))
+        for (const char *const *key = throttle_list_keys; *key; key++)
+            g_hash_table_remove(config, *key);
+        topic_definition_append(f->text, &f->state->config.admin->dialect, topic, &counts, config);
+        if (topic_definition_is_doubtful(q->tree, topic, &counts))
             g_ptr_array_add(doubtful, topic);
     }
     g_autofree char *names = text_list(doubtful, 5);
@@ -104,7 +67,7 @@ void read_topics_document(struct state_file *f)
     g_ptr_array_sort(topics, text_compare);
     if (q->facts.polled)
         refresh_configs(q, topics);
-    g_string_append(f->text, "{\"topics\":{");
+    g_string_append(f->text, TOPICS_BEGINNING);
     append_topics(f, topics);
-    g_string_append(f->text, "\n}}\n");
+    g_string_append(f->text, TOPICS_END);
 }

@@ -85,6 +85,15 @@ void review_loss(struct review *r, const char *fmt, ...)
     r->changes = r->takes = true;
 }
 
+void review_risk(struct review *r, const char *fmt, ...)
+{
+    va_list args;
+    va_start(args, fmt);
+    g_ptr_array_add(r->warnings, g_strdup_vprintf(fmt, args));
+    va_end(args);
+    r->is_risky = true;
+}
+
 void review_lead(struct review *r, const char *fmt, ...)
 {
     g_autofree char *rest = g_strdup(r->text->str);

@@ -35,6 +35,7 @@ struct review {
     GPtrArray *warnings; /* The warnings (char *) that are not in `text` yet. */
     /* `changes` means that the request changes something. `takes` means that it takes something away, or may do so. */
     bool changes, takes;
+    bool is_risky;               /* It can harm clients, which is no reason to hold the write. --diff shows it. */
     GHashTable *terms;           /* Maps the name of each term to a digest of its facts. */
     GHashTable *entities, *keys; /* The claims. */
     char *pinned;                /* The value to hold instead of the request's own, or NULL. */
@@ -61,6 +62,8 @@ void review_bind(struct review *r, const char *name, const char *fmt, ...) G_GNU
  * CONFIRM_LOSSES only for a loss. */
 void review_change(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 void review_loss(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
+/* Saves a warning, and marks the request as risky. */
+void review_risk(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Adds a clause at the start of the text, for the overall effect and its totals. It is no reason to hold the write. */
 void review_lead(struct review *r, const char *fmt, ...) G_GNUC_PRINTF(2, 3);
 /* Appends a clause that sums up the others. It is no reason to hold the write. */
