@@ -50,7 +50,8 @@ endif
 
 # the program; `mount -t fuse.kafkafs` finds it in the standard directories
 kafkafs = executable('kafkafs', program_sources, include_directories: root,
-    dependencies: [cluster_dep, source_dep, client_dep, check_dep, clone_dep, fusefs_dep, standalone_dep], install: true)
+    dependencies: [cluster_dep, source_dep, client_dep, check_dep, clone_dep, repository_dep, fusefs_dep, standalone_dep],
+    install: true)
 
 install_man('controller/program/man/kafkafs.1', 'controller/program/man/kafkafs.5')
 install_data('controller/program/completion.bash', rename: 'kafkafs',

@@ -5,7 +5,7 @@
 int find_source(const struct options *o, struct source *ret, char **ret_why)
 {
     bool mounts = o->command == COMMAND_MOUNT || o->command == COMMAND_RUN || o->command == COMMAND_CAT ||
-                  o->command == COMMAND_STATUS;
+                  o->command == COMMAND_STATUS || command_uses_repository(o->command);
     const struct source_options options = {
             .source = o->source,
             .use = mounts                       ? SOURCE_MOUNT

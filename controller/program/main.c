@@ -10,6 +10,7 @@
 #include "controller/program/daemon.h"
 #include "controller/program/find_source.h"
 #include "controller/program/options.h"
+#include "controller/program/repository.h"
 #include "controller/program/run.h"
 #include "controller/program/run_report.h"
 #include "controller/program/status.h"
@@ -113,6 +114,10 @@ int main(int argc, char **argv)
     int parsed = options_parse(argc, argv, &o, &why);
     if (o.command == COMMAND_STATUS) {
         status = parsed < 0 ? fail_status(why) : print_status(&o);
+    } else if (command_uses_repository(o.command)) {
+        if (parsed < 0)
+            daemon_fail(why);
+        status = parsed < 0 ? REPOSITORY_FAILED : repository_command(&o);
     } else if (parsed < 0) {
         daemon_fail(why);
         status = o.command == COMMAND_CHECK ? 2 : o.command == COMMAND_RUN ? RUN_FAILED : 1;

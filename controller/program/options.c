@@ -23,6 +23,10 @@ enum {
     OPT_CAT,
     OPT_STATUS,
     OPT_RUN,
+    OPT_SAVE,
+    OPT_DIFF,
+    OPT_APPLY,
+    OPT_EXPECT,
     OPT_FAIL_ON,
     OPT_IGNORE,
     OPT_JSON,
@@ -57,6 +61,12 @@ static const struct option long_options[] = {
         {"cat", no_argument, NULL, OPT_CAT},
         {"status", no_argument, NULL, OPT_STATUS},
         {"run", no_argument, NULL, OPT_RUN},
+        {"save", no_argument, NULL, OPT_SAVE},
+        {.name = "s", .val = OPT_STATUS}, /* the released abbreviation */
+        {"diff", no_argument, NULL, OPT_DIFF},
+        {.name = "d", .val = OPT_DUMP}, /* the released abbreviation */
+        {"apply", no_argument, NULL, OPT_APPLY},
+        {"expect", required_argument, NULL, OPT_EXPECT},
         {"fail-on", required_argument, NULL, OPT_FAIL_ON},
         {"interactive", no_argument, NULL, 'i'},
         {.name = "i", .has_arg = required_argument, .val = OPT_IGNORE}, /* the released abbreviation */
@@ -159,7 +169,13 @@ static int parse_option(struct options *o, int c, const char *argument, const ch
     case OPT_CAT:
     case OPT_STATUS:
     case OPT_RUN:
+    case OPT_SAVE:
+    case OPT_DIFF:
+    case OPT_APPLY:
         return set_command(o, COMMAND_CHECK + (enum command)(c - OPT_CHECK), word, ret_why);
+    case OPT_EXPECT:
+        o->expect = argument;
+        return *argument ? 0 : explain(-EINVAL, ret_why, "--expect is empty");
     case OPT_FAIL_ON:
         return parse_levels(o, argument, ret_why);
     case OPT_IGNORE:
@@ -263,6 +279,33 @@ static void only_read(struct options *o)
     o->quiet = true;
 }
 
+static int complete_repository(struct options *o, int n, char **arguments, char **ret_why)
+{
+    if (n != 2 || !g_str_has_prefix(arguments[0], "kafka://") || !*arguments[1])
+        return explain(
+                -EINVAL, ret_why, "usage: kafkafs --save | --diff | --apply [--expect=FILE] kafka://HOST[:PORT] DIR");
+    if (o->ignore)
+        return explain(-EINVAL, ret_why, "--ignore lists problems; the paths to leave alone go in DIR/.kafkafsignore");
+    if (o->json)
+        return explain(-EINVAL, ret_why, "--json applies only to --check");
+    if (o->command == COMMAND_APPLY && (o->read_only || o->confirm != CONFIRM_NONE))
+        return explain(-EINVAL, ret_why, "-o ro and -o confirm do not apply to --apply: use --diff for a dry run");
+    o->source = arguments[0];
+    o->directory = arguments[1];
+    o->write = o->quiet = true;
+    if (o->command != COMMAND_APPLY)
+        only_read(o);
+    return 0;
+}
+
+static bool names_repository_command(const char *const *words)
+{
+    for (; *words && strcmp(*words, "--") != 0; words++)
+        if (g_strv_contains((const char *[]){"--save", "--diff", "--apply", NULL}, *words))
+            return true;
+    return false;
+}
+
 int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
 {
     *ret = (struct options){.config_change_expiry_ms = DEFAULT_EXPIRY_S * 1000,
@@ -295,6 +338,8 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
         ret->command = COMMAND_RUN; /* Its exit status must not look like the command's. */
     if (rc < 0 && ret->command != COMMAND_RUN && g_strv_contains((const char *const *)typed, "--status"))
         ret->command = COMMAND_STATUS; /* Its exit status must not look like a verdict. */
+    if (rc < 0 && names_repository_command((const char *const *)typed))
+        ret->command = COMMAND_DIFF; /* Its exit status must not look like a difference. */
     if (rc == 0 && ret->interactive && ret->command == COMMAND_RUN)
         rc = complete_interactive(ret, ret_why);
     if (rc == 0 && ret->confirm != CONFIRM_NONE && ret->raw)
@@ -304,6 +349,10 @@ int options_parse(int argc, char **argv, struct options *ret, char **ret_why)
     bool only_prints = ret->command == COMMAND_HELP || ret->command == COMMAND_VERSION;
     if (rc == 0 && ret->with_offsets && ret->command != COMMAND_CLONE && !only_prints)
         return explain(-EINVAL, ret_why, "--with-offsets applies only to --clone");
+    if (rc == 0 && ret->expect && ret->command != COMMAND_APPLY && !only_prints)
+        return explain(-EINVAL, ret_why, "--expect applies only to --apply");
+    if (rc == 0 && command_uses_repository(ret->command))
+        return complete_repository(ret, argc - optind, argv + optind, ret_why);
     ret->write |= ret->confirm != CONFIRM_NONE;
     if (ret->command == COMMAND_CAT || ret->command == COMMAND_STATUS)
         only_read(ret);

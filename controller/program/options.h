@@ -17,8 +17,16 @@ enum command {
     COMMAND_CLONE,
     COMMAND_CAT,
     COMMAND_STATUS,
-    COMMAND_RUN
+    COMMAND_RUN,
+    COMMAND_SAVE,
+    COMMAND_DIFF,
+    COMMAND_APPLY
 };
+
+static inline bool command_uses_repository(enum command command)
+{
+    return command == COMMAND_SAVE || command == COMMAND_DIFF || command == COMMAND_APPLY;
+}
 
 /* What of `.state/errors` and `.state/events` goes to the system's log. */
 enum log_what { LOG_NONE, LOG_ERRORS, LOG_ALL };
@@ -33,6 +41,8 @@ struct options {
     const char *source;     /* of argv */
     const char *mountpoint; /* of argv */
     const char *clone;      /* of argv: the new directory */
+    const char *directory;  /* of argv: that of --save, --diff and --apply */
+    const char *expect;     /* of argv, or NULL */
     char **operands;        /* of argv, up to its NULL: the paths of --cat, or the command of --run */
     const char *name;       /* of argv: what people call the cluster; NULL: not given */
     bool foreground, read_only, raw, adopt, notify, quiet, wait, strict;

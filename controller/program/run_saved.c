@@ -46,7 +46,8 @@ static char *save_in(const char *directory, const char *source, const struct sav
         return g_steal_pointer(&path);
     if (fd >= 0) /* Half a script would undo half of the changes. */
         unlink(path);
-    run_say("cannot save %s in %s: %s", kind->what, directory, strerror(err));
+    if (kind->what)
+        run_say("cannot save %s in %s: %s", kind->what, directory, strerror(err));
     return NULL;
 }
 

@@ -2,7 +2,7 @@
 /* The files that --run leaves in the user's state directory. Their names are PREFIX-TIME-SOURCE-RANDOM and a suffix. */
 
 struct saved_kind {
-    const char *what; /* For an error message. */
+    const char *what; /* This is for an error message. With NULL, a failure is silent. */
     const char *prefix, *suffix;
 };
 

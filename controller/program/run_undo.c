@@ -83,6 +83,17 @@ static char *retire_plan_command(const char *plan)
     return g_strdup_printf("[ ! -e %s ] || mv %s %s", from, from, to);
 }
 
+static const struct saved_kind script = {"the undo script", "undo", ".sh"};
+
+char *run_undo_save_draft(const struct app *a)
+{
+    struct undo_script *undo = kafka_policy_admin(cluster_policy(a->cluster))->undo;
+    g_autoptr(Bytes) text = undo_script_text(undo, a->mirror, NULL);
+    struct saved_kind quiet = script;
+    quiet.what = NULL;
+    return run_save(a->source.name, &quiet, text->data);
+}
+
 void run_undo_save(const struct app *a, const char *command, const char *plan)
 {
     struct undo_script *undo = kafka_policy_admin(cluster_policy(a->cluster))->undo;
@@ -91,8 +102,7 @@ void run_undo_save(const struct app *a, const char *command, const char *plan)
         return;
     g_autofree char *last_step = plan ? retire_plan_command(plan) : NULL;
     g_autoptr(Bytes) text = undo_script_text(undo, a->mirror, last_step);
-    g_autofree char *path =
-            run_save(a->source.name, &(struct saved_kind){"the undo script", "undo", ".sh"}, text->data);
+    g_autofree char *path = run_save(a->source.name, &script, text->data);
     if (!path)
         return;
     g_autofree char *word = text_shell_word(path);

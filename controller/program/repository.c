@@ -1,0 +1,293 @@
+#include "controller/program/repository.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include "controller/bootstrap/scope.h"
+#include "controller/namespace/policy.h"
+#include "controller/program/cluster.h"
+#include "controller/program/daemon.h"
+#include "controller/program/find_source.h"
+#include "controller/program/run_report.h"
+#include "controller/program/run_undo.h"
+#include "controller/repository/apply.h"
+#include "controller/repository/expected.h"
+#include "controller/repository/parse.h"
+#include "controller/repository/save.h"
+#include "fs/base/clock.h"
+#include "fs/base/input.h"
+#include "fs/base/log.h"
+#include "fs/base/terminal.h"
+
+#define MAX_EXPECTED_BYTES ((size_t)256 << 20)
+
+struct command_state {
+    struct app app;
+    struct repository repository;
+    struct complaints complaints;
+    GPtrArray *expected;       /* NULL without --expect */
+    struct terminal *terminal; /* NULL if nobody is to be asked, or can be */
+    atomic_bool is_interrupted;
+    atomic_bool ends_by_itself; /* A signal no longer ends the process at once. */
+    char *undo_draft;           /* This is the undo script so far, which stays if the process is killed. */
+    int64_t next_draft_ms;
+    int output_error;
+};
+
+/* ---- output ---- */
+
+static void say_all(const GPtrArray *lines)
+{
+    for (guint i = 0; i < lines->len; i++)
+        run_say("%s", (char *)lines->pdata[i]);
+}
+
+/* Prints the complaints so far, and returns whether there was no error. */
+static bool report(struct command_state *s)
+{
+    g_autoptr(GPtrArray) lines = complaints_take(&s->complaints);
+    say_all(lines);
+    return s->complaints.errors == 0;
+}
+
+/* A part of the tree that cannot be read is reported only if it is needed. */
+static bool echo(struct app *a, int err, const char *path, const char *line)
+{
+    if (!strstr(line, ": cannot read "))
+        daemon_fail(line);
+    return false;
+}
+
+static char *lines_of(const GPtrArray *differences)
+{
+    GString *text = g_string_new(NULL);
+    for (guint i = 0; i < differences->len; i++) {
+        g_autofree char *line = difference_line(differences->pdata[i]);
+        g_string_append_printf(text, "%s\n", line);
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void print(struct command_state *s, const GPtrArray *differences)
+{
+    g_autofree char *text = lines_of(differences);
+    if (fputs(text, stdout) < 0 || fflush(stdout) != 0)
+        s->output_error = errno;
+}
+
+/* ---- --apply ---- */
+
+static void on_signal(void *state)
+{
+    struct command_state *s = state;
+    s->is_interrupted = true;
+    if (s->ends_by_itself)
+        return;
+    daemon_fail("interrupted by a signal; nothing was changed");
+    _exit(REPOSITORY_FAILED);
+}
+
+static bool is_withdrawn(void *state)
+{
+    return ((struct command_state *)state)->is_interrupted;
+}
+
+static void replace_draft(struct command_state *s, char *path)
+{
+    if (s->undo_draft)
+        unlink(s->undo_draft);
+    g_free(s->undo_draft);
+    s->undo_draft = path;
+}
+
+/* The script grows with each request, so saving it is limited to a tenth of the time. */
+static void after_request(void *state, const GPtrArray *completed)
+{
+    struct command_state *s = state;
+    int64_t began_ms = monotonic_ms();
+    if (began_ms >= s->next_draft_ms) {
+        char *path = run_undo_save_draft(&s->app);
+        if (path)
+            replace_draft(s, path);
+        s->next_draft_ms = began_ms + 10 * (monotonic_ms() - began_ms);
+    }
+    print(s, completed);
+}
+
+static bool are_expected(const struct command_state *s, const GPtrArray *differences)
+{
+    const char *file = s->app.options->expect;
+    g_autoptr(GPtrArray) mismatches = expected_mismatches(s->expected, differences);
+    say_all(mismatches);
+    if (mismatches->len > 0)
+        run_say("nothing was changed, because the changes are not those of %s", file ? file : "the question");
+    return mismatches->len == 0;
+}
+
+/* A person can take long to answer. So a yes only makes these lines the expected ones, for a second comparison. */
+static void ask(struct command_state *s, const GPtrArray *differences)
+{
+    g_autofree char *text = lines_of(differences);
+    const struct terminal_question question = {
+            .text = text, .group = getpgrp(), .is_withdrawn = is_withdrawn, .arg = s};
+    s->ends_by_itself = true;
+    enum terminal_answer answer = s->terminal ? terminal_ask(s->terminal, &question) : TERMINAL_BACKGROUND;
+    if (answer == TERMINAL_YES) {
+        s->expected = expected_parse("the question", text, &s->complaints);
+        s->ends_by_itself = false;
+    } else if (answer == TERMINAL_BACKGROUND) {
+        fputs(text, stderr);
+        run_say("nothing was changed, because there is no terminal to ask at. In a script, save the output of --diff, "
+                "and pass it as --expect=FILE");
+    } else {
+        run_say("nothing was changed");
+    }
+}
+
+static int apply(struct command_state *s, struct changes *changes, GHashTable *current, int64_t read_ms)
+{
+    enum { FRESH_MS = 1000 };
+    g_autoptr(GHashTable) by_id = differences_by_id(changes->differences);
+    guint manual = changes->differences->len - g_hash_table_size(by_id);
+    if (!s->expected && g_hash_table_size(by_id) > 0) {
+        ask(s, changes->differences);
+        if (s->expected)
+            g_usleep((gulong)changes_announce_wait(changes) * 1000);
+        return REPOSITORY_DIFFERS;
+    }
+    if (manual > 0)
+        run_say("manual differences, which --diff lists and --apply leaves: %u", manual);
+    if (g_hash_table_size(by_id) == 0 &&
+            (!s->expected || expected_are_made(s->expected, &s->repository, &changes->cluster, current)))
+        return REPOSITORY_EQUAL;
+    if (!are_expected(s, changes->differences))
+        return REPOSITORY_DIFFERS;
+    s->ends_by_itself = true;
+    const struct apply_hooks hooks = {getuid(), &s->is_interrupted, after_request, s};
+    bool has_waited = monotonic_ms() - read_ms > FRESH_MS;
+    enum apply_result result = changes_apply(changes, has_waited, &hooks, &s->complaints);
+    report(s);
+    g_autofree char *undo_command = run_undo_command(s->app.options, &s->app.source);
+    replace_draft(s, NULL);
+    run_undo_save(&s->app, undo_command, NULL);
+    if (result == APPLY_FAILED)
+        return REPOSITORY_FAILED;
+    return result == APPLY_DONE ? REPOSITORY_EQUAL : REPOSITORY_DIFFERS;
+}
+
+/* ---- all three ---- */
+
+static int compare(struct command_state *s, const struct comparison_scope *scope, bool is_second)
+{
+    const struct admin *a = scope->admin;
+    struct complaints *c = &s->complaints;
+    g_autoptr(GHashTable) current = is_second ? current_reread(scope, c) : current_read(scope, c);
+    int64_t read_ms = monotonic_ms();
+    if (!report(s))
+        return REPOSITORY_FAILED;
+    g_autoptr(Bytes) node = lookup_data(a->mirror, "/cluster/id");
+    g_autofree char *id = NULL;
+    __attribute__((cleanup(changes_clear))) struct changes changes = {.scope = *scope,
+            .cluster = {cluster_id_decode(node, &id, NULL) ? id : s->app.source.name, a->dialect},
+            .will_be_applied = s->app.options->command == COMMAND_APPLY};
+    if (!is_second)
+        current_warn_of_hidden(scope, c);
+    changes.differences = differences_find(&changes.cluster, current, scope->wanted);
+    changes_preview(&changes, c);
+    if (!report(s))
+        return REPOSITORY_FAILED;
+    if (changes.will_be_applied)
+        return apply(s, &changes, current, read_ms);
+    print(s, changes.differences);
+    return changes.differences->len > 0 ? REPOSITORY_DIFFERS : REPOSITORY_EQUAL;
+}
+
+static int diff_or_apply(struct command_state *s, const struct admin *a)
+{
+    g_autoptr(GHashTable) wanted = repository_parse(&s->repository, a->mirror, &s->complaints);
+    const struct comparison_scope scope = {.admin = a, .repository = &s->repository, .wanted = wanted};
+    int status = report(s) ? compare(s, &scope, /* is_second= */ false) : REPOSITORY_FAILED;
+    bool has_said_yes = s->expected && !s->app.options->expect;
+    return has_said_yes ? compare(s, &scope, /* is_second= */ true) : status;
+}
+
+static void say_what_is_compared(const struct repository *r, struct complaints *c)
+{
+    if (access(r->directory, F_OK) != 0)
+        complain(c, r->directory, "%s", g_strerror(errno));
+    else if (!r->has_topics && !r->has_access)
+        complain(
+                c, NULL, "%s has neither " TOPICS_FILE " nor " ACCESS_DIRECTORY "/; --save creates them", r->directory);
+    else if (!r->has_topics)
+        run_say("%s has no " TOPICS_FILE ", so topics are not compared", r->directory);
+    else if (!r->has_access)
+        run_say("%s has no " ACCESS_DIRECTORY "/, so quotas and ACLs are not compared", r->directory);
+}
+
+/* This does all that needs no cluster, and runs before there are threads. */
+static void prepare(struct command_state *s, const struct options *o)
+{
+    struct complaints *c = &s->complaints;
+    g_autofree char *why = NULL, *expected = NULL;
+    if (find_source(o, &s->app.source, &why) != 0 ||
+            (o->expect && input_read_text(o->expect, MAX_EXPECTED_BYTES, &expected, &why) != 0)) {
+        complain(c, NULL, "%s", why);
+        return;
+    }
+    repository_open(&s->repository, o->directory, c);
+    if (o->command != COMMAND_SAVE)
+        say_what_is_compared(&s->repository, c);
+    if (expected) {
+        s->expected = expected_parse(o->expect, expected, c);
+    } else if (o->command == COMMAND_APPLY) {
+        g_autofree char *label = app_label(&s->app), *question = g_strdup_printf("Apply to %s?", label);
+        terminal_open(question, &s->terminal);
+    }
+}
+
+static int connect_and_run(struct command_state *s, const struct options *o)
+{
+    g_autofree char *why = NULL;
+    int rc = o->command == COMMAND_APPLY ? log_begin(!o->foreground) : 0;
+    if (rc == 0)
+        rc = app_open(&s->app, &why);
+    if (rc != 0) {
+        daemon_fail(why ? why : strerror(-rc));
+        return REPOSITORY_FAILED;
+    }
+    const struct admin *a = kafka_policy_admin(cluster_policy(s->app.cluster));
+    if (o->command != COMMAND_SAVE)
+        return diff_or_apply(s, a);
+    s->ends_by_itself = true;
+    repository_save(a, &s->repository, &s->complaints);
+    return report(s) ? REPOSITORY_EQUAL : REPOSITORY_FAILED;
+}
+
+int repository_command(const struct options *o)
+{
+    struct command_state s = {.app = {.options = o, .echo = echo}};
+    struct scope scope = {0};
+    int status = REPOSITORY_FAILED;
+    prepare(&s, o);
+    signals_block();
+    if (s.complaints.errors == 0 && signals_start(on_signal, &s) != 0)
+        complain(&s.complaints, NULL, "cannot start a thread");
+    if (report(&s)) {
+        scope.parts = current_parts(
+                &(struct comparison_scope){.repository = &s.repository, .saves = o->command == COMMAND_SAVE});
+        s.app.source.scope = &scope;
+        status = connect_and_run(&s, o);
+        signals_end();
+    }
+    if (s.output_error != 0) {
+        run_say("cannot write to stdout: %s", strerror(s.output_error));
+        status = REPOSITORY_FAILED;
+    }
+    app_close(&s.app);
+    log_end();
+    terminal_close(s.terminal);
+    repository_clear(&s.repository);
+    g_clear_pointer(&s.expected, g_ptr_array_unref);
+    return status;
+}

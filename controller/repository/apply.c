@@ -1,0 +1,277 @@
+#include "controller/repository/apply.h"
+
+#include "controller/admin/record.h"
+#include "controller/admin/topic_parts.h"
+#include "fs/base/clock.h"
+#include "fs/base/text.h"
+
+enum {
+    /* In ZooKeeper mode, Kafka makes the changes of a request one by one, and these many fit in its timeout. */
+    MAX_ENTRIES = 500,
+    MAX_PARTS = 1000,
+    SHOW_MS = 10000,
+    PAUSE_US = 100000,
+};
+
+struct run {
+    struct changes *changes;
+    const struct apply_hooks *hooks;
+    struct complaints *complaints;
+    GPtrArray *completed; /* These changes have not been reported yet. */
+    guint steps_left;
+    bool has_sent, is_stale;
+};
+
+/* ---- progress ---- */
+
+static void count_step(struct run *r, struct difference *d)
+{
+    d->steps_left++;
+    r->steps_left++;
+}
+
+static void note_step(struct run *r, struct difference *d, bool is_done, bool in_doubt)
+{
+    d->in_doubt |= in_doubt;
+    if (!is_done)
+        return;
+    d->is_begun = true;
+    r->steps_left--;
+    if (--d->steps_left == 0)
+        g_ptr_array_add(r->completed, d);
+}
+
+static void end_request(struct run *r)
+{
+    r->has_sent = true;
+    r->hooks->sent(r->hooks->ctx, r->completed);
+    g_ptr_array_set_size(r->completed, 0);
+}
+
+static bool may_go_on(struct run *r)
+{
+    if (r->complaints->errors == 0 && *r->hooks->is_interrupted)
+        complain(r->complaints, NULL, "interrupted by a signal");
+    return r->complaints->errors == 0;
+}
+
+/* ---- other clients ---- */
+
+/* The differences borrow `current`. */
+struct rereading {
+    struct complaints complaints;
+    GHashTable *current;
+    GPtrArray *differences;
+    GHashTable *by_id;
+};
+
+static void rereading_clear(struct rereading *now)
+{
+    complaints_clear(&now->complaints);
+    g_hash_table_unref(now->by_id);
+    g_ptr_array_unref(now->differences);
+    g_hash_table_unref(now->current);
+}
+
+/* Compares the directory with the cluster again. Brokers learn of a change a moment after it is acknowledged, and
+ * Kafka does not announce that. So this repeats a reading that fails, and with `is_last`, one that finds changes. */
+static struct rereading reread(struct run *r, bool is_last)
+{
+    int64_t end_ms = monotonic_ms() + (r->has_sent ? SHOW_MS : 0);
+    for (gulong pause_us = 1000;; pause_us *= 2) {
+        struct rereading now = {0};
+        now.current = current_reread(&r->changes->scope, &now.complaints);
+        now.differences = differences_find(&r->changes->cluster, now.current, r->changes->scope.wanted);
+        now.by_id = differences_by_id(now.differences);
+        if (now.complaints.errors == 0 && (!is_last || g_hash_table_size(now.by_id) == 0))
+            return now;
+        if (monotonic_ms() + (int64_t)pause_us / 1000 >= end_ms || *r->hooks->is_interrupted) {
+            g_autoptr(GPtrArray) lines = complaints_take(&now.complaints);
+            for (guint i = 0; now.complaints.errors > 0 && i < lines->len; i++)
+                complain(r->complaints, NULL, "%s", (char *)lines->pdata[i]);
+            return now;
+        }
+        rereading_clear(&now);
+        g_usleep(pause_us);
+    }
+}
+
+/* Kafka has no conditional writes. So after a wait, this checks that the changes which have not begun are still those
+ * of the preview. */
+static void check_unchanged(struct run *r)
+{
+    __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ false);
+    if (now.complaints.errors > 0)
+        return;
+    g_autoptr(GHashTable) planned = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) changed = g_ptr_array_new();
+    for (guint i = 0; i < r->changes->differences->len; i++) {
+        const struct difference *d = r->changes->differences->pdata[i];
+        if (d->kind == KIND_MANUAL)
+            continue;
+        g_hash_table_add(planned, d->subject->path);
+        if (!d->is_begun && !g_hash_table_contains(now.by_id, d->id))
+            g_ptr_array_add(changed, d->subject->label);
+    }
+    for (guint i = 0; i < now.differences->len; i++) {
+        const struct difference *d = now.differences->pdata[i];
+        if (d->kind != KIND_MANUAL && !g_hash_table_contains(planned, d->subject->path))
+            g_ptr_array_add(changed, d->subject->label);
+    }
+    for (guint i = 0; i < changed->len; i++)
+        complain(r->complaints, changed->pdata[i], "another client has changed this in the meantime");
+    r->is_stale = changed->len > 0;
+}
+
+/* Waits for the mutation quota, and returns whether the next request may be sent. */
+static bool get_ready(struct run *r, bool has_waited)
+{
+    if (may_go_on(r) && changes_announce_wait(r->changes) > 0)
+        has_waited = true;
+    while (may_go_on(r) && monotonic_ms() < r->changes->throttled_ms)
+        g_usleep(PAUSE_US);
+    if (has_waited && may_go_on(r))
+        check_unchanged(r);
+    return may_go_on(r);
+}
+
+static void check_result(struct run *r)
+{
+    __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ true);
+    for (guint i = 0; now.complaints.errors == 0 && i < now.differences->len; i++) {
+        const struct difference *d = now.differences->pdata[i];
+        if (d->kind != KIND_MANUAL)
+            complain(r->complaints, d->subject->label,
+                    "this still differs: another client has changed it, or the cluster ignores or hides the value");
+    }
+}
+
+/* ---- requests ---- */
+
+static void apply_acls(struct run *r, enum acl_phase phase)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(r->changes->scope.admin, &write);
+    const GPtrArray *steps = r->changes->acls.phases[phase];
+    g_autofree char *failure = NULL;
+    for (guint next = 0; !failure && next < steps->len && get_ready(r, /* has_waited= */ false);) {
+        g_autoptr(GPtrArray) batch = g_ptr_array_new();
+        for (guint n = 0; next < steps->len && (n < MAX_ENTRIES || phase == ADD_FIRST_OF_CLUSTER); next++) {
+            n += ((const struct acl_step *)steps->pdata[next])->entries->len;
+            g_ptr_array_add(batch, steps->pdata[next]);
+        }
+        failure = acl_batch_send(&a, batch, r->hooks->user);
+        for (guint i = 0; i < batch->len; i++) {
+            const struct ordered_step *s = batch->pdata[i];
+            s->difference->is_begun |= s->step.applied > 0;
+            note_step(r, s->difference, s->step.applied == s->step.entries->len, s->step.in_doubt);
+        }
+        end_request(r);
+    }
+    if (!failure && steps->len > 0 && r->steps_left > 0 && may_go_on(r))
+        failure = acl_batch_await(&a, steps);
+    if (failure)
+        complain(r->complaints, NULL, "%s", failure);
+}
+
+/* Sends the first parts of the queue, and leaves those in it that the mutation quota has delayed. */
+static void send_parts(struct run *r, GQueue *waiting)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(r->changes->scope.admin, &write);
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    g_autoptr(GPtrArray) parts = g_ptr_array_new();
+    const enum topic_action action = ((const struct topic_change *)g_queue_peek_head(waiting))->action;
+    while (parts->len < MAX_PARTS && waiting->head &&
+            ((const struct topic_change *)waiting->head->data)->action == action)
+        g_ptr_array_add(parts, g_queue_pop_head(waiting));
+    topic_parts_send(&a, parts, r->changes->default_factor, &plan);
+    for (guint i = 0, delayed = 0; i < parts->len; i++) {
+        struct topic_change *c = parts->pdata[i];
+        note_step(r, g_hash_table_lookup(r->changes->by_topic, c->topic), c->is_applied,
+                g_hash_table_contains(plan.record->unknown, c->topic));
+        if (!c->is_applied)
+            g_queue_push_nth(waiting, c, (int)delayed++);
+    }
+    r->changes->throttled_ms = write.throttled_ms;
+    if (plan.type == PLAN_REFUSE && !(plan.err == EAGAIN && write.throttled_ms != 0))
+        complain(r->complaints, NULL, "%s", plan.reason);
+    else if (plan.type != PLAN_REFUSE && !((const struct topic_change *)parts->pdata[0])->is_applied)
+        complain(r->complaints, NULL, "the cluster's response lacks a topic of the request");
+    record_close(&(struct request){.type = REQ_SET, .path = "/.state/admin/topics", .user = r->hooks->user}, &plan);
+    end_request(r);
+}
+
+static void send_quota(struct run *r, struct difference *d)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(r->changes->scope.admin, &write);
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    g_autoptr(GArray) edits = difference_quota_edits(&a.dialect, d);
+    admin_alter_config(
+            &a, &(struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits}, &plan);
+    note_step(r, d, plan.type != PLAN_REFUSE, plan.record && plan.record->in_doubt);
+    if (plan.type == PLAN_REFUSE)
+        complain(r->complaints, d->subject->label, "%s", plan.reason);
+    record_close(&(struct request){.type = REQ_SET, .path = d->subject->path, .user = r->hooks->user}, &plan);
+    end_request(r);
+}
+
+/* ---- the whole ---- */
+
+static void report_rest(const struct run *r)
+{
+    guint made = 0, all = 0;
+    for (guint i = 0; i < r->changes->differences->len; i++) {
+        const struct difference *d = r->changes->differences->pdata[i];
+        all += d->kind != KIND_MANUAL;
+        if (d->in_doubt)
+            complain(r->complaints, d->subject->label, "the outcome is unknown, and the cluster may still apply it");
+        else if (d->steps_left > 0)
+            complain(r->complaints, d->subject->label, "%s", d->is_begun ? "applied in part" : "not applied");
+        else
+            made += d->is_begun;
+    }
+    complain(r->complaints, NULL, "%u of %u changes were applied, and are on stdout. A new --diff shows the rest", made,
+            all);
+}
+
+enum apply_result changes_apply(
+        struct changes *changes, bool has_waited, const struct apply_hooks *hooks, struct complaints *c)
+{
+    g_autoptr(GPtrArray) completed = g_ptr_array_new(), quotas = g_ptr_array_new();
+    struct run r = {.changes = changes, .hooks = hooks, .complaints = c, .completed = completed};
+    AUTO_TOPIC_BATCH topics = changes->parts ? topic_parts_batch(changes->parts, TOPIC_GROW) : (struct topic_batch){0};
+    for (const GList *l = topics.waiting.head; l; l = l->next)
+        count_step(&r, g_hash_table_lookup(changes->by_topic, ((const struct topic_change *)l->data)->topic));
+    for (enum acl_phase phase = 0; phase < N_ACL_PHASES; phase++)
+        for (guint i = 0; i < changes->acls.phases[phase]->len; i++)
+            count_step(&r, ((struct ordered_step *)changes->acls.phases[phase]->pdata[i])->difference);
+    for (guint i = 0; i < changes->differences->len; i++) {
+        struct difference *d = changes->differences->pdata[i];
+        if (d->subject->type == DEFINES_QUOTA) {
+            count_step(&r, d);
+            g_ptr_array_add(quotas, d);
+        }
+    }
+
+    if (!get_ready(&r, has_waited)) {
+        complain(c, NULL, "nothing was changed");
+        return r.is_stale ? APPLY_STALE : APPLY_FAILED;
+    }
+    apply_acls(&r, ADD_DENY);
+    apply_acls(&r, ADD_FIRST_OF_CLUSTER);
+    apply_acls(&r, ADD_ALLOW);
+    for (guint i = 0; topics.waiting.length > 0 && get_ready(&r, i == 0 && r.has_sent); i++)
+        send_parts(&r, &topics.waiting);
+    for (guint i = 0; i < quotas->len && get_ready(&r, i == 0 && r.has_sent); i++)
+        send_quota(&r, quotas->pdata[i]);
+    apply_acls(&r, REMOVE_ALLOW);
+    apply_acls(&r, REMOVE_DENY);
+    if (c->errors == 0)
+        check_result(&r);
+    if (c->errors == 0)
+        return APPLY_DONE;
+    report_rest(&r);
+    return APPLY_FAILED;
+}

@@ -1,0 +1,22 @@
+#pragma once
+/* Makes the changes that have passed their preview, in the order of order.h. It stops at the first failure. */
+#include <stdatomic.h>
+#include "controller/repository/preview.h"
+
+struct apply_hooks {
+    uid_t user;
+    const atomic_bool *is_interrupted;
+    /* This is called after each request, with the changes (struct difference *) that the request has completed. */
+    void (*sent)(void *ctx, const GPtrArray *completed);
+    void *ctx;
+};
+
+enum apply_result {
+    APPLY_DONE,  /* A new comparison has found no change. */
+    APPLY_STALE, /* Nothing was sent, because the cluster has changed since the preview. */
+    APPLY_FAILED
+};
+
+/* `has_waited` means that the preview has taken long. It blocks. */
+enum apply_result changes_apply(
+        struct changes *changes, bool has_waited, const struct apply_hooks *hooks, struct complaints *c);

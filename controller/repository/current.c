@@ -1,0 +1,240 @@
+#include "controller/repository/current.h"
+
+#include <errno.h>
+#include <string.h>
+#include "controller/admin/acl_numbers.h"
+#include "controller/bootstrap/poller.h"
+#include "controller/readers/hidden_topics.h"
+#include "controller/readers/reread.h"
+#include "fs/base/clock.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+#define IGNORE_IT ". To leave this to others, list it in " IGNORE_FILE
+
+static bool is_ignored(const struct comparison_scope *s, const char *path)
+{
+    g_autofree char *label = definition_label(path);
+    return ignored_paths_have(s->repository->ignored, label);
+}
+
+/* Returns whether a definition below this directory can matter. */
+static bool needs(const struct comparison_scope *s, const char *top)
+{
+    const struct repository *r = s->repository;
+    if (strcmp(top, PART_TOPICS) == 0)
+        return (s->saves || r->has_topics) && !ignored_paths_have_all(r->ignored, top + 1);
+    g_autoptr(GPtrArray) parents = definition_parents();
+    for (guint i = 0; (s->saves || r->has_access) && i < parents->len; i++)
+        if (path_is_under(parents->pdata[i], top) && !ignored_paths_have_all(r->ignored, (char *)parents->pdata[i] + 1))
+            return true;
+    return false;
+}
+
+/* The brokers' addresses come with the topics, so those are always read. */
+unsigned current_parts(const struct comparison_scope *s)
+{
+    unsigned parts = SCOPE_TOPICS;
+    if (needs(s, PART_TOPICS))
+        parts |= SCOPE_TOPIC_CONFIGS;
+    if (needs(s, "/config"))
+        parts |= SCOPE_QUOTAS;
+    if (needs(s, "/kafka-acl") || needs(s, "/kafka-acl-extended"))
+        parts |= SCOPE_ACLS;
+    return parts;
+}
+
+/* ---- what the poll has left out ---- */
+
+static bool lacks_authorizer(const struct omission *o)
+{
+    return o->err == EOPNOTSUPP && strstr(o->why, kafka_error_name(KERR_SECURITY_DISABLED));
+}
+
+static void judge_omission(const struct comparison_scope *s, const struct omission *o, struct complaints *c)
+{
+    const char *const of_freshness[] = {REASSIGN_PARTITIONS, "/controller", OMITTED_LATEST, NULL};
+    const char *topic = path_child_of(o->subject, PART_TOPICS);
+    bool is_needed = false;
+    if (topic)
+        is_needed = needs(s, PART_TOPICS) && !is_ignored(s, o->subject) && !lookup_is_internal(topic);
+    else if (*o->subject == '/')
+        is_needed = needs(s, o->subject) && !lacks_authorizer(o);
+    if (is_needed)
+        complain(c, o->subject + 1, "cannot be read: %s%s", o->why, o->err == ETIMEDOUT ? "" : IGNORE_IT);
+    else if (strcmp(o->subject, OMITTED_ACLS) == 0 || strcmp(o->subject, OMITTED_QUOTAS) == 0)
+        complain(c, NULL, "%s cannot be read: %s", o->subject, o->why);
+    else if (o->err == ETIMEDOUT && g_strv_contains(of_freshness, o->subject))
+        complain(c, NULL, "the broker may lack the latest changes, because the controller cannot confirm them: %s",
+                o->why);
+}
+
+static void check_omissions(const struct comparison_scope *s, struct complaints *c)
+{
+    g_autoptr(GPtrArray) omissions = poller_omissions(s->admin->readers->config.poller, monotonic_ms() + OPERATION_MS);
+    if (!omissions)
+        complain(c, NULL, "the cluster does not respond");
+    for (guint i = 0; omissions && i < omissions->len; i++)
+        judge_omission(s, omissions->pdata[i], c);
+}
+
+/* ---- topics ---- */
+
+static void add_topic(
+        const struct comparison_scope *s, const char *name, GHashTable *targets, GHashTable *all, struct complaints *c)
+{
+    struct mirror *tree = s->admin->mirror;
+    g_autofree char *path = path_join(PART_TOPICS, name), *why = NULL;
+    bool is_named = g_hash_table_contains(s->wanted, path);
+    if (is_ignored(s, path) || (lookup_is_internal(name) && !is_named))
+        return;
+    struct definition *d = definitions_add(all, path);
+    GHashTable *config = NULL;
+    int err = topic_definition_counts(tree, name, targets, &d->counts, &why);
+    if (err == 0 && (is_named || s->saves))
+        err = topic_definition_config(tree, name, &config, &why);
+    if (err != 0)
+        complain(c, d->label, "%s%s", why ? why : g_strerror(err), err == EACCES ? IGNORE_IT : "");
+    if (config)
+        definition_set_config(d, config);
+    if (config && topic_definition_is_doubtful(tree, name, &d->counts))
+        complaints_warn(c, d->label, "the moves are unknown, so the replication factor may count old and new replicas");
+}
+
+/* A list of all topics leaves out the hidden ones, so only a request by name shows that a topic does not exist. */
+static void check_absence(const struct comparison_scope *s, GHashTable *missing, struct complaints *c)
+{
+    AUTO_QUERY q;
+    query_init(&q, s->admin->readers, "/");
+    g_autoptr(GPtrArray) names = text_sorted_keys(missing);
+    if (names->len == 0)
+        return;
+    if (client_names_no_topics(q.readers->config.client)) { /* Such a request would create them. */
+        if (s->saves && check_topic_access(&q) == TOPICS_MAY_BE_HIDDEN)
+            complain(
+                    c, NULL, "it is unknown whether topic %s still exists: %s", (char *)names->pdata[0], q.failure.why);
+        return;
+    }
+    Request *r = metadata_request();
+    for (guint i = 0; i < names->len; i++)
+        metadata_add_topic(r, q.tree, names->pdata[i]);
+    const struct MetadataResponse *m = query_ask_any(&q, r, -1);
+    for (int32_t i = 0; m && i < m->Topics.n; i++) {
+        const struct MetadataResponseTopic *t = &m->Topics.items[i];
+        const char *origin = t->Name ? g_hash_table_lookup(missing, t->Name) : NULL;
+        if (!origin)
+            continue;
+        g_hash_table_remove(missing, t->Name);
+        if (t->ErrorCode == KERR_TOPIC_AUTHORIZATION_FAILED)
+            complain(c, origin, "it is unknown whether it exists, because this user may not describe it" IGNORE_IT);
+        else if (t->ErrorCode != KERR_UNKNOWN_TOPIC_OR_PARTITION)
+            complain(c, origin, "it is being created or deleted; try again");
+    }
+    if (g_hash_table_size(missing) > 0)
+        complain(c, NULL, "it is unknown which topics exist: %s", m ? "the response lacks some" : q.failure.why);
+}
+
+bool current_warn_of_hidden(const struct comparison_scope *s, struct complaints *c)
+{
+    AUTO_QUERY q;
+    query_init(&q, s->admin->readers, "/");
+    if (!needs(s, PART_TOPICS) || check_topic_access(&q) != TOPICS_MAY_BE_HIDDEN)
+        return false;
+    complaints_warn(c, NULL, "%s%s", strstr(q.failure.why, "hid") ? "" : "topics may be hidden: ", q.failure.why);
+    return true;
+}
+
+/* ---- quotas and ACLs ---- */
+
+static void add_below(const struct comparison_scope *s, const char *parent, GHashTable *all)
+{
+    g_autoptr(GPtrArray) names = mirror_children(s->admin->mirror, parent);
+    for (guint i = 0; names && i < names->len; i++) {
+        g_autofree char *path = path_join(parent, names->pdata[i]);
+        g_autoptr(Bytes) data = lookup_data(s->admin->mirror, path);
+        add_below(s, path, all);
+        if (!data || is_ignored(s, path))
+            continue;
+        struct definition *d = definitions_add(all, path);
+        if (d->type == DEFINES_ACLS)
+            definition_set_acls(d, acls_decode(data));
+        else
+            definition_set_config(d, config_pairs(data));
+        if (d->config && g_hash_table_size(d->config) == 0) /* This user has only a password. */
+            g_hash_table_remove(all, path);
+    }
+}
+
+/* `old` may be NULL. */
+static void check_acl_file(
+        const struct admin *a, const struct definition *wanted, const struct definition *old, struct complaints *c)
+{
+    if (tree_unreadable(a->mirror, wanted->path, "ACLs", NULL) == EOPNOTSUPP)
+        complain(c, wanted->origin, "the cluster has no authorizer, so it cannot have ACLs");
+    for (guint i = 0; admin_facts(a).service.numbers_principals && i < wanted->acls->len; i++) {
+        const struct acl *acl = &g_array_index(wanted->acls, struct acl, i);
+        if (acl_is_named(acl) && !(old && acls_contain(old->acls, acl)))
+            complain(c, wanted->origin,
+                    "the cluster lists %s under a number, so adding the name and removing the number would delete the "
+                    "entry: write the number",
+                    text_clip(acl->principal));
+    }
+}
+
+/* ---- everything ---- */
+
+static void check_wanted(const struct comparison_scope *s, GHashTable *all, struct complaints *c)
+{
+    g_autoptr(GHashTable) missing = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) paths = text_sorted_keys(s->wanted);
+    for (guint i = 0; i < paths->len; i++) {
+        const struct definition *d = g_hash_table_lookup(s->wanted, paths->pdata[i]);
+        const struct definition *old = g_hash_table_lookup(all, d->path);
+        if (d->type == DEFINES_ACLS)
+            check_acl_file(s->admin, d, old, c);
+        else if (d->type == DEFINES_TOPIC && !old && !is_ignored(s, d->path))
+            g_hash_table_insert(missing, (char *)path_name(d->path), d->origin);
+    }
+    check_absence(s, missing, c);
+}
+
+GHashTable *current_read(const struct comparison_scope *s, struct complaints *c)
+{
+    GHashTable *all = definitions_new();
+    g_autoptr(GHashTable) targets = admin_move_targets(s->admin);
+    g_autoptr(GPtrArray) parents = definition_parents();
+    g_autoptr(GPtrArray) topics = needs(s, PART_TOPICS) ? mirror_children(s->admin->mirror, PART_TOPICS) : NULL;
+    check_omissions(s, c);
+    for (guint i = 0; topics && i < topics->len; i++)
+        add_topic(s, topics->pdata[i], targets, all, c);
+    for (guint i = 0; i < parents->len; i++)
+        if (needs(s, parents->pdata[i]))
+            add_below(s, parents->pdata[i], all);
+    if (c->errors == 0)
+        check_wanted(s, all, c);
+    return all;
+}
+
+GHashTable *current_reread(const struct comparison_scope *s, struct complaints *c)
+{
+    AUTO_QUERY q;
+    query_init(&q, s->admin->readers, "/");
+    unsigned parts = current_parts(s);
+    g_autofree char *why = NULL;
+    /* The poll of the topics brings the configs only of new ones. */
+    g_autoptr(GPtrArray) paths = text_sorted_keys(s->wanted), known = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < paths->len; i++)
+        if (path_is_under(paths->pdata[i], PART_TOPICS) && mirror_exists(q.tree, paths->pdata[i]))
+            g_ptr_array_add(known, g_strdup(path_name(paths->pdata[i])));
+    int err = parts & SCOPE_TOPIC_CONFIGS ? query_reread(&q, PART_TOPICS, &why) : 0;
+    if (err == 0 && known->len > 0)
+        err = query_reread_topic_configs(&q, known, &why);
+    if (err == 0 && (parts & SCOPE_QUOTAS))
+        err = query_reread(&q, "/config/users", &why);
+    if (err == 0 && (parts & SCOPE_ACLS))
+        err = query_reread(&q, "/kafka-acl", &why);
+    if (err == 0)
+        return current_read(s, c);
+    complain(c, NULL, "cannot read the cluster again: %s", why);
+    return definitions_new();
+}

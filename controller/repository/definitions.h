@@ -1,0 +1,40 @@
+#pragma once
+/*
+ * A definition is one topic, quota or ACL resource, as a directory or a cluster has it. Pure.
+ *
+ * It has three names. Its path is that of its znode. Its label is the PATH that users see and ignore. A quota or an ACL
+ * resource also has a file, which is relative to the directory.
+ */
+#include "controller/kafka/acl.h"
+#include "controller/readers/topic_definition.h"
+
+#define TOPICS_FILE "topics.json"
+#define ACCESS_DIRECTORY "access"
+#define KEEP_FILE ".gitkeep"
+
+enum definition_type { DEFINES_TOPIC, DEFINES_QUOTA, DEFINES_ACLS };
+
+struct definition {
+    enum definition_type type;
+    char *path, *label;
+    char *origin;               /* This is where the directory has it, for errors. A cluster's has NULL. */
+    struct topic_counts counts; /* A count that the file leaves out is 0. */
+    GHashTable *config;         /* char* -> char*; NULL if a topic's config is left out or was not needed */
+    GArray *acls;               /* struct acl, sorted and without repetitions */
+};
+
+/* Returns an empty table from paths to definitions, which it owns. */
+GHashTable *definitions_new(void);
+struct definition *definitions_add(GHashTable *definitions, const char *path);
+/* These take ownership. The first drops what a directory never manages: passwords and throttled replicas. */
+void definition_set_config(struct definition *d, GHashTable *config);
+void definition_set_acls(struct definition *d, GArray *acls);
+
+/* The caller frees the results of these. */
+char *definition_label(const char *path);
+char *definition_file(const char *path);
+/* Returns the path of the quota or ACL resource that a file stands for, or NULL with a reason. Only `tree` can know the
+ * full form of a shortened name. */
+char *definition_path_of(struct mirror *tree, const char *file, const char **ret_why);
+/* Returns the paths (char *) of the directories that hold all quotas and ACLs. */
+GPtrArray *definition_parents(void);

@@ -1,0 +1,39 @@
+#pragma once
+/* Compares the definitions of a directory with those of a cluster. Each difference is one line of --diff. Pure. */
+#include "controller/repository/definitions.h"
+
+/* The lines are printed in this order. A change is a difference that is not manual. */
+enum difference_kind { KIND_RISKY, KIND_CHANGE, KIND_MANUAL, N_DIFFERENCE_KINDS };
+extern const char *const difference_kinds[N_DIFFERENCE_KINDS];
+
+enum { ID_DIGITS = 16 };
+
+struct difference {
+    enum difference_kind kind;
+    char id[ID_DIGITS + 1];
+    const struct definition *old, *wanted; /* One of them may be NULL. */
+    const struct definition *subject;      /* This is `wanted`, or else `old`. */
+    char *effect;                          /* For a change, it is NULL until the preview. */
+
+    /* These belong to apply.c. */
+    guint steps_left;
+    bool is_begun, in_doubt;
+};
+
+struct cluster_identity {
+    const char *id;
+    struct dialect dialect;
+};
+
+/* Returns the differences (struct difference *), sorted by path. They borrow the definitions. */
+GPtrArray *differences_find(const struct cluster_identity *cluster, GHashTable *current, GHashTable *wanted);
+void differences_sort_by_kind(GPtrArray *differences);
+/* Returns a table from the ID of each change to that change. */
+GHashTable *differences_by_id(const GPtrArray *differences);
+/* Returns the line, without a newline. The caller frees it. */
+char *difference_line(const struct difference *d);
+/* Returns the edits (struct config_edit) of only those keys of a quota that differ. */
+GArray *difference_quota_edits(const struct dialect *dialect, const struct difference *d);
+/* Returns whether the change with this ID and label leads to `current`, which is NULL if the cluster lacks it. */
+bool difference_leads_to(
+        const struct cluster_identity *cluster, const char *id, const char *label, const struct definition *current);

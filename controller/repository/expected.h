@@ -1,0 +1,12 @@
+#pragma once
+/* The file of --expect, which is the output of an earlier --diff. Pure. */
+#include "controller/repository/differences.h"
+#include "controller/repository/repository.h"
+
+/* Returns its changes, for the functions below. `file` names the text in complaints. */
+GPtrArray *expected_parse(const char *file, const char *text, struct complaints *c);
+/* Returns a line (char *) for each change that only one side has, or that has become risky. */
+GPtrArray *expected_mismatches(const GPtrArray *expected, const GPtrArray *differences);
+/* Returns whether `current` has the result of each expected change, as when a pipeline is repeated. */
+bool expected_are_made(const GPtrArray *expected, const struct repository *r, const struct cluster_identity *cluster,
+        GHashTable *current);

@@ -1,0 +1,34 @@
+#pragma once
+/*
+ * Orders the changes of ACLs, so that nobody ever has an access that neither the old nor the new state gives. Pure.
+ *
+ * While the Allow entries of both states exist, so do the Deny entries of both. And a resource loses its last entry
+ * only if the new state has none for it. Within a phase, any order of the entries is safe.
+ */
+#include "controller/admin/acl_batch.h"
+#include "controller/repository/differences.h"
+
+/* Topics and quotas come between the additions and the removals. */
+enum acl_phase {
+    ADD_DENY,
+    /* A first entry can close the resource Cluster to everybody else, so these must share one request. */
+    ADD_FIRST_OF_CLUSTER,
+    ADD_ALLOW,
+    REMOVE_ALLOW,
+    REMOVE_DENY,
+    N_ACL_PHASES
+};
+
+struct ordered_step {
+    struct acl_step step; /* It comes first, so that a pointer to it can be cast back. */
+    struct difference *difference;
+};
+
+struct acl_order {
+    GPtrArray *phases[N_ACL_PHASES]; /* struct ordered_step */
+};
+
+void acl_order_init(struct acl_order *order, const GPtrArray *differences);
+void acl_order_clear(struct acl_order *order);
+/* Returns how the step can lock out the brokers or the administrator, or NULL if it cannot. */
+const char *acl_order_lockout(enum acl_phase phase, const struct acl_step *step);

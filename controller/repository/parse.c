@@ -1,0 +1,210 @@
+#include "controller/repository/parse.h"
+
+#include <string.h>
+#include "controller/config/saved_secret.h"
+#include "controller/kafka/json.h"
+#include "controller/namespace/acl_text.h"
+#include "controller/namespace/config_text.h"
+#include "controller/namespace/topic_documents.h"
+#include "controller/namespace/values.h"
+#include "controller/namespace/written_text.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+/* A failed redirection leaves an empty file, which must not revoke anything. */
+static struct bytes *read_text(const struct repository *r, const char *file, struct complaints *c)
+{
+    g_autoptr(Bytes) raw = repository_read(r, file, c);
+    if (!raw)
+        return NULL;
+    g_autoptr(Bytes) text = written_text_clean(raw);
+    g_autofree char *name = repository_name(r, file);
+    if (strlen(text->data) != text->len) {
+        g_autofree char *why = written_text_why_refused(raw->data, raw->len);
+        g_autofree char *position = json_position(text->data, strlen(text->data));
+        complain(c, name, "%s: %s", position, why ? why : "the text has a NUL byte");
+        return NULL;
+    }
+    if (strspn(text->data, " \t\n") == text->len) {
+        complain(c, name, "the file is empty");
+        return NULL;
+    }
+    return g_steal_pointer(&text);
+}
+
+static GHashTable *pairs_of(const GArray *edits)
+{
+    GHashTable *pairs = config_pairs(NULL);
+    for (guint i = 0; i < edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        if (edit->op == CONFIG_SET)
+            g_hash_table_replace(pairs, g_strdup(edit->key), g_strdup(edit->value));
+    }
+    return pairs;
+}
+
+/* ---- topics ---- */
+
+static void add_topic(GHashTable *definitions, const struct create_topic *topic, char *origin, struct complaints *c)
+{
+    g_autofree char *path = path_join("/brokers/topics", topic->name);
+    struct definition *d = definitions_add(definitions, path);
+    d->origin = origin;
+    d->counts = (struct topic_counts){.partitions = topic->partitions, .replication_factor = topic->replication_factor};
+    if (topic->scope != SCOPE_DOCUMENT)
+        return;
+    definition_set_config(d, pairs_of(topic->config));
+    if (g_hash_table_size(d->config) < topic->config->len)
+        complaints_warn(c, origin, "the throttled replicas belong to the moves of one cluster, and are not compared");
+}
+
+GHashTable *repository_parse_topics(const struct repository *r, struct complaints *c)
+{
+    GHashTable *definitions = definitions_new();
+    g_autofree char *name = repository_name(r, TOPICS_FILE), *why = NULL;
+    g_autoptr(Bytes) text = r->has_topics ? read_text(r, TOPICS_FILE, c) : NULL;
+    g_autoptr(GArray) topics = text ? topics_parse(text->data, &why) : NULL;
+    if (why)
+        complain(c, name, "%s", why);
+    if (!topics)
+        return definitions;
+    g_autoptr(GArray) keys = json_list_keys(text->data, text->len);
+    size_t line = 1, offset = 0;
+    for (guint i = 0, next = 0; i < keys->len; i++) {
+        const struct json_key *key = &g_array_index(keys, struct json_key, i);
+        for (; offset < key->offset; offset++)
+            line += text->data[offset] == '\n';
+        if (key->depth == TOPIC_DEPTH)
+            add_topic(definitions, &g_array_index(topics, struct create_topic, next++),
+                    g_strdup_printf("topic %s (%s: line %zu)", key->name, name, line), c);
+    }
+    return definitions;
+}
+
+/* ---- quotas and ACLs ---- */
+
+struct parsing {
+    const struct dialect *dialect;
+    struct definition *definition;
+    const struct bytes *text;
+    struct complaints *complaints;
+};
+
+/* `item` is NULL if the reason already says where the fault is. */
+static void reject(const struct parsing *p, const cJSON *doc, const cJSON *item, const char *why)
+{
+    g_autofree char *position = item ? json_position_of(p->text->data, doc, item) : NULL;
+    complain(p->complaints, p->definition->origin, "%s%s%s", item ? position : "", item ? ": " : "", why);
+}
+
+static void warn_of_other_fields(const struct parsing *p, const cJSON *object, const char *const *known)
+{
+    for (const cJSON *item = object->child; item; item = item->next)
+        if (!g_strv_contains(known, item->string))
+            complaints_warn(
+                    p->complaints, p->definition->origin, "the field \"%s\" has no effect", text_clip(item->string));
+}
+
+static void parse_acls(const struct parsing *p)
+{
+    g_autofree char *why = NULL;
+    g_autoptr(cJSON) doc = json_parse_with_nul(p->text->data, p->text->len, &why);
+    const cJSON *list = cJSON_GetObjectItemCaseSensitive(doc, "acls");
+    for (const cJSON *entry = cJSON_IsArray(list) ? list->child : NULL; entry; entry = entry->next) {
+        if (!check_acl_entry(p->dialect, entry, "", &why)) {
+            reject(p, doc, entry, why);
+            return;
+        }
+        warn_of_other_fields(p, entry, (const char *[]){"principal", "permissionType", "operation", "host", NULL});
+    }
+    if (acl_text_is_line(p->text->data, p->text->len)) {
+        reject(p, NULL, NULL,
+                "line 1: expected JSON, such as {\"version\":1,\"acls\":[{\"principal\":\"User:app\","
+                "\"permissionType\":\"Allow\",\"operation\":\"Read\",\"host\":\"*\"}]}");
+    } else if (!doc || !check_acl(p->dialect, doc, &why)) {
+        reject(p, doc, doc, why);
+    } else {
+        warn_of_other_fields(p, doc, (const char *[]){"version", "acls", NULL});
+        definition_set_acls(p->definition, acls_decode(p->text));
+    }
+}
+
+/* Lines are checked while they are parsed, but the keys of a document are not. */
+static void check_quota_document(
+        const struct parsing *p, const struct config_entity *e, const cJSON *doc, const struct bytes *stored)
+{
+    g_autoptr(GHashTable) old = config_pairs(stored);
+    for (const cJSON *item = cJSON_GetObjectItemCaseSensitive(doc, "config")->child; item; item = item->next) {
+        g_autofree char *why = NULL;
+        bool is_password = credential_mechanism(item->string) != 0;
+        if (!is_password && config_check_pair(e, old, item->string, item->valuestring, &why) != 0)
+            reject(p, doc, item, why);
+    }
+    for (const cJSON *item = doc->child; item; item = item->next)
+        if (config_entity_def(e, item->string))
+            reject(p, doc, item, "this key has no effect at the top level: move it into \"config\"");
+}
+
+/* Returns the first value that is no string, or else the document. */
+static const cJSON *find_bare_value(const cJSON *doc)
+{
+    const cJSON *config = cJSON_GetObjectItemCaseSensitive(doc, "config");
+    for (const cJSON *item = config ? config->child : NULL; item; item = item->next)
+        if (!cJSON_IsString(item))
+            return item;
+    return doc;
+}
+
+static void parse_quota(const struct parsing *p, struct mirror *tree)
+{
+    const char *path = p->definition->path;
+    __attribute__((cleanup(config_entity_clear))) struct config_entity e = {0};
+    g_autoptr(Bytes) stored = lookup_data(tree, path), document = NULL;
+    g_autoptr(cJSON) doc = json_parse(p->text->data, p->text->len, NULL);
+    g_autoptr(GArray) edits = config_edits_new();
+    g_autofree char *why = NULL;
+    if (config_entity_parse(p->dialect, path + strlen("/config/"), &e, &why) != 0)
+        reject(p, NULL, NULL, why);
+    else if (config_text_whole(
+                     p->dialect, path, stored, /* cluster_judges= */ false, p->text, edits, &document, &why) != 0)
+        reject(p, doc, find_bare_value(doc), why);
+    else if (document)
+        check_quota_document(p, &e, doc, stored);
+    else if (edits->len == 0)
+        reject(p, NULL, NULL, "the file is empty, except for comments");
+    for (guint i = 0; !why && i < edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        if (credential_mechanism(edit->key) != 0 && !saved_secret_is_placeholder(&e, edit->key, edit->value))
+            complaints_warn(p->complaints, p->definition->origin,
+                    "passwords are not compared or set: keep them out of the directory");
+    }
+    definition_set_config(p->definition, pairs_of(edits));
+}
+
+GHashTable *repository_parse(const struct repository *r, struct mirror *tree, struct complaints *c)
+{
+    const struct dialect dialect = dialect_of(tree);
+    GHashTable *definitions = repository_parse_topics(r, c);
+    for (guint i = 0; i < r->files->len; i++) {
+        const char *file = r->files->pdata[i], *why;
+        g_autofree char *name = repository_name(r, file), *path = definition_path_of(tree, file, &why);
+        g_autoptr(Bytes) text = path ? read_text(r, file, c) : NULL;
+        if (!path)
+            complain(c, name, "%s", why);
+        if (!text)
+            continue;
+        const struct parsing p = {&dialect, definitions_add(definitions, path), text, c};
+        p.definition->origin = g_steal_pointer(&name);
+        if (p.definition->type == DEFINES_ACLS)
+            parse_acls(&p);
+        else
+            parse_quota(&p, tree);
+    }
+    g_autoptr(GPtrArray) paths = text_sorted_keys(definitions);
+    for (guint i = 0; i < paths->len; i++) {
+        const struct definition *d = g_hash_table_lookup(definitions, paths->pdata[i]);
+        if (ignored_paths_have(r->ignored, d->label))
+            complain(c, d->origin, IGNORE_FILE " ignores this path: remove it, or take it back with a line !PATH");
+    }
+    return definitions;
+}

@@ -1,0 +1,266 @@
+#include "controller/repository/preview.h"
+
+#include <string.h>
+#include "controller/admin/topic_parts.h"
+#include "fs/base/clock.h"
+#include "fs/base/text.h"
+#include "fs/tree/path.h"
+
+struct preview {
+    struct changes *changes;
+    const struct admin *admin;
+    struct complaints *complaints;
+    GHashTable *reviews; /* the name of a topic -> the review of all its parts */
+};
+
+/* The review counts as a change from the start, so the runner stops every operation before it sends anything. */
+static struct review *review_new(void)
+{
+    struct review *r = g_new(struct review, 1);
+    review_init(r, CONFIRM_ALL);
+    r->changes = true;
+    return r;
+}
+
+static void review_free(void *review)
+{
+    review_clear(review);
+    g_free(review);
+}
+
+static void take_review(struct difference *d, struct review *r)
+{
+    review_tell_warnings(r);
+    d->effect = g_strdup(r->text->str);
+    if (r->takes || r->is_risky)
+        d->kind = KIND_RISKY;
+}
+
+static void refuse(const struct preview *p, const struct difference *d, int err, const char *why)
+{
+    const char *subject = d->subject->origin ? d->subject->origin : d->subject->label;
+    if (err == EACCES && !p->changes->will_be_applied)
+        complaints_warn(
+                p->complaints, subject, "Kafka could not validate the change, because this user may not make it");
+    else if (err == EACCES)
+        complain(p->complaints, subject, "this user may not make the change: %s", why);
+    else
+        complain(p->complaints, subject, "%s", why ? why : g_strerror(err));
+}
+
+/* ---- quotas and ACLs ---- */
+
+static void preview_quota(const struct admin *a, const struct difference *d, struct plan *plan)
+{
+    g_autoptr(GArray) edits = difference_quota_edits(&a->dialect, d);
+    for (guint i = 0; i < edits->len; i++) {
+        const struct config_edit *edit = &g_array_index(edits, struct config_edit, i);
+        if (edit->op == CONFIG_DELETE || g_ascii_strtod(edit->value, NULL) <= 0) /* A rate of 0 stops clients. */
+            a->write->review->is_risky = true;
+    }
+    admin_alter_config(a, &(struct alter_config){.path = d->subject->path, .scope = SCOPE_KEYS, .edits = edits}, plan);
+}
+
+static void preview_access(const struct preview *p, struct difference *d)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {0};
+    struct alter_acls acls = {.add = d->wanted ? d->wanted->acls : NULL, .replace = true};
+    struct review *r = p->admin->write->review = review_new();
+    if (acl_resource_of(d->subject->path, &acls.resource))
+        admin_alter_acls(p->admin, &acls, &plan);
+    else
+        preview_quota(p->admin, d, &plan);
+    if (!r->stopped)
+        refuse(p, d, plan.err, plan.reason);
+    take_review(d, r);
+    g_clear_pointer(&p->admin->write->review, review_free);
+}
+
+/* Kafka cannot validate a change of ACLs, but since 2.8 it tells whether the user may make one. */
+static bool is_denied_acls(const struct admin *a)
+{
+    g_autoptr(Request) r = cluster_operations_request();
+    query_send_now(a->write->query, query_route(a->write->query, TO_CONTROLLER).forwarder, r, 0);
+    const struct DescribeClusterResponse *told = request_wait(r);
+    if (!told || told->ErrorCode != KERR_NONE || told->ClusterAuthorizedOperations <= 0)
+        return false;
+    return !((uint32_t)told->ClusterAuthorizedOperations & 1U << OPERATION_ALTER);
+}
+
+static void check_acl_steps(const struct preview *p)
+{
+    const struct difference *any = NULL;
+    for (enum acl_phase phase = 0; phase < N_ACL_PHASES; phase++) {
+        const GPtrArray *steps = p->changes->acls.phases[phase];
+        for (guint i = 0; i < steps->len; i++) {
+            const struct ordered_step *s = steps->pdata[i];
+            const char *how = acl_order_lockout(phase, &s->step);
+            any = s->difference;
+            if (how && p->changes->scope.admin->guard)
+                complain(p->complaints, s->difference->subject->label,
+                        "%s can lock out the brokers or the administrator. If you mean that, add -o noguard", how);
+        }
+    }
+    if (any && is_denied_acls(p->admin))
+        refuse(p, any, EACCES, "ACLs need the Alter permission on the cluster");
+}
+
+/* ---- topics ---- */
+
+static void add_edit(void *key, void *value, void *edits)
+{
+    config_edits_add(edits, CONFIG_SET, key, value);
+}
+
+static void add_topic(const struct preview *p, struct difference *d)
+{
+    GArray *config = config_edits_new();
+    struct create_topic topic = {.name = path_name(d->wanted->path),
+            .config = config,
+            .scope = d->wanted->config ? SCOPE_DOCUMENT : SCOPE_KEYS,
+            .partitions = d->wanted->counts.partitions};
+    if (!d->old || d->old->counts.other_factor == 0) /* Otherwise the factor has a manual line. */
+        topic.replication_factor = d->wanted->counts.replication_factor;
+    if (d->wanted->config)
+        g_hash_table_foreach(d->wanted->config, add_edit, config);
+    g_array_append_val(p->changes->topics, topic);
+    g_hash_table_insert(p->changes->by_topic, (char *)topic.name, d);
+    g_hash_table_insert(p->reviews, (char *)topic.name, review_new());
+}
+
+static void run_step(const struct preview *p, operation_step *step, struct topic_part *part)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {
+            .type = PLAN_TXN, .carried_out = true, .keeps_all_warnings = true};
+    struct review *r = p->admin->write->review = g_hash_table_lookup(p->reviews, part->change.topic);
+    if (!step || part->err != 0)
+        return;
+    step(p->admin, part->change.state, &plan);
+    topic_part_take_verdict(&part->change, &plan);
+    if (part->err == 0)
+        review_keep_warnings(r, plan.reason);
+}
+
+/* This runs the steps of runner.h up to the review. All reviews then share their requests (admin/usage.h). */
+static void review_parts(const struct preview *p, const GPtrArray *parts)
+{
+    for (guint i = 0; i < parts->len; i++) {
+        struct topic_part *part = parts->pdata[i];
+        if (part->change.action != TOPIC_CONFIGURE)
+            run_step(p, part->type->prepare, part);
+        run_step(p, part->type->guard, part);
+        run_step(p, part->type->requests.validate, part);
+    }
+    topic_parts_expect_review(p->admin, parts);
+    for (guint i = 0; i < parts->len; i++)
+        run_step(p, ((struct topic_part *)parts->pdata[i])->type->review, parts->pdata[i]);
+    p->admin->write->review = NULL;
+}
+
+int64_t changes_announce_wait(const struct changes *changes)
+{
+    enum { NOTICEABLE_MS = 3000 };
+    int64_t left_ms = changes->throttled_ms - monotonic_ms();
+    if (left_ms >= NOTICEABLE_MS)
+        journal_error(changes->scope.admin->errors, 0, "/", "waiting %d s for the controller mutation quota",
+                (int)(left_ms / 1000));
+    return MAX(left_ms, 0);
+}
+
+/* A broker reads nothing from a throttled connection, so each request waits for the throttle of the one before. */
+static void validate_parts(const struct preview *p, struct plan *plan)
+{
+    AUTO_TOPIC_BATCH b = topic_parts_batch(p->changes->parts, TOPIC_GROW);
+    p->changes->default_factor = b.default_factor = topic_batch_default_factor(p->admin, &b, plan);
+    while (b.waiting.length > 0 && plan->type == PLAN_TXN) {
+        g_usleep((gulong)changes_announce_wait(p->changes) * 1000);
+        topic_batch_validate_next(p->admin, &b, topic_part_take_verdict, plan);
+        p->changes->throttled_ms = p->admin->write->throttled_ms;
+    }
+}
+
+/* Returns the reason with TOPIC in place of the topic's name, so that equal causes have equal texts. */
+static char *cause_of(const struct topic_part *part)
+{
+    g_autofree char *name = g_regex_escape_string(part->change.topic, -1);
+    g_autofree char *pattern = g_strdup_printf("(?<=[Tt]opic |[Tt]opic '|topics/|replicas/)%s(?![\\w-]|\\.\\w)", name);
+    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
+    return g_regex_replace_literal(regex, part->why, -1, 0, "TOPIC", 0, NULL);
+}
+
+static void refuse_parts(const struct preview *p, const GPtrArray *parts)
+{
+    g_autoptr(GHashTable) seen = text_set_new(), shared = text_set_new();
+    for (guint i = 0; i < parts->len; i++) {
+        const struct topic_part *part = parts->pdata[i];
+        if (part->err != 0 && !g_hash_table_add(seen, cause_of(part)))
+            g_hash_table_add(shared, cause_of(part));
+    }
+    for (guint i = 0; i < parts->len; i++) {
+        const struct topic_part *part = parts->pdata[i];
+        g_autofree char *cause = part->err != 0 ? cause_of(part) : NULL;
+        if (cause)
+            refuse(p, g_hash_table_lookup(p->changes->by_topic, part->change.topic), part->err,
+                    g_hash_table_contains(shared, cause) ? cause : part->why);
+    }
+}
+
+static void preview_topics(const struct preview *p)
+{
+    __attribute__((cleanup(plan_clear))) struct plan plan = {.type = PLAN_TXN};
+    struct changes *changes = p->changes;
+    const struct create_topic *topics = &g_array_index(changes->topics, struct create_topic, 0);
+    changes->parts = topic_parts_find(p->admin, topics, changes->topics->len, &plan);
+    review_parts(p, changes->parts);
+    validate_parts(p, &plan);
+    refuse_parts(p, changes->parts);
+    if (plan.type == PLAN_REFUSE)
+        complain(p->complaints, NULL, "%s", plan.reason);
+    for (guint i = 0; i < changes->topics->len; i++)
+        take_review(g_hash_table_lookup(changes->by_topic, topics[i].name),
+                g_hash_table_lookup(p->reviews, topics[i].name));
+}
+
+/* ---- everything ---- */
+
+static void clear_topic(void *topic)
+{
+    g_array_unref((GArray *)((struct create_topic *)topic)->config);
+}
+
+/* The topics come last, because the mutation quota can delay all requests after their validation. */
+void changes_preview(struct changes *changes, struct complaints *c)
+{
+    __attribute__((cleanup(write_end))) struct write_context write;
+    const struct admin a = write_begin_step(changes->scope.admin, &write);
+    g_autoptr(GHashTable) reviews = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, review_free);
+    const struct preview p = {changes, &a, c, reviews};
+    changes->topics = g_array_new(FALSE, FALSE, sizeof(struct create_topic));
+    g_array_set_clear_func(changes->topics, clear_topic);
+    changes->by_topic = g_hash_table_new(g_str_hash, g_str_equal);
+    acl_order_init(&changes->acls, changes->differences);
+    for (guint i = 0; i < changes->differences->len; i++) {
+        struct difference *d = changes->differences->pdata[i];
+        if (d->kind == KIND_MANUAL)
+            continue;
+        /* Only previews need the brokers' configs, and each says so if they are unknown. They are read once. */
+        query_reread(write.query, "/config/brokers", NULL);
+        if (d->subject->type == DEFINES_TOPIC)
+            add_topic(&p, d);
+        else
+            preview_access(&p, d);
+    }
+    check_acl_steps(&p);
+    if (changes->topics->len > 0)
+        preview_topics(&p);
+    differences_sort_by_kind(changes->differences);
+}
+
+void changes_clear(struct changes *changes)
+{
+    acl_order_clear(&changes->acls);
+    g_clear_pointer(&changes->parts, g_ptr_array_unref);
+    g_clear_pointer(&changes->topics, g_array_unref);
+    g_clear_pointer(&changes->by_topic, g_hash_table_unref);
+    g_clear_pointer(&changes->differences, g_ptr_array_unref);
+}

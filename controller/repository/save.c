@@ -1,0 +1,194 @@
+#include "controller/repository/save.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "controller/repository/parse.h"
+#include "fs/base/text.h"
+#include "fs/tree/file_name.h"
+#include "fs/tree/path.h"
+
+/* No quota or ACL has such a name, so a file that a crash leaves behind is never applied. */
+#define TEMPORARY_FILE ".git-kafkafs-save"
+
+/* ---- what to change ---- */
+
+static char *acls_text(const GArray *acls)
+{
+    GString *text = g_string_new("{\"version\":1,\"acls\":[");
+    for (guint i = 0; i < acls->len; i++) {
+        g_autofree char *entry = acl_encode(&g_array_index(acls, struct acl, i));
+        g_string_append_printf(text, "%s\n%s", i > 0 ? "," : "", entry);
+    }
+    return g_string_free(g_string_append(text, "\n]}\n"), FALSE);
+}
+
+static char *quota_text(GHashTable *config)
+{
+    g_autoptr(Bytes) document = config_entity_encode(config);
+    return g_strconcat(document->data, "\n", NULL);
+}
+
+/* Returns a table from each file to its text. */
+static GHashTable *render(const struct dialect *dialect, GHashTable *definitions)
+{
+    GHashTable *files = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    GString *topics = g_string_new(TOPICS_BEGINNING);
+    g_autoptr(GPtrArray) paths = text_sorted_keys(definitions);
+    for (guint i = 0; i < paths->len; i++) {
+        const struct definition *d = g_hash_table_lookup(definitions, paths->pdata[i]);
+        if (d->type == DEFINES_TOPIC)
+            topic_definition_append(topics, dialect, path_name(d->path), &d->counts, d->config);
+        else
+            g_hash_table_insert(files, definition_file(d->path), d->acls ? acls_text(d->acls) : quota_text(d->config));
+    }
+    g_hash_table_insert(files, g_strdup(TOPICS_FILE), g_string_free(g_string_append(topics, TOPICS_END), FALSE));
+    g_hash_table_insert(files, g_strdup(ACCESS_DIRECTORY "/" KEEP_FILE), g_strdup(""));
+    return files;
+}
+
+/* Adds the files of the quotas and ACLs that are gone or ignored, with NULL for their text. */
+static void add_removals(struct mirror *tree, const struct repository *r, GHashTable *files, struct complaints *c)
+{
+    for (guint i = 0; i < r->files->len; i++) {
+        const char *file = r->files->pdata[i], *why;
+        if (g_hash_table_contains(files, file))
+            continue;
+        g_autofree char *path = definition_path_of(tree, file, &why), *name = repository_name(r, file);
+        if (path || name_is_shortened(path_name(file)) || strcmp(path_name(file), TEMPORARY_FILE) == 0)
+            g_hash_table_insert(files, g_strdup(file), NULL);
+        else
+            complaints_warn(c, name, "--diff will refuse it: %s", why);
+    }
+}
+
+static gboolean is_unchanged(void *file, void *text, void *repository)
+{
+    __attribute__((cleanup(complaints_clear))) struct complaints ignored = {0};
+    g_autoptr(Bytes) old = text ? repository_read(repository, file, &ignored) : NULL;
+    if (old && g_str_has_suffix(file, "/" KEEP_FILE)) /* Its content means nothing. */
+        return true;
+    return old && old->len == strlen(text) && strcmp(old->data, text) == 0;
+}
+
+/* Finds what would stop the changes half way. `files` has the removals, which can clear the way. */
+static void check_way(const struct repository *r, GHashTable *files, const char *file, struct complaints *c)
+{
+    for (const char *start = file, *end; *start; start = end + (*end == '/')) {
+        end = strchrnul(start, '/');
+        g_autofree char *part = g_strndup(file, (size_t)(end - file)), *name = repository_name(r, part);
+        bool is_parent = *end == '/';
+        struct stat st;
+        if (end - start > NAME_MAX_BYTES)
+            complain(c, name, "the name is too long for a file: list it in " IGNORE_FILE);
+        if (lstat(name, &st) != 0 || (is_parent && g_hash_table_contains(files, part)))
+            continue;
+        if (is_parent && !S_ISDIR(st.st_mode))
+            complain(c, NULL, "%s is %s, so the files below it cannot be saved", name,
+                    S_ISLNK(st.st_mode) ? "a link" : "not a directory");
+        else if (!is_parent && S_ISDIR(st.st_mode))
+            complain(c, name, "a directory is in the way of this file");
+    }
+}
+
+/* ---- changing it ---- */
+
+/* Returns a descriptor of the file's directory, or -errno. It creates what is missing, and follows no link. */
+static int open_parent(const struct repository *r, const char *file)
+{
+    g_auto(GStrv) names = g_strsplit(file, "/", -1);
+    int fd = open(r->directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    int err = errno;
+    for (char **name = names; fd >= 0 && name[1]; name++) {
+        int parent = fd;
+        bool exists = mkdirat(parent, *name, 0777) == 0 || errno == EEXIST;
+        fd = exists ? openat(parent, *name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
+        err = errno;
+        close(parent);
+    }
+    return fd >= 0 ? fd : -err;
+}
+
+/* Returns 0 or an errno. The rename replaces a link, and leaves its target alone. */
+static int replace_file(int parent, const char *name, const char *text)
+{
+    struct stat old;
+    unlinkat(parent, TEMPORARY_FILE, 0);
+    int fd = openat(parent, TEMPORARY_FILE, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+    if (fd < 0)
+        return errno;
+    if (fstatat(parent, name, &old, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(old.st_mode))
+        fchmod(fd, old.st_mode & 0777);
+    int err = dprintf(fd, "%s", text) < 0 ? errno : 0;
+    if (close(fd) != 0 && err == 0)
+        err = errno;
+    if (err == 0 && renameat(parent, TEMPORARY_FILE, parent, name) != 0)
+        err = errno;
+    if (err != 0)
+        unlinkat(parent, TEMPORARY_FILE, 0);
+    return err;
+}
+
+/* Writes the file, or removes it if `text` is NULL. Returns 0 or an errno. */
+static int change_file(const struct repository *r, const char *file, const char *text, int unlink_flags)
+{
+    g_autofree char *name = g_path_get_basename(file);
+    int parent = open_parent(r, file), err = 0;
+    if (parent < 0)
+        return -parent;
+    if (text)
+        err = replace_file(parent, name, text);
+    else if (unlinkat(parent, name, unlink_flags) != 0 && errno != ENOENT)
+        err = errno;
+    close(parent);
+    return err;
+}
+
+/* Equal clusters then give equal directories, whatever these had before. */
+static void remove_empty_parents(const struct repository *r, const char *file)
+{
+    g_autofree char *parent = g_path_get_dirname(file);
+    if (strcmp(parent, ACCESS_DIRECTORY) != 0 && change_file(r, parent, NULL, AT_REMOVEDIR) == 0)
+        remove_empty_parents(r, parent);
+}
+
+static void change_files(const struct repository *r, GHashTable *files, struct complaints *c)
+{
+    g_autoptr(GPtrArray) sorted = text_sorted_keys(files);
+    for (guint i = 0; i < sorted->len; i++)
+        check_way(r, files, sorted->pdata[i], c);
+    if (c->errors == 0 && g_mkdir_with_parents(r->directory, 0777) != 0)
+        complain(c, r->directory, "%s", g_strerror(errno));
+    for (guint i = 0; c->errors == 0 && i < sorted->len; i++) {
+        const char *file = sorted->pdata[i], *text = g_hash_table_lookup(files, file);
+        g_autofree char *name = repository_name(r, file);
+        if (text && g_file_test(name, G_FILE_TEST_IS_SYMLINK))
+            complaints_warn(c, name, "the link is replaced by a file, because its target differs from the cluster");
+        int err = change_file(r, file, text, 0);
+        if (err != 0)
+            complain(c, name, "%s%s", g_strerror(err), i > 0 ? ". Only a part of the cluster was saved" : "");
+        else if (!text)
+            remove_empty_parents(r, file);
+    }
+}
+
+void repository_save(const struct admin *a, const struct repository *r, struct complaints *c)
+{
+    __attribute__((cleanup(complaints_clear))) struct complaints of_old_file = {0};
+    g_autoptr(GHashTable) named = repository_parse_topics(r, &of_old_file);
+    const struct comparison_scope scope = {.admin = a, .repository = r, .wanted = named, .saves = true};
+    g_autoptr(GHashTable) current = current_read(&scope, c);
+    if (c->errors == 0 && current_warn_of_hidden(&scope, c) && of_old_file.errors > 0) {
+        g_autoptr(GPtrArray) lines = complaints_take(&of_old_file);
+        complain(c, NULL, "%s. It may name hidden topics, so repair or remove it", (char *)lines->pdata[0]);
+    }
+    if (c->errors > 0)
+        return;
+    g_autoptr(GHashTable) files = render(&a->dialect, current);
+    add_removals(a->mirror, r, files, c);
+    g_hash_table_foreach_remove(files, is_unchanged, (void *)r);
+    change_files(r, files, c);
+}
