@@ -82,8 +82,10 @@ static void on_signal(void *state)
 {
     struct command_state *s = state;
     s->is_interrupted = true;
-    if (s->ends_by_itself)
+    if (s->ends_by_itself) {
+        daemon_fail("interrupted by a signal; the current step ends first");
         return;
+    }
     daemon_fail("interrupted by a signal; nothing was changed");
     _exit(REPOSITORY_FAILED);
 }

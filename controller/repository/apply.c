@@ -51,7 +51,7 @@ static void end_request(struct run *r)
 static bool may_go_on(struct run *r)
 {
     if (r->complaints->errors == 0 && *r->hooks->is_interrupted)
-        complain(r->complaints, NULL, "interrupted by a signal");
+        complain(r->complaints, NULL, "stopped because of the signal");
     return r->complaints->errors == 0;
 }
 

@@ -145,9 +145,29 @@ kafkafs_lag_unknown 3'
     examples guide/connecting.md "kafka://broker:9092=$LIVE"
 }
 
+# job HEADING: that job of git.md. Root runs it as an ordinary user, who has no /dev/fuse.
+# shellcheck disable=SC2016 # These are for sed and the inner shell.
+job() {
+    local script wrapper=()
+    script=$(sed -n "/^## $1/,/^## /p" "$DOCS/guide/git.md" | sed '1,/^```sh/d; /^```/,$d')
+    if [ $UID = 0 ] && unshare -m true; then
+        chown -R 65534 .
+        wrapper=(unshare -m sh -ec 'mount --bind /dev/null /dev/fuse; mount --bind "$0" /mnt; cd /mnt/user/cluster
+            HOME=/none TMPDIR=$PWD GIT_CONFIG_GLOBAL=/mnt/gitconfig PATH=/mnt:$PATH exec "$@"' "$W"
+            setpriv --reuid=65534 --regid=65534 --clear-groups)
+    fi
+    PATH=$W:$PATH "${wrapper[@]}" sh -ec "${script//kafka:\/\/broker:9092/$LIVE}"
+}
+# pipeline STATUS: commits, and runs both jobs. The second has this status.
+pipeline() {
+    git commit -qam change
+    job 'Review in a pipeline'
+    run "-$1" job 'Apply in a pipeline'
+}
+
 # bats test_tags=slow
-@test "git.md: the repository reaches both clusters, and each check finds its drift" {
-    local authorizer=authorizer.class.name=kafka.security.authorizer.AclAuthorizer id file drift
+@test "git.md: the repository reaches both clusters, and its pipeline approves only what is harmless" {
+    local authorizer=authorizer.class.name=kafka.security.authorizer.AclAuthorizer id file
     tee -a "$C"/*.properties <<<"$authorizer"
     mkdir "$W"/other{,-cluster}
     for id in 11 12; do broker_file $id "$authorizer" >"$W/other-cluster/server-$id.properties"; done
@@ -156,19 +176,27 @@ kafkafs_lag_unknown 3'
     mkdir -p "$M/kafka-acl/Topic"
     echo 'Allow Read * User:anna' >>"$M/kafka-acl/Topic/orders"
     "$KAFKAFS" "$W/other-cluster" "$W/other" 3>&- 4>&-
-    printf '[user]\nname = test\nemail = test@test.invalid\n' >"$W/gitconfig"
+    printf '[user]\nname = test\nemail = test@test.invalid\n[safe]\ndirectory = *\n' >"$W/gitconfig"
     export GIT_CONFIG_GLOBAL=$W/gitconfig XDG_STATE_HOME=$W/state
     examples guide/git.md "kafka://broker:9092=${LIVE%%,*}" "kafka://other:9092=kafka://$(<"$W/other/.state/bootstrap")"
-    for file in .state/admin/topics .state/tables/acls config/clients/reports; do cmp "$M/$file" "$W/other/$file"; done
+    for file in .state/admin/topics .state/tables/acls; do cmp "$M/$file" "$W/other/$file"; done
     cd cluster
-    for drift in 'sed -i s/-1/7/ topics.json' 'sed -i /clicks/d topics.json' 'sed -i s/5/6/ access/config/clients/reports' \
-        'rm access/kafka-acl/Topic/orders'; do
-        git add .
-        $drift
-        run -1 examples 'guide/git.md#Check for drift' "kafka://broker:9092=$LIVE"
-        git checkout -q .
-    done
-    examples 'guide/git.md#Check for drift' "kafka://broker:9092=$LIVE"
+    cp "$KAFKAFS" "$W/kafkafs"
+    sed -i 's/"partitions":3/"partitions":4/' topics.json
+    pipeline 0
+    git rm -q access/kafka-acl/Topic/orders
+    pipeline 2
+    [ -e "$M/kafka-acl/Topic/orders" ]
+    cp changes approved
+    job 'Apply in a pipeline'
+    [ ! -e "$M/kafka-acl/Topic/orders" ]
+    echo flush.ms=9 >>"$M/config/topics/orders"
+    echo '{"version":2,"entity_path":"topics/orders"}' >"$M/config/changes/config_change_"
+    sed -i '/clicks/s/4/5/' topics.json
+    pipeline 2
+    grep flush.ms "$M/config/topics/orders"
+    echo another >cluster-id
+    run -1 job 'Review in a pipeline'
 }
 
 @test "control: an example with other output, or with a failing command, fails" {

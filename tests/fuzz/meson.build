@@ -19,7 +19,7 @@ fuzz_targets = {
     'scram': [net_dep],
     'server': [memory_cluster],
     'stream': [fusefs_dep, fuse_kernel_dep],
-    'text': [namespace_dep],
+    'text': [repository_dep],
     'throttle': [admin_dep],
     'wire': [wire_dep],
     'zookeeper': [zookeeper_dep],

@@ -4,6 +4,7 @@
 #include "controller/health/ignore.h"
 #include "controller/namespace/topic_documents.h"
 #include "controller/namespace/written_text.h"
+#include "controller/repository/expected.h"
 #include "fs/base/input.h"
 #include "tests/fixture/provider_host.h"
 #include "tests/fuzz/fuzz.h"
@@ -68,6 +69,17 @@ static void written(const uint8_t *input, size_t size)
     bytes_unref(value);
 }
 
+static void repository_files(const char *text)
+{
+    __attribute__((cleanup(complaints_clear))) struct complaints c = {0};
+    g_autofree char *why = NULL;
+    g_autoptr(GArray) topics = topics_parse(text, &why);
+    g_autoptr(GPtrArray) patterns = ignored_paths_parse("file", text, &c);
+    FUZZ_CHECK(topics || why);
+    FUZZ_CHECK(!ignored_paths_have_all(patterns, "config/ips") || ignored_paths_have(patterns, "config/ips/a"));
+    g_ptr_array_unref(expected_parse("file", text, &c));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
 {
     g_autofree char *text = NULL, *why = NULL;
@@ -84,6 +96,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *input, size_t size)
         ignore_file(text);
         health_patterns(text);
         health_subject(text);
+        repository_files(text);
     }
     return 0;
 }

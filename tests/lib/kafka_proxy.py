@@ -19,6 +19,7 @@ DIR/requests logs the name of each request, and DIR/bytes.REQUEST its bytes. A f
     create.Metadata    each topic that the request names is created first, and gets a line in DIR/named
     late.REQUEST       the connection closes, and the request is applied before the first one after the file has gone
     slow.REQUEST       the first such request of each connection waits for 3.5 seconds
+    held.REQUEST       the request waits until the file has gone
     lost.REQUEST       the request is neither applied nor answered, and gets a line in DIR/losses
     stale.REQUEST      each response is given three more times
     applying.REQUEST   DescribeConfigs has an old effective value beside the synonyms
@@ -171,6 +172,8 @@ def answer(broker, port, seen, request):
         with open(DIR / 'losses', 'a', encoding='utf-8') as losses:
             print(name, file=losses)
         threading.Event().wait()
+    while fault('held', name):
+        time.sleep(0.01)
     if fault('slow', name) and name not in seen:
         time.sleep(3.5)
     seen.add(name)

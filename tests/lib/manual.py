@@ -26,10 +26,11 @@ from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
 ID = '3fa9c1'  # stands for the random id of a held write; in a command, for the only one that is held
-# Its warnings are dropped, because they depend on the machine: a default port may be taken.
+# The warnings of a mount are dropped, because they depend on the machine: a default port may be taken.
 PRELUDE = '''
 kafkafs() {
     local warnings
+    if [[ " $* " =~ \\ --(save|diff|apply)\\  ]]; then "$KAFKAFS" "$@"; return; fi
     { warnings=$("$KAFKAFS" "$@" 2>&1 >&3 3>&-); } 3>&1 || { [ -z "$warnings" ] || echo "$warnings"; return 1; }
 }
 '''

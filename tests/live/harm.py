@@ -10,7 +10,7 @@ import manual
 from clusters import LISTENERS, SETTINGS, Real
 from manual_recipes import login
 from servers import Kraft
-from story import equal, eventually, find, write_moves, write_plan
+from story import equal, eventually, find, write_json, write_moves, write_plan
 from suite import suite
 
 WITH_EXTRAS = '4.4.0+extras'
@@ -172,6 +172,9 @@ def the_recipe_for_unused_topics_spares_kafka_streams(c):
         listing = '\n'.join(find(rf'^\$ ({start}.*)', page) for start in ('old=', 'awk ', r'\(cd '))
         equal(c.sh(f'HOME=$W; {listing}').split(), ['unused'])
         find(r'read by counter \(active\); Kafka Streams keeps its state', c.interact(f'mkdir admin/delete_topics/{changelog}', 'n'))
+        find('Kafka Streams reads clicks, as counter', c.interact('mkdir brokers/topics/clicks/partitions/1', 'n'))
+    c.sh('mkdir $W/repository; ' + write_json({'topics': {'clicks': {'partitions': 2}}}, '$W/repository/topics.json'))
+    find('risky .*Kafka Streams reads clicks, as counter', c.attempt(f'"$KAFKAFS" --diff {c.source} $W/repository')[1])
 
 
 def a_deletion_names_the_data_in_tiered_storage(c):

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 from clusters import LISTENERS, SETTINGS, Real
+from confirm_rows import DENIED
 from servers import Kraft, ZooKeeperMode
 from story import equal, eventually, find, story_on, write_json
 from suite import suite
@@ -52,7 +53,8 @@ def alike(old, new):
 
 def the_guide_works(old, new):
     old.topic('orders', '1,2/2,1/1,2/2,1', 'retention.ms=-1')
-    old.given('set-quota user=anna producer_byte_rate=7000', 'add-acl orders LITERAL anna ALLOW', 'add-acl cl PREFIXED anna ALLOW')
+    old.given('set-quota user=anna producer_byte_rate=7000', 'add-acl orders LITERAL anna ALLOW', 'add-acl cl PREFIXED anna ALLOW',
+              'add-acl clicks LITERAL anna DENY')
     for c in old, new:
         c.given('set-password anna secret')
     old.catch_up()
@@ -63,6 +65,7 @@ def the_guide_works(old, new):
     result = subprocess.run(command, cwd=old.dir, env=env, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr
     alike(old, new)
+    new.shows(f'count-as clicks anna secret {new.address(11, "SASL_PLAINTEXT")}', DENIED)
     equal(set(new.ask('replicas orders').replace('/', ',').split(',')), {'11', '12', '13'})
 
 

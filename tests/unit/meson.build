@@ -68,6 +68,7 @@ rooms = {
     'admin': [namespace_dep, ['config_review', 'held_writes', 'operations', 'new_target', 'plan_rules', 'plans', 'positions',
         'last_reads', 'review', 'runner']],
     'namespace': [namespace_dep, ['access_text', 'actions', 'live', 'paths', 'placement', 'schema', 'topic_actions']],
+    'repository': [repository_dep, ['order']],
     'destructive': [fake_cluster, ['acls', 'configs', 'groups', 'harm', 'moves', 'records', 'retries', 'safe_to_stop',
         'space', 'topics', 'undo']],
     'mover': [fake_cluster, ['brokers', 'limits', 'pacing', 'simulation', 'throttling']],

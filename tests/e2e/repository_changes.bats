@@ -1,0 +1,218 @@
+# The lines of --diff, and --apply. tests/live/repository.py lets real clients judge, and unit/repository tests the order.
+load ../lib/mount
+load ../lib/proxy
+load ../lib/repository
+load ../lib/terminal
+
+setup() { start_repository; }
+teardown() {
+    local status=0
+    [ ! -S "$W/tmux" ] || close_terminal
+    end_cluster || status=1
+    [ -z "${PROXY-}" ] || kill "$PROXY"
+    return $status
+}
+entries() { cut -d' ' -f2,5 "$H/.state/tables/acls" | sed 's/ User//' | sort | paste -sd' '; }
+commit() { mkdir "$H/.state/groups/$1" && echo "$2 0 0" >>"$H/.state/groups/$1/offsets"; }
+
+@test "each kind of harm is risky, and those lines come first" {
+    local name
+    for name in compact full idle longer minimum read stray; do
+        topic $name '{"0":[1]}'
+        echo "$name 0 0 0 -" >"$H/.state/topics/$name/offsets"
+    done
+    topic mixed '{"0":[1],"1":[1,2]}'
+    echo 'orders * 0 0 -' >"$H/.state/topics/orders/offsets"
+    echo 'full 0 0 50 -' >"$H/.state/topics/full/offsets"
+    commit billing read
+    save
+    edit '.compact.config["cleanup.policy"] = "compact" | .full.config["retention.ms"] = 1 | (.idle, .read, .new).partitions = 2
+        | .longer.config["retention.ms"] = -1 | .minimum.config["min.insync.replicas"] = 2 | .orders.config = {} | del(.stray)
+        | .weak = .minimum'
+    put $QUOTAS/clients/app consumer_byte_rate=1000
+    put $QUOTAS/ips/10.0.0.1 connection_creation_rate=5
+    rm $ACLS/Topic/orders
+    unchanged run -1 review
+    is "$(kinds)" "$(printf '%s\n' 'risky '{brokers/topics/{compact,full,minimum,orders,read,weak},config/clients/app,kafka-acl/Topic/orders} \
+        'change '{brokers/topics/{idle,longer,new},config/ips/10.0.0.1} 'manual brokers/topics/'{mixed,stray} | paste -sd,)"
+    output=$(<changes) says '50 of 50 messages*protected key retention.ms*group billing*opens the resource'
+    apply
+    diff <(grep -v ^manual changes | cut -d: -f1 | sort) <(cut -d: -f1 applied | sort)
+    run -1 review
+    is "$(kinds)" 'manual brokers/topics/mixed,manual brokers/topics/stray'
+}
+
+# bats test_tags=slow
+@test "--expect takes only exactly the reviewed changes" {
+    edit_everything
+    edit '.orders.partitions = 3'
+    run -1 review
+    cp changes reviewed
+    unchanged run -1 on_repository --apply
+    says 'no terminal'
+    for part in 1d '/new/d' '1s/^risky/change/' '1{p;s/ / 0/}' d; do
+        sed "$part" reviewed >changes
+        unchanged run -1 apply
+    done
+    sed 's/: .*/: other words\r/' reviewed | tac >changes
+    R=older save
+    R=older unchanged run -1 apply
+    says 'expected, but not found'
+    echo producer_byte_rate=8000 >>"$H/config/clients/app"
+    unchanged run -1 apply
+    says 'not expected: change * config/clients/app: *8000'
+    echo producer_byte_rate=9000 >>"$H/config/clients/app"
+    commit late orders
+    unchanged run -1 apply
+    says 'not risky at the review: risky * brokers/topics/orders'
+    rmdir "$H/.state/groups/late"
+    start_proxy
+    echo '{"ClusterId":"another"}' | tee "$P"/set.{Metadata,DescribeCluster}
+    unchanged run -1 apply
+    rm "$P"/set.*
+    apply
+    unchanged apply
+    review
+}
+
+@test "only what can lock out the brokers or the administrator needs -o noguard" {
+    local status list
+    while read -r status list; do
+        # shellcheck disable=SC2086 # Each word is an entry.
+        acl $ACLS/Cluster/kafka-cluster $list
+        run "-$status" review
+        run -1 review -o noguard
+        if [ "$status" = 2 ]; then unchanged run -2 apply; fi
+        apply -o noguard
+    done <<'END'
+2 Allow:a:Describe
+1 Allow:a:All Allow:b:ClusterAction Deny:c:Create
+2 Allow:a:All Allow:b:ClusterAction Deny:c:Alter
+1 Allow:a:All Allow:b:ClusterAction
+2 Allow:a:All
+2
+END
+}
+
+@test "the undo script takes back what is harmless, and the log has each step" {
+    edit_everything
+    acl $ACLS/Topic/orders Allow:{anna,bert} Deny:eve
+    R=before save
+    run -1 review
+    run -0 apply -f
+    says "user $UID changed /kafka-acl/Topic/orders*changed /.state/admin/topics (new)*changed /config/clients/app"
+    is "$(find state -type f | wc -l)" 1
+    sh -c "$(sed -n 's/.*To undo that: //p' <<<"$output")"
+    R=before run -1 review
+    is "$(kinds)" 'manual brokers/topics/new'
+}
+
+# The proxy passes each request on, so its errors and hangups come after the change was made.
+# bats test_tags=slow
+@test "a failure stops all later steps, says what is known, and a new review shows the rest" {
+    start_proxy
+    edit_everything
+    fails() {
+        run -1 review
+        echo "$2" >"$P/$1"
+        run -2 apply
+        rm -f "$P"/{error,hangup,then}.*
+    }
+    fails error.CreateAcls 42
+    says 'INVALID_REQUEST*not applied*0 of 4 changes'
+    is "$(entries)" 'Allow:anna Deny:eve Deny:mallory'
+    fails then.CreateTopics hangup
+    says 'kafka-acl/Topic/orders: applied in part*brokers/topics/new: the outcome is unknown*config/clients/app: not applied'
+    is "$(entries)" 'Allow:anna Allow:bert Deny:eve Deny:mallory'
+    fails hangup.DeleteAcls ''
+    says 'kafka-acl/Topic/orders: the outcome is unknown*2 of 3 changes'
+    is "$(kinds applied) $(entries)" 'change brokers/topics/orders,change config/clients/app Allow:bert Deny:eve Deny:mallory'
+    run -1 review
+    apply
+    is "$(entries)" 'Allow:bert Deny:mallory'
+}
+
+# bats test_tags=slow
+@test "no Allow follows a Deny that the brokers do not show, and a value that stays different is no success" {
+    start_proxy
+    echo '{"Host":"10.0.0.1"}' >"$P/set.DescribeAcls"
+    save
+    acl $ACLS/Topic/new Deny:bert Allow:all
+    run -1 review
+    run -2 apply
+    says 'does not show'
+    is "$(entries)" 'Allow:anna Deny:bert Deny:eve'
+    echo '{"Value":9000}' >"$P/set.DescribeClientQuotas"
+    save
+    put $QUOTAS/clients/app producer_byte_rate=7000
+    run -1 review
+    run -2 apply
+    says 'config/clients/app: this still differs'
+}
+
+# during_first_request COMMAND: runs it while --apply, whose pid is APPLY, waits for CreateAcls. Sets `status` and `output`.
+during_first_request() {
+    start_proxy
+    edit_everything
+    run -1 review
+    touch "$P/held.CreateAcls"
+    "$KAFKAFS" --apply --expect=changes "$C" "$R" >applied 2>errors 3>&- 4>&- &
+    APPLY=$!
+    until_says CreateAcls grep -x CreateAcls "$P/requests"
+    "$@"
+    rm "$P/held.CreateAcls"
+    status=0
+    wait $APPLY || status=$?
+    output=$(<errors)
+}
+
+@test "another client's change during the run is not overwritten" {
+    during_first_request put "$H/config/topics/orders" 'retention.ms=-1\nflush.ms=5'
+    says 'brokers/topics/orders: another client has changed this'
+    is "$status $(field "$H/config/topics/orders" '.config["flush.ms"]')" '2 5'
+}
+
+@test "a signal ends the run after its request, with a report" {
+    interrupt() { kill $APPLY && until_says '*interrupted*' cat errors; }
+    during_first_request interrupt
+    says 'kafka-acl/Topic/orders: applied in part*the cluster was changed'
+    is "$status $(entries)" '2 Allow:anna Deny:eve Deny:mallory'
+}
+
+@test "at a terminal it asks once, and a yes holds only for what was shown" {
+    edit_everything
+    edit '.orders.partitions = 3'
+    open_terminal
+    ask() { enter "\"\$KAFKAFS\" --apply $C $R" && asked "$1"; }
+    ask 1
+    enter n
+    sees $'nothing was changed\nouter 1>'
+    ask 2
+    press C-c
+    sees $'nothing was changed\nouter 1>'
+    ask 3
+    commit late orders
+    enter y
+    sees $'not those of the question\nouter 1>'
+    is "$(entries)" 'Allow:anna Deny:eve'
+    ask 4
+    enter y
+    sees 'outer 0>'
+    review
+}
+
+@test "more partitions name the Kafka Streams applications that read the topic, on every path" {
+    local warning='Kafka Streams reads orders, as counter, mapper.' command
+    topic counter-totals-changelog '{"0":[1]}'
+    for group in billing counter mapper; do commit $group orders; done
+    echo 'm mapper-1-StreamThread-1-consumer host orders-0' >"$H/.state/groups/mapper/members"
+    edit '.orders.partitions = 9'
+    run -1 review
+    grep -F "$warning" changes
+    run -0 mkdir "$H/brokers/topics/orders/partitions/2"
+    reason "$warning"
+    for command in 'mkdir brokers/topics/orders/partitions/3' "cp $W/$R/topics.json .state/admin/topics"; do
+        run -0 "$KAFKAFS" -o write --run "$C" -- bash -c "$command"
+        says "$warning"
+    done
+}

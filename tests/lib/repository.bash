@@ -1,0 +1,42 @@
+# shellcheck shell=bash
+# For tests of --save, --diff and --apply. H and M are a hosted cluster, C is its address, and R is a directory that equals it.
+
+R=repo
+ACLS=$R/access/kafka-acl
+QUOTAS=$R/access/config
+
+start_repository() {
+    new_cluster authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+    start_hosted --wait -o notify
+    M=$H
+    export XDG_STATE_HOME=$W/state KAFKAFS
+    cd "$W" || return
+    echo '{"partitions":2,"replication_factor":2,"config":{"retention.ms":"-1"}}' >"$H/brokers/topics/orders"
+    acl "$H/kafka-acl/Topic/orders" Allow:anna Deny:eve
+    echo producer_byte_rate=9000 >>"$H/config/clients/app"
+    C=kafka://$(<"$H/.state/bootstrap")
+    save
+}
+
+# Each runs without a terminal.
+on_repository() { setsid -w "$KAFKAFS" "$@" "$C" "$R" </dev/null; }
+save() { on_repository --save; }
+review() { on_repository --diff "$@" >changes; }
+apply() { on_repository --apply --expect=changes "$@" >applied; }
+# kinds [FILE]: the KIND and PATH of its lines.
+kinds() { sed -E 's/^(\S+) \S+ (\S+): .*/\1 \2/' "${1-changes}" | paste -sd,; }
+edit() { jq ".topics |= ($1)" $R/topics.json >edited && mv edited $R/topics.json; }
+put() { mkdir -p "${1%/*}" && printf '%b\n' "$2" >"$1"; }
+# acl FILE PERMISSION:USER[:OPERATION]...
+acl() {
+    put "$1" "$(jq -nc '{version: 1, acls: [$ARGS.positional[] | split(":")
+        | {principal: "User:\(.[1])", permissionType: .[0], operation: (.[2] // "Read"), host: "*"}]}' --args "${@:2}")"
+}
+# shellcheck disable=SC2154 # `run` sets it.
+says() { [[ $output == *$1* ]] || fail "expected $1 in: $output"; }
+# One change for each step of the order.
+edit_everything() {
+    edit '.new.partitions = 1 | .orders.config["flush.ms"] = 9'
+    acl $ACLS/Topic/orders Allow:bert Deny:mallory
+    put $QUOTAS/clients/app producer_byte_rate=7000
+}
