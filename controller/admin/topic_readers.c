@@ -3,6 +3,7 @@
 #include <string.h>
 #include "controller/admin/write.h"
 #include "controller/readers/groups.h"
+#include "controller/readers/stored_groups.h"
 #include "controller/readers/topic_users.h"
 #include "fs/base/clock.h"
 #include "fs/base/text.h"
@@ -16,35 +17,6 @@ struct topic_readers {
     TopicUsers *users;
     GHashTable *stateful; /* The set of the groups that have a changelog or repartition topic; NULL until needed. */
 };
-
-static struct topic_readers *read_readers(const struct admin *a)
-{
-    struct topic_readers *r = g_new0(struct topic_readers, 1);
-    struct query *q = &r->query;
-    query_init(q, a->readers, a->write->query->path);
-    q->quiet = true;
-    query_keep_warnings(q);
-    if (!a->write->is_step)
-        q->deadline_ms = monotonic_ms() + READING_MS;
-    q->reader->list_groups(q, NULL, &r->groups);
-    struct failure of_list = query_take_failure(q);
-    if (r->groups.n > 0)
-        q->reader->describe_groups(q, &r->groups, /* offsets= */ true);
-    query_fail_with(q, of_list);
-    WIRE_FOREACH (g, r->groups)
-        group_require_current(q, g, /* reassuring= */ true);
-    check_subscriptions_known(q, &r->groups);
-    r->users = topic_users_new(&r->groups);
-    return r;
-}
-
-void topic_readers_free(struct topic_readers *r)
-{
-    g_clear_pointer(&r->stateful, g_hash_table_unref);
-    topic_users_free(r->users);
-    query_clear(&r->query);
-    g_free(r);
-}
 
 static GHashTable *find_stateful(const struct topic_readers *r)
 {
@@ -68,6 +40,49 @@ static bool is_streams_application(struct topic_readers *r, const struct group *
     if (!r->stateful)
         r->stateful = find_stateful(r);
     return g->type == GROUP_STREAMS || g_hash_table_contains(r->stateful, g);
+}
+
+/* This can run on the FUSE thread, and reading the offsets of all groups would take too long there. */
+static void read_hosted(struct topic_readers *r)
+{
+    r->users = topic_users_new(&r->groups);
+    WIRE_FOREACH (g, r->groups) {
+        stored_group_read_members(r->query.tree, r->query.memory, g);
+        if (is_streams_application(r, g))
+            stored_group_read_offsets(r->query.tree, r->query.memory, g);
+    }
+    topic_users_free(r->users);
+}
+
+static struct topic_readers *read_readers(const struct admin *a)
+{
+    struct topic_readers *r = g_new0(struct topic_readers, 1);
+    struct query *q = &r->query;
+    query_init(q, a->readers, a->write->query->path);
+    q->quiet = true;
+    query_keep_warnings(q);
+    if (!a->write->is_step)
+        q->deadline_ms = monotonic_ms() + READING_MS;
+    q->reader->list_groups(q, NULL, &r->groups);
+    struct failure of_list = query_take_failure(q);
+    if (!q->facts.remote_brokers)
+        read_hosted(r);
+    else if (r->groups.n > 0)
+        q->reader->describe_groups(q, &r->groups, /* offsets= */ true);
+    query_fail_with(q, of_list);
+    WIRE_FOREACH (g, r->groups)
+        group_require_current(q, g, /* reassuring= */ true);
+    check_subscriptions_known(q, &r->groups);
+    r->users = topic_users_new(&r->groups);
+    return r;
+}
+
+void topic_readers_free(struct topic_readers *r)
+{
+    g_clear_pointer(&r->stateful, g_hash_table_unref);
+    topic_users_free(r->users);
+    query_clear(&r->query);
+    g_free(r);
 }
 
 void topic_readers_warn(const struct admin *a, const char *topic, struct plan *plan)
