@@ -51,7 +51,7 @@ static bool report(struct command_state *s)
     return s->complaints.errors == 0;
 }
 
-/* A part of the tree that cannot be read is reported only if it is needed. */
+/* The poller logs each part of the tree that it cannot read. current.c reports only those that are needed. */
 static bool echo(struct app *a, int err, const char *path, const char *line)
 {
     if (!strstr(line, ": cannot read "))

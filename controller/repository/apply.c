@@ -6,8 +6,11 @@
 #include "fs/base/text.h"
 
 enum {
-    /* In ZooKeeper mode, Kafka makes the changes of a request one by one, and these many fit in its timeout. */
-    MAX_ENTRIES = 500,
+    /* KRaft's controller compares each entry to be removed with all ACLs, and answers no heartbeat meanwhile. So the
+     * requests for ACLs begin small, and grow only while their responses are quick. */
+    FIRST_ENTRIES = 16,
+    MAX_ENTRIES = 512,
+    QUICK_MS = 200,
     MAX_PARTS = 1000,
     SHOW_MS = 10000,
     PAUSE_US = 100000,
@@ -154,13 +157,17 @@ static void apply_acls(struct run *r, enum acl_phase phase)
     const struct admin a = write_begin_step(r->changes->scope.admin, &write);
     const GPtrArray *steps = r->changes->acls.phases[phase];
     g_autofree char *failure = NULL;
+    guint limit = phase == ADD_FIRST_OF_CLUSTER ? G_MAXUINT : FIRST_ENTRIES;
     for (guint next = 0; !failure && next < steps->len && get_ready(r, /* has_waited= */ false);) {
         g_autoptr(GPtrArray) batch = g_ptr_array_new();
-        for (guint n = 0; next < steps->len && (n < MAX_ENTRIES || phase == ADD_FIRST_OF_CLUSTER); next++) {
+        for (guint n = 0; next < steps->len && n < limit; next++) {
             n += ((const struct acl_step *)steps->pdata[next])->entries->len;
             g_ptr_array_add(batch, steps->pdata[next]);
         }
+        int64_t sent_ms = monotonic_ms();
         failure = acl_batch_send(&a, batch, r->hooks->user);
+        if (limit < MAX_ENTRIES && monotonic_ms() - sent_ms < QUICK_MS)
+            limit *= 2;
         for (guint i = 0; i < batch->len; i++) {
             const struct ordered_step *s = batch->pdata[i];
             s->difference->is_begun |= s->step.applied > 0;

@@ -140,7 +140,7 @@ bool current_warn_of_hidden(const struct comparison_scope *s, struct complaints 
     query_init(&q, s->admin->readers, "/");
     if (!needs(s, PART_TOPICS) || check_topic_access(&q) != TOPICS_MAY_BE_HIDDEN)
         return false;
-    complaints_warn(c, NULL, "%s%s", strstr(q.failure.why, "hid") ? "" : "topics may be hidden: ", q.failure.why);
+    complaints_warn(c, NULL, "%s%s", q.failure.err == EACCES ? "" : "topics may be hidden: ", q.failure.why);
     return true;
 }
 

@@ -12,9 +12,9 @@ from far import Distance, FarKraft
 
 
 def write(directory: Path, names: list[str], version: int) -> None:
-    """There is one ACL resource for each topic, and one quota for five. Each version changes all of them."""
-    acls = [{'principal': f'User:{permission}{version}', 'permissionType': permission, 'operation': 'Read', 'host': '*'}
-            for permission in ('Allow', 'Deny')]
+    """There is one ACL resource for each topic, and one quota for five. Each version changes all of them, and removes no entry."""
+    acls = [{'principal': f'User:{permission}{n}', 'permissionType': permission, 'operation': 'Read', 'host': '*'}
+            for permission in ('Allow', 'Deny') for n in range(version)]
     files: dict[str, Any] = {'topics.json': {'topics': {name: {'config': {'flush.ms': str(version)}} for name in names}}}
     files |= {f'access/kafka-acl/Topic/{name}': {'version': 1, 'acls': acls} for name in names}
     files |= {f'access/config/clients/{name}': {'version': 1, 'config': {'producer_byte_rate': str(version)}} for name in names[::5]}
@@ -27,7 +27,7 @@ def kafkafs(directory: Path, status: int, *arguments: str) -> tuple[float, float
     """Returns the seconds and the peak memory in MB. The output goes to the file `output`."""
     start = time.monotonic()
     with open(directory / 'output', 'wb') as output:
-        result = subprocess.run(['busybox', 'time', '-f', '%M', os.path.abspath(mounts.kafkafs), *arguments], cwd=directory, stdout=output, text=True,
+        result = subprocess.run(['time', '-f', '%M', os.path.abspath(mounts.kafkafs), *arguments], cwd=directory, stdout=output, text=True,
                                 stderr=subprocess.PIPE, env={**os.environ, 'XDG_STATE_HOME': str(directory)})
     assert result.returncode == status, result.stderr[-2000:]
     return time.monotonic() - start, int(result.stderr.split()[-1]) / 1000

@@ -182,14 +182,14 @@ def odd_names_come_back(c):
 def a_mutation_quota_is_waited_for(c):
     c.given('set-quota user=team controller_mutation_rate=1')
     r = Repository(c, 'team', '*\n!brokers/topics/team.*\n')
-    topics = {'team.a': {'partitions': 3, 'config': {}}, 'team.b': {'partitions': 24}, 'team.c': {'partitions': 2}}
+    topics = {'team.a': {'partitions': 3, 'config': {}}, 'team.b': {'partitions': 35}, 'team.c': {'partitions': 2}}
     script = write_json({'topics': topics}, '.state/admin/topics')
     result = subprocess.run([*r.command('-o', 'write', '--run')[:-1], '--', 'bash', '-c', script], capture_output=True, text=True)
     find('write fewer topics', result.stderr)
     r.topics(topics)
     r.review()
     find('waiting .* for the controller mutation quota', r.apply().stderr)
-    eventually(lambda: equal([len(c.ask(f'replicas {name}').split('/')) for name in topics], [3, 24, 2]))
+    eventually(lambda: equal([len(c.ask(f'replicas {name}').split('/')) for name in topics], [3, 35, 2]))
 
 
 def run_on(run, judge, mode, version, allows_everyone, *tests):
