@@ -86,17 +86,20 @@ static struct rereading reread(struct run *r, bool is_last)
         now.current = current_reread(&r->changes->scope, &now.complaints);
         now.differences = differences_find(&r->changes->cluster, now.current, r->changes->scope.wanted);
         now.by_id = differences_by_id(now.differences);
-        if (now.complaints.errors == 0 && (!is_last || g_hash_table_size(now.by_id) == 0))
+        bool is_good = now.complaints.errors == 0 && (!is_last || g_hash_table_size(now.by_id) == 0);
+        if (is_good || monotonic_ms() + (int64_t)pause_us / 1000 >= end_ms || *r->hooks->is_interrupted)
             return now;
-        if (monotonic_ms() + (int64_t)pause_us / 1000 >= end_ms || *r->hooks->is_interrupted) {
-            g_autoptr(GPtrArray) lines = complaints_take(&now.complaints);
-            for (guint i = 0; now.complaints.errors > 0 && i < lines->len; i++)
-                complain(r->complaints, NULL, "%s", (char *)lines->pdata[i]);
-            return now;
-        }
         rereading_clear(&now);
         g_usleep(pause_us);
     }
+}
+
+/* Returns why the reading has failed, or NULL. The caller frees it. */
+static char *take_failure(struct rereading *now)
+{
+    g_autoptr(GPtrArray) lines = complaints_take(&now->complaints);
+    g_ptr_array_add(lines, NULL);
+    return now->complaints.errors > 0 ? g_strjoinv("; ", (char **)lines->pdata) : NULL;
 }
 
 /* Kafka has no conditional writes. So after a wait, this checks that the changes which have not begun are still those
@@ -104,8 +107,11 @@ static struct rereading reread(struct run *r, bool is_last)
 static void check_unchanged(struct run *r)
 {
     __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ false);
-    if (now.complaints.errors > 0)
+    g_autofree char *failure = take_failure(&now);
+    if (failure) {
+        complain(r->complaints, NULL, "%s", failure);
         return;
+    }
     g_autoptr(GHashTable) planned = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) changed = g_ptr_array_new();
     for (guint i = 0; i < r->changes->differences->len; i++) {
@@ -138,10 +144,15 @@ static bool get_ready(struct run *r, bool has_waited)
     return may_go_on(r);
 }
 
+/* The changes can have taken away this user's permission to read. Kafka has acknowledged them all the same. */
 static void check_result(struct run *r)
 {
     __attribute__((cleanup(rereading_clear))) struct rereading now = reread(r, /* is_last= */ true);
-    for (guint i = 0; now.complaints.errors == 0 && i < now.differences->len; i++) {
+    g_autofree char *failure = take_failure(&now);
+    if (failure)
+        complaints_warn(
+                r->complaints, NULL, "Kafka has accepted all changes, but they cannot be read back: %s", failure);
+    for (guint i = 0; !failure && i < now.differences->len; i++) {
         const struct difference *d = now.differences->pdata[i];
         if (d->kind != KIND_MANUAL)
             complain(r->complaints, d->subject->label,

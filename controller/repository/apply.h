@@ -12,7 +12,7 @@ struct apply_hooks {
 };
 
 enum apply_result {
-    APPLY_DONE,  /* A new comparison has found no change. */
+    APPLY_DONE,  /* Kafka has accepted every change, and none is known to be left. */
     APPLY_STALE, /* Nothing was sent, because the cluster has changed since the preview. */
     APPLY_FAILED
 };

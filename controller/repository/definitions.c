@@ -157,9 +157,9 @@ GPtrArray *definition_parents(void)
     g_ptr_array_add(parents, g_strdup("/config/clients"));
     g_ptr_array_add(parents, g_strdup("/config/ips"));
     g_ptr_array_add(parents, g_strdup("/config/users"));
-    for (int8_t type = ACL_RESOURCE_TOPIC; type < N_RESOURCE_TYPES; type++) {
-        g_ptr_array_add(parents, acl_parent(type, PATTERN_LITERAL));
-        g_ptr_array_add(parents, acl_parent(type, PATTERN_PREFIXED));
+    for (int type = ACL_RESOURCE_TOPIC; type < N_RESOURCE_TYPES; type++) {
+        g_ptr_array_add(parents, acl_parent((int8_t)type, PATTERN_LITERAL));
+        g_ptr_array_add(parents, acl_parent((int8_t)type, PATTERN_PREFIXED));
     }
     return parents;
 }

@@ -134,6 +134,14 @@ def a_hidden_topic_keeps_its_line(c):
     find('topics may be hidden', Repository(c, 'admin').warnings)
 
 
+def an_acl_that_hides_a_topic_from_its_author_is_applied_with_a_warning(c):
+    r = Repository(c, 'admin')
+    r.acls(f'{LITERAL}hr.news', 'Allow Read anna')
+    r.review()
+    find('cannot be read back: topic hr.news', r.apply().stderr)
+    c.reads('admin', 'hr.news', DENIED)
+
+
 def a_reader_gets_the_same_ids_and_can_apply_nothing(c):
     r = Repository(c)
     for path in CLUSTER, f'{LITERAL}*':
@@ -223,5 +231,5 @@ def on_kafka_4(run):
 def in_zookeeper_mode_and_under_a_quota(run):
     judge = run.judge()
     run_on(run, judge, ZooKeeperMode, '2.8.2', False, *IF_CLOSED)
-    run_on(run, judge, ZooKeeperMode, '3.9.1', True, *IF_OPEN)
+    run_on(run, judge, ZooKeeperMode, '3.9.1', True, *IF_OPEN, an_acl_that_hides_a_topic_from_its_author_is_applied_with_a_warning)
     run_on(run, judge, Kraft, '3.9.1', False, a_team_needs_only_its_prefix, a_mutation_quota_is_waited_for)
