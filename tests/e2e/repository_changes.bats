@@ -29,9 +29,9 @@ commit() { mkdir "$H/.state/groups/$1" && echo "$2 0 0" >>"$H/.state/groups/$1/o
     edit '.compact.config["cleanup.policy"] = "compact" | .full.config["retention.ms"] = 1 | (.idle, .read, .new).partitions = 2
         | .longer.config["retention.ms"] = -1 | .minimum.config["min.insync.replicas"] = 2 | .orders.config = {} | del(.stray)
         | .weak = .minimum'
-    put $QUOTAS/clients/app consumer_byte_rate=1000
-    put $QUOTAS/ips/10.0.0.1 connection_creation_rate=5
-    rm $ACLS/Topic/orders
+    put "$QUOTAS/clients/app" consumer_byte_rate=1000
+    put "$QUOTAS/ips/10.0.0.1" connection_creation_rate=5
+    rm "$ACLS/Topic/orders"
     unchanged run -1 review
     is "$(kinds)" "$(printf '%s\n' 'risky '{brokers/topics/{compact,full,minimum,orders,read,weak},config/clients/app,kafka-acl/Topic/orders} \
         'change '{brokers/topics/{idle,longer,new},config/ips/10.0.0.1} 'manual brokers/topics/'{mixed,stray} | paste -sd,)"
@@ -79,7 +79,7 @@ commit() { mkdir "$H/.state/groups/$1" && echo "$2 0 0" >>"$H/.state/groups/$1/o
     local status list
     while read -r status list; do
         # shellcheck disable=SC2086 # Each word is an entry.
-        acl $ACLS/Cluster/kafka-cluster $list
+        acl "$ACLS/Cluster/kafka-cluster" $list
         run "-$status" review
         run -1 review -o noguard
         if [ "$status" = 2 ]; then unchanged run -2 apply; fi
@@ -96,7 +96,7 @@ END
 
 @test "the undo script takes back what is harmless, and the log has each step" {
     edit_everything
-    acl $ACLS/Topic/orders Allow:{anna,bert} Deny:eve
+    acl "$ACLS/Topic/orders" Allow:{anna,bert} Deny:eve
     R=before save
     run -1 review
     run -0 apply -f
@@ -137,14 +137,14 @@ END
     start_proxy
     echo '{"Host":"10.0.0.1"}' >"$P/set.DescribeAcls"
     save
-    acl $ACLS/Topic/new Deny:bert Allow:all
+    acl "$ACLS/Topic/new" Deny:bert Allow:all
     run -1 review
     run -2 apply
     says 'does not show'
     is "$(entries)" 'Allow:anna Deny:bert Deny:eve'
     echo '{"Value":9000}' >"$P/set.DescribeClientQuotas"
     save
-    put $QUOTAS/clients/app producer_byte_rate=7000
+    put "$QUOTAS/clients/app" producer_byte_rate=7000
     run -1 review
     run -2 apply
     says 'config/clients/app: this still differs'

@@ -4,26 +4,26 @@ load ../lib/proxy
 load ../lib/repository
 
 setup() { start_repository; }
-listing() { find $R -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
+listing() { find "$R" -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
 
 @test "--save gives equal clusters equal directories, without passwords, and keeps other files" {
     printf '%s\n' 'SCRAM-SHA-256=[password=secret]' consumer_byte_rate=5 >>"$H/config/users/anna"
     echo 'SCRAM-SHA-256=[password=secret]' >>"$H/config/users/bert"
     put "$H/config/users/anna/clients/<default>" request_percentage=1.5
-    acl $ACLS/Group/gone Allow:anna
-    put $QUOTAS/users/anna consumer_byte_rate=4
-    echo '<<<<<<< HEAD' >$R/topics.json
-    touch $R/README $R/access/NOTES
+    acl "$ACLS/Group/gone" Allow:anna
+    put "$QUOTAS/users/anna" consumer_byte_rate=4
+    echo '<<<<<<< HEAD' >"$R/topics.json"
+    touch "$R/README" "$R/access/NOTES"
     run -0 save
     says 'NOTES: --diff will refuse it'
-    rm $R/README $R/access/NOTES
+    rm "$R/README" "$R/access/NOTES"
     R=new/directory save
-    diff -r $R new/directory
-    cmp $R/topics.json "$H/.state/admin/topics"
+    diff -r "$R" new/directory
+    cmp "$R/topics.json" "$H/.state/admin/topics"
     is "$(listing)" "$(echo access/{.gitkeep,config/{clients/app,users/anna/{.data,clients/\<default\>}},kafka-acl/Topic/orders}) topics.json"
-    run -1 grep -r SCRAM $R
+    run -1 grep -r SCRAM "$R"
     review
-    rm -r $QUOTAS/users
+    rm -r "$QUOTAS/users"
     run -1 review
     is "$(kinds)" 'risky config/users/anna/.data,risky config/users/anna/clients/<default>'
     apply
@@ -35,23 +35,23 @@ listing() { find $R -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
     for name in .git .GITignore .gitkeep %2Egit %252Egit %2Edata '*' 'a b: c' -rf; do acl "$H/kafka-acl/Group/$name" Allow:anna; done
     cp "$H/.state/tables/acls" before
     save
-    is "$(find $ACLS -name '.*')" ''
+    is "$(find "$ACLS" -name '.*')" ''
     review
-    mv $ACLS/Group kept
+    mv "$ACLS/Group" kept
     run -1 review
     grep -F ' kafka-acl/Group/a%20b:%20c: ' changes
     apply
     is "$(ls -A "$H/kafka-acl/Group")" ''
-    mv kept $ACLS/Group
+    mv kept "$ACLS/Group"
     run -1 review
     apply
     cmp before "$H/.state/tables/acls"
 }
 
 @test "links are followed for reading, and --save changes nothing through one" {
-    mv $ACLS/Topic $R/topics.json .
-    ln -s "$W/Topic" $ACLS
-    ln -s "$W/topics.json" $R
+    mv "$ACLS/Topic" "$R/topics.json" .
+    ln -s "$W/Topic" "$ACLS"
+    ln -s "$W/topics.json" "$R"
     review
     save
     topic new '{"0":[1]}'
@@ -59,16 +59,16 @@ listing() { find $R -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
     run -2 save
     says 'Topic is a link'
     [ -s Topic/orders ]
-    [ -L $R/topics.json ]
-    rm $ACLS/Topic
+    [ -L "$R/topics.json" ]
+    rm "$ACLS/Topic"
     save
-    is "$(grep -l '"new"' topics.json $R/topics.json)" $R/topics.json
+    is "$(grep -l '"new"' topics.json "$R/topics.json")" "$R/topics.json"
     for file in access/kafka-acl/Topic .kafkafsignore topics.json access; do
         rm -rf "${R:?}/$file"
-        ln -s nowhere $R/$file
+        ln -s nowhere "$R/$file"
         run -2 review
         says "$R/$file: "
-        rm $R/$file
+        rm "$R/$file"
     done
 }
 
@@ -76,13 +76,13 @@ listing() { find $R -type f -printf '%P\n' | LC_ALL=C sort | paste -sd' '; }
     local file text why entry='"principal":"User:a","permissionType":"Deny","host":"*"'
     edit_everything
     run -1 review
-    cp -r $R good
+    cp -r "$R" good
     while IFS='|' read -r file text why; do
         put "$R/$file" "$text"
         unchanged run -2 apply
         says "$R/$file*$why"
-        rm -r $R
-        cp -r good $R
+        rm -r "$R"
+        cp -r good "$R"
     done <<END
 topics.json||empty
 topics.json|{"topics":{\n"a":{"partitions":1}\n"b":{}}}|line 3, column 1
@@ -106,7 +106,7 @@ access/config/clients/app|{"config":{},\n"producer_byte_rate":"1"}|line 2, colum
 access/config/clients/a@b|producer_byte_rate=1|a%40b
 .kafkafsignore|\na b|line 2
 END
-    mkfifo $ACLS/Topic/pipe
+    mkfifo "$ACLS/Topic/pipe"
     run -2 review
     says 'pipe: this is not a regular file'
     [ ! -s changes ]
@@ -126,28 +126,28 @@ END
     printf '%s\n' 'SCRAM-SHA-256=[password=secret]' request_percentage=50 >>"$H/config/users/anna"
     echo cleanup.policy=compact,delete >>"$H/config/topics/orders"
     "$KAFKAFS" --run "$C" -- cp -r --parents --no-preserve=mode config/{clients,ips,users} kafka-acl{,-extended} "$W/$R/access"
-    put $R/topics.json '\xef\xbb\xbf{"topics":{\r\n"orders":{"config":{"retention.ms":-1,"cleanup.policy":"delete, compact"}},\r\n}}\r'
-    acl $ACLS/Topic/orders DENY:eve allow:anna Allow:anna
-    acl $ACLS/Topic/none
-    put $QUOTAS/clients/app 'producer_byte_rate = 09000'
+    put "$R/topics.json" '\xef\xbb\xbf{"topics":{\r\n"orders":{"config":{"retention.ms":-1,"cleanup.policy":"delete, compact"}},\r\n}}\r'
+    acl "$ACLS/Topic/orders" DENY:eve allow:anna Allow:anna
+    acl "$ACLS/Topic/none"
+    put "$QUOTAS/clients/app" 'producer_byte_rate = 09000'
     run -0 review
     is "$output" ''
 }
 
 @test "a missing half is left alone and named, and a wrong command never exits with 0 or 1" {
-    mv $R/access .
+    mv "$R/access" .
     run -0 review
     says 'quotas and ACLs are not compared'
-    rm $R/topics.json
+    rm "$R/topics.json"
     run -2 review
-    mv access $R
+    mv access "$R"
     run -0 review
     says 'topics are not compared'
     R=typo run -2 review
     C=$W/none run -2 review
     for option in --typo --expect=changes -ocluster_id={other,} -ocluster-id=x --status; do run -2 on_repository "$option" --diff; done
     for option in -oro -oconfirm=all --expect= --expect=none "--expect=$ACLS/Topic/orders"; do run -2 apply "$option"; done
-    rm $QUOTAS/clients/app
+    rm "$QUOTAS/clients/app"
     ln -sf /dev/full changes
     run -2 review
 }
@@ -155,7 +155,7 @@ END
 @test "ignored paths are not saved, compared or changed, and need no permission" {
     topic team.a '{"0":[1]}'
     topic team.tmp '{"0":[1]}'
-    put $R/.kafkafsignore '# ours\r\n*\r\n!/brokers/topics/team.*  # all of them\r\n*.tmp\r\naccess/config/'
+    put "$R/.kafkafsignore" '# ours\r\n*\r\n!/brokers/topics/team.*  # all of them\r\n*.tmp\r\naccess/config/'
     run -2 review
     says 'line 5: this pattern matches nothing*topic orders*ignores this path'
     start_proxy
@@ -163,12 +163,12 @@ END
     echo 31 | tee "$P"/error.Describe{Acls,ClientQuotas}
     echo own orders >"$P/spoil.DescribeConfigs"
     save
-    is "$(listing) $(field $R/topics.json '.topics | keys')" '.kafkafsignore access/.gitkeep topics.json team.a'
+    is "$(listing) $(field "$R/topics.json" '.topics | keys')" '.kafkafsignore access/.gitkeep topics.json team.a'
     edit '.["team.b"].partitions = 1'
     run -1 review
     apply
     is "$(kinds applied)" 'change brokers/topics/team.b'
-    echo '!*/team.*' >>$R/.kafkafsignore
+    echo '!*/team.*' >>"$R/.kafkafsignore"
     run -2 review
     says 'kafka-acl*cannot be read'
 }
@@ -179,12 +179,12 @@ END
     start_proxy
     lack_cluster_permissions
     topic new '{"0":[1]}'
-    cp -r $R before
+    cp -r "$R" before
     while read -r fault text; do
         echo "$fault $text"
         echo "$text" >"$P/$fault"
         run -2 save
-        diff -r before $R
+        diff -r before "$R"
         run -2 review
         rm "$P/$fault"
     done <<'END'
@@ -203,16 +203,16 @@ END
     run -2 review
     says 'Topic/orders: the cluster has no authorizer'
     save
-    is "$(field $R/topics.json '.topics | keys')" new
+    is "$(field "$R/topics.json" '.topics | keys')" new
     review
 }
 
 @test "a service that lists principals under numbers takes no new name" {
     start_proxy
     echo '{"ClusterId":"lkc-1"}' | tee "$P"/set.{Metadata,DescribeCluster}
-    acl $ACLS/Topic/new Allow:100001 'Deny:*:Write'
+    acl "$ACLS/Topic/new" Allow:100001 'Deny:*:Write'
     run -1 review
-    acl $ACLS/Topic/new Allow:sa-1
+    acl "$ACLS/Topic/new" Allow:sa-1
     run -2 review
     says 'User:sa-1 under a number'
 }

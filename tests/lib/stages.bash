@@ -16,12 +16,12 @@ ALL_ADDS='tests/run all adds these stages, and installs Java and Maven for them:
 DEFAULT_SPEED=any
 
 # These files start first, so that none of them runs alone at the end of its stage.
-SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data)
+SLOWEST_FILES=(bootstrap recovery cat ask big clone_offsets ensemble config_age stored_data repository_changes)
 # files of end-to-end tests that also run with a daemon built with sanitizers
 ASAN_E2E=(config_age staged staged_bootstrap groups_bootstrap addresses replication bootstrap confirm confirm_bootstrap kraft_outage ensemble remote undo drain access brokers create delete delete_waits disks files values writing state raw mount dump saved bare_topics status wait wait_limits)
 TSAN_E2E=(ask config_age staged_bootstrap groups_bootstrap max_moves addresses throttle confirm ensemble remote undo brokers events create delete writing bare_topics leftovers reasons wait wait_limits)
-ASAN_E2E+=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file)
-TSAN_E2E+=(bootstrap throttle_shared run detours)
+ASAN_E2E+=(ask max_moves clone_offsets throttle_shared detours guard_tools leftovers reasons run topics_file repository_files repository_changes)
+TSAN_E2E+=(bootstrap throttle_shared run detours repository_changes)
 
 # shellcheck source=tests/lib/packaging_stages.bash
 . "${BASH_SOURCE[0]%/*}/packaging_stages.bash"
