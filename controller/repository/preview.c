@@ -72,6 +72,9 @@ static void preview_access(const struct preview *p, struct difference *d)
         preview_quota(p->admin, d, &plan);
     if (!r->stopped)
         refuse(p, d, plan.err, plan.reason);
+    /* A Deny in orders.json would protect nothing, and a reviewer takes such a name for that of a JSON file. */
+    if (!d->old && g_str_has_suffix(d->subject->path, ".json"))
+        review_keep_warnings(r, "the ending .json counts as part of Kafka's name; if it is not, rename the file");
     take_review(d, r);
     g_clear_pointer(&p->admin->write->review, review_free);
 }

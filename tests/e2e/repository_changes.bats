@@ -42,6 +42,18 @@ commit() { mkdir "$H/.state/groups/$1" && echo "$2 0 0" >>"$H/.state/groups/$1/o
     is "$(kinds)" 'manual brokers/topics/mixed,manual brokers/topics/stray'
 }
 
+@test "a new file's ending .json gets a warning, because it is part of Kafka's name" {
+    acl "$ACLS/Topic/orders.json" Deny:bert
+    acl "$ACLS/Topic/json" Deny:bert
+    put "$QUOTAS/clients/app.json" producer_byte_rate=7000
+    run -1 review
+    is "$(kinds <(grep -F 'the ending .json' changes))" 'risky kafka-acl/Topic/orders.json,change config/clients/app.json'
+    apply
+    acl "$ACLS/Topic/orders.json" Deny:eve
+    run -1 review
+    run -1 grep -F 'the ending .json' changes
+}
+
 # bats test_tags=slow
 @test "--expect takes only exactly the reviewed changes" {
     edit_everything
